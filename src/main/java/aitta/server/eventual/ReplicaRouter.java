@@ -25,8 +25,8 @@ import java.util.function.Consumer;
 import org.apache.pekko.actor.typed.ActorRef;
 
 /**
- * Passes messages to this node's replicas, by range, and to its hint store. Safe for use by many
- * threads.
+ * Routes messages to this node's replica of a key range, or to its hint store. This class is
+ * thread-safe.
  */
 public final class ReplicaRouter implements VersionAssigner, LocalReplicas {
   private final Owners owners;
@@ -48,30 +48,34 @@ public final class ReplicaRouter implements VersionAssigner, LocalReplicas {
   }
 
   /**
-   * Replicas by range. Once they are started, only the {@code ReplicaSupervisor} changes the map.
+   * Returns the replica actors by range. After startup, only the {@code ReplicaSupervisor} modifies
+   * the map.
    */
   public Map<Integer, ActorRef<ReplicaGuardian.Command>> replicas() {
     return replicas;
   }
 
-  /** Statistics published by the replicas. */
+  /** Returns the state and statistics that the replica actors publish for other threads. */
   public ReplicaStatistics statistics() {
     return statistics;
   }
 
-  /** Latest known positions of other owners' replicas. */
+  /** Returns the latest sequence numbers that the other owners' replicas have reported. */
   public PeerPositions peerPositions() {
     return peerPositions;
   }
 
-  /** Whether all replicas have recovered from the journal. */
+  /** Returns whether all replicas have recovered from the event journal. */
   public boolean areRead() {
     return statistics.readyRanges() >= replicas.size();
   }
 
-  // Questions
+  // Requests from coordinators and other owners
 
-  /** Passes a question to the replica of the range. Refuses it if there is none. */
+  /**
+   * Serves a request from the row cache if possible, and otherwise sends it to the range's replica.
+   * The request is refused if this node has no replica of the range.
+   */
   public void ask(int range, ReplicaGuardian.PeerRequest message) {
     PeerMessage.Reply answer = reads.to(range, message);
     if (answer != null) {
@@ -103,7 +107,7 @@ public final class ReplicaRouter implements VersionAssigner, LocalReplicas {
     return owners.self() + " has no replica of range " + range;
   }
 
-  // For coordinators
+  // Operations used by coordinators
 
   @Override
   public ReplicaStatus ownReplica(int range) {
@@ -112,7 +116,8 @@ public final class ReplicaRouter implements VersionAssigner, LocalReplicas {
         .filter(
             replica ->
                 replica.recovery()
-                    != RecoveryState.UNVERIFIED) // nobody may record its position yet
+                    // Peers must not record the sequence number of an unverified replica.
+                    != RecoveryState.UNVERIFIED)
         .map(ReplicaStatistics.ReplicaSummary::status)
         .orElse(ReplicaStatus.NONE);
   }
@@ -147,7 +152,7 @@ public final class ReplicaRouter implements VersionAssigner, LocalReplicas {
     hints.accept(request);
   }
 
-  // For anti-entropy and recovery
+  // Operations used by anti-entropy and recovery
 
   @Override
   public Set<Integer> ranges() {

@@ -6,12 +6,13 @@ import aitta.core.version.Siblings;
 import aitta.core.version.SiblingsFormat;
 
 /**
- * Versions of one key that wait for one target node.
+ * The versions of one key that this node holds on behalf of one unreachable owner, the target.
  *
- * <p>Format 1: version byte, time, siblings.
+ * <p>Format 1 consists of the format byte, the time and the siblings.
  *
- * @param sinceMillis wall clock when the first version was stored, ms since 1970
- * @param siblings empty in {@link #DELETED}, which stands for a deletion that is not on disk yet
+ * @param sinceMillis when the first version was stored, in ms since 1970
+ * @param siblings the versions; empty only in {@link #DELETED}, which marks a deletion that is not
+ *     yet durable
  */
 public record Hint(long sinceMillis, Siblings siblings) {
   static final Hint DELETED = new Hint(0, Siblings.EMPTY);

@@ -14,36 +14,42 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.slf4j.Logger;
 
 /**
- * A {@link HintDelivery} for each target that has hints. A <em>walk</em> is one pass over all hints
- * of a target, batch by batch. Used by {@link HintedHandoff}.
+ * Manages one {@link HintDelivery} for each target node that has hints, on behalf of {@link
+ * HintedHandoff}. A <em>pass</em> sends all hints of a target once, batch by batch.
  */
 final class HintDeliveries {
   private final HintSetup setup;
   private final HintRows rows;
   private final Logger log;
   private final ActorRef<DeliveryReplied> replyTo;
-  private final BiConsumer<NodeId, Duration> later;
+  private final BiConsumer<NodeId, Duration> scheduleResume;
   private final Map<NodeId, HintDelivery> deliveries = new HashMap<>();
-  private final Set<NodeId> departed = new HashSet<>(); // reported targets that are no members
+  // Former members whose departure has been logged.
+  private final Set<NodeId> departed = new HashSet<>();
 
   /**
+   * Creates the manager, with no deliveries in progress.
+   *
    * @param replyTo receives the targets' responses
-   * @param later schedules {@link #resume} for a target after a delay
+   * @param scheduleResume schedules a call of {@link #resume} for a target after a delay
    */
   HintDeliveries(
       HintSetup setup,
       HintRows rows,
       Logger log,
       ActorRef<DeliveryReplied> replyTo,
-      BiConsumer<NodeId, Duration> later) {
+      BiConsumer<NodeId, Duration> scheduleResume) {
     this.setup = setup;
     this.rows = rows;
     this.log = log;
     this.replyTo = replyTo;
-    this.later = later;
+    this.scheduleResume = scheduleResume;
   }
 
-  /** Begins a walk for each reachable target. To be called at each delivery interval. */
+  /**
+   * Starts a delivery pass for each reachable target, and forgets targets that have no hints left.
+   * Called once per delivery interval.
+   */
   void tick(Map<NodeId, Long> counts) {
     counts.forEach(
         (target, count) -> {
@@ -61,15 +67,16 @@ final class HintDeliveries {
             entry -> {
               boolean hasNone = !counts.containsKey(entry.getKey());
               if (hasNone) {
-                entry.getValue().giveUp(); // a hint that was sent twice may still wait for a reply
+                // A hint that was sent twice may still have an outstanding request.
+                entry.getValue().giveUp();
               }
               return hasNone;
             });
   }
 
   /**
-   * Begins walks for targets that are back or took hints in their last walk, and continues where a
-   * batch had no reply. To be called more often than {@link #tick}.
+   * Starts a delivery pass for each target that has become reachable or accepted hints in its last
+   * pass, and resumes passes whose last batch timed out. Called more often than {@link #tick}.
    */
   void startWalks(Set<NodeId> targets) {
     for (NodeId target : targets) {
@@ -87,8 +94,8 @@ final class HintDeliveries {
   }
 
   /**
-   * Whether hints can go out: to a reachable target, to the current owners if the target has left
-   * the ring, or to another node if this one is leaving.
+   * Returns whether a target's hints can be sent now. They go to the target if it is reachable, to
+   * the current owners if the target has left the ring, or to another node if this node is leaving.
    */
   private boolean canSendTo(NodeId target) {
     return setup.targets().isReachable(target)
@@ -99,7 +106,7 @@ final class HintDeliveries {
   private void reportDeparted(NodeId target, long count) {
     if (departed.add(target)) {
       log.info(
-          "{} hints are for {}, which has left the ring; they go to the current owners",
+          "{} hints are for node {}, which has left the ring; delivering them to the current owners instead",
           count,
           target);
     }
@@ -109,24 +116,28 @@ final class HintDeliveries {
     try {
       long waitNanos = delivery.advance();
       if (waitNanos > 0) {
-        later.accept(delivery.target(), Duration.ofNanos(waitNanos));
+        scheduleResume.accept(delivery.target(), Duration.ofNanos(waitNanos));
       }
     } catch (StorageException | MalformedException e) {
-      log.error("hints for {}: {}", delivery.target(), e.getMessage());
+      log.error(
+          "Cannot read the hints for node {}; check the disk for errors: {}",
+          delivery.target(),
+          e.getMessage());
     }
   }
 
   /**
-   * @return the hint that was sent with this question; null if it was given up
+   * Records the response to a delivery request. Returns the hint that the request carried, or null
+   * if the request was abandoned.
    */
-  HintDelivery.Sent replied(NodeId target, long question, boolean taken) {
+  HintDelivery.Sent replied(NodeId target, long requestId, boolean isAccepted) {
     HintDelivery delivery = deliveries.get(target);
-    return delivery == null ? null : delivery.replied(question, taken);
+    return delivery == null ? null : delivery.replied(requestId, isAccepted);
   }
 
   /**
-   * Continues the walk of a target. A new walk waits for {@link #startWalks}, as delivered hints
-   * are still being deleted.
+   * Sends the next batch of a delivery pass that is in progress. Only {@link #startWalks} begins a
+   * new pass, because the delivered hints may not have been deleted yet.
    */
   void resume(NodeId target) {
     HintDelivery delivery = deliveries.get(target);

@@ -18,19 +18,20 @@ import java.util.Set;
 import org.apache.pekko.actor.typed.ActorRef;
 
 /**
- * Delivers the hints of one target in batches. The next batch waits until the last is answered or
- * given up, and for the byte rate. Used by {@link HintedHandoff}.
+ * Delivers the hints for one target node in batches, on behalf of {@link HintedHandoff}. The next
+ * batch is sent once the previous one has been answered or has timed out, and the rate limit allows
+ * it. A <em>pass</em> sends each of the target's hints once.
  */
 public final class HintDelivery {
   /**
-   * Speed of delivery.
+   * Limits the speed of hint delivery.
    *
-   * @param interval between walks over all hints of one target
-   * @param rate to one target
+   * @param interval the time between passes over all hints of one target
+   * @param rate the maximum bytes per second sent to one target
    */
   public record Throttling(Duration interval, int batchCount, int batchBytes, Rate rate) {}
 
-  /** A hint on its way. */
+  /** A hint that has been sent and is awaiting a response. */
   record Sent(HintId id, Siblings siblings) {}
 
   private static final int REPLY_TIMEOUT_MILLIS = 5_000;
@@ -42,15 +43,17 @@ public final class HintDelivery {
   private final RateLimiter limiter;
   private final ActorRef<DeliveryReplied> replyTo;
   private final Map<Long, Sent> open = new HashMap<>();
-  private byte[] after = START; // last row of the last batch
-  private long sentBytes; // in the last batch
-  private long giveUpNanos;
-  private boolean refused; // a hint of this walk was refused by a node that was to store it
-  private boolean mayDeliver = true; // a new walk may deliver something
-  private int turn; // chooses among recipients
+  private byte[] after = START; // The last row of the previous batch.
+  private long sentBytes; // The size of the most recent batch.
+  private long deadlineNanos;
+  private boolean refused; // A node declined to take over a hint during this pass.
+  private boolean mayDeliver = true; // False if the last pass delivered nothing.
+  private int recipientIndex; // Selects among alternative recipients, round-robin.
 
   /**
-   * @param replyTo receives the responses, and passes them on to {@link #replied(long, boolean)}
+   * Creates the delivery state for one target.
+   *
+   * @param replyTo receives the responses and must pass them to {@link #replied(long, boolean)}
    */
   HintDelivery(NodeId target, HintSetup setup, HintRows rows, ActorRef<DeliveryReplied> replyTo) {
     this.target = target;
@@ -68,30 +71,33 @@ public final class HintDelivery {
     return open.isEmpty();
   }
 
-  /** Whether the walk has hints left to send. */
+  /** Returns whether a pass over the target's hints is in progress and has hints left to send. */
   boolean isUnderWay() {
     return after != START;
   }
 
-  /** Whether to go on before the next interval: false after the target refused a whole walk. */
+  /**
+   * Returns whether delivery should continue before the next interval. The result is false after
+   * the target has refused every hint of a pass.
+   */
   boolean mayDeliver() {
     return !isIdle() || isUnderWay() || mayDeliver;
   }
 
-  /** Allows a new walk after one that was refused. */
+  /** Allows another delivery pass, even if the target refused all hints in the last one. */
   void tryAgain() {
     mayDeliver = true;
   }
 
   /**
-   * Sends the next batch, unless one is under way or the byte rate forbids it. A new walk follows
-   * the last batch.
+   * Sends the next batch, unless the previous one is still outstanding or the rate limit forbids
+   * it. After the last batch, the next call starts again with the first hint.
    *
-   * @return nanoseconds to wait for the byte rate; 0 for none
+   * @return the nanoseconds to wait for the rate limiter, or 0 if it imposes no wait
    */
   long advance() {
     long now = setup.clock().nanos();
-    if (!open.isEmpty() && now - giveUpNanos < 0) {
+    if (!open.isEmpty() && now - deadlineNanos < 0) {
       return 0;
     }
     long wait = limiter.waitNanos(now);
@@ -100,11 +106,11 @@ public final class HintDelivery {
     }
     giveUp();
     limiter.sent(send(), now);
-    giveUpNanos = now + Duration.ofMillis(REPLY_TIMEOUT_MILLIS).toNanos();
+    deadlineNanos = now + Duration.ofMillis(REPLY_TIMEOUT_MILLIS).toNanos();
     return 0;
   }
 
-  /** Stops waiting for replies. Unanswered hints are sent again in the next walk. */
+  /** Abandons the outstanding requests. Their hints are sent again in the next pass. */
   void giveUp() {
     refused |= !open.isEmpty() && setup.targets().isLeaving();
     open.keySet().forEach(setup.peers()::close);
@@ -114,11 +120,12 @@ public final class HintDelivery {
   private long send() {
     if (after == START && refused) {
       refused = false;
-      turn++; // the last recipient may be full
+      recipientIndex++; // Try another node, because the previous recipient may be full.
     }
     byte[] prefix = HintId.prefix(target);
     byte[] end = Arrays.copyOf(prefix, prefix.length + 1);
-    end[prefix.length] = (byte) 0xff; // greater than any first byte of a bucket
+    // No bucket name starts with this byte, so it bounds the target's rows.
+    end[prefix.length] = (byte) 0xff;
     sentBytes = 0;
     mayDeliver &= isUnderWay();
     byte[] last =
@@ -136,9 +143,9 @@ public final class HintDelivery {
   }
 
   private void send(HintId id, Hint hint) {
-    long question =
+    long requestId =
         setup.peers().open(replyTo, (from, reply) -> new DeliveryReplied(target, reply));
-    open.put(question, new Sent(id, hint.siblings()));
+    open.put(requestId, new Sent(id, hint.siblings()));
     ReplicaSet replicaSet = setup.targets().replicaSetOf(id.key());
     NodeId recipient = recipient(id.key(), replicaSet);
     boolean asHint = belongsTo(replicaSet) && !recipient.equals(target);
@@ -147,15 +154,16 @@ public final class HintDelivery {
         .ask(
             recipient,
             asHint
-                ? new PeerMessage.StoreHint(question, id.key(), Set.of(target), hint.siblings())
-                : new PeerMessage.Store(question, id.key(), hint.siblings(), replicaSet.epoch()),
+                ? new PeerMessage.StoreHint(requestId, id.key(), Set.of(target), hint.siblings())
+                : new PeerMessage.Store(requestId, id.key(), hint.siblings(), replicaSet.epoch()),
             REPLY_TIMEOUT_MILLIS);
   }
 
   /**
-   * Chooses who gets a hint: its target; a current owner, if the target no longer owns the range;
-   * another node that stores the hint, if this node is leaving and the target is unreachable. That
-   * is preferably no owner, whose disk may have the version already.
+   * Chooses the node to which a hint is sent. Normally that is the hint's target. If the target no
+   * longer owns the range, it is a current owner. If this node is leaving and the target is
+   * unreachable, another node takes over the hint, preferably a non-owner, because an owner's disk
+   * may already hold the same version.
    */
   private NodeId recipient(Key key, ReplicaSet replicaSet) {
     boolean stays = !setup.targets().isLeaving();
@@ -170,7 +178,7 @@ public final class HintDelivery {
     recipients.removeIf(recipient -> !setup.targets().isReachable(recipient));
     return recipients.isEmpty()
         ? replicaSet.primary()
-        : recipients.get(Math.floorMod(turn, recipients.size()));
+        : recipients.get(Math.floorMod(recipientIndex, recipients.size()));
   }
 
   private boolean belongsTo(ReplicaSet replicaSet) {
@@ -178,12 +186,13 @@ public final class HintDelivery {
   }
 
   /**
-   * @return the hint that was sent with this question; null if it was given up
+   * Records the response to a delivery request. Returns the hint that the request carried, or null
+   * if the request was abandoned.
    */
-  Sent replied(long question, boolean taken) {
-    refused |= !taken && setup.targets().isLeaving();
-    mayDeliver |= taken;
-    setup.peers().close(question);
-    return open.remove(question);
+  Sent replied(long requestId, boolean isAccepted) {
+    refused |= !isAccepted && setup.targets().isLeaving();
+    mayDeliver |= isAccepted;
+    setup.peers().close(requestId);
+    return open.remove(requestId);
   }
 }

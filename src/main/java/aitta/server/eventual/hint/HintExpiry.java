@@ -11,16 +11,17 @@ import java.util.Map;
 import org.apache.pekko.actor.typed.ActorRef;
 
 /**
- * Finds hints past their age and asks the owners of their range for the version. A hint is dropped
- * once a majority of the owners has it, or this node as an owner: anti-entropy brings it to the
- * others. Another owner alone is not enough, as the hint may have counted towards w. Used by {@link
- * HintedHandoff}.
+ * Finds hints that exceed the maximum age, and asks the owners of their range whether they have the
+ * hinted versions. A hint is dropped once a majority of the owners has them, or this node has them
+ * as an owner; anti-entropy then spreads them to the rest. One other owner is not enough, because
+ * the hint may have counted towards the write quorum. Used by {@link HintedHandoff}.
  */
 final class HintExpiry {
   /**
-   * A hint past its age, with a question to the owners under way.
+   * A hint that exceeds the maximum age and is waiting for the owners to confirm that they have its
+   * versions.
    *
-   * @param missing owners that must still say that they have it
+   * @param missing the number of confirmations still needed
    */
   record Expired(HintId id, Siblings siblings, int missing) {
     private Expired confirmed() {
@@ -40,6 +41,8 @@ final class HintExpiry {
   private long readBytes;
 
   /**
+   * Creates the expiry check.
+   *
    * @param replyTo receives the owners' responses
    */
   HintExpiry(HintSetup setup, HintRows rows, ActorRef<ExpiryReplied> replyTo) {
@@ -48,7 +51,10 @@ final class HintExpiry {
     this.replyTo = replyTo;
   }
 
-  /** Asks about the next few hints past their age, and gives up unanswered questions. */
+  /**
+   * Abandons unanswered requests, and queries the owners about the next batch of hints that exceed
+   * the maximum age.
+   */
   void advance() {
     giveUp();
     readBytes = 0;
@@ -58,7 +64,7 @@ final class HintExpiry {
             null,
             (id, hint, bytes) -> {
               readBytes += bytes;
-              if (isPastItsAge(hint)) {
+              if (exceedsMaxAge(hint)) {
                 ask(id, hint.siblings());
               }
               return open.size() < setup.throttling().get().batchCount()
@@ -68,20 +74,20 @@ final class HintExpiry {
   }
 
   /**
-   * A write that joins an old hint relies on it as one of its w copies, so the newest version has
-   * to be old too.
+   * Returns whether both the hint and its newest version exceed the maximum age. A recent write
+   * that was merged into an old hint may rely on that hint for its write quorum.
    */
-  private boolean isPastItsAge(Hint hint) {
+  private boolean exceedsMaxAge(Hint hint) {
     long newest =
         Math.max(hint.sinceMillis(), HybridTime.millis(hint.siblings().highestTimestamp()));
     return setup.clock().millis() - newest > setup.limits().maxAge().toMillis();
   }
 
   private void ask(HintId id, Siblings siblings) {
-    long question = setup.peers().open(replyTo, ExpiryReplied::new);
+    long requestId = setup.peers().open(replyTo, ExpiryReplied::new);
     ReplicaSet replicaSet = setup.targets().replicaSetOf(id.key());
-    open.put(question, new Expired(id, siblings, replicaSet.majority()));
-    PeerMessage.Fetch fetch = new PeerMessage.Fetch(question, id.key(), false, replicaSet.epoch());
+    open.put(requestId, new Expired(id, siblings, replicaSet.majority()));
+    PeerMessage.Fetch fetch = new PeerMessage.Fetch(requestId, id.key(), false, replicaSet.epoch());
     for (NodeId owner : replicaSet.owners()) {
       if (setup.targets().isReachable(owner)) {
         setup.peers().ask(owner, fetch, REPLY_TIMEOUT_MILLIS);
@@ -90,8 +96,10 @@ final class HintExpiry {
   }
 
   /**
-   * @param from an owner; each one replies once
-   * @return the hint, if it can go now; else null
+   * Records an owner's response about an old hint.
+   *
+   * @param from the responding owner; each owner responds at most once
+   * @return the hint if it can now be deleted, otherwise null
    */
   Expired replied(NodeId from, PeerMessage.Reply reply) {
     Expired expired = open.get(reply.id());

@@ -6,16 +6,17 @@ import aitta.server.eventual.replica.table.RowNames;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
-/** Name of a hint's row: target node and key. Hints of one target are adjacent. */
+/** Identifies a hint by its target node and key. The rows of one target's hints are adjacent. */
 public record HintId(NodeId target, Key key) {
   /**
-   * Encodes the row name: one byte for the length of the target's name, the name, the key's row.
+   * Returns the hint's row name: the length of the target's name (one byte), the target's name, and
+   * the key's row name.
    */
   public byte[] row() {
     return joined(prefix(target), RowNames.of(key));
   }
 
-  /** Returns the common prefix of the rows for the keys of a bucket. */
+  /** Returns the common row prefix of a target's hints for one bucket. */
   static byte[] ofBucket(NodeId target, String bucket) {
     return joined(prefix(target), (bucket + '\0').getBytes(StandardCharsets.US_ASCII));
   }

@@ -17,13 +17,13 @@ import java.util.function.Function;
 /** Looks up the committed hints of a table. */
 record HintLookup(RowStore store, TableId table) {
 
-  /** Returns the hint on disk; null for none. */
+  /** Returns the committed hint, or null if there is none. */
   Hint stored(HintId id) {
     byte[] row = store.get(table, id.row());
     return row == null ? null : Hint.decode(row);
   }
 
-  /** Joins a key's siblings from the hints for these owners. */
+  /** Merges the siblings of a key from the hints that are held for the given owners. */
   static Siblings joined(Key key, List<NodeId> owners, Function<HintId, Hint> hints) {
     Siblings known = Siblings.EMPTY;
     for (NodeId owner : owners) {
@@ -46,7 +46,7 @@ record HintLookup(RowStore store, TableId table) {
     return counts;
   }
 
-  /** Returns whether a hint for one of the targets has a live version of a bucket. */
+  /** Returns whether any hint for one of the targets holds a live value in the given bucket. */
   static boolean hasLive(String bucket, Collection<NodeId> targets, HintRows rows, long nowMillis) {
     HintRows.Visitor untilLive = (id, hint, bytes) -> !hint.siblings().hasLive(nowMillis);
     return targets.stream()

@@ -12,20 +12,24 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/** Iterates over hints and skips damaged rows. Used by one thread. */
+/** Iterates over the hints in a table, skipping damaged rows. Not thread-safe. */
 final class HintRows {
-  /** Visitor of rows. */
+  /** Receives each readable hint of a scan. */
   interface Visitor {
     /**
-     * @param bytes size of the row's value
-     * @return whether to continue
+     * Processes one hint, and returns whether the scan should continue.
+     *
+     * @param bytes the size of the encoded hint
      */
     boolean visit(HintId id, Hint hint, int bytes);
   }
 
   private static final int MAX_REPORTED = 1000;
 
-  /** Longest prefix, in bytes, by which a readable row is sought; a longer one skips fewer rows. */
+  /**
+   * The maximum length, in bytes, of the row names that are probed to get past a damaged block.
+   * Longer names skip fewer intact rows.
+   */
   private static final int MAX_DEPTH = 96;
 
   private final RowStore store;
@@ -34,8 +38,10 @@ final class HintRows {
   private final Set<String> reported = new HashSet<>();
 
   /**
-   * @param table the table in use
-   * @param onUnreadable called once for each place that cannot be read
+   * Creates a reader.
+   *
+   * @param table supplies the table that is currently in use
+   * @param onUnreadable called once for each row or block that cannot be read
    */
   HintRows(RowStore store, Supplier<TableId> table, Consumer<String> onUnreadable) {
     this.store = store;
@@ -43,16 +49,17 @@ final class HintRows {
     this.onUnreadable = onUnreadable;
   }
 
-  /** Returns the number of places that could not be read so far. */
+  /** Returns the number of unreadable rows and blocks found so far. */
   int damagedPlaces() {
     return reported.size();
   }
 
   /**
-   * Visits rows until the visitor has enough.
+   * Passes hints to the visitor in row order, until the visitor returns false or the rows are
+   * exhausted.
    *
-   * @param end exclusive end; null for all rows
-   * @return the last visited row; null if the end was reached
+   * @param end the exclusive upper bound, or null to scan to the end of the table
+   * @return the row at which the visitor stopped, or null if the rows were exhausted
    */
   byte[] walk(byte[] from, byte[] end, Visitor visitor) {
     byte[] at = from;
@@ -82,7 +89,7 @@ final class HintRows {
     } catch (MalformedException | IllegalArgumentException e) {
       report(id == null ? "row " + HexFormat.of().formatHex(row) : id.toString(), e);
     } catch (IndexOutOfBoundsException | NegativeArraySizeException e) {
-      report("row " + HexFormat.of().formatHex(row), e); // malformed row name
+      report("row " + HexFormat.of().formatHex(row), e); // The row name itself is malformed.
     }
     return true;
   }
@@ -92,13 +99,13 @@ final class HintRows {
   }
 
   /**
-   * Finds the least row name after {@code at} from which reading is possible, byte by byte. Rows in
-   * between are skipped.
+   * Skips a damaged block: finds the smallest row name after {@code at} from which a scan succeeds,
+   * with a binary search for each byte of the name.
    *
-   * @return null if nothing is left before {@code end}
+   * @return that name, or null if nothing readable remains before {@code end}
    */
   private byte[] nextReadable(byte[] at, byte[] end) {
-    byte[] below = new byte[0]; // prefix of the wanted name, or the greatest one before it
+    byte[] below = new byte[0]; // The longest prefix found so far from which a scan still fails.
     byte[] best = null;
     int depth = Math.min(MAX_DEPTH, at.length + 16);
     for (int i = 0; i < depth; i++) {
@@ -113,7 +120,8 @@ final class HintRows {
   }
 
   /**
-   * Returns the least byte that, appended to {@code below}, makes a readable name; 256 for none.
+   * Returns the smallest byte that, appended to {@code below}, gives a row name from which a scan
+   * succeeds, or 256 if there is none.
    */
   private int leastReadable(byte[] below, byte[] at, byte[] end) {
     int low = 0;
@@ -140,7 +148,7 @@ final class HintRows {
       scan.next();
       return true;
     } catch (CorruptionException e) {
-      return false; // reported when it was met
+      return false; // The caller has already reported this damage.
     }
   }
 

@@ -10,9 +10,9 @@ import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
 /**
- * Settings and collaborators of a node's hint store.
+ * Settings and dependencies of a node's hint store.
  *
- * @param throttling current speed of delivery
+ * @param throttling supplies the current limits on delivery speed
  */
 public record HintSetup(
     LocalDisk disk,
@@ -26,9 +26,12 @@ public record HintSetup(
     HintStatistics statistics) {
 
   /**
-   * @param ofKey for the siblings in one hint
-   * @param maxBytes of all hints
-   * @param maxAge age past which a hint is dropped if enough owners have the version
+   * Limits on the size and age of hints.
+   *
+   * @param ofKey the limits for the siblings in one hint
+   * @param maxBytes the maximum total size of all hints
+   * @param maxAge the age after which a hint is dropped, provided that enough owners have its
+   *     versions
    */
   public record Limits(SiblingLimits ofKey, long maxBytes, Duration maxAge) {}
 

@@ -7,7 +7,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAdder;
 
-/** Counters of a node's hints. Written by its hint store, read by any thread. */
+/** Counters for a node's hints. The hint store updates them, and any thread may read them. */
 public final class HintStatistics {
   private final LongAdder stored = new LongAdder();
   private final LongAdder refused = new LongAdder();
@@ -24,13 +24,16 @@ public final class HintStatistics {
     hasReplayed = true;
   }
 
-  /** Whether a replay has succeeded since the node started. */
+  /**
+   * Returns whether the hint store has successfully replayed its journal since the node started.
+   */
   public boolean hasAllEvents() {
     return hasAllEvents;
   }
 
   /**
-   * Whether the store has been through its events since the node started, or has failed at that.
+   * Returns whether the hint store has finished a replay of its journal since the node started,
+   * successfully or not.
    */
   public boolean hasReplayed() {
     return hasReplayed;
@@ -62,7 +65,8 @@ public final class HintStatistics {
   }
 
   /**
-   * Returns the number of hints for each target that has any; null until those on disk are counted.
+   * Returns the number of hints for each target that has any, or null until the hints on disk have
+   * been counted at startup.
    */
   public Map<NodeId, Long> counts() {
     return counts;
@@ -73,7 +77,10 @@ public final class HintStatistics {
     return stored.sum();
   }
 
-  /** Returns the number of refused hints, as when the store or the disk is full. */
+  /**
+   * Returns the number of hints that were refused, for example because the hint store or the disk
+   * was full.
+   */
   public long refusedCount() {
     return refused.sum();
   }
@@ -84,17 +91,20 @@ public final class HintStatistics {
     return counts;
   }
 
-  /** Returns the size of all hints held. */
+  /** Returns the total size of the stored hints, in bytes. */
   public long bytes() {
     return bytes;
   }
 
-  /** Returns the number of hints dropped past their age, as enough owners had the version. */
+  /**
+   * Returns the number of hints that were dropped because they exceeded the maximum age and enough
+   * owners had their versions.
+   */
   public long expiredCount() {
     return expired.sum();
   }
 
-  /** Returns the number of places in the table that could not be read. */
+  /** Returns the number of unreadable rows and blocks found in the hint table. */
   public int damagedPlaces() {
     return damagedPlaces.get();
   }

@@ -51,17 +51,21 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * The hints that a node holds for unreachable owners. Dynamo, SOSP 2007, section 4.6.
+ * The event-sourced actor that stores the hints that a node holds for unreachable owners. Dynamo,
+ * SOSP 2007, section 4.6.
  *
  * <p>The actor works like {@link aitta.server.eventual.replica.RangeReplica}. Commands add to the
  * {@link PendingHints}, {@link Flush} persists them together, and the event handler derives one row
  * for each target and key. All commands come from the parent, {@link HintedHandoff}, which reads
- * and delivers the hints. After a {@code Flush}, it sends nothing until it receives {@link Ready}.
+ * and delivers the hints. After a {@code Flush}, the parent sends nothing until it receives {@link
+ * Ready}.
  */
 public final class HintStore
     extends EventSourcedBehavior<HintStore.Command, HintStore.Event, HintStore.State> {
 
-  /** The first table of hints on a node. */
+  /**
+   * The id of a node's initial hint table. A table that replaces a damaged one gets the next id.
+   */
   public static final TableId TABLE = TableId.hints(0);
 
   // Commands
@@ -143,9 +147,9 @@ public final class HintStore
   }
 
   /**
-   * Deletes a hint, unless it has gained versions beyond those that other nodes have on disk.
+   * Deletes a hint, unless it contains versions that {@code acknowledged} does not cover.
    *
-   * @param isExpired whether the hint is deleted for its age, rather than after a delivery
+   * @param isExpired whether the hint is deleted because of its age, rather than after a delivery
    */
   record Delete(HintId id, Digest acknowledged, boolean isExpired) implements Command {}
 
@@ -161,7 +165,7 @@ public final class HintStore
 
   sealed interface Report extends HintedHandoff.Command {}
 
-  /** The store has started or finished a flush, and accepts commands. */
+  /** The store has recovered or has completed a flush, and is ready for more commands. */
   enum Ready implements Report {
     INSTANCE
   }
@@ -176,7 +180,7 @@ public final class HintStore
 
   public sealed interface Event {}
 
-  /** Hints were created or gained versions. Each is given in full. */
+  /** Hints were created or gained versions. The event contains each changed hint in full. */
   public record HintsStored(List<StoredHint> hints) implements Event {}
 
   /** Hints were delivered, or dropped because they were too old. */
@@ -205,7 +209,7 @@ public final class HintStore
   private final HintSetup setup;
   private final EventSourcedTable<State> rows;
   private final HintLookup lookup;
-  private PendingHints pending; // Each recovery creates it from scratch.
+  private PendingHints pending; // Recreated after each recovery.
 
   static Behavior<Command> create(TableId table, HintSetup setup, ActorRef<Report> parent) {
     return EventSourcedTable.supervise(
@@ -304,16 +308,20 @@ public final class HintStore
         .build();
   }
 
-  // Starting and failing
+  // Startup and failure handling
 
   private void onRecoveryCompleted() {
     rows.finishReplay(lastSequenceNumber(context));
-    setup.statistics().replayed(true); // Counting many hints takes long, and need not be awaited.
+    // Report this before the slow count below, which startup need not wait for.
+    setup.statistics().replayed(true);
     HintRows all =
         new HintRows(
             setup.disk().store(),
             rows::id,
-            place -> context.getLog().error("a hint cannot be read and is skipped: {}", place));
+            place ->
+                context
+                    .getLog()
+                    .error("Skipping an unreadable hint; check the disk for errors: {}", place));
     pending = new PendingHints(HintLookup.count(all), setup.disk().budget());
     if (setup.outdated().isCopied()) {
       dropOutdated(all);
@@ -323,7 +331,8 @@ public final class HintStore
   }
 
   /**
-   * Drops the hints of a copied directory that could undo a delete; see {@link HintSetup.Outdated}.
+   * Drops those hints in a copied data directory that are old enough to resurrect a deleted key;
+   * see {@link HintSetup.Outdated}.
    */
   private void dropOutdated(HintRows all) {
     long before = pending.hintCount();
@@ -340,14 +349,15 @@ public final class HintStore
       context
           .getLog()
           .warn(
-              "{} old hints are dropped: this data directory is a copy, and their versions may have been deleted since",
+              "Dropped {} old hints: this data directory is a copy, and delivering them could restore keys that were deleted after the copy was made",
               before - pending.hintCount());
     }
   }
 
   private void onRecoveryFailed(Throwable cause) {
     if (!Damage.isDamage(cause)) {
-      setup.statistics().replayed(false); // The node serves requests without hints meanwhile.
+      // The node serves requests without hints until a replay succeeds.
+      setup.statistics().replayed(false);
     }
     onFailure(cause);
   }
@@ -363,10 +373,14 @@ public final class HintStore
 
   // Handling commands
 
-  /** Runs a handler, or refuses the write if it is late, finds no room or cannot read the table. */
+  /**
+   * Runs a write's handler. Refuses the write instead if its deadline has passed, there is no space
+   * for it, the node is about to stop, or the table cannot be read.
+   */
   private Effect<Event, State> ifAdmitted(State state, Write write, Runnable handler) {
     long held = state.bytes() + pending.growth();
-    // A node that may stop has already checked that it has no hints left.
+    // A leaving node that is cleared to stop has already checked that it holds no hints, so it must
+    // not accept new ones.
     Reason refusal = setup.targets().mayStop() ? Reason.LEAVING : setup.disk().refusal();
     if (refusal == null && held >= setup.limits().maxBytes()) {
       refusal = Reason.OVERLOADED;
@@ -379,21 +393,29 @@ public final class HintStore
       try {
         handler.run();
       } catch (StorageException | MalformedException e) {
-        context.getLog().error("hints of key {}: {}", write.key(), e.getMessage());
+        context
+            .getLog()
+            .error(
+                "Cannot read the hints for key {}; check the disk for errors: {}",
+                write.key(),
+                e.getMessage());
         write.refuse(LocalDisk.reasonOf(e), e.getMessage());
       }
     }
     return Effect().none();
   }
 
-  /** Refuses a write, and logs the first, second, fourth, eighth refusal and so on. */
+  /**
+   * Refuses a write and counts the refusal. To limit log volume, only the 1st, 2nd, 4th, 8th and so
+   * on are logged.
+   */
   static void refuseAndCount(
       Write write, Reason reason, long heldBytes, HintStatistics statistics, Logger log) {
     statistics.refused();
     long count = statistics.refusedCount();
     if (Long.bitCount(count) == 1) {
       log.warn(
-          "{} hints refused so far, the last one because {}; {} bytes held",
+          "Refused {} hints so far (latest reason: {}; {} bytes of hints stored). Check free disk space and bring unreachable nodes back.",
           count,
           reason,
           heldBytes);
@@ -401,7 +423,9 @@ public final class HintStore
     write.refuse(
         reason,
         reason == Reason.OVERLOADED
-            ? "the hints of this node take " + heldBytes + " bytes"
+            ? "this node cannot accept more hints right now; it already stores "
+                + heldBytes
+                + " bytes of hints"
             : "hints");
   }
 
@@ -414,8 +438,8 @@ public final class HintStore
 
   private void onAssignVersion(AssignVersion command) {
     Key key = command.key();
-    // The clocks and the hints are read before the client is checked, so that a write whose client
-    // has given up cannot replace anything that was written afterwards.
+    // Read the clocks and the hints before checking that the client is still waiting, so that an
+    // abandoned write cannot replace anything that was written afterwards.
     long above = Math.max(command.replaced().timestamp(), setup.clock().hybrid());
     long now = setup.clock().millis();
     Siblings current = HintLookup.joined(key, command.owners(), this::newest);
@@ -450,7 +474,11 @@ public final class HintStore
       HintId id = new HintId(target, key);
       Hint current = newest(id);
       if (current != null && !setup.limits().ofKey().canJoin(current.siblings(), siblings)) {
-        send.accept(new PeerMessage.Refused(response.id(), Reason.TOO_LARGE, "hints of " + key));
+        send.accept(
+            new PeerMessage.Refused(
+                response.id(),
+                Reason.TOO_LARGE,
+                "the hint for " + key + " would exceed the size limit for siblings"));
         return;
       }
       pending.store(id, current, siblings, now);
@@ -466,7 +494,10 @@ public final class HintStore
         setup.statistics().expired();
       }
     } catch (StorageException | MalformedException e) {
-      context.getLog().error("hint {}: {}", command.id(), e.getMessage());
+      context
+          .getLog()
+          .error(
+              "Cannot delete hint {}; check the disk for errors: {}", command.id(), e.getMessage());
     }
     return Effect().none();
   }
@@ -518,7 +549,10 @@ public final class HintStore
     }
   }
 
-  /** Applies the events in an orphaned journal to a table of hints, without starting the actor. */
+  /**
+   * Applies the events in a journal that is no longer open for writing to a hint table, without
+   * starting the actor.
+   */
   public static void replay(ClosedJournal journal, TableId id, RowStore store)
       throws InterruptedException {
     EventSourcedTable<State> rows =

@@ -81,7 +81,10 @@ public final class HintStoreSerializer extends ManifestSerializer {
     return new Output(16).putByte(FORMAT).putVarint(state.bytes()).toBytes();
   }
 
-  /** Decodes the state from the note of a table's mark. An empty note is the empty state. */
+  /**
+   * Decodes the state that is stored with a table's last applied sequence number. An empty array
+   * yields the empty state.
+   */
   static State decodeState(byte[] note) {
     return note.length == 0
         ? State.EMPTY

@@ -8,8 +8,9 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
 /**
- * Tables of a node's hints: the one in use, and damaged ones before it. Readable hints move to the
- * table in use, then the damaged table is deleted. Used by one thread.
+ * Tracks a node's current hint table and the damaged tables that it has replaced. The readable
+ * hints of a damaged table are copied (salvaged) into the current one, and the damaged table is
+ * then deleted. Not thread-safe.
  */
 final class HintTables {
   private static final int MAX_HINTS = 256;
@@ -20,14 +21,16 @@ final class HintTables {
   private final Consumer<TableId> discard;
   private final List<TableId> damaged;
   private TableId inUse;
-  private byte[] after = new byte[0]; // last row read from the first damaged table
+  private byte[] after = new byte[0]; // The last row read from the oldest damaged table.
   private boolean isReadOut;
   private int count;
   private int bytes;
 
   /**
-   * @param tables all tables, in order; the last one is in use
-   * @param onUnreadable called once for each place that cannot be read
+   * Takes over the hint tables found on disk.
+   *
+   * @param tables all tables, oldest first; the last one is in use
+   * @param onUnreadable called once for each row or block that cannot be read
    * @param discard deletes a table that is no longer needed
    */
   HintTables(
@@ -46,27 +49,33 @@ final class HintTables {
     return inUse;
   }
 
-  /** Replaces the damaged table in use with an empty one. */
+  /** Marks the current table as damaged and switches to a new, empty one. */
   void replace() {
     damaged.add(inUse);
     inUse = inUse.next();
     restartSalvage();
   }
 
-  /** Starts reading the damaged table from its beginning, as moved hints may not be on disk. */
+  /**
+   * Restarts reading the damaged table from its first row, because the hints copied so far may not
+   * be durable.
+   */
   void restartSalvage() {
     after = new byte[0];
     isReadOut = false;
   }
 
-  /** Whether a damaged table may still have hints that the one in use lacks. */
+  /**
+   * Returns whether a damaged table may still hold hints that have not been copied to the current
+   * table.
+   */
   boolean isSalvaging() {
     return !damaged.isEmpty();
   }
 
   /**
-   * Reads the next few hints from a damaged table, or deletes that table once all are read. The
-   * hints of earlier calls must be committed.
+   * Passes the next batch of hints from a damaged table to {@code keep}, or deletes that table once
+   * it has been read completely. The caller must have committed the hints from earlier calls.
    */
   void salvage(BiConsumer<HintId, Hint> keep) {
     TableId table = damaged.get(0);

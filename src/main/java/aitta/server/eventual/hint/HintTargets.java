@@ -5,13 +5,16 @@ import aitta.core.model.NodeId;
 import aitta.core.ring.ReplicaSet;
 import java.util.List;
 
-/** What the hint store has to know of the ring. Safe for use by many threads. */
+/**
+ * The hint store's view of ring membership and reachability. Implementations must be thread-safe.
+ */
 public interface HintTargets {
   /** Returns the newest known replica set of a key's range. */
   ReplicaSet replicaSetOf(Key key);
 
   /**
-   * Returns reachable fallback nodes that can store hints for a key, best first; none that leaves.
+   * Returns the reachable fallback nodes that can store hints for a key, in order of preference.
+   * Nodes that are leaving the ring are excluded.
    */
   List<NodeId> hintHoldersOf(Key key);
 
@@ -19,9 +22,15 @@ public interface HintTargets {
 
   boolean isReachable(NodeId node);
 
-  /** Whether this node is leaving the ring: then other nodes take its hints. */
+  /**
+   * Returns whether this node is leaving the ring, in which case it hands its hints over to other
+   * nodes.
+   */
   boolean isLeaving();
 
-  /** Whether this node may stop at any moment: then it takes no more hints. */
+  /**
+   * Returns whether this node has finished leaving and may stop at any moment, in which case it
+   * accepts no more hints.
+   */
   boolean mayStop();
 }

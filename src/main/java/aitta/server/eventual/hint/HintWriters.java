@@ -6,15 +6,19 @@ import aitta.core.version.Siblings;
 import java.util.HashMap;
 import java.util.Map;
 
-/** Writer ids under which a fallback node assigns versions, one for each key. For one thread. */
+/**
+ * Tracks the writer id that a fallback node uses to create versions, with a separate id for each
+ * key. Not thread-safe.
+ */
 final class HintWriters {
   private final Map<Key, Dot> lastDots = new HashMap<>();
 
   /**
-   * Returns the writer id for a key's next version: the one in use while the hints here include all
-   * its dots, else {@code fresh}. Hints from an earlier epoch may lack some.
+   * Returns the writer id for a key's next version. The previous id is reused if the local hints
+   * include all of its dots; otherwise the result is {@code fresh}. Dots can be missing after a
+   * change of owners.
    *
-   * @param current joined siblings from the hints for the current owners
+   * @param current the key's merged siblings from the hints for the current owners
    */
   long of(Key key, Siblings current, long fresh) {
     Dot last = lastDots.get(key);
@@ -23,12 +27,12 @@ final class HintWriters {
         : fresh;
   }
 
-  /** Records that a dot is used, under an id from {@link #of}. */
+  /** Records the dot of a new version, whose writer id came from {@link #of}. */
   void assigned(Key key, Dot dot) {
     lastDots.put(key, dot);
   }
 
-  /** Forgets the id of a key, as one of its hints is deleted. */
+  /** Forgets a key's writer id. Must be called whenever one of the key's hints is deleted. */
   void forget(Key key) {
     lastDots.remove(key);
   }

@@ -39,13 +39,13 @@ import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 
 /**
  * The parent of the {@link HintStore}, and the actor to which the rest of the node sends messages
- * about hints. It does what must not wait for the journal:
+ * about hints. It handles the work that must not wait for the journal:
  *
  * <ul>
- *   <li>It delivers hints when their targets are reachable again, and expires old ones.
+ *   <li>It delivers hints when their targets are reachable again, and expires old hints.
  *   <li>It serves lookups from the committed rows.
  *   <li>It queues commands while the store persists, and then passes them on together with one
- *       flush. It refuses writes at once if the store is starting or the queue is full.
+ *       flush. It refuses writes immediately if the store is starting or the queue is full.
  *   <li>It replaces a damaged table, which needs a child with a new persistence id.
  * </ul>
  *
@@ -72,7 +72,10 @@ public final class HintedHandoff extends AbstractBehavior<HintedHandoff.Command>
       PeerMessage.Question question, long deadlineNanos, ActorRef<Reply> replyTo)
       implements Command {}
 
-  /** Asks whether hints have live versions of a bucket. The response is true if that is unknown. */
+  /**
+   * Asks whether any hint holds a live value in a bucket. The response is also true if the store
+   * cannot determine that.
+   */
   public record FindLive(String bucket, ActorRef<Boolean> replyTo) implements Command {}
 
   record DeliveryReplied(NodeId target, Reply reply) implements Command {}
@@ -87,12 +90,12 @@ public final class HintedHandoff extends AbstractBehavior<HintedHandoff.Command>
     SALVAGE
   }
 
-  /** What the child is doing. */
+  /** The lifecycle phase of the child {@link HintStore}. */
   private enum Phase {
     STARTING,
     IDLE,
     FLUSHING,
-    /** The child is stopping, and another one will follow. */
+    /** The child actor is stopping and will be replaced by a new one. */
     REPLACING
   }
 
@@ -107,7 +110,8 @@ public final class HintedHandoff extends AbstractBehavior<HintedHandoff.Command>
   private final HintDeliveries deliveries;
   private final HintExpiry expiry;
   private final CommandQueue<HintStore.Command> queue;
-  private final Set<NodeId> targets = new HashSet<>(); // All for which the table may have hints.
+  // All nodes for which the table may have hints.
+  private final Set<NodeId> targets = new HashSet<>();
   private List<HintStore.Command> flushing = List.of();
   private ActorRef<HintStore.Command> store;
   private HintLookup lookup;
@@ -116,7 +120,10 @@ public final class HintedHandoff extends AbstractBehavior<HintedHandoff.Command>
   private boolean isSalvageDue;
 
   /**
-   * @param tables the tables of hints, oldest first; the last one is in use, the others are damaged
+   * Creates the behavior.
+   *
+   * @param tables supplies the hint tables, oldest first; the last one is in use, and the others
+   *     are damaged
    */
   public static Behavior<Command> create(HintSetup setup, Supplier<List<TableId>> tables) {
     return Behaviors.setup(
@@ -143,7 +150,10 @@ public final class HintedHandoff extends AbstractBehavior<HintedHandoff.Command>
     this.timers = timers;
     this.setup = setup;
     Consumer<String> onUnreadable =
-        place -> context.getLog().error("a hint cannot be read and is skipped: {}", place);
+        place ->
+            context
+                .getLog()
+                .error("Skipping an unreadable hint; check the disk for errors: {}", place);
     tables = new HintTables(setup.disk().store(), found, onUnreadable, setup.disk().discard());
     rows = new HintRows(setup.disk().store(), tables::inUse, onUnreadable);
     deliveries =
@@ -208,7 +218,9 @@ public final class HintedHandoff extends AbstractBehavior<HintedHandoff.Command>
       }
       return heldHints((RangeMessage.HintsAbout) request);
     } catch (StorageException | MalformedException e) {
-      getContext().getLog().error("cannot look up hints: {}", e.getMessage());
+      getContext()
+          .getLog()
+          .error("Cannot look up hints; check the disk for errors: {}", e.getMessage());
       return new PeerMessage.Refused(request.id(), LocalDisk.reasonOf(e), e.getMessage());
     }
   }
@@ -238,7 +250,12 @@ public final class HintedHandoff extends AbstractBehavior<HintedHandoff.Command>
           !hasAllHints()
               || HintLookup.hasLive(request.bucket(), targets, rows, setup.clock().millis());
     } catch (StorageException e) {
-      getContext().getLog().error("hints of bucket {}: {}", request.bucket(), e.getMessage());
+      getContext()
+          .getLog()
+          .error(
+              "Cannot read the hints for bucket {}; check the disk for errors: {}",
+              request.bucket(),
+              e.getMessage());
     }
     request.replyTo().tell(mayHaveLive);
     return this;
@@ -262,7 +279,10 @@ public final class HintedHandoff extends AbstractBehavior<HintedHandoff.Command>
     return this;
   }
 
-  /** Deletes a hint if the store can take the command. Otherwise the hint is delivered again. */
+  /**
+   * Asks the store to delete a hint. If the store is unavailable or the queue is full, the hint is
+   * kept and delivered again later.
+   */
   private void delete(HintId id, Siblings acknowledged, boolean isExpired) {
     if (isServing() && !queue.isFull()) {
       submit(new HintStore.Delete(id, acknowledged.digest(), isExpired), 0);
@@ -309,7 +329,11 @@ public final class HintedHandoff extends AbstractBehavior<HintedHandoff.Command>
       try {
         expiry.advance();
       } catch (StorageException | MalformedException e) {
-        getContext().getLog().error("hints past their age: {}", e.getMessage());
+        getContext()
+            .getLog()
+            .error(
+                "Cannot scan for hints that exceed the maximum age; check the disk for errors: {}",
+                e.getMessage());
       }
       setup.statistics().damaged(rows.damagedPlaces());
     }
@@ -353,7 +377,7 @@ public final class HintedHandoff extends AbstractBehavior<HintedHandoff.Command>
     return this;
   }
 
-  // The life cycle of the store
+  // Store lifecycle
 
   private boolean isServing() {
     return phase == Phase.IDLE || phase == Phase.FLUSHING;
@@ -376,7 +400,8 @@ public final class HintedHandoff extends AbstractBehavior<HintedHandoff.Command>
   private Behavior<Command> onRestarting(HintStore.Restarting report) {
     refuseQueued(write -> true, Reason.DISK);
     phase = Phase.STARTING;
-    // After a timeout, the journal may still send events, which must not reach the next replay.
+    // After a replay timeout, the journal may still deliver events. Use a new actor, so that they
+    // cannot reach the next replay.
     return report.hasReplayTimedOut() ? replaceStore() : this;
   }
 
@@ -384,7 +409,7 @@ public final class HintedHandoff extends AbstractBehavior<HintedHandoff.Command>
     getContext()
         .getLog()
         .error(
-            "the table of hints {} is damaged; readable hints move to a new one: {}",
+            "Hint table {} is damaged; copying its readable hints to a new table. Check the disk for errors: {}",
             tables.inUse(),
             report.why());
     isDamaged = true;
@@ -401,7 +426,7 @@ public final class HintedHandoff extends AbstractBehavior<HintedHandoff.Command>
   private Behavior<Command> onTerminated(Terminated signal) {
     if (phase != Phase.REPLACING) {
       Throwable bug = signal instanceof ChildFailed failed ? failed.getCause() : null;
-      throw new IllegalStateException("the hint store has stopped", bug);
+      throw new IllegalStateException("the hint store stopped unexpectedly", bug);
     }
     if (isDamaged) {
       isDamaged = false;
@@ -418,7 +443,7 @@ public final class HintedHandoff extends AbstractBehavior<HintedHandoff.Command>
     return this;
   }
 
-  // Salvage
+  // Salvaging hints from a damaged table
 
   private Behavior<Command> onSalvageDue() {
     isSalvageDue = tables.isSalvaging();
@@ -426,7 +451,10 @@ public final class HintedHandoff extends AbstractBehavior<HintedHandoff.Command>
     return this;
   }
 
-  /** Reads the next hints of a damaged table. Those of the previous step are durable by now. */
+  /**
+   * Returns the next flush command, with the next batch of hints read from the damaged table. The
+   * previous batch is durable by now.
+   */
   private HintStore.Command nextSalvageStep() {
     isSalvageDue = false;
     timers.startSingleTimer(Timer.SALVAGE, SALVAGE_PAUSE);
@@ -436,14 +464,18 @@ public final class HintedHandoff extends AbstractBehavior<HintedHandoff.Command>
         tables.salvage((id, hint) -> hints.add(new HintStore.StoredHint(id, hint)));
       }
     } catch (StorageException | MalformedException e) {
-      getContext().getLog().error("hints in a damaged table: {}", e.getMessage());
+      getContext()
+          .getLog()
+          .error(
+              "Cannot copy hints from a damaged table; check the disk for errors: {}",
+              e.getMessage());
     }
     int found = hints.size();
     if (hints.removeIf(old -> setup.outdated().includes(old.hint()))) {
       getContext()
           .getLog()
           .warn(
-              "{} old hints are dropped: their table was damaged after they may have been delivered, and their versions may have been deleted since",
+              "Dropped {} old hints from a damaged table: they may already have been delivered, and delivering them again could restore deleted keys",
               found - hints.size());
     }
     return new HintStore.SalvageAndFlush(List.copyOf(hints));

@@ -19,9 +19,10 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The changes that the {@link HintStore} has accepted since its last flush, and the responses that
- * wait until they are durable. It also counts all hints, pending or not. Only that actor uses this
- * object, and each of its starts has its own.
+ * Holds the changes that the {@link HintStore} has accepted since its last flush, and the responses
+ * to send once those changes are durable. It also counts all hints, pending or committed.
+ *
+ * <p>Not thread-safe. The store creates a new instance each time it starts.
  */
 final class PendingHints {
   /** The size at which a batch is split into several atomic writes. One hint may be larger. */
@@ -30,8 +31,10 @@ final class PendingHints {
   private record Response(Reply reply, Consumer<Reply> send) {}
 
   /**
-   * @param hint {@link Hint#DELETED} for a deletion
-   * @param growth by how many bytes the change increases the size of all hints
+   * A pending change to one hint.
+   *
+   * @param hint the new hint, or {@link Hint#DELETED} for a deletion
+   * @param growth the resulting change in the total size of all hints, in bytes
    */
   private record Change(Hint hint, long growth) {}
 
@@ -44,8 +47,10 @@ final class PendingHints {
   private long chargedBytes;
 
   /**
-   * @param stored the number of hints in the table for each target
-   * @param budget is charged for the hints until they are durable
+   * Creates an empty batch.
+   *
+   * @param stored the number of committed hints for each target
+   * @param budget is charged with the size of the pending hints until they are durable
    */
   PendingHints(Map<NodeId, Long> stored, ByteBudget budget) {
     this.counts = new HashMap<>(stored);
@@ -77,10 +82,11 @@ final class PendingHints {
   }
 
   /**
-   * Deletes a hint whose siblings were acknowledged, unless it has grown since. Suppose A sends C a
-   * hint with b1, and b2 is then merged into it. C acknowledges b1, and the hint stays.
+   * Deletes a hint whose siblings were acknowledged, unless it has gained versions since. Suppose A
+   * sends C a hint with version v1, and v2 is then merged into the hint. When C acknowledges v1,
+   * the hint is kept.
    *
-   * @return false if the hint stays or was already deleted
+   * @return false if the hint is kept or was already deleted
    */
   boolean delete(HintId id, @Nullable Hint current, Digest acknowledged) {
     if (current == null
@@ -149,7 +155,10 @@ final class PendingHints {
     release().forEach(response -> response.send().accept(response.reply()));
   }
 
-  /** Refuses the requests that wait. Whether their hints are in the journal is unknown. */
+  /**
+   * Refuses all requests that are waiting for the flush. Whether their hints reached the journal is
+   * unknown.
+   */
   void fail() {
     for (Response response : release()) {
       String detail = "the journal or the table of hints has failed";
@@ -179,7 +188,8 @@ final class PendingHints {
   }
 
   /**
-   * Returns by how many bytes the changes that are not yet events increase the size of all hints.
+   * Returns the net change, in bytes, that the pending changes will make to the total size of all
+   * hints.
    */
   long growth() {
     return growth;

@@ -8,7 +8,7 @@ import aitta.core.ring.Route;
 import aitta.server.cluster.handoff.Decommission;
 import java.util.List;
 
-/** Answers the hint store from this node's ring. */
+/** Implements {@link HintTargets} with this node's current view of the ring. */
 public class RingTargets implements HintTargets {
   private final Owners owners;
   private final Route.Routes routes;

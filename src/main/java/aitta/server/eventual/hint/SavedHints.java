@@ -13,7 +13,7 @@ import java.util.function.BiConsumer;
 
 /** Reads hints from a checkpoint. */
 public final class SavedHints {
-  /** Visitor of hints. */
+  /** Receives the key and siblings of each hint. */
   public interface Visitor<E extends Exception> {
     void visit(Key key, Siblings siblings) throws E;
   }
@@ -72,7 +72,10 @@ public final class SavedHints {
     }
   }
 
-  /** Whether a table has hints. A node has several while a damaged one is read. */
+  /**
+   * Returns whether a table is a hint table. A node has several of them while it salvages a damaged
+   * one.
+   */
   public static boolean isOfHints(TableId table) {
     return table.kind() == TableId.HINTS;
   }

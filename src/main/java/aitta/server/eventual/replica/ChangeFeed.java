@@ -24,12 +24,17 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Serves change feeds from a replica's index of changes, and maintains the {@link KnownPlaces} by
- * which the replica resumes a cursor of another owner or of an earlier start. Only the {@link
- * RangeReplica} uses this object, and each of its starts has its own.
+ * Serves change feeds from a replica's change index. This class also maintains the {@link
+ * KnownPlaces}, which let the replica resume a cursor that was issued by another owner or before a
+ * restart.
+ *
+ * <p>Not thread-safe. The {@link RangeReplica} creates a new instance each time it starts.
  */
 final class ChangeFeed {
-  /** The most index entries that one response examines, because other requests wait meanwhile. */
+  /**
+   * The maximum number of index entries scanned for one response. The scan blocks the replica's
+   * other requests.
+   */
   private static final int MAX_EXAMINED = 512;
 
   private static final long COMPARISON_INTERVAL_NANOS = 1_000_000_000;
@@ -41,13 +46,15 @@ final class ChangeFeed {
   private final int range;
   private final long start;
   private KnownPlaces places;
-  private long next; // The number of the next change.
+  private long next; // The number that the next change will get.
   private boolean isStartDurable;
-  private boolean isCompared; // With a caught-up owner, since this start.
+  private boolean isCompared; // True after a Merkle tree comparison with a caught-up owner.
   private long comparisonRequestedNanos = Long.MIN_VALUE;
 
   /**
-   * @param origin how the table came to be, or null if it already has events
+   * Creates the feed state for a replica that has just started.
+   *
+   * @param origin how the table was created, or null if the table already has events
    */
   ChangeFeed(
       ReplicaSetup setup,
@@ -65,24 +72,29 @@ final class ChangeFeed {
     this.places = table.places().started(start, next);
     if (origin == null) {
       if (setup.directory().isCopied().getAsBoolean()) {
-        missedDeletes(); // The copy may be older than what readers have received.
+        // A copied data directory may be older than what feed readers have already received.
+        missedDeletes();
       }
     } else if (origin.fresh()) {
-      isCompared = true; // A replica that was created with its range has missed nothing.
+      // A replica that was created together with its range cannot have missed a write.
+      isCompared = true;
     } else if (origin.collections() > 0) {
       missedDeletes();
     }
   }
 
-  /** Returns the places that the next flush has to persist, if they have changed. */
+  /**
+   * Returns the feed positions that the next flush must persist, or empty if they are unchanged.
+   */
   Optional<KnownPlaces> unsavedPlaces() {
     return places == table.places() ? Optional.empty() : Optional.of(places);
   }
 
   /**
-   * Advances the feed after a commit. The end of the index moves only with changed keys, so that
-   * cursors and matches stay valid while nothing happens. It also moves past forgotten deletes, or
-   * even a cursor at the end would count as expired.
+   * Advances the feed after a commit. The end position moves only if keys have changed, so that
+   * cursors and recorded matches stay valid while the range is idle. The end position also moves
+   * past garbage-collected deletes, because otherwise even an up-to-date cursor would count as
+   * expired.
    */
   void committed(boolean hasChangedKeys) {
     places = table.places();
@@ -98,11 +110,11 @@ final class ChangeFeed {
   }
 
   /**
-   * Records a match, by which a cursor moves from one owner to another. Suppose an exchange shows
-   * that A at its change 40 has everything that B had at its change 70. A reader whose cursor is at
-   * 70 of B can then resume at 40 of A.
+   * Records a pair of equivalent feed positions, which lets a cursor fail over from another owner
+   * to this replica. Suppose anti-entropy shows that A at its change 40 has everything that B had
+   * at its change 70. A reader whose cursor is at 70 of B can then resume at 40 of A.
    *
-   * @param own ignored if it belongs to an earlier start of this replica
+   * @param own this replica's position; the match is ignored if that position predates a restart
    * @param isPeerCaughtUp if false, the peer may lack the same changes as this replica
    */
   void matched(Place peer, Place own, boolean isPeerCaughtUp) {
@@ -115,17 +127,25 @@ final class ChangeFeed {
     }
   }
 
-  /** Expires all earlier cursors, because keys may have disappeared without a tombstone here. */
+  /**
+   * Expires all existing cursors. Called when keys may have been deleted without leaving a
+   * tombstone on this replica, so that the feed cannot report those deletes.
+   */
   void missedDeletes() {
     places = places.forgotten(next);
   }
 
-  /** Returns a page of changes, or a refusal unless the replica is known to lack none of them. */
+  /**
+   * Returns a page of changes. Returns a refusal instead if this replica might be missing changes.
+   */
   Reply changes(RangeMessage.FetchChanges fetch, boolean isCaughtUp) {
-    // This check comes first, because after any other refusal the feed continues at another owner.
+    // The rollback check comes first, because any other refusal makes the feed fail over to another
+    // owner, which would hide the rollback.
     if (fetch.after().isFrom(setup.self()) && isRolledBack(fetch.after())) {
       return new PeerMessage.Refused(
-          fetch.id(), Reason.ROLLED_BACK, "range " + range + " is older than the cursor");
+          fetch.id(),
+          Reason.ROLLED_BACK,
+          "range " + range + " was rolled back to a state older than the cursor");
     }
     Reply refusal = epoch.refusal(fetch.id(), fetch.epoch());
     if (refusal != null) {
@@ -136,16 +156,18 @@ final class ChangeFeed {
       return page(fetch);
     }
     if (isOnlyOwner) {
-      pending.markChanged(); // This makes the start durable.
+      pending.markChanged(); // Force a flush, so that the record of this restart becomes durable.
     } else if (!isCompared) {
       requestComparison();
     }
-    return epoch.notCaughtUp(fetch.id(), "been compared with another one since it was started");
+    return epoch.notCaughtUp(
+        fetch.id(), "been compared with another owner's replica since it started");
   }
 
   /**
-   * Returns whether the table was rolled back to before a position that this node has issued. A
-   * table in its first start replaces a lost one instead, and gets its data from the other owners.
+   * Returns whether the table was rolled back to before a cursor position that this node has
+   * issued. A table that has never been restarted does not count as rolled back: it replaces a lost
+   * table and gets its data from the other owners.
    */
   private boolean isRolledBack(Place own) {
     return places.hasRestarted() && !places.contains(own, next);
@@ -166,7 +188,9 @@ final class ChangeFeed {
       return new PeerMessage.Refused(
           fetch.id(),
           Reason.FORGOTTEN,
-          "deletes in range " + range + " are forgotten that were not told yet");
+          "the cursor has expired: range "
+              + range
+              + " has garbage-collected deletes that the feed had not yet delivered");
     }
     List<Changed> changes = new ArrayList<>();
     if (from.number() >= next) {

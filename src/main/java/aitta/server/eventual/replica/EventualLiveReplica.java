@@ -15,11 +15,14 @@ import java.io.IOException;
 import java.util.List;
 
 /**
- * Replica of eventual buckets in the store of a running node. Its table is read while the replica
- * goes on.
+ * Reads a replica of eventual buckets for a backup, directly from the store of a running node. The
+ * replica keeps serving requests meanwhile.
  */
 public final class EventualLiveReplica implements LiveReplica {
-  /** Most changed keys that are looked up one by one; more are read with all others. */
+  /**
+   * The maximum number of changed keys to look up individually. Above this limit, the whole table
+   * is scanned.
+   */
   private static final int MAX_NAMES = 50_000;
 
   private final TableRows store;
@@ -35,10 +38,11 @@ public final class EventualLiveReplica implements LiveReplica {
   }
 
   /**
-   * Opens a replica.
+   * Opens a replica's table for a backup.
    *
-   * @param saved what is saved of its range; null for nothing
-   * @return null if it has not changed since
+   * @param saved the position up to which the range is already backed up, or null if it has no
+   *     backup
+   * @return null if the replica has not changed since {@code saved}
    */
   public static EventualLiveReplica open(
       TableRows store, TableId table, TableMark mark, SavedPlace saved) {

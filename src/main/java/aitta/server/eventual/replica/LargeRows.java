@@ -7,25 +7,25 @@ import aitta.server.cluster.peer.message.PeerMessage;
 import java.util.Map;
 
 /**
- * Sizes of the large keys that were read last. A read with a lower limit of bytes is answered from
- * here, as the size of a row is otherwise known only after reading all of it. For one thread.
+ * Remembers the sizes of recently read large keys. A read whose byte limit is below that size can
+ * then be refused without loading the row. Not thread-safe.
  */
 final class LargeRows {
   private static final int MAX_KEYS = 64;
 
-  /** Bytes below which a row is read in no time. */
+  /** The size in bytes above which a row is tracked. Smaller rows are cheap to read. */
   private static final long LARGE = 1 << 20;
 
   private final Map<Key, Long> sizes = BoundedMap.ofLastUsed(MAX_KEYS);
 
-  /** Whether the key was larger than the read's limit when it was read last. */
+  /** Returns whether the key, when last read, was larger than this request's byte limit. */
   boolean isTooLargeFor(PeerMessage.Fetch fetch) {
     return fetch.maxBytes() > 0
         && !sizes.isEmpty()
         && sizes.getOrDefault(fetch.key(), 0L) > fetch.maxBytes();
   }
 
-  /** Records the size of what was read. */
+  /** Records the size of a key's siblings after they were read from the table. */
   void read(Key key, Siblings found) {
     long size = found.valueBytes();
     if (size > LARGE) {

@@ -9,14 +9,15 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
- * The node's disk, as replicas and the hint store write to it. Safe for use by many threads.
+ * Gives replicas and the hint store access to the node's storage, and decides whether it can accept
+ * writes. This class is thread-safe.
  *
- * @param budget for writes that wait for the disk
- * @param discard deletes a table that is no longer needed, and its events
+ * @param budget limits the total size of the writes that are not yet durable
+ * @param discard deletes a table that is no longer needed, together with its journal events
  */
 public record LocalDisk(
     RowStore store, ByteBudget budget, BooleanSupplier isFull, Consumer<TableId> discard) {
-  /** Returns why it takes no write now; null if it does. */
+  /** Returns the reason why writes must be refused right now, or null if they are accepted. */
   public Reason refusal() {
     if (isFull.getAsBoolean()) {
       return Reason.DISK;
@@ -24,7 +25,7 @@ public record LocalDisk(
     return budget.isExhausted() ? Reason.OVERLOADED : null;
   }
 
-  /** Returns the reason with which to refuse a request that has failed to read a table. */
+  /** Maps a failure to read a table to the reason that is given in the refusal. */
   public static Reason reasonOf(RuntimeException failure) {
     return Damage.isDamage(failure) ? Reason.DAMAGED : Reason.DISK;
   }

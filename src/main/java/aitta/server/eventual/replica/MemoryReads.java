@@ -6,15 +6,17 @@ import aitta.server.eventual.replica.table.RowCache;
 import aitta.server.support.clock.NodeClock;
 
 /**
- * Answers reads from memory, on the caller's thread. A message to the {@link ReplicaGuardian} and
- * back costs more than the read itself, and its thread may be waiting for the disk.
+ * Serves reads from the row cache on the caller's thread. A round trip to the {@link
+ * ReplicaGuardian} costs more than the read itself, and that actor may be blocked on the disk.
  *
- * <p>Replies equal those of the actor: {@link RowCache} serves only caught-up replicas, under their
- * current epoch, and has each write before it is acknowledged. All other reads go to the actor.
- * Safe for use by many threads.
+ * <p>The responses are the same as the actor's: {@link RowCache} serves only caught-up replicas,
+ * under their current epoch, and holds each write before the write is acknowledged. All other reads
+ * go to the actor. This class is thread-safe.
  */
 public record MemoryReads(RowCache cache, NodeClock clock) {
-  /** Returns the reply; null if the replica's actor has to be asked. */
+  /**
+   * Returns the response from the cache, or null if the request must be sent to the replica actor.
+   */
   public PeerMessage.Reply to(int range, ReplicaGuardian.PeerRequest message) {
     if (!(message.question() instanceof PeerMessage.OfReplica question)
         || message.deadlineNanos() - clock.nanos() < 0) {

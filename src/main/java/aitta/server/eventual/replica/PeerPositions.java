@@ -9,17 +9,22 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Latest known event numbers of other owners' replicas, by range. With these a node can tell a
- * replica that has lost writes: if A has acknowledged event 90 to B, and restarts with 80, then B
- * denies its verification. Replicas write them with their events, at once for a new incarnation;
- * the node also saves all of them. Safe for use by many threads.
+ * Tracks, for each range, the highest event sequence number that each other owner has reported. The
+ * numbers reveal a replica that has lost writes: if A has acknowledged event 90 to B and then
+ * restarts with only 80 events, B refuses to verify A.
+ *
+ * <p>Each replica persists the positions with its next event, or immediately if a peer has a new
+ * incarnation. {@link PeerPositionsFile} also saves them for all ranges. This class is thread-safe.
  */
 public final class PeerPositions {
   private final Map<Integer, Map<NodeId, PeerPosition>> byRange = new ConcurrentHashMap<>();
 
   /**
-   * @param incarnation 0 if the peer did not say
-   * @return whether the incarnation is new
+   * Records the sequence number that a peer has reported for its replica of a range.
+   *
+   * @param incarnation the random id of the peer's replica, or 0 if unknown, in which case nothing
+   *     is recorded
+   * @return whether the incarnation differs from the one recorded before
    */
   public boolean record(int range, NodeId peer, long incarnation, long seqNr) {
     if (incarnation == 0 || peer == null) {
@@ -35,7 +40,10 @@ public final class PeerPositions {
     return isNew;
   }
 
-  /** Returns the later position: two threads may report the same incarnation at once. */
+  /**
+   * Merges a newly reported position into the known one. Within one incarnation, the higher
+   * sequence number wins, because two threads may report concurrently.
+   */
   private static PeerPosition after(PeerPosition one, PeerPosition now) {
     return one.incarnation() == now.incarnation()
         ? new PeerPosition(
@@ -49,7 +57,7 @@ public final class PeerPositions {
     return peers == null ? Map.of() : Map.copyOf(peers);
   }
 
-  /** Returns the known position of {@code peer}; null for none. */
+  /** Returns the last known position of {@code peer} in a range, or null if there is none. */
   public PeerPosition of(int range, NodeId peer) {
     return byRange.getOrDefault(range, Map.of()).get(peer);
   }
@@ -66,7 +74,8 @@ public final class PeerPositions {
       return one.incarnationCount() > other.incarnationCount() ? one : other;
     }
     if (one.incarnation() != other.incarnation()) {
-      return new PeerPosition(0, 0, one.incarnationCount()); // unknown order: confirms neither
+      // It is unknown which incarnation is newer, so return a position that confirms neither.
+      return new PeerPosition(0, 0, one.incarnationCount());
     }
     return one.seqNr() > other.seqNr() ? one : other;
   }
@@ -93,12 +102,13 @@ public final class PeerPositions {
   }
 
   /**
-   * Latest known position of another owner's replica.
+   * The latest known position of another owner's replica in its event journal.
    *
-   * @param incarnation of that replica
-   * @param seqNr number of the last event that it reported to be on disk
-   * @param incarnationCount how many incarnations of it this node had seen by then; orders
-   *     positions of different incarnations, which are random numbers
+   * @param incarnation the replica's random id, which changes whenever the replica may have lost
+   *     data
+   * @param seqNr the sequence number of the last event that the replica reported as durable
+   * @param incarnationCount how many incarnations of that replica this node has seen; used to order
+   *     incarnations, whose ids are random
    */
   public record PeerPosition(long incarnation, long seqNr, long incarnationCount) {}
 }

@@ -8,8 +8,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Stores the known positions of other owners' replicas. Each replica also writes them with its next
- * event, but a range without writes may never have one. Safe for use by many threads.
+ * Saves the {@link PeerPositions} of all ranges to a file. Each replica also persists them with its
+ * next event, but a range without writes may never have another event. This class is thread-safe.
  */
 public final class PeerPositionsFile {
   private static final Logger LOG = LoggerFactory.getLogger(PeerPositionsFile.class);
@@ -17,20 +17,22 @@ public final class PeerPositionsFile {
   private final DataDirectory directory;
   private final PeerPositions positions;
   private byte[] stored = new byte[0];
-  private boolean isFailing; // the log says so already
+  private boolean isFailing; // Prevents logging the same failure repeatedly.
 
-  /** Reads the positions stored earlier. */
+  /** Loads the saved positions into {@code positions}. An unreadable file is logged and ignored. */
   public PeerPositionsFile(DataDirectory directory, PeerPositions positions) {
     this.directory = directory;
     this.positions = positions;
     try {
       directory.peerPositions().ifPresent(positions::restore);
     } catch (IOException | MalformedException e) {
-      LOG.error("Cannot read the positions of other owners' replicas: {}", e.getMessage());
+      LOG.error(
+          "Ignoring the unreadable file of peer sequence numbers; check the disk for errors: {}",
+          e.getMessage());
     }
   }
 
-  /** Stores the positions if they have changed. Blocks on the disk. */
+  /** Writes the positions to the file if they have changed. This method blocks on disk I/O. */
   public synchronized void keep() {
     byte[] now = positions.encode();
     if (Arrays.equals(now, stored)) {
@@ -42,7 +44,9 @@ public final class PeerPositionsFile {
       isFailing = false;
     } catch (IOException e) {
       if (!isFailing) {
-        LOG.error("Cannot store the positions of other owners' replicas: {}", e.getMessage());
+        LOG.error(
+            "Cannot write the file of peer sequence numbers; check that the data directory is writable and has free space: {}",
+            e.getMessage());
       }
       isFailing = true;
     }

@@ -26,8 +26,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The changes that a {@link RangeReplica} has accepted since its last flush, and the responses that
- * wait until they are durable. Only that actor uses this object.
+ * Holds the changes that a {@link RangeReplica} has accepted since its last flush, and the
+ * responses to send once those changes are durable. Not thread-safe.
  */
 final class PendingBatch {
   /** The size at which an event is split. The siblings of a single key may be larger. */
@@ -51,7 +51,9 @@ final class PendingBatch {
   private long bytes;
 
   /**
-   * @param budget is charged for the siblings until they are durable
+   * Creates an empty batch.
+   *
+   * @param budget is charged with the size of the pending siblings until they are durable
    */
   PendingBatch(ReplicaTable table, ByteBudget budget) {
     this.table = table;
@@ -87,7 +89,9 @@ final class PendingBatch {
     return merged;
   }
 
-  /** Replaces the siblings of a key. They must include its {@link #newest} ones. */
+  /**
+   * Replaces the siblings of a key. The new siblings must include the result of {@link #newest}.
+   */
   void put(Key key, Siblings siblings) {
     if (!(changes.peekLast() instanceof Versions)) {
       changes.add(new Versions(new LinkedHashMap<>()));
@@ -102,14 +106,20 @@ final class PendingBatch {
   }
 
   /**
-   * @param deleted the keys of the collection that have no newer versions here
+   * Adds a tombstone garbage collection to the batch.
+   *
+   * @param deleted the keys that the collection removes, which are those without newer versions on
+   *     this replica
    */
   void collect(TombstoneCollection collection, List<Key> deleted) {
     changes.add(new Collected(collection));
     deleted.forEach(key -> newest.put(key, Siblings.EMPTY));
   }
 
-  /** Adds a vote. It is persisted last, so that a seal implies that earlier writes are durable. */
+  /**
+   * Adds the Paxos acceptor state after a vote on the next replica set. The state is persisted
+   * last, so that all earlier writes are durable by the time an accepted proposal is.
+   */
   void putAcceptor(Acceptor voted) {
     acceptor = voted;
   }
@@ -170,14 +180,17 @@ final class PendingBatch {
   }
 
   /**
-   * Sends a response once the whole batch is durable, or a refusal if the flush fails. In a {@link
-   * PeerMessage.Stored}, the replica's position is filled in then.
+   * Sends a response once the whole batch is durable, or a refusal if the flush fails. A {@link
+   * PeerMessage.Stored} response gets the replica's incarnation and sequence number at that time.
    */
   void respondWhenDurable(Reply reply, Consumer<Reply> send) {
     responses.add(new Response(reply, send));
   }
 
-  /** Sends the responses, now that the batch is durable at this position, and empties the batch. */
+  /**
+   * Sends the deferred responses and empties the batch. Called once the batch is durable up to
+   * {@code seqNr}.
+   */
   void complete(long incarnation, long seqNr) {
     for (Response response : clear()) {
       Reply reply = response.reply();
@@ -195,7 +208,7 @@ final class PendingBatch {
     }
   }
 
-  /** Refuses the requests that wait, and empties the batch. */
+  /** Refuses all requests that are waiting for the flush, and empties the batch. */
   void fail(String detail) {
     for (Response response : clear()) {
       response.send().accept(new PeerMessage.Refused(response.reply().id(), Reason.DISK, detail));

@@ -22,23 +22,29 @@ import java.util.function.Predicate;
 import java.util.stream.IntStream;
 
 /**
- * Answers requests about a whole range from a replica's Merkle tree and committed rows. Each
- * response reads at most a page.
+ * Serves anti-entropy and tombstone collection requests from a replica's Merkle tree and committed
+ * rows. Each request reads at most one page.
  */
 public record RangeReads(TableId table, RowStore store, MerkleTree tree) {
   private static final byte[] NONE = new byte[0];
 
   /**
-   * Maximum bytes of siblings in one tombstone collection: every owner reads them at once, and
-   * requests wait meanwhile.
+   * The maximum total size of the siblings in one tombstone collection. Every owner reads them in
+   * one step, which blocks the replica's other requests.
    */
   private static final long MAX_DEAD_READ_BYTES = 32L << 20;
 
-  /** Maximum bytes of keys in one tombstone collection, so that it fits into a message. */
+  /**
+   * The maximum total size of the keys in one tombstone collection, so that the collection fits
+   * into one message.
+   */
   private static final long MAX_DEAD_KEY_BYTES = Chunk.BYTES / 2;
 
   /**
-   * @param at place behind all that is in the tree
+   * Compares a peer's Merkle root with the local one. If the roots differ, the response includes
+   * the branch hashes.
+   *
+   * @param at the change feed position after the last change that the tree reflects
    */
   RangeMessage.Compared compare(
       RangeMessage.Compare compare, ReplicaStatus status, long keys, Place at) {
@@ -47,17 +53,19 @@ public record RangeReads(TableId table, RowStore store, MerkleTree tree) {
     return new RangeMessage.Compared(compare.id(), status, keys, same ? new long[0] : branches, at);
   }
 
-  /** Answers a request that needs only the tree and the rows. */
-  PeerMessage.Reply answer(RangeMessage.OfRange question) {
-    if (question instanceof RangeMessage.FetchLeaves fetch) {
+  /** Serves a request for leaf hashes, keys or siblings, and refuses any other request. */
+  PeerMessage.Reply answer(RangeMessage.OfRange request) {
+    if (request instanceof RangeMessage.FetchLeaves fetch) {
       return leaves(fetch);
-    } else if (question instanceof RangeMessage.ListKeys keys) {
+    } else if (request instanceof RangeMessage.ListKeys keys) {
       return listKeys(keys);
-    } else if (question instanceof RangeMessage.FetchSiblings fetch) {
+    } else if (request instanceof RangeMessage.FetchSiblings fetch) {
       return siblings(fetch);
     }
     return new PeerMessage.Refused(
-        question.id(), PeerMessage.Reason.NOT_OWNER, "this is no question to a replica");
+        request.id(),
+        PeerMessage.Reason.NOT_OWNER,
+        "a replica cannot serve a request of type " + request.getClass().getSimpleName());
   }
 
   private PeerMessage.Reply leaves(RangeMessage.FetchLeaves fetch) {
@@ -65,7 +73,9 @@ public record RangeReads(TableId table, RowStore store, MerkleTree tree) {
     int branches = tree.leafCount() / MerkleTree.FAN_OUT;
     if (IntStream.of(fetch.branches()).anyMatch(branch -> branch >= branches)) {
       return new PeerMessage.Refused(
-          fetch.id(), PeerMessage.Reason.NOT_OWNER, "a tree here has " + branches + " branches");
+          fetch.id(),
+          PeerMessage.Reason.NOT_OWNER,
+          "branch index out of range: this replica's Merkle tree has " + branches + " branches");
     }
     return new RangeMessage.Leaves(
         fetch.id(),
@@ -75,15 +85,17 @@ public record RangeReads(TableId table, RowStore store, MerkleTree tree) {
             .toArray());
   }
 
-  private PeerMessage.Reply listKeys(RangeMessage.ListKeys question) {
+  private PeerMessage.Reply listKeys(RangeMessage.ListKeys request) {
     int leaves = tree.leafCount();
-    if (IntStream.of(question.leaves()).anyMatch(leaf -> leaf >= leaves)) {
+    if (IntStream.of(request.leaves()).anyMatch(leaf -> leaf >= leaves)) {
       return new PeerMessage.Refused(
-          question.id(), PeerMessage.Reason.NOT_OWNER, "a tree here has " + leaves + " leaves");
+          request.id(),
+          PeerMessage.Reason.NOT_OWNER,
+          "leaf index out of range: this replica's Merkle tree has " + leaves + " leaves");
     }
-    Page page = new Page(question.id());
-    int[] wanted = question.leaves();
-    byte[] after = question.after();
+    Page page = new Page(request.id());
+    int[] wanted = request.leaves();
+    byte[] after = request.after();
     for (int i = 0; i < wanted.length && !page.more; ) {
       int first = i;
       do {
@@ -110,7 +122,10 @@ public record RangeReads(TableId table, RowStore store, MerkleTree tree) {
     }
   }
 
-  /** Reads adjacent leaves with one scan, as a scan costs more than the keys of a leaf. */
+  /**
+   * Adds the keys of the Merkle leaves {@code first} to {@code last} to the page. One scan covers
+   * all of them, because opening a scan costs more than reading a leaf.
+   */
   private void read(int first, byte[] after, int last, Page page) {
     byte[] from = RowNames.listed(first, after);
     byte[] start = after.length == 0 ? from : Arrays.copyOf(from, from.length + 1);
@@ -154,10 +169,11 @@ public record RangeReads(TableId table, RowStore store, MerkleTree tree) {
   }
 
   /**
-   * Finds the keys that this replica has in exactly the same state, with nothing newer waiting for
-   * the disk.
+   * Approves a proposed tombstone collection key by key. A key is approved if this replica has
+   * exactly the proposed versions and no pending write to the key.
    *
-   * @param deadBefore time since which no version may have been live, by this node's clock
+   * @param deadBefore every version must have been deleted or have expired by this time, in ms on
+   *     this node's clock
    */
   RangeMessage.Approved approve(
       RangeMessage.ApproveCollection approve, long deadBefore, Predicate<Key> isPending) {
@@ -176,8 +192,9 @@ public record RangeReads(TableId table, RowStore store, MerkleTree tree) {
   }
 
   /**
-   * Lists keys that have been dead since {@code before} or longer, longest first: at least one, and
-   * no more than fit into a message and can be read at once.
+   * Lists the keys that were deleted or expired before the time {@code before}, oldest first. The
+   * list is limited to what fits into one message and can be read in one step, but the size limits
+   * never exclude the first key.
    */
   public List<DeadKey> deadKeys(long before, int max) {
     if (before < 0) {
@@ -197,7 +214,8 @@ public record RangeReads(TableId table, RowStore store, MerkleTree tree) {
         dead.add(new DeadKey(RowNames.keyOf(row), held.digest()));
         int bytes = value == null ? 0 : value.length;
         readBytes += bytes;
-        keyBytes += row.length + bytes - held.valueBytes(); // a digest is shorter than its siblings
+        // This is an upper bound for the size of the digest.
+        keyBytes += row.length + bytes - held.valueBytes();
       }
     }
     return dead;

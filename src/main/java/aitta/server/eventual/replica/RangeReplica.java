@@ -60,11 +60,12 @@ import org.apache.pekko.persistence.typed.javadsl.SignalHandler;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One owner's replica of one key range. Dynamo, SOSP 2007, section 4.3.
+ * The event-sourced actor that stores this node's replica of one key range. Dynamo, SOSP 2007,
+ * section 4.3.
  *
- * <p>Commands do not persist one by one. Each adds its changes and its response to a {@link
- * PendingBatch}, and {@link Flush} persists the batch, so that one fsync serves many writes (group
- * commit). The event handler derives rows, indexes and Merkle leaves from the events ({@link
+ * <p>Commands are not persisted individually. Each command adds its changes and its response to a
+ * {@link PendingBatch}, and {@link Flush} persists the batch, so that one fsync serves many writes
+ * (group commit). The event handler derives rows, indexes and Merkle leaves from the events ({@link
  * ReplicaTable}). These rows reach RocksDB once the journal has confirmed the events, and the
  * flushed table is the actor's snapshot.
  *
@@ -91,7 +92,10 @@ public final class RangeReplica
     }
   }
 
-  /** A request in the protocol between nodes. Its response has the id of the request. */
+  /**
+   * A command that wraps a request of the inter-node protocol. The response carries the request's
+   * id.
+   */
   sealed interface PeerCommand extends Refusable {
     PeerMessage.Question request();
 
@@ -144,21 +148,25 @@ public final class RangeReplica
     }
   }
 
-  /** What the replica does with the version that it assigns. */
+  /** Determines whether the replica stores a newly created version or only prepares it. */
   public sealed interface Mode {
-    /** Stores the version at once. */
+    /** Stores the version immediately. */
     enum Store implements Mode {
       INSTANCE
     }
 
-    /** Only prepares the version, because the client's node has to approve it first. */
+    /**
+     * Prepares the version without storing it, because the node that forwarded the write must
+     * approve the version first.
+     */
     enum Prepare implements Mode {
       INSTANCE
     }
 
     /**
-     * Stores an approved version of a write with a client's context. If the key has received a
-     * later version in the meantime, the replica prepares a new one instead.
+     * Stores a version that was prepared and approved earlier, for a write with a causal context.
+     * If the key has received a later version in the meantime, the replica prepares a new version
+     * instead.
      */
     record StorePrepared(AssignedVersion version) implements Mode {}
   }
@@ -169,7 +177,10 @@ public final class RangeReplica
   record Vote(OwnerMessage.OfOwners request, long deadlineNanos, ActorRef<Reply> replyTo)
       implements PeerCommand {}
 
-  /** A step of anti-entropy, tombstone collection or a change feed; see {@link RangeRequests}. */
+  /**
+   * A request about the whole range, for anti-entropy, tombstone collection or a change feed; see
+   * {@link RangeRequests}.
+   */
   record RangeRequest(
       NodeId from, RangeMessage.OfRange request, long deadlineNanos, ActorRef<Reply> replyTo)
       implements PeerCommand {
@@ -197,20 +208,31 @@ public final class RangeReplica
     }
   }
 
-  /** The response to {@link FindDeadKeys}. It is empty if the replica cannot tell right now. */
+  /**
+   * The response to {@link FindDeadKeys}. The list is empty if the replica cannot serve the request
+   * right now.
+   */
   public record DeadKeys(int range, List<DeadKey> keys) {}
 
-  /** Adopts a replica set that was decided or forced. */
+  /**
+   * Notifies the replica of a new replica set, which the owners have agreed on or an operator has
+   * forced.
+   */
   public record Learn(ReplicaSet replicaSet) implements Command {}
 
-  /** Changes the {@link RecoveryState}, unless the replica has another incarnation by now. */
+  /**
+   * Changes the replica's {@link RecoveryState}. The command is ignored if the replica's
+   * incarnation has changed since the verdict was reached.
+   */
   public record ApplyVerdict(Verdict verdict, long incarnation) implements Command {}
 
   /** The result of verifying or repairing a replica that is not caught up. */
   public enum Verdict {
-    /** No other owner has seen the replica in a later state. */
+    /**
+     * No other owner has seen the replica at a higher sequence number, so it has lost no writes.
+     */
     CONFIRMED,
-    /** Another owner has seen the replica in a later state. */
+    /** Another owner has seen the replica at a higher sequence number, so it has lost writes. */
     DENIED,
     /** The replica has received the data of enough caught-up owners. */
     CAUGHT_UP,
@@ -221,11 +243,14 @@ public final class RangeReplica
   /**
    * Discards the data of a replica that has missed a tombstone collection.
    *
-   * @param collections the number of collections that the empty replica counts as applied
+   * @param collections the number of the last collection that the rebuilt replica treats as applied
    */
   public record Rebuild(long incarnation, long collections) implements Command {}
 
-  /** Persists new incarnations of the other owners' replicas without waiting for a write. */
+  /**
+   * Persists newly seen incarnation ids of the other owners' replicas immediately, instead of with
+   * the next write.
+   */
   public enum SaveIncarnations implements Command {
     INSTANCE
   }
@@ -242,13 +267,13 @@ public final class RangeReplica
 
   sealed interface Report extends ReplicaGuardian.Command {}
 
-  /** The replica has started or finished a flush, and accepts commands. */
+  /** The replica has recovered or has completed a flush, and is ready for more commands. */
   record Ready(boolean isCaughtUp) implements Report {}
 
   /** The journal or the table has failed, and Pekko will restart the replica. */
   record Restarting(boolean hasReplayTimedOut) implements Report {}
 
-  /** The table has to be replaced. */
+  /** The replica's table can no longer be used, and the parent must replace it. */
   sealed interface Unusable extends Report {}
 
   /** The table or its events are damaged. Its readable keys can be salvaged. */
@@ -262,22 +287,34 @@ public final class RangeReplica
   public sealed interface Event {}
 
   /**
+   * Keys were written.
+   *
    * @param keys all siblings of each changed key, after the change
-   * @param peerPositions see {@link PeerPositionsRecorded}; included to save an event per write
+   * @param peerPositions the same data as in {@link PeerPositionsRecorded}; included here to avoid
+   *     a second event per write
    */
   public record VersionsStored(List<KeySiblings> keys, Map<NodeId, PeerPosition> peerPositions)
       implements Event {}
 
-  /** The listed keys were deleted with their causal history, unless they had newer versions. */
+  /**
+   * The listed keys were removed together with their causal history, except for keys that had newer
+   * versions.
+   */
   public record TombstonesCollected(TombstoneCollection collection) implements Event {}
 
-  /** Collections up to {@code number} count as applied, because the replica is newer than them. */
+  /**
+   * Tombstone collections up to {@code number} are treated as applied, because the replica holds no
+   * data that they could have deleted.
+   */
   public record CollectionsSkipped(long number) implements Event {}
 
   /** The replica promised to ignore lower proposals for the next replica set (Paxos phase 1). */
   public record ReplicaSetPromised(Acceptor acceptor) implements Event {}
 
-  /** The replica accepted the next replica set, and serves the present one no more (phase 2). */
+  /**
+   * The replica accepted a proposal for the next replica set (Paxos phase 2). It is now sealed: it
+   * serves no more requests under the current replica set.
+   */
   public record ReplicaSetAccepted(Acceptor acceptor) implements Event {}
 
   /** The replica was created, fell behind, or caught up; see {@link RecoveryTracker}. */
@@ -289,7 +326,10 @@ public final class RangeReplica
       String directoryId)
       implements Event {}
 
-  /** The replica learned how far the other owners' replicas are; see {@link PeerPositions}. */
+  /**
+   * The replica learned the sequence numbers of the other owners' replicas; see {@link
+   * PeerPositions}.
+   */
   public record PeerPositionsRecorded(Map<NodeId, PeerPosition> peerPositions) implements Event {}
 
   /** The replica learned where change feeds can resume; see {@link ChangeFeed}. */
@@ -303,7 +343,8 @@ public final class RangeReplica
    *
    * @param incarnation a random number that changes whenever the replica may have lost data, or 0
    *     before the first event
-   * @param unverifiedSeqNr the position that the other owners have yet to confirm, or 0 for none
+   * @param unverifiedSeqNr the sequence number that the other owners have yet to confirm after a
+   *     restart, or 0 if there is none
    * @param collections the number of the last tombstone collection that was applied
    */
   public record State(
@@ -352,9 +393,8 @@ public final class RangeReplica
   private final ReplicaTable table;
   private final PendingBatch pending;
 
-  // These collaborators decide what to persist, so they are ahead of the state by the pending
-  // batch.
-  // Each recovery creates them from scratch.
+  // These objects already reflect the pending batch, so they are ahead of the persisted state. They
+  // are recreated after each recovery.
   private ReplicaWriter writer;
   private ReplicaEpoch epoch;
   private RecoveryTracker tracker;
@@ -363,7 +403,9 @@ public final class RangeReplica
   private boolean isStarting;
 
   /**
-   * @param origin how the table came to be; only matters while it has no event
+   * Creates the supervised behavior of a replica.
+   *
+   * @param origin how the table was created; used only if the table has no events yet
    */
   static Behavior<Command> create(
       TableId table,
@@ -498,7 +540,7 @@ public final class RangeReplica
         .build();
   }
 
-  // Starting and failing
+  // Startup and failure handling
 
   private void onRecoveryCompleted(State state) {
     rows.finishReplay(lastSequenceNumber(context));
@@ -519,7 +561,7 @@ public final class RangeReplica
   }
 
   private void onFailure(@Nullable Throwable cause) {
-    close("its journal or table has failed");
+    close("the replica is restarting after a failure of its journal or table");
     if (Damage.isDamage(cause)) {
       parent.tell(new Damaged(cause.getMessage()));
     }
@@ -527,7 +569,8 @@ public final class RangeReplica
   }
 
   /**
-   * Refuses the pending writes. Whether they are in the journal is unknown until the next replay.
+   * Stops serving reads and refuses the pending writes. Whether those writes reached the journal is
+   * unknown until the next replay.
    */
   private void close(String why) {
     cache.publish(0);
@@ -540,7 +583,8 @@ public final class RangeReplica
   // Handling commands
 
   /**
-   * Runs a handler, or refuses the command if it is late, finds no room or cannot read the table.
+   * Runs a command's handler. Refuses the command instead if its deadline has passed, the disk is
+   * full or overloaded, or the table cannot be read.
    */
   private Effect<Event, State> ifAdmitted(Refusable command, Runnable handler) {
     Reason refusal = command.addedBytes() > 0 ? setup.disk().refusal() : null;
@@ -561,7 +605,13 @@ public final class RangeReplica
   }
 
   private void reportReadFailure(RuntimeException e) {
-    context.getLog().error("range {}, table {}: {}", range, rows.id(), e.getMessage());
+    context
+        .getLog()
+        .error(
+            "Range {}: cannot read table {}; check the disk for errors: {}",
+            range,
+            rows.id(),
+            e.getMessage());
     if (Damage.isDamage(e)) {
       parent.tell(new Damaged(e.getMessage()));
     }
@@ -577,7 +627,9 @@ public final class RangeReplica
     recordPeerPosition(state, put.from(), store.incarnation(), store.seqNr());
     Siblings merged = pending.merge(store.key(), store.siblings(), setup.limits());
     if (merged == null) {
-      put.refuse(Reason.TOO_LARGE, "the siblings of " + store.key());
+      put.refuse(
+          Reason.TOO_LARGE,
+          "the merged siblings of " + store.key() + " would exceed the size limit");
       return;
     }
     setup.clock().observe(store.siblings().highestTimestamp());
@@ -595,8 +647,8 @@ public final class RangeReplica
       command.refuse(reason, refusal.toString());
       return;
     }
-    // The clocks are read before the client is checked. If the process pauses after that check, the
-    // version is still older than whatever the client writes once it has given up.
+    // Read the clocks before checking that the client is still waiting. If the process pauses after
+    // that check, this version is still older than anything the client writes after giving up.
     long above = Math.max(command.replaced().timestamp(), setup.clock().hybrid());
     long now = setup.clock().millis();
     if (command.isLate(setup.clock().nanos())) {
@@ -640,7 +692,8 @@ public final class RangeReplica
     Acceptor.Reply decision = epoch.vote(vote.request(), mayVote);
     Reply response = new OwnerMessage.Voted(vote.request().id(), decision);
     if (decision instanceof Acceptor.Promised || decision instanceof Acceptor.Sealed) {
-      publish(state); // A seal ends reads before the proposer can learn of it.
+      // If this vote seals the replica, reads must stop before the proposer sees the vote.
+      publish(state);
       pending.putAcceptor(epoch.acceptor());
       pending.respondWhenDurable(response, vote.replyTo()::tell);
     } else {
@@ -701,7 +754,10 @@ public final class RangeReplica
     }
   }
 
-  /** With outdated incarnations on disk, replicas that crash together cannot confirm each other. */
+  /**
+   * Schedules a flush if a peer's incarnation differs from the persisted one. With outdated
+   * incarnations on disk, replicas that crash at the same time could not verify each other.
+   */
   private void saveIfNew(State state, NodeId peer, long incarnation) {
     PeerPosition saved = state.peerPositions().get(peer);
     if (incarnation != 0 && (saved == null || saved.incarnation() != incarnation)) {
@@ -755,7 +811,7 @@ public final class RangeReplica
         return;
       }
       if (isStarting && tracker.recovery() == RecoveryState.CATCHING_UP) {
-        // The table may be new. Unless it is on disk, the next start would use an older one.
+        // The table may be new. Flush it to disk, or the next startup would use an older table.
         setup.store().flush();
       }
     } catch (DiskFullException e) {
@@ -765,13 +821,16 @@ public final class RangeReplica
     }
     isStarting = false;
     tracker.persisted();
-    // The parent comes first, so that it admits whoever sees the published state.
+    // Notify the parent first, so that it accepts requests from any thread that has seen the
+    // published state.
     parent.tell(new Ready(tracker.isCaughtUp()));
     publish(state);
     pending.complete(tracker.incarnationForPeers(), rows.seqNr());
   }
 
-  /** Publishes what other threads need to read the replica without asking this actor. */
+  /**
+   * Publishes the replica's status, so that other threads can use it without messaging this actor.
+   */
   private void publish(State state) {
     if (tracker.isCaughtUp()) {
       writer.forgetSent();
@@ -798,7 +857,8 @@ public final class RangeReplica
   }
 
   /**
-   * Applies the events in an orphaned journal to a replica's table, without starting the actor.
+   * Applies the events in a journal that is no longer open for writing to a replica's table,
+   * without starting the actor.
    *
    * @param ranges the number of ranges in the ring
    */

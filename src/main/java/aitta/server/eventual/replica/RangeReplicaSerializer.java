@@ -147,7 +147,10 @@ public final class RangeReplicaSerializer extends ManifestSerializer {
     return in.getByte() == 0 ? null : in.getBytes();
   }
 
-  /** Encodes the state, in at most about 1,400 bytes with 15 peers of the longest names. */
+  /**
+   * Encodes the state. The result is at most about 1,400 bytes, for 15 peers with names of the
+   * maximum length.
+   */
   public static byte[] encodeState(State state) {
     Output out = output(64 + 32L * state.peerPositions().size());
     out.putVarint(state.statistics().keys()).putVarint(state.statistics().bytes());
@@ -156,9 +159,10 @@ public final class RangeReplicaSerializer extends ManifestSerializer {
   }
 
   /**
-   * Decodes the state from the note of a table's mark. An empty note is the empty state.
+   * Decodes the state that is stored with a table's last applied sequence number. An empty array
+   * yields the empty state.
    *
-   * @throws MalformedException if the note is damaged or has another format
+   * @throws MalformedException if the bytes are damaged or have an unknown format
    */
   public static State decodeState(byte[] note) {
     if (note.length == 0) {

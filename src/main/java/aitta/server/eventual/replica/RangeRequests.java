@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Handles the requests about a whole range for a {@link RangeReplica}: anti-entropy, tombstone
- * collection and change feeds. Only that actor uses this object.
+ * collection and change feeds. Not thread-safe.
  *
  * <p>The owners of a range number their tombstone collections and apply them in order. If A and B
  * have applied number 7, and C only 5, then C may still have values whose tombstones are gone
@@ -40,7 +40,9 @@ final class RangeRequests {
   private long skippedCollections;
 
   /**
-   * @param collections the number of the last tombstone collection that counts as applied
+   * Creates the handler for a replica that has just recovered.
+   *
+   * @param collections the number of the last tombstone collection that the replica has applied
    */
   RangeRequests(
       ReplicaSetup setup,
@@ -63,7 +65,9 @@ final class RangeRequests {
     this.skippedCollections = collections;
   }
 
-  /** Returns what a request says about its sender's replica, or null if it says nothing. */
+  /**
+   * Returns the status of the sender's replica, or null if this type of request does not carry it.
+   */
   static @Nullable ReplicaStatus senderStatus(RangeMessage.OfRange request) {
     if (request instanceof RangeMessage.Compare compare) {
       return compare.mine();
@@ -112,18 +116,23 @@ final class RangeRequests {
     ReplicaStatus status = status(tracker.incarnationForPeers());
     RangeMessage.Compared compared = reads.compare(compare, status, statistics.keys(), feed.end());
     long theirs = compare.mine().collections();
-    if (theirs > collections + 1) { // The last collection can still be fetched.
+    // A replica that is only one collection behind can still fetch that collection.
+    if (theirs > collections + 1) {
       missedCollections(theirs);
       replyTo.tell(compared);
       return;
     }
     boolean isSame = compared.branches().length == 0 && theirs == collections;
     feed.matched(compare.at(), isSame ? feed.end() : compare.had(), compare.mine().caughtUp());
-    // The other replica must not count until its incarnation is durable here.
+    // Respond only once the peer's incarnation is durable here, because the response may let the
+    // peer count towards quorums.
     pending.respondWhenDurable(compared, replyTo::tell);
   }
 
-  /** A replica that is not caught up may have lost its votes, so it takes over those of others. */
+  /**
+   * Adopts another owner's Paxos acceptor state if this replica is not caught up and may therefore
+   * have lost its own votes.
+   */
   private void adoptVotes(ReplicaStatus other) {
     if (!tracker.isCaughtUp() && epoch.adopt(other.epoch(), other.acceptorState())) {
       pending.putAcceptor(epoch.acceptor());
@@ -134,7 +143,8 @@ final class RangeRequests {
       NodeId from, RangeMessage.StoreSiblings store, ActorRef<Reply> replyTo) {
     adoptVotes(store.mine());
     if (!from.equals(setup.self()) && store.mine().collections() != collections) {
-      replyTo.tell(otherCollections(store.id())); // The siblings could bring collected keys back.
+      // Merging these siblings could resurrect garbage-collected keys.
+      replyTo.tell(otherCollections(store.id()));
       return;
     }
     if (!store.siblings().isEmpty()) {
@@ -152,7 +162,10 @@ final class RangeRequests {
       acknowledgeWhenDurable(store.id(), replyTo);
     } else {
       replyTo.tell(
-          new PeerMessage.Refused(store.id(), Reason.TOO_LARGE, "the siblings of " + tooLarge));
+          new PeerMessage.Refused(
+              store.id(),
+              Reason.TOO_LARGE,
+              "the merged siblings of " + tooLarge + " would exceed the size limit"));
     }
   }
 
@@ -163,7 +176,10 @@ final class RangeRequests {
 
   // Tombstone collection
 
-  /** Lists keys that have been dead for the grace period; see {@link RangeReads#deadKeys}. */
+  /**
+   * Lists keys that were deleted or expired longer ago than the grace period; see {@link
+   * RangeReads#deadKeys}.
+   */
   List<DeadKey> deadKeys(int max) {
     return reads.deadKeys(deadBefore(), max);
   }
@@ -176,7 +192,8 @@ final class RangeRequests {
     if (!tracker.isCaughtUp()) {
       return epoch.notCaughtUp(approve.id(), "caught up");
     }
-    // A pending replica may already have this one's data, and takes no part in the approval.
+    // Refuse during a change of owners: the incoming owner may already have copied this replica's
+    // data, but takes no part in the approval.
     Reply refusal = epoch.refusal(approve.id(), epoch.replicaSet().epoch());
     if (refusal != null) {
       return refusal;
@@ -193,12 +210,16 @@ final class RangeRequests {
       return;
     }
     replyTo.tell(otherCollections(apply.id()));
-    if (!from.equals(setup.self())) { // This node's collector requests the rebuild itself.
+    // If the sender is this node's own collector, the collector requests the rebuild.
+    if (!from.equals(setup.self())) {
       missedCollections(apply.number());
     }
   }
 
-  /** Returns false, and changes nothing, if the replica has missed a write to one of the keys. */
+  /**
+   * Adds a tombstone collection to the pending batch. Returns false, and changes nothing, if this
+   * replica has missed a write to one of the collected keys.
+   */
   private boolean collect(RangeMessage.ApplyCollection apply) {
     List<Key> deleted = new ArrayList<>();
     boolean lacksKeys = false;
@@ -221,8 +242,9 @@ final class RangeRequests {
   }
 
   /**
-   * Handles the news that other owners have applied collections up to {@code theirs}. A replica
-   * that has only writes from after its creation skips them. Any other replica is outdated.
+   * Called when other owners have applied tombstone collections up to {@code theirs} and this
+   * replica has not. A replica that holds only writes made after its creation skips those
+   * collections. Any other replica is reported as outdated.
    */
   void missedCollections(long theirs) {
     if (tracker.hasOnlyNewWrites()) {
@@ -235,13 +257,17 @@ final class RangeRequests {
     }
   }
 
-  /** Returns the number up to which collections count as applied without an event of their own. */
+  /**
+   * Returns the number of the last tombstone collection that is treated as applied although it was
+   * skipped.
+   */
   long skippedCollections() {
     return skippedCollections;
   }
 
   private Reply otherCollections(long id) {
-    String detail = "range " + table.id().range() + " has applied tombstone collection ";
-    return new PeerMessage.Refused(id, Reason.OTHER_COLLECTIONS, detail + collections + " last");
+    String detail =
+        "the last tombstone collection applied to range " + table.id().range() + " is number ";
+    return new PeerMessage.Refused(id, Reason.OTHER_COLLECTIONS, detail + collections);
   }
 }

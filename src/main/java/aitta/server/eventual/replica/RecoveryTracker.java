@@ -13,13 +13,13 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks a replica's {@link RecoveryState}, incarnation and {@link RecoverySources}. Changes are
- * persisted by the next flush. Only the {@link RangeReplica} uses this object.
+ * Tracks a replica's {@link RecoveryState}, incarnation and {@link RecoverySources}. The next flush
+ * persists any changes. Not thread-safe.
  *
  * <p>A replica that was caught up before a restart is unverified until the other owners confirm
- * that they never saw it at a higher sequence number. It takes writes meanwhile. Suppose B saw A at
- * event 90, but A restarts at 80, writes up to 95, and restarts again. A must still present 80, or
- * B would confirm it. An unverified replica therefore persists the 80 with its first new event.
+ * that they never saw it at a higher sequence number. It accepts writes meanwhile. Suppose B saw A
+ * at event 90, but A restarts at 80, writes up to 95, and restarts again. A must still present 80,
+ * or B would confirm it. An unverified replica therefore persists the 80 with its first new event.
  */
 final class RecoveryTracker {
   private static final long VERIFIED = 0;
@@ -37,7 +37,9 @@ final class RecoveryTracker {
   private RecoveryStateChanged saved;
 
   /**
-   * @param origin how the table came to be; only matters if {@code state} is empty
+   * Determines the recovery state of a replica that has just replayed its journal.
+   *
+   * @param origin how the table was created; used only if {@code state} is empty
    * @param replicaSet the newest known replica set of the range
    */
   RecoveryTracker(
@@ -72,8 +74,9 @@ final class RecoveryTracker {
   }
 
   /**
-   * Returns whether the replica was caught up when it was last used, in this directory or in the
-   * one that this is a copy of. A forced reconfiguration since then voids that.
+   * Returns whether the replica was caught up when it last ran, in this data directory or in the
+   * original of which this directory is a copy. Returns false if a change of owners has been forced
+   * since then.
    */
   private boolean wasCaughtUpHere() {
     return completeness instanceof Completeness.CaughtUp was
@@ -88,7 +91,8 @@ final class RecoveryTracker {
   }
 
   /**
-   * Draws a new incarnation, so that the positions that others know of the old one do not count.
+   * Enters the catching-up state under a new random incarnation, so that the sequence numbers that
+   * peers recorded for the old incarnation no longer apply.
    */
   private void startCatchingUp() {
     recovery = RecoveryState.CATCHING_UP;
@@ -104,8 +108,8 @@ final class RecoveryTracker {
   }
 
   /**
-   * Returns the incarnation for messages to peers, or 0 while the replica is unverified, so that
-   * they record no position. In the example above, B must remember 90 and not 95.
+   * Returns the incarnation to report to peers, or 0 while the replica is unverified. Peers ignore
+   * sequence numbers that come with 0, so new writes cannot hide that earlier ones were lost.
    */
   long incarnationForPeers() {
     return recovery == RecoveryState.UNVERIFIED ? 0 : incarnation;
@@ -150,8 +154,9 @@ final class RecoveryTracker {
   }
 
   /**
-   * A confirmed replica is caught up once its old position is gone from the disk. Otherwise it
-   * would present that position after a restart, and be denied although it has lost nothing.
+   * Marks a confirmed replica as caught up, but only after its unverified sequence number has been
+   * cleared on disk. Otherwise the replica would present that old number after a restart, and fail
+   * verification although it has lost nothing.
    */
   private void finishVerification() {
     if (recovery == RecoveryState.UNVERIFIED
@@ -184,9 +189,9 @@ final class RecoveryTracker {
   }
 
   /**
-   * Adopts a new replica set. A forced one means that a quorum of the earlier owners is gone for
-   * good, perhaps with acknowledged writes. This replica then does not count until an operator
-   * accepts the loss.
+   * Adopts a new replica set. A forced replica set means that a quorum of the previous owners is
+   * permanently lost, possibly with acknowledged writes. This replica then stops counting as caught
+   * up until an operator accepts the loss.
    */
   void learn(ReplicaSet next, boolean isForced) {
     replicaSet = next;
@@ -206,17 +211,26 @@ final class RecoveryTracker {
     }
   }
 
-  /** Returns whether this replica can confirm the other owner although it is catching up. */
+  /**
+   * Returns whether this replica, although it is still catching up, may verify that the range's
+   * other owner lost no writes in a restart.
+   */
   boolean canVerifyPeer() {
     return sources.canVerifyPeer(replicaSet);
   }
 
-  /** See {@link RecoverySources#predecessor}. */
+  /**
+   * Returns the former owner from which this replica can catch up, or null; see {@link
+   * RecoverySources#predecessor}.
+   */
   @Nullable NodeId predecessor() {
     return sources.predecessor(replicaSet, setup.self());
   }
 
-  /** Must be called before siblings from an exchange or a handoff are stored, which may be old. */
+  /**
+   * Records that the table may now contain old data. Must be called before storing siblings that
+   * arrive through anti-entropy or range handoff.
+   */
   void beforeRepair() {
     if (hasOnlyNewWrites()) {
       completeness = Partial.MAY_HAVE_OLD_DATA;
@@ -224,7 +238,10 @@ final class RecoveryTracker {
     }
   }
 
-  /** See {@link Partial#ONLY_NEW_WRITES}. */
+  /**
+   * Returns whether the table holds only writes made after its creation; see {@link
+   * Partial#ONLY_NEW_WRITES}.
+   */
   boolean hasOnlyNewWrites() {
     return completeness == Partial.ONLY_NEW_WRITES;
   }

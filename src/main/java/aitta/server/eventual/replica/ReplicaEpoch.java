@@ -11,15 +11,17 @@ import aitta.server.cluster.peer.message.PeerMessage.Reply;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The replica set under which a replica serves requests, and the replica's votes for the next one.
- * Only the {@link RangeReplica} uses this object.
+ * Holds the replica set under which a replica serves requests, and the replica's Paxos votes on the
+ * next replica set. Not thread-safe.
  */
 final class ReplicaEpoch {
   private final NodeId self;
   private Acceptor acceptor;
 
   /**
-   * @param saved the replica's last vote, or null if it has never voted
+   * Restores the acceptor state and updates it to the newest known replica set.
+   *
+   * @param saved the persisted acceptor state, or null if the replica has never voted
    * @param replicaSet the newest replica set that this node knows
    */
   ReplicaEpoch(NodeId self, @Nullable Acceptor saved, ReplicaSet replicaSet) {
@@ -54,7 +56,8 @@ final class ReplicaEpoch {
   }
 
   /**
-   * Votes on the next replica set. A promise or a seal must be durable before it is sent.
+   * Handles a Paxos prepare or accept request for the next replica set. The caller must persist a
+   * promise or an acceptance before sending the response.
    *
    * @param mayVote false for a replica that is not caught up, which may have lost an earlier vote
    */
@@ -78,7 +81,10 @@ final class ReplicaEpoch {
     return refusal(self, replicaSet(), isSealed(), id, epoch);
   }
 
-  /** Does the same for a replica whose replica set and seal are given. */
+  /**
+   * Returns the refusal of request {@code id}, or null if a replica with the given replica set may
+   * serve requests for {@code epoch}.
+   */
   static @Nullable Reply refusal(
       NodeId self, ReplicaSet replicaSet, boolean isSealed, long id, int epoch) {
     if (epoch == PeerMessage.OfReplica.ANY_EPOCH) {
@@ -91,13 +97,15 @@ final class ReplicaEpoch {
     String detail;
     if (epoch > replicaSet.epoch()) {
       reason = Reason.UNAWARE;
-      detail = "has not heard of epoch " + epoch;
+      detail = "does not yet know the replica set of epoch " + epoch;
     } else if (!replicaSet.isOwner(self)) {
       reason = Reason.NOT_OWNER;
-      detail = "is none of the owners " + replicaSet.owners();
+      detail = "is not one of the owners " + replicaSet.owners();
     } else if (isSealed) {
       reason = Reason.SEALED;
-      detail = "awaits the replica set after " + replicaSet;
+      detail =
+          "is waiting for a change of owners to be decided; the current replica set is "
+              + replicaSet;
     } else {
       return null;
     }
@@ -105,7 +113,10 @@ final class ReplicaEpoch {
         id, reason, "range " + replicaSet.range() + ": " + self + " " + detail);
   }
 
-  /** Returns the refusal of a replica that has yet to do {@code what}, such as "caught up". */
+  /**
+   * Returns a refusal whose detail reads "the replica of range N has not" followed by {@code what},
+   * such as "caught up".
+   */
   PeerMessage.Refused notCaughtUp(long id, String what) {
     return new PeerMessage.Refused(
         id,

@@ -36,13 +36,13 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The parent of a {@link RangeReplica}, and the actor to which the rest of the node sends that
- * range's messages. It does what must not wait for the journal:
+ * range's messages. It handles the work that must not wait for the journal:
  *
  * <ul>
  *   <li>It serves reads of single keys from the replica's committed rows.
  *   <li>It queues the other commands while the replica persists, and then passes them on together
  *       with one flush. The replica's stash stays empty, so Pekko cannot drop anything from it.
- *   <li>It refuses requests at once if the replica is starting or the queue is full.
+ *   <li>It refuses requests immediately if the replica is starting or the queue is full.
  *   <li>It replaces a damaged or outdated table, which needs a child with a new persistence id.
  * </ul>
  *
@@ -73,19 +73,20 @@ public final class ReplicaGuardian extends AbstractBehavior<ReplicaGuardian.Comm
     SALVAGE
   }
 
-  /** What the child is doing. */
+  /** The lifecycle phase of the child {@link RangeReplica}. */
   private enum Phase {
     STARTING,
     IDLE,
     FLUSHING,
-    /** The child is stopping, and another one will follow. */
+    /** The child actor is stopping and will be replaced by a new one. */
     REPLACING,
-    /** The child is stopping for good. */
+    /** The child actor is stopping permanently, and its tables will be deleted. */
     ENDING
   }
 
   /**
-   * A flush that takes longer counts as stalled, and other owners coordinate the range's writes.
+   * A flush that takes longer than this counts as stalled. The replica then refuses to create
+   * versions, so that other owners coordinate the range's writes.
    */
   static final Duration STALL_TIMEOUT = Duration.ofSeconds(1);
 
@@ -105,11 +106,15 @@ public final class ReplicaGuardian extends AbstractBehavior<ReplicaGuardian.Comm
   private RangeReplica.@Nullable Unusable unusable;
 
   /**
+   * Creates the guardian of one range's replica.
+   *
    * @param tables the range's tables, oldest first; the last one is in use
-   * @param fresh whether the range has never had data; only matters while that table has no event
+   * @param fresh whether the range has never had data; used only if the last table has no events
+   *     yet
    */
   public static Behavior<Command> create(List<TableId> tables, boolean fresh, ReplicaSetup setup) {
-    // This object outlives restarts, because a replaced table must not come back into use.
+    // Create this object outside the behavior, so that an actor restart cannot bring a replaced
+    // table back into use.
     ReplicaTables kept = new ReplicaTables(tables, fresh, setup);
     return Behaviors.setup(
         context ->
@@ -189,7 +194,13 @@ public final class ReplicaGuardian extends AbstractBehavior<ReplicaGuardian.Comm
           ? fetch(fetch, isCaughtUp)
           : ((PeerMessage.FetchContext) request).answer(committed(request.key()), isCaughtUp);
     } catch (StorageException | MalformedException e) {
-      getContext().getLog().error("range {}, table {}: {}", range, tables.inUse(), e.getMessage());
+      getContext()
+          .getLog()
+          .error(
+              "Range {}: cannot read table {}; check the disk for errors: {}",
+              range,
+              tables.inUse(),
+              e.getMessage());
       if (Damage.isDamage(e)) {
         onUnusable(new RangeReplica.Damaged(e.getMessage()));
       }
@@ -200,7 +211,9 @@ public final class ReplicaGuardian extends AbstractBehavior<ReplicaGuardian.Comm
   private Reply fetch(PeerMessage.Fetch fetch, boolean isCaughtUp) {
     if (largeRows.isTooLargeFor(fetch)) {
       return new PeerMessage.Refused(
-          fetch.id(), Reason.TOO_LARGE, "the siblings of " + fetch.key());
+          fetch.id(),
+          Reason.TOO_LARGE,
+          "the siblings of " + fetch.key() + " exceed the request's size limit");
     }
     Siblings siblings = committed(fetch.key());
     largeRows.read(fetch.key(), siblings);
@@ -240,7 +253,8 @@ public final class ReplicaGuardian extends AbstractBehavior<ReplicaGuardian.Comm
         return this;
       }
     } else if (queue.toList().contains(command)) {
-      return this; // Notifications are idempotent, and few are distinct, so they need no limit.
+      // Notifications are idempotent, so dropping duplicates is safe and keeps their number small.
+      return this;
     }
     if (phase == Phase.IDLE) {
       replica.tell(command);
@@ -253,18 +267,22 @@ public final class ReplicaGuardian extends AbstractBehavior<ReplicaGuardian.Comm
   }
 
   private @Nullable Reason refusal(RangeReplica.Refusable request, long bytes) {
-    // If a collection ran during a salvage, the damaged table would count as outdated.
+    // No tombstone collection may start during a salvage, because the damaged table would then
+    // count as outdated.
     if (!isServing() || request instanceof RangeReplica.FindDeadKeys && tables.salvage() != null) {
       return Reason.STARTING;
     }
-    if (queue.isFull() || isBetterElsewhere(request)) {
+    if (queue.isFull() || shouldFailOver(request)) {
       return Reason.OVERLOADED;
     }
     return bytes > 0 ? setup.disk().refusal() : null;
   }
 
-  /** Returns whether the command needs a disk that has stalled, while another owner could do it. */
-  private boolean isBetterElsewhere(RangeReplica.Command command) {
+  /**
+   * Returns whether a request to create a version should go to another owner, because the local
+   * flush has stalled.
+   */
+  private boolean shouldFailOver(RangeReplica.Command command) {
     if (!(command instanceof RangeReplica.AssignVersion) || nanosUntilStall() > 0) {
       return false;
     }
@@ -288,7 +306,7 @@ public final class ReplicaGuardian extends AbstractBehavior<ReplicaGuardian.Comm
   private Behavior<Command> onCheckQueue() {
     long now = setup.clock().nanos();
     refuseQueued(request -> request.isLate(now), Reason.LATE);
-    refuseQueued(this::isBetterElsewhere, Reason.OVERLOADED);
+    refuseQueued(this::shouldFailOver, Reason.OVERLOADED);
     scheduleQueueCheck();
     return this;
   }
@@ -324,7 +342,7 @@ public final class ReplicaGuardian extends AbstractBehavior<ReplicaGuardian.Comm
     return this;
   }
 
-  // The life cycle of the replica
+  // Replica lifecycle
 
   private boolean isServing() {
     return (phase == Phase.IDLE || phase == Phase.FLUSHING) && unusable == null;
@@ -348,11 +366,15 @@ public final class ReplicaGuardian extends AbstractBehavior<ReplicaGuardian.Comm
   private Behavior<Command> onRestarting(RangeReplica.Restarting report) {
     refuseQueued(request -> true, Reason.DISK);
     phase = Phase.STARTING;
-    // After a timeout, the journal may still send events, which must not reach the next replay.
+    // After a replay timeout, the journal may still deliver events. Use a new actor, so that they
+    // cannot reach the next replay.
     return unusable != null || report.hasReplayTimedOut() ? stopReplica(Phase.REPLACING) : this;
   }
 
-  /** Replaces the table once the replica has responded to the commands that it has received. */
+  /**
+   * Stops the replica in order to replace its table. If a flush is in progress, the replica first
+   * finishes it and sends its responses.
+   */
   private Behavior<Command> onUnusable(RangeReplica.Unusable report) {
     if (!(unusable instanceof RangeReplica.Outdated)) {
       unusable = report; // An outdated table must not be salvaged, even if it is also damaged.
@@ -374,7 +396,8 @@ public final class ReplicaGuardian extends AbstractBehavior<ReplicaGuardian.Comm
     }
     if (phase != Phase.REPLACING) {
       Throwable bug = signal instanceof ChildFailed failed ? failed.getCause() : null;
-      throw new IllegalStateException("the replica of range " + range + " has stopped", bug);
+      throw new IllegalStateException(
+          "the replica of range " + range + " stopped unexpectedly", bug);
     }
     if (unusable instanceof RangeReplica.Outdated outdated) {
       tables.replaceOutdated(outdated.collections());
@@ -391,7 +414,7 @@ public final class ReplicaGuardian extends AbstractBehavior<ReplicaGuardian.Comm
     return this;
   }
 
-  // Salvage
+  // Salvaging keys from a damaged table
 
   private Behavior<Command> onSalvageDue() {
     isSalvageDue = true;
@@ -401,7 +424,10 @@ public final class ReplicaGuardian extends AbstractBehavior<ReplicaGuardian.Comm
     return this;
   }
 
-  /** Reads the next keys of a damaged table. Those of the previous step are durable by now. */
+  /**
+   * Returns the next flush command, with the next batch of keys read from the damaged table. The
+   * previous batch is durable by now.
+   */
   private RangeReplica.Command nextSalvageStep() {
     isSalvageDue = false;
     TableSalvage salvage = tables.salvage();
@@ -410,7 +436,9 @@ public final class ReplicaGuardian extends AbstractBehavior<ReplicaGuardian.Comm
     }
     timers.startSingleTimer(Timer.SALVAGE, SALVAGE_PAUSE);
     if (salvage.isOver()) {
-      getContext().getLog().info("range {}: {}", range, salvage);
+      getContext()
+          .getLog()
+          .info("Range {}: finished salvaging a damaged table: {}", range, salvage);
       tables.endSalvage();
     } else if (setup.disk().refusal() == null) {
       return new RangeReplica.SalvageAndFlush(salvage.next());

@@ -17,10 +17,10 @@ import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 
 /**
- * Settings and collaborators that the replicas of a node share.
+ * Settings and dependencies that all replicas of a node share.
  *
- * @param grace minimum time to keep a dead key
- * @param starts names each start of a log
+ * @param grace the minimum time to keep a deleted or expired key before it is garbage-collected
+ * @param starts generates an id for each start of a replica, for use in change feed cursors
  */
 public record ReplicaSetup(
     LocalDisk disk,
@@ -34,21 +34,22 @@ public record ReplicaSetup(
     LogStarts starts) {
 
   /**
-   * The node's data directory.
+   * Identifies the node's data directory.
    *
-   * @param isCopied whether it is a whole copy of another one, under a new id
+   * @param isCopied whether the directory is a complete copy of another one and has been given a
+   *     new id
    */
   public record Directory(String id, BooleanSupplier isCopied) {}
 
   /**
-   * What the node knows of the owners of ranges.
+   * The node's view of range ownership.
    *
-   * @param ranges Q
-   * @param replicaSets newest replica set that the node knows for a range
-   * @param isForced whether a replica set comes from a forced reconfiguration
-   * @param mayVote whether this node may vote for the next replica set of a range, as far as others
-   *     than the replica are concerned
-   * @param compare has this node's replica of a range compared with another owner's now
+   * @param ranges the number of ranges in the ring
+   * @param replicaSets returns the newest known replica set of a range
+   * @param isForced tests whether a replica set results from a forced reconfiguration
+   * @param mayVote tests whether the node may vote on a range's next replica set; the replica also
+   *     checks its own recovery state
+   * @param compare triggers an immediate anti-entropy comparison of a range with another owner
    */
   public record Ownership(
       NodeId self,
@@ -63,9 +64,10 @@ public record ReplicaSetup(
   }
 
   /**
-   * What replicas write for other threads to read without asking their actors.
+   * Shared objects that the replicas update, so that other threads can read them without messaging
+   * the actors.
    *
-   * @param signals told of each change
+   * @param signals is notified of each changed key
    */
   public record Published(
       ReplicaStatistics statistics,
@@ -77,7 +79,7 @@ public record ReplicaSetup(
     return ownership.self();
   }
 
-  /** Q. */
+  /** Returns the number of ranges in the ring. */
   int ranges() {
     return ownership.ranges();
   }

@@ -10,17 +10,21 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** State and statistics of a node's replicas. Written by the replicas, read by any thread. */
+/**
+ * Holds the state and statistics that each replica of a node publishes. The replica actors write to
+ * this object, and any thread may read it.
+ */
 public final class ReplicaStatistics {
   /**
-   * State of one replica after its last write or verdict.
+   * The state that a replica published most recently.
    *
-   * @param table table of its rows
-   * @param seqNrToVerify event number to confirm, see {@link RecoveryTracker}
-   * @param replicaSet newest replica set that it knows
-   * @param sealed whether it has accepted a successor of that replica set
-   * @param canVerifyPeer whether it can confirm the other owner although it is catching up
-   * @param predecessor former owner that has all it may lack; null for none
+   * @param table the table that holds the replica's rows
+   * @param seqNrToVerify the sequence number that the other owners must confirm; see {@link
+   *     RecoveryTracker}
+   * @param replicaSet the newest replica set that the replica knows
+   * @param sealed whether the replica has accepted a proposal for the next replica set
+   * @param canVerifyPeer whether the replica may verify the other owner although it is catching up
+   * @param predecessor a former owner that has all writes this replica may lack, or null
    */
   public record ReplicaSummary(
       TableId table,
@@ -32,7 +36,10 @@ public final class ReplicaStatistics {
       boolean sealed,
       boolean canVerifyPeer,
       NodeId predecessor) {
-    /** Returns the replica incarnation, a random number drawn when the replica was made. */
+    /**
+     * Returns the replica's incarnation, a random id that changes whenever the replica may have
+     * lost data.
+     */
     public long incarnation() {
       return status.incarnation();
     }
@@ -44,30 +51,37 @@ public final class ReplicaStatistics {
     ready.put(range, replica);
   }
 
-  /** Withdraws the state of a table's replica, unless another table has taken its place. */
+  /**
+   * Removes the published state of a replica, unless the replica already uses a different table.
+   */
   void remove(TableId table) {
     ready.computeIfPresent(
         table.range(), (range, known) -> known.table().equals(table) ? null : known);
   }
 
-  /** Returns the number of replicas that have read their data and answer. */
+  /** Returns the number of replicas that have replayed their journal and serve requests. */
   public int readyRanges() {
     return ready.size();
   }
 
-  /** Returns the state of a replica; empty while it is reading its data. */
+  /**
+   * Returns the state of a range's replica, or empty if the replica is starting or does not exist.
+   */
   public Optional<ReplicaSummary> of(int range) {
     return Optional.ofNullable(ready.get(range));
   }
 
-  /** Whether the replica of a range has accepted a next replica set that is not yet decided. */
+  /**
+   * Returns whether a range's replica has accepted a proposal for the next replica set and is
+   * waiting for the decision.
+   */
   public boolean isSealed(int range) {
     return of(range).filter(ReplicaSummary::sealed).isPresent();
   }
 
   /**
-   * Returns the table from which a range can be listed; null if there is none. A replica that is
-   * catching up may lack keys, and one that is no longer an owner's gets no writes.
+   * Returns the table from which a range's keys can be listed, or null if there is none. A replica
+   * that is catching up or belongs to a former owner is not listed, because it may lack keys.
    */
   public TableId tableOf(int range, NodeId owner) {
     ReplicaSummary replica = ready.get(range);
@@ -86,10 +100,7 @@ public final class ReplicaStatistics {
             .count();
   }
 
-  /**
-   * Returns the number of caught-up replicas of ranges that {@code owner} owns, as far as they
-   * know.
-   */
+  /** Returns the number of caught-up replicas whose current replica set includes {@code owner}. */
   public int caughtUpRangesOf(NodeId owner) {
     return (int)
         ready.values().stream()

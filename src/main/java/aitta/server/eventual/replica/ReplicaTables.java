@@ -10,17 +10,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tables of a replica: the one in use, and replaced ones before it. Readable data of a damaged
- * table moves to the one in use. Replaced tables are deleted once the replica is caught up. Used by
- * one thread.
+ * Tracks a replica's current table and the tables that it has replaced. The readable keys of a
+ * damaged table are copied (salvaged) into the current one. Replaced tables are deleted once the
+ * replica is caught up. Not thread-safe.
  */
 final class ReplicaTables {
   /**
-   * Origin of a table that has no event yet.
+   * Describes how a new, empty table was created.
    *
-   * @param fresh whether it was made at ring bootstrap, when the range had no data
-   * @param salvaged whether it gets the readable data of a damaged table
-   * @param collections number of tombstone collections that count as applied
+   * @param fresh whether the table was created at ring bootstrap, when the range had no data
+   * @param salvaged whether the table will receive the readable keys of a damaged table
+   * @param collections the number of the last tombstone collection to treat as applied
    */
   record Origin(boolean fresh, boolean salvaged, long collections) {}
 
@@ -28,17 +28,20 @@ final class ReplicaTables {
 
   private final ReplicaSetup shared;
   private final List<TableId> replaced;
-  private final List<TableId> toSalvage = new ArrayList<>(); // of those; the first is being read
+  // The first table is the one being read.
+  private final List<TableId> toSalvage = new ArrayList<>();
   private TableId inUse;
   private Origin origin;
-  private TableSalvage salvage; // null for none
+  private TableSalvage salvage; // Null unless a salvage is running.
 
   /**
-   * A single owner goes on with a salvage that a restart has broken off, as nobody else has those
-   * keys. It leaves out tables that missed a tombstone collection: they would undo deletes.
+   * Takes over the tables found on disk. If this node is the range's only owner, a salvage that a
+   * restart interrupted is resumed, because no other node has those keys. Tables that missed a
+   * tombstone collection are not salvaged, since they could resurrect deleted keys.
    *
-   * @param tables all tables, in order; the last one is in use
-   * @param fresh whether the range never had data, if the last table has no event yet
+   * @param tables all tables, oldest first; the last one is in use
+   * @param fresh whether the range has never had data; used only if the last table has no events
+   *     yet
    */
   ReplicaTables(List<TableId> tables, boolean fresh, ReplicaSetup shared) {
     this.shared = shared;
@@ -57,18 +60,27 @@ final class ReplicaTables {
     return inUse;
   }
 
-  /** Returns the origin of the table in use, if it has no event yet. */
+  /**
+   * Returns how the current table was created. The result is meaningful only while the table has no
+   * events.
+   */
   Origin origin() {
     return origin;
   }
 
-  /** Replaces the table in use with an empty one, which will receive its readable keys. */
+  /**
+   * Replaces the damaged current table with an empty one, which will receive the keys that are
+   * still readable.
+   */
   void replaceDamaged(String why) {
     toSalvage.add(inUse);
     replace(why, new Origin(false, true, collectionsOnDisk(inUse)));
   }
 
-  /** Replaces the table in use with an empty one that counts this many collections as applied. */
+  /**
+   * Replaces the current table with an empty one that treats tombstone collections up to {@code
+   * collections} as applied.
+   */
   void replaceOutdated(long collections) {
     toSalvage.clear();
     replace("it missed a tombstone collection", new Origin(false, false, collections));
@@ -76,7 +88,7 @@ final class ReplicaTables {
 
   private void replace(String why, Origin next) {
     LOG.error(
-        "range {}: this node's replica, table {}, is dropped and rebuilt from the other owners: {}",
+        "Range {}: the local replica (table {}) is dropped and rebuilt from the other owners. Cause: {}",
         inUse.range(),
         inUse,
         why);
@@ -86,7 +98,8 @@ final class ReplicaTables {
   }
 
   /**
-   * Starts the salvage from its beginning, because a failed replica may have lost the last keys.
+   * Restarts the salvage from the first key, because a replica that failed may have lost the keys
+   * that were copied last.
    */
   void restartSalvage() {
     salvage =
@@ -95,7 +108,10 @@ final class ReplicaTables {
             : new TableSalvage(toSalvage.get(0), shared.store(), shared.ranges());
   }
 
-  /** Returns the number of a table's last collection, ignoring events that only the journal has. */
+  /**
+   * Returns the number of the last tombstone collection applied to a table, ignoring events that
+   * are only in the journal.
+   */
   private long collectionsOnDisk(TableId table) {
     try {
       return shared
@@ -104,24 +120,25 @@ final class ReplicaTables {
           .map(mark -> RangeReplicaSerializer.decodeState(mark.note()).collections())
           .orElse(0L);
     } catch (StorageException | MalformedException e) {
-      return 0; // salvaged data is dropped if the others have collected tombstones
+      // With 0, the salvaged data is dropped if other owners have collected any tombstones.
+      return 0;
     }
   }
 
-  /** Returns the running salvage; null for none. */
+  /** Returns the running salvage, or null if there is none. */
   TableSalvage salvage() {
     return salvage;
   }
 
-  /** Ends the running salvage, and starts the next one, if any. */
+  /** Finishes the salvage of the current damaged table and moves on to the next one, if any. */
   void endSalvage() {
     toSalvage.remove(0);
     restartSalvage();
   }
 
   /**
-   * Deletes the replaced tables, unless one is being salvaged. To be called when the replica is
-   * caught up.
+   * Deletes the replaced tables, unless one is still being salvaged. Call this only when the
+   * replica is caught up.
    */
   void dropReplaced() {
     if (!replaced.isEmpty() && toSalvage.isEmpty()) {

@@ -10,12 +10,13 @@ import aitta.core.version.Siblings;
 import java.util.function.LongSupplier;
 
 /**
- * Creates the versions that a replica assigns, and issues their dots. Used by one thread.
+ * Creates new versions for a replica and issues their dots (writer id and counter). Not
+ * thread-safe.
  *
  * <p>A replica has two writer ids, which share one counter. A context entry covers all earlier dots
  * of its writer, including those of versions that were only prepared and may be stored later. That
  * is correct for plain overwrites, each of which supersedes the earlier ones. A write with a
- * client's context must not supersede them, so these writes use the other id.
+ * client's context must not supersede them, so such writes use the other id.
  */
 public final class ReplicaWriter {
   private final SiblingLimits limits;
@@ -26,7 +27,10 @@ public final class ReplicaWriter {
   private long counter;
 
   /**
-   * @param freshWriterId draws a random id of at least {@link Dot#FIRST_RANDOM}, unsigned
+   * Creates a writer with fresh writer ids.
+   *
+   * @param freshWriterId supplies a random id that is at least {@link Dot#FIRST_RANDOM} in unsigned
+   *     comparison
    */
   public ReplicaWriter(SiblingLimits limits, LongSupplier freshWriterId) {
     this.limits = limits;
@@ -49,11 +53,11 @@ public final class ReplicaWriter {
    * Creates the next version of a key, without storing it.
    *
    * @param current the newest siblings of the key, pending or committed
-   * @param base the part of them that may be sent to other nodes, which includes at least what was
-   *     sent with this writer's last version
+   * @param base the subset of {@code current} that may be sent to other nodes; must include the
+   *     siblings sent with this writer's last version
    * @param read the context that was read from other owners, which a plain overwrite supersedes
-   * @param above the version's timestamp will be higher than this
-   * @param nowMillis the wall clock
+   * @param above an exclusive lower bound for the version's timestamp
+   * @param nowMillis the wall-clock time
    */
   public NextVersion prepare(
       Siblings current,
@@ -78,9 +82,9 @@ public final class ReplicaWriter {
   }
 
   /**
-   * Returns whether the prepared version of a write with a client's context can still be stored
-   * under its dot. It cannot if the key has received a later version, whose context would cover
-   * that dot or whose timestamp would not be lower.
+   * Returns whether a version that was prepared for a write with a causal context can still be
+   * stored under its dot. It cannot if the key has since received a version whose context covers
+   * that dot, or whose timestamp is at least as high.
    */
   public boolean isStorable(Siblings current, AssignedVersion prepared) {
     Dot dot = prepared.dot();
@@ -90,8 +94,8 @@ public final class ReplicaWriter {
   }
 
   /**
-   * Rebuilds a {@linkplain #isStorable storable} version on the present siblings, with the dot and
-   * timestamp that it was prepared with.
+   * Rebuilds a {@linkplain #isStorable storable} version on top of the current siblings, keeping
+   * the dot and timestamp that it was prepared with.
    */
   public NextVersion prepareAgain(Siblings base, Request.Write write, AssignedVersion prepared) {
     ClientContext superseded = write.seen().join(ClientContext.of(prepared.superseded()));
@@ -100,7 +104,8 @@ public final class ReplicaWriter {
   }
 
   /**
-   * Returns the base for new versions while the replica is not caught up; see {@link SentSiblings}.
+   * Returns the siblings that this replica last sent for a key. New versions build on them while
+   * the replica is not caught up; see {@link SentSiblings}.
    */
   Siblings sent(Key key) {
     return sent.of(key);

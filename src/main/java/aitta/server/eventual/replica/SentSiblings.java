@@ -7,16 +7,18 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Siblings that a replica has sent since its start, while it was not caught up. New versions build
- * on these and not on rows from its disk: their keys may have been deleted and collected by the
- * other owners, who would take the old versions back. The rows on disk wait for an exchange, where
- * the collection numbers of both replicas decide.
+ * Remembers the siblings that a replica has sent to other nodes since it started, while it is not
+ * caught up. New versions build on these siblings instead of the rows on disk, because the other
+ * owners may have deleted and garbage-collected those rows, and sending them would resurrect them.
+ * The rows on disk are shared only through anti-entropy, which first checks that both replicas have
+ * applied the same tombstone collections.
  *
- * <p>Sent siblings must include every dot that the current writer id has assigned for the key. So
- * when memory is full, all are forgotten and the replica needs a fresh writer id.
+ * <p>The remembered siblings must include every dot that the current writer id has issued for the
+ * key. When the memory limit is reached, all entries are therefore dropped, and the replica must
+ * switch to a fresh writer id.
  */
 final class SentSiblings {
-  /** Approximate limit of memory for each replica that is not caught up. */
+  /** The approximate memory limit per replica, in bytes. */
   static final long MAX_BYTES = 256 << 10;
 
   private static final int OVERHEAD_BYTES = 400;
@@ -24,15 +26,15 @@ final class SentSiblings {
   private final Map<Key, Siblings> byKey = new HashMap<>();
   private long bytes;
 
-  /** Returns the siblings sent last for a key; empty for none. */
+  /** Returns the siblings last sent for a key, or empty siblings if none were sent. */
   Siblings of(Key key) {
     return byKey.getOrDefault(key, Siblings.EMPTY);
   }
 
   /**
-   * Remembers the siblings that were sent last for a key.
+   * Remembers the siblings that were last sent for a key.
    *
-   * @return false if memory was full: then all are forgotten
+   * @return false if the memory limit was exceeded, in which case all entries have been dropped
    */
   boolean keep(Key key, Siblings siblings) {
     Siblings before = byKey.put(key, siblings);

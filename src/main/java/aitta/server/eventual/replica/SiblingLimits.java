@@ -7,8 +7,8 @@ public record SiblingLimits(int maxSiblings, long maxSiblingsBytes) {
   public static final SiblingLimits NONE = new SiblingLimits(Integer.MAX_VALUE, Long.MAX_VALUE);
 
   /**
-   * Returns whether merged siblings fit into an event. They may be three times as large as the
-   * limit, because three owners that cannot reach each other may each accept that much.
+   * Returns whether the merge of two sibling sets is small enough to store. The result may be up to
+   * three times the size limit, because three partitioned owners may each have accepted that much.
    */
   public boolean canJoin(Siblings current, Siblings incoming) {
     return (current.valueBytes() + incoming.valueBytes()) / 3 <= maxSiblingsBytes

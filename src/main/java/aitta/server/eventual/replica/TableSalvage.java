@@ -13,8 +13,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Reads the readable keys of a damaged table, leaf by leaf and key by key, so that only damaged
- * rows are lost. Waits for the disk.
+ * Reads the keys that are still readable from a damaged table. It reads each Merkle leaf and each
+ * key separately, so that only the damaged rows are lost. The methods block on disk I/O.
  */
 final class TableSalvage {
   private static final int BATCH_KEYS = 64;
@@ -24,8 +24,9 @@ final class TableSalvage {
   private final RowStore store;
   private final int leaves;
   private int leaf;
-  private byte[] resumeAt; // row of the leaf's list; null for its first
-  private long bytes; // of the present batch
+  // The index row at which to resume within the leaf, or null to start at its first key.
+  private byte[] resumeAt;
+  private long bytes; // The size of the current batch.
   private long saved;
   private long unreadable;
 
@@ -39,7 +40,7 @@ final class TableSalvage {
     return leaf >= leaves;
   }
 
-  /** Reads the next keys. A batch may end within a leaf. */
+  /** Reads the next batch of keys. A batch may end in the middle of a Merkle leaf. */
   List<KeySiblings> next() {
     List<KeySiblings> found = new ArrayList<>();
     bytes = 0;
@@ -66,7 +67,7 @@ final class TableSalvage {
         read(RowNames.keyRowOfListed(scan.row()), found);
       }
     } catch (StorageException | MalformedException e) {
-      unreadable++; // the rest of the leaf's list
+      unreadable++; // The remaining keys of this leaf are skipped.
     }
     leaf++;
   }
@@ -85,6 +86,6 @@ final class TableSalvage {
 
   @Override
   public String toString() {
-    return saved + " keys of " + table + " were readable, " + unreadable + " places were not";
+    return saved + " keys recovered from " + table + ", " + unreadable + " reads failed";
   }
 }

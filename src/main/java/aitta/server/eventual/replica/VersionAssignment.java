@@ -10,11 +10,14 @@ import aitta.core.version.NextVersion;
 import aitta.core.version.Siblings;
 import aitta.core.version.Version;
 
-/** Makes the version of a write: what it replaces, its timestamp, its content. */
+/**
+ * Builds the new version for a write: its content, its timestamp, and the versions that it
+ * supersedes.
+ */
 public final class VersionAssignment {
   private VersionAssignment() {}
 
-  /** Returns the approximate number of bytes that a write holds in memory while it waits. */
+  /** Returns the approximate number of bytes that a queued write occupies in memory. */
   public static long sizeOf(Request.Write write) {
     return 256L
         + write.key().name().length
@@ -22,10 +25,10 @@ public final class VersionAssignment {
   }
 
   /**
-   * Assigns a version on a fallback node, under a writer id that is used for this key alone.
+   * Creates a version on a fallback node, under a writer id that is used only for this key.
    *
-   * @param writer writer id whose dots for the key are all in {@code current}, or a fresh one
-   * @param current siblings in the hints for the key
+   * @param writer a fresh writer id, or one whose dots for the key are all in {@code current}
+   * @param current the key's siblings in this node's hints
    */
   public static NextVersion onFallback(
       long writer,
@@ -41,9 +44,9 @@ public final class VersionAssignment {
   }
 
   /**
-   * Assigns a version with a given dot.
+   * Creates a version with the given dot, or reports that the key would exceed the sibling limits.
    *
-   * @param superseded context that it replaces
+   * @param superseded the causal context of the versions that the new version replaces
    */
   static NextVersion of(
       Dot dot,
@@ -65,22 +68,25 @@ public final class VersionAssignment {
   }
 
   /**
-   * Context that a write replaces.
+   * Returns the causal context of the versions that a write replaces.
    *
-   * @param held all that this node has of the key
-   * @param read what other owners have reported
+   * @param held the key's siblings on this node
+   * @param read the context that other owners have reported
    */
   static ClientContext superseded(Siblings held, Request.Write write, ClientContext read) {
     Context known =
-        write.replacesAll() ? held.context() : write.latest() ? beatenBy(held) : Context.EMPTY;
+        write.replacesAll()
+            ? held.context()
+            : write.latest() ? valuesBeforeLastWriteWins(held) : Context.EMPTY;
     return write.seen().join(ClientContext.of(known)).join(read);
   }
 
   /**
-   * Returns the values from before the bucket's policy became {@code latest}. A new version hides
-   * them by its timestamp, but a join would not drop them.
+   * Returns the dots of the values that were written before the bucket switched to last-write-wins
+   * ({@code latest}). A new version must supersede them explicitly: its timestamp hides them from
+   * readers, but a merge would not remove them.
    */
-  private static Context beatenBy(Siblings held) {
+  private static Context valuesBeforeLastWriteWins(Siblings held) {
     return Context.ofDots(
         held.versions().stream()
             .filter(one -> !one.latest() && !one.deleted())

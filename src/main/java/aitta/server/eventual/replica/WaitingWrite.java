@@ -7,29 +7,37 @@ import aitta.server.cluster.request.LocalResponse;
 import org.apache.pekko.actor.typed.ActorRef;
 
 /**
- * Identifies the write for which a coordinator requests a version from its replica or hint store.
+ * The requester's side of an {@code AssignVersion} command: it tells a replica or the hint store
+ * where to send its responses, and whether the client is still waiting for the write.
  *
- * @param id repeated in the responses
- * @param untilNanos time on the monotonic clock from which no version may be assigned
- * @param caller cancellation token of the client
+ * @param id the request id, which is repeated in the responses
+ * @param untilNanos the deadline on the monotonic clock, from which no version may be assigned
+ * @param caller the client's cancellation token
  */
 public record WaitingWrite(long id, long untilNanos, Caller caller, ActorRef<Response> replyTo) {
-  /** An {@link Assignment}, followed by {@link Stored} if the version was to be stored. */
+  /**
+   * A response to the coordinator. An {@link Assignment} comes first, followed by {@link Stored} if
+   * the version is being stored.
+   */
   public sealed interface Response extends LocalResponse {}
 
-  /** The version, or why there is none. Sent before anything is on disk. */
+  /**
+   * Carries the new version, or the reason why none was created. It is sent before the version is
+   * durable.
+   */
   public sealed interface Assignment extends Response {}
 
   public record Assigned(long id, NextVersion outcome) implements Assignment {}
 
   public record Refused(long id, PeerMessage.Reason reason, String detail) implements Assignment {}
 
-  /** The acknowledgement that the version is on this node's disk, or why it will not be. */
+  /** Reports that the version is durable on this node, or why storing it failed. */
   public record Stored(long id, PeerMessage.Reply reply) implements Response {}
 
   /**
-   * Whether the client still waits. To be checked after it is known which versions the write will
-   * replace: a write that was given up must not replace what was written since (guarantee 8).
+   * Returns whether the client is still waiting. Check this only after determining which versions
+   * the write replaces, so that an abandoned write cannot replace data written later (the "no late
+   * writes" guarantee).
    */
   public boolean isWanted(long nowNanos) {
     return nowNanos - untilNanos < 0 && caller.isWaiting().getAsBoolean();

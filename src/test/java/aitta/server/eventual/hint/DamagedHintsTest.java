@@ -25,22 +25,27 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Delivery from a table of hints with a damaged block that compaction has not met. */
+/**
+ * Tests hint delivery from a table with a corrupt RocksDB block that compaction has not yet
+ * detected.
+ */
 class DamagedHintsTest {
   private static final NodeId A = new NodeId("a");
   private static final NodeId B = new NodeId("b");
   private static final int HINTS = 400;
-  private static final Duration LOOK_EVERY = Duration.ofMillis(200); // while hints are sent
+  // The polling interval while hints are being delivered.
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
   private static final List<Siblings> SETS =
       IntStream.range(0, HINTS).mapToObj(DamagedHintsTest::madeOf).toList();
   @TempDir Path dir;
   private final FakeTargets targets = new FakeTargets();
 
   @Test
-  void hintsBesideADamagedBlockAreDelivered() throws IOException {
+  void hintsOutsideTheDamagedBlockAreDelivered() throws IOException {
     try (TestSystem system = TestSystem.withLargeMemtables(dir)) {
       HintsUnderTest hints = HintsUnderTest.ready(system, targets);
-      for (int i = 0; i < HINTS; i += 20) { // the journal of the test takes small events
+      // Use small batches, because this journal accepts only small events.
+      for (int i = 0; i < HINTS; i += 20) {
         List<CompletableFuture<PeerMessage.Reply>> kept = new ArrayList<>();
         for (int j = i; j < i + 20; j++) {
           kept.add(hints.store(key(j), set(j), A, B));
@@ -48,14 +53,16 @@ class DamagedHintsTest {
         assertThat(kept.stream().map(HintsUnderTest::get))
             .allMatch(PeerMessage.HintStored.class::isInstance);
         if (i == 0) {
-          system.store().flush(); // RocksDB rewrites its oldest file; the damage goes into another
+          // RocksDB rewrites its oldest file, so make sure that the file to be corrupted is a later
+          // one.
+          system.store().flush();
         }
       }
       system.store().flush();
     }
-    flipAThirdIn();
-    // At each interval the store finds its way round the damage, with some hundred scans. At the
-    // usual 50 ms of tests, a busy machine gets to nothing else.
+    corruptLargestFile();
+    // In each delivery interval, the store needs a few hundred scans to get past the damage. The
+    // default test interval of 50 ms would saturate a busy machine.
     targets.setInterval(Duration.ofSeconds(1));
     try (TestSystem system = TestSystem.withLargeMemtables(dir)) {
       HintsUnderTest hints = HintsUnderTest.ready(system, targets);
@@ -63,11 +70,11 @@ class DamagedHintsTest {
       targets.reach(B);
       await()
           .atMost(HintsUnderTest.PATIENCE)
-          .pollInterval(LOOK_EVERY)
+          .pollInterval(POLL_INTERVAL)
           .until(() -> delivered() > HINTS && hints.statistics.damagedPlaces() > 0);
       await()
           .atMost(HintsUnderTest.PATIENCE)
-          .pollInterval(LOOK_EVERY)
+          .pollInterval(POLL_INTERVAL)
           .until(
               () -> {
                 int sent = targets.sent();
@@ -92,7 +99,7 @@ class DamagedHintsTest {
     return count;
   }
 
-  private void flipAThirdIn() throws IOException {
+  private void corruptLargestFile() throws IOException {
     try (Stream<Path> files = Files.walk(dir.resolve("state"))) {
       Path largest =
           files

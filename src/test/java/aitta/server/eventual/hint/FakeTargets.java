@@ -16,15 +16,21 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** Targets of hints that join what they are sent and reply as a test wants. */
+/**
+ * Simulates the nodes that receive hints. They merge the siblings that they receive, and respond as
+ * the test configures.
+ */
 final class FakeTargets implements PeerTransport, HintTargets {
-  /** Behaviour towards sent siblings. */
+  /** Determines how the simulated nodes respond to a delivered hint. */
   enum Manner {
-    /** Joins and acknowledges them. */
+    /** The node stores the siblings and acknowledges them. */
     STORE,
-    /** Joins them; the acknowledgement waits for {@link #acknowledge}. */
+    /**
+     * The node stores the siblings, but delays the acknowledgement until {@link #acknowledge} is
+     * called.
+     */
     STORE_AND_WAIT,
-    /** Refuses them. */
+    /** The node refuses the siblings. */
     REFUSE
   }
 
@@ -46,17 +52,17 @@ final class FakeTargets implements PeerTransport, HintTargets {
   private Duration interval = Duration.ofMillis(50);
   private Peers peers;
 
-  /** Sets where replies go. To be called before anything is sent. */
+  /** Sets the receiver of the responses. Must be called before anything is sent. */
   void answerTo(Peers asking) {
     peers = asking;
   }
 
-  /** Returns the time between walks to targets that refuse. */
+  /** Returns the interval at which the hint store retries delivery to targets that refused. */
   synchronized Duration interval() {
     return interval;
   }
 
-  /** Sets the time between walks. To be called before the hint store starts. */
+  /** Sets the delivery interval. Must be called before the hint store starts. */
   synchronized void setInterval(Duration between) {
     interval = between;
   }
@@ -75,7 +81,7 @@ final class FakeTargets implements PeerTransport, HintTargets {
     reachable.remove(node);
   }
 
-  /** Removes a node from the members. */
+  /** Makes a node cease to be a member of the ring. */
   synchronized void setStranger(NodeId node) {
     stranger = node;
   }
@@ -104,7 +110,7 @@ final class FakeTargets implements PeerTransport, HintTargets {
     full.add(node);
   }
 
-  /** Makes the node of the hint store leave the ring. */
+  /** Simulates that the node under test is leaving the ring. */
   synchronized void leave() {
     leaving = true;
   }
@@ -114,7 +120,7 @@ final class FakeTargets implements PeerTransport, HintTargets {
     return leaving;
   }
 
-  /** Lets the node of the hint store stop at any moment. */
+  /** Simulates that the node under test has finished leaving and may stop at any moment. */
   synchronized void mayGo() {
     over = true;
   }
@@ -124,12 +130,12 @@ final class FakeTargets implements PeerTransport, HintTargets {
     return over;
   }
 
-  /** Returns the hints that a node was given. */
+  /** Returns the hints that were handed over to a node. */
   synchronized Map<Key, Siblings> hintsOf(NodeId node) {
     return kept.getOrDefault(node, Map.of());
   }
 
-  /** Returns the replica set of every key. */
+  /** Returns the owners, which are the same for all keys. */
   synchronized List<NodeId> owners() {
     return owners;
   }
@@ -138,12 +144,12 @@ final class FakeTargets implements PeerTransport, HintTargets {
     owners = List.of(nodes);
   }
 
-  /** Sets whether the replicas have caught up. */
+  /** Sets whether the simulated replicas report that they are caught up. */
   synchronized void setCaughtUp(boolean isCaughtUp) {
     caughtUp = isCaughtUp;
   }
 
-  /** Writes siblings to a node directly. */
+  /** Stores siblings on a simulated node directly, bypassing hint delivery. */
   synchronized void hold(NodeId node, Key key, Siblings siblings) {
     replicas.computeIfAbsent(node, n -> new HashMap<>()).merge(key, siblings, Siblings::join);
   }
@@ -155,7 +161,7 @@ final class FakeTargets implements PeerTransport, HintTargets {
   @Override
   public boolean send(NodeId to, Envelope envelope) {
     if (envelope.message() instanceof PeerMessage.Greet) {
-      return true; // as for an unknown node
+      return true; // Greetings get no response, as if the node were unknown.
     }
     if (envelope.message() instanceof PeerMessage.Fetch fetch) {
       reply(to, digest(to, fetch));
@@ -181,7 +187,7 @@ final class FakeTargets implements PeerTransport, HintTargets {
     return true;
   }
 
-  /** Answers a question for versions alone. */
+  /** Returns a node's response to a digest read, which contains versions but no values. */
   synchronized PeerMessage.Reply digest(NodeId node, PeerMessage.Fetch fetch) {
     return new PeerMessage.DigestReply(fetch.id(), siblings(node, fetch.key()).digest(), caughtUp);
   }
@@ -202,7 +208,7 @@ final class FakeTargets implements PeerTransport, HintTargets {
     return new PeerMessage.Stored(id, 0);
   }
 
-  /** Acknowledges all siblings that have had no reply. */
+  /** Sends all acknowledgements that have been delayed. */
   void acknowledge() {
     List<Sent> open;
     synchronized (this) {
@@ -220,12 +226,12 @@ final class FakeTargets implements PeerTransport, HintTargets {
     return unanswered.size();
   }
 
-  /** Returns the number of sent hints, repeated ones included. */
+  /** Returns the number of hints sent so far, including retries. */
   synchronized int sent() {
     return sent.size();
   }
 
-  /** Returns the siblings that a node has of a key. */
+  /** Returns the siblings that a simulated node stores for a key. */
   synchronized Siblings siblings(NodeId node, Key key) {
     return replicas.getOrDefault(node, Map.of()).getOrDefault(key, Siblings.EMPTY);
   }

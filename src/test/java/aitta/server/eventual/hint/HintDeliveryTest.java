@@ -26,7 +26,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Delivery to one target, on a manual clock. */
+/** Tests the delivery of hints to one target, with a manually advanced clock. */
 class HintDeliveryTest {
   private static final NodeId TARGET = new NodeId("a");
   private static final NodeId OTHER = new NodeId("aa");
@@ -34,10 +34,10 @@ class HintDeliveryTest {
   private static final int ROW_BYTES = new Hint(1, SET).encode().length;
   private static final long SECOND = 1_000_000_000L;
 
-  /** Speed of three rows a batch and one row a second. */
+  /** The rate limit in bytes per second, initially one hint per second. */
   private long rate = ROW_BYTES;
 
-  private final HintDelivery.Throttling pace =
+  private final HintDelivery.Throttling throttling =
       new HintDelivery.Throttling(Duration.ofSeconds(10), 3, 1 << 20, () -> rate);
 
   @TempDir Path dir;
@@ -87,7 +87,7 @@ class HintDeliveryTest {
             new Random(1),
             new HintSetup.Limits(Writes.NO_LIMITS, 1 << 20, Duration.ofDays(1)),
             new HintSetup.Outdated(false, () -> 0),
-            () -> pace,
+            () -> throttling,
             targets,
             new HintStatistics());
     HintRows walk = new HintRows(store, () -> HintStore.TABLE, unreadable::add);
@@ -101,13 +101,14 @@ class HintDeliveryTest {
   }
 
   @Test
-  void aBatchWaitsForTheRate() {
+  void nextBatchWaitsForRateLimiter() {
     HintDelivery delivery = delivery(7);
     assertThat(delivery.advance()).isZero();
     assertThat(targets.sent()).isEqualTo(3);
     takeReplies(delivery);
     assertThat(delivery.isIdle()).isTrue();
-    assertThat(delivery.advance()).isEqualTo(SECOND); // on a repeated call, too
+    // The result is the same if the call is repeated.
+    assertThat(delivery.advance()).isEqualTo(SECOND);
     nanos.addAndGet(SECOND + SECOND / 2);
     assertThat(delivery.advance()).isEqualTo(SECOND);
     nanos.addAndGet(SECOND);
@@ -119,7 +120,7 @@ class HintDeliveryTest {
   }
 
   @Test
-  void aRaisedRateShortensTheWaitForTheLastBatch() {
+  void raisingRateLimitShortensCurrentWait() {
     HintDelivery delivery = delivery(7);
     delivery.advance();
     takeReplies(delivery);
@@ -131,7 +132,7 @@ class HintDeliveryTest {
   }
 
   @Test
-  void aWalkEndsWithTheLastHintWhateverTheReplies() {
+  void deliveryPassCoversAllHintsEvenIfTheyAreRefused() {
     targets.behave(Manner.REFUSE);
     HintDelivery delivery = delivery(4);
     delivery.advance();
@@ -143,16 +144,17 @@ class HintDeliveryTest {
     assertThat(targets.sent()).isEqualTo(4);
     assertThat(delivery.isUnderWay()).isFalse();
     nanos.addAndGet(3 * SECOND);
-    delivery.advance(); // a new walk
+    delivery.advance(); // This starts a second pass over the hints.
     assertThat(targets.sent()).isEqualTo(7);
   }
 
   @Test
-  void aNewWalkWaitsForTheIntervalAfterRefusals() {
+  void deliveryPausesUntilNextIntervalAfterAllHintsWereRefused() {
     HintDelivery delivery = delivery(2);
     assertThat(delivery.mayDeliver()).isTrue();
     delivery.advance();
-    assertThat(delivery.mayDeliver()).isTrue(); // the replies may have been lost
+    // The responses may have been lost, so a retry is allowed.
+    assertThat(delivery.mayDeliver()).isTrue();
     takeReplies(delivery);
     assertThat(delivery.mayDeliver()).isTrue();
     nanos.addAndGet(3 * SECOND);
@@ -164,7 +166,7 @@ class HintDeliveryTest {
   }
 
   @Test
-  void missingRepliesAreGivenUp() {
+  void unansweredRequestsTimeOut() {
     targets.behave(Manner.STORE_AND_WAIT);
     HintDelivery delivery = delivery(4);
     delivery.advance();

@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.Properties;
 import org.junit.jupiter.api.Test;
 
-/** Row names and values of hints in data directories. */
+/** Tests the on-disk format of hints: their row names, values and events. */
 class HintFormatTest {
   private static final HexFormat HEX = HexFormat.of();
   private static final long WRITER = 0x0123456789abcdefL;
@@ -25,7 +25,7 @@ class HintFormatTest {
   private static final Hint HINT =
       new Hint(1_800_000_000_000L, Writes.plus(Writes.set(WRITER, 1, "one"), WRITER, 300, "two"));
 
-  /** The sample file never changes; a new format gets its own. */
+  /** Never modify the sample file. A new format needs a new sample file. */
   @Test
   void hintsOfFormatOneAreRead() throws IOException {
     Properties file = new Properties();
@@ -54,7 +54,7 @@ class HintFormatTest {
   }
 
   @Test
-  void aHintCutShortOrOfAnotherFormatIsRefused() {
+  void truncatedHintOrUnknownFormatIsRejected() {
     byte[] whole = HINT.encode();
     for (int length = 0; length < whole.length; length++) {
       byte[] cut = Arrays.copyOf(whole, length);
@@ -68,12 +68,12 @@ class HintFormatTest {
   }
 
   @Test
-  void theSizeOfAHintIsWithinItsBound() {
+  void encodedHintDoesNotExceedItsSizeBound() {
     assertThat(HINT.encode().length).isLessThanOrEqualTo(HINT.sizeBound());
   }
 
   @Test
-  void hintsOfOneTargetLieTogetherWhateverTheNamesOfOthers() {
+  void hintsOfOneTargetAreAdjacentEvenIfNodeNamesShareAPrefix() {
     List<byte[]> rows = new ArrayList<>();
     for (String target : List.of("a", "aa", "b", "a-1", "x".repeat(64))) {
       for (String name : List.of("a", "\u00ff", "z")) {

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Delivery of hints with a real store and a node's journal. */
+/** Tests hint delivery with RocksDB and the production event journal. */
 class HintStoreDeliveryTest {
   private static final NodeId A = new NodeId("a");
   private static final NodeId B = new NodeId("b");
@@ -53,7 +53,7 @@ class HintStoreDeliveryTest {
     targets.reach(A);
     hints.awaitCounts(Map.of(B, (long) HINTS));
     requireDelivered(A);
-    // Hints leave the count before their deletion is on disk.
+    // The count drops before the deletion is durable, so wait for the deletion too.
     await().untilAsserted(() -> assertThat(hints.fetch(key(0), A)).isEqualTo(Siblings.EMPTY));
     assertThat(targets.siblings(B, key(0))).isEqualTo(Siblings.EMPTY);
     assertThat(hints.fetch(key(0), B)).isEqualTo(set(0));
@@ -63,7 +63,7 @@ class HintStoreDeliveryTest {
   }
 
   @Test
-  void aReachableTargetDoesNotWaitForTheInterval() {
+  void deliveryStartsBeforeNextIntervalWhenTargetBecomesReachable() {
     stop();
     targets.setInterval(Duration.ofHours(1));
     start();
@@ -107,7 +107,7 @@ class HintStoreDeliveryTest {
     assertThat(targets.siblings(B, key(0))).isEqualTo(Siblings.EMPTY);
   }
 
-  /** An owner would have its own version and the hint on one disk. */
+  /** An owner would keep its own copy and the hint on the same disk, which reduces redundancy. */
   @Test
   void aLeavingNodePrefersNonOwnersForItsHints() {
     NodeId other = new NodeId("other");
@@ -123,7 +123,7 @@ class HintStoreDeliveryTest {
   }
 
   @Test
-  void aLeavingNodeAsksTheNextOneAfterARefusal() {
+  void leavingNodeTriesAnotherRecipientAfterRefusal() {
     NodeId full = new NodeId("full");
     NodeId other = new NodeId("other");
     storeMany(A);
@@ -138,7 +138,7 @@ class HintStoreDeliveryTest {
   }
 
   @Test
-  void aBatchWaitsForRepliesToTheLastOne() {
+  void nextBatchWaitsForResponsesToPreviousBatch() {
     targets.behave(Manner.STORE_AND_WAIT);
     storeMany(A);
     targets.reach(A);
@@ -181,12 +181,12 @@ class HintStoreDeliveryTest {
   }
 
   @Test
-  void aRestartDuringADeliveryLosesNothingAndMakesNoSiblings() {
+  void restartDuringDeliveryLosesNoHintsAndCreatesNoSiblings() {
     targets.behave(Manner.STORE_AND_WAIT);
     storeMany(A);
     targets.reach(A);
     until(() -> targets.unanswered() == HintsUnderTest.BATCH_COUNT);
-    targets.acknowledge(); // the actor may miss these replies
+    targets.acknowledge(); // The actor may stop before it receives these responses.
     system.stop(hints.actor);
     until(() -> hints.peers.openCount() == 0);
     targets.behave(Manner.STORE);
@@ -196,7 +196,7 @@ class HintStoreDeliveryTest {
   }
 
   @Test
-  void hintsThatTheStoreHadNotFlushedComeBackFromTheJournal() {
+  void unflushedHintsAreReplayedFromJournal() {
     storeMany(A, B);
     targets.reach(B);
     hints.awaitCounts(Map.of(A, (long) HINTS));

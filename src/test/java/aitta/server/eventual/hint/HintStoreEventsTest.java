@@ -36,7 +36,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The events that the hint store persists for its commands, on the journal of Pekko's test kit. */
+/**
+ * Tests which events the hint store persists for its commands, on the in-memory journal of Pekko's
+ * test kit.
+ */
 class HintStoreEventsTest {
   private static final NodeId A = new NodeId("a");
   private static final NodeId B = new NodeId("b");
@@ -142,7 +145,7 @@ class HintStoreEventsTest {
   }
 
   @Test
-  void aHintThatHasGrownSinceItWasSentStays() {
+  void hintIsKeptIfItGainedVersionsAfterBeingSent() {
     put(ONE, A);
     put(TWO, A);
     flush();
@@ -154,7 +157,7 @@ class HintStoreEventsTest {
   }
 
   @Test
-  void aWriteAfterADeliveryIsANewHint() {
+  void writeAfterDeliveryCreatesNewHint() {
     put(ONE, A);
     flush();
     delivered(ONE);

@@ -27,8 +27,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * Acknowledgements, refusals and assigned versions of the hint store, with a journal that can be
- * stalled.
+ * Tests how the hint store acknowledges hints, refuses them and creates versions, with a journal
+ * that the test can stall.
  */
 class HintStoreTest {
   private static final NodeId A = new NodeId("a");
@@ -65,7 +65,7 @@ class HintStoreTest {
   }
 
   @Test
-  void liveVersionsAreFoundByTheirBucketUntilTheyAreDelivered() {
+  void bucketIsReportedNonEmptyUntilItsHintsAreDelivered() {
     HintsUnderTest hints = HintsUnderTest.ready(system, targets);
     Siblings value = Writes.set(PEER, 1, "value");
     get(hints.store(KEY, value, B));
@@ -79,7 +79,7 @@ class HintStoreTest {
   }
 
   @Test
-  void aDeliveredHintCountsUntilItsDeletionIsOnDisk() {
+  void deliveredHintIsStillReportedUntilItsDeletionIsDurable() {
     HintsUnderTest hints = HintsUnderTest.ready(system, targets);
     get(hints.store(KEY, Writes.set(PEER, 1, "value"), A));
     journal.hold();
@@ -121,7 +121,7 @@ class HintStoreTest {
   }
 
   @Test
-  void aFullStoreRefusesAndLosesNothing() {
+  void fullStoreRefusesNewHintsAndKeepsExistingOnes() {
     HintsUnderTest hints = HintsUnderTest.ready(system, targets, 1000);
     Siblings large = Writes.set(PEER, 1, "x".repeat(1000));
     get(hints.store(KEY, large, A));
@@ -137,7 +137,7 @@ class HintStoreTest {
   }
 
   @Test
-  void aNodeThatMayStopTakesNoHintsAndDeliversItsOwn() {
+  void decommissionedNodeRefusesNewHintsAndDeliversExistingOnes() {
     HintsUnderTest hints = HintsUnderTest.ready(system, targets);
     get(hints.store(KEY, Writes.set(PEER, 1, "value"), A));
     targets.mayGo();
@@ -149,7 +149,7 @@ class HintStoreTest {
   }
 
   @Test
-  void hintsAreReadButNotTakenWhileTheDiskIsFull() {
+  void fullDiskServesHintReadsAndRefusesNewHints() {
     HintsUnderTest hints = HintsUnderTest.ready(system, targets);
     Siblings siblings = Writes.set(PEER, 1, "value");
     get(hints.store(KEY, siblings, A));
@@ -161,7 +161,7 @@ class HintStoreTest {
   }
 
   @Test
-  void lateRequestsAreRefused() {
+  void requestsPastTheirDeadlineAreRefused() {
     HintsUnderTest hints = HintsUnderTest.ready(system, targets);
     PeerMessage.StoreHint keep =
         new PeerMessage.StoreHint(9, KEY, Set.of(A), Writes.set(PEER, 1, "late"));
@@ -233,7 +233,7 @@ class HintStoreTest {
     awaitHeld();
     CompletableFuture<PeerMessage.Reply> behind =
         hints.store(KEY, Writes.set(PEER, 2, "behind"), B);
-    hints.fetch(KEY, A); // earlier requests have been handled
+    hints.fetch(KEY, A); // This read returns after the earlier requests were received.
     journal.failNext(how);
     journal.release();
     requireRefused(get(assign.stored()), Reason.DISK);

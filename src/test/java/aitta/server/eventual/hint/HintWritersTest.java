@@ -23,7 +23,7 @@ class HintWritersTest {
   private final PendingHints hints = new PendingHints(Map.of(), new ByteBudget(1000));
 
   @Test
-  void aKeyHasOneWriterWhileItsHintsAreHere() {
+  void keyKeepsItsWriterIdWhileItsHintsAreStored() {
     Siblings one = assign(FIRST, 1, Siblings.EMPTY);
     assertThat(hints.writers().of(KEY, one, SECOND)).isEqualTo(FIRST);
     assertThat(hints.writers().of(Key.of("bucket", "other"), Siblings.EMPTY, SECOND))
@@ -31,7 +31,7 @@ class HintWritersTest {
   }
 
   @Test
-  void aKeyHasAFreshWriterAfterAnyDelivery() {
+  void keyGetsFreshWriterIdAfterAnyOfItsHintsIsDelivered() {
     Siblings one = assign(FIRST, 1, Siblings.EMPTY);
     store(FOR_A, one, 10);
     store(FOR_B, one, 10);
@@ -39,9 +39,12 @@ class HintWritersTest {
     assertThat(hints.writers().of(KEY, one, SECOND)).isEqualTo(SECOND);
   }
 
-  /** Happens when a range's owners have changed: hints for the new ones lack the dots. */
+  /**
+   * Dots are missing after a change of owners, because the earlier hints were stored for the
+   * previous owners.
+   */
   @Test
-  void aKeyHasAFreshWriterWhereHintsLackDots() {
+  void keyGetsFreshWriterIdIfHintsLackEarlierDots() {
     Siblings one = assign(FIRST, 1, Siblings.EMPTY);
     assign(FIRST, 2, one);
     assertThat(hints.writers().of(KEY, Siblings.EMPTY, SECOND)).isEqualTo(SECOND);

@@ -29,7 +29,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.pekko.actor.typed.ActorRef;
 
-/** Hint store with the requests of a coordinator. */
+/** Starts a hint store for a test, and sends it the requests that a coordinator would send. */
 final class HintsUnderTest {
   static final NodeId SELF = new NodeId("self");
   static final Duration PATIENCE = Duration.ofSeconds(30);
@@ -85,19 +85,19 @@ final class HintsUnderTest {
                 () -> tables(system)));
   }
 
-  /** Creates a store with the usual settings. */
+  /** Returns the existing hint tables, or the initial table if there are none. */
   static List<TableId> tables(TestSystem system) {
     List<TableId> tables =
         system.store().tables().stream().filter(table -> table.kind() == TableId.HINTS).toList();
     return tables.isEmpty() ? List.of(HintStore.TABLE) : tables;
   }
 
-  /** Starts a store that may still be reading its data. */
+  /** Starts a hint store without waiting for its journal replay to finish. */
   static HintsUnderTest starting(TestSystem system, FakeTargets targets) {
     return new HintsUnderTest(system, targets, 1 << 20, Duration.ofDays(1));
   }
 
-  /** Starts a store and waits until it has read its data. */
+  /** Starts a hint store and waits until it serves requests. */
   static HintsUnderTest ready(TestSystem system, FakeTargets targets) {
     return ready(system, targets, 1 << 20);
   }
@@ -108,14 +108,17 @@ final class HintsUnderTest {
     return hints;
   }
 
-  /** Creates a store with another maximum age of hints. */
+  /** Starts a hint store with the given maximum hint age. */
   static HintsUnderTest withMaxAge(TestSystem system, FakeTargets targets, Duration maxAge) {
     HintsUnderTest hints = new HintsUnderTest(system, targets, 1 << 20, maxAge);
     hints.awaitReady();
     return hints;
   }
 
-  /** Creates a store in a copied directory, which drops hints from before a time. */
+  /**
+   * Starts a hint store in a copied data directory. It drops the hints created before {@code
+   * forgottenBefore}.
+   */
   static HintsUnderTest inCopiedDirectory(
       TestSystem system, FakeTargets targets, long forgottenBefore) {
     HintsUnderTest hints =
@@ -124,7 +127,7 @@ final class HintsUnderTest {
     return hints;
   }
 
-  /** Creates a store for which tombstones from before a time may be collected. */
+  /** Starts a hint store whose tombstone grace period begins at {@code millis}. */
   static HintsUnderTest rememberingSince(TestSystem system, FakeTargets targets, long millis) {
     HintsUnderTest hints =
         new HintsUnderTest(system, targets, 1 << 20, Duration.ofDays(1), false, millis);
@@ -154,7 +157,7 @@ final class HintsUnderTest {
     return ((PeerMessage.DataReply) get(ask(fetch, clock.nanos() + PATIENCE.toNanos()))).siblings();
   }
 
-  /** Returns the positions of the keys that have a hint. */
+  /** Returns the indexes of the given keys for which the store has a hint. */
   int[] held(Key... keys) {
     CompletableFuture<PeerMessage.Reply> reply = new CompletableFuture<>();
     RangeMessage.HintsAbout about =
@@ -186,7 +189,7 @@ final class HintsUnderTest {
     return assign;
   }
 
-  /** Returns the counts that were published last. */
+  /** Returns the number of hints per target, as last published by the store. */
   Map<NodeId, Long> counts() {
     return statistics.counts();
   }

@@ -19,7 +19,7 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Replacement of a damaged table of hints. */
+/** Tests that a damaged hint table is replaced and its readable hints are kept. */
 class LostTableTest {
   private static final NodeId A = new NodeId("a");
   private static final TableId NEXT = HintStore.TABLE.next();
@@ -31,7 +31,7 @@ class LostTableTest {
   private final TestJournal journal = new TestJournal();
 
   @Test
-  void hintsAfterAMalformedMarkMoveToAnotherTable() {
+  void hintsMoveToNewTableIfTableMetadataIsCorrupt() {
     try (TestSystem system = TestSystem.with(journal, dir)) {
       HintsUnderTest hints = HintsUnderTest.ready(system, targets);
       store(hints, EARLY);
@@ -70,9 +70,9 @@ class LostTableTest {
     expectDelivered(EARLY);
   }
 
-  /** The record of a delivery may be lost, and the key deleted since. */
+  /** Such a hint may already have been delivered, and its key may have been deleted since. */
   @Test
-  void hintsOlderThanTombstonesAreNotReadBackFromADamagedTable() {
+  void hintsOlderThanTombstoneGracePeriodAreNotSalvaged() {
     long later;
     try (TestSystem system = TestSystem.with(journal, dir)) {
       HintsUnderTest hints = HintsUnderTest.ready(system, targets);

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Hints past their age, outdated hints, and statistics. */
+/** Tests when old hints are dropped, and how dropped and refused hints are counted. */
 class OldHintsTest {
   private static final NodeId TARGET = new NodeId("a");
   private static final NodeId OWNER = new NodeId("b");
@@ -46,26 +46,31 @@ class OldHintsTest {
     system.close();
   }
 
-  /** An acknowledged write may be in the hint and at one owner alone. */
+  /**
+   * One owner is not enough, because that owner and the hint may be the only copies of an
+   * acknowledged write.
+   */
   @Test
-  void anOldHintGoesOnceAMajorityOfOwnersHasItsVersion() {
+  void oldHintIsDroppedOnceMajorityOfOwnersHasItsVersion() {
     HintsUnderTest hints = HintsUnderTest.withMaxAge(system, targets, Duration.ofMillis(-1));
     holdAtBoth(HELD);
     targets.hold(OWNER, LONELY, SET);
     HintsUnderTest.get(hints.store(HELD, SET, TARGET));
     HintsUnderTest.get(hints.store(LONELY, SET, TARGET));
     hints.awaitCounts(Map.of(TARGET, 1L));
-    awaitWalks(hints);
+    awaitDeliveryIntervals(hints);
     assertThat(hints.fetch(LONELY, TARGET)).isEqualTo(SET);
     assertThat(hints.fetch(HELD, TARGET)).isEqualTo(Siblings.EMPTY);
     assertThat(hints.statistics.expiredCount()).isEqualTo(1);
-    targets.hold(OTHER, LONELY, SET); // as anti-entropy would
+    targets.hold(OTHER, LONELY, SET); // Simulate a repair by anti-entropy.
     hints.awaitCounts(Map.of());
   }
 
-  /** The new version has counted the hint towards w, however long the hint has existed. */
+  /**
+   * The recent write may have counted the hint towards its write quorum, however old the hint is.
+   */
   @Test
-  void anOldHintStaysWhileItsNewestVersionIsYoung() {
+  void oldHintIsKeptWhileItsNewestVersionIsRecent() {
     HintsUnderTest hints = HintsUnderTest.withMaxAge(system, targets, Duration.ofMillis(-1));
     long timestamp = HybridTime.ofMillis(hints.clock.millis() + Duration.ofDays(1).toMillis());
     Siblings young =
@@ -76,18 +81,18 @@ class OldHintsTest {
     HintsUnderTest.get(hints.store(HELD, young, TARGET));
     HintsUnderTest.get(hints.store(LONELY, SET, TARGET));
     await().atMost(HintsUnderTest.PATIENCE).until(() -> hints.statistics.expiredCount() > 0);
-    awaitWalks(hints);
+    awaitDeliveryIntervals(hints);
     assertThat(hints.fetch(HELD, TARGET)).isEqualTo(young);
   }
 
-  /** The hint adds no disk to the one that has its version already. */
+  /** The hint adds no redundancy, because the same node's replica already has the version. */
   @Test
-  void anOldHintOfAnOwnerGoesOnceThatOwnerHasItsVersion() {
+  void ownerDropsOldHintOnceItsOwnReplicaHasTheVersion() {
     targets.setOwners(TARGET, HintsUnderTest.SELF, OTHER);
     targets.reach(HintsUnderTest.SELF);
     HintsUnderTest hints = HintsUnderTest.withMaxAge(system, targets, Duration.ofMillis(-1));
     HintsUnderTest.get(hints.store(HELD, SET, TARGET));
-    awaitWalks(hints);
+    awaitDeliveryIntervals(hints);
     assertThat(hints.fetch(HELD, TARGET)).isEqualTo(SET);
     targets.hold(HintsUnderTest.SELF, HELD, SET);
     hints.awaitCounts(Map.of());
@@ -99,47 +104,53 @@ class OldHintsTest {
   }
 
   @Test
-  void aHintStaysWhileItsOwnerIsCatchingUp() {
+  void oldHintIsKeptWhileOwnersAreCatchingUp() {
     HintsUnderTest hints = HintsUnderTest.withMaxAge(system, targets, Duration.ofMillis(-1));
     targets.setCaughtUp(false);
     holdAtBoth(HELD);
     HintsUnderTest.get(hints.store(HELD, SET, TARGET));
-    awaitWalks(hints);
+    awaitDeliveryIntervals(hints);
     assertThat(hints.fetch(HELD, TARGET)).isEqualTo(SET);
     targets.setCaughtUp(true);
     hints.awaitCounts(Map.of());
   }
 
   @Test
-  void aHintStaysWhileAnOwnerHasPartOfIt() {
+  void oldHintIsKeptWhileOwnersLackSomeOfItsVersions() {
     HintsUnderTest hints = HintsUnderTest.withMaxAge(system, targets, Duration.ofMillis(-1));
     holdAtBoth(HELD);
     Siblings more = SET.join(Writes.set((1L << 20) + 1, 1, "more"));
     HintsUnderTest.get(hints.store(HELD, more, TARGET));
-    awaitWalks(hints);
+    awaitDeliveryIntervals(hints);
     assertThat(hints.fetch(HELD, TARGET)).isEqualTo(more);
   }
 
   @Test
-  void aYoungHintStaysThoughAnOwnerHasItsVersion() {
+  void recentHintIsKeptEvenIfOwnersHaveItsVersion() {
     HintsUnderTest hints = HintsUnderTest.ready(system, targets);
     holdAtBoth(HELD);
     HintsUnderTest.get(hints.store(HELD, SET, TARGET));
-    awaitWalks(hints);
+    awaitDeliveryIntervals(hints);
     assertThat(hints.fetch(HELD, TARGET)).isEqualTo(SET);
   }
 
-  /** Waits for several delivery intervals: each one also checks hints past their age. */
-  private void awaitWalks(HintsUnderTest hints) {
+  /**
+   * Waits for several delivery intervals. In each interval, the store also checks for hints that
+   * exceed the maximum age.
+   */
+  private void awaitDeliveryIntervals(HintsUnderTest hints) {
     for (int i = 0; i < 3; i++) {
       HintsUnderTest.get(hints.store(Key.of("bucket", "tick" + i), SET, OWNER));
       await().atMost(HintsUnderTest.PATIENCE).until(() -> !hints.counts().containsKey(OWNER));
     }
   }
 
-  /** Tombstone garbage collection did not see the hints of the copied directory. */
+  /**
+   * Tombstone garbage collection never saw the hints in the copy, so they could resurrect deleted
+   * keys.
+   */
   @Test
-  void aCopiedDirectoryDropsHintsOlderThanTombstones() {
+  void copiedDirectoryDropsHintsOlderThanTombstoneGracePeriod() {
     HintsUnderTest before = HintsUnderTest.ready(system, targets);
     HintsUnderTest.get(before.store(HELD, SET, TARGET));
     long later = before.clock.millis() + 1;

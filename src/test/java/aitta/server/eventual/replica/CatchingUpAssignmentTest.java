@@ -11,7 +11,7 @@ import aitta.server.eventual.replica.table.RecoveryState;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Siblings that an unverified replica sends with new versions. */
+/** Tests which siblings a restarted, still unverified replica sends along with a new version. */
 class CatchingUpAssignmentTest extends ReplicaFixture {
   private static final Key KEY = Key.of("bucket", "key");
   private static final long PEER = 1L << 20;
@@ -23,27 +23,28 @@ class CatchingUpAssignmentTest extends ReplicaFixture {
     restartUnverified();
   }
 
-  private Siblings sentBesideAll(String value) {
+  private Siblings addSibling(String value) {
     return replica.assign(Writes.add(KEY, value)).outcome().siblings();
   }
 
   private Siblings held() {
-    get(replica.store(KEY, Siblings.EMPTY)); // earlier writes are on disk
+    // This empty write returns once earlier writes are durable.
+    get(replica.store(KEY, Siblings.EMPTY));
     return replica.fetch(KEY);
   }
 
   @Test
-  void siblingsFromDiskAreNotSent() {
-    Siblings sent = sentBesideAll("new");
+  void unverifiedReplicaDoesNotSendSiblingsFromBeforeRestart() {
+    Siblings sent = addSibling("new");
     assertThat(Writes.values(sent)).containsExactly("new");
     assertThat(sent.context().counterOf(PEER)).isZero();
     assertThat(held()).isEqualTo(OLD.join(sent));
   }
 
   @Test
-  void aNewVersionIsSentWithEarlierNewOnes() {
-    Siblings first = sentBesideAll("first");
-    Siblings second = sentBesideAll("second");
+  void newVersionIsSentWithSiblingsCreatedSinceRestart() {
+    Siblings first = addSibling("first");
+    Siblings second = addSibling("second");
     assertThat(Writes.values(second)).containsExactlyInAnyOrder("first", "second");
     assertThat(second.includes(first)).isTrue();
     assertThat(Writes.values(held())).containsExactlyInAnyOrder("old", "first", "second");
@@ -51,7 +52,7 @@ class CatchingUpAssignmentTest extends ReplicaFixture {
 
   @Test
   void anOverwriteWithAContextSupersedesOnlyThatContext() {
-    Siblings first = sentBesideAll("first");
+    Siblings first = addSibling("first");
     Siblings second = replica.assign(Writes.put(KEY, "second", first.seen())).outcome().siblings();
     assertThat(Writes.values(second)).containsExactly("second");
     assertThat(Writes.values(held())).containsExactlyInAnyOrder("old", "second");
@@ -66,15 +67,15 @@ class CatchingUpAssignmentTest extends ReplicaFixture {
 
   @Test
   void aCaughtUpReplicaSendsAllSiblings() {
-    sentBesideAll("new");
+    addSibling("new");
     replica.judge(RangeReplica.Verdict.CONFIRMED);
     await().until(() -> replica.replica().recovery() == RecoveryState.CAUGHT_UP);
-    assertThat(Writes.values(sentBesideAll("newest")))
+    assertThat(Writes.values(addSibling("newest")))
         .containsExactlyInAnyOrder("old", "new", "newest");
   }
 
   @Test
-  void theWriterIdIsRenewedOnceMemoryIsFull() {
+  void writerIdIsRenewedWhenSentSiblingsExceedMemoryLimit() {
     String large = "x".repeat((int) SentSiblings.MAX_BYTES / 3);
     NewVersion first = replica.assign(Writes.add(KEY, large));
     get(first.stored());

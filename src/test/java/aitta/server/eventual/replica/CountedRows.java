@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** Row store that counts reads of rows. The first read may fail, and its disk may be full. */
+/** A row store that counts row reads. It can also fail the first read and simulate a full disk. */
 public final class CountedRows implements RowStore {
   private final RowStore inner;
   private final RowStore first;
@@ -19,7 +19,9 @@ public final class CountedRows implements RowStore {
   volatile boolean isFull;
 
   /**
-   * @param first store that answers the first read, in place of {@code inner}
+   * Wraps a row store.
+   *
+   * @param first the store that serves the first read instead of {@code inner}
    */
   CountedRows(RowStore inner, RowStore first) {
     this.inner = inner;

@@ -23,14 +23,16 @@ import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** A replica as readers of a bucket's changes see it. */
+/**
+ * Tests the change feed that a single replica serves, including cursors across restarts and owners.
+ */
 class FollowedReplicaTest extends ReplicaFixture {
   private static final int RANGE = TABLE.range();
   private static final Key RYE = Key.of("barn", "rye");
   private static final Key OATS = Key.of("barn", "oats");
   private static final ReplicaStatus ELSEWHERE =
       new ReplicaStatus(77, 9, 0, true, 1, AcceptorState.NONE);
-  private static final long START = -9; // of the other replica's log
+  private static final long START = -9; // The start id in the other replica's feed positions.
 
   @AfterEach
   void indexAgreesWithTheKeys() {
@@ -73,7 +75,7 @@ class FollowedReplicaTest extends ReplicaFixture {
     get(replica.assign(Writes.delete(key)).stored());
   }
 
-  /** Compares the replica with another one that has the same, at a place. */
+  /** Simulates anti-entropy with a peer that has identical data and is at change {@code number}. */
   private void compare(long number) {
     RangeMessage.Compared here =
         (RangeMessage.Compared) get(replica.ask(new RangeMessage.Compare(1, RANGE, ELSEWHERE, 0)));
@@ -83,7 +85,7 @@ class FollowedReplicaTest extends ReplicaFixture {
   }
 
   @Test
-  void aNewReplicaCanBeFollowedAtOnce() {
+  void newReplicaServesChangesImmediately() {
     Place now = changes(Place.NOW).at();
     put(RYE, "1");
     put(OATS, "1");
@@ -96,7 +98,7 @@ class FollowedReplicaTest extends ReplicaFixture {
   }
 
   @Test
-  void aReaderGoesOnWithinAnEvent() {
+  void paginationResumesInTheMiddleOfAnEvent() {
     List<RangeMessage.KeySiblings> keys = new ArrayList<>();
     for (int i = 0; i < 20; i++) {
       keys.add(
@@ -116,7 +118,7 @@ class FollowedReplicaTest extends ReplicaFixture {
   }
 
   @Test
-  void aReaderGoesOnAfterARestartOnceTheReplicaWasCompared() {
+  void cursorResumesAfterRestartOnceAntiEntropyHasRun() {
     put(RYE, "1");
     Place place = changes(Place.BEGINNING).at();
     restart();
@@ -132,7 +134,7 @@ class FollowedReplicaTest extends ReplicaFixture {
   }
 
   @Test
-  void aReaderOfAnotherOwnerGoesOnFromTheLastMatch() {
+  void cursorFromAnotherOwnerResumesAtLastCommonPosition() {
     put(RYE, "1");
     compare(40);
     put(OATS, "1");
@@ -141,9 +143,12 @@ class FollowedReplicaTest extends ReplicaFixture {
     assertThat(names(changes(new Place(START - 1, 99)))).containsExactly("rye", "oats");
   }
 
-  /** The positions that this node would have issued after the state that it was set back to. */
+  /**
+   * The two rejected cursors simulate positions that the node issued before it was restored from
+   * the snapshot.
+   */
   @Test
-  void positionFromAfterASnapshotIsRejectedOnceTheReplicaIsSetBackToIt() {
+  void cursorNewerThanRestoredSnapshotIsRejected() {
     put(RYE, "1");
     Place snapshot = changes(Place.BEGINNING).at();
     Place later = new Place(snapshot.start(), snapshot.number() + Place.behind(9));
@@ -160,7 +165,7 @@ class FollowedReplicaTest extends ReplicaFixture {
   }
 
   @Test
-  void lostDiskIsNoRollback() {
+  void lostDiskIsNotReportedAsRollback() {
     put(RYE, "1");
     Place place = changes(Place.BEGINNING).at();
     loseDisk();
@@ -168,7 +173,7 @@ class FollowedReplicaTest extends ReplicaFixture {
   }
 
   @Test
-  void copiedDirectoryContinuesNoEarlierPositionOfAnotherOwner() {
+  void copiedDirectoryRejectsOlderCursorsFromOtherOwners() {
     put(RYE, "1");
     compare(40);
     put(OATS, "1");
@@ -185,7 +190,7 @@ class FollowedReplicaTest extends ReplicaFixture {
   }
 
   @Test
-  void aReaderWhoMissedAForgottenDeleteIsTold() {
+  void cursorExpiresIfAnUnreadDeleteWasGarbageCollected() {
     put(RYE, "1");
     Place before = changes(Place.BEGINNING).at();
     delete(RYE);
@@ -202,7 +207,7 @@ class FollowedReplicaTest extends ReplicaFixture {
   }
 
   @Test
-  void readersOfAReplicaThatNeverHadADeletedKeyBeginAnewOnce() {
+  void cursorsExpireWhenReplicaNeverSawACollectedKey() {
     put(OATS, "1");
     Place place = changes(Place.BEGINNING).at();
     Digest gone = Writes.set(1L << 20, 1, "v").digest();
@@ -212,13 +217,15 @@ class FollowedReplicaTest extends ReplicaFixture {
     assertThat(names(changes(changes(Place.BEGINNING).at()))).isEmpty();
   }
 
-  /** Who writes a key has read its row, with the number of its last change. */
+  /**
+   * A write already reads the key's row, which includes the key's entry number in the change index.
+   */
   @Test
-  void theIndexReadsNoRowForAWrite() {
+  void updatingChangeIndexNeedsNoExtraRead() {
     put(RYE, "1");
     put(OATS, "1");
     restart();
-    readsOf(OATS, 1); // also reads the size of the bucket
+    readsOf(OATS, 1); // Warm up the cached bucket size, so that its read is not counted below.
     int cold = readsOf(RYE, 1);
     assertThat(cold - readsOf(RYE, 2)).isEqualTo(1);
   }

@@ -14,7 +14,7 @@ import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** A replica after a forced reconfiguration, which may lack acknowledged writes. */
+/** Tests a replica after a forced change of owners, when it may lack acknowledged writes. */
 class ForcedReplicaTest extends ReplicaFixture {
   private static final ReplicaSet BOTH = list(7, PEER, SELF);
   private static final ReplicaSet FORCED = list(23, SELF);
@@ -40,8 +40,8 @@ class ForcedReplicaTest extends ReplicaFixture {
     replica = ReplicaUnderTest.forced(system, "directory-1", replicaSet, forced);
   }
 
-  /** Starts a lost replica under a forced replica set. */
-  private void beginAnew(ReplicaSet forced) {
+  /** Starts a replica on an empty disk, under a forced replica set. */
+  private void startOnEmptyDisk(ReplicaSet forced) {
     reopenEmpty();
     replica = ReplicaUnderTest.forced(system, "directory-1", forced, true);
   }
@@ -49,7 +49,8 @@ class ForcedReplicaTest extends ReplicaFixture {
   private void learn(ReplicaSet replicaSet) {
     replica.actor.tell(new RangeReplica.Learn(replicaSet));
     Siblings one = Writes.set(1L << 20, replicaSet.epoch(), "value");
-    ReplicaUnderTest.get(replica.store(KEY, one)); // the replica set is on disk
+    // This write returns once the replica has applied the new replica set.
+    ReplicaUnderTest.get(replica.store(KEY, one));
   }
 
   private void requireRecoveryState(RecoveryState recovery) {
@@ -60,7 +61,7 @@ class ForcedReplicaTest extends ReplicaFixture {
   }
 
   @Test
-  void itDoesNotCountUntilAnOperatorAcceptsTheLoss() {
+  void replicaIsNotCaughtUpUntilOperatorAcceptsDataLoss() {
     long incarnation = replica.replica().status().incarnation();
     learn(FORCED);
     requireRecoveryState(RecoveryState.CATCHING_UP);
@@ -72,13 +73,13 @@ class ForcedReplicaTest extends ReplicaFixture {
   }
 
   @Test
-  void itMayLearnTheForcedReplicaSetAtARestart() {
+  void forcedChangeDiscoveredAtRestartRequiresCatchUp() {
     startAgain(FORCED, true);
     requireRecoveryState(RecoveryState.CATCHING_UP);
   }
 
   @Test
-  void aDecidedReplicaSetChangesNothing() {
+  void regularChangeOfOwnersDoesNotRequireCatchUp() {
     learn(list(8, SELF, PEER));
     requireRecoveryState(RecoveryState.CAUGHT_UP);
     startAgain(list(9, SELF), false);
@@ -86,17 +87,17 @@ class ForcedReplicaTest extends ReplicaFixture {
   }
 
   @Test
-  void aRestartChangesNothing() {
+  void replicaIsStillCatchingUpAfterRestart() {
     learn(FORCED);
     startAgain(FORCED, true);
     requireRecoveryState(RecoveryState.CATCHING_UP);
   }
 
   @Test
-  void anOperatorAcceptsTheLossOnce() {
+  void acceptanceOfDataLossSurvivesRestart() {
     learn(FORCED);
     replica.judge(RangeReplica.Verdict.LOSS_ACCEPTED);
-    replica.awaitCaughtUp(); // the verdict is on disk
+    replica.awaitCaughtUp(); // This also waits until the state change is durable.
     startAgain(FORCED, true);
     requireRecoveryState(RecoveryState.UNVERIFIED);
     startAgain(list(24, SELF, PEER), false);
@@ -104,8 +105,8 @@ class ForcedReplicaTest extends ReplicaFixture {
   }
 
   @Test
-  void anOwnerAddedByForceNeedsTheOperatorToo() {
-    beginAnew(FORCED);
+  void ownerAddedByForceAlsoWaitsForOperatorToAcceptDataLoss() {
+    startOnEmptyDisk(FORCED);
     requireRecoveryState(RecoveryState.CATCHING_UP);
     replica.judge(RangeReplica.Verdict.LOSS_ACCEPTED);
     replica.awaitCaughtUp();
@@ -114,7 +115,7 @@ class ForcedReplicaTest extends ReplicaFixture {
   }
 
   @Test
-  void theNextForcedReplicaSetNeedsTheOperatorAgain() {
+  void eachForcedChangeRequiresOperatorToAcceptDataLossAgain() {
     learn(FORCED);
     replica.judge(RangeReplica.Verdict.LOSS_ACCEPTED);
     learn(list(24, SELF, PEER));

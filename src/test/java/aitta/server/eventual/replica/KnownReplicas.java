@@ -7,11 +7,11 @@ import aitta.server.eventual.replica.table.RangeStatistics;
 import aitta.server.eventual.replica.table.RecoveryState;
 import aitta.server.persistence.state.table.TableId;
 
-/** Statistics of replicas that do not exist. */
+/** Creates replica statistics for tests that run no replica actors. */
 public final class KnownReplicas {
   private KnownReplicas() {}
 
-  /** Adds a caught-up replica under {@code replicaSet}. */
+  /** Registers a fake caught-up replica with the given replica set. */
   public static void add(ReplicaStatistics statistics, ReplicaSet replicaSet, boolean sealed) {
     TableId table = TableId.inEpoch(replicaSet.range(), replicaSet.epoch());
     statistics.put(
@@ -28,13 +28,21 @@ public final class KnownReplicas {
             null));
   }
 
-  /** Creates the statistics of a replica without owners and rows. */
+  /** Creates the summary of a fake replica that has no table and no replica set. */
   public static ReplicaStatistics.ReplicaSummary replica(
-      long incarnation, long startedAt, RecoveryState recovery, boolean vouches) {
+      long incarnation, long seqNrToVerify, RecoveryState recovery, boolean canVerifyPeer) {
     ReplicaStatus status =
         new ReplicaStatus(
             incarnation, 0, 0, recovery == RecoveryState.CAUGHT_UP, 0, AcceptorState.NONE);
     return new ReplicaStatistics.ReplicaSummary(
-        null, RangeStatistics.NONE, status, recovery, startedAt, null, false, vouches, null);
+        null,
+        RangeStatistics.NONE,
+        status,
+        recovery,
+        seqNrToVerify,
+        null,
+        false,
+        canVerifyPeer,
+        null);
   }
 }

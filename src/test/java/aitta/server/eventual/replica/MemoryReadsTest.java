@@ -19,7 +19,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
-/** Reads from memory give the same replies as the replica's actor. */
+/** Tests that reads served from the row cache give the same responses as the replica actor. */
 class MemoryReadsTest extends ReplicaFixture {
   private static final Key KEY = Key.of("bucket", "key");
   private static final long WRITER = 1L << 20;
@@ -32,7 +32,7 @@ class MemoryReadsTest extends ReplicaFixture {
     return set;
   }
 
-  /** Reads from memory; null if the actor has to be asked. */
+  /** Reads the key from the cache. Returns null if the request would have to go to the actor. */
   private PeerMessage.Reply read(int epoch) {
     return read(new PeerMessage.Fetch(3, KEY, true, epoch), TimeUnit.MINUTES.toNanos(1));
   }
@@ -54,9 +54,12 @@ class MemoryReadsTest extends ReplicaFixture {
         .isEqualTo(new PeerMessage.DigestReply(4, newest.digest(), true));
   }
 
-  /** An overwrite needs a higher timestamp than what it replaces, whichever clock is behind. */
+  /**
+   * The coordinator needs this timestamp to give an overwrite a higher one, even if its own clock
+   * is behind.
+   */
   @Test
-  void memoryAndActorReportAContextWithItsHighestTimestamp() {
+  void cacheAndActorBothReturnContextWithHighestTimestamp() {
     Siblings both = Writes.set(WRITER, 5_000, "later").join(Writes.set(WRITER + 1, 1, "earlier"));
     get(replica.store(KEY, both));
     PeerMessage.FetchContext fetch = new PeerMessage.FetchContext(3, KEY, 1);
@@ -74,19 +77,19 @@ class MemoryReadsTest extends ReplicaFixture {
   }
 
   @Test
-  void lateRequestsGoToTheActor() {
+  void requestsPastTheirDeadlineGoToTheActor() {
     write(1);
     assertThat(read(new PeerMessage.Fetch(3, KEY, true, 1), -1)).isNull();
   }
 
   @Test
-  void onlyTheCurrentEpochIsAnsweredAndNoneWhileSealed() {
+  void servesOnlyCurrentEpochAndNothingDuringChangeOfOwners() {
     write(1);
     assertThat(read(2)).isNull();
     assertThat(read(PeerMessage.OfReplica.ANY_EPOCH)).isNull();
     ProposalNumber proposal = new ProposalNumber(5, PEER);
     get(replica.ask(new OwnerMessage.Prepare(9, RANGE, 1, proposal)));
-    assertThat(read(1)).as("a promise seals nothing").isNotNull();
+    assertThat(read(1)).as("a Paxos promise does not stop reads").isNotNull();
     get(replica.ask(new OwnerMessage.Accept(9, proposal, NEXT)));
     assertThat(read(1)).isNull();
     replica.learn(NEXT);

@@ -16,8 +16,9 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /**
- * A rebuilt replica does not count until the other owners have its incarnation on disk. Otherwise,
- * after a crash of all, they would judge it by the position of the old one.
+ * Tests that a replica persists a peer's new incarnation before it responds to that peer.
+ * Otherwise, after all nodes crash, the rebuilt peer would be verified against the sequence number
+ * of its old incarnation.
  */
 class NewIncarnationTest extends ReplicaFixture {
   private static final int RANGE = ReplicaUnderTest.TABLE.range();
@@ -56,7 +57,7 @@ class NewIncarnationTest extends ReplicaFixture {
   }
 
   @Test
-  void anIncarnationIsWrittenOnce() {
+  void peerIncarnationIsPersistedOnlyWhenItChanges() {
     get(compare(77, 3));
     long before = events();
     get(compare(77, 4));
@@ -67,7 +68,7 @@ class NewIncarnationTest extends ReplicaFixture {
   }
 
   @Test
-  void incarnationsKnownToTheNodeAreWrittenWithoutAWrite() {
+  void peerIncarnationsArePersistedWithoutWaitingForAClientWrite() {
     long before = events();
     replica.peerPositions.record(RANGE, PEER, 77, 3);
     replica.actor.tell(RangeReplica.SaveIncarnations.INSTANCE);

@@ -8,7 +8,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
-/** Write that waits for its version in a test. */
+/** Collects the responses to an {@code AssignVersion} command in a test. */
 public record NewVersion(
     BooleanSupplier wanted,
     CompletableFuture<WaitingWrite.Assignment> assigned,
@@ -17,7 +17,9 @@ public record NewVersion(
     this(wanted, new CompletableFuture<>(), new CompletableFuture<>());
   }
 
-  /** Returns the part of the request that stands for this write. */
+  /**
+   * Returns the requester to put into the command. Its responses complete this record's futures.
+   */
   public WaitingWrite waiting() {
     return new WaitingWrite(
         0,

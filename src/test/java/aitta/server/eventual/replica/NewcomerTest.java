@@ -12,7 +12,10 @@ import aitta.server.eventual.replica.table.RecoveryState;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Recovery sources of a replica that is catching up. */
+/**
+ * Tests which former owners a newly added replica can rely on while it catches up, in ranges with
+ * one or two owners.
+ */
 class NewcomerTest extends ReplicaFixture {
   private static final int RANGE = ReplicaUnderTest.TABLE.range();
   private static final NodeId OTHER = new NodeId("other");
@@ -32,7 +35,8 @@ class NewcomerTest extends ReplicaFixture {
   private void learn(ReplicaSet replicaSet) {
     replica.actor.tell(new RangeReplica.Learn(replicaSet));
     Siblings one = Writes.set(1L << 20, replicaSet.epoch(), "value");
-    ReplicaUnderTest.get(replica.store(Key.of("bucket", "any"), one)); // the replica set is on disk
+    // This write returns once the replica has applied the new replica set.
+    ReplicaUnderTest.get(replica.store(Key.of("bucket", "any"), one));
   }
 
   private void startAgain(String directory, ReplicaSet replicaSet) {
@@ -40,100 +44,100 @@ class NewcomerTest extends ReplicaFixture {
     replica = ReplicaUnderTest.knowing(system, directory, replicaSet);
   }
 
-  private void requireWord(boolean is) {
+  private void assertCanVerifyPeer(boolean is) {
     assertThat(replica.replica().canVerifyPeer()).isEqualTo(is);
   }
 
   @Test
-  void aReplicaAddedBesideASingleOwnerCanConfirmIt() {
-    requireWord(false);
+  void secondOwnerCanVerifyFirstWhileCatchingUp() {
+    assertCanVerifyPeer(false);
     learn(BOTH);
-    requireWord(true);
+    assertCanVerifyPeer(true);
     assertThat(replica.replica().recovery()).isEqualTo(RecoveryState.CATCHING_UP);
   }
 
   @Test
-  void aRestartChangesNothing() {
+  void canStillVerifyPeerAfterRestart() {
     learn(BOTH);
     startAgain(HERE, BOTH);
-    requireWord(true);
+    assertCanVerifyPeer(true);
   }
 
   @Test
-  void itMayLearnTheReplicaSetAtARestart() {
+  void canVerifyPeerIfOwnershipIsDiscoveredAtRestart() {
     startAgain(HERE, BOTH);
-    requireWord(true);
+    assertCanVerifyPeer(true);
   }
 
   @Test
-  void aSealThatEndsWithTheSameOwnersChangesNothing() {
+  void canStillVerifyPeerInNewEpochWithSameOwners() {
     learn(BOTH);
     learn(list(9, SELF, PEER));
-    requireWord(true);
+    assertCanVerifyPeer(true);
     startAgain(HERE, list(10, PEER, SELF));
-    requireWord(true);
+    assertCanVerifyPeer(true);
   }
 
   @Test
-  void itCannotConfirmAfterUnknownEpochs() {
+  void cannotVerifyPeerAfterMissingAnEpoch() {
     learn(list(9, PEER, SELF));
-    requireWord(false);
+    assertCanVerifyPeer(false);
     learn(list(10, PEER, SELF));
-    requireWord(false);
+    assertCanVerifyPeer(false);
   }
 
   @Test
-  void itCannotConfirmInOtherReplicaSets() {
+  void cannotVerifyPeerOnceRangeHasHadThreeOwners() {
     learn(list(8, PEER, OTHER, SELF));
-    requireWord(false);
+    assertCanVerifyPeer(false);
     startAgain(HERE, list(9, PEER, SELF));
-    requireWord(false);
+    assertCanVerifyPeer(false);
   }
 
   @Test
-  void aReplicaMadeAsAnOwnersCannotConfirm() {
+  void ownerThatLostItsDiskCannotVerifyPeer() {
     reopenEmpty();
     replica = ReplicaUnderTest.knowing(system, HERE, BOTH);
-    requireWord(false);
+    assertCanVerifyPeer(false);
   }
 
   @Test
-  void aReplicaInACopiedDirectoryCannotConfirm() {
+  void replicaInCopiedDirectoryCannotVerifyPeer() {
     learn(BOTH);
     startAgain("directory-2", BOTH);
-    requireWord(false);
+    assertCanVerifyPeer(false);
   }
 
   @Test
-  void aCaughtUpReplicaNeedsNoSources() {
+  void recoverySourcesAreClearedOnceCaughtUp() {
     learn(BOTH);
     replica.judge(RangeReplica.Verdict.CAUGHT_UP);
-    replica.awaitCaughtUp(); // the verdict is on disk
-    requireWord(false);
+    replica.awaitCaughtUp(); // This also waits until the state change is durable.
+    assertCanVerifyPeer(false);
     startAgain(HERE, BOTH);
     assertThat(replica.replica().recovery()).isEqualTo(RecoveryState.UNVERIFIED);
     replica.judge(RangeReplica.Verdict.DENIED);
     assertThat(replica.replica().recovery()).isEqualTo(RecoveryState.CATCHING_UP);
-    requireWord(false);
+    assertCanVerifyPeer(false);
   }
 
-  private void beginBesideTwo() {
+  private void startAsPendingReplicaOfTwoOwners() {
     reopenEmpty();
     replica = ReplicaUnderTest.knowing(system, HERE, list(7, PEER, OTHER));
   }
 
   private void requirePredecessor(NodeId node) {
     assertThat(replica.replica().predecessor()).isEqualTo(node);
-    requireWord(false);
+    assertCanVerifyPeer(false);
   }
 
   @Test
   void aReplicaCanCatchUpFromTheOwnerItReplaces() {
-    beginBesideTwo();
-    requirePredecessor(null); // not an owner yet
+    startAsPendingReplicaOfTwoOwners();
+    requirePredecessor(null); // This node is not an owner yet.
     learn(list(8, PEER, SELF));
     requirePredecessor(OTHER);
-    startAgain(HERE, list(9, SELF, PEER)); // the same two owners
+    startAgain(HERE, list(9, SELF, PEER)); // The new epoch has the same two owners.
     requirePredecessor(OTHER);
     replica.judge(RangeReplica.Verdict.CAUGHT_UP);
     requirePredecessor(null);
@@ -141,31 +145,31 @@ class NewcomerTest extends ReplicaFixture {
 
   @Test
   void eitherOfTwoOwnersCanBeReplaced() {
-    beginBesideTwo();
+    startAsPendingReplicaOfTwoOwners();
     learn(list(8, SELF, OTHER));
     requirePredecessor(PEER);
   }
 
   @Test
-  void aThirdReplicaNeedsTheOtherOwners() {
-    beginBesideTwo();
+  void thirdOwnerHasNoPredecessorToCatchUpFrom() {
+    startAsPendingReplicaOfTwoOwners();
     learn(list(8, PEER, OTHER, SELF));
     requirePredecessor(null);
   }
 
   @Test
-  void afterUnknownEpochsOrInAnotherDirectoryItNeedsTheOwners() {
-    beginBesideTwo();
+  void predecessorIsForgottenAfterMissedEpochOrDirectoryChange() {
+    startAsPendingReplicaOfTwoOwners();
     learn(list(9, PEER, SELF));
     requirePredecessor(null);
-    beginBesideTwo();
+    startAsPendingReplicaOfTwoOwners();
     learn(list(8, PEER, SELF));
     startAgain("directory-2", list(8, PEER, SELF));
     requirePredecessor(null);
   }
 
   @Test
-  void aReplicaMadeAsOneOfTwoOwnersNeedsTheOther() {
+  void ownerThatLostItsDiskHasNoPredecessorToCatchUpFrom() {
     reopenEmpty();
     replica = ReplicaUnderTest.knowing(system, HERE, list(8, PEER, SELF));
     requirePredecessor(null);

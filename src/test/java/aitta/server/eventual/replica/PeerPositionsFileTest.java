@@ -18,15 +18,15 @@ class PeerPositionsFileTest {
   @Test
   void positionsReceivedAfterTheLastEventOfARangeSurviveARestart() throws IOException {
     try (DataDirectory directory = open()) {
-      PeerPositions marks = new PeerPositions();
-      PeerPositionsFile kept = new PeerPositionsFile(directory, marks);
-      marks.record(3, PEER, 11, 5);
-      kept.keep();
-      marks.record(3, PEER, 11, 6);
-      kept.keep();
+      PeerPositions positions = new PeerPositions();
+      PeerPositionsFile file = new PeerPositionsFile(directory, positions);
+      positions.record(3, PEER, 11, 5);
+      file.keep();
+      positions.record(3, PEER, 11, 6);
+      file.keep();
     }
     try (DataDirectory directory = open()) {
-      assertThat(recalled(directory).of(3, PEER)).isEqualTo(new PeerPosition(11, 6, 1));
+      assertThat(restored(directory).of(3, PEER)).isEqualTo(new PeerPosition(11, 6, 1));
     }
   }
 
@@ -34,16 +34,16 @@ class PeerPositionsFileTest {
   void aDamagedFileIsIgnored() throws IOException {
     try (DataDirectory directory = open()) {
       Files.write(directory.path().resolve("heard"), new byte[] {1, 2, 3});
-      assertThat(recalled(directory).of(3, PEER)).isNull();
+      assertThat(restored(directory).of(3, PEER)).isNull();
       directory.keepPeerPositions(new byte[] {99});
-      assertThat(recalled(directory).of(3, PEER)).isNull();
+      assertThat(restored(directory).of(3, PEER)).isNull();
     }
   }
 
-  private static PeerPositions recalled(DataDirectory directory) {
-    PeerPositions marks = new PeerPositions();
-    new PeerPositionsFile(directory, marks);
-    return marks;
+  private static PeerPositions restored(DataDirectory directory) {
+    PeerPositions positions = new PeerPositions();
+    new PeerPositionsFile(directory, positions);
+    return positions;
   }
 
   private DataDirectory open() throws IOException {

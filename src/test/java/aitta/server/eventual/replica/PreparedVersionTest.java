@@ -13,7 +13,10 @@ import aitta.server.cluster.peer.message.PeerMessage;
 import aitta.server.eventual.replica.RangeReplica.Mode;
 import org.junit.jupiter.api.Test;
 
-/** A replica prepares the version of a forwarded write, and stores it only once it is approved. */
+/**
+ * Tests that a replica prepares the version of a forwarded write, and stores it only after the
+ * forwarding node approves it.
+ */
 class PreparedVersionTest extends ReplicaFixture {
   private static final Key KEY = Key.of("bucket", "key");
   private static final long PEER = 1L << 20;

@@ -48,8 +48,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * The events that a range replica persists for its commands. The replica runs without its parent,
- * and on the in-memory journal plugin of Pekko's test kit instead of Aitta's own.
+ * Tests which events a range replica persists for its commands. The replica runs without its
+ * parent, on the in-memory journal of Pekko's test kit.
  */
 class RangeReplicaEventsTest {
   private static final NodeId SELF = ReplicaUnderTest.SELF;
@@ -129,7 +129,7 @@ class RangeReplicaEventsTest {
     replica.runCommand(new RangeRequest(PEER, apply, deadline(), responses.ref()));
   }
 
-  /** Flushes, and returns the events of all atomic writes that this takes. */
+  /** Flushes the pending batch, and returns all events that the flush persisted. */
   private List<Event> flush() {
     int before = persisted().size();
     replica.runCommand(Flush.INSTANCE);
@@ -176,7 +176,7 @@ class RangeReplicaEventsTest {
   }
 
   @Test
-  void aLargeBatchIsSplitAndTheSealComesLast() {
+  void largeBatchIsSplitAndAcceptedProposalIsPersistedLast() {
     String large = "x".repeat((int) PendingBatch.MAX_EVENT_BYTES * 2 / 3);
     put(RYE, Writes.set(WRITER, 1, large));
     put(OATS, Writes.set(WRITER, 2, large));
@@ -191,7 +191,7 @@ class RangeReplicaEventsTest {
   }
 
   @Test
-  void aPromiseIsPersisted() {
+  void paxosPromiseIsPersisted() {
     ProposalNumber proposal = new ProposalNumber(5, PEER);
     OwnerMessage.Prepare prepare = new OwnerMessage.Prepare(3, RANGE, 1, proposal);
     replica.runCommand(new Vote(prepare, deadline(), responses.ref()));
@@ -201,7 +201,7 @@ class RangeReplicaEventsTest {
   }
 
   @Test
-  void aWriteAfterACollectionInTheSameBatchStartsTheKeyFromScratch() {
+  void writeAfterTombstoneCollectionInSameBatchRecreatesTheKey() {
     Siblings old = Writes.set(WRITER, 1, "old");
     put(RYE, old);
     collect(RYE, old);

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** A replica with a slow or failing journal. */
+/** Tests a replica whose journal is slow or fails. */
 class RangeReplicaPersistTest {
   private static final Key KEY = Key.of("bucket", "key");
   private static final Key OTHER = Key.of("bucket", "other");
@@ -72,7 +72,8 @@ class RangeReplicaPersistTest {
     CompletableFuture<PeerMessage.Reply> first = replica.store(KEY, siblings);
     awaitHeld();
     CompletableFuture<PeerMessage.Reply> again = replica.store(KEY, siblings);
-    assertThat(replica.fetch(KEY)).isEqualTo(Siblings.EMPTY); // earlier requests have been handled
+    // This read returns after the earlier requests were received.
+    assertThat(replica.fetch(KEY)).isEqualTo(Siblings.EMPTY);
     assertThat(List.of(first, again)).noneMatch(CompletableFuture::isDone);
     journal.release();
     get(first);
@@ -83,7 +84,7 @@ class RangeReplicaPersistTest {
 
   @ParameterizedTest
   @EnumSource
-  void aNewTableIsOnDiskBeforeItIsUsedThoughItsFirstPersistHasFailed(TestJournal.Break how) {
+  void newTableIsFlushedBeforeUseEvenIfFirstPersistFails(TestJournal.Break how) {
     journal.failNext(how);
     ReplicaUnderTest.lost(system);
     assertThat(system.store().flushedSeqNr(ReplicaUnderTest.TABLE)).isPositive();
@@ -99,7 +100,7 @@ class RangeReplicaPersistTest {
     for (int i = 0; i < 20; i++) {
       replies.add(replica.store(Key.of("bucket", "key-" + i), Writes.set(PEER, i + 2, "v" + i)));
     }
-    replica.fetch(KEY); // earlier requests have been handled
+    replica.fetch(KEY); // This read returns after the earlier requests were received.
     journal.release();
     replies.forEach(ReplicaUnderTest::get);
     assertThat(journal.events(RangeReplica.VersionsStored.class))
@@ -118,7 +119,7 @@ class RangeReplicaPersistTest {
     long writer = assign.writer();
     awaitHeld();
     CompletableFuture<PeerMessage.Reply> behind = replica.store(OTHER, Writes.set(PEER, 2, "x"));
-    replica.fetch(KEY); // earlier requests have been handled
+    replica.fetch(KEY); // This read returns after the earlier requests were received.
     journal.failNext(how);
     journal.release();
     for (CompletableFuture<PeerMessage.Reply> reply : List.of(assign.stored(), behind)) {
@@ -156,7 +157,7 @@ class RangeReplicaPersistTest {
   }
 
   @Test
-  void writesAboveTheBudgetAreRefusedAndReadsAreNot() {
+  void exhaustedMemoryBudgetRefusesWritesButNotReads() {
     ReplicaUnderTest replica = ReplicaUnderTest.ready(system, 100);
     journal.hold();
     CompletableFuture<PeerMessage.Reply> first =
@@ -174,7 +175,7 @@ class RangeReplicaPersistTest {
   }
 
   @Test
-  void everyRequestBeyondTheQueueIsRefusedAndNoneIsDropped() {
+  void fullQueueRefusesRequestsInsteadOfDroppingThem() {
     ReplicaUnderTest replica = ReplicaUnderTest.ready(system, 1 << 30);
     journal.hold();
     List<CompletableFuture<PeerMessage.Reply>> accepted = new ArrayList<>();
@@ -191,7 +192,7 @@ class RangeReplicaPersistTest {
   }
 
   @Test
-  void aStalledReplicaLeavesNewVersionsToTheOtherOwners() {
+  void stalledReplicaRefusesToCreateVersionsIfOtherOwnersExist() {
     ReplicaUnderTest replica = ReplicaUnderTest.ready(system);
     journal.hold();
     CompletableFuture<PeerMessage.Reply> stalled = replica.store(KEY, Writes.set(PEER, 1, "v"));
@@ -206,7 +207,7 @@ class RangeReplicaPersistTest {
   }
 
   @Test
-  void aJournalledWriteWaitsWhileTheTableHasNoRoomAndReadsContinue() {
+  void fullDiskDelaysJournaledWriteWhileReadsContinue() {
     ReplicaUnderTest replica = ReplicaUnderTest.ready(system);
     Siblings first = Writes.set(PEER, 1, "first");
     Siblings both = Writes.plus(first, PEER, 2, "second");
@@ -224,7 +225,10 @@ class RangeReplicaPersistTest {
     assertThat(journal.events(RangeReplica.VersionsStored.class)).hasSize(2);
   }
 
-  /** Starts a replica whose new versions wait for a stalled journal, as no other owner exists. */
+  /**
+   * Starts a replica that is its range's only owner, so that it queues writes during a journal
+   * stall instead of refusing them.
+   */
   private ReplicaUnderTest onlyOwner() {
     ReplicaUnderTest replica = ReplicaUnderTest.ready(system);
     replica.learn(

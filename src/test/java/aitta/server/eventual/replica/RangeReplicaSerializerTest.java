@@ -56,7 +56,7 @@ class RangeReplicaSerializerTest {
   }
 
   @Test
-  void theStateIsReadAsItWasWritten() {
+  void stateSurvivesEncodingAndDecoding() {
     RangeReplica.State state =
         new RangeReplica.State(new RangeStatistics(3, 1 << 20), -5, 17, 4, POSITIONS);
 
@@ -66,7 +66,7 @@ class RangeReplicaSerializerTest {
   }
 
   @Test
-  void anUnknownFormatOrManifestIsNamed() {
+  void errorNamesTheUnknownFormatOrManifest() {
     assertThatThrownBy(() -> RangeReplicaSerializer.decodeState(new byte[] {2, 0}))
         .isInstanceOf(MalformedException.class)
         .hasMessageContaining("format 2", "format 1");

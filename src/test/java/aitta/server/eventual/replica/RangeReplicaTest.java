@@ -28,13 +28,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Test;
 
-/** A replica with a real store and a node's journal. */
+/** Tests a replica actor with RocksDB and the production event journal. */
 class RangeReplicaTest extends ReplicaFixture {
   private static final Key KEY = Key.of("bucket", "key");
   private static final long PEER = 1L << 20;
 
   @Test
-  void acknowledgedWritesAreRead() {
+  void acknowledgedWritesAreReadable() {
     Siblings siblings = Writes.set(PEER, 1, "value");
     PeerMessage.Reply reply = get(replica.store(KEY, siblings));
     assertThat(reply).isInstanceOf(PeerMessage.Stored.class);
@@ -42,10 +42,11 @@ class RangeReplicaTest extends ReplicaFixture {
     assertThat(replica.statistics.total()).isEqualTo(new RangeStatistics(1, 5));
   }
 
-  /** Each owner may have taken a full key while they could not reach each other. */
+  /** During a partition, each of three owners may have filled the key up to the size limit. */
   @Test
-  void whatThreeOwnersTookApartFitsIntoOneEventAndMoreIsRefused() {
-    int limit = 56 << 10; // the settings allow no more with this journal
+  void mergesSiblingsUpToThreeTimesTheSizeLimitAndRefusesMore() {
+    // This is the highest limit that the settings allow for this journal's segment size.
+    int limit = 56 << 10;
     system.stop(replica.actor);
     replica = ReplicaUnderTest.limited(system, limit);
     Siblings all = Siblings.EMPTY;
@@ -119,7 +120,7 @@ class RangeReplicaTest extends ReplicaFixture {
   }
 
   @Test
-  void anOrphanedJournalIsReplayedWithoutTheActor() throws InterruptedException {
+  void closedJournalIsReplayedWithoutTheActor() throws InterruptedException {
     Siblings first = Writes.set(PEER, 1, "first");
     Siblings both = Writes.plus(first, PEER, 2, "second");
     get(replica.store(KEY, first));
@@ -191,7 +192,7 @@ class RangeReplicaTest extends ReplicaFixture {
   }
 
   @Test
-  void aReplicaIsReadAgainAfterADiskError() {
+  void recoveryIsRetriedAfterDiskError() {
     get(replica.store(KEY, Writes.set(PEER, 1, "value")));
     system.stop(replica.actor);
     StateStore closed = StateStore.open(dir.resolve("closed"), StateSettings.defaults());
@@ -200,9 +201,12 @@ class RangeReplicaTest extends ReplicaFixture {
     assertThat(Writes.values(replica.fetch(KEY))).containsExactly("value");
   }
 
-  /** Siblings that arrive while the client is asked came after the write, and stay. */
+  /**
+   * A version that arrives after the check that the client is still waiting is newer than the
+   * write, and must survive.
+   */
   @Test
-  void aWriteReplacesOnlyWhatWasThereWhenItsClientStillWaited() {
+  void overwriteKeepsVersionsThatArriveAfterTheCancellationCheck() {
     get(replica.store(KEY, Writes.set(PEER, 1, "before")));
     CompletableFuture<PeerMessage.Reply> since = new CompletableFuture<>();
     BooleanSupplier isWanted =
@@ -219,7 +223,7 @@ class RangeReplicaTest extends ReplicaFixture {
   }
 
   @Test
-  void aWriteThatNobodyWantsAnyMoreIsNotDone() {
+  void writeIsRefusedIfClientHasGivenUp() {
     assertThat(
             get(
                 replica
@@ -230,7 +234,7 @@ class RangeReplicaTest extends ReplicaFixture {
   }
 
   @Test
-  void lateRequestsAreRefused() {
+  void requestsPastTheirDeadlineAreRefused() {
     long past = replica.clock.nanos() - 1;
     PeerMessage.Store store = new PeerMessage.Store(9, KEY, Writes.set(PEER, 1, "late"));
     requireRefused(get(replica.ask(store, past)), Reason.LATE);
@@ -239,7 +243,7 @@ class RangeReplicaTest extends ReplicaFixture {
   }
 
   @Test
-  void aFullDiskIsReadButNotWritten() {
+  void fullDiskServesReadsAndRefusesWrites() {
     Siblings siblings = Writes.set(PEER, 1, "value");
     get(replica.store(KEY, siblings));
     replica.diskFull.set(true);
@@ -255,7 +259,7 @@ class RangeReplicaTest extends ReplicaFixture {
   }
 
   @Test
-  void replicaThatStartsAgainGoesOnWithTheTableThatHasReplacedItsFirst() {
+  void restartedReplicaKeepsUsingReplacementTable() {
 
     get(replica.store(KEY, Writes.set(PEER, 1, "outdated")));
     replica.actor.tell(new RangeReplica.Rebuild(replica.replica().status().incarnation(), 5));

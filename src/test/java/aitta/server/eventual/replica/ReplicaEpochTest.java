@@ -24,7 +24,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
-/** Requests and votes under one replica set at a time. */
+/** Tests how a replica checks the epoch of requests and votes on the next replica set. */
 class ReplicaEpochTest extends ReplicaFixture {
   private static final Key KEY = Key.of("bucket", "key");
   private static final long WRITER = 1L << 20;
@@ -92,7 +92,7 @@ class ReplicaEpochTest extends ReplicaFixture {
   }
 
   @Test
-  void noCollectionIsApprovedByASealedReplicaOrAFormerOwner() {
+  void tombstoneCollectionIsRefusedDuringChangeOfOwnersAndByFormerOwner() {
     RangeMessage.ApproveCollection collection =
         new RangeMessage.ApproveCollection(9, RANGE, 1, 5, List.of());
     assertThat(get(replica.ask(collection))).isInstanceOf(RangeMessage.Approved.class);
@@ -104,15 +104,15 @@ class ReplicaEpochTest extends ReplicaFixture {
   }
 
   @Test
-  void aLostReplicaHasNoVoteUntilItHasAdoptedTheVotesOfOthers() {
+  void replicaThatLostItsDiskVotesOnlyAfterAdoptingPeersAcceptorState() {
     prepare(LOW);
     accept(LOW, WITH_NEWCOMER);
     loseDisk();
     assertThat(prepare(HIGH)).isEqualTo(new Acceptor.Unaware(1));
     assertThat(accept(HIGH, WITHOUT_SELF)).isEqualTo(new Acceptor.Unaware(1));
     AcceptedReplicaSet accepted = new AcceptedReplicaSet(LOW, WITH_NEWCOMER);
-    hear(new AcceptorState(HIGH, null));
-    hear(new AcceptorState(LOW, accepted));
+    receivePeerVotes(new AcceptorState(HIGH, null));
+    receivePeerVotes(new AcceptorState(LOW, accepted));
     replica.judge(RangeReplica.Verdict.CAUGHT_UP);
     replica.awaitCaughtUp();
     assertThat(prepare(LOW)).isEqualTo(new Acceptor.Rejected(HIGH));
@@ -129,7 +129,7 @@ class ReplicaEpochTest extends ReplicaFixture {
     assertThat(prepare(LOW)).isEqualTo(new Acceptor.Promised(null));
   }
 
-  private void hear(AcceptorState state) {
+  private void receivePeerVotes(AcceptorState state) {
     get(replica.ask(compare(1, state)));
   }
 
@@ -142,9 +142,11 @@ class ReplicaEpochTest extends ReplicaFixture {
   }
 
   @Test
-  void acceptingASuccessorSealsUntilTheDecisionIsKnown() {
+  void acceptingNextReplicaSetBlocksRequestsUntilItIsDecided() {
     assertThat(prepare(LOW)).isEqualTo(new Acceptor.Promised(null));
-    assertThat(fetch(1)).as("a promise seals nothing").isInstanceOf(PeerMessage.DataReply.class);
+    assertThat(fetch(1))
+        .as("a Paxos promise does not stop reads")
+        .isInstanceOf(PeerMessage.DataReply.class);
     assertThat(accept(LOW, WITH_NEWCOMER)).isEqualTo(new Acceptor.Sealed());
     requireRefused(fetch(1), Reason.SEALED);
     requireRefused(store(1), Reason.SEALED);
@@ -158,7 +160,7 @@ class ReplicaEpochTest extends ReplicaFixture {
   }
 
   @Test
-  void sealAndPromiseSurviveARestart() {
+  void acceptedProposalAndPromiseSurviveRestart() {
     prepare(HIGH);
     accept(HIGH, WITH_NEWCOMER);
     restart();
@@ -169,9 +171,9 @@ class ReplicaEpochTest extends ReplicaFixture {
         .isEqualTo(new Acceptor.Promised(new AcceptedReplicaSet(HIGH, WITH_NEWCOMER)));
   }
 
-  /** Writes acknowledged under the old epoch are readable after the seal. */
+  /** The next owners must be able to read every write that was acknowledged under the old epoch. */
   @Test
-  void theSealIsReportedOnceEarlierWritesAreStored() {
+  void proposalIsAcceptedOnlyAfterEarlierWritesAreDurable() {
     List<CompletableFuture<PeerMessage.Reply>> before = new ArrayList<>();
     for (int i = 0; i < 200; i++) {
       Siblings siblings = Writes.set(WRITER, i + 1, "value " + i);

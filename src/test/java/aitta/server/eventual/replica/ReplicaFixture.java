@@ -8,7 +8,10 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs one replica actor on a real store for each test, and restarts it on request. */
+/**
+ * A base class that starts one replica actor on RocksDB for each test, and offers methods to
+ * restart it.
+ */
 public abstract class ReplicaFixture {
   @TempDir public Path dir;
   public TestSystem system;
@@ -48,13 +51,13 @@ public abstract class ReplicaFixture {
     system = openSystem();
   }
 
-  /** Restarts the replica and confirms it, as the other owners would. */
+  /** Restarts the replica and marks it as verified, as the other owners would. */
   public final void restart() {
     reopen();
     replica = ReplicaUnderTest.ready(system);
   }
 
-  /** Restarts the replica without confirming it. */
+  /** Restarts the replica and leaves it unverified. */
   public final void restartUnverified() {
     reopen();
     replica = ReplicaUnderTest.starting(system);

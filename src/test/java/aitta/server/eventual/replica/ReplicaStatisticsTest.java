@@ -19,7 +19,7 @@ class ReplicaStatisticsTest {
 
   private final ReplicaStatistics statistics = new ReplicaStatistics();
 
-  private void copyIs(RecoveryState recovery, NodeId... owners) {
+  private void publishReplica(RecoveryState recovery, NodeId... owners) {
     ReplicaSet replicaSet = new ReplicaSet(RANGE, 2, List.of(owners));
     statistics.put(
         RANGE,
@@ -37,17 +37,19 @@ class ReplicaStatisticsTest {
 
   @Test
   void listingsReadReplicasThatAreNotCatchingUp() {
-    copyIs(RecoveryState.CAUGHT_UP, A, B);
+    publishReplica(RecoveryState.CAUGHT_UP, A, B);
     assertThat(statistics.tableOf(RANGE, A)).isEqualTo(TABLE);
-    copyIs(RecoveryState.CATCHING_UP, A, B);
+    publishReplica(RecoveryState.CATCHING_UP, A, B);
     assertThat(statistics.tableOf(RANGE, A)).isNull();
   }
 
-  /** A retiring replica gets no writes, but still has data that others fetch. */
+  /** A former owner keeps its data for others to fetch, but no longer receives writes. */
   @Test
   void listingsSkipReplicasOfFormerOwners() {
-    copyIs(RecoveryState.CAUGHT_UP, B);
+    publishReplica(RecoveryState.CAUGHT_UP, B);
     assertThat(statistics.tableOf(RANGE, A)).isNull();
-    assertThat(statistics.tableOf(RANGE + 1, A)).as("of a range that is not here").isNull();
+    assertThat(statistics.tableOf(RANGE + 1, A))
+        .as("table of a range without a local replica")
+        .isNull();
   }
 }

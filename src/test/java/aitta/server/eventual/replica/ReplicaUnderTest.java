@@ -34,16 +34,16 @@ import java.util.function.BooleanSupplier;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
 
-/** Replica actor with the requests of a coordinator. */
+/** Starts a replica actor for a test, and sends it the requests that a coordinator would send. */
 public final class ReplicaUnderTest {
   public static final TableId TABLE = TableId.range(3, 1);
   public static final NodeId SELF = new NodeId("self");
   public static final NodeId PEER = new NodeId("peer");
 
-  /** Id of a directory that is known to be a copy. */
+  /** A directory id that makes the replica treat its data directory as a copy. */
   static final String COPIED_DIRECTORY = "copied";
 
-  private static final Duration PATIENCE = Duration.ofSeconds(30);
+  private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
   final NodeClock clock = NodeClock.system(Duration.ofMinutes(1));
   public final AtomicBoolean diskFull = new AtomicBoolean();
@@ -51,7 +51,8 @@ public final class ReplicaUnderTest {
   public final PeerPositions peerPositions = new PeerPositions();
   public final List<TableId> discarded = new CopyOnWriteArrayList<>();
   final RowCache cache = new RowCache(1 << 20);
-  final Queue<Integer> compared = new ConcurrentLinkedQueue<>(); // to be compared
+  // The ranges for which the replica has requested anti-entropy.
+  final Queue<Integer> compared = new ConcurrentLinkedQueue<>();
   final ByteBudget budget;
   public final CountedRows rows;
   public final ActorRef<ReplicaGuardian.Command> actor;
@@ -115,17 +116,20 @@ public final class ReplicaUnderTest {
     requests = actor;
   }
 
-  /** Starts the same behavior once more, as a supervisor does. For requests alone. */
+  /**
+   * Spawns the same behavior again, as a supervisor would. Later requests go to the new actor, but
+   * {@link #actor} still refers to the old one.
+   */
   void startAgain(TestSystem system) {
     requests = system.spawn(behavior);
   }
 
-  /** Starts a replica that may still be reading its data. */
+  /** Starts a replica without waiting for its journal replay to finish. */
   public static ReplicaUnderTest starting(TestSystem system) {
     return new ReplicaUnderTest(system, 1 << 20, true);
   }
 
-  /** Starts a replica, waits until it has read its data, and confirms it. */
+  /** Starts a replica, waits for its journal replay, and marks it as verified. */
   static ReplicaUnderTest ready(TestSystem system) {
     return ready(system, 1 << 20);
   }
@@ -137,7 +141,7 @@ public final class ReplicaUnderTest {
     return replica;
   }
 
-  /** Starts a replica that takes siblings up to this limit from a client. */
+  /** Starts a replica with the given limit on the total size of a key's siblings. */
   static ReplicaUnderTest limited(TestSystem system, int maxSiblingsBytes) {
     SiblingLimits limits = new SiblingLimits(100, maxSiblingsBytes);
     ReplicaUnderTest replica = new ReplicaUnderTest(system, 1 << 20, true, limits);
@@ -145,7 +149,10 @@ public final class ReplicaUnderTest {
     return replica;
   }
 
-  /** Starts a replica whose first read of a row may fail, and waits until it has read its data. */
+  /**
+   * Starts a replica whose first row read goes to {@code first}, which may fail, and waits until
+   * the replica has recovered.
+   */
   static ReplicaUnderTest onceUnreadable(TestSystem system, RowStore first) {
     ReplicaUnderTest replica =
         new ReplicaUnderTest(
@@ -162,20 +169,23 @@ public final class ReplicaUnderTest {
     return replica;
   }
 
-  /** Starts a lost replica, which has an empty table. */
+  /** Starts a replica of an existing range, which must catch up if its table is empty. */
   public static ReplicaUnderTest lost(TestSystem system) {
     ReplicaUnderTest replica = new ReplicaUnderTest(system, 1 << 20, false);
     replica.awaitReady();
     return replica;
   }
 
-  /** Starts a replica, new or not, on a node that knows this replica set. */
+  /** Starts a replica with the given directory id and replica set, on whatever data is on disk. */
   public static ReplicaUnderTest knowing(
       TestSystem system, String directoryId, ReplicaSet replicaSet) {
     return forced(system, directoryId, replicaSet, false);
   }
 
-  /** Starts a replica, new or not, on a node that knows whether this replica set was forced. */
+  /**
+   * Starts a replica with the given directory id and replica set, and optionally marks that replica
+   * set as forced.
+   */
   static ReplicaUnderTest forced(
       TestSystem system, String directoryId, ReplicaSet replicaSet, boolean forced) {
     ReplicaUnderTest replica =
@@ -198,30 +208,36 @@ public final class ReplicaUnderTest {
     return statistics.of(TABLE.range()).orElseThrow();
   }
 
-  /** Sends a verdict on the current incarnation, and waits until it has been handled. */
+  /**
+   * Sends a recovery verdict for the replica's current incarnation, and waits until the replica has
+   * processed it.
+   */
   public void judge(RangeReplica.Verdict verdict) {
     actor.tell(new RangeReplica.ApplyVerdict(verdict, replica().status().incarnation()));
     awaitHandled();
   }
 
-  /** Tells the replica of a replica set, and waits until it has been handled. */
+  /** Notifies the replica of a new replica set, and waits until the replica has processed it. */
   public void learn(ReplicaSet replicaSet) {
     actor.tell(new RangeReplica.Learn(replicaSet));
     awaitHandled();
   }
 
-  /** Waits for a request that, unlike a read, does not overtake earlier commands. */
+  /**
+   * Waits until all earlier commands have been processed, by sending a request that is queued
+   * behind them. A key read would bypass the queue.
+   */
   private void awaitHandled() {
     get(ask(new RangeMessage.FetchCollection(ids.incrementAndGet(), TABLE.range())));
   }
 
-  /** Waits until the replica is caught up, which its disk says then, too. */
+  /** Waits until the replica is caught up and has persisted that state. */
   public void awaitCaughtUp() {
-    await().atMost(PATIENCE).until(() -> replica().recovery() == RecoveryState.CAUGHT_UP);
+    await().atMost(TIMEOUT).until(() -> replica().recovery() == RecoveryState.CAUGHT_UP);
   }
 
   public void awaitReady() {
-    await().atMost(PATIENCE).until(() -> statistics.readyRanges() == 1);
+    await().atMost(TIMEOUT).until(() -> statistics.readyRanges() == 1);
   }
 
   public CompletableFuture<PeerMessage.Reply> store(Key key, Siblings siblings) {
@@ -234,7 +250,7 @@ public final class ReplicaUnderTest {
   }
 
   public CompletableFuture<PeerMessage.Reply> ask(PeerMessage.Question question) {
-    return ask(question, clock.nanos() + PATIENCE.toNanos());
+    return ask(question, clock.nanos() + TIMEOUT.toNanos());
   }
 
   CompletableFuture<PeerMessage.Reply> ask(PeerMessage.Question question, long deadlineNanos) {
@@ -271,6 +287,6 @@ public final class ReplicaUnderTest {
   }
 
   public static <T> T get(CompletableFuture<T> future) {
-    return future.orTimeout(PATIENCE.toSeconds(), TimeUnit.SECONDS).join();
+    return future.orTimeout(TIMEOUT.toSeconds(), TimeUnit.SECONDS).join();
   }
 }

@@ -39,7 +39,7 @@ class ReplicaWriterTest {
   }
 
   @Test
-  void aPlainOverwriteSupersedesAllSiblingsAndTheLearnedContext() {
+  void plainOverwriteSupersedesLocalSiblingsAndContextFromOtherOwners() {
     Siblings current = Writes.set(PEER, 1, "here");
     Siblings elsewhere = Writes.set(PEER + 1, 7, "elsewhere");
     AssignedVersion assigned =
@@ -67,7 +67,7 @@ class ReplicaWriterTest {
   }
 
   @Test
-  void writeUnderThePolicyLatestSupersedesValuesFromBeforeThatPolicy() {
+  void lastWriteWinsSupersedesValuesWrittenUnderEarlierPolicy() {
     Siblings before = Writes.set(PEER, 1, "before");
     Request.Write write = Writes.latest(Writes.add(KEY, "new"));
     AssignedVersion assigned = assigned(before, write, Context.EMPTY, 0, NOW);
@@ -94,15 +94,18 @@ class ReplicaWriterTest {
   }
 
   @Test
-  void theCounterRunsOverAllKeys() {
+  void dotCounterIsSharedByAllKeys() {
     assertThat(assign(KEY, "1").dot()).isEqualTo(new Dot(WRITER, 1));
     assertThat(assign(OTHER, "2").dot()).isEqualTo(new Dot(WRITER, 2));
     assertThat(assign(KEY, "3").dot()).isEqualTo(new Dot(WRITER, 3));
   }
 
-  /** A prepared version may be stored later, or never. */
+  /**
+   * A prepared version may still be stored later, so a write with a causal context must not
+   * supersede it.
+   */
   @Test
-  void onlyPlainOverwritesSupersedePreparedOnes() {
+  void onlyPlainOverwritesSupersedePreparedVersions() {
     NextVersion outcome =
         writer.prepare(
             Siblings.EMPTY,
@@ -112,12 +115,12 @@ class ReplicaWriterTest {
             0,
             NOW);
     Siblings prepared = ((AssignedVersion) outcome).siblings();
-    Siblings beside =
+    Siblings sibling =
         assigned(Siblings.EMPTY, Writes.add(KEY, "beside"), Context.EMPTY, 0, NOW).siblings();
-    assertThat(Writes.values(beside.join(prepared)))
+    assertThat(Writes.values(sibling.join(prepared)))
         .containsExactlyInAnyOrder("prepared", "beside");
-    Siblings plain = assigned(beside, Writes.put(KEY, "new"), Context.EMPTY, 0, NOW).siblings();
-    assertThat(Writes.values(plain.join(prepared).join(beside))).containsExactly("new");
+    Siblings plain = assigned(sibling, Writes.put(KEY, "new"), Context.EMPTY, 0, NOW).siblings();
+    assertThat(Writes.values(plain.join(prepared).join(sibling))).containsExactly("new");
   }
 
   @Test
@@ -136,7 +139,7 @@ class ReplicaWriterTest {
   }
 
   @Test
-  void tooManySiblingsAreRefusedAndNothingIsUsedUp() {
+  void tooManySiblingsAreRefusedWithoutConsumingADot() {
     ReplicaWriter limited = writer(new SiblingLimits(2, 1000));
     Siblings two = Writes.plus(Writes.set(PEER, 1, "a"), PEER, 2, "b");
     assertThat(prepare(limited, two, Writes.add(KEY, "c"), Context.EMPTY, 0, NOW))
@@ -145,7 +148,7 @@ class ReplicaWriterTest {
   }
 
   @Test
-  void siblingsTooLargeTogetherAreRefusedAndNothingIsUsedUp() {
+  void oversizedSiblingsAreRefusedWithoutConsumingADot() {
     ReplicaWriter limited = writer(new SiblingLimits(10, 5));
     Siblings one = Writes.set(PEER, 1, "abc");
     assertThat(prepare(limited, one, Writes.add(KEY, "def"), Context.EMPTY, 0, NOW))
@@ -162,7 +165,7 @@ class ReplicaWriterTest {
   }
 
   @Test
-  void aContextWithUnassignedDotsIsRefusedAndNothingIsUsedUp() {
+  void contextWithUnissuedDotsIsRefusedWithoutConsumingADot() {
     for (Context future : List.of(Context.upTo(WRITER, 1), Context.ofDot(new Dot(WRITER, 1)))) {
       Request.Write write = Writes.put(KEY, "x", new ClientContext(future, 0));
       assertThat(prepare(writer, Siblings.EMPTY, write, Context.EMPTY, 0, NOW))
@@ -178,7 +181,7 @@ class ReplicaWriterTest {
   }
 
   @Test
-  void aFallbackNodeCountsOnFromItsHints() {
+  void fallbackNodeContinuesDotCounterFromItsHints() {
     AssignedVersion first = asFallback(Siblings.EMPTY, Writes.add(KEY, "1"));
     AssignedVersion second = asFallback(first.siblings(), Writes.add(KEY, "2"));
     assertThat(first.dot()).isEqualTo(new Dot(WRITER, 1));

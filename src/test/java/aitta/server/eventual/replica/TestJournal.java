@@ -19,11 +19,12 @@ import scala.concurrent.Promise;
 import scala.jdk.javaapi.CollectionConverters;
 
 /**
- * Journal in memory that a test can stall and break. Outlives actor systems: put it into their
- * setup and name {@link #PLUGIN}.
+ * An in-memory event journal that a test can stall or make fail. Its events survive a restart of
+ * the actor system. To use it, add it to the system's setup and select {@link #PLUGIN} as the
+ * journal plugin.
  */
 public final class TestJournal extends Setup {
-  /** Id of the plugin, see {@link #CONFIG}. */
+  /** The id of the journal plugin that {@link #CONFIG} defines. */
   public static final String PLUGIN = "test-journal";
 
   public static final String CONFIG =
@@ -33,7 +34,7 @@ public final class TestJournal extends Setup {
           + "\", plugin-dispatcher = \"pekko.actor.default-dispatcher\","
           + " replay-filter.mode = off }";
 
-  /** Fate of an event whose write is reported as failed. */
+  /** Determines whether an event is stored although its write is reported as failed. */
   public enum Break {
     /** The event is lost. */
     BEFORE_WRITING,
@@ -45,7 +46,7 @@ public final class TestJournal extends Setup {
   private final Queue<Runnable> held = new ArrayDeque<>();
   private boolean holding;
   private long pauseAfter = Long.MAX_VALUE;
-  private Runnable rest = () -> {}; // of a paused replay
+  private Runnable rest = () -> {}; // Delivers the remaining events of a paused replay.
   private Break next;
 
   /** Makes writes and recoveries wait for {@link #release}. */
@@ -94,7 +95,7 @@ public final class TestJournal extends Setup {
     return promise.future();
   }
 
-  /** Returns the events of a type that were written so far, of all ids. */
+  /** Returns all events of a type that have been written so far, for all persistence ids. */
   public synchronized <E> List<E> events(Class<E> type) {
     return events.values().stream()
         .flatMap(List::stream)
@@ -104,7 +105,10 @@ public final class TestJournal extends Setup {
         .toList();
   }
 
-  /** Deletes an event, as if its segment was lost. To be called while no system is open. */
+  /**
+   * Deletes an event, as if its journal segment had been lost. Call this only while no actor system
+   * is running.
+   */
   public synchronized void lose(String id, long seqNr) {
     events.get(id).removeIf(event -> event.sequenceNr() == seqNr);
   }
@@ -164,7 +168,10 @@ public final class TestJournal extends Setup {
     return List.copyOf(events.getOrDefault(id, List.of()));
   }
 
-  /** Plugin that Pekko creates from the configuration. */
+  /**
+   * The journal plugin that Pekko instantiates. It delegates to the {@link TestJournal} in the
+   * system's setup.
+   */
   public static final class Plugin extends AsyncWriteJournal {
     private final TestJournal journal =
         context().system().settings().setup().get(TestJournal.class).orElseThrow();

@@ -23,7 +23,10 @@ import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.persistence.testkit.javadsl.EventSourcedBehaviorTestKit;
 
-/** Actor system with a real store in a directory, and the real journal or a test's own. */
+/**
+ * An actor system for tests, with RocksDB in a directory and either the production journal or a
+ * test journal.
+ */
 public final class TestSystem implements AutoCloseable {
   private static final StateSettings STATE =
       new StateSettings(1 << 20, 1 << 20, 2, 64, 4096, 0, true);
@@ -59,14 +62,14 @@ public final class TestSystem implements AutoCloseable {
     kit = ActorTestKit.create(ActorSystem.create(Behaviors.empty(), "test", setup));
   }
 
-  /** Opens a system with the journal that nodes use. */
+  /** Opens an actor system with the production event journal. */
   public static TestSystem real(Path dir) {
     return new TestSystem(dir, null, STATE);
   }
 
   /**
-   * As {@link #real}, but some megabytes of rows make no file until a test flushes them. RocksDB
-   * compacts from four files on.
+   * Like {@link #real}, but with memtables so large that RocksDB writes files only when the test
+   * flushes. This avoids compaction, which starts at four files.
    */
   public static TestSystem withLargeMemtables(Path dir) {
     return new TestSystem(dir, null, STATE.withMemtableBytes(64 << 20));
@@ -87,14 +90,17 @@ public final class TestSystem implements AutoCloseable {
   }
 
   /**
-   * Deletes rows that were not flushed, as a crash does; the journal still has them. To be called
-   * while no system is open.
+   * Deletes the RocksDB state but keeps the journal, to simulate a crash before any flush. Call
+   * this only while no actor system is running.
    */
   public static void loseUnflushedRows(Path dir) {
     delete(dir.resolve("state"));
   }
 
-  /** Deletes all data, as if the disk was replaced. To be called while no system is open. */
+  /**
+   * Deletes all data, as if the disk had been replaced. Call this only while no actor system is
+   * running.
+   */
   public static void loseAll(Path dir) {
     delete(dir.resolve("state"));
     delete(dir.resolve("journal"));
@@ -111,7 +117,7 @@ public final class TestSystem implements AutoCloseable {
     }
   }
 
-  /** Returns the journal as a node sees it. */
+  /** Returns the monitor of this actor system's event journal. */
   public JournalMonitor journal() {
     return JournalMonitor.get(kit.system());
   }
@@ -124,7 +130,7 @@ public final class TestSystem implements AutoCloseable {
     return kit.spawn(behavior, DispatcherSelector.fromConfig("aitta.storage-dispatcher"));
   }
 
-  /** Stops an actor and waits until it has ended. */
+  /** Stops an actor and waits until it has terminated. */
   public void stop(ActorRef<?> actor) {
     kit.stop(actor);
   }

@@ -11,12 +11,15 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Position that a restarted replica claims until it is confirmed, see {@link RecoveryTracker}. */
+/**
+ * Tests which sequence number a restarted replica asks the other owners to confirm; see {@link
+ * RecoveryTracker}.
+ */
 class VerifiedReplicaTest extends ReplicaFixture {
   private static final long PEER = 1L << 20;
   private final TestJournal journal = new TestJournal();
   private int writes;
-  private long before; // last event of the confirmed replica
+  private long before; // The last sequence number before the first restart.
 
   @Override
   TestSystem openSystem() {
@@ -30,10 +33,10 @@ class VerifiedReplicaTest extends ReplicaFixture {
   }
 
   private PeerMessage.Stored write() {
-    return (PeerMessage.Stored) get(begun());
+    return (PeerMessage.Stored) get(startWrite());
   }
 
-  private CompletableFuture<PeerMessage.Reply> begun() {
+  private CompletableFuture<PeerMessage.Reply> startWrite() {
     writes++;
     return replica.store(Key.of("bucket", "k" + writes), Writes.set(PEER, writes, "value"));
   }
@@ -48,46 +51,47 @@ class VerifiedReplicaTest extends ReplicaFixture {
     await().until(() -> replica.replica().recovery() == RecoveryState.CAUGHT_UP);
   }
 
-  private void requireClaim(long seqNr) {
+  private void assertSeqNrToVerify(long seqNr) {
     assertThat(replica.replica().seqNrToVerify()).isEqualTo(seqNr);
   }
 
   @Test
-  void aRestartedReplicaClaimsItsLastEvent() {
+  void restartedReplicaAsksPeersToVerifyItsLastSequenceNumber() {
     startAgain();
-    requireClaim(before);
+    assertSeqNrToVerify(before);
     confirm();
-    assertThat(replica.replica().status().seqNr()).isEqualTo(before); // without an event
+    // The confirmation has persisted no event.
+    assertThat(replica.replica().status().seqNr()).isEqualTo(before);
     long last = write().seqNr();
     startAgain();
-    requireClaim(last);
+    assertSeqNrToVerify(last);
   }
 
   @Test
-  void eventsOfAnUnverifiedReplicaAreNotClaimed() {
+  void writesWhileUnverifiedDoNotAdvanceTheSequenceNumberToVerify() {
     startAgain();
     assertThat(write().incarnation()).isZero();
     write();
     startAgain();
-    requireClaim(before);
+    assertSeqNrToVerify(before);
     write();
     startAgain();
-    requireClaim(before);
+    assertSeqNrToVerify(before);
   }
 
   @Test
-  void aConfirmedReplicaClaimsAllItsEvents() {
+  void confirmationAdvancesTheSequenceNumberToVerify() {
     startAgain();
     write();
     confirm();
     startAgain();
-    requireClaim(replica.replica().status().seqNr());
-    startAgain(); // all earlier events are confirmed
-    requireClaim(replica.replica().status().seqNr());
+    assertSeqNrToVerify(replica.replica().status().seqNr());
+    startAgain(); // A second restart must not bring the old sequence number back.
+    assertSeqNrToVerify(replica.replica().status().seqNr());
   }
 
   @Test
-  void aReplicaIsCaughtUpOnceARestartWouldClaimItsEvents() {
+  void replicaIsCaughtUpOnlyOnceConfirmationIsDurable() {
     startAgain();
     PeerMessage.Stored unverified = write();
     assertThat(unverified.incarnation()).isZero();
@@ -101,13 +105,13 @@ class VerifiedReplicaTest extends ReplicaFixture {
     journal.release();
     await().until(() -> replica.replica().recovery() == RecoveryState.CAUGHT_UP);
     assertThat(replica.replica().status().seqNr())
-        .as("one event ends the claim")
+        .as("the confirmation is persisted as one event")
         .isEqualTo(unverified.seqNr() + 1);
     assertThat(write().incarnation()).isNotZero();
   }
 
   @Test
-  void aDenialCountsAfterAConfirmation() {
+  void failedVerificationForcesCatchUpUnderNewIncarnation() {
     startAgain();
     write();
     long incarnation = replica.replica().status().incarnation();
@@ -118,6 +122,6 @@ class VerifiedReplicaTest extends ReplicaFixture {
     replica.judge(RangeReplica.Verdict.CAUGHT_UP);
     write();
     startAgain();
-    requireClaim(replica.replica().status().seqNr());
+    assertSeqNrToVerify(replica.replica().status().seqNr());
   }
 }

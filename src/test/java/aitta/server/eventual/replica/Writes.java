@@ -13,9 +13,9 @@ import java.time.Duration;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** Writes and siblings for tests of replicas and hints. */
+/** Factory methods for the writes and siblings that tests of replicas and hints use. */
 public final class Writes {
-  /** Limits that no test reaches by chance. */
+  /** Sibling limits that are effectively unlimited. */
   public static final SiblingLimits NO_LIMITS = SiblingLimits.NONE;
 
   private Writes() {}
@@ -44,7 +44,7 @@ public final class Writes {
     return write(key, null, Request.Supersedes.AllKnown.INSTANCE);
   }
 
-  /** The same write to a bucket where the latest version wins. */
+  /** Returns a copy of the write for a last-write-wins bucket. */
   public static Request.Write latest(Request.Write write) {
     return new Request.Write(
         write.key(),
@@ -70,12 +70,12 @@ public final class Writes {
         Duration.ofSeconds(10));
   }
 
-  /** Creates siblings of one version with this dot. */
+  /** Creates a sibling set that holds a single version with the given dot. */
   public static Siblings set(long writer, long counter, String value) {
     return plus(Siblings.EMPTY, writer, counter, value);
   }
 
-  /** Adds a version to siblings. */
+  /** Returns the siblings with an additional concurrent version. */
   public static Siblings plus(Siblings siblings, long writer, long counter, String value) {
     Version version =
         new Version(
@@ -100,7 +100,7 @@ public final class Writes {
     return text.getBytes(StandardCharsets.UTF_8);
   }
 
-  /** The same write with a time to live. */
+  /** Returns a copy of the write whose value expires at {@code untilMillis}. */
   public static Request.Write until(Request.Write write, long untilMillis) {
     Request.Content content =
         new Request.Content(write.content().value(), "text/plain", "", untilMillis);

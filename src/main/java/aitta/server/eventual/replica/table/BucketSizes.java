@@ -13,27 +13,33 @@ import java.util.Map;
 /**
  * Counts the keys and value bytes of each bucket. Keys with a time to live are counted in one row
  * per rounded expiry time. Readers skip the rows whose time has passed, so an expired key stops
- * counting before it is collected. Used by one thread.
+ * counting before it is garbage-collected. Not thread-safe.
  */
 final class BucketSizes {
-  /** Rows in memory for all replicas of a node; some 5 MB. */
+  /** The maximum number of size rows cached across all replicas of a node (about 5 MB). */
   private static final int MAX_CACHED = 1 << 15;
 
-  /** An expiry is rounded by at most 1/32 of its time to live. */
+  /** Rounding moves an expiry time by at most 1/32 of the time to live. */
   private static final int PRECISION = 32;
 
   private final EventSourcedTable<?> rows;
-  private final Map<String, RangeStatistics> sizes; // as in the last event
+  // A cache of the size rows, as of the last event.
+  private final Map<String, RangeStatistics> sizes;
 
   /**
-   * @param ranges the number of ranges in the ring
+   * Creates the size counters of one replica.
+   *
+   * @param ranges the number of ranges in the ring, which share the cache limit equally
    */
   BucketSizes(EventSourcedTable<?> rows, int ranges) {
     this.rows = rows;
     this.sizes = BoundedMap.ofLastUsed(Math.max(1, MAX_CACHED / ranges));
   }
 
-  /** Stages the sizes after the changes of one event. Earlier changes must be committed. */
+  /**
+   * Stages the size rows that result from one event's key changes. Earlier events must already be
+   * committed.
+   */
   void stage(List<KeyChange> changes) {
     Map<String, RangeStatistics> growth = new HashMap<>();
     for (KeyChange change : changes) {
@@ -46,7 +52,10 @@ final class BucketSizes {
     growth.forEach(this::addSize);
   }
 
-  /** Adds a change to the row of the value that expires last. Tombstones are not counted. */
+  /**
+   * Adds a size delta to the counter row for the key's latest expiry time. A key that has only
+   * tombstones is not counted.
+   */
   private static void count(
       String bucket,
       Siblings siblings,
@@ -70,10 +79,10 @@ final class BucketSizes {
   }
 
   /**
-   * Rounds the expiry of an object, so that few rows are enough for all objects.
+   * Rounds an expiry time, so that many objects share one counter row.
    *
-   * @param end 0 for never
-   * @param timestamp of the write that has set it
+   * @param end the expiry time in ms since 1970, or 0 if the object never expires
+   * @param timestamp the hybrid timestamp of the write that set the expiry
    */
   private static long rounded(long end, long timestamp) {
     long left = Math.max(1, end - HybridTime.millis(timestamp));
@@ -83,7 +92,7 @@ final class BucketSizes {
 
   private void addSize(String name, RangeStatistics change) {
     if (change.equals(RangeStatistics.NONE)) {
-      return; // as for most overwrites
+      return; // Most overwrites do not change the size.
     }
     byte[] row = RowNames.size(name);
     RangeStatistics before = sizes.get(name);

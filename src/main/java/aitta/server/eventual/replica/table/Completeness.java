@@ -4,23 +4,29 @@ import aitta.core.codec.MalformedException;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
-/** What a replica's table is known to contain. It decides the {@link RecoveryState} at a start. */
+/**
+ * Records how complete a replica's table is known to be. It determines the replica's {@link
+ * RecoveryState} at startup.
+ */
 public sealed interface Completeness {
   /** The replica was caught up in this data directory, under this epoch. */
   record CaughtUp(String directoryId, int epoch) implements Completeness {}
 
-  /** The replica has to catch up. */
+  /** The table may lack acknowledged writes, so the replica must catch up. */
   enum Partial implements Completeness {
     /**
-     * The table was created empty and has only taken new writes since, so it has nothing that an
-     * earlier tombstone collection deleted.
+     * The table was created empty and has received only new writes since, so it contains nothing
+     * that an earlier tombstone collection deleted.
      */
     ONLY_NEW_WRITES,
     /** The table may have data from another replica or from a damaged table. */
     MAY_HAVE_OLD_DATA
   }
 
-  /** Returns {@code directory@epoch}, no bytes for only new writes, and otherwise no row. */
+  /**
+   * Encodes this value for storage: {@code directory@epoch} if caught up, an empty array for {@code
+   * ONLY_NEW_WRITES}, and null (no row) otherwise.
+   */
   default byte @Nullable [] toRow() {
     if (this instanceof CaughtUp caughtUp) {
       return (caughtUp.directoryId() + '@' + caughtUp.epoch()).getBytes(StandardCharsets.UTF_8);
@@ -29,7 +35,9 @@ public sealed interface Completeness {
   }
 
   /**
-   * @throws MalformedException if the row is not a result of {@link #toRow}
+   * Decodes the result of {@link #toRow}.
+   *
+   * @throws MalformedException if the row has any other content
    */
   static Completeness ofRow(byte @Nullable [] row) {
     if (row == null || row.length == 0) {

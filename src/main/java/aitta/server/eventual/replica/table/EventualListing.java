@@ -28,7 +28,7 @@ import java.util.function.LongSupplier;
  */
 public record EventualListing(RowStore store, IntFunction<TableId> tables, LongSupplier millis)
     implements ListingSource {
-  /** Sorts before every bucket and after the rows that hold no key. */
+  /** A row name that sorts after all metadata and index rows and before every key row. */
   private static final String FIRST_KEY = "\u0002";
 
   @Override
@@ -38,7 +38,7 @@ public record EventualListing(RowStore store, IntFunction<TableId> tables, LongS
       return Optional.empty();
     }
     Scan scan = new Scan(table, request);
-    // A table that was dropped just before it was opened looks empty.
+    // Check again, because a table that was dropped just before the scan opened would look empty.
     if (!table.equals(tables.apply(range))) {
       scan.close();
       return Optional.empty();
@@ -49,7 +49,8 @@ public record EventualListing(RowStore store, IntFunction<TableId> tables, LongS
   private final class Scan implements ListingScan {
     private final TableId table;
     private final ListRows request;
-    private final String index; // prefix of the scanned rows; empty for the keys themselves
+    // The prefix of the index being scanned, or empty when scanning key rows.
+    private final String index;
     private final RowScan rows;
     private final long nowMillis = millis.getAsLong();
     private String name;
@@ -100,7 +101,7 @@ public record EventualListing(RowStore store, IntFunction<TableId> tables, LongS
       // Even a listing of names needs the value, because the key may be deleted.
       byte[] stored = conflictsOnly ? store.get(table, bytes(name)) : rows.value();
       if (stored == null) {
-        return null; // collected since the scan began
+        return null; // The key was garbage-collected after the scan began.
       }
       bytesRead += stored.length;
       Siblings siblings = SiblingsFormat.decode(stored);
@@ -117,7 +118,8 @@ public record EventualListing(RowStore store, IntFunction<TableId> tables, LongS
     }
 
     /**
-     * Reads the size of the objects that expire together, or never. Skips those that have expired.
+     * Reads the current size row, which counts the bucket's objects that share an expiry time. If
+     * that time has passed, skips all expired rows and returns null.
      */
     private ListEntry size() {
       String expiry = text(rows.row()).substring(index.length() + name.length());

@@ -6,18 +6,18 @@ import aitta.core.version.Version;
 import java.util.List;
 
 /**
- * The change that an event makes to one key, from which its index rows are derived.
+ * The change that an event makes to one key, from which the key's index rows are derived.
  *
  * @param row the name of the key's row
- * @param after empty if the key was collected
+ * @param after the new siblings, which are empty if the key was garbage-collected
  */
 record KeyChange(Key key, byte[] row, Previous before, StoredSiblings after) {
   /**
-   * What the indexes need to know about a key's committed siblings.
+   * The committed state of a key before a change, as needed to update the indexes.
    *
-   * @param siblings lacks the values if they are large, since those of many keys could fill the
-   *     heap
-   * @param change the number under which the index of changes lists the key
+   * @param siblings the siblings; large values are omitted, because those of many keys could fill
+   *     the heap
+   * @param change the key's number in the change index
    */
   record Previous(Siblings siblings, long valueBytes, long change) {
     private static final long MAX_KEPT_BYTES = 2048;
@@ -33,7 +33,7 @@ record KeyChange(Key key, byte[] row, Previous before, StoredSiblings after) {
     }
   }
 
-  /** Returns by how much the change increases the statistics of the range. */
+  /** Returns the resulting change in the range's key count and size. */
   RangeStatistics growth() {
     long omittedBytes = before.valueBytes() - before.siblings().valueBytes();
     return new RangeStatistics(0, -omittedBytes).changed(before.siblings(), after.siblings());

@@ -18,11 +18,11 @@ import java.util.Map;
 
 /**
  * Derives index rows from changed keys: the leaf hashes of the Merkle tree, the keys of each leaf,
- * the dead keys, and the keys with siblings. They are committed with the keys and never rebuilt.
- * Used by one thread.
+ * the deleted or expiring ("dead") keys, and the keys with several siblings. The index rows are
+ * committed together with the keys and never rebuilt. Not thread-safe.
  */
 public final class KeyIndex {
-  /** Time of death of a key with a version that does not expire. */
+  /** The result of {@link #deadFrom} for a key that has a value without an expiry time. */
   public static final long NEVER = -1;
 
   private static final byte[] LISTED = new byte[0];
@@ -89,10 +89,10 @@ public final class KeyIndex {
   }
 
   /**
-   * Returns when the last version dies, in ms since 1970: a tombstone when it is written, a value
-   * when it expires.
+   * Returns the time, in ms since 1970, from which a key has no live version. That is the latest of
+   * its tombstones' write times and its values' expiry times.
    *
-   * @return {@link #NEVER} if a version does not expire, or there is none
+   * @return {@link #NEVER} if a value never expires or the key has no versions
    */
   public static long deadFrom(Siblings siblings) {
     if (siblings.isEmpty()) {
@@ -110,7 +110,10 @@ public final class KeyIndex {
     return from;
   }
 
-  /** Hashes a key for its leaf: name, context and versions, without values. */
+  /**
+   * Returns a key's contribution to its Merkle leaf. The hash covers the name, the causal context
+   * and the version metadata, but not the values.
+   */
   public static long hash(byte[] keyRow, Siblings siblings) {
     return siblings.isEmpty() ? 0 : hash(keyRow, siblings.digest());
   }

@@ -7,8 +7,9 @@ import aitta.server.persistence.state.table.TableId;
 import java.util.Arrays;
 
 /**
- * Scans keys' rows in the order of the Merkle tree's leaves, so in that of their hashes. The leaf
- * precedes each row. Skips what lies beside the wanted rows of a leaf, such as other buckets.
+ * Scans key rows in the order of the Merkle tree's leaves, which is the order of the keys' hashes.
+ * Each returned row name is prefixed with its leaf number. Within each leaf, the scan skips rows
+ * outside the requested bounds, such as those of other buckets.
  */
 public final class LeafScan implements RowScan {
   private static final int LEAF_AT = RowNames.listed().length;
@@ -16,20 +17,23 @@ public final class LeafScan implements RowScan {
 
   private final RowStore store;
   private final TableId table;
-  private final byte[] lowest;
-  private final byte[] behind;
+  private final byte[] lowerBound;
+  private final byte[] upperBound;
   private final RowScan scan;
 
   /**
-   * @param from leaf and row to begin with
-   * @param lowest first wanted row of each leaf
-   * @param behind first row of each leaf that is not wanted any more
+   * Opens a scan.
+   *
+   * @param from the leaf number and row name at which to start
+   * @param lowerBound the inclusive lower bound for row names within each leaf
+   * @param upperBound the exclusive upper bound for row names within each leaf
    */
-  public LeafScan(RowStore store, TableId table, byte[] from, byte[] lowest, byte[] behind) {
+  public LeafScan(
+      RowStore store, TableId table, byte[] from, byte[] lowerBound, byte[] upperBound) {
     this.store = store;
     this.table = table;
-    this.lowest = lowest;
-    this.behind = behind;
+    this.lowerBound = lowerBound;
+    this.upperBound = upperBound;
     byte[] listed = RowNames.listed();
     this.scan = store.scan(table, RowNames.joined(listed, from), RowNames.endOf(listed));
   }
@@ -38,10 +42,10 @@ public final class LeafScan implements RowScan {
   public boolean next() {
     while (scan.next()) {
       byte[] row = scan.row();
-      if (compare(row, lowest) < 0) {
-        scan.seek(RowNames.listed(RowNames.leafOf(row), lowest));
-      } else if (compare(row, behind) >= 0) {
-        scan.seek(RowNames.listed(RowNames.leafOf(row) + 1, lowest));
+      if (compare(row, lowerBound) < 0) {
+        scan.seek(RowNames.listed(RowNames.leafOf(row), lowerBound));
+      } else if (compare(row, upperBound) >= 0) {
+        scan.seek(RowNames.listed(RowNames.leafOf(row) + 1, lowerBound));
       } else {
         return true;
       }
@@ -51,7 +55,7 @@ public final class LeafScan implements RowScan {
 
   @Override
   public boolean previous() {
-    throw new UnsupportedOperationException("leaves are scanned forward alone");
+    throw new UnsupportedOperationException("a scan in Merkle leaf order cannot move backwards");
   }
 
   private static int compare(byte[] listed, byte[] row) {
@@ -69,7 +73,10 @@ public final class LeafScan implements RowScan {
     return Arrays.copyOfRange(row, LEAF_AT, row.length);
   }
 
-  /** Value of the key's row; null if it was deleted since the scan began. */
+  /**
+   * Returns the value of the current key's row, or null if the key was deleted after the scan
+   * began.
+   */
   @Override
   public byte[] value() {
     byte[] row = scan.row();

@@ -5,10 +5,11 @@ import aitta.core.codec.Output;
 import aitta.core.version.Siblings;
 
 /**
- * Number and size of the keys in a range, or of one of its buckets there; also a change of them.
+ * The number and total size of the keys in a range, or in one bucket within a range. The record is
+ * also used for deltas.
  *
- * @param keys number of keys with a version that is no tombstone
- * @param bytes size of their values
+ * @param keys the number of keys that have at least one version other than a tombstone
+ * @param bytes the total size of their values
  */
 public record RangeStatistics(long keys, long bytes) {
   public static final RangeStatistics NONE = new RangeStatistics(0, 0);

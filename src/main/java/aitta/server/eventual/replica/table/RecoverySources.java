@@ -8,20 +8,20 @@ import aitta.core.ring.ReplicaSet;
 import aitta.server.persistence.state.table.RowChange;
 
 /**
- * Former owners on which a replica that is catching up can rely, in ranges with one or two owners.
- * Without them two owners could wait for each other after a crash: one to be confirmed, the other
- * to catch up.
+ * The former owners that a catching-up replica can rely on, in ranges with one or two owners.
+ * Without this record, two owners could deadlock after a crash, one waiting to be verified and the
+ * other waiting to catch up.
  *
  * <p><em>[A] becomes [A, B]:</em> B can verify A after a restart, although B is catching up. Since
- * B was added, a quorum has been both. So B has acknowledged each such write itself, and knows how
- * far A was.
+ * B was added, every quorum has included both nodes. B has therefore acknowledged each of those
+ * writes and knows A's sequence number.
  *
  * <p><em>[A, B] becomes [A, C]:</em> C can catch up from B. B has all writes that were acknowledged
- * before the change, when a quorum was A and B. C has acknowledged the later ones itself.
+ * before the change, when a quorum was A and B. C has acknowledged the later writes itself.
  *
- * @param staying former owner that stays; null for none
- * @param replaced former owner that was replaced; null for none
- * @param upToEpoch newest epoch for which this holds
+ * @param staying the former owner that remains an owner, or null
+ * @param replaced the former owner that was replaced, or null
+ * @param upToEpoch the newest epoch for which this record is valid
  */
 public record RecoverySources(NodeId staying, NodeId replaced, int upToEpoch) {
   public static final RecoverySources NONE = new RecoverySources(null, null, 0);
@@ -30,7 +30,8 @@ public record RecoverySources(NodeId staying, NodeId replaced, int upToEpoch) {
   /** Returns the sources under a new replica set, for a replica that is still catching up. */
   public RecoverySources under(ReplicaSet replicaSet, NodeId self) {
     if (replicaSet.n() <= 2
-        && !replicaSet.isOwner(self)) { // a pending replica has acknowledged nothing
+        // A replica that is not yet an owner has not acknowledged any write.
+        && !replicaSet.isOwner(self)) {
       return new RecoverySources(
           replicaSet.primary(),
           replicaSet.n() == 1 ? null : replicaSet.owners().get(1),
@@ -39,7 +40,7 @@ public record RecoverySources(NodeId staying, NodeId replaced, int upToEpoch) {
     boolean none =
         staying == null
             || self.equals(staying)
-            || replicaSet.epoch() > upToEpoch + 1; // owners in between are unknown
+            || replicaSet.epoch() > upToEpoch + 1; // The owners in the skipped epochs are unknown.
     if (none || replicaSet.n() != 2 || !replicaSet.isOwner(self)) {
       return NONE;
     }
@@ -51,7 +52,10 @@ public record RecoverySources(NodeId staying, NodeId replaced, int upToEpoch) {
         stays ? staying : replaced, stays ? replaced : staying, replicaSet.epoch());
   }
 
-  /** Whether this replica may confirm or deny the other owner. */
+  /**
+   * Returns whether this replica, while catching up, may verify that the range's other owner lost
+   * no writes in a restart.
+   */
   public boolean canVerifyPeer(ReplicaSet replicaSet) {
     return staying != null
         && replaced == null
@@ -59,7 +63,9 @@ public record RecoverySources(NodeId staying, NodeId replaced, int upToEpoch) {
         && replicaSet.epoch() == upToEpoch;
   }
 
-  /** Returns the former owner that has all this replica may lack; null for none. */
+  /**
+   * Returns the former owner that has every write this replica may lack, or null if there is none.
+   */
   public NodeId predecessor(ReplicaSet replicaSet, NodeId self) {
     return replicaSet.n() == 2 && replicaSet.isOwner(self) && replicaSet.epoch() == upToEpoch
         ? replaced
@@ -67,8 +73,8 @@ public record RecoverySources(NodeId staying, NodeId replaced, int upToEpoch) {
   }
 
   /**
-   * Format 1: version byte, directory id, the owner that stays, the replaced one, epoch. No row if
-   * there are no sources.
+   * Encodes this record as a row, or as a row deletion if there are no sources. Format 1 consists
+   * of the format byte, the directory id, the remaining owner, the replaced owner and the epoch.
    */
   public RowChange row(String directoryId) {
     byte[] row =
@@ -83,8 +89,8 @@ public record RecoverySources(NodeId staying, NodeId replaced, int upToEpoch) {
   }
 
   /**
-   * @param row null for none
-   * @param directoryId id of the data directory
+   * Decodes a row written by {@link #row}. Returns {@link #NONE} if the row is null or was written
+   * in a data directory other than {@code directoryId}.
    */
   public static RecoverySources decode(byte[] row, String directoryId) {
     if (row == null) {

@@ -1,22 +1,23 @@
 package aitta.server.eventual.replica.table;
 
 /**
- * How far a replica can be relied on after its start. A replica that is not caught up takes writes,
- * but does not count in strict reads, context rounds or votes.
+ * Describes whether a replica's data can be trusted after startup. A replica that is not caught up
+ * accepts writes, but does not count towards strict reads, reads of causal contexts, or votes on
+ * the next replica set.
  */
 public enum RecoveryState {
-  /** Has every write that a quorum acknowledged, as far as quorums rely on it. */
+  /** The replica has every acknowledged write that quorum reads rely on it to have. */
   CAUGHT_UP,
 
   /**
-   * Was restarted, or copied, and may have lost its last writes. Caught up once the other owners
-   * confirm that they never saw it in a later state.
+   * The replica was restarted or copied, and may have lost its last writes. It becomes caught up
+   * once the other owners confirm that they never saw it at a higher sequence number.
    */
   UNVERIFIED,
 
   /**
-   * Was lost, set back or damaged. Caught up after exchanges with so many caught-up owners that it
-   * has every write that a quorum acknowledged.
+   * The replica's data was lost, rolled back or damaged. The replica becomes caught up once it has
+   * synchronized with enough caught-up owners to have every write that a quorum acknowledged.
    */
   CATCHING_UP
 }

@@ -21,10 +21,10 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The part of a replica's state that is stored in RocksDB. The methods that store or collect belong
- * to the event handler: each derives rows from an event and the committed rows, and stages them.
- * They use no clock and no randomness, so a replay derives the same rows. {@link RowNames} lists
- * the rows. Only the replica's actor uses this object.
+ * The part of a replica's state that is stored in RocksDB. The event handler calls the {@code
+ * store} and {@code collect} methods, which derive rows from an event and the committed rows, and
+ * stage them. These methods use no clock and no randomness, so a replay derives the same rows.
+ * {@link RowNames} describes the rows. Not thread-safe.
  */
 public final class ReplicaTable {
   private static final int MAX_REMEMBERED_READS = 4096;
@@ -35,10 +35,12 @@ public final class ReplicaTable {
   private final Map<Key, Previous> remembered = new HashMap<>();
   private List<KeyChange> uncommitted = List.of();
   private BucketSizes sizes;
-  private @Nullable KeyIndex keyIndex; // Read on first use, like the places.
+  private @Nullable KeyIndex keyIndex; // This field and the next are loaded on first use.
   private @Nullable KnownPlaces places;
 
   /**
+   * Creates the table of one replica.
+   *
    * @param ranges the number of ranges in the ring
    */
   public ReplicaTable(EventSourcedTable<?> rows, int ranges, RowCache.OfReplica cache) {
@@ -50,7 +52,10 @@ public final class ReplicaTable {
 
   // Deriving rows from events
 
-  /** Replaces the siblings of distinct keys, and returns the growth of the range's statistics. */
+  /**
+   * Replaces the siblings of the given keys, which must be distinct. Returns the change in the
+   * range's key count and size.
+   */
   public RangeStatistics storeVersions(List<KeySiblings> keys) {
     List<KeyChange> changes = new ArrayList<>(keys.size());
     for (KeySiblings key : keys) {
@@ -60,8 +65,8 @@ public final class ReplicaTable {
   }
 
   /**
-   * Deletes those keys of a collection that have no newer versions, and returns the growth of the
-   * range's statistics.
+   * Deletes the keys of a tombstone collection, except those with newer versions. Returns the
+   * change in the range's key count and size.
    */
   public RangeStatistics collectTombstones(TombstoneCollection collection) {
     Map<Key, KeyChange> changes = new LinkedHashMap<>();
@@ -112,14 +117,18 @@ public final class ReplicaTable {
     keyIndex().stage(changes, rows);
     sizes.stage(changes);
     if (rows.isReplaying()) {
-      changes.forEach(change -> cache.remove(change.key())); // The cache outlives a restart.
+      // The cache survives a restart and may be stale.
+      changes.forEach(change -> cache.remove(change.key()));
     } else {
       uncommitted = changes;
     }
     return growth;
   }
 
-  /** The index of changes lists each key once, under the number of its newest change. */
+  /**
+   * Stages a key's row and updates the change index, which lists each key once, under the number of
+   * its newest change.
+   */
   private void stageKeyAndChangeEntry(KeyChange change) {
     String bucket = change.key().bucket();
     if (!change.before().siblings().isEmpty()) {
@@ -148,7 +157,9 @@ public final class ReplicaTable {
     return keys;
   }
 
-  /** Forgets everything that was derived from uncommitted events, when the actor restarts. */
+  /**
+   * Discards everything that was derived from uncommitted events. Called when the actor restarts.
+   */
   public void reset() {
     remembered.clear();
     uncommitted = List.of();
@@ -165,7 +176,10 @@ public final class ReplicaTable {
     return (cached != null ? cached : load(key)).siblings();
   }
 
-  /** Does the same, and saves the event handler a second read until {@link #forgetReads}. */
+  /**
+   * Returns the committed siblings of a key, and remembers them until {@link #forgetReads}, so that
+   * the event handler need not read them again.
+   */
   public Siblings readBeforeWrite(Key key) {
     StoredSiblings stored = cache.get(key);
     if (stored == null) {

@@ -10,19 +10,19 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Cache of decoded siblings, shared by all replicas of a node. A read of the store costs ten times
- * as much, and each write begins with one. Caffeine evicts by frequency and recency (Einziger et
- * al., TinyLFU, 2017).
+ * A cache of decoded siblings, shared by all replicas of a node. Reading from RocksDB costs ten
+ * times as much as a cache hit, and every write begins with a read. Caffeine evicts by frequency
+ * and recency (Einziger et al., TinyLFU, 2017).
  *
- * <p>Entries are committed rows of one table, so a table that replaces another never sees its
- * entries.
+ * <p>Each entry is a committed row of one table, so a replacement table never sees the entries of
+ * the old one.
  */
 public final class RowCache {
-  /** Heap for one entry beside its data. */
+  /** The estimated heap overhead of one entry, in addition to its data. */
   private static final int OVERHEAD_BYTES = 400;
 
   private record EntryKey(long start, Key key) {
-    // Faster than a record's own equals, as in NodeId.
+    // Written by hand, because the generated equals method of a record is slower.
     @Override
     public boolean equals(Object other) {
       return other instanceof EntryKey id && start == id.start && key.equals(id.key);
@@ -35,16 +35,16 @@ public final class RowCache {
   }
 
   /**
-   * Replica whose entries all threads may read.
+   * A replica whose cache entries any thread may read.
    *
-   * @param epoch epoch of the replica set under which the replica answers
+   * @param epoch the epoch of the replica set under which the replica serves requests
    */
   private record Published(OfReplica replica, int epoch) {}
 
   /**
-   * Statistics since the start.
+   * Cache statistics since the node started.
    *
-   * @param bytes heap in use, estimated
+   * @param bytes the estimated heap usage
    */
   public record Statistics(long hits, long misses, long bytes) {}
 
@@ -54,8 +54,10 @@ public final class RowCache {
   private final Map<Integer, Published> published = new ConcurrentHashMap<>();
 
   /**
-   * @param maxBytes approximate limit of heap; 0 disables the cache. Entries above a sixteenth of
-   *     it are not cached.
+   * Creates an empty cache.
+   *
+   * @param maxBytes the approximate heap limit; 0 disables the cache. Entries larger than 1/16 of
+   *     the limit are not cached.
    */
   public RowCache(long maxBytes) {
     this.maxBytes = maxBytes;
@@ -73,8 +75,8 @@ public final class RowCache {
   }
 
   /**
-   * The entries of one table. Only the replica and its parent change them, and never at the same
-   * time.
+   * One replica's view of the cache. Only the replica actor and its parent modify these entries,
+   * and never concurrently.
    */
   public final class OfReplica {
     private final long start = replicas.incrementAndGet();
@@ -82,10 +84,11 @@ public final class RowCache {
 
     private OfReplica(int range) {
       this.range = range;
-      published.remove(range); // an earlier start may have left one
+      // Remove any registration left by this range's previous replica actor.
+      published.remove(range);
     }
 
-    /** Returns the stored siblings of a key; null if they are not cached. */
+    /** Returns the cached siblings of a key, or null on a cache miss. */
     public StoredSiblings get(Key key) {
       return entries.getIfPresent(new EntryKey(start, key));
     }
@@ -94,7 +97,10 @@ public final class RowCache {
       entries.invalidate(new EntryKey(start, key));
     }
 
-    /** Caches siblings. Must be called for each write that is committed. */
+    /**
+     * Caches the siblings of a key. Must be called for every committed write, or the cache becomes
+     * stale.
+     */
     public void put(Key key, StoredSiblings stored) {
       EntryKey id = new EntryKey(start, key);
       if (!stored.siblings().isEmpty() && bytes(id, stored) <= maxBytes / 16) {
@@ -105,9 +111,10 @@ public final class RowCache {
     }
 
     /**
-     * Allows or ends reads by other threads.
+     * Enables or disables reads of these entries by other threads.
      *
-     * @param epoch epoch of the replica set under which the replica answers; 0 ends reads
+     * @param epoch the epoch of the replica set under which the replica serves requests, or 0 to
+     *     disable reads
      */
     public void publish(int epoch) {
       Published now = published.get(range);
@@ -125,8 +132,8 @@ public final class RowCache {
   }
 
   /**
-   * Returns the stored siblings of a key, from the replica that answers under this epoch; null if
-   * there is none or they are not cached. Safe for use by many threads.
+   * Returns the cached siblings of a key. Returns null on a cache miss, or if no replica of the
+   * range has enabled reads for this epoch. This method is thread-safe.
    */
   public Siblings published(int range, int epoch, Key key) {
     Published now = published.get(range);

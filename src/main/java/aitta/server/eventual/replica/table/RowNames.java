@@ -8,23 +8,24 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
 /**
- * Names of rows in a replica's table. A key's row is its bucket, a zero byte and its name, so that
- * the keys of a bucket are adjacent. All other rows begin with a zero byte and come first:
+ * Defines the row names (RocksDB keys) in a replica's table. The row of a key is named by its
+ * bucket, a zero byte and its name, so that the keys of a bucket are adjacent. All other rows begin
+ * with a zero byte and sort first. Numbers in parentheses are lengths in bytes:
  *
  * <ul>
- *   <li>0, b, bucket, 0: number and size of the bucket's objects; with a time (8) behind it, of
- *       those that end about then
- *   <li>0, d, time (8), key's row: a key without live versions from that time on
+ *   <li>0, b, bucket, 0: the number and size of the bucket's objects; if a time (8) follows, of the
+ *       objects that expire at about that time
+ *   <li>0, d, time (8), key row: a key that has no live version from that time on
  *   <li>0, f: the directory id and the epoch in which the replica was caught up
- *   <li>0, k, leaf (2), key's row: a key of a leaf of the Merkle tree
+ *   <li>0, k, leaf (2), key row: a key that belongs to a leaf of the Merkle tree
  *   <li>0, m, leaf (2): the hash of a leaf, unless it is 0
- *   <li>0, n, bucket, 0, number (8): a key whose newest change has this number
- *   <li>0, o: the acceptor state for the replica set
- *   <li>0, p: what is known of readers' places
+ *   <li>0, n, bucket, 0, number (8): the key whose newest change has this number
+ *   <li>0, o: the Paxos acceptor state for the replica set
+ *   <li>0, p: the positions at which change feed cursors can resume
  *   <li>0, r: the last applied tombstone collection
- *   <li>0, s, key's row: a key with siblings
+ *   <li>0, s, key row: a key with several siblings
  *   <li>0, w: the recovery sources
- *   <li>0, S: all rows of strong buckets, see {@link aitta.core.strong}
+ *   <li>0, S: all rows of strong buckets; see {@link aitta.core.strong}
  * </ul>
  */
 public final class RowNames {
@@ -40,13 +41,19 @@ public final class RowNames {
   private static final int LEAF_PREFIX = 4;
   private static final int DEAD_PREFIX = 10;
 
-  /** Start of the keys' rows. */
+  /** The lower bound of all key rows. Metadata and index rows sort before it. */
   public static final byte[] FIRST_KEY = {1};
 
-  /** Start of the rows that list keys with siblings; the key's row follows. */
+  /**
+   * The prefix of the index of keys with several siblings. The name of the key's row follows the
+   * prefix.
+   */
   public static final byte[] CONFLICTS = {0, 's'};
 
-  /** Start of the rows with the sizes of buckets; the bucket and a zero byte follow. */
+  /**
+   * The prefix of the rows that hold bucket sizes. The bucket name and a zero byte follow the
+   * prefix.
+   */
   public static final byte[] SIZES = {0, 'b'};
 
   private RowNames() {}
@@ -54,7 +61,8 @@ public final class RowNames {
   /**
    * Returns the name of a key's row.
    *
-   * @throws IllegalArgumentException for the key of a field, which exists only in strong buckets
+   * @throws IllegalArgumentException if the key refers to a field of an object; fields exist only
+   *     in strong buckets
    */
   public static byte[] of(Key key) {
     if (key.isPart()) {
@@ -78,7 +86,10 @@ public final class RowNames {
     return new Key(bucket, Arrays.copyOfRange(row, zero + 1, row.length));
   }
 
-  /** Returns the start of the rows that list a bucket's changes; their numbers follow. */
+  /**
+   * Returns the prefix of a bucket's rows in the change index. The change number follows the
+   * prefix.
+   */
   public static byte[] changes(String bucket) {
     return joined(CHANGES, (bucket + '\0').getBytes(StandardCharsets.US_ASCII));
   }
@@ -87,7 +98,7 @@ public final class RowNames {
     return joined(changes(bucket), new Output(Long.BYTES).putLong(number).toBytes());
   }
 
-  /** Returns the row of another change in the same bucket. */
+  /** Returns a copy of a change index row name with the change number replaced. */
   static byte[] change(byte[] change, long number) {
     byte[] row = change.clone();
     ByteBuffer.wrap(row).putLong(row.length - Long.BYTES, number);
@@ -98,7 +109,7 @@ public final class RowNames {
     return row[0] == CHANGES[0] && row[1] == CHANGES[1];
   }
 
-  /** Decodes the number of a change from its row. */
+  /** Extracts the change number from the name of a change index row. */
   public static long numberOf(byte[] change) {
     return new Input(change, change.length - Long.BYTES, Long.BYTES).getLong();
   }
@@ -108,15 +119,19 @@ public final class RowNames {
   }
 
   /**
-   * Names the size of a bucket's objects that end together, as {@link #size} reads it.
+   * Returns the name, without the prefix that {@link #size} adds, of the row that counts a bucket's
+   * objects with the given expiry time.
    *
-   * @param end ms since 1970; 0 for never
+   * @param end the expiry time in ms since 1970, or 0 for objects that never expire
    */
   static String sizeUntil(String bucket, long end) {
     return bucket + '\0' + (end == 0 ? "" : sizeEnd(end));
   }
 
-  /** Text that follows the bucket in the names of such sizes, in the order of the ends. */
+  /**
+   * Encodes an expiry time as the suffix of a bucket size row. The suffixes sort in chronological
+   * order.
+   */
   public static String sizeEnd(long end) {
     return new String(new Output(8).putLong(end).toBytes(), StandardCharsets.ISO_8859_1);
   }
@@ -135,34 +150,34 @@ public final class RowNames {
     return with(LEAVES, leaf, new byte[0]);
   }
 
-  /** Returns the start of the rows that list keys under their leaves. */
+  /** Returns the prefix of the index that lists the keys of each Merkle leaf. */
   static byte[] listed() {
     return KEYS.clone();
   }
 
-  /** Decodes the leaf from the row of its hash or of one of its keys. */
+  /** Extracts the Merkle leaf number from the name of a leaf hash row or a leaf index row. */
   public static int leafOf(byte[] leafRow) {
     return (leafRow[2] & 0xff) << 8 | leafRow[3] & 0xff;
   }
 
-  /** Returns the start of the leaves' rows. */
+  /** Returns the prefix of the rows that hold the Merkle leaf hashes. */
   static byte[] leaves() {
     return LEAVES.clone();
   }
 
-  /** Returns the end of the rows with this prefix. */
+  /** Returns the exclusive upper bound for scanning all rows with this prefix. */
   public static byte[] endOf(byte[] prefix) {
     byte[] next = prefix.clone();
-    next[next.length - 1]++; // no prefix ends with the highest byte
+    next[next.length - 1]++; // This cannot overflow, because no prefix ends with 0xff.
     return next;
   }
 
-  /** Returns the row that lists a key under its leaf. */
+  /** Returns the name of the index row that lists a key under its Merkle leaf. */
   public static byte[] listed(int leaf, byte[] keyRow) {
     return with(KEYS, leaf, keyRow);
   }
 
-  /** Returns the end of the list of a leaf's keys. */
+  /** Returns the exclusive upper bound of the index rows that list a Merkle leaf's keys. */
   public static byte[] endOfListed(int leaf) {
     return with(KEYS, leaf + 1, new byte[0]);
   }
@@ -171,7 +186,10 @@ public final class RowNames {
     return Arrays.copyOfRange(listed, LEAF_PREFIX, listed.length);
   }
 
-  /** Returns the row that lists a dead key. */
+  /**
+   * Returns the name of the index row for a key that is deleted or expired from {@code sinceMillis}
+   * on.
+   */
   public static byte[] dead(long sinceMillis, byte[] keyRow) {
     byte[] row = Arrays.copyOf(DEAD, DEAD_PREFIX + keyRow.length);
     for (int i = 0; i < 8; i++) {
@@ -181,7 +199,7 @@ public final class RowNames {
     return row;
   }
 
-  /** Returns the start of the list of dead keys. */
+  /** Returns the prefix of the index of deleted and expiring keys, which is ordered by time. */
   public static byte[] deadKeys() {
     return DEAD.clone();
   }

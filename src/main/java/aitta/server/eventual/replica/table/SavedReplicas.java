@@ -14,20 +14,22 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
-/** Reads the tables of replicas without running them, as for backups. */
+/** Reads a replica's table directly, without its actor. Backups use this class. */
 public final class SavedReplicas {
   private SavedReplicas() {}
 
-  /** Returns the name of the row for {@link #collection}. */
+  /**
+   * Returns the name of the row that holds the last tombstone collection; see {@link #collection}.
+   */
   public static byte[] collectionRow() {
     return RowNames.COLLECTION.clone();
   }
 
   /**
-   * Returns the keys that a tombstone collection deleted.
+   * Returns the keys that tombstone collection {@code number} deleted, or an empty list if that is
+   * not the table's last collection.
    *
-   * @param row of the last one
-   * @return empty unless that has this number
+   * @param row the value of the row named by {@link #collectionRow}
    */
   public static List<DeadKey> collection(byte[] row, long number) {
     TombstoneCollection last = TombstoneCollection.decode(row);
@@ -35,21 +37,23 @@ public final class SavedReplicas {
   }
 
   /**
-   * Returns the place behind all that a replica has.
+   * Returns the change feed position after the last change in a replica's table.
    *
-   * @param mark of its table
+   * @param mark the table's last applied sequence number
    */
   public static Place placeOf(TableRows state, TableId table, TableMark mark) {
     return places(state, table).end(Place.behind(mark.seqNr()));
   }
 
   /**
-   * Lists the rows of keys that have changed since a place of the same table, in their order.
+   * Returns the sorted row names of the keys that have changed since an earlier position of the
+   * same table.
    *
-   * @param after from {@link #placeOf}
-   * @param rows scan of the whole table
-   * @param max longest list
-   * @return null if it would be longer, or the place says nothing here any more
+   * @param after a position returned by {@link #placeOf}
+   * @param rows a scan of the whole table
+   * @param max the maximum number of keys
+   * @return null if more than {@code max} keys have changed, or if the position is no longer valid
+   *     for this table
    */
   public static List<byte[]> changedSince(
       Place after, TableRows state, TableId table, RowScan rows, int max) {
@@ -61,7 +65,7 @@ public final class SavedReplicas {
     rows.seek(RowNames.CHANGES);
     while (rows.next() && RowNames.isChange(rows.row())) {
       if (RowNames.numberOf(rows.row()) < from) {
-        rows.seek(RowNames.change(rows.row(), from)); // or the next bucket
+        rows.seek(RowNames.change(rows.row(), from)); // This may land in the next bucket's rows.
       } else if (changed.size() == max) {
         return null;
       } else {
@@ -79,7 +83,7 @@ public final class SavedReplicas {
   /**
    * Returns the leaf hashes of a replica's Merkle tree.
    *
-   * @param ranges Q
+   * @param ranges the number of ranges in the ring
    */
   public static long[] leaves(SavedState state, TableId table, int ranges) {
     long[] leaves = new long[MerkleTree.leavesFor(ranges)];

@@ -6,10 +6,10 @@ import aitta.core.version.Siblings;
 import aitta.core.version.SiblingsFormat;
 
 /**
- * Siblings of a key as the replica's table has them.
+ * The siblings of a key as stored in a replica's table.
  *
- * @param change number under which the index of changes lists the key. It is this replica's alone:
- *     nothing that replicas compare, send or join has it
+ * @param change the key's number in the change index. The number is local to this replica and is
+ *     not part of what replicas compare, send or merge.
  */
 public record StoredSiblings(Siblings siblings, long change) {
   static final StoredSiblings NONE = new StoredSiblings(Siblings.EMPTY, 0);
@@ -20,9 +20,7 @@ public record StoredSiblings(Siblings siblings, long change) {
     return out.putVarint(change).toBytes();
   }
 
-  /**
-   * @param row null for none
-   */
+  /** Decodes the value of a key's row. A null row yields empty siblings. */
   public static StoredSiblings decode(byte[] row) {
     if (row == null) {
       return NONE;

@@ -5,10 +5,10 @@ import aitta.server.cluster.peer.message.RangeMessage.DeadKey;
 import java.util.List;
 
 /**
- * Decision to collect the tombstones of dead keys. Owners that have applied it keep it for those
- * that have not.
+ * The owners' decision to garbage-collect a list of deleted or expired keys. Each owner keeps the
+ * last decision that it applied, so that a lagging owner can fetch it.
  *
- * @param number counts the decisions of a range, from 1 on
+ * @param number the sequence number of the decision within its range, starting at 1
  */
 public record TombstoneCollection(long number, long proposal, List<DeadKey> keys) {
   static final TombstoneCollection NONE = new TombstoneCollection(0, 0, List.of());
@@ -21,7 +21,7 @@ public record TombstoneCollection(long number, long proposal, List<DeadKey> keys
     return ColdFormat.RECORDS.encode(this, TombstoneCollection.class);
   }
 
-  /** Decodes a collection; {@link #NONE} for null. */
+  /** Decodes a stored collection. A null row yields {@link #NONE}. */
   public static TombstoneCollection decode(byte[] row) {
     return row == null ? NONE : ColdFormat.RECORDS.decode(row, TombstoneCollection.class);
   }

@@ -29,11 +29,15 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Index rows and statistics of a replica, compared with what all its keys give. */
+/**
+ * Checks a replica's incrementally maintained index rows and statistics against values recomputed
+ * from all its keys.
+ */
 class BucketIndexTest {
   private static final int KEYS = 200;
   private static final int BUCKETS = 40;
-  private static final int RANGES = 1 << 12; // so that a replica caches the sizes of 8
+  // With this many ranges, a replica caches only 8 size rows.
+  private static final int RANGES = 1 << 12;
 
   private static final int LEAVES = MerkleTree.leavesFor(RANGES);
 
@@ -47,19 +51,20 @@ class BucketIndexTest {
     return new String(bytes, StandardCharsets.ISO_8859_1);
   }
 
-  /** All rows but those of keys. */
+  /** Returns the index rows that are stored in the table. */
   private static Map<String, String> indexed(RowStore store) {
     Map<String, String> found = new TreeMap<>();
     Map<String, RangeStatistics> sizes = new HashMap<>();
     try (RowScan scan = store.scan(TABLE, new byte[0], RowNames.FIRST_KEY)) {
       while (scan.next()) {
         String row = text(scan.row());
-        if (row.startsWith(text(RowNames.SIZES))) { // what ends at other times has rows of its own
+        // A bucket has one size row per expiry time, so sum them up.
+        if (row.startsWith(text(RowNames.SIZES))) {
           RangeStatistics size = RangeStatistics.decode(scan.value());
           sizes.merge(row.substring(0, row.indexOf('\0', 1) + 1), size, RangeStatistics::plus);
         } else {
-          // FollowedReplicaTest checks the index of changes, and WholeRangeTest the last
-          // collection.
+          // ReplicaChangeFeedTest checks the change index, and WholeRangeTest checks the last
+          // tombstone collection.
           if ("npr".indexOf(row.charAt(1)) < 0) {
             found.put(row, text(scan.value()));
           }
@@ -70,7 +75,10 @@ class BucketIndexTest {
     return found;
   }
 
-  /** The same rows, computed from all keys; also checks the statistics of the whole range. */
+  /**
+   * Recomputes the expected index rows from all keys, and checks the range's statistics against
+   * them.
+   */
   private static Map<String, String> computed(RowStore store, RangeStatistics written) {
     Map<String, String> computed = new TreeMap<>();
     Map<String, RangeStatistics> sizes = new HashMap<>();
@@ -109,7 +117,7 @@ class BucketIndexTest {
 
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3, 4})
-  void theIndexIsExactAfterEachBatch(long seed) {
+  void indexMatchesRecomputedIndexAfterEachBatch(long seed) {
     Random random = new Random(seed);
     Set<Character> kinds = new TreeSet<>();
     try (StateStore store = StateStore.open(dir, StateSettings.defaults())) {
@@ -127,7 +135,7 @@ class BucketIndexTest {
           table.store(changed);
         }
         if (random.nextInt(8) == 0) {
-          table.restart(); // The journal has failed, so the event is lost.
+          table.restart(); // Simulate a journal failure, which loses the event.
           continue;
         }
         RangeStatistics written = table.commit();

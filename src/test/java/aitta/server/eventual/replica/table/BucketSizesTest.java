@@ -23,7 +23,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Sizes of a bucket as its objects come and go. */
+/** Tests a bucket's key count and size as objects are written, deleted and expire. */
 class BucketSizesTest {
   private static final long NOW = 1_700_000_000_000L;
   private static final long HOUR = 3_600_000;
@@ -64,7 +64,9 @@ class BucketSizesTest {
         value.getBytes());
   }
 
-  /** Writes a version over all that is there, or deletes the key. */
+  /**
+   * Overwrites all siblings of a key with the version, or with a tombstone if the version is null.
+   */
   private void write(Key key, Version version) {
     Version written =
         version != null
@@ -73,11 +75,11 @@ class BucketSizesTest {
     table.store(Map.of(key, stored(key).write(stored(key).context(), written))).commit();
   }
 
-  private void forget(Key key) {
+  private void collect(Key key) {
     table.collect(List.of(key)).commit();
   }
 
-  /** Returns the number and size of the objects at a time. */
+  /** Returns the count and total size of the objects that have not expired at time {@code now}. */
   private List<Long> sizeAt(long now) {
     RangeStatistics sum = RangeStatistics.NONE;
     try (RowScan scan = store.scan(TABLE, RowNames.SIZES, RowNames.endOf(RowNames.SIZES))) {
@@ -104,7 +106,7 @@ class BucketSizesTest {
     assertThat(sizeAt(NOW)).containsExactly(2L, 9L);
     write(RYE, null);
     assertThat(sizeAt(NOW)).containsExactly(1L, 3L);
-    forget(RYE);
+    collect(RYE);
     assertThat(sizeAt(NOW)).containsExactly(1L, 3L);
   }
 
@@ -118,8 +120,8 @@ class BucketSizesTest {
     assertThat(sizeAt(NOW + HOUR * 66 / 32)).containsExactly(0L, 0L);
     write(RYE, version(NOW + 3 * HOUR, "x"));
     assertThat(sizeAt(NOW + HOUR * 66 / 32)).containsExactly(1L, 1L);
-    forget(RYE);
-    forget(OATS);
+    collect(RYE);
+    collect(OATS);
     assertThat(sizeAt(0)).containsExactly(0L, 0L);
   }
 

@@ -7,16 +7,16 @@ import aitta.server.persistence.state.table.TableRows;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Checks the index of changes in a replica's table. */
+/** Checks the consistency of the change index in a replica's table. */
 public final class ChangeEntries {
   private static final byte[] INDEX = {0, 'n'};
 
   private ChangeEntries() {}
 
   /**
-   * Compares the entries with the keys, which must agree one to one.
+   * Checks that the change index has exactly one matching entry for each key.
    *
-   * @return the difference; empty for none
+   * @return a description of the mismatch, or an empty string if there is none
    */
   public static String wrong(TableRows store, TableId table) {
     Map<Key, Long> entries = new TreeMap<>();

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Size of a tombstone collection. */
+/** Tests the limits on how many deleted or expired keys go into one tombstone collection. */
 class DeadKeysTest {
   private static final int MAX = 1024;
 
@@ -45,7 +45,7 @@ class DeadKeysTest {
   }
 
   @Test
-  void largeKeysAreFewAndLongestDeadFirst() {
+  void largeKeysAreLimitedBySizeAndListedOldestFirst() {
     for (int i = 0; i < 40; i++) {
       expired(i, "large-" + i, 1 << 20);
     }
@@ -55,14 +55,14 @@ class DeadKeysTest {
   }
 
   @Test
-  void aKeyAboveTheLimitGoesAlone() {
+  void keyAboveSizeLimitIsCollectedByItself() {
     expired(0, "huge", 33 << 20);
     expired(1, "small", 1);
     assertThat(dead()).singleElement().matches(one -> one.key().equals(Key.of("bucket", "huge")));
   }
 
   @Test
-  void smallKeysAreAsManyAsRequested() {
+  void smallKeysAreListedUpToRequestedCount() {
     for (int i = 0; i < MAX + 1; i++) {
       expired(i, "small-" + i, 1);
     }
@@ -70,7 +70,7 @@ class DeadKeysTest {
   }
 
   @Test
-  void aMessageAboutLongNamesIsNotCut() {
+  void collectionOfLongKeyNamesFitsIntoOneMessage() {
     for (int i = 0; i < MAX; i++) {
       expired(i, "n".repeat(1000) + i, 1);
     }

@@ -20,7 +20,9 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
-/** Cost of comparing replicas without a difference, which does not depend on the number of keys. */
+/**
+ * Tests that the cost of comparing two identical replicas does not depend on the number of keys.
+ */
 class InSyncTest extends ReplicaFixture {
   private static final int LEAVES = MerkleTree.leavesFor(128);
   private static final int KEYS = 3 * LEAVES;
@@ -30,7 +32,7 @@ class InSyncTest extends ReplicaFixture {
       new ReplicaStatus(77, 9, 0, true, 1, AcceptorState.NONE);
 
   @Test
-  void anExchangeIsOneSmallMessageEachWayAndReadsNoRow() {
+  void comparisonTakesOneSmallRoundTripAndReadsNoRows() {
     fill();
     MerkleTree tree = new MerkleTree(LEAVES);
     for (int i = 0; i < KEYS; i++) {
@@ -48,7 +50,7 @@ class InSyncTest extends ReplicaFixture {
   }
 
   @Test
-  void aStartReadsTheLeavesAndNoKey() {
+  void startupReadsMerkleLeavesButNoKeys() {
     fill();
     system.store().flush();
     restartUnverified();

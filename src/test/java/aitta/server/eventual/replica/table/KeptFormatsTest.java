@@ -20,7 +20,10 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** Format 1 of a replica's metadata and index rows. Every later version must read these bytes. */
+/**
+ * Pins format 1 of a replica's metadata and index rows. Every later release must still be able to
+ * read these bytes.
+ */
 class KeptFormatsTest {
   private static final NodeId A = new NodeId("a");
   private static final NodeId B = new NodeId("b");
@@ -30,7 +33,7 @@ class KeptFormatsTest {
   }
 
   @Test
-  void replicaMetadata() {
+  void replicaStateFormatIsStable() {
     RangeReplica.State note =
         new RangeReplica.State(
             new RangeStatistics(3, 300), -5, 17, 4, Map.of(A, new PeerPosition(11, 5, 1)));
@@ -41,18 +44,18 @@ class KeptFormatsTest {
   }
 
   @Test
-  void peerPositions() {
-    PeerPositions marks = new PeerPositions();
-    marks.record(3, A, 11, 5);
+  void peerPositionsFormatIsStable() {
+    PeerPositions positions = new PeerPositions();
+    positions.record(3, A, 11, 5);
     byte[] kept = bytes("9fbf03bf61619f0b0501ffffffff");
-    assertThat(marks.encode()).isEqualTo(kept);
-    PeerPositions recalled = new PeerPositions();
-    recalled.restore(kept);
-    assertThat(recalled.of(3)).isEqualTo(marks.of(3));
+    assertThat(positions.encode()).isEqualTo(kept);
+    PeerPositions restored = new PeerPositions();
+    restored.restore(kept);
+    assertThat(restored.of(3)).isEqualTo(positions.of(3));
   }
 
   @Test
-  void acceptorStates() {
+  void acceptorStateFormatIsStable() {
     ProposalNumber proposal = new ProposalNumber(1L << 40, B);
     ReplicaSet next = new ReplicaSet(300, 8, List.of(B));
     Acceptor sealed =
@@ -73,7 +76,7 @@ class KeptFormatsTest {
   }
 
   @Test
-  void recoverySources() {
+  void recoverySourcesFormatIsStable() {
     RecoverySources sources = new RecoverySources(A, B, 7);
     byte[] kept = bytes("01", "03646972", "0161", "0162", "07");
     assertThat(sources.row("dir").value()).isEqualTo(kept);
@@ -81,7 +84,7 @@ class KeptFormatsTest {
   }
 
   @Test
-  void bucketSizes() {
+  void bucketSizeFormatIsStable() {
     RangeStatistics size = new RangeStatistics(3, 300);
     assertThat(size.encode()).isEqualTo(bytes("03ac02"));
     assertThat(RangeStatistics.decode(bytes("03ac02"))).isEqualTo(size);
@@ -92,7 +95,7 @@ class KeptFormatsTest {
   }
 
   @Test
-  void tombstoneCollections() {
+  void tombstoneCollectionFormatIsStable() {
     DeadKey rye = new DeadKey(Key.of("barn", "rye"), Siblings.EMPTY.digest());
     TombstoneCollection collection = new TombstoneCollection(300, -7, List.of(rye));
     byte[] kept = bytes("9f19012c26819f4a046261726e03727965004400000000ffff");

@@ -13,7 +13,7 @@ class RangeStatisticsTest {
   private static final long WRITER = 1L << 20;
 
   @Test
-  void aKeyCountsOnceWhateverItsSiblings() {
+  void keyWithSeveralSiblingsCountsOnce() {
     Siblings one = Writes.set(WRITER, 1, "abc");
     Siblings two = Writes.plus(one, WRITER, 2, "defgh");
     RangeStatistics statistics = RangeStatistics.NONE.changed(Siblings.EMPTY, one);
@@ -27,8 +27,9 @@ class RangeStatisticsTest {
     Siblings one = Writes.set(WRITER, 1, "abc");
     Version tombstone = Version.tombstone(new Dot(WRITER, 2), 9L << 16, false);
     Siblings gone = one.write(one.context(), tombstone);
-    Siblings beside = one.write(Context.EMPTY, tombstone);
+    Siblings withSibling = one.write(Context.EMPTY, tombstone);
     assertThat(new RangeStatistics(1, 3).changed(one, gone)).isEqualTo(RangeStatistics.NONE);
-    assertThat(new RangeStatistics(1, 3).changed(one, beside)).isEqualTo(new RangeStatistics(1, 3));
+    assertThat(new RangeStatistics(1, 3).changed(one, withSibling))
+        .isEqualTo(new RangeStatistics(1, 3));
   }
 }

@@ -48,7 +48,7 @@ class RowCacheTest {
   }
 
   @Test
-  void aCollectedKeyIsNotCached() {
+  void garbageCollectedKeyIsEvicted() {
     RowCache.OfReplica copy = cache.ofReplica(RANGE);
     copy.put(KEY, set(10));
     copy.put(KEY, StoredSiblings.NONE);
@@ -56,7 +56,7 @@ class RowCacheTest {
   }
 
   @Test
-  void tooLargeSiblingsReplaceAnEntryWithNone() {
+  void oversizedSiblingsEvictThePreviousEntry() {
     RowCache.OfReplica copy = cache.ofReplica(RANGE);
     copy.put(KEY, set(10));
     copy.put(KEY, set(1 << 17));
@@ -64,7 +64,7 @@ class RowCacheTest {
   }
 
   @Test
-  void othersReadAReplicaUnderItsEpochAlone() {
+  void otherThreadsReadEntriesOnlyUnderThePublishedEpoch() {
     RowCache.OfReplica copy = cache.ofReplica(RANGE);
     StoredSiblings set = set(10);
     copy.put(KEY, set);
@@ -81,7 +81,7 @@ class RowCacheTest {
   }
 
   @Test
-  void othersReadNothingOfAnEarlierStart() {
+  void otherThreadsNeverReadEntriesFromBeforeARestart() {
     RowCache.OfReplica before = cache.ofReplica(RANGE);
     before.put(KEY, set(10));
     before.publish(2);
@@ -89,12 +89,12 @@ class RowCacheTest {
     assertThat(cache.published(RANGE, 2, KEY)).isNull();
     now.put(KEY, set(20));
     now.publish(2);
-    before.publish(0); // its end is noticed late
+    before.publish(0); // The old replica's shutdown happens after the new one has started.
     assertThat(cache.published(RANGE, 2, KEY).valueBytes()).isEqualTo(20);
   }
 
   @Test
-  void itsSizeIsBounded() {
+  void cacheSizeIsBounded() {
     RowCache.OfReplica copy = cache.ofReplica(RANGE);
     for (int i = 0; i < 5000; i++) {
       copy.put(Key.of("carts", "k" + i), set(1000));
@@ -103,7 +103,7 @@ class RowCacheTest {
   }
 
   @Test
-  void aCacheOfNoBytesIsEmpty() {
+  void cacheOfSizeZeroStoresNothing() {
     RowCache.OfReplica none = new RowCache(0).ofReplica(RANGE);
     none.put(KEY, set(10));
     assertThat(none.get(KEY)).isNull();

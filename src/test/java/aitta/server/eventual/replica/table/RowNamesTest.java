@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 class RowNamesTest {
   private static final HexFormat HEX = HexFormat.of();
 
-  /** Keys in the order of their rows: by bucket, then by name. */
+  /** Sample keys, sorted as their rows are: by bucket, then by name. */
   private static final List<Key> KEYS =
       List.of(
           new Key("a", new byte[] {0}),
@@ -26,7 +26,7 @@ class RowNamesTest {
           Key.of("b".repeat(128), "x".repeat(1024)));
 
   @Test
-  void aKeyComesBackFromItsRow() {
+  void keyIsDecodedFromItsRowName() {
     for (Key key : KEYS) {
       assertThat(RowNames.keyOf(RowNames.of(key))).isEqualTo(key);
     }
@@ -40,7 +40,7 @@ class RowNamesTest {
   }
 
   @Test
-  void rowsOfFormatOneStayAsTheyAre() {
+  void rowNameFormatIsStable() {
     assertThat(HEX.formatHex(RowNames.of(Key.of("ab", "ä")))).isEqualTo("616200c3a4");
   }
 

@@ -5,12 +5,14 @@ import aitta.server.eventual.replica.PeerPositions.PeerPosition;
 import aitta.server.eventual.replica.RangeReplicaSerializer;
 import java.util.Map;
 
-/** Reads the peer positions in a replica's metadata, for tests of other folders. */
+/** Lets tests in other packages read the peer positions from a replica's persisted state. */
 public final class SavedPositions {
   private SavedPositions() {}
 
   /**
-   * @param note of the replica's table
+   * Decodes the peer positions.
+   *
+   * @param note the encoded replica state that is stored with the table
    */
   public static Map<NodeId, PeerPosition> of(byte[] note) {
     return RangeReplicaSerializer.decodeState(note).peerPositions();

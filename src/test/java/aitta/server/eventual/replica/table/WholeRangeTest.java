@@ -43,7 +43,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Comparison, repair and recovery of a whole replica. */
+/**
+ * Tests operations on a whole replica: anti-entropy, recovery, tombstone collection and the salvage
+ * of damaged tables.
+ */
 class WholeRangeTest extends ReplicaFixture {
   private static final long PEER = 1L << 20;
   private static final int RANGE = TABLE.range();
@@ -61,7 +64,7 @@ class WholeRangeTest extends ReplicaFixture {
   }
 
   @Test
-  void anEmptyReplicaHasTheRootZero() {
+  void emptyReplicaHasMerkleRootZero() {
     assertThat(compare(ELSEWHERE, 0).branches()).isEmpty();
     assertThat(compare(ELSEWHERE, 1).branches()).hasSize(32).containsOnly(0);
   }
@@ -97,7 +100,7 @@ class WholeRangeTest extends ReplicaFixture {
   }
 
   @Test
-  void theTreeIsTheSameWhateverTheOrderAndAfterARestart() {
+  void merkleTreeIsIndependentOfWriteOrderAndSurvivesRestart() {
     List<KeySiblings> sets = new ArrayList<>();
     for (int i = 0; i < 40; i++) {
       sets.add(new KeySiblings(Key.of("bucket", "key-" + i), Writes.set(PEER, i + 1, "v")));
@@ -118,7 +121,7 @@ class WholeRangeTest extends ReplicaFixture {
   }
 
   @Test
-  void siblingsOfPeersAreJoinedAndAcknowledgedWithThePosition() {
+  void siblingsFromPeerAreMergedAndAcknowledgedWithSequenceNumber() {
     get(replica.store(KEY, Writes.set(PEER, 1, "here")));
     PeerMessage.Reply reply =
         storeSets(
@@ -144,7 +147,7 @@ class WholeRangeTest extends ReplicaFixture {
   }
 
   @Test
-  void siblingsOfAReplicaWithOtherCollectionsAreRefused() {
+  void siblingsAreRefusedFromPeerWithDifferentTombstoneCollections() {
     ReplicaStatus ahead = new ReplicaStatus(77, 9, 1, true, 1, AcceptorState.NONE);
     requireRefused(
         storeSets(ahead, new KeySiblings(KEY, Writes.set(PEER, 1, "x"))), Reason.OTHER_COLLECTIONS);
@@ -152,7 +155,7 @@ class WholeRangeTest extends ReplicaFixture {
   }
 
   @Test
-  void aLostReplicaTakesWritesAndDoesNotCountUntilItIsCaughtUp() {
+  void replicaThatLostItsDiskAcceptsWritesButReportsNotCaughtUp() {
     loseDisk();
     assertThat(acknowledged("plain").caughtUp()).isFalse();
     assertThat(
@@ -160,7 +163,8 @@ class WholeRangeTest extends ReplicaFixture {
         .isFalse();
     assertThat(full().caughtUp()).isFalse();
     assertThat(replica.replica().recovery()).isEqualTo(RecoveryState.CATCHING_UP);
-    replica.judge(RangeReplica.Verdict.CONFIRMED); // a lost replica cannot be confirmed
+    // A confirmation has no effect on a replica that lost its disk.
+    replica.judge(RangeReplica.Verdict.CONFIRMED);
     assertThat(full().caughtUp()).isFalse();
     replica.judge(RangeReplica.Verdict.CAUGHT_UP);
     replica.awaitCaughtUp();
@@ -176,7 +180,7 @@ class WholeRangeTest extends ReplicaFixture {
   }
 
   @Test
-  void aRestartedReplicaDoesNotCountUntilItIsConfirmed() {
+  void restartedReplicaIsNotCaughtUpUntilPeersConfirmIt() {
     Siblings siblings = Writes.set(PEER, 1, "value");
     assertThat(((PeerMessage.Stored) get(replica.store(KEY, siblings))).incarnation()).isNotZero();
     restartUnverified();
@@ -185,12 +189,12 @@ class WholeRangeTest extends ReplicaFixture {
     assertThat(((PeerMessage.Stored) get(replica.store(KEY, siblings))).incarnation()).isZero();
     assertThat(compare(ELSEWHERE, 0).theirs().incarnation()).isZero();
     replica.judge(RangeReplica.Verdict.CONFIRMED);
-    await().until(() -> full().caughtUp()); // once its claim is on disk
+    await().until(() -> full().caughtUp()); // The confirmation must become durable first.
     assertThat(compare(ELSEWHERE, 0).theirs().incarnation()).isNotZero();
   }
 
   @Test
-  void aDeniedReplicaCatchesUpUnderAnotherIncarnation() {
+  void replicaThatFailsVerificationCatchesUpUnderNewIncarnation() {
     get(replica.store(KEY, Writes.set(PEER, 1, "value")));
     long incarnation = replica.replica().status().incarnation();
     restartUnverified();
@@ -199,7 +203,8 @@ class WholeRangeTest extends ReplicaFixture {
     assertThat(replica.replica().status().incarnation()).isNotEqualTo(incarnation);
     get(
         replica.store(
-            Key.of("bucket", "other"), Writes.set(PEER, 2, "x"))); // earlier writes are on disk
+            // This write returns once earlier changes are durable.
+            Key.of("bucket", "other"), Writes.set(PEER, 2, "x")));
     restart();
     assertThat(replica.replica().recovery()).isEqualTo(RecoveryState.CATCHING_UP);
     assertThat(Writes.values(replica.fetch(KEY))).containsExactly("value");
@@ -210,7 +215,7 @@ class WholeRangeTest extends ReplicaFixture {
   }
 
   @Test
-  void deadKeysAreCollectedWithOneEvent() {
+  void deletedKeysAreGarbageCollectedDurablyAndIdempotently() {
     get(replica.assign(Writes.put(KEY, "x")).stored());
     get(replica.assign(Writes.delete(KEY)).stored());
     List<DeadKey> dead = awaitDead();
@@ -232,11 +237,12 @@ class WholeRangeTest extends ReplicaFixture {
         (RangeMessage.LastCollection) get(replica.ask(new RangeMessage.FetchCollection(8, RANGE)));
     assertThat(last.number()).isEqualTo(1);
     assertThat(last.keys()).isEqualTo(dead);
-    assertThat(apply(1, dead)).isInstanceOf(PeerMessage.Stored.class); // repeating it does no harm
+    // Applying a collection is idempotent.
+    assertThat(apply(1, dead)).isInstanceOf(PeerMessage.Stored.class);
   }
 
   @Test
-  void liveAndDifferentKeysAreNotApprovedAndNewerOnesStay() {
+  void keyRewrittenAfterDeleteIsNotGarbageCollected() {
     get(replica.assign(Writes.delete(KEY)).stored());
     List<DeadKey> dead = awaitDead();
     get(replica.assign(Writes.put(KEY, "new")).stored());
@@ -246,7 +252,7 @@ class WholeRangeTest extends ReplicaFixture {
   }
 
   @Test
-  void aReplicaThatMissedACollectionIsReplacedAndNotJoined() {
+  void replicaThatMissedATombstoneCollectionIsRebuilt() {
     get(replica.store(KEY, Writes.set(PEER, 1, "old")));
     long incarnation = replica.replica().status().incarnation();
     Siblings old = Writes.set(PEER, 1, "old");
@@ -276,7 +282,7 @@ class WholeRangeTest extends ReplicaFixture {
   }
 
   @Test
-  void anEmptyReplicaAdoptsThePeersCollectionsAndKeepsItsWrites() {
+  void newReplicaSkipsEarlierTombstoneCollectionsAndKeepsItsWrites() {
     loseDisk();
     long incarnation = replica.replica().status().incarnation();
     get(replica.store(KEY, Writes.set(PEER, 1, "since")));
@@ -288,37 +294,37 @@ class WholeRangeTest extends ReplicaFixture {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void aReplicaWithPeersDataIsReplacedAfterAMissedCollection(boolean restarted) {
+  void partlyRepairedReplicaIsRebuiltAfterMissingATombstoneCollection(boolean restarted) {
     loseDisk();
-    compare(ofMark(5), 0);
-    storeSets(ofMark(5), new KeySiblings(KEY, Writes.set(PEER, 1, "deleted since")));
+    compare(statusWithCollections(5), 0);
+    storeSets(statusWithCollections(5), new KeySiblings(KEY, Writes.set(PEER, 1, "deleted since")));
     if (restarted) {
       reopen();
       replica = ReplicaUnderTest.lost(system);
     }
     long incarnation = replica.replica().status().incarnation();
     assertThat(replica.replica().status().collections()).isEqualTo(5);
-    // Refused if the replica is replaced before it has replied.
-    get(replica.ask(new RangeMessage.Compare(1, RANGE, ofMark(7), 0)));
+    // Ignore the response, which is a refusal if the replica is replaced first.
+    get(replica.ask(new RangeMessage.Compare(1, RANGE, statusWithCollections(7), 0)));
     awaitOtherIncarnation(incarnation);
     assertThat(replica.fetch(KEY)).isEqualTo(Siblings.EMPTY);
     assertThat(replica.replica().status().collections()).isEqualTo(7);
   }
 
   @Test
-  void salvagedDataIsDroppedAfterACollectionByTheOthers() throws IOException {
+  void salvagedDataIsDroppedIfPeersHaveCollectedTombstonesSince() throws IOException {
     get(replica.store(KEY, Writes.set(PEER, 1, "deleted since")));
     loseAnEvent();
     await().until(() -> Writes.values(replica.fetch(KEY)).equals(Set.of("deleted since")));
     long incarnation = replica.replica().status().incarnation();
-    compare(ofMark(2), 0);
+    compare(statusWithCollections(2), 0);
     awaitOtherIncarnation(incarnation);
     assertThat(replica.fetch(KEY)).isEqualTo(Siblings.EMPTY);
     assertThat(replica.replica().status().collections()).isEqualTo(2);
   }
 
   @Test
-  void salvagedDataStaysWithoutACollectionByTheOthers() throws IOException {
+  void salvagedDataIsKeptIfPeersHaveCollectedNoTombstonesSince() throws IOException {
     get(replica.assign(Writes.put(KEY, "x")).stored());
     get(replica.assign(Writes.delete(KEY)).stored());
     apply(1, awaitDead());
@@ -326,7 +332,7 @@ class WholeRangeTest extends ReplicaFixture {
     get(replica.store(other, Writes.set(PEER, 1, "whole")));
     loseAnEvent();
     await().until(() -> Writes.values(replica.fetch(other)).equals(Set.of("whole")));
-    compare(ofMark(1), 0);
+    compare(statusWithCollections(1), 0);
     assertThat(Writes.values(replica.fetch(other))).containsExactly("whole");
     assertThat(replica.replica().status().collections()).isEqualTo(1);
   }
@@ -349,7 +355,10 @@ class WholeRangeTest extends ReplicaFixture {
     }
   }
 
-  /** Deletes an event that was not in the table yet, which damages the replica. */
+  /**
+   * Corrupts a journal event that has not been flushed to the table, and restarts the replica,
+   * which then finds itself damaged.
+   */
   private void loseAnEvent() throws IOException {
     system.store().flush();
     Path flushed = dir.resolve("flushed");
@@ -381,12 +390,12 @@ class WholeRangeTest extends ReplicaFixture {
     }
   }
 
-  private static ReplicaStatus ofMark(long collections) {
+  private static ReplicaStatus statusWithCollections(long collections) {
     return new ReplicaStatus(77, 9, collections, true, 1, AcceptorState.NONE);
   }
 
   @Test
-  void aDamagedRowIsNotServedAndOtherRowsAreSaved() {
+  void damagedRowIsNotServedAndIntactRowsAreSalvaged() {
     Key other = Key.of("bucket", "other");
     get(replica.store(other, Writes.set(PEER, 1, "whole")));
     long incarnation = replica.replica().status().incarnation();
@@ -405,9 +414,9 @@ class WholeRangeTest extends ReplicaFixture {
   }
 
   @Test
-  void aSingleOwnerGoesOnWithItsSalvageAfterARestart() {
+  void soleOwnerResumesSalvageAfterRestart() {
     get(replica.store(OTHER, Writes.set(PEER, 1, "whole")));
-    replica.diskFull.set(true); // holds the salvage up
+    replica.diskFull.set(true); // A full disk pauses the salvage.
     damage(TABLE);
     restartAlone();
     await().until(() -> replica.discarded.equals(List.of(TABLE)));
@@ -415,7 +424,7 @@ class WholeRangeTest extends ReplicaFixture {
   }
 
   @Test
-  void damageDuringASalvageDoesNotEndIt() {
+  void salvageContinuesIfReplacementTableIsDamagedToo() {
     get(replica.store(OTHER, Writes.set(PEER, 1, "whole")));
     replica.diskFull.set(true);
     damage(TABLE);
@@ -427,10 +436,10 @@ class WholeRangeTest extends ReplicaFixture {
   }
 
   @Test
-  void anOutdatedTableIsNotSalvagedByAnOwnerThatIsLeftAlone() {
+  void soleOwnerDoesNotSalvageTableThatMissedATombstoneCollection() {
     get(replica.store(KEY, Writes.set(PEER, 1, "deleted since")));
     long incarnation = replica.replica().status().incarnation();
-    get(replica.ask(new RangeMessage.Compare(1, RANGE, ofMark(2), 0)));
+    get(replica.ask(new RangeMessage.Compare(1, RANGE, statusWithCollections(2), 0)));
     awaitOtherIncarnation(incarnation);
     restartAlone();
     await().until(() -> replica.discarded.equals(List.of(TABLE)));
@@ -456,7 +465,10 @@ class WholeRangeTest extends ReplicaFixture {
     assertThat(replica.discarded).containsExactly(TABLE);
   }
 
-  /** Has a request meet a damaged row, and waits for the next table. */
+  /**
+   * Corrupts a row, reads it so that the replica detects the damage, and waits for the replacement
+   * table.
+   */
   private void damage(TableId table) {
     long incarnation = replica.replica().status().incarnation();
     TableMark mark = system.store().mark(table).orElseThrow();
@@ -481,7 +493,7 @@ class WholeRangeTest extends ReplicaFixture {
     return get(found);
   }
 
-  /** Waits until a tombstone is older than the current time. */
+  /** Waits until the replica offers keys for tombstone collection, and returns them. */
   private List<DeadKey> awaitDead() {
     await().until(() -> !dead().isEmpty());
     return dead();
