@@ -9,9 +9,11 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.stream.Collectors;
 
 /**
- * Makes a jar executable: {@code java Launcher.java JAR}, from the root of the source tree. Puts
- * {@code aitta.sh}, with the options of {@code conf/jvm.options} in it, in front of the jar, links
- * to it by its name without the ending, and has it make the archive of its classes.
+ * Makes a jar executable. Run {@code java Launcher.java JAR} from the root of the source tree.
+ *
+ * <p>This program prepends {@code aitta.sh}, with the options from {@code conf/jvm.options}, to the
+ * jar. It then creates a symbolic link without the {@code .jar} extension, and builds the class
+ * archive.
  */
 class Launcher {
   private static final int END = 0x06054b50;
@@ -46,11 +48,11 @@ class Launcher {
             .redirectError(ProcessBuilder.Redirect.INHERIT);
     archive.environment().put("JAVA_HOME", System.getProperty("java.home"));
     if (archive.start().waitFor() != 0) {
-      System.err.println("No archive of classes: nodes and verbs will take longer to start");
+      System.err.println("Could not build the class archive. Aitta works, but starts more slowly.");
     }
   }
 
-  /** Adds {@code bytes} to all places that the table at the end of the archive names. */
+  /** Adds {@code bytes} to every offset in the ZIP file's central directory. */
   private static void move(ByteBuffer zip, int bytes) {
     int end = zip.limit() - END_BYTES;
     while (zip.getInt(end) != END) {

@@ -1,30 +1,31 @@
 #!/bin/sh
-# Starts Aitta; the jar itself follows below. JAVA_HOME names the Java to use, JAVA_OPTS has more options for its JVM.
+# Starts Aitta from the jar that is appended to this script. JAVA_HOME selects the JVM, and JAVA_OPTS adds JVM options.
 self=$(readlink -f "$0")
 base=${self%.jar}
-# What `aitta class-archive` makes, or the build, is of use to the Java that made it alone: so that one is preferred.
+# The class archive from the build or from `aitta class-archive` works only with the JVM that created it, so prefer that
+# JVM.
 maker=$(readlink "$base.jvm")
 java=${JAVA_HOME:+$JAVA_HOME/bin/java}
 [ -n "$java" ] || if [ -x "$maker" ]; then java=$maker; else java=java; fi
 main='-jar "$self"'
 case $1 in
-  # Clients need nothing of the manifest, and with -jar the table of the jar's 35,000 files is read twice.
+  # Client subcommands do not need the manifest, and -jar would read the jar's directory of 35,000 entries twice.
   get | put | delete | add | touch | list | status) main='-cp "$self" aitta.Main' ;;
 esac
 case $1 in
   node) options="@jvm.options@" ;;
   load | import | export) options= ;;
-  # Over before the better compiler would pay.
+  # Short commands exit before the optimizing JIT compiler would pay off.
   *)
     options="-XX:TieredStopAtLevel=1 -XX:-UsePerfData"
     case "$JAVA_OPTS $JAVA_TOOL_OPTIONS $JDK_JAVA_OPTIONS" in
-      *-XX:+Use*GC*) ;; # a JVM refuses to start with two collectors
+      *-XX:+Use*GC*) ;; # The JVM refuses to start with two collectors.
       *) options="$options -XX:+UseSerialGC" ;;
     esac
     ;;
 esac
-# An archive that does not fit is no trouble, and nobody has to hear of it. Moved to another address, as is usual, it would
-# cost half of what it saves.
+# An incompatible class archive is harmless, so its warnings are disabled. Relocation is disabled too, because it would
+# cost half of the time that the archive saves.
 quick=
 if [ "$java" -ef "$maker" ]; then
   if [ "$1" = node ] && [ "$base.aot" -nt "$self" ]; then
@@ -35,4 +36,4 @@ if [ "$java" -ef "$maker" ]; then
   quick="$quick -XX:+UnlockDiagnosticVMOptions -XX:ArchiveRelocationMode=0"
 fi
 eval "exec \"\$java\" $options $quick $JAVA_OPTS $main \"\$@\""
-exit # whatever JAVA_OPTS has made of the line above: the jar is no script
+exit # Never run the appended jar as shell code, even if JAVA_OPTS broke the line above.

@@ -1,5 +1,5 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<!-- The aitta.log.* properties are set from the settings of the same names before the first line is logged. -->
+<!-- The node sets the aitta.log.* system properties from its settings before it logs anything. -->
 <configuration scan="false">
   <variable name="pattern" value="%d{yyyy-MM-dd HH:mm:ss.SSS} %-5level %logger{0}: %msg%n"/>
 
@@ -18,7 +18,7 @@
         </rollingPolicy>
         <triggeringPolicy class="ch.qos.logback.core.rolling.SizeBasedTriggeringPolicy">
           <maxFileSize>${aitta.log.max-file-bytes:-16777216}</maxFileSize>
-          <!-- The size is looked at with every line: by default only once a minute, which bounds nothing. -->
+          <!-- Check the size on every line. The default of once per minute would not bound the file. -->
           <checkIncrement>0 milliseconds</checkIncrement>
         </triggeringPolicy>
         <encoder>
@@ -44,12 +44,14 @@
   </appender>
 
   <logger name="aitta" level="${aitta.log.level:-info}"/>
-  <!-- Each broken connection, three times a peer; that the peer cannot be reached is logged anyway. -->
+  <!-- This logger reports every broken connection, three times per peer. Aitta already logs unreachable peers. -->
   <logger name="org.apache.pekko.stream.Materializer" level="error"/>
-  <!-- While a node is dead there is nobody to allocate stewards; what depends on them goes on alone. -->
+  <!-- This logger warns about every failed connection attempt, including those to a port that a peer no longer uses. -->
+  <logger name="org.apache.pekko.remote.artery.Association" level="error"/>
+  <!-- Sharding cannot allocate entities while a node is down. That is expected, and Aitta has fallbacks for it. -->
   <logger name="org.apache.pekko.cluster.sharding" level="error"/>
   <logger name="org.apache.pekko.cluster.singleton" level="error"/>
-  <!-- Late heartbeats, usual while nodes start side by side. A member that seems unreachable for them is logged. -->
+  <!-- Late heartbeats are normal while nodes start concurrently. A member that becomes unreachable is still logged. -->
   <logger name="org.apache.pekko.cluster.ClusterHeartbeat" level="error"/>
   <root level="warn">
     <appender-ref ref="console"/>

@@ -274,7 +274,7 @@ class PartitionIT {
   /** How many actor systems each process has had. */
   private List<Integer> incarnations() {
     return cluster.nodes().stream()
-        .map(node -> node.logSinceStart().split("Starting the actor system anew", -1).length)
+        .map(node -> node.logSinceStart().split("Restarting the actor system", -1).length)
         .toList();
   }
 

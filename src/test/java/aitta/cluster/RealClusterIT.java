@@ -137,7 +137,7 @@ class RealClusterIT {
     Path alone = folder("alone");
     PastedBlock none = paste(STRANGER, alone, seeds + "target/aitta node");
     assertThat(none.await()).as("%s", none).isEqualTo(2);
-    assertThat(none.toString()).contains("`aitta secret --file secret` makes it");
+    assertThat(none.toString()).contains("run `aitta secret --file secret`");
 
     PastedBlock open = paste(STRANGER, alone, seeds + "AITTA_INSECURE=true target/aitta node");
     String ports = "export AITTA_PORT=7601 AITTA_HTTP_PORT=8081 AITTA_INSECURE=true\n";
@@ -151,7 +151,7 @@ class RealClusterIT {
                 + "AITTA_SECRET_FILE=secret target/aitta node");
     await("who has another secret to be told so")
         .atMost(LIMIT)
-        .until(() -> other.output().contains("do not take each other for peers"));
+        .until(() -> other.output().contains("Both nodes need the same AITTA_SECRET_FILE"));
     await("who has none to knock")
         .atMost(LIMIT)
         .until(() -> open.output().contains("joining the cluster; asking"));

@@ -266,7 +266,8 @@ class SecureClusterIT {
             () -> nodes.ask(node, "GET /metrics", shop).contains("aitta_security_stale_files 2.0"));
     assertThat(nodes.ask(node, "GET /metrics", shop))
         .containsPattern("aitta_security_certificate_expiry_seconds 77[0-9.E]+");
-    assertThat(node.logSinceStart()).contains("Tokens stay as they were", "no certificate in PEM");
+    assertThat(node.logSinceStart())
+        .contains("Tokens could not be reloaded", "no certificate in PEM");
     Files.writeString(nodes.tokens, before);
     nodes.take(nodes.authority.issue("third"));
     await("all to be well")

@@ -22,11 +22,12 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Every event, row and file can get new components: an older version passes over them, and a newer
- * one does without them. {@code GrowingMessagesTest} has the messages.
+ * Checks that fields can be appended to every event, row and file format. An older version must
+ * skip the new fields, and a newer version must tolerate their absence. {@code GrowingMessagesTest}
+ * covers network messages.
  */
 class GrowingFormatsTest {
-  /** Decoders of whole byte arrays, each with a sample. */
+  /** Maps each method that decodes a whole byte array to a sample input in hex. */
   private static final Map<String, String> SAMPLES =
       Map.ofEntries(
           Map.entry(
@@ -53,7 +54,7 @@ class GrowingFormatsTest {
               "server.eventual.replica.table.TombstoneCollection#decode",
               "9f19012c26819f4a046261726e03727965004400000000ffff"));
 
-  /** Other readers, and why they are not here. */
+  /** The remaining classes that decode bytes, each with the reason why it has no sample above. */
   private static final Map<String, String> OTHERS =
       Map.ofEntries(
           Map.entry("core.feed.FeedCursors", "has a checksum: FeedCursorsTest"),
@@ -91,7 +92,7 @@ class GrowingFormatsTest {
   }
 
   @Test
-  void noFormatIsForgotten() {
+  void everyDecoderHasASampleOrAnExemption() {
     Set<String> readers =
         new ClassFileImporter()
                 .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)
@@ -102,7 +103,8 @@ class GrowingFormatsTest {
                 .collect(Collectors.toCollection(TreeSet::new));
     Set<String> known = new TreeSet<>(OTHERS.keySet());
     SAMPLES.keySet().forEach(one -> known.add(one.substring(0, one.indexOf('#'))));
-    known.remove("server.eventual.replica.table.TombstoneCollection"); // written as CBOR
+    // This class is encoded as CBOR, so the scan does not find it.
+    known.remove("server.eventual.replica.table.TombstoneCollection");
     assertThat(readers).as("a new reader needs a sample above").isEqualTo(known);
   }
 
@@ -114,17 +116,20 @@ class GrowingFormatsTest {
 
   @ParameterizedTest
   @MethodSource("decoders")
-  void whatLaterVersionsAddIsPassedOver(String decoder) {
+  void decoderSkipsFieldsAppendedByNewerVersions(String decoder) {
     byte[] bytes = HexFormat.of().parseHex(SAMPLES.get(decoder));
     assertThat(decode(decoder, bytes)).as("the sample").isNotInstanceOf(MalformedException.class);
     byte[] grown = new Output(0).putRaw(bytes).putRaw(new byte[] {1, 9}).toBytes();
     assertThat(decode(decoder, grown)).usingRecursiveComparison().isEqualTo(decode(decoder, bytes));
   }
 
-  /** Damage has checksums of its own; here only a component that was not there yet is missing. */
+  /**
+   * Truncated input must either decode with missing fields or be reported as malformed. Detecting
+   * corruption is left to checksums.
+   */
   @ParameterizedTest
   @MethodSource("decoders")
-  void whatEndsEarlyLacksComponentsOrIsMalformed(String decoder) {
+  void truncatedInputDecodesWithMissingFieldsOrIsRejected(String decoder) {
     byte[] bytes = HexFormat.of().parseHex(SAMPLES.get(decoder));
     for (int length = 1; length < bytes.length; length++) {
       Object read = decode(decoder, Arrays.copyOf(bytes, length));
@@ -132,7 +137,9 @@ class GrowingFormatsTest {
     }
   }
 
-  /** Returns the value, or the exception that says that the bytes are none. */
+  /**
+   * Returns the decoded value, or the {@code MalformedException} if the decoder rejects the bytes.
+   */
   private static Object decode(String decoder, byte[] bytes) {
     String[] names = decoder.split("#");
     try {

@@ -16,19 +16,25 @@ import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.apache.pekko.actor.typed.ActorSystem;
 
-/** Makes the channels of clients of Redis. With tokens each database has its own. */
+/**
+ * Creates the Redis pub/sub channels. If access control is enabled, each database has its own
+ * channels; otherwise the numbered databases share them, as in Redis.
+ */
 final class ChannelWiring {
   private static final Duration INTERVAL = Duration.ofSeconds(1);
 
-  /** Database whose channels all share. */
-  private static final String FIRST = "redis-0";
+  /** The database whose channels all numbered databases share when access control is disabled. */
+  private static final String SHARED_DATABASE = "redis-0";
 
   private ChannelWiring() {}
 
   static Channels start(ActorSystem<?> system, NodeContext node, Peers peers) {
     boolean hasTokens = node.settings().security().tokensFile().isPresent();
     UnaryOperator<String> sharing =
-        bucket -> hasTokens || bucket.equals(BucketProperties.OF_REDIS_CLUSTER) ? bucket : FIRST;
+        bucket ->
+            hasTokens || bucket.equals(BucketProperties.OF_REDIS_CLUSTER)
+                ? bucket
+                : SHARED_DATABASE;
     UnaryOperator<String> events =
         bucket ->
             node.runtimeSettings()
@@ -37,19 +43,23 @@ final class ChannelWiring {
                         ? RuntimeSetting.keyEventsOf(bucket)
                         : RuntimeSetting.KEY_EVENTS.key());
     Channels channels =
-        new Channels(peers, node.view().get().start(), new Others(node.view()), sharing, events);
+        new Channels(
+            peers, node.view().get().start(), new ReachablePeers(node.view()), sharing, events);
     Supervision.every(system, INTERVAL, channels::look);
     return channels;
   }
 
-  /** Other nodes in reach, with the numbers of their starts. Made anew for each view. */
-  private static final class Others implements Supplier<Map<NodeId, Long>> {
+  /**
+   * Supplies the other reachable nodes with their start counts. The result is cached until the
+   * cluster view changes.
+   */
+  private static final class ReachablePeers implements Supplier<Map<NodeId, Long>> {
     private record Known(ClusterView view, Map<NodeId, Long> starts) {}
 
     private final Supplier<ClusterView> views;
     private volatile Known known = new Known(null, Map.of());
 
-    private Others(Supplier<ClusterView> views) {
+    private ReachablePeers(Supplier<ClusterView> views) {
       this.views = views;
     }
 

@@ -31,17 +31,20 @@ import org.apache.pekko.actor.setup.Setup;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 
-/** Part of a node that holds its data: the storage, and the actors on it once there is a ring. */
+/**
+ * The part of a node that holds data. It consists of the storage and, once the node has a ring, the
+ * actors that use the storage.
+ */
 public final class DataPlane implements Part {
-  private static final Duration LOOK_INTERVAL = Duration.ofSeconds(1);
+  private static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
   private static final Duration CHECKPOINT_INTERVAL = Duration.ofSeconds(2);
   private static final Duration POSITIONS_INTERVAL = Duration.ofSeconds(5);
 
   /**
-   * Interval for deleting the events of dropped tables. Each time costs a flush, so it must not be
-   * short while many ranges move.
+   * The interval at which the journal events of dropped tables are deleted. Each run costs a flush,
+   * so a short interval would be expensive while many ranges are moving.
    */
-  private static final Duration FORGET_INTERVAL = Duration.ofSeconds(10);
+  private static final Duration EVENT_CLEANUP_INTERVAL = Duration.ofSeconds(10);
 
   private final Settings settings;
   private final NodeStorage storage;
@@ -55,9 +58,9 @@ public final class DataPlane implements Part {
   private List<Cancellable> timers = List.of();
 
   /**
-   * Opens the storage. The actors start with {@link #start}.
+   * Opens the storage. The actors are created later, by {@link #start}.
    *
-   * @param metrics last readings of this node, for others
+   * @param metrics supplies this node's most recent metric samples when other nodes request them
    */
   public DataPlane(Settings settings, DataDirectory directory, IntFunction<MetricsReport> metrics) {
     this.settings = settings;
@@ -92,16 +95,17 @@ public final class DataPlane implements Part {
     Decommission decommission = new Decommission(context, system, started::isEmptied);
     timers =
         List.of(
-            every(system, LOOK_INTERVAL, () -> look(context, journal)),
-            every(system, LOOK_INTERVAL, decommission::look),
-            every(system, LOOK_INTERVAL, started.consistency()::look),
+            every(system, CHECK_INTERVAL, () -> look(context, journal)),
+            every(system, CHECK_INTERVAL, decommission::look),
+            every(system, CHECK_INTERVAL, started.consistency()::look),
             every(system, CHECKPOINT_INTERVAL, checkpointer::look),
             every(system, POSITIONS_INTERVAL, local.positionsFile()::keep),
             every(system, POSITIONS_INTERVAL, started.lostLogs()::keep),
-            every(system, FORGET_INTERVAL, () -> storage.dropped().forget(journal)),
+            every(system, EVENT_CLEANUP_INTERVAL, () -> storage.dropped().forget(journal)),
             every(system, NodeReports.INTERVAL, () -> started.report(context.view().get())));
     started.report(
-        context.view().get()); // so that peers know of this start before the first request
+        // Report now, so that peers learn of this start before the first request.
+        context.view().get());
     return storage
         .whenReady(system, context, started.replay()::isDone)
         .thenApply(
@@ -115,11 +119,11 @@ public final class DataPlane implements Part {
   private void look(NodeContext context, JournalMonitor journal) {
     storage.disk().look();
     if (storage.tables().noteDamage()) {
-      restart(context, "damage has stopped all writes");
+      restart(context, "data corruption has stopped all writes");
     } else if (storage.disk().isStuck()) {
       restart(context, "the storage accepts no writes until it is opened again");
     } else if (journal.hasStopped()) {
-      restart(context, "the journal has to be opened again");
+      restart(context, "the event journal has stopped and must be reopened");
     }
   }
 
@@ -127,12 +131,13 @@ public final class DataPlane implements Part {
     context.membership().tell(new Membership.End(ExitReason.restart(why)));
   }
 
-  /** Actors on the data; null before there is a ring. */
+  /** Returns the components that work on the data, or null if the node has no ring yet. */
   DataWiring actors() {
     return actors;
   }
 
-  // The front ends start first. These suppliers return null until there is a ring.
+  // The front ends start before the data plane, so these suppliers return null until the node has a
+  // ring.
 
   Supplier<ClusterStore.Services> storeServices() {
     return storeServices::get;
@@ -167,7 +172,7 @@ public final class DataPlane implements Part {
 
   @Override
   public void close() {
-    storage.close(); // flushes all acknowledged writes
+    storage.close(); // This flushes all acknowledged writes.
     if (actors != null) {
       actors.local().positionsFile().keep();
     }

@@ -91,16 +91,22 @@ import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 
 /**
- * Creates everything that works on data in one actor system, in the order of its dependencies. This
- * constructor and those of {@link EventualWiring} and {@link RepairWiring} show which part talks to
- * which.
+ * Creates all components of one actor system that work on data, in dependency order. This
+ * constructor and those of {@link EventualWiring} and {@link RepairWiring} show how the components
+ * are connected.
  */
 final class DataWiring {
 
-  /** More than there are threads, so that one long step delays few requests. */
+  /**
+   * There are more request-handling actors than threads, so one slow actor delays only a few
+   * requests.
+   */
   private static final int ACTORS_PER_PROCESSOR = 4;
 
-  /** Part of the heap for values that are being read; the responses take about as much again. */
+  /**
+   * Values that are being read may use one eighth of the heap. Their responses need about the same
+   * amount again.
+   */
   private static final int HEAP_SHARE_OF_READS = 8;
 
   private final ActorSystem<?> system;
@@ -132,7 +138,9 @@ final class DataWiring {
   private final Reimporter reimporter;
 
   /**
-   * @param metrics last readings of this node's metrics, for other nodes
+   * Creates and connects the components.
+   *
+   * @param metrics supplies this node's most recent metric samples when other nodes request them
    */
   DataWiring(
       ActorContext<?> guardian,
@@ -211,7 +219,7 @@ final class DataWiring {
             control,
             (from, question, deadline, replyTo) ->
                 channels.answer(from, (ChannelMessage.OfListeners) question, replyTo)));
-    // Last, as peers can send questions from now on.
+    // The endpoints start last, because peers can send requests as soon as they exist.
     Consumer<Envelope> receiver = envelope -> relays.received(envelope, peers::received);
     guardian.spawn(restarting(relays.prober()), "relay-prober");
     guardian.spawn(restarting(PeerEndpoint.create(receiver)), PeerEndpoint.NAME);
@@ -244,7 +252,7 @@ final class DataWiring {
         system.scheduler());
   }
 
-  /** Starts the sharded entities, and returns the entry point for those that delete by prefix. */
+  /** Starts the sharded entities, and returns the service for deletions by prefix. */
   private Deletions startSharding(ActorContext<?> guardian) {
     DeletionRunner.Access store =
         new DeletionRunner.Access(
@@ -294,7 +302,11 @@ final class DataWiring {
             this::submit));
   }
 
-  /** Two changes of owners in a row could lose what a log decided before the first. */
+  /**
+   * Returns whether this node may vote on the next change of a range's owners. It must wait until
+   * the range's Raft group has completed the previous change, because two changes in a row could
+   * lose committed entries.
+   */
   private boolean mayVote(int range) {
     boolean haveLogs = logs != null && !logs.running().isEmpty() || reports.haveLogs();
     return !haveLogs || logs != null && logs.isSettled(shared.owners(), range);
@@ -343,7 +355,7 @@ final class DataWiring {
         new Leaders(shared.owners().ranges()));
   }
 
-  /** Runs a request of this node itself, such as a delete by prefix. */
+  /** Runs a request that originates on this node, such as one step of a deletion by prefix. */
   private CompletionStage<Outcome> submit(Request request) {
     throttling.requested();
     return engines.submit(request, Caller.THIS_NODE);
@@ -351,8 +363,7 @@ final class DataWiring {
 
   private Reimporter.Setup reimportSetup(
       ActorSystem<?> system, NodeContext node, StateSettings state) {
-    // The clocks of two nodes may differ: the one that wrote a tombstone, and the one that judges
-    // it.
+    // Allow for clock skew on both the node that wrote a tombstone and the node that collects it.
     long keptMillis =
         settings.tombstone().grace().toMillis() - 2 * settings.clock().maxSkew().toMillis();
     return new Reimporter.Setup(
@@ -378,7 +389,10 @@ final class DataWiring {
         backups::needs);
   }
 
-  /** Sends this node's status to all nodes, and compares ranges with those that are back. */
+  /**
+   * Sends this node's status to all reachable nodes, and schedules anti-entropy with owners that
+   * have come back.
+   */
   void report(ClusterView view) {
     healing.compareReturned(reports.hinted(view).keySet());
     NodeReport report =
@@ -391,7 +405,10 @@ final class DataWiring {
     }
   }
 
-  /** Whether others have all that this node had, strong objects included. */
+  /**
+   * Returns whether this node has handed all of its data to other nodes, including the data of
+   * strong buckets.
+   */
   boolean isEmptied() {
     return local.isEmptied() && logHandoff.isDone(logs.running().keySet());
   }
@@ -409,12 +426,12 @@ final class DataWiring {
     return shared;
   }
 
-  /** Makes buckets strong, or eventual again. */
+  /** Returns the component that switches buckets between strong and eventual consistency. */
   ConsistencyChange consistency() {
     return consistency;
   }
 
-  /** Last status of each node. */
+  /** Returns the latest status report of each node. */
   NodeReports reports() {
     return reports;
   }
@@ -431,7 +448,7 @@ final class DataWiring {
     return replay;
   }
 
-  /** Logs that may have forgotten something. */
+  /** Returns the Raft logs that may have lost entries or votes. */
   LostRaftLogs lostLogs() {
     return lostLogs;
   }
@@ -472,7 +489,6 @@ final class DataWiring {
     return backups;
   }
 
-  /** Re-imports orphaned data. */
   Reimporter reimporter() {
     return reimporter;
   }

@@ -22,17 +22,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Opens a node's tables, and remembers damage over restarts. Damaged tables that stop all writes
- * are recorded before the store is closed, dropped when it is opened again, and forgotten once new
- * ones have replaced them. If all tables are lost, the data directory counts as copied, as the
- * journal may still hold older replicas.
+ * Opens a node's RocksDB tables and tracks corruption across restarts. Corrupt tables that block
+ * all writes are recorded before the store is closed, and dropped when it is reopened. The record
+ * is cleared once new tables have replaced them. If all tables are lost, the data directory is
+ * marked as untrusted, like a restored copy, because the journal may still hold older replicas.
  *
- * <p>A node with the only copies drops nothing, as nobody could fill new tables. It does without
- * compaction until, at a start, all its tables can be read and written anew.
+ * <p>A node that holds the only copy of some range drops nothing, because no other node could
+ * refill its tables. It runs without compaction until, at some startup, all of its tables can be
+ * read and rewritten.
  */
 final class DurableState {
   private static final Logger LOG = LoggerFactory.getLogger(DurableState.class);
-  private static final String WHOLE = "damage in an unknown table has stopped all writes.";
+  private static final String WHOLE = "corruption in an unidentified table has stopped all writes.";
 
   private final DataDirectory directory;
   private final StateStore store;
@@ -50,7 +51,9 @@ final class DurableState {
   }
 
   /**
-   * @throws aitta.server.persistence.state.table.StorageException if the disk does not allow it
+   * Opens the tables, and deals with any corruption that an earlier run has recorded.
+   *
+   * @throws aitta.server.persistence.state.table.StorageException if the store cannot be opened
    */
   static DurableState open(DataDirectory directory, StateSettings settings) {
     Path path = directory.path().resolve("state");
@@ -61,7 +64,8 @@ final class DurableState {
       if (noted != null && hasOnlyCopies(directory)) {
         if (!StateRescue.rewrite(path, settings) && !StateRescue.isMissing(path)) {
           rescued = StateRescue.openUncompacted(path, settings, () -> distrust(directory));
-          if (rescued.tables().isEmpty()) { // it did not open, and was replaced
+          // The store could not be opened and was replaced by an empty one.
+          if (rescued.tables().isEmpty()) {
             directory.forgetDamagedTables();
           }
           return new DurableState(directory, rescued, dropped);
@@ -88,7 +92,10 @@ final class DurableState {
     }
   }
 
-  /** Former owners do not count: a ring of two would name its first node as such for ever. */
+  /**
+   * Returns whether this node is the only owner of some range. Previous owners are ignored, because
+   * a two-node ring would list its first node as the only previous owner forever.
+   */
   private static boolean hasOnlyCopies(DataDirectory directory) throws IOException {
     Ring ring = directory.ring().orElse(null);
     List<NodeId> alone = List.of(directory.node());
@@ -98,7 +105,10 @@ final class DurableState {
             || ring.replicaSets().stream().anyMatch(set -> set.owners().equals(alone)));
   }
 
-  /** Records the loss on disk, before empty tables could be taken for complete ones. */
+  /**
+   * Durably marks the data directory as untrusted, so that empty tables are not mistaken for
+   * complete ones.
+   */
   private static void distrust(DataDirectory directory) {
     try {
       if (directory.hasMadeRanges()) {
@@ -114,19 +124,21 @@ final class DurableState {
   }
 
   /**
-   * Number of the last event in each table, by persistence id. The journal must have been at least
-   * so far.
+   * Returns the sequence number of the last event applied to each table, by persistence id. The
+   * journal must have reached at least these numbers.
    */
   Map<String, Long> marks() {
     return marks;
   }
 
-  /** Ranges whose logs were damaged, and begin anew. */
+  /**
+   * Returns the ranges whose Raft log tables were dropped because of corruption and start empty.
+   */
   Set<Integer> droppedLogs() {
     return ranges(TableId.LOG, dropped);
   }
 
-  /** Ranges that have tables of a kind. */
+  /** Returns the ranges that have a table of the given kind. */
   Set<Integer> ranges(byte kind) {
     return ranges(kind, store.tables());
   }
@@ -139,9 +151,10 @@ final class DurableState {
   }
 
   /**
-   * Tables of a range, or of hints, in order. The last one is to be used.
+   * Returns the tables with the same kind and range as {@code first}, oldest first. The last one is
+   * the current table.
    *
-   * @param first id of the first table, if there is none yet
+   * @param first the id to use if no such table exists yet
    */
   List<TableId> tablesLike(TableId first) {
     List<TableId> tables = new ArrayList<>();
@@ -162,7 +175,10 @@ final class DurableState {
     return table.kind() == first.kind() && table.range() == first.range();
   }
 
-  /** Forgets the dropped tables, once new ones have replaced them. */
+  /**
+   * Clears the record of corrupt tables. Call this method after new tables have replaced the
+   * dropped ones.
+   */
   void replaced() throws IOException {
     if (!dropped.isEmpty()) {
       store.flush();
@@ -171,9 +187,9 @@ final class DurableState {
   }
 
   /**
-   * Records damage that has stopped all writes.
+   * Checks for corruption that has stopped all writes, and records the affected tables on disk.
    *
-   * @return whether such damage has just been recorded
+   * @return whether this call has recorded such corruption
    */
   boolean noteDamage() {
     CorruptionException damage = store.damage().orElse(null);
@@ -182,11 +198,13 @@ final class DurableState {
     }
     Set<TableId> all = new TreeSet<>(damage.tables());
     if (dropped.containsAll(all)) {
-      // Dropping did not help: RocksDB deletes no file of its first level without reading it.
+      // Dropping these tables did not help, because RocksDB cannot delete a level-0 file without
+      // reading it. An empty set requests that all tables be dropped.
       all.clear();
     }
     LOG.error(
-        "The storage accepts no writes any more; {} will be dropped, if other nodes have copies: {}",
+        "The storage is corrupt and accepts no writes; {} will be dropped if other nodes have"
+            + " copies: {}",
         all.isEmpty() ? "all tables" : all,
         damage.getMessage());
     if (!all.isEmpty()) {

@@ -49,7 +49,10 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 
-/** Creates the actors for the data on this node's disk: a replica per range, and the hint store. */
+/**
+ * Creates the actors that store the data of eventual buckets on this node: one replica per range,
+ * and the hint store.
+ */
 final class EventualWiring {
   private final Settings settings;
   private final DataDirectory directory;
@@ -64,9 +67,7 @@ final class EventualWiring {
   private final HintStatistics hintStatistics = new HintStatistics();
   private final ActorRef<HintedHandoff.Command> hints;
 
-  /* @param rate limit for the delivery of hints
-   * @param mayVote see {@link ReplicaSetup.Ownership}
-   */
+  /* The rate limits hint delivery. For mayVote, see ReplicaSetup.Ownership. */
   EventualWiring(
       ActorContext<?> guardian,
       NodeContext node,
@@ -118,7 +119,8 @@ final class EventualWiring {
   }
 
   /**
-   * Starts replicas for the ranges that this node owns, and for those in handoff when it stopped.
+   * Starts a replica for each range that this node owns, and for each range that was in handoff
+   * when the node last stopped.
    */
   private void startReplicas(ActorContext<?> guardian) {
     boolean isFresh = directory.isTrusted() && !directory.hasMadeRanges();
@@ -141,7 +143,7 @@ final class EventualWiring {
     return restarting(ReplicaGuardian.create(tables, fresh, replicaSetup));
   }
 
-  /** Behavior of a new replica with its rows in this table. */
+  /** Returns the behavior of a new replica that stores its rows in the given table. */
   Behavior<ReplicaGuardian.Command> replica(TableId table) {
     return replica(List.of(table), false);
   }
@@ -177,7 +179,7 @@ final class EventualWiring {
     return router;
   }
 
-  /** Told of each change of data on this node. */
+  /** Returns the signals that are raised whenever data changes on this node. */
   ChangeSignals signals() {
     return signals;
   }
@@ -194,7 +196,10 @@ final class EventualWiring {
     return rowCache;
   }
 
-  /** See {@link ReplicaSetup.Ownership}. */
+  /**
+   * Returns the test of whether this node may vote on a change of a range's owners. See {@link
+   * ReplicaSetup.Ownership}.
+   */
   IntPredicate mayVote() {
     return replicaSetup.ownership().mayVote();
   }
@@ -204,10 +209,11 @@ final class EventualWiring {
   }
 
   /**
-   * Status of this node for the others.
+   * Builds the status report that this node sends to its peers.
    *
-   * @param toCompare number of ranges that it has to compare with each owner that is back
-   * @param orphanedFolders folders with orphaned data that may exist nowhere else
+   * @param toCompare for each returned or new owner, the number of ranges that this node must still
+   *     compare with it
+   * @param orphanedFolders the number of directories with orphaned data that may have no other copy
    */
   NodeReport report(
       Map<NodeId, Long> toCompare,
@@ -240,8 +246,8 @@ final class EventualWiring {
   }
 
   /**
-   * Whether this node has nothing left that others need: it owns no range, and has no replica and
-   * no hint.
+   * Returns whether this node can leave without losing data: it owns no ranges, and holds no
+   * replicas or hints.
    */
   boolean isEmptied() {
     Map<NodeId, Long> counted = hintStatistics.counts();

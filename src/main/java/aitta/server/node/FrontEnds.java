@@ -27,7 +27,7 @@ import org.apache.pekko.actor.typed.javadsl.ActorContext;
 
 /** Starts and stops the HTTP and Redis servers, and connects them to the {@link Store}. */
 public final class FrontEnds implements Part {
-  private static final Duration STOPS = Duration.ofMillis(3500);
+  private static final Duration STOP_TIMEOUT = Duration.ofMillis(3500);
 
   private static final Duration HEAD_TIMEOUT = Duration.ofSeconds(3);
 
@@ -39,7 +39,9 @@ public final class FrontEnds implements Part {
   private volatile RedisPorts redis;
 
   /**
-   * @param dataPlane current data plane; null before it is made
+   * Creates the front ends without starting them.
+   *
+   * @param dataPlane supplies the current data plane, or null before it has been created
    */
   public FrontEnds(
       Settings settings,
@@ -114,13 +116,13 @@ public final class FrontEnds implements Part {
     if (bound == null) {
       return CompletableFuture.completedFuture(Done.getInstance());
     }
-    return redis == null // a port of theirs was in use
-        ? bound.stop(STOPS)
-        : redis.stop(STOPS).thenCombine(bound.stop(STOPS), (one, other) -> other);
+    return redis == null // The Redis server failed to bind its port.
+        ? bound.stop(STOP_TIMEOUT)
+        : redis.stop(STOP_TIMEOUT).thenCombine(bound.stop(STOP_TIMEOUT), (one, other) -> other);
   }
 
   @Override
   public void close() {
-    // its actors end with the actor system
+    // There is nothing to release, because the actors stop with the actor system.
   }
 }

@@ -45,20 +45,21 @@ import org.apache.pekko.actor.typed.javadsl.Receive;
 import org.slf4j.Logger;
 
 /**
- * Guardian of a node's actor system. Starts membership and the HTTP front at once, so that the node
- * can tell why it is not ready, and the data plane once there is a ring.
+ * The guardian actor of a node's actor system. It starts cluster membership and the front ends
+ * immediately, so that the node can report why it is not ready. It starts the data plane once the
+ * node has a ring.
  */
 public final class Node extends AbstractBehavior<Node.Command> {
-  private static final Duration FRONT_STOPS = Duration.ofSeconds(4);
-  private static final Duration DATA_PLANE_STOPS = Duration.ofSeconds(3);
-  private static final Duration GOODBYE = Duration.ofSeconds(1);
+  private static final Duration FRONT_END_STOP_TIMEOUT = Duration.ofSeconds(4);
+  private static final Duration DATA_PLANE_STOP_TIMEOUT = Duration.ofSeconds(3);
+  private static final Duration GOODBYE_TIMEOUT = Duration.ofSeconds(1);
 
   public sealed interface Command {}
 
-  /** Stops the parts one after another. Responds within eight seconds. */
+  /** Stops the node's parts in order. The guardian responds within eight seconds. */
   record Stop(ActorRef<Done> replyTo) implements Command {}
 
-  private record MembershipIs(Readiness readiness) implements Command {}
+  private record ReadinessChanged(Readiness readiness) implements Command {}
 
   private enum DataPlaneStarted implements Command {
     INSTANCE
@@ -67,10 +68,10 @@ public final class Node extends AbstractBehavior<Node.Command> {
   private record PartFailed(String part, Throwable cause) implements Command {}
 
   /**
-   * Everything that one actor system is made with.
+   * The dependencies of the guardian of one actor system.
    *
-   * @param end ends the actor system; may be called several times
-   * @param made receives the context of the parts, before any of them starts
+   * @param end requests the termination of the actor system; it may be called more than once
+   * @param made receives the node's context before any part starts
    */
   record Wiring(
       Settings settings,
@@ -90,7 +91,10 @@ public final class Node extends AbstractBehavior<Node.Command> {
   private boolean stopping;
 
   /**
-   * @param self called once the actor system knows its port
+   * Returns the guardian's behavior.
+   *
+   * @param self creates this node's identity; it is called after the actor system has bound its
+   *     port
    */
   static Behavior<Command> create(Wiring wiring, Function<ActorSystem<?>, LocalNode> self) {
     return Behaviors.setup(context -> new Node(context, wiring, self.apply(context.getSystem())));
@@ -122,7 +126,7 @@ public final class Node extends AbstractBehavior<Node.Command> {
                     wiring.history(),
                     directory,
                     board,
-                    context.messageAdapter(Readiness.class, MembershipIs::new),
+                    context.messageAdapter(Readiness.class, ReadinessChanged::new),
                     wiring.end())),
             Membership.NAME);
     ActorRef<RingKeeper.Command> keeper =
@@ -166,13 +170,13 @@ public final class Node extends AbstractBehavior<Node.Command> {
             membership,
             keeper);
     wiring.made().accept(node);
-    start(wiring.front(), "front", null);
+    start(wiring.front(), "front end", null);
   }
 
   @Override
   public Receive<Command> createReceive() {
     return newReceiveBuilder()
-        .onMessage(MembershipIs.class, this::onMembershipIs)
+        .onMessage(ReadinessChanged.class, this::onReadinessChanged)
         .onMessageEquals(DataPlaneStarted.INSTANCE, this::onDataPlaneStarted)
         .onMessage(PartFailed.class, this::onPartFailed)
         .onMessage(Stop.class, this::onStop)
@@ -198,7 +202,7 @@ public final class Node extends AbstractBehavior<Node.Command> {
         });
   }
 
-  private Behavior<Command> onMembershipIs(MembershipIs message) {
+  private Behavior<Command> onReadinessChanged(ReadinessChanged message) {
     if (stopping) {
       return this;
     }
@@ -223,12 +227,12 @@ public final class Node extends AbstractBehavior<Node.Command> {
   }
 
   private Behavior<Command> onPartFailed(PartFailed message) {
-    getContext().getLog().error("The {} does not start", message.part(), message.cause());
+    getContext().getLog().error("The {} failed to start", message.part(), message.cause());
     wiring
         .end()
         .accept(
             ExitReason.failure(
-                "the " + message.part() + " does not start: " + message.cause().getMessage()));
+                "the " + message.part() + " failed to start: " + message.cause().getMessage()));
     return this;
   }
 
@@ -246,14 +250,14 @@ public final class Node extends AbstractBehavior<Node.Command> {
     stopping = true;
     become(Readiness.not("stopping"));
     CompletionStage<Done> dataPlaneStopped =
-        bounded(wiring.front().stop(), FRONT_STOPS, "front")
+        bounded(wiring.front().stop(), FRONT_END_STOP_TIMEOUT, "front end")
             .thenCompose(
                 done ->
                     dataPlaneStarted
-                        ? bounded(wiring.dataPlane().stop(), DATA_PLANE_STOPS, "data plane")
+                        ? bounded(wiring.dataPlane().stop(), DATA_PLANE_STOP_TIMEOUT, "data plane")
                         : CompletableFuture.completedFuture(Done.getInstance()));
     dataPlaneStopped
-        .thenCompose(done -> bounded(goodbye(), GOODBYE, "announcement to the peers"))
+        .thenCompose(done -> bounded(goodbye(), GOODBYE_TIMEOUT, "announcement to the peers"))
         .whenComplete((done, failure) -> message.replyTo().tell(Done.getInstance()));
     return this;
   }
@@ -262,11 +266,14 @@ public final class Node extends AbstractBehavior<Node.Command> {
     return AskPattern.ask(
         node.membership(),
         Membership.SayGoodbye::new,
-        GOODBYE.multipliedBy(2),
+        GOODBYE_TIMEOUT.multipliedBy(2),
         getContext().getSystem().scheduler());
   }
 
-  /** Limits the time of a stage and ignores its failure, so that the stop goes on. */
+  /**
+   * Applies a timeout to a shutdown step and logs any failure instead of propagating it, so that
+   * the shutdown continues.
+   */
   private CompletionStage<Done> bounded(CompletionStage<Done> stage, Duration limit, String what) {
     Logger log = getContext().getLog();
     return stage
@@ -274,7 +281,8 @@ public final class Node extends AbstractBehavior<Node.Command> {
         .orTimeout(limit.toMillis(), TimeUnit.MILLISECONDS)
         .exceptionally(
             failure -> {
-              log.warn("The {} did not stop in order: {}", what, failure.toString());
+              log.warn(
+                  "The {} did not finish cleanly during shutdown: {}", what, failure.toString());
               return Done.getInstance();
             });
   }

@@ -44,25 +44,32 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs one actor system after another on the same data, until the node ends for good. A node gets a
- * new actor system when its peers removed it, when it has to change its port, or when its cluster
- * merges into another one.
+ * Runs a node's actor system and restarts it on the same data directory when necessary, until the
+ * node exits. A node needs a new actor system when its peers have removed it, when it must change
+ * its port, or when its cluster merges into another one.
  */
 public final class NodeLoop {
   private static final Logger LOG = LoggerFactory.getLogger(NodeLoop.class);
-  private static final Duration TERMINATES = Duration.ofMillis(1500);
-
-  /** Limit for the orderly stop of the parts, which have shorter limits of their own. */
-  private static final Duration PARTS_STOP = Duration.ofSeconds(10);
-
-  private static final Duration PORT_IS_FREED = Duration.ofSeconds(5);
+  private static final Duration TERMINATION_TIMEOUT = Duration.ofMillis(1500);
 
   /**
-   * Limit for ending an actor system before the next one; longer than at the end of the process.
+   * The overall timeout for stopping the node's parts gracefully. Each part also has a shorter
+   * timeout of its own.
    */
-  private static final Duration TERMINATES_BEFORE_NEXT = Duration.ofSeconds(20);
+  private static final Duration STOP_TIMEOUT = Duration.ofSeconds(10);
 
-  /** Successive short runs after which the node gives up, as more restarts would not help. */
+  private static final Duration PORT_RELEASE_TIMEOUT = Duration.ofSeconds(5);
+
+  /**
+   * The timeout for terminating an actor system before a restart. It is longer than the timeout
+   * before the process exits.
+   */
+  private static final Duration RESTART_TERMINATION_TIMEOUT = Duration.ofSeconds(20);
+
+  /**
+   * The node exits after this many consecutive short runs, because further restarts are unlikely to
+   * help.
+   */
   private static final int MAX_SHORT_RUNS = 10;
 
   private static final Duration SHORT_RUN = Duration.ofMinutes(1);
@@ -72,8 +79,8 @@ public final class NodeLoop {
   private final DataDirectory directory;
   private final Parts parts;
   private final JoinTimeouts times;
-  private final CompletableFuture<ExitReason> asked = new CompletableFuture<>();
-  private final CompletableFuture<Void> over = new CompletableFuture<>();
+  private final CompletableFuture<ExitReason> stopRequested = new CompletableFuture<>();
+  private final CompletableFuture<Void> finished = new CompletableFuture<>();
   private volatile Optional<NodeContext> context = Optional.empty();
   private volatile int port;
   private volatile boolean crashed;
@@ -81,7 +88,9 @@ public final class NodeLoop {
   private RestartHistory history = RestartHistory.now();
 
   /**
-   * @param directory open directory of this node; closed by the caller
+   * Creates a loop that does nothing until {@link #run} is called.
+   *
+   * @param directory this node's open data directory, which the caller must close
    */
   public NodeLoop(Settings settings, DataDirectory directory, Parts parts, JoinTimeouts times) {
     this.settings = settings;
@@ -92,42 +101,43 @@ public final class NodeLoop {
   }
 
   /**
-   * Asks the node to end in order, with exit code 0. Returns at once. Safe for use by many threads.
+   * Requests a graceful shutdown with exit code 0, and returns immediately. This method is
+   * thread-safe.
    */
   public void stop(String reason) {
-    asked.complete(new ExitReason.Exit(0, reason));
+    stopRequested.complete(new ExitReason.Exit(0, reason));
   }
 
-  /** Ends the node without telling its peers, like a killed process. For tests. */
+  /** Stops the node without notifying its peers, so that tests can simulate a killed process. */
   void crash() {
     crashed = true;
     stop("crashed");
   }
 
-  /** Context of the current actor system; empty before the first one. */
+  /** Returns the context of the current actor system, or empty if none has started yet. */
   public Optional<NodeContext> context() {
     return context;
   }
 
-  /** Port for peers of the current or last actor system. */
+  /** Returns the peer port of the current or most recent actor system. */
   public int port() {
     return port;
   }
 
   /**
-   * Runs the node until it ends. Blocks.
+   * Runs the node and blocks until it has stopped.
    *
-   * @return how it ended
+   * @return the exit code and the reason
    */
   public ExitReason.Exit run() {
     try {
-      refuseUnreadable();
-      refuseOtherShape();
+      requireReadableMetadata();
+      requireMatchingRing();
       orphanIfRemoved(false);
       ExitReason reason = runActorSystem(List.of(port));
       int shortRuns = 0;
-      while (reason instanceof ExitReason.Restart restart && !asked.isDone()) {
-        LOG.warn("Starting the actor system anew: {}", restart.reason());
+      while (reason instanceof ExitReason.Restart restart && !stopRequested.isDone()) {
+        LOG.warn("Restarting the actor system: {}", restart.reason());
         long startedNanos = System.nanoTime();
         history = history.after(restart);
         pause();
@@ -139,24 +149,24 @@ public final class NodeLoop {
           reason = ExitReason.failure("gave up after " + shortRuns + " starts: " + reason.reason());
         }
       }
-      return reason instanceof ExitReason.Exit exit ? exit : (ExitReason.Exit) asked.join();
+      return reason instanceof ExitReason.Exit exit ? exit : (ExitReason.Exit) stopRequested.join();
     } catch (IOException | UncheckedIOException | StorageException e) {
       return new ExitReason.Exit(1, "cannot use the data directory: " + e.getMessage());
     } finally {
-      over.complete(null);
+      finished.complete(null);
     }
   }
 
   /**
    * Waits for {@link #run} to return.
    *
-   * @return whether it has
+   * @return false if the timeout elapsed first
    */
   public boolean awaitEnd(Duration limit) {
-    return await(over, limit);
+    return await(finished, limit);
   }
 
-  /** Waits until a future completes or the time is over. Returns whether it has completed. */
+  /** Waits for a future to complete, and returns false on timeout or interruption. */
   private static boolean await(CompletableFuture<?> future, Duration limit) {
     try {
       future.get(limit.toMillis(), TimeUnit.MILLISECONDS);
@@ -172,15 +182,16 @@ public final class NodeLoop {
   }
 
   /**
-   * Reads the files that cannot be recreated, so that damage is reported before anything starts.
+   * Reads the metadata files that cannot be recreated, so that corruption is reported before
+   * anything starts.
    */
-  private void refuseUnreadable() throws IOException {
+  private void requireReadableMetadata() throws IOException {
     directory.claims();
     directory.secrets();
     directory.settings();
   }
 
-  private void refuseOtherShape() throws IOException {
+  private void requireMatchingRing() throws IOException {
     Optional<Ring> ring = directory.ring();
     if (ring.isPresent()) {
       ConfigCompatibility kept =
@@ -191,22 +202,22 @@ public final class NodeLoop {
         throw new IOException(
             "the data in "
                 + directory.path()
-                + " was made for other settings: "
+                + " was created with different settings: "
                 + String.join("; ", refusals));
       }
     }
   }
 
   /**
-   * Moves the data of a removed node aside, so that it joins as a new one. Its replicas miss what
-   * was written after the removal.
+   * If this node was removed from the ring, moves its data aside so that it rejoins as a new node.
+   * Its old replicas lack the writes that followed the removal.
    */
   private void orphanIfRemoved(boolean known) throws IOException {
     NodeId self = settings.node().id();
     if (known || directory.ring().filter(ring -> ring.isRemoved(self)).isPresent()) {
       Path kept = directory.orphan(Instant.now());
       LOG.warn(
-          "Node {} was removed from its ring, and joins as a new one; its old data is kept in {}",
+          "Node {} was removed from its ring and rejoins as a new node; its old data is kept in {}",
           self,
           kept);
     }
@@ -224,14 +235,15 @@ public final class NodeLoop {
         : Ports.fallback(configured, port, settings.cluster().fallbackPorts());
   }
 
-  /** Waits before a restart, as an immediate one would often fail for the same reason. */
+  /** Waits before a restart, because an immediate restart would often fail for the same reason. */
   private void pause() {
-    await(asked, PAUSE);
+    await(stopRequested, PAUSE);
   }
 
   private ExitReason runActorSystem(List<Integer> ports) throws IOException {
     Part front = parts.front().apply(settings, directory);
-    // Before the roles are read: a directory that has lost data gets a new id here.
+    // Open the data plane before building the member roles. The roles contain the directory id,
+    // which changes here if the directory has lost data.
     Part dataPlane = parts.dataPlane().apply(settings, directory);
     try {
       return runActorSystem(ports, front, dataPlane);
@@ -269,37 +281,43 @@ public final class NodeLoop {
     ExitReason reason =
         (ExitReason)
             CompletableFuture.anyOf(
-                    asked,
+                    stopRequested,
                     ending,
                     system
                         .getWhenTerminated()
                         .toCompletableFuture()
-                        .thenApply(done -> ExitReason.restart("the actor system ended by itself")))
+                        .thenApply(
+                            done -> ExitReason.restart("the actor system terminated unexpectedly")))
                 .join();
-    LOG.info("Ending the actor system: {}", reason.reason());
-    close(system, crashed, reason instanceof ExitReason.Exit ? TERMINATES : TERMINATES_BEFORE_NEXT);
+    LOG.info("Stopping the actor system: {}", reason.reason());
+    close(
+        system,
+        crashed,
+        reason instanceof ExitReason.Exit ? TERMINATION_TIMEOUT : RESTART_TERMINATION_TIMEOUT);
     return reason;
   }
 
   /**
-   * Closes the parts. A failed last flush does not prevent a restart, as the journal has all
-   * writes.
+   * Closes the parts. A failed final flush does not prevent a restart, because the journal holds
+   * all writes.
    */
   private static void closeAll(Part... parts) {
     for (Part part : parts) {
       try {
         part.close();
       } catch (StorageException e) {
-        LOG.error("Closed, but not in order: {}", e.getMessage());
+        LOG.error(
+            "The storage did not close cleanly; the next start replays the journal: {}",
+            e.getMessage());
       }
     }
   }
 
   private ActorSystem<Node.Command> open(Node.Wiring wiring, MemberRoles roles, List<Integer> ports)
       throws IOException {
-    // The previous actor system may still hold the port for a moment. On a first start another
-    // process holds it, which is reported at once.
-    long deadline = System.nanoTime() + (isFirst ? 0 : PORT_IS_FREED.toNanos());
+    // After a restart, the previous actor system may hold the port briefly, so binding is retried.
+    // On the first start, a busy port belongs to another process and is reported immediately.
+    long deadline = System.nanoTime() + (isFirst ? 0 : PORT_RELEASE_TIMEOUT.toNanos());
     isFirst = false;
     Exception failure;
     do {
@@ -310,15 +328,15 @@ public final class NodeLoop {
               Node.create(wiring, system -> self(system, roles)),
               Addresses.SYSTEM,
               setup(wiring.dataPlane(), roles, candidate));
-        } catch (Exception e) { // Pekko also throws undeclared checked exceptions
+        } catch (Exception e) { // Pekko also throws checked exceptions that it does not declare.
           if (!(e instanceof RemoteTransportException) && !settings.pekko().isEmpty()) {
-            throw refusedBy(e);
+            throw invalidPekkoSettings(e);
           }
           failure = e;
         }
       }
       pause();
-    } while (System.nanoTime() < deadline && !asked.isDone());
+    } while (System.nanoTime() < deadline && !stopRequested.isDone());
     throw new IOException(
         String.format(
             "cannot listen for peers at %s, port %s: %s",
@@ -326,11 +344,14 @@ public final class NodeLoop {
         failure);
   }
 
-  /** Names the operator's settings of Pekko, the likely cause where it is not the port. */
-  private InvalidSettingException refusedBy(Exception failure) {
+  /**
+   * Returns an error that points to the operator's Pekko settings. They are the likely cause when
+   * the actor system fails to start for a reason other than its port.
+   */
+  private InvalidSettingException invalidPekkoSettings(Exception failure) {
     String given = settings.pekko().getValue("pekko").render(ConfigRenderOptions.concise());
     return new InvalidSettingException(
-        "pekko", given, "Pekko cannot start with it: " + failure.getMessage());
+        "pekko", given, "Pekko cannot start with these settings: " + failure.getMessage());
   }
 
   private ActorSystemSetup setup(Part dataPlane, MemberRoles roles, int candidate) {
@@ -352,8 +373,8 @@ public final class NodeLoop {
   }
 
   /**
-   * Explains a refusal by Pekko's check of the configuration, which ends the actor system without a
-   * reason.
+   * Supplies an exit reason for the case that Pekko's configuration compatibility check rejects
+   * this node. Pekko would otherwise shut down without an explanation.
    */
   private static void onRefusal(ActorSystem<?> system, CompletableFuture<ExitReason> ending) {
     CoordinatedShutdown.get(system)
@@ -375,20 +396,22 @@ public final class NodeLoop {
     CompletableFuture<Done> terminated = system.getWhenTerminated().toCompletableFuture();
     if (!atOnce && !terminated.isDone()) {
       CompletableFuture<Done> stopped =
-          AskPattern.<Node.Command, Done>ask(system, Node.Stop::new, PARTS_STOP, system.scheduler())
+          AskPattern.<Node.Command, Done>ask(
+                  system, Node.Stop::new, STOP_TIMEOUT, system.scheduler())
               .toCompletableFuture();
       await(
-          CompletableFuture.anyOf(stopped, terminated).exceptionally(failure -> null), PARTS_STOP);
+          CompletableFuture.anyOf(stopped, terminated).exceptionally(failure -> null),
+          STOP_TIMEOUT);
     }
     system.terminate();
     try {
       terminated.get(limit.toMillis(), TimeUnit.MILLISECONDS);
     } catch (TimeoutException e) {
-      LOG.warn("The actor system takes longer than {} to end", limit);
+      LOG.warn("The actor system did not terminate within {}", limit);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     } catch (ExecutionException e) {
-      LOG.warn("The actor system did not end in order", e);
+      LOG.warn("The actor system did not terminate cleanly", e);
     }
   }
 }

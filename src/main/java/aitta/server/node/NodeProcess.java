@@ -14,22 +14,22 @@ import java.time.Duration;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Runs a node as a process of its own. */
+/** Runs a node as the main task of a process, and handles signals and fatal errors. */
 public final class NodeProcess {
-  /** Exit code after an error of the Java runtime, such as exhausted memory. */
+  /** The exit code after a fatal JVM error, such as running out of memory. */
   public static final int FATAL = 70;
 
   private static final Logger LOG = LoggerFactory.getLogger(NodeProcess.class);
 
-  /** Limit for an orderly end. Leaves some time for the end of the Java runtime. */
-  private static final Duration STOPS = Duration.ofMillis(9800);
+  /** The timeout for a graceful shutdown. It leaves the JVM time to exit within ten seconds. */
+  private static final Duration SHUTDOWN_TIMEOUT = Duration.ofMillis(9800);
 
   private NodeProcess() {}
 
   /**
-   * Runs the node until it is asked to end (SIGTERM, SIGINT), or cannot go on.
+   * Runs the node until it receives SIGTERM or SIGINT, or fails.
    *
-   * @return exit code; 0 if it was asked to end
+   * @return the exit code, which is 0 after a requested shutdown
    */
   public static int run(Settings settings, Parts parts) {
     Thread.setDefaultUncaughtExceptionHandler(NodeProcess::onUncaught);
@@ -45,36 +45,36 @@ public final class NodeProcess {
           new NodeLoop(
               settings, directory, parts, JoinTimeouts.of(settings.cluster().joinTimeout()));
       if (!Signals.onRequestToEnd(() -> stop(loop))) {
-        LOG.warn("This Java runtime has no signals: the node cannot be stopped in order");
+        LOG.warn("This Java runtime cannot handle signals, so the node cannot stop gracefully");
       }
       Signals.onHangUp(LogFiles::reopen);
       ExitReason.Exit exit = loop.run();
       if (exit.code() == 0) {
-        LOG.info("Node {} has ended: {}", settings.node().id(), exit.reason());
+        LOG.info("Node {} has stopped: {}", settings.node().id(), exit.reason());
       } else {
-        LOG.error("The node ends: {}", exit.reason());
+        LOG.error("The node is exiting: {}", exit.reason());
       }
       return exit.code();
     } catch (IOException e) {
-      LOG.error("The node ends: {}", ExplainedFailure.describe(e));
+      LOG.error("The node is exiting: {}", ExplainedFailure.describe(e));
       return 1;
     }
   }
 
-  /** Tells what was hardly meant so, but does not keep a node from starting. */
+  /** Logs warnings about settings that are probably mistakes but do not prevent startup. */
   static void warnOf(Settings settings) {
     settings.warnings().forEach(LOG::warn);
     settings.exposures().forEach(LOG::warn);
   }
 
   private static void stop(NodeLoop loop) {
-    loop.stop("asked to end");
+    loop.stop("received SIGTERM or SIGINT");
     Daemons.named("aitta-watchdog").newThread(() -> haltUnlessEnded(loop)).start();
   }
 
   private static void haltUnlessEnded(NodeLoop loop) {
-    if (!loop.awaitEnd(STOPS)) {
-      LOG.error("Could not end in order within {}", STOPS);
+    if (!loop.awaitEnd(SHUTDOWN_TIMEOUT)) {
+      LOG.error("The node did not shut down within {}; halting the process", SHUTDOWN_TIMEOUT);
       Runtime.getRuntime().halt(1);
     }
   }

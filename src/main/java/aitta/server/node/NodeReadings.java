@@ -34,8 +34,8 @@ import java.util.TreeMap;
 import org.apache.pekko.actor.typed.ActorSystem;
 
 /**
- * All metrics that are read from the parts of a running node at each scrape. Parts that are not
- * running yet have none. May block on the disk.
+ * Reads the metrics of a running node's components for one scrape. Components that have not started
+ * yet contribute no metrics. The constructor may block on disk I/O.
  */
 final class NodeReadings extends Readings {
   NodeReadings(
@@ -93,16 +93,16 @@ final class NodeReadings extends Readings {
     Duration saved = data.backups().continuous().age();
     gauge(
         "aitta_backup_age_seconds",
-        "Time since everything here was saved by the continuous backup",
+        "Time since the continuous backup last saved all of this node's data",
         saved == null ? Double.NaN : saved.toMillis() / 1000.0);
   }
 
   private void redis(RedisTraffic redis) {
-    gauge("aitta_redis_connections", "Connections of clients of Redis", redis.connections());
-    counter("aitta_redis_connections_opened", "Connections since the start", redis.opened());
+    gauge("aitta_redis_connections", "Open Redis client connections", redis.connections());
+    counter("aitta_redis_connections_opened", "Redis connections since startup", redis.opened());
     counter(
         "aitta_redis_connections_ended",
-        "Connections that ended for want of memory",
+        "Redis connections closed for lack of memory",
         redis.ended());
     gauge("aitta_redis_held_bytes", "Memory of commands and replies, bytes", redis.heldBytes());
   }
@@ -158,15 +158,23 @@ final class NodeReadings extends Readings {
 
   private void logs(RaftStatistics logs) {
     gauge("aitta_log_ranges_led", "Ranges whose strong buckets this node leads", logs.led().size());
-    gauge("aitta_log_open_requests", "Requests not answered by leaders here", logs.openCount());
-    counter("aitta_log_entries", "Entries decided, as this node knows", logs.decidedCount());
-    counter("aitta_log_requests", "Requests run by leaders here", logs.judgedCount());
+    gauge(
+        "aitta_log_open_requests",
+        "Requests in progress on this node's Raft leaders",
+        logs.openCount());
+    counter(
+        "aitta_log_entries",
+        "Raft entries that this node knows to be committed",
+        logs.decidedCount());
+    counter(
+        "aitta_log_requests", "Requests executed by this node's Raft leaders", logs.judgedCount());
   }
 
   private void feeds(FeedStatistics feeds) {
-    gauge("aitta_feed_open", "Clients that follow a bucket", feeds.openCount());
-    counter("aitta_feed_changes", "Changes told to these clients", feeds.toldCount());
-    counter("aitta_feed_cut", "Feeds cut because no owner of a range answered", feeds.cutCount());
+    gauge("aitta_feed_open", "Open change feeds", feeds.openCount());
+    counter("aitta_feed_changes", "Changes delivered to change feeds", feeds.toldCount());
+    counter(
+        "aitta_feed_cut", "Feeds closed because no owner of a range responded", feeds.cutCount());
   }
 
   private void hints(HintStatistics hints) {
@@ -181,7 +189,8 @@ final class NodeReadings extends Readings {
         "aitta_hint_left_to_repair",
         "Hints dropped because they were too old; anti-entropy repairs their keys",
         hints.expiredCount());
-    gauge("aitta_hint_damaged_places", "Damaged places in the stored hints", hints.damagedPlaces());
+    gauge(
+        "aitta_hint_damaged_places", "Corrupt regions in the stored hints", hints.damagedPlaces());
     gauge("aitta_hint_bytes", "Size of all hints, bytes", hints.bytes());
   }
 
@@ -227,7 +236,7 @@ final class NodeReadings extends Readings {
         "Size of records in segments still needed",
         journal.bytesInUse());
     gauge("aitta_journal_queued", "Writes waiting for the writer thread", journal.queued());
-    counter("aitta_journal_groups", "Groups written, each with one fsync", journal.groups());
+    counter("aitta_journal_groups", "Group commits, each with one fsync", journal.groups());
     counter("aitta_journal_records", "Records written", journal.records());
     counter("aitta_journal_record_bytes", "Bytes of records written", journal.recordBytes());
     gauge("aitta_journal_group_records", "Records in the newest group", journal.lastGroupRecords());
@@ -235,7 +244,7 @@ final class NodeReadings extends Readings {
     JournalStatistics.Fsyncs fsyncs = journal.fsyncs();
     times(
         "aitta_journal_fsync_seconds",
-        "Time to force a group to disk",
+        "Time to fsync a group commit",
         fsyncs.boundsNanos(),
         fsyncs.counts(),
         fsyncs.sumNanos());
@@ -246,7 +255,7 @@ final class NodeReadings extends Readings {
       state(store.statistics());
       disk(store.diskSpace());
     } catch (StorageException e) {
-      // It is being closed.
+      // The store is being closed, so this scrape omits its metrics.
     }
   }
 

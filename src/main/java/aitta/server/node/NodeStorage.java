@@ -44,8 +44,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Storage of a node that is open while its actor system runs: tables, journal settings, and checks
- * for lost data. Safe for use by many threads.
+ * A node's storage, which is open for the lifetime of one actor system. It holds the tables,
+ * configures the event journal, and detects lost data. This class is thread-safe.
  */
 final class NodeStorage {
   private static final Logger LOG = LoggerFactory.getLogger(NodeStorage.class);
@@ -60,7 +60,7 @@ final class NodeStorage {
   private final DroppedTables dropped;
   private final Map<Integer, TableId> logTables = new ConcurrentHashMap<>();
 
-  /** Opens the tables. */
+  /** Opens the tables in the data directory. */
   NodeStorage(Settings settings, DataDirectory directory) {
     this.settings = settings;
     this.directory = directory;
@@ -72,9 +72,10 @@ final class NodeStorage {
   }
 
   /**
-   * What the journal must have. Nothing if the directory is distrusted, and has not served since:
-   * {@link #lostLogs} comes before the first log. What it loses after that is another loss, though
-   * it may still be distrusted.
+   * Returns the sequence numbers that the journal must have reached, so that lost events can be
+   * detected. Returns empty if the directory is marked as incomplete and has not served requests
+   * since, which is the case until {@link #lostLogs} has recorded the loss. Events that are lost
+   * after that count as a new loss, even if the directory is still untrusted.
    */
   private static Optional<JournalExpectation> expectation(
       DataDirectory directory, Map<String, Long> marks) {
@@ -141,8 +142,9 @@ final class NodeStorage {
   }
 
   /**
-   * Adds a margin to the budget, which several ranges may exceed at once, as they check it before
-   * the size of a write is known.
+   * Returns the capacity of the journal's queue, which is the write budget plus a margin. Several
+   * ranges can exceed the budget at once, because they check it before they know the size of a
+   * write.
    */
   private long journalQueueBytes() {
     return settings.journal().queueBytes() + 8L * settings.limits().maxSiblingsBytes();
@@ -164,17 +166,23 @@ final class NodeStorage {
     return dropped;
   }
 
-  /** Whether replicas may have lost their last acknowledged writes. */
+  /** Returns whether replicas may have lost their most recent acknowledged writes. */
   boolean isSuspect() {
     return mark.isSuspect();
   }
 
-  /** Whether the data directory is a copy of another one, which may have been used since. */
+  /**
+   * Returns whether the data directory is a copy, whose original may have been used since it was
+   * copied.
+   */
   boolean isCopied() {
     return directory.isCopied();
   }
 
-  /** Table of a range's log: one after a damaged one, if that was dropped. */
+  /**
+   * Returns the table for a range's Raft log. If a corrupt table was dropped, this is its
+   * successor.
+   */
   TableId logTable(int range) {
     return logTables.computeIfAbsent(
         range,
@@ -185,8 +193,8 @@ final class NodeStorage {
   }
 
   /**
-   * Finds the logs that this directory has lost, or has in an older state. It can tell that only at
-   * the first start after it has happened, and notes them.
+   * Determines which Raft logs this directory has lost or holds in an outdated state. A loss is
+   * detectable only on the first startup after it happened, so the result is recorded on disk.
    */
   LostRaftLogs lostLogs(Owners owners) {
     try {
@@ -195,7 +203,8 @@ final class NodeStorage {
       if (isSuspect() || !directory.isTrusted() && noted.isEmpty()) {
         lost.addAll(ownedRanges(owners));
       }
-      // Drawn, not counted: a copy of the directory may have tables that are newer than this file.
+      // The loss id is random rather than a counter, because a copied directory may have tables
+      // that are newer than the file that stores the id.
       boolean isNewLoss = !lost.isEmpty();
       long loss = isNewLoss || noted.isEmpty() ? new SecureRandom().nextLong() : noted.get().loss();
       noted.ifPresent(kept -> lost.addAll(kept.ranges()));
@@ -218,11 +227,13 @@ final class NodeStorage {
   }
 
   private void keepLostLogs(Set<Integer> ranges, long loss) {
-    store().flush(); // else a crash brings back a replaced table that nothing says to be lost
+    // Flush first. Otherwise a crash could bring back a replaced table that is no longer recorded
+    // as lost.
+    store().flush();
     try {
       directory.keepLostLogs(ranges, loss);
     } catch (IOException e) {
-      throw new UncheckedIOException("cannot record which logs are lost", e);
+      throw new UncheckedIOException("cannot record which Raft logs were lost", e);
     }
   }
 
@@ -232,13 +243,14 @@ final class NodeStorage {
     return damaged.next();
   }
 
-  // Checks before the node serves requests
+  // Checks that run before the node serves requests.
 
   /**
-   * Waits until replicas and logs are recovered, and checks the journal.
+   * Waits until the replicas and Raft logs have recovered, and checks the journal.
    *
-   * @param areRecovered whether all have recovered from the journal
-   * @return completes when the node can serve requests; fails if the journal cannot be used
+   * @param areRecovered returns whether all of them have replayed their events
+   * @return a stage that completes when the node can serve requests, or fails if the journal is
+   *     unusable
    */
   CompletionStage<Done> whenReady(
       ActorSystem<?> system, NodeContext context, BooleanSupplier areRecovered) {
@@ -268,8 +280,9 @@ final class NodeStorage {
   }
 
   /**
-   * Starts again with a distrusted directory: replicas and logs would look complete, but miss
-   * acknowledged writes. None of them has begun, as the journal answers nobody.
+   * Marks the directory as untrusted and restarts the actor system. Otherwise the replicas and Raft
+   * logs would appear complete although they lack acknowledged writes. None of them has started
+   * yet, because a journal that has lost events serves no replays.
    */
   private void recordLostEvents(NodeContext context, CompletableFuture<Done> ready) {
     LOG.error(
@@ -284,7 +297,7 @@ final class NodeStorage {
     }
   }
 
-  /** Records that the first replicas were made, once their tables are on disk. */
+  /** Records that the initial replicas have been created, after flushing their tables. */
   private void noteThatRangesAreMade() {
     try {
       if (!directory.hasMadeRanges()) {
@@ -293,7 +306,9 @@ final class NodeStorage {
       }
       tables.replaced();
     } catch (IOException | StorageException e) {
-      LOG.error("Cannot record that the first replicas were made: {}", e.getMessage());
+      LOG.error(
+          "Cannot record in the data directory that the initial replicas exist: {}",
+          e.getMessage());
     }
   }
 
@@ -309,17 +324,20 @@ final class NodeStorage {
     }
   }
 
-  /** Flushes all acknowledged writes. To be called after the end of the actor system. */
+  /**
+   * Flushes all acknowledged writes and closes the tables. Call this method after the actor system
+   * has terminated.
+   */
   void close() {
     store().close();
   }
 
-  /** Records that everything is on disk. To be called last. */
+  /** Records a clean shutdown, after which all data is on disk. This must be the last call. */
   void closed() {
     try {
       mark.close();
     } catch (IOException e) {
-      LOG.error("Cannot record that everything is on disk: {}", e.getMessage());
+      LOG.error("Cannot record the clean shutdown in the data directory: {}", e.getMessage());
     }
   }
 }

@@ -9,27 +9,33 @@ import org.apache.pekko.actor.setup.Setup;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 
 /**
- * Part of a node that is created anew for each actor system.
+ * A component of a node that is created again for each actor system.
  *
- * <p>{@link #start} is called once, on the thread of the guardian, so it may spawn actors. {@link
- * #stop} is called only after {@code start}, while the actor system still runs; {@link #close}
- * always, after its end.
+ * <p>{@link #start} is called once by the guardian actor, so it may spawn actors. {@link #stop} is
+ * called only after {@code start}, while the actor system is still running. {@link #close} is
+ * always called, after the actor system has terminated.
  */
 public interface Part {
-  /** Setups with which the actor system is created. */
+  /** Returns the Pekko {@code Setup} objects to create the actor system with. */
   default List<Setup> setups() {
     return List.of();
   }
 
-  /** Pekko settings derived from the node's settings. They override pekko.conf. */
+  /** Returns Pekko settings that are derived from the node's settings. They override pekko.conf. */
   default Map<String, Object> pekkoSettings() {
     return Map.of();
   }
 
-  /** Starts the part. Completes when the part is in service; a failure ends the process. */
+  /**
+   * Starts the component. The result completes when the component is in service. If it fails, the
+   * process exits.
+   */
   CompletionStage<Done> start(ActorContext<?> guardian, NodeContext context);
 
-  /** Stops accepting work. Completes when open work is finished; the caller limits the time. */
+  /**
+   * Stops accepting work. The result completes when the work in progress has finished. The caller
+   * applies a timeout.
+   */
   CompletionStage<Done> stop();
 
   /** Releases files and native memory. */

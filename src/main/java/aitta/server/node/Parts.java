@@ -12,13 +12,13 @@ import java.util.function.BiFunction;
 import org.apache.pekko.remote.artery.tcp.SSLEngineProvider;
 
 /**
- * Factories for the parts of a node, which are made anew for each actor system.
+ * Factories for the parts of a node, which are created again for each actor system.
  *
- * @param front makes the HTTP server, which starts first and answers {@code not-ready} until the
- *     node is ready
- * @param dataPlane makes replicas, coordinators and hint store, which start once this node has a
- *     ring and has joined its cluster
- * @param peers encrypts connections between nodes; empty if they are not encrypted
+ * @param front creates the front ends, which start first and respond with {@code not-ready} until
+ *     the node is ready
+ * @param dataPlane creates the replicas, coordinators and hint store, which start once the node has
+ *     a ring and has joined its cluster
+ * @param peers provides TLS for connections between nodes; empty if they are not encrypted
  */
 public record Parts(
     BiFunction<Settings, DataDirectory, Part> front,
@@ -26,9 +26,9 @@ public record Parts(
     Optional<SSLEngineProvider> peers) {
 
   /**
-   * Parts of a complete node.
+   * Returns the factories for a complete node.
    *
-   * @param credentials open credentials; closed by the caller
+   * @param credentials open credentials, which the caller must close
    */
   public static Parts all(Credentials credentials) {
     Protection protection =

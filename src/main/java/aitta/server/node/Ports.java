@@ -8,7 +8,9 @@ import java.net.ServerSocket;
 import java.util.List;
 import java.util.Optional;
 
-/** Chooses the ports on which an actor system may listen for its peers. */
+/**
+ * Checks that a node's ports are available, and chooses fallback ports for connections from peers.
+ */
 final class Ports {
   /** Lets the operating system choose a free port. */
   static final int ANY = 0;
@@ -16,10 +18,10 @@ final class Ports {
   private Ports() {}
 
   /**
-   * Checks that this node can listen on its address and nobody else does on its ports, before
-   * anything is started.
+   * Checks before startup that the bind address belongs to this machine and that all configured
+   * ports are free.
    *
-   * @throws IOException that names the address or port, and its setting
+   * @throws IOException with a message that names the address or port, and the setting to change
    */
   static void refuseUsed(Settings settings) throws IOException {
     String bind = settings.cluster().bind();
@@ -34,15 +36,15 @@ final class Ports {
     }
   }
 
-  /** Refuses an address at which no port can be had. */
+  /** Checks that the bind address belongs to this machine, by binding an arbitrary port on it. */
   static void refuseForeign(String bind) throws IOException {
     try {
       listen(bind, ANY);
     } catch (IOException e) {
       throw new IOException(
-          "cannot listen at %s, which is no address of this machine (%s); AITTA_HOST has to be one,"
+          "cannot listen at %s, which is not an address of this machine (%s); set AITTA_HOST to a"
                   .formatted(bind, e.getMessage())
-              + " or AITTA_BIND, where others reach this machine at another",
+              + " local address, or set AITTA_BIND if the public address is not a local one",
           e);
     }
   }
@@ -58,18 +60,18 @@ final class Ports {
       listen(bind, port);
     } catch (IOException e) {
       throw new IOException(
-          "cannot listen on port %d of %s: %s; %s chooses another"
+          "cannot listen on port %d of %s: %s; choose a free port with %s"
               .formatted(port, bind, e.getMessage(), variable),
           e);
     }
   }
 
   /**
-   * Ports to try, in order, when the last one cannot be used.
+   * Returns the ports to try, in order, when the node cannot rejoin on its current port.
    *
-   * @param configured port in the configuration
-   * @param current port of the last actor system
-   * @param fallback allowed ports; empty for any
+   * @param configured the port in the configuration
+   * @param current the port of the previous actor system
+   * @param fallback the allowed fallback ports; empty means any free port
    */
   static List<Integer> fallback(int configured, int current, Optional<PortRange> fallback) {
     if (fallback.isEmpty()) {

@@ -132,7 +132,7 @@ final class RepairWiring {
             local.mayVote());
   }
 
-  /** Number of ranges that may be in handoff at once. */
+  /** Returns how many ranges may currently be handed off concurrently. */
   private int handoffsAtOnce() {
     return rates.handoff().concurrency(runtimeSettings.number(RuntimeSetting.HANDOFF_CONCURRENCY));
   }
@@ -142,17 +142,23 @@ final class RepairWiring {
     return new RepairScheduler.Lane(pacer, concurrency);
   }
 
-  /** See {@link RepairScheduler.CompareReturned}. */
+  /**
+   * Schedules anti-entropy with owners that have come back. See {@link
+   * RepairScheduler.CompareReturned}.
+   */
   void compareReturned(Set<NodeId> hinted) {
     repairs.tell(new RepairScheduler.CompareReturned(hinted));
   }
 
-  /** Number of ranges that this node has yet to compare with each owner that is back, or new. */
+  /**
+   * Returns, for each returned or new owner, the number of ranges that this node must still compare
+   * with it.
+   */
   Map<NodeId, Long> toCompare() {
     return comparedEpochs.countDue(shared.owners(), router.ranges());
   }
 
-  /** Ranges that this node is receiving. */
+  /** Returns the ranges that are being transferred to this node. */
   List<RangeTransfer> transfers() {
     return transfers;
   }

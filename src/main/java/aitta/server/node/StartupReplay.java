@@ -10,9 +10,9 @@ import java.util.stream.IntStream;
 import org.apache.pekko.actor.typed.ActorSystem;
 
 /**
- * Replay of the journal at a node's start. Until it is done, tables may be older than what was
- * acknowledged: listings and backups, which read them past their actors, wait for it. Safe for use
- * by many threads.
+ * Tracks the replay of the event journal at startup. Until the replay is complete, tables may lack
+ * acknowledged writes. Listings and backups read the tables directly instead of through their
+ * actors, so they must wait for the replay. This class is thread-safe.
  */
 public final class StartupReplay {
   private final JournalMonitor journal;
@@ -36,8 +36,9 @@ public final class StartupReplay {
   }
 
   /**
-   * Whether the tables have all that the journal had at the start. Begins the logs that it needs:
-   * after a crash a young one has no table, and is in the journal alone.
+   * Returns whether the tables contain all events that the journal held at startup. Also starts the
+   * Raft replicas that still have to replay, because after a crash a recently created Raft log may
+   * exist only in the journal.
    */
   boolean isDone() {
     if (!journal.isOpen() || !local.router().areRead()) {
@@ -53,23 +54,26 @@ public final class StartupReplay {
   }
 
   /**
-   * Fails while a table lacks events because their replay has failed. The node serves its other
-   * ranges then, but a backup would miss acknowledged writes.
+   * Throws an {@link IllegalStateException} if a table lacks events because its replay failed. The
+   * node still serves its other ranges in that case, but a backup would miss acknowledged writes.
    */
   public void check() {
     List<Integer> failed = logs.states().failedReplays();
     if (!failed.isEmpty() || !local.hintStatistics().hasAllEvents()) {
       throw new IllegalStateException(
-          "the journal is not replayed for " + (failed.isEmpty() ? "hints" : "ranges " + failed));
+          "the replay of the event journal is incomplete for "
+              + (failed.isEmpty() ? "hints" : "ranges " + failed));
     }
   }
 
-  /** Lets listings read the tables, once it {@link #isDone}. */
+  /** Allows listings to read the tables. Call this method once {@link #isDone} returns true. */
   void end() {
     hasEnded = true;
   }
 
-  /** Table from which a range is listed; null if other owners are to be asked. */
+  /**
+   * Returns the table from which to list a range, or null if the listing must use another owner.
+   */
   TableId listedTable(int range) {
     return hasEnded ? local.router().statistics().tableOf(range, owners.self()) : null;
   }

@@ -30,9 +30,9 @@ import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 
-/** Creates the actors for the logs of ranges, in which strong buckets live. */
+/** Creates the actors for the Raft groups that store strong buckets, one group per range. */
 final class StrongWiring {
-  /** Part of the heap for entries that some owner lacks. */
+  /** The memory limit for Raft entries that some owner has not received yet. */
   private static final long MAX_LOG_BYTES = Runtime.getRuntime().maxMemory() / 4;
 
   private StrongWiring() {}
@@ -83,7 +83,8 @@ final class StrongWiring {
                     return Behaviors.same();
                   });
             }));
-    // What is lost has to be asked for while the other owners are there, not when one has died.
+    // Start the Raft replicas eagerly. A replica that has lost data must recover while the other
+    // owners are still available, not after one of them has failed.
     Stream.of(storage.tables().ranges(TableId.LOG), storage.tables().droppedLogs(), lost.ranges())
         .flatMap(Collection::stream)
         .distinct()

@@ -18,13 +18,17 @@ import java.util.stream.Stream;
 final class SystemConfig {
   private static final int FRAME_BYTES = 256 * 1024;
 
-  /** Upper bound for a range in the encoded ring, which is sent as one message. */
+  /**
+   * An upper bound on the encoded size of one range. The whole ring must fit into one Artery frame.
+   */
   private static final int RING_BYTES_PER_RANGE = 24;
 
   private SystemConfig() {}
 
   /**
-   * @param port port for peers; 0 for any free one
+   * Returns the resolved configuration for a new actor system.
+   *
+   * @param port the port for connections from peers, or 0 for any free port
    */
   static Config of(Settings settings, MemberRoles roles, int port, Map<String, Object> parts) {
     String bind = settings.cluster().bind();

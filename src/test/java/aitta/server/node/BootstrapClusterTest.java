@@ -52,12 +52,14 @@ class BootstrapClusterTest {
   void aNewNodeJoinsTheRingAndOwnsNothingAtFirst() {
     try (InProcessCluster cluster = new InProcessCluster(home, 2).start()) {
       Ring before = ringOf(cluster.node(1));
-      // Its id is the lowest, so it would propose a ring.
+      // This node has the lowest id, so it would propose a ring if none existed.
       InProcessNode late = cluster.another("a").with("AITTA_ZONE", "z2").with("AITTA_WEIGHT", "2");
       late.with("AITTA_INITIAL_NODES", "1").start();
       cluster.awaitTogether();
       for (InProcessNode node : cluster.nodes()) {
-        await(node + " knows").atMost(InProcessCluster.PATIENCE).until(() -> members(node) == 3);
+        await(node + " has the updated ring")
+            .atMost(InProcessCluster.PATIENCE)
+            .until(() -> members(node) == 3);
         assertThat(node.ring()).isEqualTo(before.id());
         assertThat(ringOf(node).replicaSets()).isEqualTo(before.replicaSets());
         RingMember member = new RingMember(new NodeId("a"), "z2", 2);
@@ -74,14 +76,14 @@ class BootstrapClusterTest {
   }
 
   @Test
-  void aChangedZoneOrWeightIsEnteredInTheRing() {
+  void changedZoneAndWeightAreRecordedInTheRing() {
     try (InProcessCluster cluster = new InProcessCluster(home, 3).start()) {
       NodeId second = new NodeId("n2");
       cluster.node(2).stop();
       cluster.node(2).with("AITTA_ZONE", "z2").with("AITTA_WEIGHT", "0.5").start();
       cluster.awaitTogether();
       for (InProcessNode node : cluster.nodes()) {
-        await(node + " knows")
+        await(node + " has the updated ring")
             .atMost(InProcessCluster.PATIENCE)
             .until(() -> ringOf(node).entryOf(second).orElseThrow().version() == 2);
         assertThat(ringOf(node).members()).containsEntry(second, new RingMember(second, "z2", 0.5));
@@ -98,7 +100,7 @@ class BootstrapClusterTest {
   }
 
   @Test
-  void aNodeWithAnotherNumberOfRangesLearnsWhichSettingDiffers() {
+  void nodeWithDifferentRangeCountExitsAndNamesTheSetting() {
     try (InProcessCluster cluster = new InProcessCluster(home, 1).start()) {
       InProcessNode other = cluster.another("n2").with("AITTA_RANGES", "256").start();
       assertThat(other.exit().code()).isNotZero();
@@ -107,7 +109,7 @@ class BootstrapClusterTest {
   }
 
   @Test
-  void anotherClusterIsNotJoined() {
+  void nodeWithDifferentClusterNameDoesNotJoin() {
     try (InProcessCluster cluster = new InProcessCluster(home, 1).start()) {
       InProcessNode other = cluster.another("n2").with("AITTA_CLUSTER", "elsewhere").start();
       assertThat(other.exit().reason()).contains("AITTA_CLUSTER").contains("elsewhere");
@@ -138,11 +140,11 @@ class BootstrapClusterTest {
   }
 
   /**
-   * The second node knows only the address of a third one, and must not take the place of a live
-   * node.
+   * The duplicate's only seed is n1, so it does not contact the original n2 directly. It must still
+   * not replace a live node.
    */
   @Test
-  void aSecondNodeWithTheIdOfAnUnknownNodeStopsAndTheFirstGoesOn() {
+  void duplicateOfANonSeedNodeExitsAndTheOriginalKeepsRunning() {
     try (InProcessCluster cluster = new InProcessCluster(home, 2).start()) {
       cluster.awaitTogether();
       InProcessNode second =
@@ -160,7 +162,7 @@ class BootstrapClusterTest {
   }
 
   @Test
-  void aDamagedFileThatCannotBeRecreatedEndsTheStart() throws IOException {
+  void corruptClaimsOrSecretsFileAbortsStartup() throws IOException {
     try (InProcessCluster cluster = new InProcessCluster(home, 1).start()) {
       InProcessNode node = cluster.node(1);
       node.stop();

@@ -117,7 +117,7 @@ class DurableStateTest {
     assertThat(directory.isIncomplete()).isTrue();
     String renamed = directory.id();
     open().store().close();
-    assertThat(directory.id()).as("not again").isEqualTo(renamed);
+    assertThat(directory.id()).as("directory id after a second start").isEqualTo(renamed);
   }
 
   @Test
@@ -131,8 +131,8 @@ class DurableStateTest {
   }
 
   @Test
-  void onlyCopiesStayAndTakeWritesUntilTheDamagedOneIsGivenUp() throws IOException {
-    beAlone();
+  void soleOwnerKeepsItsTablesWritableUntilTheCorruptOneIsDropped() throws IOException {
+    useSingleNodeRing();
     TableId damaged = TableId.log(1);
     TableId sound = TableId.log(2);
     try (StateStore store = open().store()) {
@@ -155,7 +155,8 @@ class DurableStateTest {
                   IntStream.rangeClosed(1, 100)
                       .forEach(row -> store.get(damaged, new byte[] {(byte) row})))
           .isInstanceOf(CorruptionException.class);
-      for (int seqNr = 2; seqNr <= 40; seqNr++) { // more files than compaction would allow
+      // This creates more files than compaction would normally allow.
+      for (int seqNr = 2; seqNr <= 40; seqNr++) {
         apply(store, sound, seqNr);
         store.flush();
       }
@@ -173,8 +174,8 @@ class DurableStateTest {
   }
 
   @Test
-  void rewrittenStateIsPutInPlaceAfterACrash() throws IOException {
-    beAlone();
+  void completedRewriteIsInstalledAfterACrash() throws IOException {
+    useSingleNodeRing();
     directory.keepDamagedTables(List.of());
     Files.move(home.resolve("state"), home.resolve("state.rewritten"));
     try (StateStore store = open().store()) {
@@ -184,21 +185,21 @@ class DurableStateTest {
   }
 
   @Test
-  void stateThatDoesNotOpenOutlastsLaterRewrites() throws IOException {
-    beAlone();
+  void unopenableStateIsPreservedAcrossLaterRewrites() throws IOException {
+    useSingleNodeRing();
     directory.keepDamagedTables(List.of(FIRST.persistenceId()));
     Files.delete(home.resolve("state").resolve("CURRENT"));
     open().store().close();
     List<Path> moved = folders("state.damaged-");
-    assertThat(directory.damagedTables()).as("that was about the other store").isEmpty();
+    assertThat(directory.damagedTables()).as("corruption record of the replaced store").isEmpty();
     directory.keepDamagedTables(List.of());
     open().store().close();
     assertThat(folders("state.damaged-")).hasSize(2).containsAll(moved);
   }
 
   @Test
-  void emptiedFolderIsNotRewrittenAsIfItWereWhole() throws IOException {
-    beAlone();
+  void emptyStateDirectoryIsNotMistakenForCompleteState() throws IOException {
+    useSingleNodeRing();
     directory.keepDamagedTables(List.of());
     delete(home.resolve("state"));
     Files.createDirectory(home.resolve("state"));
@@ -207,8 +208,8 @@ class DurableStateTest {
   }
 
   @Test
-  void partOfACopyIsNeverPutInPlace() throws Exception {
-    beAlone();
+  void incompleteRewriteIsNeverInstalled() throws Exception {
+    useSingleNodeRing();
     directory.keepDamagedTables(List.of());
     List<String> made = new ArrayList<>();
     try (WatchService watch = home.getFileSystem().newWatchService()) {
@@ -217,7 +218,8 @@ class DurableStateTest {
       watch.take().pollEvents().forEach(event -> made.add(event.context().toString()));
     }
     String begun = made.stream().filter(name -> name.startsWith("state.")).findFirst().get();
-    Files.move(home.resolve("state"), home.resolve(begun)); // killed, and the state was removed
+    // Simulate a crash during the rewrite, after which the original state was deleted.
+    Files.move(home.resolve("state"), home.resolve(begun));
     directory.keepDamagedTables(List.of());
     try (StateStore store = open().store()) {
       assertThat(store.tables()).isEmpty();
@@ -228,8 +230,9 @@ class DurableStateTest {
 
   @ParameterizedTest
   @CsvSource({"15, true", "16, false"})
-  void tablesStayUntilANewNodeSharesAllRanges(int shared, boolean stays) throws IOException {
-    beAlone();
+  void corruptTablesAreKeptUntilEveryRangeHasASecondOwner(int shared, boolean stays)
+      throws IOException {
+    useSingleNodeRing();
     List<NodeId> both = List.of(new NodeId("n1"), new NodeId("n2"));
     Ring grown = directory.ring().orElseThrow().withMember(new RingMember(both.get(1), "zone", 1));
     for (int range = 0; range < shared; range++) {
@@ -248,7 +251,7 @@ class DurableStateTest {
     }
   }
 
-  private void beAlone() throws IOException {
+  private void useSingleNodeRing() throws IOException {
     directory.keepRing(
         Ring.create("ring", List.of(new RingMember(new NodeId("n1"), "zone", 1)), 16, 3));
   }
@@ -267,7 +270,7 @@ class DurableStateTest {
   }
 
   @Test
-  void tablesThatWereNeverMadeAreNotLost() throws IOException {
+  void newDirectoryWithoutTablesIsTrusted() throws IOException {
     DataDirectory fresh = DataDirectory.open(home.resolve("fresh"), new NodeId("n1"), "test");
     try (fresh) {
       try (StateStore store = DurableState.open(fresh, StateSettings.defaults()).store()) {

@@ -12,12 +12,12 @@ import org.apache.pekko.persistence.JournalProtocol.ReplayMessages;
 import org.apache.pekko.persistence.JournalProtocol.ReplayMessagesFailure;
 import org.apache.pekko.persistence.Persistence;
 
-/** Journal plugin that passes everything to the real one, but lets some replays wait. */
+/** A journal plugin that delegates to the real journal, but can delay or fail selected replays. */
 public final class HeldJournal extends AbstractActor {
-  /** Names the kind of tables whose replays wait until it is released. */
+  /** Selects the kind of table whose replays are held back until {@code released} completes. */
   static final class Hold extends Setup {
     final CompletableFuture<Void> released = new CompletableFuture<>();
-    volatile boolean isFailing; // they fail meanwhile, instead of waiting
+    volatile boolean isFailing; // If true, held replays fail instead of waiting.
     private final byte kind;
 
     Hold(byte kind) {

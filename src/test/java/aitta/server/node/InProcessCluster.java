@@ -10,9 +10,11 @@ import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Cluster of nodes {@code n1}, {@code n2}, … in one process. Each has all of them as seeds. */
+/**
+ * A test cluster whose nodes {@code n1}, {@code n2}, … run in one process. Every node is a seed.
+ */
 public final class InProcessCluster implements AutoCloseable {
-  /** Limit for conditions; longer than all timeouts in {@link InProcessNode}. */
+  /** The timeout for awaited conditions. It exceeds all timeouts in {@link InProcessNode}. */
   public static final Duration PATIENCE = Duration.ofSeconds(30);
 
   private final Path home;
@@ -35,7 +37,7 @@ public final class InProcessCluster implements AutoCloseable {
     return this;
   }
 
-  /** Node {@code n<number>}, counted from 1. */
+  /** Returns the node {@code n<number>}. Numbers start at 1. */
   public InProcessNode node(int number) {
     return nodes.get(number - 1);
   }
@@ -52,7 +54,9 @@ public final class InProcessCluster implements AutoCloseable {
     return home;
   }
 
-  /** Adds a node with the same seeds, which is stopped with the others. */
+  /**
+   * Adds a node with the same seeds, without starting it. Closing the cluster also stops this node.
+   */
   InProcessNode another(String id) {
     InProcessNode node = new InProcessNode(home, id, freePorts(1).get(0), seeds);
     node.with("AITTA_INITIAL_NODES", Integer.toString(ports.size()));
@@ -68,7 +72,7 @@ public final class InProcessCluster implements AutoCloseable {
     await(node + " is ready").atMost(PATIENCE).until(node::isReady);
   }
 
-  /** Waits until each running node can reach exactly the running nodes. */
+  /** Waits until every running node is ready and sees exactly the running nodes as reachable. */
   public void awaitTogether() {
     List<String> all =
         nodes.stream()

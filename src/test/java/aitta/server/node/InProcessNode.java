@@ -28,8 +28,8 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 
 /**
- * Node without a data plane, unless it is given one, on a thread of the test and with short
- * timeouts.
+ * A node that runs on a thread of the test process, with short timeouts. It has no data plane
+ * unless {@link #withData} supplies one.
  */
 public final class InProcessNode implements AutoCloseable {
   private static final JoinTimeouts TIMES =
@@ -75,14 +75,14 @@ public final class InProcessNode implements AutoCloseable {
     return this;
   }
 
-  /** Gives the node a data plane, and lines of configuration for it. */
+  /** Gives the node a data plane and additional HOCON configuration. */
   InProcessNode withData(String config, BiFunction<Settings, DataDirectory, Part> dataPlane) {
     this.config = PEKKO + config;
     this.dataPlane = dataPlane;
     return this;
   }
 
-  /** Starts the node. It can be started again after it has ended. */
+  /** Starts the node. A node that has stopped can be started again. */
   InProcessNode start() {
     Settings settings = settings();
     exit = new CompletableFuture<>();
@@ -109,7 +109,7 @@ public final class InProcessNode implements AutoCloseable {
                 made.completeExceptionally(e);
                 ended = new ExitReason.Exit(1, String.valueOf(e.getMessage()));
               }
-              exit.complete(ended); // now its directory is free
+              exit.complete(ended); // The data directory is unlocked at this point.
             },
             "node-" + settings.node().id());
     thread.start();
@@ -146,7 +146,7 @@ public final class InProcessNode implements AutoCloseable {
     return loop.context().orElseThrow();
   }
 
-  /** Current actor system of the node. */
+  /** Returns the node's current actor system. */
   public ActorSystem<?> system() {
     return system;
   }
@@ -159,7 +159,7 @@ public final class InProcessNode implements AutoCloseable {
     return exit.isDone();
   }
 
-  /** Waits for the end of the node, and returns how it ended. */
+  /** Waits for the node to stop, and returns its exit code and reason. */
   ExitReason.Exit exit() {
     return exit.orTimeout(20, TimeUnit.SECONDS).join();
   }
@@ -168,7 +168,7 @@ public final class InProcessNode implements AutoCloseable {
     return loop != null && !exit.isDone();
   }
 
-  /** Ids of the nodes that it can reach, in order. */
+  /** Returns the sorted ids of the nodes that this node can reach. */
   List<String> reachable() {
     return view().peers().values().stream()
         .filter(Peer::reachable)
@@ -187,7 +187,7 @@ public final class InProcessNode implements AutoCloseable {
     }
   }
 
-  /** Stops the node in order. */
+  /** Stops the node gracefully and waits for it to exit. */
   void stop() {
     askToEnd();
     if (loop != null) {
@@ -195,12 +195,12 @@ public final class InProcessNode implements AutoCloseable {
     }
   }
 
-  /** Ends the node without telling its peers, like a crash. */
+  /** Stops the node without notifying its peers, to simulate a crash. */
   void crash() {
     ActorSystem<?> last = system;
     loop.crash();
     exit.join();
-    last.getWhenTerminated().toCompletableFuture().join(); // now its port is free
+    last.getWhenTerminated().toCompletableFuture().join(); // Wait until the port has been released.
   }
 
   /** Empties the data directory, as if the disk had been replaced. */

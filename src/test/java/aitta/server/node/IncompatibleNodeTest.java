@@ -27,14 +27,17 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Lets an incompatible node join without the probes that would tell it the reason earlier. */
+/**
+ * Tests Pekko's configuration compatibility check. The joining node skips Aitta's own probes, which
+ * would detect the mismatch earlier.
+ */
 @Execution(ExecutionMode.CONCURRENT)
 class IncompatibleNodeTest {
   @TempDir Path home;
 
   @ParameterizedTest
   @ValueSource(strings = {"aitta-compat.hash = sha1-160", "aitta-compat.wire = 2"})
-  void aNodeWithADifferenceIsRefusedAndStops(String difference) {
+  void nodeWithIncompatibleSettingIsRejectedAndShutsDown(String difference) {
     try (InProcessCluster cluster = new InProcessCluster(home, 1).start()) {
       ActorSystem<Void> stranger = join(cluster.node(1), difference);
       try {
@@ -53,7 +56,7 @@ class IncompatibleNodeTest {
   }
 
   @Test
-  void aNodeWithoutDifferencesIsAdmitted() throws Exception {
+  void nodeWithCompatibleSettingsJoins() throws Exception {
     try (InProcessCluster cluster = new InProcessCluster(home, 1).start()) {
       ActorSystem<Void> other = join(cluster.node(1), "");
       try {

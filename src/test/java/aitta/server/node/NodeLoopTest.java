@@ -25,7 +25,7 @@ class NodeLoopTest {
     "cluster.gossip-interval, often",
     "actor.provider, nobody"
   })
-  void wrongSettingOfPekkoIsNamed(String setting, String value) throws IOException {
+  void invalidPekkoSettingIsNamedInTheError(String setting, String value) throws IOException {
     Path file = home.resolve("node.conf");
     Files.writeString(file, "pekko." + setting + " = " + value);
     Settings settings =
@@ -38,7 +38,8 @@ class NodeLoopTest {
               (s, d) -> InProcessNode.NOTHING, (s, d) -> InProcessNode.NOTHING, Optional.empty());
       NodeLoop loop =
           new NodeLoop(settings, directory, parts, JoinTimeouts.of(Duration.ofSeconds(1)));
-      loop.stop("end of test"); // or it would run for ever if the setting were taken
+      // Without this, the loop would run forever if it accepted the setting.
+      loop.stop("end of test");
       assertThatThrownBy(loop::run)
           .isInstanceOf(InvalidSettingException.class)
           .hasMessageStartingWith("pekko = {")

@@ -15,7 +15,7 @@ import org.slf4j.LoggerFactory;
 
 class NodeProcessTest {
   @Test
-  void mistypedVariableIsWarnedOfAtTheStart() {
+  void mistypedVariableLogsAWarningAtStartup() {
     Logger logger = (Logger) LoggerFactory.getLogger(NodeProcess.class);
     ListAppender<ILoggingEvent> log = new ListAppender<>();
     log.start();
@@ -32,7 +32,7 @@ class NodeProcessTest {
   }
 
   @Test
-  void fileThatCannotBeUsedIsNamedWithTheReason() {
+  void fileErrorMessageGivesPathAndReason() {
     assertThat(ExplainedFailure.describe(new AccessDeniedException("/data")))
         .isEqualTo("cannot use /data: access denied");
   }

@@ -30,7 +30,10 @@ import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.slf4j.LoggerFactory;
 
-/** The port for peers, as those see it who are none, who are, and who were. */
+/**
+ * Tests how the peer port treats unauthenticated clients, authenticated peers, and peers whose
+ * secret was revoked.
+ */
 @Execution(ExecutionMode.SAME_THREAD)
 class PeerPortTest {
   private static final String OLD = PeerSecret.fresh(new SecureRandom());
@@ -44,7 +47,7 @@ class PeerPortTest {
   static void start() throws IOException {
     cluster = new InProcessCluster(home, 2);
     for (int node = 1; node <= 2; node++) {
-      hold(node, OLD);
+      writeSecrets(node, OLD);
       cluster.node(node).with("AITTA_SECRET_FILE", secrets(node).toString());
     }
     cluster.start();
@@ -59,12 +62,12 @@ class PeerPortTest {
     return home.resolve("secrets-" + node);
   }
 
-  private static void hold(int node, String... secrets) throws IOException {
+  private static void writeSecrets(int node, String... secrets) throws IOException {
     Files.write(secrets(node), List.of(secrets));
   }
 
   @Test
-  void whoConnectsAndSaysNothingIsCutOff() throws Exception {
+  void connectionsWithoutAHandshakeAreClosed() throws Exception {
     List<Socket> silent = new ArrayList<>();
     try {
       for (int i = 0; i < 200; i++) {
@@ -72,9 +75,9 @@ class PeerPortTest {
         socket.setSoTimeout(1);
         silent.add(socket);
       }
-      await("most to be cut off at once, the rest after ten seconds")
+      await("the node to close all silent connections")
           .atMost(InProcessCluster.PATIENCE)
-          .until(() -> silent.stream().allMatch(PeerPortTest::isCutOff));
+          .until(() -> silent.stream().allMatch(PeerPortTest::isClosedByNode));
       cluster.awaitTogether();
     } finally {
       for (Socket socket : silent) {
@@ -83,31 +86,31 @@ class PeerPortTest {
     }
   }
 
-  private static boolean isCutOff(Socket socket) {
+  private static boolean isClosedByNode(Socket socket) {
     try {
       return socket.getInputStream().read() < 0;
     } catch (java.net.SocketTimeoutException e) {
       return false;
     } catch (IOException e) {
-      return true; // reset
+      return true; // The connection was reset.
     }
   }
 
   @Test
-  void secretIsChangedWhileNodesRunAndWhoKeepsAWithdrawnOneIsNoPeerAnyMore() throws Exception {
-    hold(1, NEW);
-    await("the nodes to part")
+  void revokingASecretAtRuntimeDisconnectsPeersThatStillUseIt() throws Exception {
+    writeSecrets(1, NEW);
+    await("the nodes to disconnect from each other")
         .atMost(InProcessCluster.PATIENCE)
         .until(
             () ->
                 cluster.node(1).reachable().equals(List.of("n1"))
                     && cluster.node(2).reachable().equals(List.of("n2")));
-    hold(2, OLD, NEW); // takes n1 for a peer, and is none for it
-    hold(1, NEW, OLD);
+    writeSecrets(2, OLD, NEW); // With these secrets n2 trusts n1, but n1 does not trust n2 yet.
+    writeSecrets(1, NEW, OLD);
     cluster.awaitTogether();
   }
 
-  /** Notes that it was made. */
+  /** An actor that records whether it was ever instantiated. */
   static final class Spy extends AbstractActor {
     static final AtomicBoolean MADE = new AtomicBoolean();
 
@@ -122,7 +125,7 @@ class PeerPortTest {
   }
 
   @Test
-  void peerCannotMakeActorsOnAnotherNode() throws Exception {
+  void peerCannotDeployActorsRemotely() throws Exception {
     AtomicBoolean refused = new AtomicBoolean();
     AppenderBase<ILoggingEvent> log =
         new AppenderBase<>() {
@@ -151,7 +154,7 @@ class PeerPortTest {
                   }),
               "parent",
               org.apache.pekko.actor.typed.Props.empty());
-      await("an answer")
+      await("the remote deployment to be rejected or performed")
           .atMost(InProcessCluster.PATIENCE)
           .until(() -> refused.get() || Spy.MADE.get());
       assertThat(Spy.MADE).isFalse();

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 
 class PortsTest {
   @Test
-  void withoutAllowedPortsTheOperatingSystemChooses() {
+  void withoutAFallbackRangeTheOperatingSystemChoosesThePort() {
     assertThat(Ports.fallback(7600, 7600, Optional.empty())).containsExactly(Ports.ANY);
   }
 
@@ -30,25 +30,25 @@ class PortsTest {
   }
 
   @Test
-  void usedPortIsNamedWithItsVariable() throws IOException {
+  void errorForBusyPortNamesItsEnvironmentVariable() throws IOException {
     try (ServerSocket used = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"))) {
       int port = used.getLocalPort();
       assertThatThrownBy(() -> Ports.refuseUsed("127.0.0.1", port, "AITTA_PORT"))
           .hasMessage(
-              "cannot listen on port %d of 127.0.0.1: Address already in use; AITTA_PORT chooses"
+              "cannot listen on port %d of 127.0.0.1: Address already in use; choose a free port"
                       .formatted(port)
-                  + " another");
+                  + " with AITTA_PORT");
     }
   }
 
-  /** 192.0.2.0/24 is for documentation: no machine has an address of it. */
+  /** The network 192.0.2.0/24 is reserved for documentation, so no machine has an address in it. */
   @Test
-  void addressOfAnotherMachineIsNotBlamedOnThePort() throws IOException {
+  void errorForNonLocalAddressDoesNotMentionAPort() throws IOException {
     Ports.refuseForeign("127.0.0.1");
     for (String foreign : List.of("192.0.2.1", "no-such-host.invalid")) {
       assertThatThrownBy(() -> Ports.refuseForeign(foreign))
           .hasMessageContainingAll(
-              foreign, "no address of this machine", "AITTA_HOST", "AITTA_BIND")
+              foreign, "not an address of this machine", "AITTA_HOST", "AITTA_BIND")
           .hasMessageNotContaining("port");
     }
   }

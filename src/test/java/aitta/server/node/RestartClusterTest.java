@@ -97,7 +97,7 @@ class RestartClusterTest {
   }
 
   @Test
-  void aNodeThatLostItsDiskTakesItsPlaceAgain() {
+  void nodeWithAWipedDiskRejoinsUnderItsOldId() {
     try (InProcessCluster cluster = new InProcessCluster(home, 2).start()) {
       String ring = cluster.node(1).ring();
       cluster.node(1).crash();
@@ -113,7 +113,7 @@ class RestartClusterTest {
   }
 
   @Test
-  void anOldDiskIsRefusedOnceItsPlaceWasTaken() throws IOException {
+  void oldDataDirectoryIsRejectedAfterANewOneReplacedIt() throws IOException {
     try (InProcessCluster cluster = new InProcessCluster(home, 2).start()) {
       cluster.node(1).crash();
       Files.move(home.resolve("data-n1"), home.resolve("old"));
@@ -121,7 +121,7 @@ class RestartClusterTest {
       cluster.awaitTogether();
       String taker = cluster.node(1).context().directory().id();
       DataDirectory other = cluster.node(2).context().directory();
-      await() // it learns of this soon after they have joined
+      await() // n2 learns of the new directory's claim shortly after n1 has joined.
           .atMost(InProcessCluster.PATIENCE)
           .until(() -> other.claims().isHeldBy(new NodeId("n1"), taker));
       cluster.node(1).crash();
@@ -137,7 +137,8 @@ class RestartClusterTest {
     try (InProcessCluster cluster = new InProcessCluster(home, 2).start()) {
       cluster.nodes().forEach(InProcessNode::crash);
       List<InProcessNode> nodes = cluster.nodes();
-      // Neither finds the other at the known address, so each forms a cluster of its own.
+      // Move both nodes to new ports, so that neither finds the other and each forms its own
+      // cluster.
       List<Integer> elsewhere = InProcessCluster.freePorts(2);
       for (int i = 0; i < 2; i++) {
         nodes.get(i).with("AITTA_PORT", elsewhere.get(i).toString());
@@ -146,7 +147,7 @@ class RestartClusterTest {
         InProcessCluster.awaitReady(nodes.get(i));
         assertThat(nodes.get(i).reachable()).hasSize(1);
       }
-      // A restart with another seed tells n2 the address of n1.
+      // Restart n2 with n1's new address as its seed.
       nodes.get(1).crash();
       nodes.get(1).with("AITTA_SEEDS", "127.0.0.1:" + elsewhere.get(0)).start();
       cluster.awaitTogether();
@@ -167,7 +168,10 @@ class RestartClusterTest {
     }
   }
 
-  /** Its replicas miss what was written after the removal, so it must not act as an owner. */
+  /**
+   * A removed node's replicas lack the writes that followed its removal, so it must not resume as
+   * an owner.
+   */
   @Test
   void aNodeRemovedFromTheRingJoinsAsANewOne() {
     try (InProcessCluster cluster = new InProcessCluster(home, 3).start()) {
@@ -183,7 +187,7 @@ class RestartClusterTest {
       assertThat(home.resolve("data-n3")).isDirectoryContaining("glob:**/set-aside-*");
 
       long start = startOf(dead);
-      remove(cluster.node(2), id); // while it is running
+      remove(cluster.node(2), id); // This time the node is removed while it is running.
       awaitEntry(cluster.node(1), id, 5);
       assertThat(startOf(dead)).isGreaterThan(start);
       cluster.awaitTogether();

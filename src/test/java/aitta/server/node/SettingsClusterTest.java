@@ -22,7 +22,7 @@ import org.apache.pekko.actor.typed.javadsl.AskPattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Properties of buckets, and settings that change while the cluster runs. */
+/** Tests the replication of bucket properties and runtime settings in a cluster. */
 class SettingsClusterTest {
   private static final String CONCURRENCY = RuntimeSetting.REPAIR_CONCURRENCY.key();
   private static final BucketProperties LATEST =
@@ -76,7 +76,7 @@ class SettingsClusterTest {
       assertThat(concurrency(cluster.node(1))).isEqualTo(7);
       awaitSettings(cluster.node(2), LATEST, BucketProperties.DEFAULT, 7);
 
-      // n2 learns of these only after its restart; its disk has the older changes.
+      // n2 misses the following changes, and restarts with the older values on its disk.
       cluster.node(2).crash();
       change(cluster.node(1), "other", BucketUpdate.to(LATEST));
       change(cluster.node(1), "carts", BucketUpdate.RESET);
@@ -95,9 +95,9 @@ class SettingsClusterTest {
     }
   }
 
-  /** The second node knows the first change once that is answered. */
+  /** The second node must know of the first change as soon as that change is acknowledged. */
   @Test
-  void successiveChangesAtDifferentNodesBothLast() {
+  void consecutiveChangesOnDifferentNodesAreBothPreserved() {
     BucketUpdate toAll = BucketUpdate.of(BucketProperty.W, ConsistencyLevel.ALL);
     BucketProperties both =
         BucketSamples.of(

@@ -40,7 +40,9 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests what a single node with real data waits for at its start. */
+/**
+ * Tests that readiness and backups wait for the journal replay, on a single node with real storage.
+ */
 class StartupReplayTest {
   private static final String SMALL =
       """
@@ -51,7 +53,8 @@ class StartupReplayTest {
 
   @TempDir Path home;
   private InProcessNode node;
-  private volatile HeldJournal.Hold hold = new HeldJournal.Hold((byte) 0); // no table's kind
+  // Kind 0 matches no table, so no replay is held back.
+  private volatile HeldJournal.Hold hold = new HeldJournal.Hold((byte) 0);
   private volatile DataPlane data;
 
   @BeforeEach
@@ -67,7 +70,8 @@ class StartupReplayTest {
   @AfterEach
   void stop() {
     node.stop();
-    node.system().getWhenTerminated().toCompletableFuture().join(); // now its files are closed
+    // Wait until the node has closed its files.
+    node.system().getWhenTerminated().toCompletableFuture().join();
     data = null;
   }
 
@@ -80,7 +84,7 @@ class StartupReplayTest {
   }
 
   @Test
-  void readinessAndBackupsWaitForTheReplayOfLogsAlsoAfterALostEnd() throws IOException {
+  void readinessAndBackupsWaitForRaftReplayAfterJournalTailIsLost() throws IOException {
     awaitReady(node.start());
     useLog("first");
     stop();
@@ -117,9 +121,12 @@ class StartupReplayTest {
     await().until(() -> stateOf("late") == BackupReport.State.DONE);
   }
 
-  /** Its logs have learnt what they had forgotten the first time, and have voted since. */
+  /**
+   * The Raft replicas have recovered from the first loss and have voted since, so a second loss
+   * must be recorded separately.
+   */
   @Test
-  void aDirectoryThatIsStillDistrustedRecordsAnotherLoss() throws IOException {
+  void secondDataLossIsRecordedWhileTheDirectoryIsStillUntrusted() throws IOException {
     awaitReady(node.start());
     useLog("first");
     Settings settings = node.context().settings();
@@ -138,7 +145,7 @@ class StartupReplayTest {
   }
 
   @Test
-  void aLossIsRecordedOnceThoughATableStaysAheadOfTheJournal() {
+  void dataLossIsRecordedOnlyOnceEvenIfATableStaysAheadOfTheJournal() {
     awaitReady(node.start());
     String first = node.context().directory().id();
     Path state = node.context().directory().path().resolve("state");
@@ -178,7 +185,9 @@ class StartupReplayTest {
     return get(data.actors().backups().backup(name)).state();
   }
 
-  /** Sends a request to a strong bucket, so that the journal has the election of a Raft leader. */
+  /**
+   * Sends a request to a strong bucket, so that a Raft leader election is written to the journal.
+   */
   private void useLog(String key) {
     get(
         node.context()

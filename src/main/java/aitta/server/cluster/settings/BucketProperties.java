@@ -11,22 +11,23 @@ import java.util.Map;
 import java.util.regex.Pattern;
 
 /**
- * Defaults for the requests to a bucket.
+ * The properties of a bucket: its consistency model and the defaults for its requests.
  *
- * @param changed values that are not the initial ones
+ * @param changed the properties whose values differ from the defaults
  */
 public record BucketProperties(Map<BucketProperty, Object> changed) {
   public static final BucketProperties DEFAULT = of(Map.of());
 
-  /** Bucket of clients that know Redis Cluster. */
+  /** The name of the bucket that holds the keys of Redis Cluster clients. */
   public static final String OF_REDIS_CLUSTER = "redis-cluster";
 
   private static final Pattern NUMBERED = Pattern.compile("redis-[0-9]{1,9}");
-  private static final BucketProperties DATABASE = ofRedis(DEFAULT, true); // as most are
+  // Cached, because most Redis databases have no custom properties.
+  private static final BucketProperties DATABASE = ofRedis(DEFAULT, true);
 
   /**
-   * Reads properties from their texts, by name. Missing ones have their initial values; unknown
-   * ones, as from a later version, are ignored.
+   * Parses properties from a map of names to text values. Missing properties get their defaults.
+   * Unknown properties, which a newer version may have written, are ignored.
    */
   public static BucketProperties of(Map<String, String> texts) {
     Map<BucketProperty, Object> changed = new EnumMap<>(BucketProperty.class);
@@ -41,10 +42,10 @@ public record BucketProperties(Map<BucketProperty, Object> changed) {
   }
 
   /**
-   * Properties of a bucket that has them from the start: the databases that clients of Redis use
-   * are strong, and each of the numbered ones lies in one range.
+   * Returns a bucket's effective properties, including the fixed ones of Redis databases. Every
+   * Redis database is a strong bucket, and all keys of a numbered database are stored in one range.
    *
-   * @param set properties that somebody has given it
+   * @param set the properties that were explicitly set on the bucket
    */
   public static BucketProperties of(String bucket, BucketProperties set) {
     if (!isOfRedis(bucket)) {
@@ -64,7 +65,7 @@ public record BucketProperties(Map<BucketProperty, Object> changed) {
     return new BucketProperties(Collections.unmodifiableMap(all));
   }
 
-  /** Whether a bucket is a database of clients of Redis. */
+  /** Returns whether the bucket holds a Redis database. */
   public static boolean isOfRedis(String bucket) {
     return bucket.startsWith("redis-")
         && (bucket.equals(OF_REDIS_CLUSTER) || NUMBERED.matcher(bucket).matches());
@@ -87,40 +88,44 @@ public record BucketProperties(Map<BucketProperty, Object> changed) {
     return (boolean) get(BucketProperty.STRICT);
   }
 
-  /** Whether the newest version wins. */
+  /**
+   * Returns whether concurrent writes are resolved by last write wins instead of being kept as
+   * siblings.
+   */
   public boolean latest() {
     return get(BucketProperty.CONFLICTS).equals("latest");
   }
 
-  /** Time to live of later writes; null for none. */
+  /** Returns the default time to live of new writes, or null if they do not expire. */
   public Duration ttl() {
     return (Duration) get(BucketProperty.TTL);
   }
 
-  /** Whether everything happens one after the other. */
+  /** Returns whether the bucket is strong, which means that its operations are linearizable. */
   public boolean strong() {
     return get(BucketProperty.CONSISTENCY).equals("strong");
   }
 
   /**
-   * Time by which a node judges what has expired in an answer. In a strong bucket it is before
-   * every end: the leader has judged already, by the time of its log.
+   * Returns the time against which this node checks the values in a response for expiry. For a
+   * strong bucket it returns 0, so nothing counts as expired, because the leader has already
+   * applied expiry by the Raft log's clock.
    */
   public long expiryMillis(long nowMillis) {
     return strong() ? 0 : nowMillis;
   }
 
-  /** How the keys are spread over the ring. */
+  /** Returns how the bucket's keys are distributed over the ring. */
   public Spread spread() {
     boolean isTogether = (boolean) get(BucketProperty.TOGETHER);
     return !strong() ? Spread.APART : isTogether ? Spread.TOGETHER : Spread.BY_TAG;
   }
 
-  /** Returns all properties by name, as they are in JSON. */
+  /** Returns all properties by name, with their JSON values. */
   public Map<String, Object> json() {
     Map<String, Object> json = new LinkedHashMap<>();
     for (BucketProperty one : BucketProperty.values()) {
-      if (one != BucketProperty.TOGETHER || strong()) { // else it means nothing
+      if (one != BucketProperty.TOGETHER || strong()) { // Only strong buckets use "together".
         json.put(one.label(), one.json(get(one)));
       }
     }

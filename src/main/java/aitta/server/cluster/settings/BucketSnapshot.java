@@ -9,21 +9,24 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 
 /**
- * Current properties of all buckets that have some of their own, and which buckets are closed.
- * Thread-safe.
+ * Holds the current properties of all buckets that have custom ones, and tracks which buckets are
+ * closed for a consistency change. This class is thread-safe.
  */
 public final class BucketSnapshot {
-  /** Begins the name of a mark; the id of the node that has set it follows. */
+  /**
+   * The name prefix of the marker that closes a bucket. The rest of the name is the id of the node
+   * that set the marker.
+   */
   static final String CLOSED_BY = "closed-by:";
 
   private final Map<String, BucketProperties> properties = new ConcurrentSkipListMap<>();
   private final Map<String, List<NodeId>> closed = new ConcurrentHashMap<>();
 
   /**
-   * Merges the tables of several nodes.
+   * Builds a snapshot by merging the settings tables of several nodes.
    *
-   * @param kept serialized tables; empty arrays are allowed
-   * @throws MalformedException if bytes are damaged
+   * @param kept the serialized tables; empty arrays are skipped
+   * @throws MalformedException if a table is corrupt
    */
   public static BucketSnapshot of(List<byte[]> kept) {
     SettingsTable all =
@@ -38,21 +41,21 @@ public final class BucketSnapshot {
     return snapshot;
   }
 
-  /** Properties by bucket. */
+  /** Returns the custom properties by bucket name. */
   public Map<String, BucketProperties> properties() {
     return Collections.unmodifiableMap(properties);
   }
 
-  /** Closed buckets, each with the nodes whose marks it has. */
+  /** Returns each closed bucket with the nodes that have closed it. */
   public Map<String, List<NodeId>> closed() {
     return Collections.unmodifiableMap(closed);
   }
 
   /**
-   * Replaces the properties and marks of a bucket. It closes before its properties change, and
-   * opens after that.
+   * Replaces a bucket's properties and closed markers. Concurrent readers see the bucket close
+   * before its properties change, and reopen only afterwards.
    *
-   * @param values see {@link BucketProperties#of}
+   * @param values the text values by name, as in {@link BucketProperties#of}
    */
   public void publish(String bucket, Map<String, String> values) {
     List<NodeId> closers =

@@ -8,30 +8,33 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Change of a bucket's properties; others stay as they are.
+ * An update of some properties of a bucket. Other properties remain unchanged.
  *
- * @param changes texts by name, as {@link BucketProperties#of} reads them; an empty one restores
- *     the initial value
+ * @param changes the new text values by name, as {@link BucketProperties#of} parses them; an empty
+ *     value restores the default
  */
 public record BucketUpdate(Map<String, String> changes) {
-  /** Restores all initial values. */
+  /** An update that restores the defaults of all properties. */
   public static final BucketUpdate RESET = to(BucketProperties.DEFAULT);
 
   public BucketUpdate {
     changes = Map.copyOf(changes);
   }
 
-  /** Sets one property; null stands for none. */
+  /** Returns an update that sets one property. A null value clears the property. */
   public static BucketUpdate of(BucketProperty property, Object value) {
     return new BucketUpdate(Map.of()).with(property, value);
   }
 
-  /** Sets or removes the mark by which a node keeps the bucket closed on all nodes. */
+  /**
+   * Returns an update that sets or removes a node's closed marker. While a bucket has such a
+   * marker, all nodes reject requests to it.
+   */
   public static BucketUpdate closedBy(NodeId node, boolean isClosed) {
     return new BucketUpdate(Map.of(BucketSnapshot.CLOSED_BY + node, isClosed ? "true" : ""));
   }
 
-  /** Sets all properties. */
+  /** Returns an update that sets every property to its value in {@code all}. */
   public static BucketUpdate to(BucketProperties all) {
     BucketUpdate update = new BucketUpdate(Map.of());
     for (BucketProperty one : BucketProperty.values()) {
@@ -40,7 +43,10 @@ public record BucketUpdate(Map<String, String> changes) {
     return update;
   }
 
-  /** Sets one property more; null stands for none. */
+  /**
+   * Returns a copy of this update that also sets the given property. A null value clears the
+   * property.
+   */
   public BucketUpdate with(BucketProperty property, Object value) {
     Map<String, String> more = new TreeMap<>(changes);
     more.put(property.label(), property.text(value));
@@ -48,7 +54,8 @@ public record BucketUpdate(Map<String, String> changes) {
   }
 
   /**
-   * Returns a property that it would change and that the bucket has from the start; null for none.
+   * Returns a property that this update would change although it is fixed for the bucket, as for a
+   * Redis database. Returns null if there is no such property.
    */
   public BucketProperty fixedIn(String bucket) {
     return BucketProperties.of(bucket, BucketProperties.DEFAULT).changed().entrySet().stream()
@@ -62,7 +69,10 @@ public record BucketUpdate(Map<String, String> changes) {
         .orElse(null);
   }
 
-  /** Returns a property that it sets and that some node does not know yet; null for none. */
+  /**
+   * Returns a property that this update sets but the given feature level does not support, or null
+   * if there is no such property.
+   */
   public BucketProperty unknownAt(FeatureLevel level) {
     return Arrays.stream(BucketProperty.values())
         .filter(one -> one.level() > level.number())

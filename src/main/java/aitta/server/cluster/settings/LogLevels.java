@@ -9,17 +9,20 @@ import java.util.Map;
 import java.util.Set;
 import org.slf4j.LoggerFactory;
 
-/** Sets the levels of loggers while the node runs. */
+/** Changes log levels at runtime. */
 public final class LogLevels {
   private static final String OWN = "aitta";
 
   /**
-   * Levels that the changed loggers had before; null for one without a level of its own. Static, as
-   * loggers outlast a restart of the node within the process.
+   * The original level of each changed logger, or null if the logger inherited its level. The map
+   * is static because loggers survive a restart of the actor system.
    */
   private static final Map<String, Level> BEFORE = new HashMap<>();
 
-  /** Sets the levels. Loggers that are not named any more get their earlier level back. */
+  /**
+   * Applies the log levels in the given runtime settings. A logger that is no longer listed gets
+   * its original level back.
+   */
   public void set(Map<String, String> values) {
     if (LoggerFactory.getILoggerFactory() instanceof LoggerContext loggers) {
       synchronized (BEFORE) {
@@ -38,7 +41,7 @@ public final class LogLevels {
           if (key.startsWith(RuntimeSetting.LOGGER)) {
             String name = key.substring(RuntimeSetting.LOGGER.length());
             Logger logger = loggers.getLogger(name);
-            if (!BEFORE.containsKey(name)) { // putIfAbsent would take null for absent
+            if (!BEFORE.containsKey(name)) { // putIfAbsent would treat a stored null as absent.
               BEFORE.put(name, logger.getLevel());
             }
             logger.setLevel(Level.toLevel(level));

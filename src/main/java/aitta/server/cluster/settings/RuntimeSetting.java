@@ -14,7 +14,9 @@ import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/** Settings that can be changed at runtime, named as in the configuration. */
+/**
+ * The settings that can be changed at runtime. Their keys match those in the configuration file.
+ */
 public enum RuntimeSetting {
   HINT_RATE("hint.rate", Form.RATE),
   HINT_BATCH_COUNT("hint.batch-count", Form.HINTS),
@@ -23,12 +25,14 @@ public enum RuntimeSetting {
   HANDOFF_RATE("handoff.rate", Form.RATE),
   HANDOFF_CONCURRENCY("handoff.concurrency", Form.CONCURRENCY),
   LOG_LEVEL("log.level", Form.LEVEL),
-  /** Which changes of keys are told to clients of Redis. */
+  /** Selects the keyspace notifications that are published to Redis clients. */
   KEY_EVENTS("redis.notify-keyspace-events", Form.EVENTS),
-  /** Continuous backup, see {@link BackupSchedule}; empty for none. */
+  /** The schedule of the continuous backup ({@link BackupSchedule}). An empty value disables it. */
   BACKUP_SCHEDULE("backup.schedule", Form.SCHEDULE);
 
-  /** Prefix of the settings for single loggers, such as {@code log.level.aitta.hint}. */
+  /**
+   * The key prefix for the level of an individual logger, such as {@code log.level.aitta.server}.
+   */
   public static final String LOGGER = "log.level.";
 
   private static final Pattern LOGGER_NAME = Pattern.compile("[A-Za-z0-9_.$-]{1,128}");
@@ -54,7 +58,7 @@ public enum RuntimeSetting {
     return key;
   }
 
-  /** Values from the node's own configuration. */
+  /** Returns the initial value of each runtime setting, taken from the node's configuration. */
   static Map<String, String> of(Settings settings) {
     Map<String, String> own = new TreeMap<>();
     own.put(HINT_RATE.key, Sizes.format(settings.hint().rateBytesPerSecond()));
@@ -69,19 +73,22 @@ public enum RuntimeSetting {
     return own;
   }
 
-  /** Whether the setting's values are numbers. */
+  /** Returns whether the setting's values are numbers. */
   public static boolean isNumber(String key) {
     return find(key)
         .filter(one -> one.form == Form.HINTS || one.form == Form.CONCURRENCY)
         .isPresent();
   }
 
-  /** Name of {@link #KEY_EVENTS} for one database, where each has its own. */
+  /**
+   * Returns the key of the {@link #KEY_EVENTS} setting for one database. Databases have separate
+   * settings when access control is enabled.
+   */
   public static String keyEventsOf(String bucket) {
     return KEY_EVENTS.key + "." + bucket;
   }
 
-  /** Whether the setting exists. */
+  /** Returns whether the key names a runtime setting. */
   public static boolean isKnown(String key) {
     return find(key).isPresent() || isLogger(key);
   }
@@ -97,7 +104,7 @@ public enum RuntimeSetting {
         : Arrays.stream(values()).filter(one -> one.key.equals(key)).findFirst();
   }
 
-  /** Names of all settings, for error messages. */
+  /** Returns the keys of all runtime settings, for use in error messages. */
   public static List<String> keys() {
     List<String> keys =
         new ArrayList<>(Arrays.stream(values()).map(one -> one.key).sorted().toList());
@@ -107,10 +114,10 @@ public enum RuntimeSetting {
   }
 
   /**
-   * Checks a value.
+   * Validates a value for a setting.
    *
-   * @param key an existing setting
-   * @return what is allowed; null where {@code value} is valid
+   * @param key the key of an existing setting
+   * @return null if the value is valid, and otherwise a description of the allowed values
    */
   public static String wrong(String key, String value) {
     Form form = find(key).map(one -> one.form).orElse(Form.LEVEL);
@@ -122,11 +129,13 @@ public enum RuntimeSetting {
       case HINTS -> isWithin(number(value), 1, 10_000) ? null : "a number from 1 to 10000";
       case CONCURRENCY -> isWithin(number(value), 1, 64) ? null : "a number from 1 to 64";
       case EVENTS ->
-          value.matches("[KEAg$lshzxetdmn]{0,32}") ? null : "letters of KEA g$lshzxetd mn, or none";
+          value.matches("[KEAg$lshzxetdmn]{0,32}")
+              ? null
+              : "a combination of the flags KEAg$lshzxetdmn, or empty";
       case SCHEDULE ->
           value.isEmpty() || BackupSchedule.parse(value) != null
               ? null
-              : "such as 'shop every 1m keep 7d', or empty for none";
+              : "a schedule such as 'shop every 1m keep 7d', or empty to disable it";
       default ->
           level(value) != null
               ? null

@@ -6,9 +6,12 @@ import aitta.server.support.config.Sizes;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Runtime settings in force on this node. Thread-safe; reading one costs a volatile read. */
+/**
+ * The runtime settings that are in effect on this node. This class is thread-safe, and reading a
+ * setting takes no lock.
+ */
 public final class RuntimeSettings {
-  /** Receives all values whenever some have changed. */
+  /** Receives all current values whenever any of them changes. */
   public interface Listener {
     void changed(Map<String, String> values);
   }
@@ -18,9 +21,9 @@ public final class RuntimeSettings {
   private volatile Map<String, String> values;
 
   /**
-   * Starts with the node's own configuration.
+   * Creates an instance with the values from the node's configuration.
    *
-   * @param listener called at once with the initial values
+   * @param listener is notified after each change of the values
    */
   public RuntimeSettings(Settings settings, Listener listener) {
     this.own = RuntimeSetting.of(settings);
@@ -28,15 +31,17 @@ public final class RuntimeSettings {
     this.values = Map.copyOf(own);
   }
 
-  /** Values by name; levels of single loggers only where they were set. */
+  /**
+   * Returns the current values by key. Levels of individual loggers appear only if they were set.
+   */
   public Map<String, String> values() {
     return new TreeMap<>(values);
   }
 
   /**
-   * Replaces the changes that override the node's own configuration.
+   * Replaces the set of overrides that apply on top of the node's configuration.
    *
-   * @param changes changed settings by name
+   * @param changes all overridden values by key
    */
   public void publish(Map<String, String> changes) {
     Map<String, String> all = new TreeMap<>(own);
@@ -51,12 +56,15 @@ public final class RuntimeSettings {
     return Sizes.parse(values.get(rate.key()));
   }
 
-  /** Letters of the changes of keys that are told; empty for none. */
+  /**
+   * Returns the flags that select Redis keyspace notifications, or an empty string if they are
+   * disabled.
+   */
   public String keyEvents(String name) {
     return values.getOrDefault(name, "");
   }
 
-  /** The continuous backup; null for none. */
+  /** Returns the schedule of the continuous backup, or null if it is disabled. */
   public BackupSchedule backupSchedule() {
     return BackupSchedule.parse(values.get(RuntimeSetting.BACKUP_SCHEDULE.key()));
   }

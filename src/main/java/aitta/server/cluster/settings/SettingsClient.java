@@ -13,10 +13,11 @@ public record SettingsClient(
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
   /**
-   * Changes settings on all nodes, durably.
+   * Changes settings durably on all nodes.
    *
-   * @param changes validated values; an empty value removes a setting
-   * @return the settings then in force; fails with {@link TooManySettingsException} at the limit
+   * @param changes validated values; an empty value removes an override
+   * @return the settings in effect after the change; the stage fails with {@link
+   *     TooManySettingsException} if too many settings have been changed
    */
   public CompletionStage<Map<String, String>> change(Map<String, String> changes) {
     return AskPattern.<SettingsKeeper.Command, Map<String, String>>askWithStatus(

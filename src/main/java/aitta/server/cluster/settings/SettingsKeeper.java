@@ -23,24 +23,33 @@ import org.apache.pekko.cluster.ddata.typed.javadsl.ReplicatorMessageAdapter;
 import org.apache.pekko.pattern.StatusReply;
 
 /**
- * Keeps the {@link SettingsTable} on disk, and merges it with the other nodes' through Distributed
- * Data. Writes to disk on its own thread, so it needs a dispatcher that may block; changes from
- * other nodes within a moment are written together.
+ * The actor that stores the {@link SettingsTable} on disk and replicates it through Pekko
+ * Distributed Data. It performs blocking disk writes, so it needs a dispatcher for blocking work.
+ * Changes that arrive from other nodes in quick succession are written together.
  */
 public final class SettingsKeeper extends AbstractBehavior<SettingsKeeper.Command> {
-  /** Limit on buckets with properties of their own. Bounds the size of each message and file. */
+  /**
+   * The maximum number of buckets with custom properties. It bounds the size of the replicated
+   * messages and of the file.
+   */
   public static final int MAX_BUCKETS = 10_000;
 
-  /** Limit on runtime settings that were ever changed. */
+  /** The maximum number of distinct runtime settings that can ever be changed. */
   static final int MAX_SETTINGS = 100;
 
   private static final Duration COALESCE = Duration.ofMillis(100);
   private static final Duration RETRY = Duration.ofSeconds(2);
 
-  /** How long a change waits for silent nodes; gossip informs them later. */
+  /**
+   * How long a change waits for other nodes to acknowledge it. Nodes that do not respond receive it
+   * later through gossip.
+   */
   private static final Duration PUSH = Duration.ofMillis(800);
 
-  /** Receives the values of a scope, at first and after each change. */
+  /**
+   * Receives the values of a scope (a bucket, or the cluster-wide settings) at startup and after
+   * each change.
+   */
   public interface Listener {
     void changed(String scope, Map<String, String> values);
   }
@@ -48,11 +57,11 @@ public final class SettingsKeeper extends AbstractBehavior<SettingsKeeper.Comman
   public sealed interface Command {}
 
   /**
-   * Asks for a change of settings.
+   * Requests a change of settings.
    *
-   * @param scope a bucket, or {@link SettingsTable#NODES}
-   * @param changes already checked; an empty text removes a value
-   * @param replyTo receives the scope's values then, or the reason why nothing was changed
+   * @param scope a bucket name, or {@link SettingsTable#NODES}
+   * @param changes validated values; an empty value removes a setting
+   * @param replyTo receives the scope's new values, or the reason why nothing was changed
    */
   public record Change(
       String scope, Map<String, String> changes, ActorRef<StatusReply<Map<String, String>>> replyTo)
@@ -63,9 +72,9 @@ public final class SettingsKeeper extends AbstractBehavior<SettingsKeeper.Comman
   }
 
   /**
-   * Takes in what another node has, without waiting for gossip.
+   * Merges another node's settings immediately, without waiting for gossip.
    *
-   * @param replyTo receives a table with the scope alone, once that is on disk
+   * @param replyTo receives a table with only the given scope, once the merged settings are on disk
    */
   public record Merge(
       String scope, SettingsTable received, ActorRef<StatusReply<SettingsTable>> replyTo)
@@ -106,9 +115,10 @@ public final class SettingsKeeper extends AbstractBehavior<SettingsKeeper.Comman
   private boolean unsaved;
 
   /**
-   * Starts the actor.
+   * Returns the actor's behavior.
    *
-   * @param maxSkew timestamps further ahead than this are not adopted as this node's time
+   * @param maxSkew timestamps that are further ahead of the clock than this do not advance the
+   *     actor's hybrid clock
    */
   public static Behavior<Command> create(
       DataDirectory directory, Listener listener, Clock clock, Duration maxSkew) {
@@ -140,7 +150,9 @@ public final class SettingsKeeper extends AbstractBehavior<SettingsKeeper.Comman
             context,
             DistributedData.get(context.getSystem()).replicator(),
             Duration.ofMinutes(
-                10)); // past this time the actor fails, even if the machine is only slow
+                // The actor fails on this timeout, so it must be long enough for a very slow
+                // machine.
+                10));
     table.scopes().forEach(this::adopt);
     IntStream.range(0, SettingsTable.PARTS)
         .forEach(
@@ -159,7 +171,7 @@ public final class SettingsKeeper extends AbstractBehavior<SettingsKeeper.Comman
     }
   }
 
-  /** Sends the settings from disk to the other nodes. */
+  /** Publishes one part of the settings that were loaded from disk to Distributed Data. */
   private void restore(int part) {
     SettingsTable saved = table.part(part);
     if (!saved.scopes().isEmpty()) {
@@ -190,8 +202,8 @@ public final class SettingsKeeper extends AbstractBehavior<SettingsKeeper.Comman
   }
 
   /**
-   * Reads the replicator's local state first, since another node's recent change may have reached
-   * it but not this actor.
+   * Reads the replicator's local state before applying the change. Another node's recent change may
+   * have reached the replicator but not yet this actor.
    */
   private Behavior<Command> onChange(Change message) {
     replicator.askGet(
@@ -229,7 +241,8 @@ public final class SettingsKeeper extends AbstractBehavior<SettingsKeeper.Comman
     String scope = message.scope();
     boolean removesOnly = message.changes().values().stream().allMatch(String::isEmpty);
     if (removesOnly && table.values(scope).isEmpty()) {
-      message.replyTo().tell(StatusReply.success(Map.of())); // else the removal would be stored
+      // There is nothing to remove, so avoid storing a tombstone.
+      message.replyTo().tell(StatusReply.success(Map.of()));
       return;
     }
     long last = Math.max(lastTimestamp, table.timestamp(scope));
@@ -273,7 +286,9 @@ public final class SettingsKeeper extends AbstractBehavior<SettingsKeeper.Comman
     if (!(message.response() instanceof Replicator.UpdateSuccess<SettingsTable>)) {
       getContext()
           .getLog()
-          .info("Not every node has received a change yet: {}", message.response());
+          .info(
+              "Some nodes have not acknowledged a settings change; gossip will deliver it: {}",
+              message.response());
     }
     message.replyTo().tell(StatusReply.success(message.values()));
     return this;

@@ -14,29 +14,32 @@ import org.apache.pekko.cluster.ddata.AbstractReplicatedData;
 import org.apache.pekko.cluster.ddata.ReplicatedDataSerialization;
 
 /**
- * Replicated table of the settings changed at runtime: properties of each bucket, and settings of
- * all nodes. Each value is a last-writer-wins register, so concurrent changes of different values
- * all hold. Distributed Data spreads the table. It refers to no Pekko node, so removed nodes need
- * no pruning.
+ * A CRDT that holds the settings changed at runtime, grouped into scopes: one for each bucket's
+ * properties, and one for the cluster-wide settings. Each value is a last-writer-wins register, so
+ * concurrent changes of different values are all preserved. Pekko Distributed Data replicates the
+ * table. It does not refer to Pekko nodes, so it needs no pruning when a node is removed.
  *
- * <p>A removed value stays as an empty text, since a node that was away may bring the old one back.
- * Only the scopes emptied longest ago are forgotten, once there are {@link #MAX_EMPTIED} newer
- * ones.
+ * <p>A removed value remains as a tombstone (an empty string), because a returning node could
+ * otherwise resurrect the old value. A scope that holds only tombstones is discarded once {@link
+ * #MAX_EMPTIED} newer ones exist.
  */
 public final class SettingsTable extends AbstractReplicatedData<SettingsTable>
     implements ReplicatedDataSerialization {
-  /** Scope of the settings of all nodes. */
+  /** The scope of the runtime settings that apply to all nodes. */
   public static final String NODES = "";
 
   public static final SettingsTable EMPTY = new SettingsTable(Collections.emptySortedMap());
 
   /**
-   * Number of Distributed Data keys that the scopes are spread over; a change sends only one of
-   * them.
+   * The number of Distributed Data keys that the scopes are partitioned over. A change replicates
+   * only one of these parts.
    */
   static final int PARTS = 16;
 
-  /** Limit on emptied scopes in each part. With the buckets in use, they fit into one message. */
+  /**
+   * The maximum number of scopes per part that hold only tombstones. It keeps each part small
+   * enough for one message.
+   */
   static final int MAX_EMPTIED = 300;
 
   private static final Cbor CBOR = new Cbor();
@@ -44,11 +47,14 @@ public final class SettingsTable extends AbstractReplicatedData<SettingsTable>
   /**
    * A value with the time of its last change.
    *
-   * @param timestamp hybrid, see {@code aitta.core.version.HybridTime}
-   * @param text empty where the value was removed
+   * @param timestamp a hybrid logical clock timestamp; see {@code aitta.core.version.HybridTime}
+   * @param text the value, or an empty string if it was removed
    */
   private record Entry(long timestamp, String text) {
-    /** Newer of two values; ties are broken the same way on every node. */
+    /**
+     * Returns the newer of two entries. Ties are broken by value, so all nodes choose the same
+     * entry.
+     */
     Entry join(Entry other) {
       int order = Long.compare(timestamp, other.timestamp);
       return (order != 0 ? order : text.compareTo(other.text)) >= 0 ? this : other;
@@ -63,12 +69,12 @@ public final class SettingsTable extends AbstractReplicatedData<SettingsTable>
     this.scopes = scopes;
   }
 
-  /** Names of buckets, and {@link #NODES}. */
+  /** Returns the scopes in this table, which are bucket names and {@link #NODES}. */
   public Set<String> scopes() {
     return Collections.unmodifiableSet(scopes.keySet());
   }
 
-  /** Current values of a scope, by name. */
+  /** Returns the current values of a scope by name, without removed ones. */
   public Map<String, String> values(String scope) {
     Map<String, String> values = new TreeMap<>();
     entries(scope)
@@ -89,24 +95,24 @@ public final class SettingsTable extends AbstractReplicatedData<SettingsTable>
     return entries(scope).values().stream().allMatch(entry -> entry.text().isEmpty());
   }
 
-  /** Number of buckets with properties of their own. */
+  /** Returns the number of buckets with custom properties. */
   long buckets() {
     return scopes.keySet().stream()
         .filter(scope -> !scope.equals(NODES) && !isEmptied(scope))
         .count();
   }
 
-  /** Number of values of a scope that were ever changed. */
+  /** Returns the number of entries in a scope, including tombstones. */
   int size(String scope) {
     return entries(scope).size();
   }
 
-  /** Time of the last change of a scope; 0 for never. */
+  /** Returns the timestamp of a scope's latest change, or 0 if it was never changed. */
   long timestamp(String scope) {
     return entries(scope).values().stream().mapToLong(Entry::timestamp).max().orElse(0);
   }
 
-  /** Whether a scope has the same values and timestamps in both tables. */
+  /** Returns whether a scope has the same values and timestamps in both tables. */
   boolean isSame(SettingsTable other, String scope) {
     return entries(scope).equals(other.entries(scope));
   }
@@ -115,22 +121,22 @@ public final class SettingsTable extends AbstractReplicatedData<SettingsTable>
     return Math.floorMod(scope.hashCode(), PARTS);
   }
 
-  /** Table with the scopes of one part. */
+  /** Returns a table with only the scopes that hash to the given part. */
   SettingsTable part(int part) {
     SortedMap<String, SortedMap<String, Entry>> some = new TreeMap<>(scopes);
     some.keySet().removeIf(scope -> partOf(scope) != part);
     return new SettingsTable(some);
   }
 
-  /** Table with a single scope of this one. */
+  /** Returns a table with only the given scope. */
   SettingsTable only(String scope) {
     return new SettingsTable(new TreeMap<>(Map.of(scope, entries(scope))));
   }
 
   /**
-   * Table with some changes.
+   * Returns a copy of this table with the changes applied.
    *
-   * @param changes an empty text removes a value
+   * @param changes the new values by name; an empty string removes a value
    */
   SettingsTable with(String scope, Map<String, String> changes, long timestamp) {
     SortedMap<String, Entry> entries = new TreeMap<>();
@@ -149,7 +155,10 @@ public final class SettingsTable extends AbstractReplicatedData<SettingsTable>
     return new SettingsTable(all);
   }
 
-  /** Depends on the entries alone, so that all nodes forget the same. */
+  /**
+   * Discards the oldest scopes that hold only tombstones. The choice depends only on the entries,
+   * so all nodes discard the same scopes.
+   */
   private SettingsTable withoutOldestEmptied() {
     Map<Integer, List<String>> emptied =
         scopes.keySet().stream()
@@ -177,9 +186,9 @@ public final class SettingsTable extends AbstractReplicatedData<SettingsTable>
   }
 
   /**
-   * Reads a table.
+   * Deserializes a table.
    *
-   * @throws MalformedException if {@code bytes} are damaged
+   * @throws MalformedException if the bytes are corrupt
    */
   public static SettingsTable of(byte[] bytes) {
     return new SettingsTable(CBOR.decode(bytes, Content.class).scopes());

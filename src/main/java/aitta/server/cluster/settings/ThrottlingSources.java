@@ -11,8 +11,8 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import scala.concurrent.ExecutionContext;
 
 /**
- * Rates of background transfers, which are throttled while requests have to wait. Safe for use by
- * many threads.
+ * Provides the rate limits for background transfers, which are lowered while client requests are
+ * delayed. This class is thread-safe.
  */
 public final class ThrottlingSources {
   private final LongAdder requests = new LongAdder();
@@ -33,7 +33,7 @@ public final class ThrottlingSources {
     this.handoff = rateOf(probe, RuntimeSetting.HANDOFF_RATE);
     this.repair = rateOf(probe, RuntimeSetting.REPAIR_RATE);
     this.hints = rateOf(probe, RuntimeSetting.HINT_RATE);
-    // The asking node keeps to its own settings; this node only delays the answers.
+    // The requesting node enforces its own configured rate. This node only delays its responses.
     Rate given =
         probe.throttling(
             () ->
@@ -59,27 +59,27 @@ public final class ThrottlingSources {
     return probe.throttling(() -> runtimeSettings.bytesPerSecond(setting));
   }
 
-  /** Counts a request of a client or of another node's coordinator. */
+  /** Counts a request from a client or from another node's coordinator. */
   public void requested() {
     requests.increment();
   }
 
-  /** Rate of handoff to and from this node. */
+  /** Returns the rate limit for range handoff to and from this node. */
   public Rate handoff() {
     return handoff;
   }
 
-  /** Rate of anti-entropy for the ranges of this node. */
+  /** Returns the rate limit for anti-entropy on this node's ranges. */
   public Rate repair() {
     return repair;
   }
 
-  /** Rate of hint delivery to one target. */
+  /** Returns the rate limit for delivering hints to one node. */
   public Rate hints() {
     return hints;
   }
 
-  /** Throttled answers to other nodes that fetch data. */
+  /** Returns the throttle for responses to nodes that fetch data from this node. */
   public ServedTransfers served() {
     return served;
   }

@@ -1,6 +1,9 @@
 package aitta.server.cluster.settings;
 
-/** The limit on changed buckets or settings is reached, and nothing was changed. */
+/**
+ * Thrown when a change would exceed the limit on customized buckets or on changed runtime settings.
+ * Nothing is changed.
+ */
 public final class TooManySettingsException extends RuntimeException {
 
   private TooManySettingsException(String message) {
@@ -9,11 +12,13 @@ public final class TooManySettingsException extends RuntimeException {
 
   public static TooManySettingsException ofBuckets(int limit) {
     return new TooManySettingsException(
-        limit + " buckets already have properties of their own, the limit");
+        limit
+            + " buckets already have custom properties, which is the limit; reset the properties"
+            + " of an unused bucket first");
   }
 
   public static TooManySettingsException ofNodes(int limit) {
     return new TooManySettingsException(
-        limit + " runtime settings have already been changed, the limit");
+        limit + " different runtime settings have already been changed, which is the limit");
   }
 }

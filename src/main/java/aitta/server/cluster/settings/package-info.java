@@ -1,21 +1,22 @@
 /**
- * Settings that are changed while the cluster runs: runtime settings of all nodes, and properties
- * of buckets. They are kept in one table, which Distributed Data replicates to every node.
+ * Settings that change while the cluster is running: cluster-wide runtime settings and bucket
+ * properties. They are stored in one table, which Pekko Distributed Data replicates to every node.
  *
  * <p>Invariants:
  *
  * <ul>
- *   <li>A change is applied as a whole or refused as a whole.
- *   <li>A change is on the disk of the node that took it before it is acknowledged. Other nodes
- *       learn of it within seconds, or when they return.
- *   <li>Of two changes of one value the later one wins on every node, in whatever order they
- *       arrive.
- *   <li>The values of a bucket travel together: who has one of them has all that its writer had.
- *   <li>A runtime setting overrides each node's own configuration until it is removed.
- *   <li>Properties of buckets say how requests are treated, and never influence how versions are
- *       merged.
+ *   <li>A change is applied or rejected atomically.
+ *   <li>A change is on the disk of the node that accepted it before it is acknowledged. Other nodes
+ *       receive it within seconds, or when they come back.
+ *   <li>Of two changes to the same value, the later one wins on every node, regardless of the order
+ *       in which they arrive.
+ *   <li>A bucket's values are replicated together, so a node that has one value also has all values
+ *       that its writer had seen.
+ *   <li>A runtime setting overrides each node's configuration until it is removed.
+ *   <li>Bucket properties determine how requests are handled, but never how versions are merged.
  * </ul>
  *
- * <p>Dynamo has no such thing: it is configured for each application (SOSP 2007, section 2.1).
+ * <p>Dynamo has no counterpart, because each application runs its own instance (SOSP 2007, section
+ * 2.1).
  */
 package aitta.server.cluster.settings;

@@ -7,18 +7,22 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
- * Monotonic clock that goes on while the machine is suspended, as Linux's {@code CLOCK_BOOTTIME}
- * does. {@link System#nanoTime} stands still then: what waited in a suspended node would seem new,
- * and the node's messages late ever after. Safe for use by many threads.
+ * A monotonic clock that keeps running while the machine is suspended, like Linux's {@code
+ * CLOCK_BOOTTIME}. {@link System#nanoTime} stops during a suspension, so stale requests would
+ * appear fresh afterwards, and peers would treat all of the node's later messages as late. This
+ * class is thread-safe.
  *
- * <p>Compares {@link System#nanoTime} with the wall clock at most once a millisecond, and with the
- * machine's uptime, which takes far longer to read, once the wall clock has leapt. Without an
- * uptime to read, as on other systems, it is {@link System#nanoTime} alone.
+ * <p>The clock compares {@link System#nanoTime} with the wall clock at most once per millisecond.
+ * Only if the wall clock has jumped does it read the machine's uptime, which is much slower. On
+ * systems without {@code /proc/uptime}, the clock equals {@link System#nanoTime}.
  */
 public final class BootClock implements LongSupplier {
   private static final long CHECK_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
 
-  /** Uptime is given in hundredths of a second, and threads may pause between the two readings. */
+  /**
+   * Shorter gaps are not treated as suspensions, because uptime has a resolution of 10 ms and a
+   * thread may pause between reading the two clocks.
+   */
   private static final long MIN_SUSPENSION_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
   private static final long LEAP_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
@@ -30,14 +34,17 @@ public final class BootClock implements LongSupplier {
   private final LongSupplier awake;
   private final LongSupplier wallMillis;
   private final LongSupplier uptime;
-  private final long uptimeAtZero; // uptime when the awake clock would have been 0
-  private long wallAtZero; // the same of the wall clock, in ns, as of the last uptime
+  private final long uptimeAtZero; // The offset of the uptime from the awake clock.
+  // The wall clock's offset from the awake clock, in nanoseconds, when the uptime was last read.
+  private long wallAtZero;
   private volatile long suspendedNanos;
   private volatile long nextCheckNanos;
 
   /**
-   * @param awake monotonic clock that may stand still during a suspension
-   * @param uptime time since the machine was started, in ns; {@link #UNKNOWN} if unknown
+   * Creates a clock from the given time sources.
+   *
+   * @param awake a monotonic clock in nanoseconds that may stop during a suspension
+   * @param uptime the nanoseconds since the machine booted, or {@link #UNKNOWN}
    */
   BootClock(LongSupplier awake, LongSupplier wallMillis, LongSupplier uptime) {
     this.awake = awake;
@@ -61,13 +68,14 @@ public final class BootClock implements LongSupplier {
   private synchronized void check() {
     long before = awake.getAsLong();
     if (before - nextCheckNanos < 0) {
-      return; // another thread was first
+      return; // Another thread has just done the check.
     }
     long wall = TimeUnit.MILLISECONDS.toNanos(wallMillis.getAsLong()) - before;
     if (Math.abs(wall - wallAtZero) >= LEAP_NANOS) {
       long up = uptime.getAsLong();
       long after = awake.getAsLong();
-      if (up != UNKNOWN && after - before < LEAP_NANOS) { // else too little is found: look again
+      // A slow read underestimates the suspension, so in that case the next check repeats it.
+      if (up != UNKNOWN && after - before < LEAP_NANOS) {
         wallAtZero = wall;
       }
       long suspended = up - uptimeAtZero - after;
@@ -78,7 +86,7 @@ public final class BootClock implements LongSupplier {
     nextCheckNanos = before + CHECK_NANOS;
   }
 
-  /** Uptime of this machine, from {@code /proc/uptime}. For one thread at a time. */
+  /** Reads the machine's uptime from {@code /proc/uptime}. Not thread-safe. */
   private static final class Uptime implements LongSupplier {
     private final byte[] text = new byte[64];
     private RandomAccessFile file;

@@ -6,7 +6,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 
 /**
- * Wall clock, monotonic clock and hybrid logical clock of one node. Safe for use by many threads.
+ * Provides a node's wall clock, monotonic clock and hybrid logical clock. This class is
+ * thread-safe.
  */
 public final class NodeClock {
   private final LongSupplier wallMillis;
@@ -16,7 +17,9 @@ public final class NodeClock {
   private final AtomicLong notAdopted = new AtomicLong();
 
   /**
-   * @param maxAhead how far a timestamp may be ahead of the wall clock and still move the hybrid
+   * Creates a clock from the given time sources.
+   *
+   * @param maxAhead how far a timestamp may be ahead of the wall clock and still advance the hybrid
    *     clock
    */
   public NodeClock(LongSupplier wallMillis, LongSupplier monotonicNanos, Duration maxAhead) {
@@ -29,19 +32,23 @@ public final class NodeClock {
     return new NodeClock(System::currentTimeMillis, BootClock.OF_THIS_MACHINE, maxAhead);
   }
 
-  /** Wall clock in ms since 1970. */
+  /** Returns the wall-clock time in milliseconds since the Unix epoch. */
   public long millis() {
     return wallMillis.getAsLong();
   }
 
-  /** Monotonic clock in ns, for measuring durations; goes on while the machine is suspended. */
+  /**
+   * Returns monotonic time in nanoseconds, for measuring durations. It includes time during which
+   * the machine was suspended.
+   */
   public long nanos() {
     return monotonicNanos.getAsLong();
   }
 
   /**
-   * Highest hybrid timestamp that this node has assigned or received. Begins anew where it is so
-   * far ahead as it may not be: then the wall clock was set back, and was wrong before.
+   * Returns the highest hybrid timestamp that this node has assigned or received. If that timestamp
+   * is further ahead of the wall clock than the allowed skew, the wall clock must have been wrong
+   * and then corrected, so the hybrid clock is reset to it.
    */
   public long hybrid() {
     long last = hybrid.get();
@@ -54,19 +61,24 @@ public final class NodeClock {
   }
 
   /**
-   * Distance of the highest timestamp ahead of the wall clock. A large one means that a clock in
-   * the cluster is wrong.
+   * Returns how far the hybrid clock is ahead of the wall clock. A large value means that some
+   * node's clock is wrong.
    */
   public long aheadMillis() {
     return Math.max(0, HybridTime.millis(hybrid()) - millis());
   }
 
-  /** Number of timestamps ignored because they were too far ahead, since the start. */
+  /**
+   * Returns how many timestamps have been ignored since startup because they were too far in the
+   * future.
+   */
   public long notAdopted() {
     return notAdopted.get();
   }
 
-  /** Moves the hybrid clock to a timestamp of this or another node, if that is later. */
+  /**
+   * Advances the hybrid clock to the given timestamp if that is later, and within the allowed skew.
+   */
   public void observe(long timestamp) {
     if (timestamp > hybrid.get()) {
       long now = millis();

@@ -1,11 +1,13 @@
 /**
- * Clocks of a node. All times that reach the pure decisions in {@code aitta.core} come from here.
+ * The clocks of a node. They are the source of all times that are passed to the pure logic in
+ * {@code aitta.core}.
  *
  * <p>Invariants:
  *
  * <ul>
- *   <li>The hybrid clock never goes back, and ignores timestamps further ahead of the wall clock
- *       than the configured skew.
+ *   <li>The hybrid logical clock ignores timestamps that are further ahead of the wall clock than
+ *       the configured skew. It moves backwards only if the wall clock is set back so far that this
+ *       skew is exceeded.
  *   <li>Deadlines are measured on the monotonic clock.
  * </ul>
  */

@@ -2,7 +2,7 @@ package aitta.server.support.concurrent;
 
 import java.util.concurrent.ThreadFactory;
 
-/** Makes threads that do not keep the process alive. */
+/** Creates daemon threads, which do not prevent the JVM from exiting. */
 public final class Daemons {
   private Daemons() {}
 

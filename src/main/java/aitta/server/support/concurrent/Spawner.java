@@ -8,7 +8,10 @@ import org.apache.pekko.actor.typed.javadsl.ActorContext;
 public interface Spawner {
   <T> ActorRef<T> spawn(Behavior<T> behavior, String name);
 
-  /** Returns a spawner for the thread of {@code parent} whose actors restart after a failure. */
+  /**
+   * Returns a spawner that creates children of {@code parent} and restarts them after a failure.
+   * Only the parent actor may use the spawner, while it handles a message.
+   */
   static Spawner restarting(ActorContext<?> parent) {
     return new Spawner() {
       @Override

@@ -9,17 +9,23 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 
-/** Waits for several stages, and finds out why one has failed. */
+/** Utility methods for combining {@code CompletionStage}s and unwrapping their failures. */
 public final class Stages {
   private Stages() {}
 
-  /** Completes once all have, with their results in order; these may be null. */
+  /**
+   * Returns a future that completes when all stages have completed. Its list holds their results in
+   * order, including nulls.
+   */
   public static <T> CompletableFuture<List<T>> all(Collection<CompletableFuture<T>> stages) {
     return CompletableFuture.allOf(stages.toArray(CompletableFuture<?>[]::new))
         .thenApply(done -> stages.stream().map(CompletableFuture::join).toList());
   }
 
-  /** Completes once all have, with those results that are not null, in the order of their keys. */
+  /**
+   * Returns a future that completes when all stages have completed. Its map holds their non-null
+   * results, sorted by key.
+   */
   public static <K extends Comparable<K>, T> CompletableFuture<Map<K, T>> given(
       Map<K, CompletableFuture<T>> stages) {
     return all(stages.values())
@@ -41,7 +47,10 @@ public final class Stages {
     return stage.whenCompleteAsync((value, failure) -> {}, Runnable::run);
   }
 
-  /** Failure of a stage, without what dependent stages wrap around it. */
+  /**
+   * Returns the cause of a stage's failure, without the {@link CompletionException} wrappers that
+   * dependent stages add.
+   */
   public static Throwable cause(Throwable failure) {
     return failure instanceof CompletionException && failure.getCause() != null
         ? cause(failure.getCause())

@@ -11,7 +11,7 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Restarts actors and repeats timed actions after failures. */
+/** Keeps actors and periodic tasks running after they fail. */
 public final class Supervision {
   private static final Logger LOG = LoggerFactory.getLogger(Supervision.class);
 
@@ -24,19 +24,25 @@ public final class Supervision {
 
   private Supervision() {}
 
-  /** Restarts an actor after a failure, with increasing delays. Its children are stopped. */
+  /**
+   * Wraps a behavior so that its actor restarts with exponential backoff after a failure. The
+   * restart stops the actor's children.
+   */
   public static <T> Behavior<T> restarting(Behavior<T> behavior) {
     return Behaviors.supervise(behavior).onFailure(RESTART);
   }
 
-  /** Restarts an actor after a failure; its children go on, as others know them. */
+  /**
+   * Wraps a behavior so that its actor restarts after a failure but keeps its children, because
+   * other actors hold references to them.
+   */
   public static <T> Behavior<T> restartingAlone(Behavior<T> behavior) {
     return Behaviors.supervise(behavior).onFailure(RESTART.withStopChildren(false));
   }
 
   /**
-   * Repeats an action, also after failures, and never twice at once. The action may block on the
-   * disk.
+   * Runs an action periodically, even after it has thrown an exception. Runs never overlap. The
+   * action may block on disk I/O.
    */
   public static Cancellable every(ActorSystem<?> system, Duration interval, Runnable action) {
     return system
@@ -49,7 +55,7 @@ public final class Supervision {
     try {
       action.run();
     } catch (RuntimeException e) {
-      LOG.error("A repeated action has failed, and is tried again", e);
+      LOG.error("A periodic task failed and will run again at its next interval", e);
     }
   }
 }

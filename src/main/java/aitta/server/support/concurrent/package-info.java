@@ -1,2 +1,5 @@
-/** What the JDK does not do with stages and threads in one call. Knows no other part of Aitta. */
+/**
+ * Utilities for futures, threads and actor supervision. This package depends on no other part of
+ * Aitta.
+ */
 package aitta.server.support.concurrent;

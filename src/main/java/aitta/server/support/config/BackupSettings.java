@@ -3,9 +3,9 @@ package aitta.server.support.config;
 import java.nio.file.Path;
 
 /**
- * Settings of this node's part of backups.
+ * Settings for the backups that this node writes.
  *
- * @param dir target folder; may be relative, need not exist yet
+ * @param dir the directory for backups; it may be relative and need not exist yet
  */
 public record BackupSettings(Path dir) {
   static BackupSettings read(SettingReader reader) {

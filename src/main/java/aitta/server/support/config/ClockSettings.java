@@ -3,9 +3,10 @@ package aitta.server.support.config;
 import java.time.Duration;
 
 /**
- * Limits of trust in clocks.
+ * Settings that limit the effect of clock skew between nodes.
  *
- * @param maxSkew timestamps further ahead of this node's clock are not adopted
+ * @param maxSkew a received timestamp that is further ahead of this node's clock than this does not
+ *     advance the hybrid logical clock
  */
 public record ClockSettings(Duration maxSkew) {
   static ClockSettings read(SettingReader reader) {

@@ -6,18 +6,20 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Addresses of this node and its peers.
+ * Settings for the addresses of this node and for joining a cluster.
  *
- * @param name nodes of clusters with another name are refused
- * @param host at which peers and clients reach the node; a name or an address, IPv6 without
+ * @param name the cluster name; nodes with a different name are rejected
+ * @param host the host name or IP address at which peers and clients reach this node, IPv6 without
  *     brackets
- * @param bind address to listen on, in the same form; may be a wildcard
- * @param port for the peers
- * @param seeds distinct, in the order given; never empty, the node itself if none were named
- * @param initialNodes members that a new cluster waits for before it makes its ring
- * @param fallbackPorts tried when the configured port cannot be used to rejoin; empty: any free
- *     port
- * @param joinTimeout for a join on the configured port, before a fallback port is tried
+ * @param bind the address to listen on, in the same form; it may be a wildcard
+ * @param port the port for connections from peers
+ * @param seeds the distinct seed nodes in configured order, or only this node if none are
+ *     configured
+ * @param initialNodes the number of members that a new cluster waits for before it creates its ring
+ * @param fallbackPorts the ports to try if the node cannot rejoin on its configured port; empty
+ *     means any free port
+ * @param joinTimeout how long the node tries to join on its configured port before it tries a
+ *     fallback port
  */
 public record ClusterSettings(
     String name,
@@ -54,7 +56,10 @@ public record ClusterSettings(
         !seeds.isEmpty(), "aitta.cluster.seeds", "", "must name at least one seed");
   }
 
-  /** Address at which peers reach this node, as long as it uses its configured port. */
+  /**
+   * Returns the address at which peers reach this node, unless the node has moved to a fallback
+   * port.
+   */
   public HostPort address() {
     return new HostPort(host, port);
   }

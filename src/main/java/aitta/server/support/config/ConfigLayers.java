@@ -17,30 +17,33 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /**
- * Merges environment, file and packed defaults into one resolved tree. Substitutions are resolved
- * last, so that a default that refers to another setting follows it.
+ * Merges environment variables, the configuration file and the built-in defaults into one
+ * configuration. Substitutions are resolved last, so a default that refers to another setting uses
+ * that setting's final value.
  */
 final class ConfigLayers {
-  /** Packed from {@code conf/aitta.conf}. */
-  private static final String PACKED = "aitta.conf";
+  /**
+   * The resource with the built-in defaults, which the build copies from {@code conf/aitta.conf}.
+   */
+  private static final String DEFAULTS_RESOURCE = "aitta.conf";
 
   private static final String OWN_ROOT = "aitta";
   private static final String PEKKO_ROOT = "pekko";
 
   private ConfigLayers() {}
 
-  /** The defaults only, with their comments. */
+  /** Returns the built-in defaults with their comments, without resolving substitutions. */
   static Config packed() {
     return ConfigFactory.parseResources(
         ConfigLayers.class.getClassLoader(),
-        PACKED,
+        DEFAULTS_RESOURCE,
         ConfigParseOptions.defaults().setAllowMissing(false));
   }
 
   /**
-   * Merges the layers.
+   * Merges the environment over the file, and the file over the defaults.
    *
-   * @throws InvalidSettingException if the file cannot be read or has an unknown setting
+   * @throws InvalidSettingException if the file cannot be read or contains an unknown setting
    */
   static Config merge(Optional<Path> file, Map<String, String> environment) {
     Config packed = packed();
@@ -52,8 +55,8 @@ final class ConfigLayers {
     } catch (ConfigException.UnresolvedSubstitution e) {
       throw new InvalidSettingException(
           "--config",
-          file.orElse(Path.of(PACKED)),
-          "refers to what is not there: " + e.getMessage());
+          file.orElse(Path.of(DEFAULTS_RESOURCE)),
+          "contains a substitution that cannot be resolved: " + e.getMessage());
     }
   }
 
@@ -115,7 +118,7 @@ final class ConfigLayers {
         .orElse(path);
   }
 
-  /** Full paths of all settings of {@code config} under {@code aitta}. */
+  /** Returns the full paths of all settings under {@code aitta} in {@code config}. */
   static Set<String> keys(Config config) {
     return config.entrySet().stream()
         .map(Map.Entry::getKey)
@@ -123,7 +126,7 @@ final class ConfigLayers {
         .collect(Collectors.toCollection(TreeSet::new));
   }
 
-  /** The part under {@code pekko}, with that root kept; may be empty. */
+  /** Returns the settings under {@code pekko}, with their full paths. The result may be empty. */
   static Config pekko(Config merged) {
     return merged.hasPath(PEKKO_ROOT) ? merged.withOnlyPath(PEKKO_ROOT) : ConfigFactory.empty();
   }

@@ -1,9 +1,12 @@
 package aitta.server.support.config;
 
-/** Condition under which a write is durable and may be acknowledged. */
+/** Determines when a write counts as durable and may be acknowledged. */
 public enum Durability {
-  /** After an fsync that covers it. */
+  /** A write is acknowledged after it has been fsynced. */
   SYNC,
-  /** After it reached the operating system; an fsync follows within the sync interval. */
+  /**
+   * A write is acknowledged once the operating system has it. An fsync follows within the sync
+   * interval.
+   */
   PERIODIC
 }

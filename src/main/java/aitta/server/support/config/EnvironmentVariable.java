@@ -9,7 +9,7 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/** Environment variables that override a setting, or have another purpose. */
+/** The environment variables that override settings. */
 public enum EnvironmentVariable {
   AITTA_NODE_ID("aitta.node.id"),
   AITTA_ZONE("aitta.node.zone"),
@@ -44,10 +44,11 @@ public enum EnvironmentVariable {
 
   private static final String PREFIX = "AITTA_";
 
-  // For clients, which may share an environment with a node.
+  // These variables configure clients, which may share an environment with a node.
   private static final Set<String> NOT_SETTINGS = Set.of("AITTA_TOKEN", "AITTA_URL");
 
-  // Kubernetes tells each pod where a service is, in the name of the service: "aitta" or "aitta-x".
+  // Matches the variables that Kubernetes adds to every pod for a service named "aitta" or
+  // "aitta-x".
   private static final Pattern SERVICE =
       Pattern.compile(
           "AITTA_(\\w+_)?(SERVICE_HOST|SERVICE_PORT(_\\w+)?|PORT_\\d+_\\w+|PORT=\\w+://.*)(=.*)?");
@@ -58,12 +59,15 @@ public enum EnvironmentVariable {
     this.setting = setting;
   }
 
-  /** Key of the setting that the variable overrides. */
+  /** Returns the key of the setting that this variable overrides. */
   public String setting() {
     return setting;
   }
 
-  /** Its value with surrounding blanks removed; a blank one, or a service's, counts as unset. */
+  /**
+   * Returns this variable's value without surrounding whitespace. A blank value, or one that
+   * Kubernetes injected for a service, counts as unset.
+   */
   Optional<String> in(Map<String, String> environment) {
     return Optional.ofNullable(environment.get(name()))
         .map(String::strip)
@@ -74,7 +78,7 @@ public enum EnvironmentVariable {
     return Arrays.stream(values()).anyMatch(variable -> variable.name().equals(name));
   }
 
-  /** One line for each variable with our prefix and no effect. */
+  /** Returns a warning for each unrecognized variable whose name starts with {@code AITTA_}. */
   static List<String> unknownIn(Map<String, String> environment) {
     Set<String> known = Arrays.stream(values()).map(Enum::name).collect(Collectors.toSet());
     return environment.keySet().stream()
@@ -87,7 +91,7 @@ public enum EnvironmentVariable {
   }
 
   private static String hint(String name) {
-    // Compared without the prefix, which all of them share.
+    // The common prefix is removed so that it does not make all names look similar.
     List<String> known =
         Arrays.stream(values()).map(v -> v.name().substring(PREFIX.length())).toList();
     return NearestName.nearest(name.substring(PREFIX.length()), known)

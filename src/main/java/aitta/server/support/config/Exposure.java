@@ -6,21 +6,25 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
-/** Who can reach a node from other machines, and what keeps strangers among them out. */
+/**
+ * Checks whether a node that is reachable from other machines authenticates its peers and clients.
+ */
 final class Exposure {
   private static final String PEERS =
-      "a secret that the nodes share (`aitta secret --file secret` makes it, once for all of them;"
-          + " AITTA_SECRET_FILE names the file)";
+      "a shared secret for the nodes (run `aitta secret --file secret` once, copy the file to"
+          + " every node and set AITTA_SECRET_FILE)";
   private static final String CLIENTS =
-      "a file of tokens for clients (`aitta token ops admin --file tokens` makes it;"
-          + " AITTA_TOKENS_FILE names it)";
+      "a tokens file for clients (run `aitta token ops admin --file tokens` and set"
+          + " AITTA_TOKENS_FILE)";
 
   private Exposure() {}
 
   /**
-   * Refuses a node that strangers could use, or join as a peer.
+   * Rejects a node that listens beyond loopback without authenticating both peers and clients,
+   * unless the operator has chosen insecure mode.
    *
-   * @throws InvalidSettingException that says what is missing, and how to make it
+   * @throws InvalidSettingException with a message that names the missing credentials and how to
+   *     create them
    */
   static void refuseStrangers(ClusterSettings cluster, SecuritySettings security) {
     List<String> missing = new ArrayList<>();
@@ -34,13 +38,16 @@ final class Exposure {
         missing.isEmpty() || security.insecure() || isLoopback(cluster.bind()),
         "aitta.cluster.bind",
         cluster.bind(),
-        "can be reached from other machines, and nothing keeps strangers out. It takes "
+        "is reachable from other machines, so authentication is required. Configure "
             + String.join(", and ", missing)
-            + ". Otherwise listen on 127.0.0.1 alone, or set AITTA_INSECURE=true where nobody but"
-            + " nodes and their clients reaches this network");
+            + ". Alternatively, listen only on 127.0.0.1, or set AITTA_INSECURE=true if only trusted"
+            + " nodes and clients can reach this network");
   }
 
-  /** What whoever reaches the node can do or read; empty where that is nothing. */
+  /**
+   * Returns a warning for each missing protection: peer authentication, client authentication and
+   * TLS. A node that listens only on loopback gets no warnings.
+   */
   static List<String> of(Settings settings) {
     SecuritySettings security = settings.security();
     if (isLoopback(settings.cluster().bind())) {
@@ -49,26 +56,26 @@ final class Exposure {
     List<String> found = new ArrayList<>();
     if (!security.securesPeers()) {
       found.add(
-          "Whoever reaches port "
+          "Anyone who can connect to port "
               + settings.cluster().port()
-              + " is a peer, who reads and deletes everything: set AITTA_SECRET_FILE, or let nodes"
-              + " alone reach it");
+              + " can act as a node, and read or delete all data. Set AITTA_SECRET_FILE, or"
+              + " restrict the port to the cluster's nodes");
     }
     if (security.tokensFile().isEmpty()) {
       found.add(
-          "Whoever reaches port "
+          "Anyone who can connect to port "
               + settings.http().port()
-              + " may do everything: set AITTA_TOKENS_FILE, or let clients alone reach it");
+              + " has admin access. Set AITTA_TOKENS_FILE, or restrict the port to trusted clients");
     }
     if (security.tls().isEmpty()) {
       found.add(
           "Tokens and data travel between clients and this node in the clear: set AITTA_TLS_CERT,"
-              + " AITTA_TLS_KEY and AITTA_TLS_CA, or let nobody listen on the way");
+              + " AITTA_TLS_KEY and AITTA_TLS_CA, or use a trusted network");
     }
     return found;
   }
 
-  /** Whether {@code host} resolves to loopback addresses only. */
+  /** Returns whether {@code host} resolves only to loopback addresses. */
   private static boolean isLoopback(String host) {
     if (HostPort.isWildcard(host)) {
       return false;
@@ -77,7 +84,9 @@ final class Exposure {
       return Arrays.stream(InetAddress.getAllByName(host)).allMatch(InetAddress::isLoopbackAddress);
     } catch (UnknownHostException e) {
       throw new InvalidSettingException(
-          "aitta.cluster.bind", host, "must be an address of this machine; the name is not known");
+          "aitta.cluster.bind",
+          host,
+          "must be an address of this machine, but the name cannot be resolved");
     }
   }
 }

@@ -1,10 +1,10 @@
 package aitta.server.support.config;
 
 /**
- * Limits on moving ranges to other owners.
+ * Limits on transferring key ranges to new owners.
  *
- * @param rateBytesPerSecond that this node may send
- * @param concurrency ranges handed off at once
+ * @param rateBytesPerSecond the maximum rate at which this node sends range data
+ * @param concurrency the maximum number of ranges that are transferred concurrently
  */
 public record HandoffSettings(long rateBytesPerSecond, int concurrency) {
   static HandoffSettings read(SettingReader reader) {

@@ -3,14 +3,16 @@ package aitta.server.support.config;
 import java.time.Duration;
 
 /**
- * Settings of hinted handoff: versions kept for owners that cannot be reached.
+ * Settings for hinted handoff, in which a node stores writes on behalf of unreachable owners.
  *
- * @param maxBytes of all hints of this node
- * @param maxAge past which a hint is left to anti-entropy, if an owner holds its version
- * @param batchBytes delivered at once; a larger version is sent alone
- * @param batchCount versions delivered at once
- * @param rateBytesPerSecond to one owner
- * @param deliveryInterval between attempts while hints are left
+ * @param maxBytes the maximum total size of the hints on this node
+ * @param maxAge the age after which a hint is dropped in favor of anti-entropy, provided that an
+ *     owner holds its version
+ * @param batchBytes the maximum size of a delivery batch; a larger version is sent in a batch of
+ *     its own
+ * @param batchCount the maximum number of versions in a delivery batch
+ * @param rateBytesPerSecond the maximum delivery rate to one owner
+ * @param deliveryInterval the time between delivery attempts while hints remain
  */
 public record HintSettings(
     long maxBytes,

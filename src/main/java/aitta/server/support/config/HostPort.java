@@ -8,16 +8,19 @@ import java.util.Set;
 import java.util.regex.Pattern;
 
 /**
- * Host, by name or address, and port.
+ * A host name or IP address with a port.
  *
- * @param host in lower case; IPv6 without its brackets, in its shortest form; 127.0.0.1 for {@code
- *     localhost}, since peers know a node by one address alone
+ * @param host the host in canonical form: lower case, IPv6 in its shortest form without brackets,
+ *     and 127.0.0.1 for {@code localhost}, because peers identify a node by exactly one address
  */
 public record HostPort(String host, int port) {
-  /** Addresses to listen on, at which no node can be reached. */
+  /** Wildcard addresses. A node can listen on them, but peers cannot connect to them. */
   private static final Set<String> WILDCARDS = Set.of("0.0.0.0", "::", "0", "*");
 
-  /** Form of a name, in words. Docker makes names with an underscore, which are none. */
+  /**
+   * Describes a valid host name in error messages. Docker generates names with underscores, which
+   * are not valid.
+   */
   static final String HOST = "a host name (of letters, digits, - and .)";
 
   private static final Pattern NAME = Pattern.compile("[a-z0-9]([a-z0-9.-]{0,252})");
@@ -36,9 +39,9 @@ public record HostPort(String host, int port) {
   }
 
   /**
-   * Reads {@code host:port}, {@code 10.0.0.1:7600} or {@code [::1]:7600}.
+   * Parses an address such as {@code host:7600}, {@code 10.0.0.1:7600} or {@code [::1]:7600}.
    *
-   * @throws IllegalArgumentException if {@code text} is none of these
+   * @throws IllegalArgumentException if {@code text} has none of these forms
    */
   public static HostPort parse(String text) {
     int colon = text.lastIndexOf(':');
@@ -57,7 +60,9 @@ public record HostPort(String host, int port) {
     return new HostPort(withoutBrackets(host), Integer.parseInt(port));
   }
 
-  /** Whether {@code host} is a well-formed name or address; does not resolve it. */
+  /**
+   * Returns whether {@code host} is a well-formed host name or IP address, without resolving it.
+   */
   static boolean isHost(String host) {
     return NAME.matcher(host).matches() || ipv6(host).isPresent();
   }
@@ -66,20 +71,27 @@ public record HostPort(String host, int port) {
     return WILDCARDS.contains(host);
   }
 
-  /** Name or address in the form in which hosts are compared. */
+  /**
+   * Returns the canonical form of a host name or IP address, so that different spellings compare as
+   * equal.
+   */
   static String canonical(String host) {
     String lower = withoutBrackets(host.toLowerCase(Locale.ROOT));
     return lower.equals("localhost") ? "127.0.0.1" : ipv6(lower).orElse(lower);
   }
 
-  /** The one form of an IPv6 address; empty if {@code host} is none. Looks up no name. */
+  /**
+   * Returns the canonical form of an IPv6 address, or empty if {@code host} is not one. Performs no
+   * DNS lookup.
+   */
   private static Optional<String> ipv6(String host) {
     if (!IPV6.matcher(host).matches()) {
       return Optional.empty();
     }
-    String address = host.replaceFirst("%.*", ""); // the zone may be of another machine
+    // The zone ID may name a network interface of another machine.
+    String address = host.replaceFirst("%.*", "");
     try {
-      // Never a lookup: no name has a colon.
+      // This never causes a DNS lookup, because a host name cannot contain a colon.
       String full = InetAddress.getByName(address).getHostAddress();
       return Optional.of(shortest(full) + host.substring(address.length()));
     } catch (UnknownHostException e) {
@@ -87,7 +99,7 @@ public record HostPort(String host, int port) {
     }
   }
 
-  /** Leaves out the longest run of zeros, as RFC 5952 has it. */
+  /** Replaces the longest run of zero groups with {@code ::}, as RFC 5952 specifies. */
   private static String shortest(String address) {
     for (int more = 7; more > 0; more--) {
       String shorter = address.replaceFirst("(^|:)0(:0){" + more + "}(:|$)", "::");
@@ -98,7 +110,7 @@ public record HostPort(String host, int port) {
     return address;
   }
 
-  /** Text of an address without the brackets of IPv6. */
+  /** Removes the brackets around an IPv6 address, if there are any. */
   static String withoutBrackets(String host) {
     return isBracketed(host) ? host.substring(1, host.length() - 1) : host;
   }

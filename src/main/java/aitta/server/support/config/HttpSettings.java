@@ -9,16 +9,18 @@ import java.util.TreeSet;
 import java.util.regex.Pattern;
 
 /**
- * Limits of the HTTP server.
+ * Settings and limits of the HTTP server.
  *
- * @param maxFeeds clients that follow a bucket at the same time
- * @param maxBytesInFlight bytes of request and answer bodies held at once
- * @param bodyTimeout without a byte of a body, before 408
- * @param minBodyRate bytes a second of a body over longer times, before 408; 0 for any
- * @param streamTimeout without a line sent of a streamed listing, before its connection is cut
- * @param idleTimeout without a byte on a connection, before it is closed
- * @param maxUriLength bytes
- * @param serverNames names of this node beside {@code aitta.cluster.host}, in lower case
+ * @param maxFeeds the maximum number of open change feeds
+ * @param maxBytesInFlight the maximum total size of the request and response bodies in memory
+ * @param bodyTimeout how long a request body may stall before the server responds with 408
+ * @param minBodyRate the minimum sustained upload rate in bytes per second, below which the server
+ *     responds with 408; 0 disables the check
+ * @param streamTimeout how long a streamed listing may stall before its connection is closed
+ * @param idleTimeout how long a connection may be idle before it is closed
+ * @param maxUriLength the maximum length of a URI in bytes
+ * @param serverNames host names of this node in addition to {@code aitta.cluster.host}, in lower
+ *     case
  */
 public record HttpSettings(
     int port,
@@ -46,8 +48,8 @@ public record HttpSettings(
   }
 
   /**
-   * Bytes that bodies may hold on a heap of this size: no more than a quarter, whatever the
-   * setting, but enough for the largest one.
+   * Returns the memory limit for bodies on a heap of the given size. The configured limit is capped
+   * at a quarter of the heap, but the cap always leaves room for the largest allowed body.
    */
   public long maxBytesInFlight(long heapBytes) {
     return Math.min(maxBytesInFlight, Math.max(LARGEST_BODY, heapBytes / 4));
@@ -76,7 +78,7 @@ public record HttpSettings(
           NAME.matcher(name).matches(),
           "aitta.http.server-names",
           word,
-          "must be names alone, such as aitta.example.com, without scheme and port");
+          "must be host names without a scheme or port, such as aitta.example.com");
       names.add(name);
     }
     return names;

@@ -3,35 +3,37 @@ package aitta.server.support.config;
 import aitta.core.model.ExplainedFailure;
 
 /**
- * An invalid setting. The message tells an operator which setting and value it is, where the value
- * came from, and what is allowed.
+ * Thrown when a setting is invalid. The message gives the setting, its value, where the value came
+ * from, and which values are allowed.
  */
 public final class InvalidSettingException extends RuntimeException implements ExplainedFailure {
   private final String setting;
   private final String value;
-  private final String wanted;
+  private final String requirement;
 
   /**
-   * Describes an invalid value.
+   * Creates an exception for an invalid value.
    *
-   * @param setting full key, such as {@code aitta.ring.ranges}
-   * @param wanted what is allowed, read after a colon: "must be …"
+   * @param setting the full key, such as {@code aitta.ring.ranges}
+   * @param requirement the requirement, which follows a colon in the message, such as "must be a
+   *     whole number"
    */
-  public InvalidSettingException(String setting, Object value, String wanted) {
-    this(setting, String.valueOf(value), wanted, setting + " = " + value);
+  public InvalidSettingException(String setting, Object value, String requirement) {
+    this(setting, String.valueOf(value), requirement, setting + " = " + value);
   }
 
-  private InvalidSettingException(String setting, String value, String wanted, String subject) {
-    super(subject + ": " + wanted);
+  private InvalidSettingException(
+      String setting, String value, String requirement, String subject) {
+    super(subject + ": " + requirement);
     this.setting = setting;
     this.value = value;
-    this.wanted = wanted;
+    this.requirement = requirement;
   }
 
-  /** Fails with this exception unless the value is {@code right}. */
-  static void unless(boolean right, String setting, Object value, String wanted) {
-    if (!right) {
-      throw new InvalidSettingException(setting, value, wanted);
+  /** Throws an {@code InvalidSettingException} unless {@code isValid} is true. */
+  static void unless(boolean isValid, String setting, Object value, String requirement) {
+    if (!isValid) {
+      throw new InvalidSettingException(setting, value, requirement);
     }
   }
 
@@ -44,8 +46,8 @@ public final class InvalidSettingException extends RuntimeException implements E
     return setting;
   }
 
-  /** Copy of this exception that names the origin of the value. */
+  /** Returns a copy of this exception whose message also says where the value came from. */
   InvalidSettingException from(SettingOrigin origin) {
-    return new InvalidSettingException(setting, value, wanted, origin.subject(setting, value));
+    return new InvalidSettingException(setting, value, requirement, origin.subject(setting, value));
   }
 }

@@ -1,12 +1,14 @@
 package aitta.server.support.config;
 
 /**
- * Sizes of the journal's files and queue.
+ * Size limits for the event journal's files and write queue.
  *
- * @param segmentBytes of one preallocated file
- * @param spareSegments empty files kept for reuse, besides the one for a full disk
- * @param maxBytes of all segments in use; beyond it the state is flushed to free the oldest
- * @param queueBytes that may wait for the writer
+ * @param segmentBytes the size of one preallocated segment file
+ * @param spareSegments the number of empty segment files kept for reuse, in addition to the one
+ *     reserved for recovering from a full disk
+ * @param maxBytes the total size of segments in use, above which the state is flushed so that the
+ *     oldest segment can be freed
+ * @param queueBytes the maximum size of the writes that wait for the writer thread
  */
 public record JournalSettings(int segmentBytes, int spareSegments, long maxBytes, long queueBytes) {
   private static final int LEAST_SEGMENTS = 4;

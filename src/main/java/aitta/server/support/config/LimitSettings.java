@@ -1,13 +1,13 @@
 package aitta.server.support.config;
 
 /**
- * Limits for client requests. They don't apply to merges and repair, so that larger states still
- * heal.
+ * Size limits for client requests. They do not apply to merges and repair, so replicas converge
+ * even if the merged state exceeds them.
  *
- * @param maxValueBytes of one value, at most 16 MiB
- * @param maxSiblings concurrent versions of one key
- * @param maxSiblingsBytes all versions of one key together
- * @param maxContextBytes of a context token
+ * @param maxValueBytes the maximum size of one value, at most 16 MiB
+ * @param maxSiblings the maximum number of concurrent versions of one key
+ * @param maxSiblingsBytes the maximum total size of all versions of one key
+ * @param maxContextBytes the maximum size of a causal context token
  */
 public record LimitSettings(
     int maxValueBytes, int maxSiblings, int maxSiblingsBytes, int maxContextBytes) {

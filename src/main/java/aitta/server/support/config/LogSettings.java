@@ -11,11 +11,12 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * Settings of the log.
+ * Logging settings.
  *
- * @param file empty: all to the console; else the console shows only warnings and errors
- * @param maxFileBytes at which the file is rotated
- * @param maxFiles rotated files that are kept
+ * @param file the log file; if it is set, the console shows only warnings and errors, and otherwise
+ *     everything
+ * @param maxFileBytes the size at which the log file is rotated
+ * @param maxFiles the number of rotated files to keep
  * @param slowRequest requests that take at least this long are logged with their trace
  */
 public record LogSettings(
@@ -39,9 +40,10 @@ public record LogSettings(
   }
 
   /**
-   * System properties that {@code logback.xml} refers to; to be set before the first log line.
+   * Returns the system properties that {@code logback.xml} reads. The caller must set them before
+   * anything is logged.
    *
-   * @throws InvalidSettingException if the file cannot be written
+   * @throws InvalidSettingException if the log file is not writable
    */
   public Map<String, String> systemProperties() {
     file.ifPresent(LogSettings::refuseUnwritable);

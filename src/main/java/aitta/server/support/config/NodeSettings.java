@@ -4,21 +4,22 @@ import aitta.core.model.NodeId;
 import java.nio.file.Path;
 
 /**
- * Identity of this node.
+ * Settings that identify this node and locate its data.
  *
- * @param zone failure zone, by the same rule as a node id
- * @param weight share of the ring relative to other nodes, 0.1 to 100
- * @param dataDir folder of all durable data; may be relative, need not exist yet
+ * @param zone the node's failure domain, whose name follows the same rules as a node id
+ * @param weight the node's share of the ring relative to other nodes, from 0.1 to 100
+ * @param dataDir the directory for all durable data; it may be relative and need not exist yet
  */
 public record NodeSettings(NodeId id, String zone, double weight, Path dataDir) {
   static NodeSettings read(SettingReader reader) {
     String id = reader.name("aitta.node.id");
-    // The data would otherwise lie in the parent folder.
+    // The default data directory is named after the id, so "." or ".." would put the data
+    // elsewhere.
     InvalidSettingException.unless(
         !id.equals(".") && !id.equals(".."),
         "aitta.node.id",
         id,
-        "must be a name that a folder can have");
+        "must be usable as a directory name");
     return new NodeSettings(
         new NodeId(id),
         reader.name("aitta.node.zone"),

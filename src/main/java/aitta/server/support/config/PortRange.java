@@ -4,7 +4,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 
-/** Range of ports, both ends inclusive. */
+/** A range of ports that includes both bounds. */
 public record PortRange(int from, int to) {
   private static final Pattern FORM = Pattern.compile("([0-9]{1,5})(?:-([0-9]{1,5}))?");
 
@@ -16,9 +16,9 @@ public record PortRange(int from, int to) {
   }
 
   /**
-   * Reads {@code 7700-7799}, or {@code 7700} alone.
+   * Parses a range such as {@code 7700-7799}, or a single port such as {@code 7700}.
    *
-   * @throws IllegalArgumentException if {@code text} is neither
+   * @throws IllegalArgumentException if {@code text} has neither form
    */
   public static PortRange parse(String text) {
     Matcher matcher = FORM.matcher(text);

@@ -1,10 +1,10 @@
 package aitta.server.support.config;
 
 /**
- * Settings of the ports for clients of Redis.
+ * Settings for the Redis protocol front end.
  *
- * @param port 0 for none
- * @param clusterPort for clients that spread their commands over a cluster; 0 for none
+ * @param port the port for standalone Redis clients, or 0 to disable it
+ * @param clusterPort the port for Redis Cluster clients, or 0 to disable it
  * @param sentinelMasterName the name under which Sentinel clients look up the master
  */
 public record RedisSettings(int port, int clusterPort, String sentinelMasterName) {

@@ -3,11 +3,11 @@ package aitta.server.support.config;
 import java.time.Duration;
 
 /**
- * Settings of anti-entropy between owners.
+ * Settings for anti-entropy, which compares and repairs the replicas of each range.
  *
- * @param interval within which each pair of owners of a range compares it
- * @param rateBytesPerSecond that this node may send
- * @param concurrency ranges compared at once
+ * @param interval the period within which every pair of owners compares a range once
+ * @param rateBytesPerSecond the maximum rate at which this node sends repair data
+ * @param concurrency the maximum number of ranges that are compared concurrently
  */
 public record RepairSettings(Duration interval, long rateBytesPerSecond, int concurrency) {
   static RepairSettings read(SettingReader reader) {

@@ -4,11 +4,12 @@ import aitta.api.DurationText;
 import java.time.Duration;
 
 /**
- * Timeouts of a coordinator.
+ * Timeouts for coordinating a client request.
  *
- * @param timeout of a request that names none, 1 ms to 60 s
- * @param hedgeAfterMin least silence of an owner before a read asks the next one too
- * @param fallbackAfter silence of an owner before a write goes to a fallback node
+ * @param timeout the default timeout of a request, from 1 ms to 60 s
+ * @param hedgeAfterMin the minimum time that a read waits for an owner before it sends a hedged
+ *     request to the next one
+ * @param fallbackAfter how long a write waits for an owner before it is sent to a fallback node
  */
 public record RequestSettings(Duration timeout, Duration hedgeAfterMin, Duration fallbackAfter) {
   public RequestSettings {

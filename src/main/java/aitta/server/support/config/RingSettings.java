@@ -3,10 +3,10 @@ package aitta.server.support.config;
 import aitta.core.model.KeyRange;
 
 /**
- * Shape of the ring, the same on every node.
+ * Parameters of the consistent hashing ring, which must be equal on all nodes.
  *
- * @param ranges Q, a power of two from 16 to 65536
- * @param replicas N, 1 to 16
+ * @param ranges the number of key ranges (Q in the Dynamo paper), a power of two from 16 to 65536
+ * @param replicas the replication factor (N in the Dynamo paper), from 1 to 16
  */
 public record RingSettings(int ranges, int replicas) {
   public RingSettings {

@@ -4,14 +4,16 @@ import java.nio.file.Path;
 import java.util.Optional;
 
 /**
- * Settings of access control and encryption.
+ * Settings for access control and encryption.
  *
- * @param insecure whether the node may serve beyond loopback although strangers could use or join
- *     it
- * @param secretFile secrets that the nodes share; empty: {@code tls}, if any, secures the peers too
- * @param tokensFile empty while access control is off
- * @param tls for clients; empty while their connections are not encrypted
- * @param auditFile empty: admins' actions and refused attempts go to the ordinary log
+ * @param insecure whether the node may listen beyond loopback without authenticating peers and
+ *     clients
+ * @param secretFile the file with the nodes' shared secrets; if empty, {@code tls} also secures
+ *     connections between nodes
+ * @param tokensFile the file with the clients' tokens; empty if access control is disabled
+ * @param tls the TLS files for client connections; empty if these are not encrypted
+ * @param auditFile the file for admin actions and denied requests; if empty, they go to the
+ *     ordinary log
  */
 public record SecuritySettings(
     boolean insecure,
@@ -21,10 +23,10 @@ public record SecuritySettings(
     Optional<Path> auditFile) {
 
   /**
-   * TLS files, in PEM.
+   * Paths of the TLS files, which are in PEM format.
    *
-   * @param certificate of this node, followed by its chain up to an authority
-   * @param authorities that sign the certificates of peers
+   * @param certificate this node's certificate, followed by its chain up to a CA
+   * @param authorities the CA certificates that peers' certificates are verified against
    */
   public record Tls(Path certificate, Path key, Path authorities) {}
 
@@ -41,12 +43,14 @@ public record SecuritySettings(
         reader.path("aitta.security.audit-file"));
   }
 
-  /** Whether nodes prove to each other that they are peers, and encrypt what they say. */
+  /** Returns whether connections between nodes are authenticated and encrypted. */
   public boolean securesPeers() {
     return secretFile.isPresent() || tls.isPresent();
   }
 
-  /** Requires all three files or none: a node configured for TLS must not start half protected. */
+  /**
+   * Requires all three files or none, so that a node never starts with a partial TLS configuration.
+   */
   private static Optional<Tls> tls(
       Optional<Path> certificate, Optional<Path> key, Optional<Path> authorities) {
     if (certificate.isEmpty() && key.isEmpty() && authorities.isEmpty()) {
@@ -63,7 +67,7 @@ public record SecuritySettings(
         value.isPresent(),
         setting,
         "",
-        "is missing: TLS takes a certificate, its key and the authorities of peers together; set "
+        "is missing: the TLS certificate, key and CA file must be configured together; set "
             + variable
             + " too, or none of the three");
   }

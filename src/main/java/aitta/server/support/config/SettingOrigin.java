@@ -3,10 +3,10 @@ package aitta.server.support.config;
 import com.typesafe.config.ConfigOrigin;
 
 /**
- * Origin of a setting's value.
+ * Records where a setting's value came from, for error messages.
  *
- * @param kind the layer
- * @param name the variable, or the file and line; empty for a default
+ * @param kind the configuration layer
+ * @param name the environment variable, or the file and line; empty for a default
  */
 record SettingOrigin(Kind kind, String name) {
   enum Kind {
@@ -21,7 +21,8 @@ record SettingOrigin(Kind kind, String name) {
     if (EnvironmentVariable.isVariable(origin.description())) {
       return new SettingOrigin(Kind.ENVIRONMENT, origin.description());
     }
-    // The packed file is a resource, but has a file name when classes are run unpacked.
+    // The defaults are a resource, which also has a file name when the node does not run from a
+    // jar.
     if (origin.resource() != null || origin.filename() == null) {
       return DEFAULT;
     }
@@ -29,7 +30,8 @@ record SettingOrigin(Kind kind, String name) {
   }
 
   /**
-   * Subject of an error message: the setting with its value, by the name that the operator used.
+   * Returns the start of an error message: the setting and its value, under the name that the
+   * operator used to set it.
    */
   String subject(String setting, String value) {
     String given = value.isEmpty() ? "" : " = " + value;

@@ -17,7 +17,9 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
-/** Reads typed values from the merged layers, and records which keys were read. */
+/**
+ * Reads and validates typed values from the merged configuration, and records which keys were read.
+ */
 final class SettingReader {
   private final Config merged;
   private final Set<String> read = new LinkedHashSet<>();
@@ -26,7 +28,7 @@ final class SettingReader {
     this.merged = merged;
   }
 
-  /** Keys read so far. */
+  /** Returns the keys that have been read so far. */
   Set<String> keys() {
     return read;
   }
@@ -49,7 +51,7 @@ final class SettingReader {
     }
   }
 
-  /** Reads a list, or one text with commas; blank entries are dropped. */
+  /** Reads a list, or a comma-separated string from which blank entries are dropped. */
   List<String> words(String key) {
     read.add(key);
     if (merged.hasPath(key) && merged.getValue(key).valueType() == ConfigValueType.LIST) {
@@ -66,7 +68,7 @@ final class SettingReader {
         .toList();
   }
 
-  /** Reads a name; node ids, zones and cluster names follow one rule. */
+  /** Reads a node id, zone or cluster name, all of which have the same syntax. */
   String name(String key) {
     String name = text(key);
     String wanted = "must be 1 to 64 characters of A-Z a-z 0-9 . _ -";
@@ -78,7 +80,7 @@ final class SettingReader {
     return as(key, SettingReader::parseInteger);
   }
 
-  /** Reads an integer; all bounds are inclusive. */
+  /** Reads an integer that must be within the given inclusive bounds. */
   int integer(String key, int least, int most) {
     return within(key, integer(key), least, most, String::valueOf);
   }
@@ -120,12 +122,12 @@ final class SettingReader {
     return within(key, as(key, Sizes::parse), Sizes.parse(least), Sizes.parse(most), Sizes::format);
   }
 
-  /** Reads a size whose largest value is below 2 GiB. */
+  /** Reads a size in bytes as an {@code int}. The upper bound must be below 2 GiB. */
   int smallSize(String key, String least, String most) {
     return Math.toIntExact(size(key, least, most));
   }
 
-  /** Reads the path of a file; empty for none. */
+  /** Reads a file path. Returns empty if the setting is blank. */
   Optional<Path> path(String key) {
     return as(key, text -> text.isEmpty() ? Optional.empty() : Optional.of(parsePath(text)));
   }
@@ -161,8 +163,8 @@ final class SettingReader {
   }
 
   /**
-   * Reads text through {@code parser}; an {@link IllegalArgumentException} becomes an error about
-   * this setting.
+   * Reads a value with a custom parser. An {@link IllegalArgumentException} from the parser is
+   * rethrown as an {@link InvalidSettingException} for this key.
    */
   <T> T as(String key, Function<String, T> parser) {
     String text = text(key);

@@ -7,12 +7,13 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * All settings of a node, read once at the start. Each record checks itself; rules across records
- * are checked here.
+ * The configuration of a node, which is read once at startup. Each component validates itself, and
+ * this record checks the constraints between components.
  *
- * @param pekko the file's part under {@code pekko}, with that root kept; overrides the node's own
- *     configuration of Pekko; may be empty
- * @param warnings one line for each environment variable with our prefix and no effect
+ * @param pekko the settings under {@code pekko} in the configuration file, with their full paths;
+ *     they override Aitta's Pekko configuration and may be empty
+ * @param warnings one warning for each unrecognized environment variable that starts with {@code
+ *     AITTA_}
  */
 public record Settings(
     NodeSettings node,
@@ -64,8 +65,8 @@ public record Settings(
         Sizes.format(journal.segmentBytes()),
         "must be at least four and a half times aitta.limits.max-siblings-size = "
             + Sizes.format(limits.maxSiblingsBytes())
-            + ", so that the siblings that three owners took while they were apart fit into one"
-            + " event");
+            + ", so that one journal event can hold the siblings that three owners accepted during"
+            + " a partition");
     InvalidSettingException.unless(
         journal.queueBytes() >= limits.maxSiblingsBytes(),
         "aitta.journal.queue-bytes",
@@ -75,11 +76,12 @@ public record Settings(
   }
 
   /**
-   * Reads the three layers: {@code environment} over {@code file} over the packed defaults.
+   * Loads the settings. The environment overrides the file, which overrides the built-in defaults.
    *
-   * @param file HOCON, needs to name only what differs
+   * @param file a HOCON file, which needs to contain only the settings that differ from the
+   *     defaults
    * @throws InvalidSettingException if a value is invalid, a key is unknown, the file cannot be
-   *     read, or strangers could use the node or join it
+   *     read, or the node would be reachable from other machines without authentication
    */
   public static Settings load(Optional<Path> file, Map<String, String> environment) {
     Config merged = ConfigLayers.merge(file, environment);
@@ -116,12 +118,12 @@ public record Settings(
         EnvironmentVariable.unknownIn(environment));
   }
 
-  /** Address at which clients reach this node. */
+  /** Returns the address at which HTTP clients reach this node. */
   public HostPort httpAddress() {
     return new HostPort(cluster.host(), http.port());
   }
 
-  /** What strangers could do or read, if they reach the node from other machines; a line each. */
+  /** Returns a warning for each missing protection if the node is reachable from other machines. */
   public List<String> exposures() {
     return Exposure.of(this);
   }

@@ -4,7 +4,10 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Reads and writes sizes: an integer and a unit, {@code 512B}, {@code 8KiB}, {@code 1GiB}. */
+/**
+ * Parses and formats sizes that consist of an integer and a unit, such as {@code 512B}, {@code
+ * 8KiB} or {@code 1GiB}.
+ */
 public final class Sizes {
   private static final Pattern FORM = Pattern.compile("([0-9]{1,18})(B|KiB|MiB|GiB|TiB)");
 
@@ -14,10 +17,9 @@ public final class Sizes {
   private Sizes() {}
 
   /**
-   * Reads a size.
+   * Parses a size and returns it in bytes.
    *
-   * @return bytes
-   * @throws IllegalArgumentException if {@code text} is not of this form, or above 8 EiB
+   * @throws IllegalArgumentException if {@code text} is malformed or the size is 8 EiB or more
    */
   public static long parse(String text) {
     Matcher matcher = FORM.matcher(text);
@@ -29,11 +31,13 @@ public final class Sizes {
     try {
       return Math.multiplyExact(Long.parseLong(matcher.group(1)), unit);
     } catch (ArithmeticException e) {
-      throw new IllegalArgumentException("is larger than any size can be", e);
+      throw new IllegalArgumentException("is too large; a size must be below 8 EiB", e);
     }
   }
 
-  /** Shortest text that {@link #parse} reads as {@code bytes}. */
+  /**
+   * Formats a size in the largest unit that represents it exactly. {@link #parse} reverses this.
+   */
   public static String format(long bytes) {
     long amount = bytes;
     int unit = 0;

@@ -3,14 +3,15 @@ package aitta.server.support.config;
 import java.time.Duration;
 
 /**
- * Settings of the storage engine.
+ * Settings for the storage engine.
  *
- * @param syncInterval between fsyncs under {@link Durability#PERIODIC}
- * @param memtableBytes writes collected in memory before they go to disk
- * @param blockCacheBytes memory for blocks that were read
- * @param rowCachePercent of the heap, for rows read recently and not written since
- * @param blobThresholdBytes values from this size on are stored beside the sorted files
- * @param diskReserveBytes with less free space, the node accepts no new versions
+ * @param syncInterval the time between fsyncs with {@link Durability#PERIODIC}
+ * @param memtableBytes the amount of writes that RocksDB buffers in memory before it flushes them
+ * @param blockCacheBytes the size of RocksDB's block cache
+ * @param rowCachePercent the percentage of the heap used to cache recently read rows
+ * @param blobThresholdBytes values of at least this size are stored in blob files instead of SST
+ *     files
+ * @param diskReserveBytes the free disk space below which the node rejects new versions
  */
 public record StorageSettings(
     Durability durability,

@@ -3,10 +3,11 @@ package aitta.server.support.config;
 import java.time.Duration;
 
 /**
- * Settings of tombstone garbage collection.
+ * Settings for tombstone garbage collection.
  *
- * @param grace least time that a tombstone is kept; other conditions must hold too
- * @param settleTime longer than any write, hint or repair message is on its way
+ * @param grace the minimum time for which a tombstone is kept; age alone is never enough to collect
+ *     it
+ * @param settleTime an upper bound on how long a write, hint or repair message can be in flight
  */
 public record TombstoneSettings(Duration grace, Duration settleTime) {
   static TombstoneSettings read(SettingReader reader) {

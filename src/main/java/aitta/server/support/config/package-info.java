@@ -1,20 +1,20 @@
 /**
- * Settings of a node, read once at the start.
+ * The configuration of a node, which is read once at startup.
  *
- * <p>Three layers, the upper one wins: environment variables ({@link
+ * <p>There are three layers, in order of precedence: environment variables ({@link
  * aitta.server.support.config.EnvironmentVariable}), the file given with {@code --config}, and the
- * packed {@code aitta.conf}, which documents every setting. Defaults stand only in that file, never
- * in Java.
+ * built-in {@code aitta.conf}, which documents every setting. Defaults are defined only in that
+ * file, never in Java code.
  *
  * <p>Invariants:
  *
  * <ul>
- *   <li>A {@link aitta.server.support.config.Settings} that exists is valid: each of its records
- *       checks itself.
- *   <li>An invalid value ends the start with an {@link
- *       aitta.server.support.config.InvalidSettingException} that names the setting, the value's
- *       origin, and what is allowed.
- *   <li>Unknown settings are refused, unknown environment variables are warned of.
+ *   <li>Every {@link aitta.server.support.config.Settings} instance is valid, because each
+ *       component validates itself.
+ *   <li>An invalid value aborts startup with an {@link
+ *       aitta.server.support.config.InvalidSettingException} that gives the setting, the origin of
+ *       the value, and the allowed values.
+ *   <li>An unknown setting is an error. An unknown environment variable causes a warning.
  * </ul>
  */
 package aitta.server.support.config;

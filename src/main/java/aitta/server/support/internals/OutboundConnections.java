@@ -18,9 +18,7 @@ public final class OutboundConnections {
   private final ArteryTransport transport;
   private final Duration idleTimeout;
 
-  /**
-   * @param provider an actor system that uses Artery
-   */
+  /** Creates an instance for an actor system, which must use Artery. */
   public OutboundConnections(ClassicActorSystemProvider provider) {
     ExtendedActorSystem system = (ExtendedActorSystem) provider.classicSystem();
     transport = (ArteryTransport) ((RemoteActorRefProvider) system.provider()).transport();

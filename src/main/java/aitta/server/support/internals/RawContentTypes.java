@@ -20,7 +20,7 @@ import scala.runtime.AbstractFunction2;
  */
 public final class RawContentTypes extends AbstractFunction2<String, String, Option<MediaType>> {
 
-  /** Ends the parsing of one header. A single instance without a stack is reused. */
+  /** Aborts the parsing of one header. A single instance without a stack trace is reused. */
   private static final class LeftAsText extends RuntimeException {
 
     LeftAsText() {

@@ -12,7 +12,7 @@ import java.util.Comparator;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** What the JDK does not do with a folder in one call. */
+/** Operations on directories that the JDK does not offer as a single call. */
 public final class Folders {
   private static final Set<PosixFilePermission> OWNER =
       PosixFilePermissions.fromString("rwx------");
@@ -20,7 +20,10 @@ public final class Folders {
 
   private Folders() {}
 
-  /** Forces a folder to disk, which makes new and renamed files in it durable; or a file. */
+  /**
+   * Fsyncs a file or directory. Fsyncing a directory makes the creation and renaming of its files
+   * durable.
+   */
   public static void force(Path path) throws IOException {
     try (FileChannel channel = FileChannel.open(path, StandardOpenOption.READ)) {
       channel.force(true);
@@ -28,7 +31,8 @@ public final class Folders {
   }
 
   /**
-   * Creates a folder that this user alone may enter, and the folders above it, unless it exists.
+   * Creates a directory that only the current user can access, along with any missing parents. Does
+   * nothing if the directory exists.
    */
   public static void create(Path folder) throws IOException {
     if (!Files.isDirectory(folder)) {
@@ -38,10 +42,10 @@ public final class Folders {
   }
 
   /**
-   * Keeps all other users out of a folder that exists.
+   * Restricts an existing directory so that only its owner can access it.
    *
-   * @return whether they are out; not where the folder belongs to somebody else, or is one that
-   *     many users share, such as {@code /tmp}
+   * @return false if the permissions were left unchanged because the directory belongs to another
+   *     user or is a shared one such as {@code /tmp}
    */
   public static boolean close(Path folder) throws IOException {
     if (Files.getPosixFilePermissions(folder).equals(OWNER)) {
@@ -58,7 +62,7 @@ public final class Folders {
     }
   }
 
-  /** Deletes a folder with all that is in it, if it exists. */
+  /** Deletes a directory recursively, if it exists. */
   public static void delete(Path folder) throws IOException {
     if (Files.exists(folder)) {
       try (Stream<Path> files = Files.walk(folder)) {

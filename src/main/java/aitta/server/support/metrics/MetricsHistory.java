@@ -9,9 +9,11 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Metrics that the console plots, as they were in the last 15 minutes. For any thread. */
+/**
+ * Keeps the last 15 minutes of the metrics that the web console plots. This class is thread-safe.
+ */
 public final class MetricsHistory {
-  /** Time between two readings. */
+  /** The time between two samples. */
   public static final Duration INTERVAL = Duration.ofSeconds(5);
 
   private static final List<String> PLOTTED =
@@ -28,13 +30,14 @@ public final class MetricsHistory {
           "process_cpu_usage",
           "jvm_memory_used_bytes{area=\"heap\"");
 
-  private final Map<String, Integer> series = new LinkedHashMap<>(); // with their places
+  // Maps each series name to its index in a sample.
+  private final Map<String, Integer> series = new LinkedHashMap<>();
   private final Deque<List<Double>> readings = new ArrayDeque<>();
 
   /**
-   * Adds a reading.
+   * Adds a sample of the plotted metrics, and drops the oldest sample if the history is full.
    *
-   * @param metrics in Prometheus' text format
+   * @param metrics all metrics in the Prometheus text format
    */
   public synchronized void add(String metrics, long atMillis) {
     Double[] reading = new Double[1 + series.size()];
@@ -43,9 +46,9 @@ public final class MetricsHistory {
     for (String line : metrics.split("\n")) {
       if (PLOTTED.stream().anyMatch(line::startsWith)) {
         int end = line.lastIndexOf(' ');
-        int place = series.computeIfAbsent(line.substring(0, end), name -> series.size() + 1);
-        reading = place < reading.length ? reading : Arrays.copyOf(reading, place + 1);
-        reading[place] = Double.valueOf(line.substring(end + 1));
+        int index = series.computeIfAbsent(line.substring(0, end), name -> series.size() + 1);
+        reading = index < reading.length ? reading : Arrays.copyOf(reading, index + 1);
+        reading[index] = Double.valueOf(line.substring(end + 1));
       }
     }
     readings.add(List.of(reading));
@@ -54,14 +57,17 @@ public final class MetricsHistory {
     }
   }
 
-  /** Rounds the time to a step, so that readings of several nodes can be added up. */
+  /**
+   * Aligns a timestamp to a multiple of the interval, so that samples from several nodes can be
+   * summed.
+   */
   private static double step(long atMillis, double before) {
     long step = INTERVAL.toMillis();
     double next = before + step;
     return Math.abs(atMillis - next) < step ? next : Math.rint((double) atMillis / step) * step;
   }
 
-  /** Returns the last readings. */
+  /** Returns the most recent {@code count} samples, oldest first. */
   public synchronized MetricsReport last(int count, long nowMillis) {
     return new MetricsReport(
         nowMillis,

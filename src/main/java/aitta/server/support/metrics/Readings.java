@@ -12,7 +12,7 @@ import io.prometheus.metrics.model.snapshots.MetricSnapshots;
 import java.util.Arrays;
 import java.util.Map;
 
-/** Metrics that are read from their parts at a scrape. */
+/** Base class that builds a snapshot of metric values for one Prometheus scrape. */
 public class Readings {
   private final MetricSnapshots.Builder all = MetricSnapshots.builder();
 
@@ -20,13 +20,13 @@ public class Readings {
     return all.build();
   }
 
-  /** Adds a count since the start; its name gets {@code _total}. */
+  /** Adds a counter. Prometheus exposes it with the suffix {@code _total}. */
   protected final void counter(String name, String help, double value) {
     CounterDataPointSnapshot point = CounterDataPointSnapshot.builder().value(value).build();
     all.metricSnapshot(CounterSnapshot.builder().name(name).help(help).dataPoint(point).build());
   }
 
-  /** Adds a count for each value of the label. */
+  /** Adds a counter with one series per label value. */
   protected final void counters(String name, String help, String label, Map<?, Long> values) {
     CounterSnapshot.Builder counters = CounterSnapshot.builder().name(name).help(help);
     values.forEach(
@@ -36,7 +36,6 @@ public class Readings {
     all.metricSnapshot(counters.build());
   }
 
-  /** Adds a value as it is now. */
   protected final void gauge(String name, String help, double value) {
     GaugeDataPointSnapshot point = GaugeDataPointSnapshot.builder().value(value).build();
     all.metricSnapshot(GaugeSnapshot.builder().name(name).help(help).dataPoint(point).build());
@@ -46,7 +45,7 @@ public class Readings {
     gauge(name, help, value ? 1 : 0);
   }
 
-  /** Adds a value for each value of the label. */
+  /** Adds a gauge with one series per label value. */
   protected final void gauges(String name, String help, String label, Map<?, Long> values) {
     GaugeSnapshot.Builder gauges = GaugeSnapshot.builder().name(name).help(help);
     values.forEach(
@@ -57,10 +56,10 @@ public class Readings {
   }
 
   /**
-   * Adds a histogram of times.
+   * Adds a histogram of durations, which is exposed in seconds.
    *
-   * @param bounds upper bounds of the buckets, ns
-   * @param counts for each bucket, and one more for all that took longer
+   * @param bounds the upper bounds of the buckets in nanoseconds
+   * @param counts the count of each bucket, followed by the count of all longer durations
    */
   protected final void times(String name, String help, long[] bounds, long[] counts, long sum) {
     double[] seconds = Arrays.stream(bounds).mapToDouble(nanos -> nanos / 1e9).toArray();

@@ -1,15 +1,15 @@
 /**
- * Metrics of a node for Prometheus. {@code src/site/markdown/metrics.md} explains each one.
+ * A node's Prometheus metrics, each of which is documented in {@code src/site/markdown/metrics.md}.
  *
- * <p>Requests update their meters directly ({@code RequestMeters}); all other values are counted by
- * the parts of the node and read at each scrape ({@link aitta.server.support.metrics.Readings}).
+ * <p>Requests update their meters directly ({@code RequestMeters}). All other values are maintained
+ * by the node's components and read at each scrape ({@link aitta.server.support.metrics.Readings}).
  *
  * <p>Invariants:
  *
  * <ul>
- *   <li>Labels never contain buckets or keys, so the number of series is bounded by the cluster's
- *       size.
- *   <li>The documentation lists exactly the existing metrics; a test checks it.
+ *   <li>Labels never contain buckets or keys, so the number of series is bounded by the size of the
+ *       cluster.
+ *   <li>The documentation lists exactly the metrics that exist, which a test verifies.
  * </ul>
  */
 package aitta.server.support.metrics;

@@ -9,17 +9,20 @@ import java.util.Iterator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Files that this process logs to. */
+/** Supports external rotation of this process's log files. */
 public final class LogFiles {
   private static final Logger LOG = LoggerFactory.getLogger(LogFiles.class);
 
   private LogFiles() {}
 
-  /** Opens them anew by their names: others may have renamed them, and wait for that. */
+  /**
+   * Reopens all log files by name. A tool such as logrotate requests this after it has renamed
+   * them.
+   */
   public static void reopen() {
     if (LoggerFactory.getILoggerFactory() instanceof LoggerContext loggers) {
       loggers.getLoggerList().forEach(logger -> reopen(logger.iteratorForAppenders()));
-      LOG.info("Files of the log were opened anew");
+      LOG.info("Reopened the log files");
     }
   }
 
@@ -27,9 +30,12 @@ public final class LogFiles {
     while (appenders.hasNext()) {
       if (appenders.next() instanceof FileAppender<ILoggingEvent> file) {
         try {
-          file.openFile(file.getFile()); // closes the old one
+          file.openFile(file.getFile()); // This also closes the old file.
         } catch (IOException e) {
-          LOG.error("{} stays as it was: {}", file.getFile(), e.getMessage());
+          LOG.error(
+              "Cannot reopen the log file {}; logging continues to the old file: {}",
+              file.getFile(),
+              e.getMessage());
         }
       }
     }

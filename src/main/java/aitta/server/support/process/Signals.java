@@ -3,27 +3,27 @@ package aitta.server.support.process;
 import java.lang.reflect.Proxy;
 
 /**
- * Handles signals that the Java runtime would end the process on. With a shutdown hook the exit
- * code would be 128 plus the number of the signal, not 0.
+ * Installs handlers for signals that would otherwise terminate the JVM. A shutdown hook is not
+ * enough, because the exit code would be 128 plus the signal number instead of 0.
  *
- * <p>Uses reflection, as the compiler warns of every mention of {@code sun.misc.Signal}. All Java
- * runtimes since 9 have it, and there is no replacement.
+ * <p>This class uses reflection because the compiler warns about every use of {@code
+ * sun.misc.Signal}. Every Java runtime since version 9 has that class, and there is no replacement.
  */
 public final class Signals {
   private Signals() {}
 
   /**
-   * Runs {@code action} instead of ending the process on SIGTERM and SIGINT.
+   * Runs {@code action} on SIGTERM and SIGINT instead of terminating the process.
    *
-   * @return false if the Java runtime has no signals, so that nothing has changed
+   * @return false if the Java runtime does not support signal handlers
    */
   public static boolean onRequestToEnd(Runnable action) {
     return on("TERM", action) && on("INT", action);
   }
 
   /**
-   * Runs {@code action} instead of ending the process on SIGHUP, which the rotation of logs and the
-   * end of a terminal send.
+   * Runs {@code action} on SIGHUP instead of terminating the process. Log rotation tools send this
+   * signal, and so does a terminal when it closes.
    */
   public static void onHangUp(Runnable action) {
     on("HUP", action);

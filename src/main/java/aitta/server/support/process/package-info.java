@@ -1,2 +1,2 @@
-/** The process as the operating system sees it: signals, and log files that are rotated. */
+/** Integration with the operating system: signal handling and external log rotation. */
 package aitta.server.support.process;

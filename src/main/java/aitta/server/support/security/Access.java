@@ -1,18 +1,18 @@
 package aitta.server.support.security;
 
-/** Decision on whether a request is allowed. */
+/** The result of authorizing a request. */
 public enum Access {
   ALLOWED,
-  /** The request has no valid token: 401. */
+  /** The request has no valid token (HTTP 401). */
   UNAUTHENTICATED,
-  /** The token's grants don't cover the request: 403. */
+  /** The token's grants do not permit the request (HTTP 403). */
   FORBIDDEN;
 
   /**
-   * Decides on a request.
+   * Decides whether a client has the access that a request requires.
    *
-   * @param principal null where no valid token came with the request
-   * @param bucket that the path names, decoded; null where it names none
+   * @param principal the authenticated client, or null if the request has no valid token
+   * @param bucket the decoded bucket name from the request path, or null if the path has none
    */
   public static Access decide(Principal principal, RequiredAccess need, String bucket) {
     if (need == RequiredAccess.Plain.OPEN) {

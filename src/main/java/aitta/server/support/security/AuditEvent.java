@@ -6,16 +6,17 @@ import java.time.Instant;
 import java.util.List;
 
 /**
- * Entry of the audit log: who did, or tried to do, what, and how it ended. Contains neither tokens
- * nor values.
+ * An entry of the audit log, which records a client's action or attempt and its outcome. It never
+ * contains tokens or stored values.
  *
- * @param principal null where unknown
- * @param remote address of the other end of the connection
- * @param path as it was sent, without parameters
- * @param query parameters of an action that was carried out; null for a refused one, which may hold
- *     a secret by mistake
- * @param status of the answer; for a partly refused batch, of the refusal
- * @param buckets of operations of a batch that were refused
+ * @param principal the id of the client's token, or null if the client is not authenticated
+ * @param remote the client's network address
+ * @param path the request path as it was sent, without the query
+ * @param query the query string, or null for a denied request, whose query might contain a secret
+ *     by mistake
+ * @param status the HTTP status of the response; for a partly denied batch, the status of the
+ *     denial
+ * @param buckets the buckets of the denied operations of a batch
  */
 public record AuditEvent(
     Instant time,
@@ -37,7 +38,7 @@ public record AuditEvent(
     return status == 401 || status == 403;
   }
 
-  /** The entry as one line of JSON. */
+  /** Returns this entry as one line of JSON. */
   public String line() {
     ObjectNode line = Json.MAPPER.createObjectNode();
     line.put("time", time.toString());

@@ -16,23 +16,29 @@ import java.nio.file.Path;
 import org.slf4j.LoggerFactory;
 
 /**
- * Opens the files of the audit log: one for what admins did, one for refused attempts, which
- * anybody can make many of. Not configured in logback.xml, since they may be opened only once this
- * process has locked the data directory.
+ * Opens the two audit log files: one for admin actions, and one for denied requests. They are
+ * separate because any client can cause many denied requests. The files are not configured in
+ * logback.xml, because they may be opened only after this process has locked the data directory.
  */
 public final class AuditFile {
   private AuditFile() {}
 
   /**
-   * @param file for what admins did; refused attempts go to {@link #ofRefusals}
-   * @throws IOException if a file cannot be written; the log's own framework would go on without
+   * Directs the audit loggers to their files.
+   *
+   * @param file the file for admin actions; denied requests go to the file that {@link #ofRefusals}
+   *     returns
+   * @throws IOException if a file is not writable, which Logback would otherwise ignore
    */
   public static void open(Path file, LogSettings settings) throws IOException {
     open(AuditLog.LOGGER, file, settings);
     open(AuditLog.REFUSALS, ofRefusals(file), settings);
   }
 
-  /** File beside {@code file}: {@code audit-refused.log} for {@code audit.log}. */
+  /**
+   * Returns the path of the file for denied requests, such as {@code audit-refused.log} for {@code
+   * audit.log}.
+   */
   static Path ofRefusals(Path file) {
     String name = file.getFileName().toString();
     int dot = name.lastIndexOf('.');
@@ -73,7 +79,7 @@ public final class AuditFile {
               + ": this user must be allowed to create and write that file");
     }
     Logger logger = context.getLogger(name);
-    logger.setLevel(Level.INFO); // independent of aitta.log.level
+    logger.setLevel(Level.INFO); // Auditing does not depend on aitta.log.level.
     logger.setAdditive(false);
     logger.addAppender(appender);
   }

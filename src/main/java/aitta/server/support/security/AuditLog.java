@@ -5,9 +5,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Writes a JSON line for each event: to the logger {@code aitta.audit} what admins did, to {@code
- * aitta.audit.refused} refused attempts. Past a limit per second these are only counted, and the
- * count is written.
+ * Writes each audit event as a line of JSON. Admin actions go to the logger {@code aitta.audit},
+ * and denied requests to {@code aitta.audit.refused}. Denied requests beyond a limit per second are
+ * only counted, and the count is logged.
  */
 public final class AuditLog implements AuditSink {
   static final String LOGGER = "aitta.audit";
@@ -20,15 +20,13 @@ public final class AuditLog implements AuditSink {
   private final LongSupplier nanos;
   private long sinceNanos;
   private int written;
-  private long leftOut;
+  private long suppressed;
 
   public AuditLog() {
     this(System::nanoTime);
   }
 
-  /**
-   * @param nanos monotonic clock
-   */
+  /** Creates an audit log that uses the given monotonic clock for rate limiting. */
   AuditLog(LongSupplier nanos) {
     this.nanos = nanos;
     this.sinceNanos = nanos.getAsLong();
@@ -46,18 +44,18 @@ public final class AuditLog implements AuditSink {
   private synchronized boolean mayWrite() {
     long now = nanos.getAsLong();
     if (now - sinceNanos >= SECOND) {
-      if (leftOut > 0) {
-        REFUSED.warn("{\"outcome\":\"left-out\",\"attempts\":{}}", leftOut);
+      if (suppressed > 0) {
+        REFUSED.warn("{\"outcome\":\"left-out\",\"attempts\":{}}", suppressed);
       }
       sinceNanos = now;
       written = 0;
-      leftOut = 0;
+      suppressed = 0;
     }
     if (written < REFUSALS_A_SECOND) {
       written++;
       return true;
     }
-    leftOut++;
+    suppressed++;
     return false;
   }
 }

@@ -1,6 +1,6 @@
 package aitta.server.support.security;
 
-/** Records admins' actions and refused attempts. Callable from any thread. */
+/** Records admin actions and denied requests. Implementations are thread-safe. */
 @FunctionalInterface
 public interface AuditSink {
   AuditSink NONE = event -> {};

@@ -1,6 +1,9 @@
 package aitta.server.support.security;
 
-/** An invalid file of credentials. The message names the file and shows no secret. */
+/**
+ * Thrown when a credentials file is invalid. The message names the file and never contains a
+ * secret.
+ */
 public final class BadCredentialsException extends Exception {
 
   BadCredentialsException(String message) {

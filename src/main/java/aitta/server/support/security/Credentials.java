@@ -25,29 +25,29 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps the tokens and certificates of a process up to date until closed. Outlives the actor
- * systems of the process.
+ * Holds the node's tokens, certificates and shared secrets, and reloads them when their files
+ * change. One instance serves all actor systems of a process, until it is closed.
  */
 public final class Credentials implements AutoCloseable {
-  /** No access control and no encryption. */
+  /** Credentials that disable both access control and encryption. */
   public static final Credentials NONE = new Credentials(null, null, null, null);
 
   private static final Logger LOG = LoggerFactory.getLogger(Credentials.class);
-  private static final Duration LOOK = Duration.ofMillis(500);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
 
-  /** A handshake takes a few round trips, and a busy node some seconds. */
-  private static final Duration PROOF = Duration.ofSeconds(10);
+  /** The timeout for a peer's TLS handshake, which can take several seconds on a busy node. */
+  private static final Duration HANDSHAKE_TIMEOUT = Duration.ofSeconds(10);
 
   private static final Duration DAY = Duration.ofDays(1);
   private static final Duration WEEK = Duration.ofDays(7);
 
-  private final WatchedFiles<TokenTable> tokens; // null while access control is off
-  private final WatchedFiles<TlsIdentity> identity; // null while clients' connections are plain
-  private final WatchedFiles<TlsIdentity> secrets; // null where the nodes share none
-  private final PeerEngines peers; // null while connections between nodes are plain
-  private final ScheduledExecutorService looking; // null where there are no files to watch
+  private final WatchedFiles<TokenTable> tokens; // Null if access control is disabled.
+  private final WatchedFiles<TlsIdentity> identity; // Null if client connections are not encrypted.
+  private final WatchedFiles<TlsIdentity> secrets; // Null if the nodes have no shared secret.
+  private final PeerEngines peers; // Null if connections between nodes are not encrypted.
+  private final ScheduledExecutorService looking; // Null if there are no files to watch.
   private volatile TokenTable valid;
-  private Instant nextReminder = Instant.MIN; // used only by the watching thread
+  private Instant nextReminder = Instant.MIN; // Only the polling thread uses this field.
 
   private Credentials(
       WatchedFiles<TokenTable> tokens,
@@ -59,14 +59,14 @@ public final class Credentials implements AutoCloseable {
     this.secrets = secrets;
     this.looking = looking;
     WatchedFiles<TlsIdentity> ofPeers = secrets == null ? identity : secrets;
-    this.peers = ofPeers == null ? null : new PeerEngines(ofPeers::current, PROOF);
+    this.peers = ofPeers == null ? null : new PeerEngines(ofPeers::current, HANDSHAKE_TIMEOUT);
     this.valid = tokens == null ? null : tokens.current().at(Instant.now());
   }
 
   /**
-   * Reads the files that the settings name.
+   * Reads the configured credentials files and starts watching them.
    *
-   * @throws InvalidSettingException if a file can't be read or is invalid
+   * @throws InvalidSettingException if a file is unreadable or invalid
    */
   public static Credentials open(SecuritySettings settings) {
     FileAccess.warnings(settings).forEach(LOG::warn);
@@ -77,7 +77,7 @@ public final class Credentials implements AutoCloseable {
             settings.secretFile().map(Credentials::secrets).orElse(null),
             Executors.newSingleThreadScheduledExecutor(Daemons.named("aitta-credentials")));
     opened.looking.scheduleWithFixedDelay(
-        opened::look, LOOK.toMillis(), LOOK.toMillis(), TimeUnit.MILLISECONDS);
+        opened::look, POLL_INTERVAL.toMillis(), POLL_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
     return opened;
   }
 
@@ -139,34 +139,40 @@ public final class Credentials implements AutoCloseable {
     }
   }
 
-  /** Current tokens, another table after each change; null while access control is off. */
+  /**
+   * Returns a supplier of the currently valid tokens, or null if access control is disabled. The
+   * supplier returns a new table after each change.
+   */
   public Supplier<TokenTable> tokens() {
     return tokens == null ? null : () -> valid;
   }
 
   /**
-   * Creates an engine for each connection to the HTTP port; null while connections are not
-   * encrypted.
+   * Returns a factory of TLS engines for connections to the HTTP port, or null if TLS is disabled.
    */
   public Supplier<SSLEngine> https() {
     return identity == null ? null : () -> identity.current().server(false);
   }
 
   /**
-   * Creates engines for connections between nodes, by the secret if there is one, otherwise by the
-   * TLS files; empty while these connections are not encrypted.
+   * Returns the provider of TLS engines for connections between nodes, or empty if these are not
+   * encrypted. It uses the shared secret if there is one, and otherwise the TLS files.
    */
   public Optional<SSLEngineProvider> peers() {
     return Optional.ofNullable(peers);
   }
 
-  /** Number of changed files that are invalid and not in use; normally 0. */
+  /**
+   * Returns the number of credentials whose files have changed but could not be reloaded. This is
+   * normally 0.
+   */
   public int staleFiles() {
     return (int) watched().filter(WatchedFiles::isStale).count();
   }
 
   /**
-   * Seconds until this node's certificate expires, negative afterwards; NaN without a certificate.
+   * Returns the seconds until this node's certificate expires. The result is negative after expiry,
+   * and NaN if there is no certificate.
    */
   public double certificateSeconds() {
     return identity == null
@@ -192,10 +198,10 @@ public final class Credentials implements AutoCloseable {
   }
 
   /**
-   * Reminds of the certificate's end: once a day in its last week, and when it is over. Open
-   * connections outlive it, so nothing else would tell.
+   * Logs a daily reminder from one week before the certificate expires, and one when it expires.
+   * Open connections keep working after expiry, so the operator might not notice otherwise.
    *
-   * @return whether it did
+   * @return whether a reminder was logged
    */
   boolean remind(Instant end, Instant now) {
     if (now.isBefore(nextReminder) || end.isAfter(now.plus(WEEK))) {
@@ -205,14 +211,14 @@ public final class Credentials implements AutoCloseable {
     nextReminder = end.isAfter(now) && end.isBefore(tomorrow) ? end : tomorrow;
     if (end.isAfter(now)) {
       LOG.warn(
-          "The certificate of this node expires at {}: put a new one and its key where the old"
-              + " ones are; no restart",
+          "The certificate of this node expires at {}. Replace the certificate and key files;"
+              + " the node reloads them without a restart",
           end);
     } else {
       LOG.error(
-          "The certificate of this node expired at {}: peers and clients make no new connection"
-              + " to it, open ones go on. Put a new one and its key where the old ones are; no"
-              + " restart",
+          "The certificate of this node expired at {}. Existing connections still work, but new"
+              + " ones fail. Replace the certificate and key files; the node reloads them without"
+              + " a restart",
           end);
     }
     return true;
@@ -226,9 +232,10 @@ public final class Credentials implements AutoCloseable {
   }
 
   /**
-   * Warns of credentials that every user of the machine can read, or tokens that every user can add
-   * to. They are not refused: containers mount files that belong to root with mode 0644, and have
-   * no other users. A group is left alone, since it is how such files are shared with a node.
+   * Warns about secrets and keys that are world-readable, and about a tokens file that is
+   * world-writable. Such files are still accepted, because containers mount root-owned files with
+   * mode 0644 and have no other users. Group permissions are not checked, because a group is the
+   * usual way to share these files with a node.
    */
   private static final class FileAccess {
     private FileAccess() {}
@@ -240,7 +247,11 @@ public final class Credentials implements AutoCloseable {
       settings
           .tokensFile()
           .filter(file -> has(file, PosixFilePermission.OTHERS_WRITE))
-          .map(file -> "Every user of this machine can add tokens to " + file + ": chmod o-w it")
+          .map(
+              file ->
+                  "Every user of this machine can add tokens to "
+                      + file
+                      + ". Run chmod o-w on the file")
           .ifPresent(found::add);
       return found;
     }
@@ -248,7 +259,9 @@ public final class Credentials implements AutoCloseable {
     private static Optional<String> readable(Path file) {
       return has(file, PosixFilePermission.OTHERS_READ)
           ? Optional.of(
-              "Every user of this machine can read " + file + ": chmod o= it, or mount it as 0440")
+              "Every user of this machine can read "
+                  + file
+                  + ". Run chmod o= on the file, or mount it with mode 0440")
           : Optional.empty();
     }
 
@@ -257,7 +270,7 @@ public final class Credentials implements AutoCloseable {
         Set<PosixFilePermission> all = Files.getPosixFilePermissions(file);
         return all.contains(permission);
       } catch (IOException | UnsupportedOperationException e) {
-        return false; // a file that can't be read is refused when it is opened
+        return false; // An unreadable file is reported when it is opened.
       }
     }
   }

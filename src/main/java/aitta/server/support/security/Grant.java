@@ -1,9 +1,9 @@
 package aitta.server.support.security;
 
 /**
- * A role on all buckets with a prefix.
+ * Grants a role on all buckets whose names start with a prefix.
  *
- * @param prefix empty for all buckets, including future ones
+ * @param prefix the prefix; an empty one matches all buckets, including future ones
  */
 public record Grant(Role role, String prefix) {
   boolean covers(Role needed, String bucket) {

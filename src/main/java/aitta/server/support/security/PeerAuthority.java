@@ -36,18 +36,19 @@ import org.bouncycastle.operator.OperatorCreationException;
 import org.bouncycastle.operator.bc.BcEdECContentSignerBuilder;
 
 /**
- * The authority that everybody can be who knows a {@link PeerSecret}. Its Ed25519 key is
- * HKDF-SHA256 (RFC 5869) of the secret, without salt, under the label {@value #LABEL}: the same on
- * all nodes, never on a disk, and no way back to the secret. It signs certificates for peers alone.
+ * A certificate authority that is derived from a {@link PeerSecret}, so every node that knows the
+ * secret can issue itself a peer certificate. The Ed25519 key is derived with HKDF-SHA256 (RFC
+ * 5869), without a salt and with the label {@value #LABEL}. The key is the same on all nodes, is
+ * never stored, and does not reveal the secret. It signs only peer certificates.
  *
- * <p>Certificates never end, so that neither long uptimes nor wrong clocks keep nodes apart. What
- * ends them is another secret.
+ * <p>The certificates never expire, so neither long uptimes nor wrong clocks can disconnect nodes.
+ * Replacing the secret revokes them.
  */
 final class PeerAuthority {
   private static final String LABEL = "aitta peer authority 1";
   private static final Date ALWAYS = Date.from(Instant.EPOCH);
 
-  /** "No well-defined expiration date", RFC 5280, section 4.1.2.5. */
+  /** The date that means "no well-defined expiration date" in RFC 5280, section 4.1.2.5. */
   private static final Date NEVER = Date.from(Instant.parse("9999-12-31T23:59:59Z"));
 
   private static final X500Name PEER = new X500Name("CN=aitta peer");
@@ -66,8 +67,8 @@ final class PeerAuthority {
   }
 
   /**
-   * Makes the identity of a node: a key of its own, signed by the first secret's authority. It
-   * trusts peers that any of the secrets' authorities has signed.
+   * Creates a node's TLS identity, with a new key pair that is certified by the first secret's CA.
+   * The identity trusts peer certificates from the CA of any of the secrets.
    */
   static TlsIdentity identity(List<PeerSecret> secrets) throws BadCredentialsException {
     try {
@@ -82,11 +83,15 @@ final class PeerAuthority {
       }
       return TlsIdentity.of(List.of(certificate), own.getPrivate(), trusted, Instant.now());
     } catch (GeneralSecurityException | IOException | OperatorCreationException e) {
-      throw new BadCredentialsException("no certificate can be made of it: " + e.getMessage());
+      throw new BadCredentialsException(
+          "cannot derive a certificate from the secret: " + e.getMessage());
     }
   }
 
-  /** Tells authorities apart, in certificates and logs. Says nothing of the secret. */
+  /**
+   * Returns a short hash that identifies this CA in certificates and logs without revealing the
+   * secret.
+   */
   String fingerprint() {
     return HexFormat.of().formatHex(Hashes.sha256(key.generatePublicKey().getEncoded()), 0, 4);
   }

@@ -21,7 +21,10 @@ import org.slf4j.LoggerFactory;
  * withdrawn. Artery itself keeps each connection until the other side closes it.
  */
 final class PeerConnections {
-  /** Accepted connections that may be on their way to prove themselves; past it the oldest goes. */
+  /**
+   * The maximum number of connections with a pending handshake. At this limit, a new connection
+   * closes the oldest pending one.
+   */
   static final int MOST_UNPROVEN = 64;
 
   private record Connection(SSLEngine engine, TlsConnection handle, long sinceNanos) {
@@ -29,7 +32,10 @@ final class PeerConnections {
       return engine.isInboundDone() || engine.isOutboundDone();
     }
 
-    /** Chain of the other end; null until it has proved that it is a peer. */
+    /**
+     * Returns the remote side's certificate chain, or null if the handshake has not authenticated
+     * it yet.
+     */
     Certificate[] proof() {
       try {
         return engine.getSession().getPeerCertificates();
@@ -44,20 +50,22 @@ final class PeerConnections {
   }
 
   private static final Logger LOG = LoggerFactory.getLogger(PeerConnections.class);
-  private static final long AGAIN_NANOS = TimeUnit.MINUTES.toNanos(1);
+  private static final long WARNING_INTERVAL_NANOS = TimeUnit.MINUTES.toNanos(1);
 
-  private final long patienceNanos;
-  private long toldNanos = System.nanoTime() - AGAIN_NANOS;
-  private final Deque<Connection> unproven = new ArrayDeque<>();
+  private final long handshakeTimeoutNanos;
+  private long lastWarningNanos = System.nanoTime() - WARNING_INTERVAL_NANOS;
+  private final Deque<Connection> pending = new ArrayDeque<>();
 
-  /** With the identity that each was last checked against. */
-  private final Map<Connection, TlsIdentity> proven = new LinkedHashMap<>();
+  /** Maps each authenticated connection to the TLS identity that it was last checked against. */
+  private final Map<Connection, TlsIdentity> authenticated = new LinkedHashMap<>();
 
   /**
-   * @param patience time in which the other end has to prove that it is a peer
+   * Creates an empty tracker.
+   *
+   * @param handshakeTimeout how long the remote side may take to complete the TLS handshake
    */
-  PeerConnections(Duration patience) {
-    this.patienceNanos = patience.toNanos();
+  PeerConnections(Duration handshakeTimeout) {
+    this.handshakeTimeoutNanos = handshakeTimeout.toNanos();
   }
 
   /** Adds the connection that Artery is opening on this thread. */
@@ -66,55 +74,60 @@ final class PeerConnections {
     if (handle.isEmpty()) {
       return;
     }
-    sort();
-    if (unproven.size() >= MOST_UNPROVEN) {
-      unproven.removeFirst().end("too many connections, and this one was silent for longest");
+    updateStates();
+    if (pending.size() >= MOST_UNPROVEN) {
+      pending.removeFirst().end("too many pending TLS handshakes; closing the oldest");
     }
-    unproven.addLast(new Connection(engine, handle.get(), nowNanos));
+    pending.addLast(new Connection(engine, handle.get(), nowNanos));
   }
 
   /**
-   * Ends connections that took too long to prove themselves, and those of peers that {@code
+   * Closes connections whose handshake has timed out, and connections of peers that {@code
    * identity} no longer trusts.
    */
   synchronized void look(TlsIdentity identity, long nowNanos) {
-    sort();
-    while (!unproven.isEmpty() && nowNanos - unproven.getFirst().sinceNanos() > patienceNanos) {
-      unproven.removeFirst().end("the other end did not prove in time that it is a peer");
+    updateStates();
+    while (!pending.isEmpty()
+        && nowNanos - pending.getFirst().sinceNanos() > handshakeTimeoutNanos) {
+      pending.removeFirst().end("the TLS handshake timed out");
     }
-    for (Iterator<Map.Entry<Connection, TlsIdentity>> all = proven.entrySet().iterator();
+    for (Iterator<Map.Entry<Connection, TlsIdentity>> all = authenticated.entrySet().iterator();
         all.hasNext(); ) {
       Map.Entry<Connection, TlsIdentity> one = all.next();
       if (one.getValue() == identity || identity.hasAuthorityOf(one.getKey().proof())) {
         one.setValue(identity);
       } else {
-        one.getKey().end("its certificate makes nobody a peer any more");
+        one.getKey().end("the peer's certificate is no longer trusted");
         all.remove();
       }
     }
   }
 
-  private void sort() {
-    proven.keySet().removeIf(Connection::isOver);
-    for (Iterator<Connection> all = unproven.iterator(); all.hasNext(); ) {
+  private void updateStates() {
+    authenticated.keySet().removeIf(Connection::isOver);
+    for (Iterator<Connection> all = pending.iterator(); all.hasNext(); ) {
       Connection one = all.next();
       if (one.isOver()) {
         all.remove();
-        tellOfRefusal(one.engine());
+        logFailedHandshake(one.engine());
       } else if (one.proof() != null) {
-        proven.put(one, null);
+        authenticated.put(one, null);
         all.remove();
       }
     }
   }
 
-  /** An operator who starts a node with another secret would otherwise see it wait for ever. */
-  private void tellOfRefusal(SSLEngine engine) {
-    if (engine.getUseClientMode() && System.nanoTime() - toldNanos > AGAIN_NANOS) {
-      toldNanos = System.nanoTime();
+  /**
+   * Logs a failed outbound handshake at most once per minute. Otherwise a node with the wrong
+   * secret would wait to join without any explanation.
+   */
+  private void logFailedHandshake(SSLEngine engine) {
+    if (engine.getUseClientMode()
+        && System.nanoTime() - lastWarningNanos > WARNING_INTERVAL_NANOS) {
+      lastWarningNanos = System.nanoTime();
       LOG.warn(
-          "{}:{} and this node do not take each other for peers: both need AITTA_SECRET_FILE with a"
-              + " secret in common, or else AITTA_TLS_CERT of a common authority",
+          "TLS handshake with {}:{} failed. Both nodes need the same AITTA_SECRET_FILE, or"
+              + " certificates from the same CA.",
           engine.getPeerHost(),
           engine.getPeerPort());
     }

@@ -8,9 +8,9 @@ import org.apache.pekko.remote.artery.tcp.SSLEngineProvider;
 import scala.Option;
 
 /**
- * TLS engines for connections between nodes, with certificates on both sides. Any certificate of
- * the peers' authority makes a peer; its name is not checked, since nodes return from other
- * addresses and ports.
+ * Creates TLS engines with mutual authentication for connections between nodes. Any certificate
+ * from a trusted CA authenticates a peer. Host names are not verified, because a node may come back
+ * with another address or port.
  */
 final class PeerEngines implements SSLEngineProvider {
   private static final String[] PROTOCOLS = {"TLSv1.3"};
@@ -19,30 +19,35 @@ final class PeerEngines implements SSLEngineProvider {
   private final PeerConnections connections;
 
   /**
-   * @param patience time in which whoever connects has to prove that it is a peer
+   * Creates a provider that uses the current TLS identity for each new connection.
+   *
+   * @param handshakeTimeout how long the remote side may take to complete the TLS handshake
    */
-  PeerEngines(Supplier<TlsIdentity> identity, Duration patience) {
+  PeerEngines(Supplier<TlsIdentity> identity, Duration handshakeTimeout) {
     this.identity = identity;
-    this.connections = new PeerConnections(patience);
+    this.connections = new PeerConnections(handshakeTimeout);
   }
 
   @Override
   public SSLEngine createServerSSLEngine(String hostname, int port) {
-    return known(identity.get().server(true));
+    return tracked(identity.get().server(true));
   }
 
   @Override
   public SSLEngine createClientSSLEngine(String hostname, int port) {
-    return known(identity.get().client(hostname, port));
+    return tracked(identity.get().client(hostname, port));
   }
 
-  private SSLEngine known(SSLEngine engine) {
+  private SSLEngine tracked(SSLEngine engine) {
     engine.setEnabledProtocols(PROTOCOLS);
     connections.add(engine, System.nanoTime());
     return engine;
   }
 
-  /** Ends connections to those who are no peers, or no longer. Called regularly. */
+  /**
+   * Closes connections whose handshake has timed out or whose peer is no longer trusted. Must be
+   * called periodically.
+   */
   void look() {
     connections.look(identity.get(), System.nanoTime());
   }

@@ -10,8 +10,8 @@ import java.util.random.RandomGenerator;
 import java.util.regex.Pattern;
 
 /**
- * A secret that the nodes of a cluster share: 256 random bits or more, as text. Files have one a
- * line; blank lines and lines that begin with {@code #} are ignored.
+ * A secret that the nodes of a cluster share: at least 256 random bits, encoded as text. A secret
+ * file has one secret per line. Blank lines and lines that start with {@code #} are ignored.
  */
 public final class PeerSecret {
   private static final int BYTES = 32;
@@ -19,8 +19,11 @@ public final class PeerSecret {
   private static final Pattern BASE64 = Pattern.compile("[A-Za-z0-9+/_-]{43,512}={0,2}");
   private static final Pattern HEX_TOO_SHORT = Pattern.compile("[0-9A-Fa-f]{0,63}");
 
-  /** Fewest different characters: random bits always have more, "changeme" repeated has not. */
-  private static final int VARIETY = 10;
+  /**
+   * The minimum number of distinct characters. A random secret has more, while a repeated word such
+   * as "changeme" has fewer.
+   */
+  private static final int MIN_DISTINCT_CHARACTERS = 10;
 
   private final String text;
 
@@ -29,9 +32,9 @@ public final class PeerSecret {
   }
 
   /**
-   * Makes a new secret.
+   * Generates a new secret.
    *
-   * @param random must be cryptographically secure
+   * @param random a cryptographically secure generator
    */
   public static String fresh(RandomGenerator random) {
     byte[] bytes = new byte[BYTES];
@@ -40,10 +43,12 @@ public final class PeerSecret {
   }
 
   /**
-   * Reads a file of secrets.
+   * Parses the contents of a secret file.
    *
-   * @return distinct secrets in their order; at least one, the first being the one in use
-   * @throws BadCredentialsException if there is none, or a line can't be one; never quotes it
+   * @return the distinct secrets in file order; there is at least one, and the node authenticates
+   *     itself with the first
+   * @throws BadCredentialsException if the file has no secret or an invalid line; the message never
+   *     quotes the line
    */
   public static List<PeerSecret> parse(String file) throws BadCredentialsException {
     Set<String> found = new LinkedHashSet<>();
@@ -58,15 +63,17 @@ public final class PeerSecret {
         throw new BadCredentialsException(
             "line "
                 + number
-                + " is not a secret of 256 random bits; `aitta secret --file FILE` makes one");
+                + " is not a secret of 256 random bits; create one with `aitta secret --file FILE`");
       }
       found.add(content);
     }
     if (found.isEmpty()) {
-      throw new BadCredentialsException("it has no secret; `aitta secret --file FILE` makes one");
+      throw new BadCredentialsException(
+          "the file contains no secret; create one with `aitta secret --file FILE`");
     }
     if (found.size() > MAX_SECRETS) {
-      throw new BadCredentialsException("it has more than " + MAX_SECRETS + " secrets");
+      throw new BadCredentialsException(
+          "the file contains more than " + MAX_SECRETS + " secrets; remove unused ones");
     }
     List<PeerSecret> secrets = new ArrayList<>();
     found.forEach(text -> secrets.add(new PeerSecret(text)));
@@ -76,10 +83,10 @@ public final class PeerSecret {
   private static boolean isStrong(String text) {
     return BASE64.matcher(text).matches()
         && !HEX_TOO_SHORT.matcher(text).matches()
-        && text.chars().distinct().count() >= VARIETY;
+        && text.chars().distinct().count() >= MIN_DISTINCT_CHARACTERS;
   }
 
-  /** The secret as keys are derived from it. */
+  /** Returns the secret as input for key derivation. */
   byte[] bytes() {
     return text.getBytes(StandardCharsets.US_ASCII);
   }

@@ -46,7 +46,7 @@ final class Pem {
       }
     }
     if (found.isEmpty()) {
-      throw new BadCredentialsException("it holds no certificate in PEM");
+      throw new BadCredentialsException("the file contains no certificate in PEM format");
     }
     return found;
   }
@@ -66,10 +66,10 @@ final class Pem {
           return key(pkcs8(RSA, block.getContent()));
         case "EC PRIVATE KEY":
           return key(pkcs8(curveOf(block.getContent()), block.getContent()));
-        default: // a certificate or the parameters of a curve
+        default: // Skip other blocks, such as certificates and curve parameters.
       }
     }
-    throw new BadCredentialsException("it holds no private key in PEM");
+    throw new BadCredentialsException("the file contains no private key in PEM format");
   }
 
   private static List<PemObject> blocks(byte[] file) throws BadCredentialsException {
@@ -112,7 +112,8 @@ final class Pem {
         throw new BadCredentialsException("its EC key names no curve; convert it to PKCS #8");
       }
       return new AlgorithmIdentifier(X9ObjectIdentifiers.id_ecPublicKey, curve);
-    } catch (RuntimeException e) { // Bouncy Castle reports malformed ASN.1 with several types.
+      // Bouncy Castle throws various unchecked exceptions for malformed ASN.1.
+    } catch (RuntimeException e) {
       throw new BadCredentialsException("its EC key is damaged");
     }
   }
@@ -136,6 +137,7 @@ final class Pem {
         throw new IllegalStateException("every Java runtime has " + algorithm, e);
       }
     }
-    throw new BadCredentialsException("its key is damaged, or not of RSA, EC, Ed25519 or Ed448");
+    throw new BadCredentialsException(
+        "its key is damaged, or is not an RSA, EC, Ed25519 or Ed448 key");
   }
 }

@@ -4,12 +4,12 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * An authenticated client with its grants.
+ * An authenticated client and its permissions.
  *
- * @param id of its token; not secret, shown in the audit log
+ * @param id the id of the client's token, which is not secret and appears in the audit log
  */
 public record Principal(String id, List<Grant> grants) {
-  /** Everybody, while access control is off. */
+  /** The principal of every request while access control is disabled. */
   public static final Principal ANYONE =
       new Principal("anyone", List.of(new Grant(Role.ADMIN, "")));
 
@@ -26,7 +26,7 @@ public record Principal(String id, List<Grant> grants) {
     return false;
   }
 
-  /** Whether a grant gives the role on all buckets, including future ones. */
+  /** Returns whether this client has the role on all buckets, including future ones. */
   public boolean mayEverywhere(Role needed) {
     for (Grant grant : grants) {
       if (grant.isEverywhere() && grant.role().reaches(needed)) {
@@ -36,7 +36,10 @@ public record Principal(String id, List<Grant> grants) {
     return false;
   }
 
-  /** Prefixes of the readable buckets, sorted; none begins with another. */
+  /**
+   * Returns the sorted name prefixes of the buckets that this client may read. No entry is a prefix
+   * of another entry.
+   */
   public List<String> readable() {
     List<String> prefixes = new ArrayList<>();
     grants.stream()
@@ -44,7 +47,7 @@ public record Principal(String id, List<Grant> grants) {
         .sorted()
         .forEach(
             prefix -> {
-              // In sorted order, a prefix comes before the texts that begin with it.
+              // In sorted order, a prefix precedes all strings that start with it.
               if (prefixes.isEmpty() || !prefix.startsWith(prefixes.get(prefixes.size() - 1))) {
                 prefixes.add(prefix);
               }

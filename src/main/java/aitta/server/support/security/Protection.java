@@ -4,13 +4,13 @@ import java.util.function.Supplier;
 import javax.net.ssl.SSLEngine;
 
 /**
- * Access control, encryption and audit of the HTTP port.
+ * The access control, encryption and auditing that apply to client connections.
  *
- * @param tokens asked with every request; null where access control is off
- * @param tls asked with every connection; null for plain HTTP
- * @param audit told of admins' actions and of refused attempts
+ * @param tokens supplies the valid tokens for each request; null if access control is disabled
+ * @param tls supplies a TLS engine for each connection; null for plain HTTP
+ * @param audit receives admin actions and denied requests
  */
 public record Protection(Supplier<TokenTable> tokens, Supplier<SSLEngine> tls, AuditSink audit) {
-  /** No protection: everybody may do everything. */
+  /** Disables access control, encryption and auditing, so every client may do everything. */
   public static final Protection NONE = new Protection(null, null, AuditSink.NONE);
 }

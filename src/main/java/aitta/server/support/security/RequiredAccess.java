@@ -1,25 +1,28 @@
 package aitta.server.support.security;
 
-/** Access that a request requires. */
+/** The permission that a request requires. */
 public sealed interface RequiredAccess {
-  /** Requirements without a role. */
+  /** Requirements that do not involve a role. */
   enum Plain implements RequiredAccess {
     /** No token is needed. */
     OPEN,
     /**
-     * Any valid token; the parts of the answer or batch are judged one by one, or concern no
-     * bucket.
+     * Any valid token is enough. The request either concerns no bucket, or each part of its batch
+     * or response is authorized separately.
      */
     ANY_TOKEN
   }
 
-  /** A role on the bucket that the path names. */
+  /** Requires a role on the bucket in the request path. */
   record OnBucket(Role role) implements RequiredAccess {}
 
-  /** A role on all buckets. */
+  /** Requires a role on all buckets. */
   record Everywhere(Role role) implements RequiredAccess {}
 
-  /** Whether the request administers the cluster, and so belongs into the audit log. */
+  /**
+   * Returns whether the request needs the admin role, and therefore must be recorded in the audit
+   * log.
+   */
   default boolean isAdministration() {
     return this instanceof OnBucket bucket && bucket.role() == Role.ADMIN
         || this instanceof Everywhere everywhere && everywhere.role() == Role.ADMIN;

@@ -2,22 +2,23 @@ package aitta.server.support.security;
 
 import java.util.Locale;
 
-/** Roles on buckets; each includes the one before it. */
+/**
+ * The roles that a token can have on buckets. Each role includes the permissions of the previous
+ * one.
+ */
 public enum Role {
-  /** Read objects and properties, list keys. */
+  /** May read objects and bucket properties, and list keys. */
   READER,
-  /** Also write, touch and delete objects. */
+  /** May also write, touch and delete objects. */
   WRITER,
-  /**
-   * Also change properties of buckets; with a grant on all buckets, also administer the cluster.
-   */
+  /** May also change bucket properties. An admin of all buckets may also administer the cluster. */
   ADMIN;
 
   boolean reaches(Role needed) {
     return compareTo(needed) >= 0;
   }
 
-  /** Name of the role in a tokens file. */
+  /** Returns the name of this role as it appears in a tokens file. */
   public String word() {
     return name().toLowerCase(Locale.ROOT);
   }

@@ -20,8 +20,8 @@ import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509TrustManager;
 
 /**
- * TLS certificate, key and trusted authorities of this node. Immutable; changed files make a new
- * instance, and open connections keep the old one.
+ * This node's TLS certificate, private key and trusted CAs. Instances are immutable: a change to
+ * the files creates a new instance, and open connections keep using the old one.
  */
 final class TlsIdentity {
   private static final String[] PROTOCOLS = {"TLSv1.3", "TLSv1.2"};
@@ -38,11 +38,12 @@ final class TlsIdentity {
   }
 
   /**
-   * Checks certificate and key, and prepares them for use.
+   * Validates a certificate and its key, and builds a TLS context from them.
    *
-   * @param chain the node's own certificate, then those that lead to an authority
-   * @param authorities that must have signed the certificates of peers and of this node
-   * @param now time at which the certificates must be valid
+   * @param chain the node's certificate, followed by any intermediate certificates
+   * @param authorities the CAs, one of which must have signed the certificate of this node and of
+   *     each peer
+   * @param now the time at which the certificates must be valid
    */
   static TlsIdentity of(
       List<X509Certificate> chain, PrivateKey key, List<X509Certificate> authorities, Instant now)
@@ -108,7 +109,7 @@ final class TlsIdentity {
         return;
       }
     } catch (GeneralSecurityException e) {
-      // An unreadable signature also means that the key belongs to another certificate.
+      // A signature that cannot be decoded also means that the key does not match the certificate.
       throw new BadCredentialsException("the key does not belong to the certificate");
     }
     throw new BadCredentialsException("the key does not belong to the certificate");
@@ -147,7 +148,10 @@ final class TlsIdentity {
     }
   }
 
-  /** Whether an authority has signed for the holder of a chain that was valid once. */
+  /**
+   * Returns whether a trusted CA has signed a certificate of the chain. Validity dates are not
+   * checked, because the chain was already validated in a handshake.
+   */
   boolean hasAuthorityOf(Certificate[] chain) {
     return Arrays.stream(chain)
         .anyMatch(one -> authorities.stream().anyMatch(by -> by.equals(one) || isSigned(one, by)));
@@ -158,7 +162,7 @@ final class TlsIdentity {
       certificate.verify(by.getPublicKey());
       return true;
     } catch (GeneralSecurityException e) {
-      return false; // signed by another
+      return false; // Another CA has signed the certificate.
     }
   }
 
@@ -166,7 +170,7 @@ final class TlsIdentity {
     return expires;
   }
 
-  /** Engine for an accepted connection. */
+  /** Returns a TLS engine for an inbound connection. */
   SSLEngine server(boolean wantsCertificate) {
     SSLEngine engine = context.createSSLEngine();
     engine.setUseClientMode(false);
@@ -175,7 +179,7 @@ final class TlsIdentity {
     return engine;
   }
 
-  /** Engine for a connection to a peer. */
+  /** Returns a TLS engine for an outbound connection to a peer. */
   SSLEngine client(String host, int port) {
     SSLEngine engine = context.createSSLEngine(host, port);
     engine.setUseClientMode(true);

@@ -8,17 +8,18 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Valid tokens of the cluster's clients. Immutable and thread-safe. */
+/** The tokens that clients may authenticate with. This class is immutable and thread-safe. */
 public final class TokenTable {
   /**
    * A token's owner and the hash of the token.
    *
-   * @param until when it ends; {@link Instant#MAX} if it does not
+   * @param until the expiry time, or {@link Instant#MAX} if the token does not expire
    */
   record Entry(Principal principal, byte[] hash, Instant until) {}
 
   /**
-   * Compared where the id is unknown, so that the response time does not reveal which ids exist.
+   * A dummy entry that tokens with an unknown id are compared with, so that the response time does
+   * not reveal which ids exist.
    */
   private static final List<Entry> UNKNOWN = List.of(new Entry(null, new byte[32], Instant.MAX));
 
@@ -38,7 +39,10 @@ public final class TokenTable {
     return byId.values().stream().flatMap(List::stream);
   }
 
-  /** What the token of an id may do now; empty for an unknown one. */
+  /**
+   * Returns the grants of the longest-lived token with this id, or an empty list if the id is
+   * unknown.
+   */
   public List<Grant> grants(String id) {
     return byId.getOrDefault(id, List.of()).stream()
         .max(Comparator.comparing(Entry::until))
@@ -46,7 +50,10 @@ public final class TokenTable {
         .orElse(List.of());
   }
 
-  /** Table without the tokens that have ended by then; this one if none has. */
+  /**
+   * Returns a table without the tokens that have expired at {@code now}, or this table if none has
+   * expired.
+   */
   TokenTable at(Instant now) {
     return now.isBefore(firstEnd)
         ? this
@@ -54,10 +61,9 @@ public final class TokenTable {
   }
 
   /**
-   * Finds the owner of a token.
+   * Returns the owner of a token, or null if the token is not valid.
    *
-   * @param token as sent by a client; may be any text
-   * @return null where the token is not valid
+   * @param token arbitrary text from a client
    */
   public Principal authenticate(String token) {
     String id = TokenText.idOf(token);

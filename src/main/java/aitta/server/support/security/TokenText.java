@@ -6,7 +6,10 @@ import java.util.Base64;
 import java.util.random.RandomGenerator;
 import java.util.regex.Pattern;
 
-/** Form of tokens: {@code <id>.<43 characters>}; the 43 characters encode 256 random bits. */
+/**
+ * Generates and parses tokens. A token has the form {@code <id>.<secret>}, where the secret encodes
+ * 256 random bits in 43 characters.
+ */
 public final class TokenText {
   private static final int SECRET_BYTES = 32;
   private static final int LONGEST = 256;
@@ -19,25 +22,26 @@ public final class TokenText {
   }
 
   /**
-   * Makes a new token.
+   * Generates a new token.
    *
-   * @param random must be cryptographically secure
+   * @param random a cryptographically secure generator
    */
   public static String fresh(String id, RandomGenerator random) {
     if (!isId(id)) {
-      throw new IllegalArgumentException("'" + id + "' is not 1 to 64 of A-Z a-z 0-9 _ -");
+      throw new IllegalArgumentException(
+          "token id '" + id + "' must be 1 to 64 characters of A-Z a-z 0-9 _ -");
     }
     byte[] secret = new byte[SECRET_BYTES];
     random.nextBytes(secret);
     return id + '.' + Base64.getUrlEncoder().withoutPadding().encodeToString(secret);
   }
 
-  /** SHA-256 of a token, as tokens files hold it. */
+  /** Returns the SHA-256 hash of a token. Tokens files store only this hash. */
   public static byte[] hash(String token) {
     return Hashes.sha256(token.getBytes(StandardCharsets.UTF_8));
   }
 
-  /** Id part of a token; null where the text is not of this form. */
+  /** Returns the id part of a token, or null if the token is malformed. */
   static String idOf(String token) {
     int dot = token.indexOf('.');
     return dot < 1 || token.length() > LONGEST ? null : token.substring(0, dot);

@@ -18,15 +18,16 @@ import java.util.TreeSet;
 import java.util.regex.Pattern;
 
 /**
- * Reads and writes tokens files: one JSON object per line, such as
+ * Reads and writes tokens files, which have one JSON object per line, such as
  *
  * <pre>{"id":"shop","sha256":"9f86…","grants":[{"role":"writer","buckets":"shop-"}]}</pre>
  *
- * <p>With {@code "until":"2027-01-31T12:00:00Z"} a token ends then. A token that is being replaced
- * has a second line under its id, the old one with its end.
+ * <p>An optional field such as {@code "until":"2027-01-31T12:00:00Z"} sets an expiry time. While a
+ * token is being rotated, its id has two lines: the new token, and the old token with an expiry
+ * time.
  *
- * <p>Blank lines and lines that begin with {@code #} are ignored. The file holds no secret, but
- * whoever may write it can admit anybody.
+ * <p>Blank lines and lines that start with {@code #} are ignored. The file contains no secrets, but
+ * anyone who can write to it can grant access.
  */
 public final class TokensFile {
   private static final int MAX_TOKENS = 10_000;
@@ -43,7 +44,10 @@ public final class TokensFile {
 
   private TokensFile() {}
 
-  /** Names the invalid line without quoting it, since it may hold a secret by mistake. */
+  /**
+   * Thrown for an invalid tokens file. The message gives the line number but never quotes the line,
+   * which might contain a secret by mistake.
+   */
   public static final class MalformedException extends Exception {
 
     MalformedException(String message) {
@@ -51,7 +55,7 @@ public final class TokensFile {
     }
   }
 
-  /** Line for one token. */
+  /** Formats the line of a tokens file that describes one token. */
   public static String line(String id, byte[] hash, List<Grant> grants) {
     ObjectNode line = Json.MAPPER.createObjectNode();
     line.put("id", id).put("sha256", HexFormat.of().formatHex(hash));
@@ -62,11 +66,12 @@ public final class TokensFile {
   }
 
   /**
-   * Ends the tokens of an id.
+   * Revokes the tokens with the given id.
    *
-   * @param text of a valid file
-   * @param until when they end, unless they do so earlier; null takes their lines out
-   * @return the file's new text
+   * @param text the contents of a valid tokens file
+   * @param until when the tokens expire, unless they already expire earlier; null removes their
+   *     lines
+   * @return the new contents of the file
    */
   public static String withdraw(String text, String id, Instant until) {
     StringBuilder kept = new StringBuilder();
@@ -90,7 +95,8 @@ public final class TokensFile {
     try {
       return READER.readTree(line);
     } catch (JsonProcessingException e) {
-      throw new IllegalArgumentException("the file was not checked before", e);
+      throw new IllegalArgumentException(
+          "the tokens file must be validated before it is edited", e);
     }
   }
 
@@ -111,8 +117,8 @@ public final class TokensFile {
             number,
             "id '"
                 + id
-                + "' occurs twice; each token has an id of its own, and `aitta token --replace`"
-                + " changes one");
+                + "' occurs twice; ids must be unique, so use `aitta token --replace` to rotate"
+                + " a token");
       }
       found.add(entry);
       if (found.size() > MAX_TOKENS) {
@@ -120,7 +126,8 @@ public final class TokensFile {
       }
     }
     if (found.isEmpty()) {
-      throw new MalformedException("it holds no token, so nobody would be admitted");
+      throw new MalformedException(
+          "the file contains no token, so all requests would be denied; add one with `aitta token`");
     }
     return new TokenTable(found);
   }
@@ -130,7 +137,7 @@ public final class TokensFile {
     try {
       node = READER.readTree(line);
     } catch (JsonProcessingException e) {
-      throw wrong(number, "is not a JSON object; `aitta token` prints lines as they must be");
+      throw wrong(number, "is not a JSON object; use `aitta token` to generate valid lines");
     }
     onlyKnown(number, node, FIELDS);
     String id = text(number, node, "id");
@@ -189,9 +196,9 @@ public final class TokensFile {
   private static void onlyKnown(int number, JsonNode node, Set<String> known)
       throws MalformedException {
     if (!node.isObject()) {
-      throw wrong(number, "must be JSON objects; `aitta token` prints lines as they must be");
+      throw wrong(number, "must be JSON objects; use `aitta token` to generate valid lines");
     }
-    // An unknown field is refused: it may have been meant to restrict access.
+    // Unknown fields are rejected, because their author may have meant to restrict access.
     Set<String> others = new TreeSet<>();
     node.fieldNames().forEachRemaining(others::add);
     others.removeAll(known);

@@ -12,23 +12,24 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps a value up to date with the files it is read from. Only one thread may call {@link #look};
- * the rest is thread-safe.
+ * Holds a value that is parsed from files, and reloads it when the files change. Only one thread
+ * may call {@link #look}; the other methods are thread-safe.
  *
- * @param <T> the value; immutable
+ * @param <T> the type of the value, which must be immutable
  */
 final class WatchedFiles<T> {
   private static final Logger LOG = LoggerFactory.getLogger("aitta.credentials");
   private static final long LARGEST = 16L * 1024 * 1024;
 
-  /** Makes the value from the files' contents. */
+  /** Parses the contents of the files into a value. */
   @FunctionalInterface
   interface Reader<T> {
     /**
-     * Reads the files.
+     * Parses the files.
      *
-     * @param files contents, in the order of the paths
-     * @throws BadCredentialsException if they are invalid; says which, and why
+     * @param files the contents of the files, in the order of their paths
+     * @throws BadCredentialsException if a file is invalid; the message names the file and the
+     *     reason
      */
     T read(List<byte[]> files) throws BadCredentialsException;
   }
@@ -45,8 +46,8 @@ final class WatchedFiles<T> {
   /**
    * Reads the files for the first time.
    *
-   * @param what name of the value for the log, such as "tokens"
-   * @throws BadCredentialsException if the files can't be read or are invalid
+   * @param what a plural name for the value in log messages, such as "Tokens"
+   * @throws BadCredentialsException if a file is unreadable or invalid
    */
   WatchedFiles(String what, List<Path> paths, Reader<T> reader) throws BadCredentialsException {
     this.what = what;
@@ -62,12 +63,15 @@ final class WatchedFiles<T> {
     return current;
   }
 
-  /** Whether the files have changed and are invalid, so that the old value is still in use. */
+  /** Returns whether the last reload failed, so that an outdated value is still in use. */
   boolean isStale() {
     return stale;
   }
 
-  /** Reads the files, and adopts a change once two looks in a row found it the same. */
+  /**
+   * Checks the files for changes. A change is applied only after two consecutive calls have read
+   * the same contents, so that a partly written file is not used.
+   */
   void look() {
     try {
       List<byte[]> files = files();
@@ -98,9 +102,9 @@ final class WatchedFiles<T> {
   private void failed(String message) {
     if (!message.equals(complaint)) {
       complaint = message;
-      LOG.error("{} stay as they were: {}", what, message);
+      LOG.error("{} could not be reloaded, so the previous ones remain in use: {}", what, message);
     }
-    stale = true; // set last, so that the reason is already in the log
+    stale = true; // Set this last, so that the reason is logged before the flag becomes visible.
   }
 
   private List<byte[]> files() throws BadCredentialsException {

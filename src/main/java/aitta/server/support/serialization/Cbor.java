@@ -37,13 +37,15 @@ import java.util.function.BiConsumer;
 import java.util.function.Function;
 
 /**
- * Encodes records as CBOR, for messages that are too rare for a compact format of their own. A
- * record is an array of its components, in order, and an enum its ordinal; so names in the code can
- * change, but their order cannot. Where several types are possible, a fixed name precedes the
- * value.
+ * Encodes records as CBOR, for messages that are too infrequent to justify a hand-written binary
+ * format. A record is encoded as an array of its components, and an enum as its ordinal. Names in
+ * the code may therefore change, but their order must not. If a value can have several types, a
+ * stable type name precedes it.
  *
- * <p>Records grow at their end, nested ones, too: unknown components are passed over. A missing one
- * is 0, false, the first constant, or empty; one of another type has to be {@link #nullable}.
+ * <p>New components may be appended to any record, including nested ones, because readers skip
+ * unknown components. A missing component is read as 0, false, the first enum constant or an empty
+ * value. Components of other types may be missing only if the type is registered as {@link
+ * #nullable}.
  */
 public final class Cbor {
   private final Set<Class<?>> nullable = new HashSet<>();
@@ -55,7 +57,8 @@ public final class Cbor {
           .disable(MapperFeature.ALLOW_COERCION_OF_SCALARS)
           .disable(SerializationFeature.FAIL_ON_EMPTY_BEANS)
           .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
-          .enable(CBORGenerator.Feature.LENIENT_UTF_ENCODING) // as Java's own: it never fails
+          // Accept invalid surrogates, as Java's UTF-8 encoder does.
+          .enable(CBORGenerator.Feature.LENIENT_UTF_ENCODING)
           .enable(SerializationFeature.WRITE_ENUMS_USING_INDEX)
           .build();
 
@@ -67,7 +70,7 @@ public final class Cbor {
       this.nullable = nullable;
     }
 
-    /** Says what a component is that is missing, or null. */
+    /** Chooses the default value for a record component that is missing or null. */
     @Override
     public JsonSetter.Value findSetterInfo(Annotated component) {
       Class<?> type = component.getRawType();
@@ -110,14 +113,17 @@ public final class Cbor {
     return mapper;
   }
 
-  /** Registers the possible subtypes of {@code type}, each with its fixed name. */
+  /**
+   * Registers the subtypes of {@code type} under the stable names that identify them in the
+   * encoding.
+   */
   public Cbor named(Class<?> type, Map<String, Class<?>> kinds) {
     mapper.addMixIn(type, Named.class);
     kinds.forEach((name, kind) -> mapper.registerSubtypes(new NamedType(kind, name)));
     return this;
   }
 
-  /** Allows null for components of this type, and that they are missing. */
+  /** Allows record components of this type to be null or missing. */
   public Cbor nullable(Class<?> type) {
     nullable.add(type);
     return this;
@@ -150,28 +156,34 @@ public final class Cbor {
   }
 
   /**
-   * @param type type that is given to {@link #decode}
+   * Encodes a value as CBOR.
+   *
+   * @param type the declared type, which must also be passed to {@link #decode}
    */
   public byte[] encode(Object value, Class<?> type) {
     try {
       return mapper.writerFor(type).writeValueAsBytes(value);
     } catch (JsonProcessingException e) {
-      throw new IllegalArgumentException("no format for " + value.getClass().getName(), e);
+      throw new IllegalArgumentException(
+          "cannot encode a value of type " + value.getClass().getName(), e);
     }
   }
 
   /**
-   * @throws MalformedException if the bytes do not begin with a value of this type
+   * Decodes a value from CBOR.
+   *
+   * @throws MalformedException if the bytes do not start with a value of this type
    */
   public <T> T decode(byte[] bytes, Class<T> type) {
     T value;
     try {
       value = mapper.readValue(bytes, type);
-    } catch (IOException | RuntimeException e) { // whatever the bytes make of a record
+      // Record constructors may throw any exception for invalid input.
+    } catch (IOException | RuntimeException e) {
       throw new MalformedException(e.toString());
     }
     if (value == null) {
-      throw new MalformedException("nothing where a " + type.getSimpleName() + " should be");
+      throw new MalformedException("expected a " + type.getSimpleName() + " but found null");
     }
     return value;
   }

@@ -5,9 +5,12 @@ import java.util.List;
 import java.util.function.Function;
 import org.apache.pekko.serialization.SerializerWithStringManifest;
 
-/** Serializes some types for Pekko. Their manifests are fixed, whatever the classes are called. */
+/**
+ * Base class for Pekko serializers whose manifests are fixed strings, so that classes can be
+ * renamed without changing stored or sent data.
+ */
 public abstract class ManifestSerializer extends SerializerWithStringManifest {
-  /** Format of one type. */
+  /** The manifest, encoder and decoder for one type. */
   public record Format<T>(
       String manifest, Class<T> type, Function<T, byte[]> encode, Function<byte[], T> decode) {
     private byte[] toBytes(Object value) {
@@ -19,7 +22,10 @@ public abstract class ManifestSerializer extends SerializerWithStringManifest {
   private final List<Format<?>> formats;
 
   /**
-   * @param identifier of this serializer, stored and sent with each value; never changes
+   * Creates a serializer for the given formats.
+   *
+   * @param identifier the serializer id that Pekko stores and sends with each value; it must never
+   *     change
    */
   protected ManifestSerializer(int identifier, List<Format<?>> formats) {
     this.identifier = identifier;
@@ -37,7 +43,8 @@ public abstract class ManifestSerializer extends SerializerWithStringManifest {
         return format;
       }
     }
-    throw new IllegalArgumentException("no format for " + value.getClass().getName());
+    throw new IllegalArgumentException(
+        "no serialization format is registered for " + value.getClass().getName());
   }
 
   @Override
@@ -51,7 +58,9 @@ public abstract class ManifestSerializer extends SerializerWithStringManifest {
   }
 
   /**
-   * @throws MalformedException if the bytes are damaged, or of an unknown type
+   * Decodes a value of the type that the manifest identifies.
+   *
+   * @throws MalformedException if the bytes are corrupt or the manifest is unknown
    */
   @Override
   public final Object fromBinary(byte[] bytes, String manifest) {

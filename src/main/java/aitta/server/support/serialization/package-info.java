@@ -1,7 +1,7 @@
 /**
- * The building blocks of Aitta's Pekko serializers and CBOR formats.
+ * Building blocks for Aitta's Pekko serializers and CBOR formats.
  *
- * <p>Invariants: stored and sent names never depend on class names. A record may grow at its end,
- * and readers skip components that they do not know.
+ * <p>Invariants: names that are stored or sent never depend on class names. New components may be
+ * appended to a record, and readers skip components that they do not know.
  */
 package aitta.server.support.serialization;

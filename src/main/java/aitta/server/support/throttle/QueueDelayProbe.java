@@ -11,21 +11,22 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongSupplier;
 
 /**
- * Measures how long requests wait for this node's threads, and throttles transfers accordingly.
- * Measures only while there are transfers. Safe for use by many threads.
+ * Measures the queueing delay of the executors that serve requests, and throttles background
+ * transfers when it rises. It submits empty probe tasks, and does so only while transfers are
+ * running. This class is thread-safe.
  */
 public final class QueueDelayProbe {
-  /** Time between two ticks. */
+  /** The time between two calls of {@link #tick}. */
   public static final Duration INTERVAL = Duration.ofMillis(20);
 
   private static final int TICKS_PER_SAMPLE = 10;
 
-  /** Ticks without a transfer after which measuring stops. */
+  /** Measurement stops after this many ticks without a transfer. */
   private static final int IDLE_TICKS = 250;
 
   /**
-   * Delay from which a probe counts as late. Small, since a request waits for several threads on
-   * several nodes.
+   * A probe that waits longer than this counts as late. The threshold is low because one request
+   * passes through several queues on several nodes.
    */
   private static final long LATE_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
 
@@ -35,16 +36,18 @@ public final class QueueDelayProbe {
   private final List<ThrottledRate> rates = new CopyOnWriteArrayList<>();
   private volatile boolean used;
 
-  // Used only by tick().
+  // Only tick() uses the following fields.
   private int ticksLeft;
   private int ticks;
   private long sampleStartNanos;
   private long sampleStartRequests;
 
   /**
-   * @param served executors that serve requests
-   * @param requests number of requests since the start
-   * @param nanos monotonic clock
+   * Creates a probe for the given executors.
+   *
+   * @param served the executors that serve requests
+   * @param requests supplies the number of requests since startup
+   * @param nanos a monotonic clock
    */
   public QueueDelayProbe(List<Executor> served, LongSupplier requests, LongSupplier nanos) {
     this.queues = served.stream().map(executor -> new Queue(executor, nanos)).toList();
@@ -53,9 +56,9 @@ public final class QueueDelayProbe {
   }
 
   /**
-   * Makes a rate that is throttled while requests wait.
+   * Returns a new rate limit that decreases while requests are delayed.
    *
-   * @param setting highest rate in bytes per second, read each time
+   * @param setting supplies the configured maximum in bytes per second, which may change at runtime
    */
   public Rate throttling(LongSupplier setting) {
     ThrottledRate rate = new ThrottledRate(setting);
@@ -80,8 +83,8 @@ public final class QueueDelayProbe {
   }
 
   /**
-   * Takes one measurement. To be called once per {@link #INTERVAL}, by one thread at a time. Never
-   * blocks.
+   * Takes one measurement without blocking. Call this method once per {@link #INTERVAL}, from one
+   * thread at a time.
    */
   public void tick() {
     if (used) {
@@ -122,7 +125,7 @@ public final class QueueDelayProbe {
     }
   }
 
-  /** Measures the queue of one executor. */
+  /** Measures the queueing delay of one executor. */
   private static final class Queue {
     private final Executor threads;
     private final LongSupplier nanos;
@@ -136,7 +139,9 @@ public final class QueueDelayProbe {
       this.nanos = nanos;
     }
 
-    /** Sends a probe. If the last one still waits, it is counted again instead. */
+    /**
+     * Submits a probe task. If the previous probe is still queued, counts that probe again instead.
+     */
     private void probe() {
       if (waits.compareAndSet(false, true)) {
         sinceNanos = nanos.getAsLong();

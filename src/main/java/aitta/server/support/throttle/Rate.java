@@ -1,20 +1,26 @@
 package aitta.server.support.throttle;
 
-/** Limit for the speed of transfers, which may change over time. Safe for use by many threads. */
+/**
+ * A bandwidth limit for background transfers, which may change over time. Implementations are
+ * thread-safe.
+ */
 @FunctionalInterface
 public interface Rate {
-  /** Rate allowed now, above 0. */
+  /** Returns the current limit, which is always positive. */
   long bytesPerSecond();
 
   /**
-   * Number of transfers allowed at once.
+   * Returns how many transfers may currently run concurrently.
    *
-   * @param max number without throttling
+   * @param max the number that is allowed without throttling
    */
   default int concurrency(int max) {
     return max;
   }
 
-  /** Reports bytes sent under this rate, for implementations that measure it. */
+  /**
+   * Records bytes that were sent under this limit, so that an adaptive implementation can measure
+   * the actual rate.
+   */
   default void sent(long bytes) {}
 }

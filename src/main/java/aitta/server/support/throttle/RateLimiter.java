@@ -3,39 +3,45 @@ package aitta.server.support.throttle;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Limits the total speed of all transfers that share a rate: after sending, callers wait before
- * sending more. A changed rate also applies to bytes already sent. Safe for use by many threads.
+ * Limits the combined bandwidth of all transfers that share a {@link Rate}. Callers report the
+ * bytes that they have sent, and wait before they send more. A change of the rate also applies to
+ * the wait for bytes already sent. This class is thread-safe.
  */
 public final class RateLimiter {
-  /** Shortest wait; timers are not more precise. */
+  /** Shorter waits are skipped, because timers are not precise enough for them. */
   private static final long SLACK_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
-  /** Longest wait before asking again, as the rate may have changed. */
+  /** The maximum wait. Callers then check again, because the rate may have changed. */
   static final long MAX_WAIT_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   private static final double SECOND = TimeUnit.SECONDS.toNanos(1);
 
   private final Rate rate;
   private double owedBytes;
-  private long settledNanos; // time of the last update of owedBytes
+  private long settledNanos; // The time at which owedBytes was last updated.
 
   /**
-   * @param rate limit, read each time
-   * @param startNanos current time of a monotonic clock
+   * Creates a limiter that allows sending immediately.
+   *
+   * @param rate the limit, which is read on every call
+   * @param startNanos the current time of a monotonic clock
    */
   public RateLimiter(Rate rate, long startNanos) {
     this.rate = rate;
     this.settledNanos = startNanos;
   }
 
-  /** Counts bytes that were sent or received. */
+  /** Records bytes that were sent or received. */
   public synchronized void sent(long bytes, long nowNanos) {
     settle(nowNanos);
     owedBytes += bytes;
     rate.sent(bytes);
   }
 
-  /** Time to wait before asking again; 0 if more may be sent now. */
+  /**
+   * Returns how long the caller must wait before it calls this method again, or 0 if it may send
+   * more now.
+   */
   public synchronized long waitNanos(long nowNanos) {
     settle(nowNanos);
     long wait = Math.round(owedBytes * SECOND / rate.bytesPerSecond());

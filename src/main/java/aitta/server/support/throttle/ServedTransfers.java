@@ -5,8 +5,9 @@ import java.util.function.BiConsumer;
 import java.util.function.LongSupplier;
 
 /**
- * Throttles answers to nodes that fill or repair their replicas from this one. Delays each answer
- * by at most a second, so that the other node does not give up. Safe for use by many threads.
+ * Throttles responses to nodes that fetch data from this node for handoff or repair. A response is
+ * delayed by at most one second, so that the requesting node does not time out. This class is
+ * thread-safe.
  */
 public final class ServedTransfers {
   private final RateLimiter limiter;
@@ -14,8 +15,10 @@ public final class ServedTransfers {
   private final BiConsumer<Duration, Runnable> later;
 
   /**
-   * @param nanos monotonic clock
-   * @param later runs a task after a delay
+   * Creates a throttle that limits responses to the given rate.
+   *
+   * @param nanos a monotonic clock
+   * @param later schedules a task to run after a delay
    */
   public ServedTransfers(Rate rate, LongSupplier nanos, BiConsumer<Duration, Runnable> later) {
     this.limiter = new RateLimiter(rate, nanos.getAsLong());
@@ -23,7 +26,9 @@ public final class ServedTransfers {
     this.later = later;
   }
 
-  /** Runs {@code answer} now or after a delay. */
+  /**
+   * Runs the task that sends a response, after a delay if earlier responses have exceeded the rate.
+   */
   public void answer(Runnable answer) {
     long wait = limiter.waitNanos(nanos.getAsLong());
     if (wait == 0) {
@@ -33,7 +38,7 @@ public final class ServedTransfers {
     }
   }
 
-  /** Counts the size of an answer. */
+  /** Counts the size of a response against the rate limit. */
   public void sent(long bytes) {
     limiter.sent(bytes, nanos.getAsLong());
   }

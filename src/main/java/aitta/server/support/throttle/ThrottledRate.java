@@ -4,38 +4,43 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
- * Rate for transfers that adapts to requests: falls by a factor when they wait, grows by small
- * steps when they do not, like a TCP window. Safe for use by many threads.
+ * A bandwidth limit for background transfers that adapts to the request load, like TCP's congestion
+ * window. It drops by a factor when requests are delayed, and otherwise grows in small steps. This
+ * class is thread-safe.
  */
 final class ThrottledRate {
-  /** Lowest rate under any load, unless the setting is lower. */
+  /**
+   * The minimum rate in bytes per second under any load, unless the configured maximum is lower.
+   */
   static final long FLOOR = 1L << 20;
 
   private static final double SECOND = TimeUnit.SECONDS.toNanos(1);
-  private static final double FALL = 0.7;
+  private static final double DECREASE_FACTOR = 0.7;
   private static final double GROWTH = 1.0 / 16;
   private static final int THROTTLED_PART = 4;
   private static final double MIN_STEP = FLOOR / 8.0;
 
   private final LongSupplier setting;
-  private double allowed = FLOOR; // until the first sample
-  private long sent; // since the last sample
+  private double allowed = FLOOR; // The rate starts at the floor until the first sample arrives.
+  private long sent; // Bytes sent since the last sample.
 
   /**
-   * @param setting highest rate in bytes per second, read each time
+   * Creates a rate that starts at the floor.
+   *
+   * @param setting supplies the configured maximum in bytes per second, which may change at runtime
    */
   ThrottledRate(LongSupplier setting) {
     this.setting = setting;
   }
 
-  /** Rate allowed now, between the floor and the setting. */
+  /** Returns the current limit, which is between {@link #FLOOR} and the configured maximum. */
   synchronized long bytesPerSecond() {
     return Math.min(setting.getAsLong(), (long) Math.max(FLOOR, allowed));
   }
 
   /**
-   * Number of transfers allowed at once: fewer while throttled, since each is a burst of work, but
-   * at least one.
+   * Returns how many transfers may run concurrently, which is at least one. Fewer are allowed while
+   * the rate is throttled, because each transfer causes a burst of work.
    */
   synchronized int concurrency(int max) {
     return bytesPerSecond() < setting.getAsLong() ? Math.max(1, max / THROTTLED_PART) : max;
@@ -52,43 +57,46 @@ final class ThrottledRate {
     if (sample.isQuiet()) {
       allowed = setting.getAsLong();
     } else if (sample.isCrowded()) {
-      // Start from the actual rate: lowering an unused allowance would change nothing.
-      allowed = Math.max(FLOOR, FALL * Math.min(bytesPerSecond(), actual));
+      // Reduce from the actual rate, because lowering a limit that is not reached has no effect.
+      allowed = Math.max(FLOOR, DECREASE_FACTOR * Math.min(bytesPerSecond(), actual));
     } else if (actual * 2 >= bytesPerSecond()) {
       allowed = bytesPerSecond() + Math.max(MIN_STEP, GROWTH * bytesPerSecond());
     }
   }
 
   /**
-   * Measurement of how long a node's requests wait, over a short time.
+   * A measurement of the node's queueing delay over a short period.
    *
-   * @param nanos length of the measurement
-   * @param requests number of requests during it
-   * @param probes empty tasks given to the threads that serve requests
-   * @param late probes that had to wait
+   * @param nanos the length of the period
+   * @param requests the number of requests during the period
+   * @param probes the number of empty tasks submitted to the executors that serve requests
+   * @param late the number of those tasks that were delayed
    */
   public record LoadSample(long nanos, long requests, int probes, int late) {
-    /** Fewest probes for a valid result, since the measurement itself may have been delayed. */
+    /**
+     * A sample with fewer probes is ignored, because the measurement itself may have been delayed.
+     */
     private static final int MIN_PROBES = 4;
 
     /**
-     * Share of late probes that shows a crowded node. A single pause of the process causes less.
+     * The fraction of late probes from which the node counts as overloaded. A single pause of the
+     * process stays below it.
      */
-    private static final double CROWDED = 0.25;
+    private static final double OVERLOAD_THRESHOLD = 0.25;
 
-    /** Whether there were no requests. */
+    /** Returns whether the node received no requests during the sample. */
     boolean isQuiet() {
       return requests == 0;
     }
 
-    /** Share of the probes that had to wait. */
+    /** Returns the fraction of probes that were late, or 0 if there were too few probes. */
     double lateShare() {
       return probes < MIN_PROBES ? 0 : (double) late / probes;
     }
 
-    /** Whether requests had to wait. */
+    /** Returns whether enough probes were late that transfers should slow down. */
     boolean isCrowded() {
-      return lateShare() >= CROWDED;
+      return lateShare() >= OVERLOAD_THRESHOLD;
     }
   }
 }

@@ -1,24 +1,26 @@
 /**
- * Throttling of transfers between nodes: handoff, repair, catching up and hint delivery. As in
- * Dynamo (SOSP 2007, section 6.5), such background work gets the capacity that requests leave over.
+ * Throttling of background transfers between nodes: handoff, repair, catch-up and hint delivery. As
+ * in Dynamo (SOSP 2007, section 6.5), background work uses only the capacity that client requests
+ * leave free.
  *
- * <p>A setting limits the rate. Without requests all of it is allowed; when requests wait, the rate
- * falls at once, and it grows slowly when they do not ({@link
+ * <p>A setting defines the maximum rate, which applies while there are no requests. The rate drops
+ * immediately when requests are delayed, and grows slowly when they are not ({@link
  * aitta.server.support.throttle.ThrottledRate}). {@link
- * aitta.server.support.throttle.QueueDelayProbe} measures the waiting with empty tasks for the
- * threads that serve requests, so load from other processes counts too. Both ends of a transfer
- * throttle: the receiver limits its requests, the sender delays its answers ({@link
- * aitta.server.support.throttle.ServedTransfers}).
+ * aitta.server.support.throttle.QueueDelayProbe} measures the delay by submitting empty tasks to
+ * the executors that serve requests, so it also detects load from other processes. Both sides of a
+ * transfer throttle it: the receiver limits its requests, and the sender delays its responses
+ * ({@link aitta.server.support.throttle.ServedTransfers}).
  *
  * <p>Invariants:
  *
  * <ul>
- *   <li>The rate never exceeds the setting, which is read each time.
- *   <li>The rate never falls below a floor, so that every transfer ends under any load.
- *   <li>Nothing is measured while there are no transfers.
+ *   <li>The rate never exceeds the current value of the setting.
+ *   <li>The rate never falls below a floor, so every transfer completes under any load.
+ *   <li>No measurements are taken while there are no transfers.
  * </ul>
  *
- * <p>While throttled, fewer ranges are transferred at once. Measured with 255 MB to a new node
- * beside 500 requests a second: p99 of 18 ms, instead of 26 ms with eight ranges at once.
+ * <p>Throttling also reduces the number of ranges that are transferred concurrently. In a test that
+ * moved 255 MB to a new node under 500 requests per second, this lowered the p99 latency to 18 ms,
+ * from 26 ms with eight concurrent ranges.
  */
 package aitta.server.support.throttle;

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 
 class BucketPropertiesTest {
   @Test
-  void changesAreReadBack() {
+  void propertiesSurviveConversionToAndFromText() {
     BucketProperties all =
         BucketSamples.of(
             ConsistencyLevel.ONE, new ConsistencyLevel(16), true, true, Duration.ofMillis(1001));

@@ -19,7 +19,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests with a single node whose table has room for one more bucket. */
+/**
+ * Tests the registry on a single node that is one bucket below the limit on buckets with custom
+ * properties.
+ */
 class BucketRegistryTest {
   private static final String ALONE =
       """
@@ -53,7 +56,10 @@ class BucketRegistryTest {
             snapshot);
   }
 
-  /** Table of the buckets from {@code first} up to, but not including, {@code end}. */
+  /**
+   * Returns a table with custom properties for the buckets numbered from {@code first} (inclusive)
+   * to {@code end} (exclusive).
+   */
   private static SettingsTable tableOf(int first, int end) {
     if (end - first == 1) {
       return SettingsTable.EMPTY.with("b" + first, Map.of("r", "one"), 1);
@@ -91,7 +97,7 @@ class BucketRegistryTest {
   }
 
   @Test
-  void nothingIsStoredOfABucketWithoutProperties() throws IOException {
+  void resettingAnUnmodifiedBucketStoresNothing() throws IOException {
     change("plain", BucketUpdate.RESET);
     change("last", ONE);
     assertThat(SettingsTable.of(directory.settings().orElseThrow()).scopes())

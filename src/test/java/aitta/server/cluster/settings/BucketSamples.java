@@ -5,7 +5,7 @@ import aitta.core.quorum.ConsistencyLevel;
 import java.time.Duration;
 import java.util.Map;
 
-/** Makes properties of buckets. */
+/** Creates bucket properties for tests. */
 public final class BucketSamples {
   private BucketSamples() {}
 

@@ -28,7 +28,7 @@ class LogLevelsTest {
   }
 
   @Test
-  void aLoggerGetsItsLevelBackWhateverElseWasSet() {
+  void removingAnOverrideRestoresTheOriginalLevel() {
     for (Level before : new Level[] {null, Level.ERROR}) {
       logger.setLevel(before);
       levels.set(DEBUG);
@@ -40,14 +40,14 @@ class LogLevelsTest {
   }
 
   @Test
-  void theGeneralLevelHoldsAfterTheLevelOfALoggerIsReset() {
+  void globalLevelAppliesAfterALoggerOverrideIsRemoved() {
     levels.set(Map.of("log.level", "info", "log.level.aitta", "debug"));
     levels.set(Map.of("log.level", "warn"));
     assertThat(own.getLevel()).isEqualTo(Level.WARN);
   }
 
   @Test
-  void aLoggerGetsItsLevelBackAfterARestartOfTheNode() {
+  void originalLevelIsRestoredEvenAfterANodeRestart() {
     levels.set(DEBUG);
     LogLevels ofTheNextStart = new LogLevels();
     ofTheNextStart.set(DEBUG);

@@ -12,9 +12,9 @@ import org.junit.jupiter.api.Test;
 class RuntimeSettingsTest {
   @Test
   void unchangedSettingsComeFromTheNodesConfiguration() {
-    List<Map<String, String>> told = new ArrayList<>();
+    List<Map<String, String>> notifications = new ArrayList<>();
     RuntimeSettings runtimeSettings =
-        new RuntimeSettings(Settings.load(Optional.empty(), Map.of()), told::add);
+        new RuntimeSettings(Settings.load(Optional.empty(), Map.of()), notifications::add);
     assertThat(runtimeSettings.bytesPerSecond(RuntimeSetting.REPAIR_RATE)).isEqualTo(16L << 20);
     assertThat(runtimeSettings.number(RuntimeSetting.HINT_BATCH_COUNT)).isEqualTo(256);
     Map<String, String> changes = Map.of("repair.rate", "2MiB", "log.level", "debug");
@@ -23,11 +23,13 @@ class RuntimeSettingsTest {
     runtimeSettings.publish(changes);
     runtimeSettings.publish(Map.of());
     assertThat(runtimeSettings.bytesPerSecond(RuntimeSetting.REPAIR_RATE)).isEqualTo(16L << 20);
-    assertThat(told).extracting(values -> values.get("log.level")).containsExactly("debug", "info");
+    assertThat(notifications)
+        .extracting(values -> values.get("log.level"))
+        .containsExactly("debug", "info");
   }
 
   @Test
-  void everySettingTakesTheValuesThatNodesBeginWith() {
+  void everyInitialValuePassesValidation() {
     RuntimeSettings runtimeSettings =
         new RuntimeSettings(Settings.load(Optional.empty(), Map.of()), values -> {});
     assertThat(runtimeSettings.values()).hasSameSizeAs(RuntimeSetting.values());

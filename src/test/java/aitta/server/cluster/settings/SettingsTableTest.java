@@ -21,14 +21,14 @@ class SettingsTableTest {
   private final SettingsSerializer serializer = new SettingsSerializer();
 
   @Test
-  void theLaterOfTwoChangesHoldsWhateverTheOrder() {
+  void laterChangeWinsRegardlessOfMergeOrder() {
     assertThat(one.mergeData(two).values(CARTS)).isEqualTo(Map.of("r", "2", "ttl", "1h"));
     assertThat(two.mergeData(one)).isEqualTo(one.mergeData(two));
     assertThat(one.mergeData(two).values(SettingsTable.NODES)).isEmpty();
   }
 
   @Test
-  void changesOfDifferentValuesByNodesThatDoNotKnowOfEachOtherBothHold() {
+  void concurrentChangesOfDifferentValuesAreBothPreserved() {
     SettingsTable strict = one.with(CARTS, Map.of("strict", "true"), 6);
     SettingsTable later = one.with(CARTS, Map.of("w", "all"), 8);
     assertThat(later.mergeData(strict).values(CARTS))
@@ -43,10 +43,10 @@ class SettingsTableTest {
   }
 
   @Test
-  void emptiedScopesAreNoBucketsAndTheOldestAreForgottenOnceTheyAreMany() {
+  void resetBucketsAreNotCountedAndTheOldestAreDiscardedAtTheLimit() {
     List<String> names =
         IntStream.iterate(0, i -> i + SettingsTable.PARTS)
-            .mapToObj(Character::toString) // all of one part
+            .mapToObj(Character::toString) // These names all hash to the same part.
             .skip(1)
             .limit(SettingsTable.MAX_EMPTIED + 1)
             .toList();
@@ -64,7 +64,7 @@ class SettingsTableTest {
   }
 
   @Test
-  void joiningIsCommutativeAssociativeAndIdempotent() {
+  void mergeIsCommutativeAssociativeAndIdempotent() {
     Random random = new Random(11);
     for (int round = 0; round < 200; round++) {
       SettingsTable a = random(random);
@@ -86,9 +86,9 @@ class SettingsTableTest {
     return table;
   }
 
-  /** Every later version must read the bytes of format 1. */
+  /** This sample pins the serialized format, which all later versions must be able to read. */
   @Test
-  void formatOneIsRead() throws IOException {
+  void serializedFormatMatchesTheStoredSample() throws IOException {
     SettingsTable table = one.with(SettingsTable.NODES, Map.of("repair.rate", ""), 300);
     byte[] kept =
         HexFormat.of()

@@ -13,7 +13,8 @@ class BootClockTest {
   private final AtomicLong uptime = new AtomicLong(90_000 * MILLI);
   private final AtomicLong wall = new AtomicLong(1_700_000_000_000L);
   private final AtomicLong readings = new AtomicLong();
-  private final AtomicLong stallMillis = new AtomicLong(); // after the next reading
+  // Simulates a thread stall after the next read of the uptime.
+  private final AtomicLong stallMillis = new AtomicLong();
   private final BootClock clock = new BootClock(awake::get, wall::get, this::readUptime);
 
   private long readUptime() {
@@ -36,7 +37,7 @@ class BootClockTest {
   }
 
   @Test
-  void aSuspensionCounts() {
+  void includesTimeSpentSuspended() {
     assertThat(millisPassed(() -> pass(20, 0))).isEqualTo(20);
     assertThat(millisPassed(() -> pass(2, 3_000))).isEqualTo(3_002);
     assertThat(millisPassed(() -> pass(5, 0))).isEqualTo(5);
@@ -44,7 +45,7 @@ class BootClockTest {
   }
 
   @Test
-  void aThreadThatStallsWhileItMeasuresASuspensionLosesNothingOfIt() {
+  void measuresFullSuspensionEvenIfTheReadingThreadStalls() {
     long before = clock.getAsLong();
     pass(2, 3_000);
     stallMillis.set(300);
@@ -54,13 +55,13 @@ class BootClockTest {
   }
 
   @Test
-  void coarseUptimeMakesNoJumps() {
+  void uptimeRoundingDoesNotMakeTheClockJump() {
     assertThat(millisPassed(() -> pass(20, 9))).isEqualTo(20);
     assertThat(millisPassed(() -> pass(20, -18))).isEqualTo(20);
   }
 
   @Test
-  void theUptimeIsReadOnlyWhenTheWallClockLeapsAndDecidesWhetherThatCounts() {
+  void readsUptimeOnlyAfterAWallClockJumpAndIgnoresClockAdjustments() {
     millisPassed(() -> pass(2, 0));
     readings.set(0);
     millisPassed(() -> pass(500, 0));
@@ -71,7 +72,7 @@ class BootClockTest {
   }
 
   @Test
-  void withoutAnUptimeItIsTheMonotonicClock() {
+  void fallsBackToMonotonicClockWithoutUptime() {
     BootClock elsewhere = new BootClock(awake::get, wall::get, () -> -1);
     long before = elsewhere.getAsLong();
     pass(2, 3_000);
@@ -79,7 +80,7 @@ class BootClockTest {
   }
 
   @Test
-  void thisMachineHasOne() {
+  void realClockIsMonotonic() {
     BootClock here = BootClock.OF_THIS_MACHINE;
     long before = here.getAsLong();
     assertThat(here.getAsLong()).isGreaterThanOrEqualTo(before);

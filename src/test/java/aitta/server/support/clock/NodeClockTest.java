@@ -23,7 +23,7 @@ class NodeClockTest {
   }
 
   @Test
-  void itBeginsAnewOnceTheWallClockIsSetRightAfterBeingFarAhead() {
+  void hybridClockResetsWhenWallClockIsSetBackBeyondMaxSkew() {
     clock.observe(HybridTime.ofMillis(1_000_005));
     wall.set(990_004);
     assertThat(clock.hybrid()).isEqualTo(HybridTime.ofMillis(990_004));
@@ -31,7 +31,7 @@ class NodeClockTest {
   }
 
   @Test
-  void aTimestampFurtherAheadThanTheSkewDoesNotMoveIt() {
+  void timestampBeyondMaxSkewDoesNotAdvanceHybridClock() {
     clock.observe(HybridTime.ofMillis(1_010_000));
     assertThat(clock.hybrid()).isEqualTo(HybridTime.ofMillis(1_010_000));
     assertThat(clock.aheadMillis()).isEqualTo(10_000);

@@ -10,16 +10,20 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests of the image's health check, with a curl that only prints its arguments. */
+/**
+ * Tests the Docker and monitoring files. The image's health check runs against a fake curl that
+ * prints its arguments.
+ */
 class DockerFilesTest {
   @TempDir Path folder;
 
-  private String asked(int answer, Map<String, String> environment) throws Exception {
+  private String runHealthCheck(int curlExitCode, Map<String, String> environment)
+      throws Exception {
     String file = Files.readString(Path.of("docker", "Dockerfile"));
     String check = file.substring(file.indexOf("HEALTHCHECK"));
     String command = check.substring(check.indexOf("CMD ") + 4, check.indexOf("|| exit 1") + 9);
     Path curl = folder.resolve("curl");
-    Files.writeString(curl, "#!/bin/sh\necho \"$@\"\nexit " + answer + "\n");
+    Files.writeString(curl, "#!/bin/sh\necho \"$@\"\nexit " + curlExitCode + "\n");
     assertThat(curl.toFile().setExecutable(true)).isTrue();
     ProcessBuilder builder =
         new ProcessBuilder("/bin/sh", "-c", command.replace("\\\n", "\n"))
@@ -34,8 +38,8 @@ class DockerFilesTest {
 
   @Test
   void healthCheckUsesTheNodesProtocolAndAddress() throws Exception {
-    assertThat(asked(0, Map.of())).isEqualTo("0 -fsS http://127.0.0.1:8080/health/ready");
-    assertThat(asked(22, Map.of("AITTA_BIND", "0.0.0.0", "AITTA_HOST", "n1")))
+    assertThat(runHealthCheck(0, Map.of())).isEqualTo("0 -fsS http://127.0.0.1:8080/health/ready");
+    assertThat(runHealthCheck(22, Map.of("AITTA_BIND", "0.0.0.0", "AITTA_HOST", "n1")))
         .isEqualTo("1 -fsS http://0.0.0.0:8080/health/ready");
     Map<String, String> guarded =
         Map.of(
@@ -44,9 +48,9 @@ class DockerFilesTest {
             "AITTA_HTTP_PORT", "8443",
             "AITTA_TLS_CERT", "/tls/cert.pem",
             "AITTA_TLS_CA", "/tls/ca.pem");
-    assertThat(asked(0, guarded))
+    assertThat(runHealthCheck(0, guarded))
         .isEqualTo("0 -fsS --cacert /tls/ca.pem https://n1:8443/health/ready");
-    assertThat(asked(60, guarded)).startsWith("1 ");
+    assertThat(runHealthCheck(60, guarded)).startsWith("1 ");
   }
 
   @Test
@@ -56,9 +60,9 @@ class DockerFilesTest {
         .contains("scheme: https", "ca_file", "credentials_file");
   }
 
-  /** The build reads them, to put the documentation into the jar. */
+  /** The build needs these files to package the documentation into the jar. */
   @Test
-  void theImageIsBuiltWithTheFilesThatPagesLinkTo() throws IOException {
+  void imageBuildIncludesFilesThatTheDocsLinkTo() throws IOException {
     for (String name : List.of("README.md", "LICENSE")) {
       assertThat(Files.readAllLines(Path.of(".dockerignore"))).contains("!" + name);
       assertThat(Files.readAllLines(Path.of("docker", "Dockerfile")))

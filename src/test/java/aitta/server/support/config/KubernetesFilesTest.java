@@ -16,7 +16,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.yaml.snakeyaml.Yaml;
 
-/** Tests of the manifests in docker/kubernetes, as far as possible without a cluster. */
+/** Checks the manifests in docker/kubernetes as far as is possible without a Kubernetes cluster. */
 class KubernetesFilesTest {
   private static final Path FOLDER = Path.of("docker", "kubernetes");
 
@@ -56,7 +56,10 @@ class KubernetesFilesTest {
     return found.get(0);
   }
 
-  /** Environment of the node in a pod; missing labels are empty. */
+  /**
+   * Returns the environment that Kubernetes would give the pod with this name. Variables that refer
+   * to labels are empty.
+   */
   private Map<String, String> environment(String name) {
     Map<String, String> found = new HashMap<>();
     for (JsonNode variable : container.path("env")) {
@@ -68,7 +71,7 @@ class KubernetesFilesTest {
             case "metadata.namespace" -> "farm";
             default -> "";
           };
-      // A reference sees only variables defined before it; unresolved ones stay as they are.
+      // Like Kubernetes, expand only references to variables that are defined earlier.
       for (Map.Entry<String, String> known : found.entrySet()) {
         value = value.replace("$(" + known.getKey() + ")", known.getValue());
       }
@@ -91,7 +94,7 @@ class KubernetesFilesTest {
   }
 
   @Test
-  void everySelectorFindsThePods() {
+  void everySelectorMatchesThePodLabels() {
     JsonNode labels = set.at("/spec/template/metadata/labels");
     assertThat(labels.size()).isEqualTo(1);
     assertThat(set.at("/spec/selector/matchLabels")).isEqualTo(labels);
@@ -108,7 +111,7 @@ class KubernetesFilesTest {
   }
 
   @Test
-  void theNodesTakeTheirEnvironment() {
+  void podEnvironmentYieldsValidSecureSettings() {
     int replicas = set.at("/spec/replicas").asInt();
     List<String> addresses = new ArrayList<>();
     Settings settings = null;
@@ -136,7 +139,7 @@ class KubernetesFilesTest {
   }
 
   @Test
-  void portsAreThoseOfTheSettings() {
+  void manifestPortsMatchNodeSettings() {
     Settings settings = Settings.load(Optional.empty(), environment("aitta-0"));
     Map<String, Integer> ports = new HashMap<>();
     container
@@ -168,13 +171,13 @@ class KubernetesFilesTest {
       JsonNode get = container.at("/" + probe + "/httpGet");
       assertThat(routes.has(get.path("path").asText())).as(probe).isTrue();
       assertThat(get.path("port").asText()).isEqualTo("https");
-      assertThat(get.path("scheme").asText()).isEqualTo("HTTPS"); // as TLS is on
+      assertThat(get.path("scheme").asText()).isEqualTo("HTTPS"); // The manifests enable TLS.
     }
     assertThat(container.at("/readinessProbe/httpGet/path").asText()).isEqualTo("/health/ready");
   }
 
   @Test
-  void nodesFindEachOtherBeforeTheyAreReadyAndStopInOrder() {
+  void podsDiscoverEachOtherBeforeReadinessAndShutDownGracefully() {
     JsonNode peers = only("Service", set.at("/spec/serviceName").asText());
     assertThat(peers.at("/spec/clusterIP").asText()).isEqualTo("None");
     assertThat(peers.at("/spec/publishNotReadyAddresses").asBoolean()).isTrue();

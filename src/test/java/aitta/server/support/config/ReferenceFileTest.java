@@ -14,7 +14,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
-/** Compares {@code conf/aitta.conf} with the settings that are read from it. */
+/** Checks that {@code conf/aitta.conf} documents exactly the settings that the code reads. */
 class ReferenceFileTest {
   private final Config packed = ConfigLayers.packed();
 
@@ -34,7 +34,7 @@ class ReferenceFileTest {
   }
 
   @Test
-  void everyVariableIsNamedBesideItsSettingAndNowhereElse() {
+  void eachEnvironmentVariableIsDocumentedOnlyAtItsSetting() {
     for (String key : ConfigLayers.keys(packed.resolve())) {
       Set<String> named =
           Pattern.compile("AITTA_[A-Z_]+")
@@ -52,7 +52,8 @@ class ReferenceFileTest {
   }
 
   private String comment(String key) {
-    // Not resolved: resolving would give a reference the comment of its target.
+    // Use the unresolved configuration, because resolving gives a substitution the comment of its
+    // target.
     ConfigValue value = packed.root();
     for (String step : ConfigUtil.splitPath(key)) {
       value = ((ConfigObject) value).get(step);

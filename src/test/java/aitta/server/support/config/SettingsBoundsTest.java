@@ -13,7 +13,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * Tests of the settings without an environment variable, just outside of their documented bounds.
+ * Checks that settings without an environment variable reject values just outside their documented
+ * bounds.
  */
 class SettingsBoundsTest {
   @TempDir Path folder;
@@ -63,7 +64,7 @@ class SettingsBoundsTest {
           log.max-files,                0,       21
           log.slow-request,             0ms,     25h
           """)
-  void valueOutsideItsBoundsIsRefusedByName(String key, String tooSmall, String tooLarge) {
+  void outOfBoundsValueIsRejectedWithTheSettingName(String key, String tooSmall, String tooLarge) {
     for (String value : new String[] {tooSmall, tooLarge}) {
       assertThatThrownBy(loading("aitta." + key + " = " + value))
           .isInstanceOf(InvalidSettingException.class)
@@ -82,7 +83,7 @@ class SettingsBoundsTest {
           journal.segment-size = 256MiB         | journal.max-size = 512MiB
           request.timeout = 200ms               | request.fallback-after = 250ms
           """)
-  void contradictingValuesAreRefused(String set, String complaint) {
+  void conflictingSettingsAreRejected(String set, String complaint) {
     assertThatThrownBy(loading("aitta." + set))
         .isInstanceOf(InvalidSettingException.class)
         .hasMessageContaining("aitta." + complaint)

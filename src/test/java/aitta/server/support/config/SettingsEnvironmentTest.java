@@ -19,7 +19,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class SettingsEnvironmentTest {
   @Test
-  void withNothingSetTheDefaultsOfTheContractHold() {
+  void emptyEnvironmentYieldsDocumentedDefaults() {
     Settings settings = load(Map.of());
     HostPort itself = new HostPort("127.0.0.1", 7600);
     assertThat(settings.node())
@@ -53,7 +53,7 @@ class SettingsEnvironmentTest {
   }
 
   @Test
-  void everyVariableReachesItsSetting() {
+  void everyVariableOverridesItsSetting() {
     Map<String, String> environment = new HashMap<>();
     environment.put("AITTA_NODE_ID", "n1");
     environment.put("AITTA_ZONE", "cellar");
@@ -143,7 +143,7 @@ class SettingsEnvironmentTest {
       textBlock =
           """
           AITTA_NODE_ID         | a/b          | 1 to 64 characters
-          AITTA_NODE_ID         | ..           | a folder can have
+          AITTA_NODE_ID         | ..           | usable as a directory name
           AITTA_ZONE            | two words    | 1 to 64 characters
           AITTA_WEIGHT          | 0.09         | must be from 0.1 to 100
           AITTA_WEIGHT          | 100.1        | must be from 0.1 to 100
@@ -159,7 +159,7 @@ class SettingsEnvironmentTest {
           AITTA_PORT            | 65536        | must be from 1 to 65535
           AITTA_PORT            | seven        | must be a whole number
           AITTA_HTTP_PORT       | 0            | must be from 1 to 65535
-          AITTA_SERVER_NAMES    | https://a.b  | must be names alone
+          AITTA_SERVER_NAMES    | https://a.b  | must be host names without a scheme
           AITTA_HTTP_PORT       | 7600         | must differ from aitta.cluster.port
           AITTA_REDIS_PORT      | 65536        | must be from 0 to 65535
           AITTA_REDIS_PORT      | 8080         | must differ from aitta.cluster.port and aitta.http.port
@@ -191,7 +191,7 @@ class SettingsEnvironmentTest {
           AITTA_TOMBSTONE_GRACE | -1d          | must be an integer
           AITTA_LOG_LEVEL       | loud         | must be one of trace, debug, info, warn, error
           """)
-  void wrongValueEndsTheStartAndNamesTheVariable(String name, String value, String wanted) {
+  void invalidValueIsRejectedWithSettingAndRequirement(String name, String value, String wanted) {
     assertThatThrownBy(() -> load(Map.of(name, value)))
         .isInstanceOf(InvalidSettingException.class)
         .hasMessageContaining(EnvironmentVariable.valueOf(name).setting())
@@ -199,7 +199,7 @@ class SettingsEnvironmentTest {
   }
 
   @Test
-  void complaintReadsWell() {
+  void errorMessageGivesVariableValueAndRequirement() {
     assertThatThrownBy(() -> load(Map.of("AITTA_RANGES", "100")))
         .hasMessage(
             "AITTA_RANGES = 100 (sets aitta.ring.ranges):"
@@ -208,7 +208,7 @@ class SettingsEnvironmentTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"0.0.0.0", "::", "192.0.2.1"})
-  void beyondLoopbackStrangersMustBeKeptOutOfBothPorts(String bind) {
+  void nonLoopbackBindRequiresPeerAndClientAuthentication(String bind) {
     String secret = "`aitta secret --file secret`";
     String tokens = "`aitta token ops admin --file tokens`";
     refused(bind, List.of(secret, "AITTA_SECRET_FILE", tokens, "AITTA_TOKENS_FILE"), List.of());
@@ -241,17 +241,21 @@ class SettingsEnvironmentTest {
     return load(environment);
   }
 
-  private static void refused(String bind, List<String> told, List<String> kept, String... set) {
+  private static void refused(
+      String bind, List<String> expected, List<String> unexpected, String... set) {
     assertThatThrownBy(() -> bound(bind, set))
         .isInstanceOf(InvalidSettingException.class)
         .hasMessageContaining("AITTA_BIND = " + bind)
         .hasMessageContaining("AITTA_INSECURE")
         .message()
-        .contains(told)
-        .satisfies(message -> assertThat(kept).noneMatch(message::contains));
+        .contains(expected)
+        .satisfies(message -> assertThat(unexpected).noneMatch(message::contains));
   }
 
-  /** What the node warns of: the ports that are open to everybody, and what can be read. */
+  /**
+   * Summarizes the node's security warnings: the number of each unauthenticated port, and "clear"
+   * if client traffic is not encrypted.
+   */
   private static List<String> exposed(String bind, String... set) {
     return bound(bind, set).exposures().stream()
         .map(line -> line.contains("clear") ? "clear" : line.replaceAll("\\D*(\\d+).*", "$1"))
@@ -259,7 +263,7 @@ class SettingsEnvironmentTest {
   }
 
   @Test
-  void hostBeyondLoopbackIsRefusedTooWhereItIsWhatTheNodeListensOn() {
+  void nonLoopbackHostRequiresAuthenticationUnlessBindIsLoopback() {
     assertThatThrownBy(() -> load(Map.of("AITTA_HOST", "192.0.2.1")))
         .hasMessageContaining("AITTA_HOST = 192.0.2.1")
         .hasMessageContaining("AITTA_INSECURE");
@@ -269,7 +273,7 @@ class SettingsEnvironmentTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"AITTA_TLS_CERT", "AITTA_TLS_KEY", "AITTA_TLS_CA"})
-  void incompleteTlsSettingsAreRefusedWithTheMissingOnes(String name) {
+  void incompleteTlsConfigurationNamesTheMissingVariable(String name) {
     assertThatThrownBy(() -> load(Map.of(name, "/etc/aitta/x")))
         .isInstanceOf(InvalidSettingException.class)
         .hasMessageContaining(name.equals("AITTA_TLS_CERT") ? "AITTA_TLS_KEY" : "AITTA_TLS_CERT")
@@ -278,7 +282,7 @@ class SettingsEnvironmentTest {
   }
 
   @Test
-  void variableWithoutEffectIsWarnedOf() {
+  void unknownVariableCausesAWarning() {
     Settings settings =
         load(
             Map.of(
@@ -294,7 +298,7 @@ class SettingsEnvironmentTest {
   }
 
   @Test
-  void whatKubernetesSetsForAServiceIsPassedOver() {
+  void kubernetesServiceVariablesAreIgnored() {
     Settings settings =
         load(
             Map.of(

@@ -15,7 +15,7 @@ class SettingsFileTest {
   @TempDir Path folder;
 
   @Test
-  void fileNeedsToNameOnlyWhatDiffers() throws IOException {
+  void settingsMissingFromTheFileKeepTheirDefaults() throws IOException {
     Settings settings = load("aitta.ring.replicas = 5\naitta { hint { rate = 1MiB } }", Map.of());
     assertThat(settings.ring()).isEqualTo(new RingSettings(128, 5));
     assertThat(settings.hint().rateBytesPerSecond()).isEqualTo(1 << 20);
@@ -29,7 +29,7 @@ class SettingsFileTest {
   }
 
   @Test
-  void defaultsThatReferToAnotherSettingFollowIt() throws IOException {
+  void derivedDefaultsUseOverriddenValues() throws IOException {
     Settings settings = load("aitta.cluster.host = \"127.0.0.9\"", Map.of("AITTA_NODE_ID", "n7"));
     assertThat(settings.cluster().bind()).isEqualTo("127.0.0.9");
     assertThat(settings.node().dataDir()).isEqualTo(Path.of("data/n7"));
@@ -44,7 +44,7 @@ class SettingsFileTest {
   }
 
   @Test
-  void unknownKeyIsRefusedWithTheNearestOne() {
+  void unknownKeyIsRejectedWithASuggestion() {
     assertThatThrownBy(() -> load("aitta {\n ring { replica = 5 }\n}", Map.of()))
         .isInstanceOf(InvalidSettingException.class)
         .hasMessageContaining("aitta.ring.replica = 5")
@@ -53,7 +53,7 @@ class SettingsFileTest {
   }
 
   @Test
-  void keyInTheWrongPlaceIsRefusedWithTheRightOne() {
+  void keyInTheWrongSectionIsRejectedWithTheCorrectPath() {
     assertThatThrownBy(() -> load("ring.replicas = 5", Map.of()))
         .hasMessageEndingWith("is not a setting; did you mean aitta.ring.replicas?");
     assertThatThrownBy(() -> load("aitta.max-siblings = 5", Map.of()))
@@ -66,14 +66,14 @@ class SettingsFileTest {
   }
 
   @Test
-  void wrongValueNamesFileAndLine() {
+  void invalidValueIsReportedWithFileAndLine() {
     assertThatThrownBy(() -> load("aitta {\n\n ring.replicas = 17\n}", Map.of()))
         .hasMessageStartingWith("aitta.ring.replicas = 17 (")
         .hasMessageEndingWith("node.conf, line 3): must be from 1 to 16");
   }
 
   @Test
-  void valueOfTheWrongKindIsRefused() {
+  void valueOfTheWrongTypeIsRejected() {
     assertThatThrownBy(() -> load("aitta.ring.replicas = [3]", Map.of()))
         .hasMessageContaining("must be a single value");
     assertThatThrownBy(() -> load("aitta.ring.replicas = null", Map.of()))
@@ -83,7 +83,7 @@ class SettingsFileTest {
   }
 
   @Test
-  void fileThatCannotBeReadIsNamed() {
+  void missingOrMalformedFileIsReported() {
     assertThatThrownBy(() -> Settings.load(Optional.of(folder.resolve("none.conf")), Map.of()))
         .isInstanceOf(InvalidSettingException.class)
         .hasMessageContaining("--config = ")
@@ -97,7 +97,7 @@ class SettingsFileTest {
   }
 
   @Test
-  void settingsOfPekkoArePassedOn() throws IOException {
+  void pekkoSettingsArePassedThrough() throws IOException {
     Settings settings = load("pekko.actor.default-dispatcher.throughput = 9", Map.of());
     assertThat(settings.pekko().getInt("pekko.actor.default-dispatcher.throughput")).isEqualTo(9);
     assertThat(Settings.load(Optional.empty(), Map.of()).pekko().isEmpty()).isTrue();

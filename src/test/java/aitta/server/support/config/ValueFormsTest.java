@@ -14,7 +14,7 @@ class ValueFormsTest {
   @ParameterizedTest
   @ValueSource(
       strings = {"0B", "1B", "1023B", "8KiB", "1MiB", "1025MiB", "16GiB", "2TiB", "2048TiB"})
-  void sizeIsWrittenAsItWasRead(String text) {
+  void sizeSurvivesParsingAndFormatting(String text) {
     assertThat(Sizes.format(Sizes.parse(text))).isEqualTo(text);
   }
 
@@ -31,7 +31,7 @@ class ValueFormsTest {
   }
 
   @Test
-  void addressIsWrittenAsItWasRead() {
+  void addressSurvivesParsingAndFormatting() {
     for (String text : List.of("n1:7600", "10.0.0.1:1", "[::1]:65535", "[fe80::1%eth0]:7600")) {
       assertThat(HostPort.parse(text)).hasToString(text);
     }
@@ -50,7 +50,7 @@ class ValueFormsTest {
     "fe80:0::1%eth0, fe80::1%eth0",
     "::ffff:10.0.0.1, 10.0.0.1"
   })
-  void addressOfIpv6HasOneForm(String spelling, String form) {
+  void ipv6AddressIsCanonicalized(String spelling, String form) {
     assertThat(HostPort.canonical(spelling)).isEqualTo(form);
     assertThat(HostPort.parse("[" + spelling + "]:7600")).isEqualTo(new HostPort(form, 7600));
   }
@@ -90,7 +90,7 @@ class ValueFormsTest {
   }
 
   @Test
-  void nearestNameIsTheOneMeant() {
+  void misspelledSettingSuggestsTheClosestName() {
     List<String> known = List.of("aitta.ring.ranges", "aitta.ring.replicas", "aitta.http.port");
     assertThat(NearestName.nearest("aitta.ring.range", known)).contains("aitta.ring.ranges");
     assertThat(NearestName.nearest("http-port.port", known)).contains("aitta.http.port");

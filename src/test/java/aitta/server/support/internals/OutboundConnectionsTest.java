@@ -16,7 +16,10 @@ import org.apache.pekko.testkit.javadsl.TestKit;
 import org.junit.jupiter.api.Test;
 
 class OutboundConnectionsTest {
-  /** Handshakes keep the connection in use, and no timeout other than the idle one closes it. */
+  /**
+   * With these settings, handshake retries keep the connection in use, and only the idle timeout
+   * can close it.
+   */
   private static final String CONFIG =
       """
       pekko.loglevel = ERROR

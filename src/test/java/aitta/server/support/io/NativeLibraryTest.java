@@ -18,7 +18,10 @@ import org.rocksdb.Options;
 class NativeLibraryTest {
   @TempDir Path folder;
 
-  /** Uses both libraries, as a node if a store directory is given. */
+  /**
+   * Loads and uses both libraries. If it is given a store directory, it loads them the way a node
+   * does.
+   */
   static final class User {
     public static void main(String[] store) {
       if (store.length > 0) {

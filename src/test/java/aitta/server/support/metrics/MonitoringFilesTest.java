@@ -20,7 +20,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.yaml.snakeyaml.Yaml;
 
-/** Tests that the monitoring files for compose are valid and use only existing metrics. */
+/**
+ * Checks that the monitoring files for Docker Compose are valid and refer only to existing metrics.
+ */
 class MonitoringFilesTest {
   private static final Path DOCKER = Path.of("docker");
 

@@ -44,7 +44,7 @@ class AccessTest {
   }
 
   @Test
-  void requestsThatRevealNoBucketNeedAnyToken() {
+  void requestsWithoutABucketAcceptAnyValidToken() {
     RequiredAccess need = RequiredAccess.Plain.ANY_TOKEN;
     assertThat(Access.decide(with(new Grant(Role.READER, "x")), need, null))
         .isEqualTo(Access.ALLOWED);
@@ -56,9 +56,11 @@ class AccessTest {
     assertThat(Access.decide(null, RequiredAccess.Plain.OPEN, null)).isEqualTo(Access.ALLOWED);
   }
 
-  /** Compares with the contract's rules for random grants and buckets. */
+  /**
+   * Compares authorization decisions with a simple reference model, for random grants and buckets.
+   */
   @Test
-  void grantsAddUpAndNeverTakeAway() {
+  void permissionsAreTheUnionOfAllGrants() {
     long seed = System.nanoTime();
     Random random = new Random(seed);
     for (int i = 0; i < 20_000; i++) {

@@ -49,14 +49,14 @@ class AuditLogTest {
   }
 
   @Test
-  void fileThatCannotBeWrittenIsNamedWithItsSetting() {
+  void unwritableFileIsReportedWithItsSetting() {
     assertThatThrownBy(() -> AuditFile.open(folder, SETTINGS))
         .isInstanceOf(IOException.class)
         .hasMessageContaining("aitta.security.audit-file = " + folder);
   }
 
   @Test
-  void eachEventIsOneLineInTheFileOfItsKind() throws Exception {
+  void adminActionsAndDenialsGoToSeparateFiles() throws Exception {
     log.keep(event(202));
     log.keep(event(401));
     assertThat(Files.readAllLines(file)).containsExactly(event(202).line());
@@ -64,14 +64,14 @@ class AuditLogTest {
   }
 
   @Test
-  void fileOfRefusalsLiesBesideTheOther() {
+  void denialFileNameIsDerivedFromAuditFileName() {
     assertThat(AuditFile.ofRefusals(Path.of("a.b", "n1.audit.log")))
         .isEqualTo(Path.of("a.b", "n1.audit-refused.log"));
     assertThat(AuditFile.ofRefusals(Path.of("audit"))).isEqualTo(Path.of("audit-refused"));
   }
 
   @Test
-  void refusalsOfManySecondsNeitherFillTheDiskNorPushOutWhatAdminsDid() throws Exception {
+  void floodOfDenialsNeitherFillsTheDiskNorEvictsAdminActions() throws Exception {
     log.keep(event(202));
     for (int second = 0; second < 10; second++) {
       for (int i = 0; i < 2 * AuditLog.REFUSALS_A_SECOND; i++) {

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What a shared secret is, and who knows each other by it. */
+/** Tests the parsing of shared secrets, and the TLS authentication that is derived from them. */
 class PeerSecretTest {
   private static final String OLD = PeerSecret.fresh(new SecureRandom());
   private static final String NEW = PeerSecret.fresh(new SecureRandom());
@@ -26,12 +26,12 @@ class PeerSecretTest {
   }
 
   @Test
-  void freshOnesHave256BitsAndDiffer() {
+  void generatedSecretsHave256BitsAndDiffer() {
     assertThat(OLD).matches("[A-Za-z0-9_-]{43}").isNotEqualTo(NEW);
   }
 
   @Test
-  void otherWaysToWrite256BitsAreTakenToo() throws Exception {
+  void acceptsHexAndPaddedBase64Secrets() throws Exception {
     byte[] bits = new byte[32];
     new SecureRandom().nextBytes(bits);
     String hex = HexFormat.of().formatHex(bits);
@@ -50,57 +50,65 @@ class PeerSecretTest {
         "changemechangemechangemechangemechangemechangeme",
         "{\"id\":\"ops\",\"sha256\":\"9f8664e07bd4b5de57ae3dbe4bc4b2b45c6f8fc6a7ac8a0ee1f2bd5e3a0ca4e5\"}"
       })
-  void whatIsShorterOrSomethingElseIsRefusedWithoutBeingQuoted(String file) {
+  void weakOrMalformedSecretIsRejectedWithoutBeingQuoted(String file) {
     assertThatThrownBy(() -> PeerSecret.parse(file))
         .isInstanceOf(BadCredentialsException.class)
-        .hasMessageContaining("`aitta secret --file FILE` makes one")
+        .hasMessageContaining("create one with `aitta secret --file FILE`")
         .hasMessageNotContainingAny("0123", "changeme", "ops");
   }
 
-  /** Nodes of one version must derive what those of the next one do. */
+  /**
+   * Every version must derive the same CA from a secret, or nodes could not connect during a
+   * rolling upgrade.
+   */
   @Test
-  void theAuthorityIsTheSameForEver() throws Exception {
+  void derivedCaIsStableAcrossVersions() throws Exception {
     String secret = "AAECAwQFBgcICQoLDA0ODxAREhMUFRYXGBkaGxwdHh8";
     assertThat(new PeerAuthority(PeerSecret.parse(secret).get(0)).fingerprint())
         .isEqualTo("4360abc3");
   }
 
   @Test
-  void certificatesAreGoodForEverAndForPeersAlone() throws Exception {
+  void peerCertificatesNeverExpireAndCannotSignOthers() throws Exception {
     PeerAuthority authority = new PeerAuthority(PeerSecret.parse(OLD).get(0));
     X509Certificate peer =
         authority.sign(KeyPairGenerator.getInstance("EC").generateKeyPair().getPublic());
     assertThat(peer.getNotBefore().toInstant()).isEqualTo(Instant.EPOCH);
     assertThat(peer.getNotAfter().toInstant()).isAfter("9999-12-31T00:00:00Z");
-    assertThat(peer.getBasicConstraints()).as("signs others").isEqualTo(-1);
+    assertThat(peer.getBasicConstraints())
+        .as("basic constraints of a non-CA certificate")
+        .isEqualTo(-1);
     assertThat(peer.getExtendedKeyUsage()).hasSize(2);
     assertThat(peer.getCriticalExtensionOIDs()).hasSize(3);
   }
 
   @Test
-  void nodesWithASecretInCommonMeetAndOthersDoNot() throws Exception {
-    meet(identity(OLD), identity(OLD));
-    refuse(identity(OLD), identity(NEW));
-    // A change, step by step: each accepts both, all use the new one, the old one goes.
-    meet(identity(OLD), identity(OLD, NEW));
-    meet(identity(OLD, NEW), identity(NEW, OLD));
-    meet(identity(NEW, OLD), identity(NEW));
-    refuse(identity(NEW), identity(OLD, NEW));
+  void handshakeSucceedsOnlyIfEachNodeAcceptsTheOthersSecret() throws Exception {
+    assertHandshakeSucceeds(identity(OLD), identity(OLD));
+    assertHandshakeFails(identity(OLD), identity(NEW));
+    // Rotate the secret in steps: accept both secrets, switch to the new one, and remove the old
+    // one.
+    assertHandshakeSucceeds(identity(OLD), identity(OLD, NEW));
+    assertHandshakeSucceeds(identity(OLD, NEW), identity(NEW, OLD));
+    assertHandshakeSucceeds(identity(NEW, OLD), identity(NEW));
+    assertHandshakeFails(identity(NEW), identity(OLD, NEW));
   }
 
-  private static void meet(TlsIdentity one, TlsIdentity other) throws SSLException {
-    shake(one, other);
-    shake(other, one);
-    shake(one, other); // resumes the first session, and still shows who is there
+  private static void assertHandshakeSucceeds(TlsIdentity one, TlsIdentity other)
+      throws SSLException {
+    handshake(one, other);
+    handshake(other, one);
+    handshake(
+        one, other); // This resumes the first session, which must still expose the certificates.
   }
 
-  private static void refuse(TlsIdentity one, TlsIdentity other) {
-    assertThatThrownBy(() -> shake(one, other)).isInstanceOf(SSLException.class);
-    assertThatThrownBy(() -> shake(other, one)).isInstanceOf(SSLException.class);
+  private static void assertHandshakeFails(TlsIdentity one, TlsIdentity other) {
+    assertThatThrownBy(() -> handshake(one, other)).isInstanceOf(SSLException.class);
+    assertThatThrownBy(() -> handshake(other, one)).isInstanceOf(SSLException.class);
   }
 
-  /** Lets two engines talk until both have seen the other's certificate. */
-  private static void shake(TlsIdentity here, TlsIdentity there) throws SSLException {
+  /** Runs a TLS handshake in memory, and asserts that each side has authenticated the other. */
+  private static void handshake(TlsIdentity here, TlsIdentity there) throws SSLException {
     SSLEngine client = here.client("other", 7600);
     SSLEngine server = there.server(true);
     ByteBuffer toServer = ByteBuffer.allocate(1 << 16);

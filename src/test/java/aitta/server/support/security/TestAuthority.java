@@ -33,7 +33,7 @@ import org.bouncycastle.operator.ContentSigner;
 import org.bouncycastle.operator.OperatorCreationException;
 import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
 
-/** Certificate authority for one test. */
+/** A certificate authority that issues certificates for one test. */
 public final class TestAuthority {
   private static final char[] NO_PASSWORD = new char[0];
   private static final AtomicLong SERIAL = new AtomicLong(System.nanoTime());
@@ -46,7 +46,7 @@ public final class TestAuthority {
   /** A certificate and its key, as PEM files. */
   public record Issued(Path certificate, Path key, X509Certificate parsed, KeyPair keys) {}
 
-  /** Properties of a certificate beside its name. */
+  /** The key algorithm, validity period and key usage of a certificate to issue. */
   public record Wish(String algorithm, Duration from, Duration to, boolean serverOnly) {
     public static final Wish USUAL =
         new Wish("EC", Duration.ofHours(-1), Duration.ofDays(90), false);
@@ -59,7 +59,7 @@ public final class TestAuthority {
     write(authorities(), pem("CERTIFICATE", encoded(own)));
   }
 
-  /** The authority's own certificate, in PEM. */
+  /** Returns the path of this CA's certificate in PEM format. */
   public Path authorities() {
     return folder.resolve(name + "-ca.pem");
   }
@@ -90,9 +90,9 @@ public final class TestAuthority {
   }
 
   /**
-   * Context for a client that trusts this authority.
+   * Returns a TLS context for a client that trusts this CA.
    *
-   * @param shown the client's own certificate; null for none
+   * @param shown the client certificate to present, or null to present none
    */
   public SSLContext client(Issued shown) {
     try {

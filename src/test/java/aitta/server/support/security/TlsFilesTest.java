@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests of certificates and keys, valid and invalid. */
+/** Tests the loading of valid and invalid certificates and keys. */
 class TlsFilesTest {
   @TempDir static Path folder;
 
@@ -37,10 +37,10 @@ class TlsFilesTest {
   static void issue() {
     authority = new TestAuthority(folder, "ca");
     good = authority.issue("good");
-    rsa = authority.issue("rsa", wish("RSA", -1, 90, false));
+    rsa = authority.issue("rsa", options("RSA", -1, 90, false));
   }
 
-  private static TestAuthority.Wish wish(
+  private static TestAuthority.Wish options(
       String algorithm, int fromDays, int toDays, boolean serverOnly) {
     return new TestAuthority.Wish(
         algorithm, Duration.ofDays(fromDays), Duration.ofDays(toDays), serverOnly);
@@ -80,15 +80,15 @@ class TlsFilesTest {
   }
 
   @Test
-  void endOfTheCertificateIsToldOnceADayInItsLastWeekAndWhenItIsOver() {
+  void expiryIsLoggedDailyFromOneWeekBeforeItHappens() {
     try (Credentials opened = open(good.certificate(), good.key(), authority.authorities())) {
       Instant end = Instant.now().plus(Duration.ofDays(1000));
-      List<Long> told =
+      List<Long> loggedHours =
           LongStream.rangeClosed(-8 * 24, 25)
               .filter(hour -> opened.remind(end, end.plus(Duration.ofHours(hour))))
               .boxed()
               .toList();
-      assertThat(told).containsExactly(-168L, -144L, -120L, -96L, -72L, -48L, -24L, 0L, 24L);
+      assertThat(loggedHours).containsExactly(-168L, -144L, -120L, -96L, -72L, -48L, -24L, 0L, 24L);
       assertThat(opened.remind(end, end.plus(Duration.ofHours(47)))).isFalse();
     }
   }
@@ -119,7 +119,7 @@ class TlsFilesTest {
   @ParameterizedTest
   @ValueSource(strings = {"Ed25519", "Ed448"})
   void edwardsCurveKeysAreAccepted(String algorithm) {
-    TestAuthority.Issued issued = authority.issue(algorithm, wish(algorithm, -1, 90, false));
+    TestAuthority.Issued issued = authority.issue(algorithm, options(algorithm, -1, 90, false));
     open(issued.certificate(), issued.key(), authority.authorities()).close();
   }
 
@@ -160,7 +160,7 @@ class TlsFilesTest {
   }
 
   @Test
-  void invalidFileIsNamedWithTheReason() throws Exception {
+  void errorNamesTheInvalidFileAndTheReason() throws Exception {
     Path ca = authority.authorities();
     Path nothing = file("empty.pem", "hello\n");
     Path encrypted = file("enc.pem", TestAuthority.pem("ENCRYPTED PRIVATE KEY", new byte[9]));
@@ -171,25 +171,28 @@ class TlsFilesTest {
     refused(() -> open(good.certificate(), rsa.key(), ca), "cert.pem", "does not belong to");
     refused(() -> open(rsa.certificate(), good.key(), ca), "does not belong to the certificate");
     refused(() -> open(absent, good.key(), ca), "aitta.security.tls-cert", "there is no file");
-    refused(() -> open(nothing, good.key(), ca), "empty.pem: it holds no certificate");
+    refused(() -> open(nothing, good.key(), ca), "empty.pem: the file contains no certificate");
     refused(() -> open(noCert, good.key(), ca), "nocert.pem: a certificate in it is damaged");
-    refused(() -> open(good.certificate(), nothing, ca), "empty.pem: it holds no private key");
+    refused(
+        () -> open(good.certificate(), nothing, ca), "empty.pem: the file contains no private key");
     refused(() -> open(good.certificate(), encrypted, ca), "enc.pem: its key is encrypted");
     refused(() -> open(good.certificate(), damaged, ca), "damaged.pem: its key is damaged");
     refused(() -> open(good.certificate(), torn, ca), "torn.pem: its EC key");
-    refused(() -> open(good.certificate(), good.key(), nothing), "empty.pem: it holds no cert");
+    refused(
+        () -> open(good.certificate(), good.key(), nothing),
+        "empty.pem: the file contains no cert");
   }
 
   @Test
-  void certificatesThatPeersWouldNotTakeAreRefused() {
+  void certificatesThatPeersWouldRejectFailAtStartup() {
     Path ca = authority.authorities();
-    TestAuthority.Issued old = authority.issue("old", wish("EC", -9, -7, false));
+    TestAuthority.Issued old = authority.issue("old", options("EC", -9, -7, false));
     refused(() -> open(old.certificate(), old.key(), ca), "old-cert.pem", "CN=old expired at");
-    TestAuthority.Issued early = authority.issue("early", wish("EC", 9, 90, false));
+    TestAuthority.Issued early = authority.issue("early", options("EC", 9, 90, false));
     refused(() -> open(early.certificate(), early.key(), ca), "not valid before", "clock");
     TestAuthority other = new TestAuthority(folder, "other");
     refused(() -> open(good.certificate(), good.key(), other.authorities()), "peers would refuse");
-    TestAuthority.Issued serverOnly = authority.issue("server", wish("EC", -1, 90, true));
+    TestAuthority.Issued serverOnly = authority.issue("server", options("EC", -1, 90, true));
     refused(
         () -> open(serverOnly.certificate(), serverOnly.key(), ca),
         "be valid for servers and clients");

@@ -47,7 +47,7 @@ class TokensFileTest {
   }
 
   @Test
-  void noLineHoldsTheSecret() {
+  void fileLineDoesNotContainTheSecret() {
     String token = TokenText.fresh("ci", new Random(3));
     String line = TokensFile.line("ci", TokenText.hash(token), List.of(new Grant(Role.READER, "")));
     assertThat(line).doesNotContain(token.substring(3));
@@ -74,7 +74,7 @@ class TokensFileTest {
         "{\"id\":\"a\",\"sha256\":\"HASH\",\"until\":\"noon\",\"grants\":[{\"role\":\"admin\",\"buckets\":\"\"}]}!until",
         "{\"id\":\"a\",\"id\":\"b\",\"sha256\":\"HASH\",\"grants\":[]}!is not a JSON object",
       })
-  void invalidLineIsNamedWithoutQuotingSecrets(String line, String complaint) {
+  void invalidLineIsReportedWithoutQuotingSecrets(String line, String complaint) {
     assertThatThrownBy(() -> TokensFile.parse("# first\n" + line.replace("HASH", HASH)))
         .isInstanceOf(TokensFile.MalformedException.class)
         .hasMessageStartingWith("line 2: ")
@@ -92,7 +92,7 @@ class TokensFileTest {
   }
 
   @Test
-  void tokenWithAnEndIsValidUntilThenBesideItsSuccessor() throws Exception {
+  void rotatedTokenStaysValidUntilItExpires() throws Exception {
     List<Grant> grants = List.of(new Grant(Role.READER, ""));
     String first = TokensFile.line("a", TokenText.hash("a.first"), grants) + "\n";
     Instant end = Instant.parse("2027-01-31T12:00:00Z");
@@ -107,9 +107,12 @@ class TokensFileTest {
     assertThat(TokensFile.withdraw(first, "b", null)).isEqualTo(first);
   }
 
-  /** A truncated line is read as it was meant or refused, and never grants more. */
+  /**
+   * Every truncation of a line must be rejected, because a shortened bucket prefix would grant more
+   * access.
+   */
   @Test
-  void truncatedLineGrantsNothingMore() throws Exception {
+  void truncatedLineIsRejected() throws Exception {
     String line =
         TokensFile.line(
             "a",

@@ -30,7 +30,7 @@ class WatchedFilesTest {
   }
 
   @Test
-  void changeIsAdoptedOnceItWasReadTwice() throws Exception {
+  void changeIsAppliedAfterTwoIdenticalReads() throws Exception {
     Files.writeString(file, "tw");
     watched.look();
     assertThat(watched.current()).isEqualTo("one");
@@ -42,7 +42,7 @@ class WatchedFilesTest {
   }
 
   @Test
-  void invalidFileChangesNothing() throws Exception {
+  void invalidFileKeepsThePreviousValue() throws Exception {
     Files.writeString(file, "bad");
     for (int i = 0; i < 5; i++) {
       watched.look();
@@ -70,7 +70,7 @@ class WatchedFilesTest {
   }
 
   @Test
-  void missingFileIsRefusedAtTheStart() {
+  void missingFileFailsTheInitialLoad() {
     assertThatThrownBy(
             () ->
                 new WatchedFiles<>("Words", List.of(folder.resolve("no")), WatchedFilesTest::read))

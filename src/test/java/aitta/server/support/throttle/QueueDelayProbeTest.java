@@ -71,7 +71,10 @@ class QueueDelayProbeTest {
 
   private long probes;
 
-  /** Ticks {@code count} times; each probe runs after {@code waitNanos}. */
+  /**
+   * Calls {@code tick} {@code count} times, and runs each probe task after a delay of {@code
+   * waitNanos}.
+   */
   private void ticks(int count, long waitNanos) {
     for (int i = 0; i < count; i++) {
       probe.tick();

@@ -47,7 +47,7 @@ class RateLimiterTest {
   }
 
   @Test
-  void longWaitsAreSplit() {
+  void waitIsCappedAtOneSecond() {
     limiter.sent(60_000, 0);
     assertThat(limiter.waitNanos(0)).isEqualTo(RateLimiter.MAX_WAIT_NANOS);
     assertThat(limiter.waitNanos(59 * SECOND)).isEqualTo(SECOND);

@@ -21,7 +21,7 @@ class ServedTransfersTest {
           });
 
   @Test
-  void answersAreDelayedByTheSizeOfEarlierOnes() {
+  void responseDelayDependsOnBytesAlreadySent() {
     served.answer(() -> answers++);
     served.sent(500);
     served.answer(() -> answers++);
@@ -33,7 +33,7 @@ class ServedTransfersTest {
   }
 
   @Test
-  void noAnswerIsDelayedByMoreThanASecond() {
+  void noResponseIsDelayedByMoreThanASecond() {
     served.sent(1_000_000);
     served.answer(() -> answers++);
     assertThat(delays).containsExactly(Duration.ofSeconds(1));

@@ -13,14 +13,15 @@ class ThrottledRateTest {
   private static final long SAMPLE_NANOS = 200_000_000;
   private static final LoadSample QUIET = new LoadSample(SAMPLE_NANOS, 0, 10, 10);
   private static final LoadSample FREE = new LoadSample(SAMPLE_NANOS, 100, 10, 2);
-  private static final LoadSample CROWDED = new LoadSample(SAMPLE_NANOS, 100, 10, 3);
+  private static final LoadSample OVERLOADED = new LoadSample(SAMPLE_NANOS, 100, 10, 3);
 
   private long setting = 32 * MIB;
   private final ThrottledRate rate = new ThrottledRate(() -> setting);
 
   @Test
   void withoutRequestsTheFullRateIsAllowed() {
-    assertThat(rate.bytesPerSecond()).isEqualTo(MIB); // nothing is known yet
+    // The rate starts at the floor until the first sample.
+    assertThat(rate.bytesPerSecond()).isEqualTo(MIB);
     rate.update(QUIET);
     assertThat(rate.bytesPerSecond()).isEqualTo(32 * MIB);
   }
@@ -29,28 +30,28 @@ class ThrottledRateTest {
   void rateFallsAtOnceWhenRequestsWait() {
     rate.update(QUIET);
     use(1);
-    rate.update(CROWDED);
+    rate.update(OVERLOADED);
     assertThat(rate.bytesPerSecond()).isBetween(22 * MIB, 23 * MIB);
   }
 
   @Test
   void concurrencyIsAQuarterWhileThrottled() {
-    assertThat(rate.concurrency(8)).as("nothing is known yet").isEqualTo(2);
+    assertThat(rate.concurrency(8)).as("concurrency before the first sample").isEqualTo(2);
     rate.update(QUIET);
     assertThat(rate.concurrency(8)).isEqualTo(8);
     use(1);
-    rate.update(CROWDED);
+    rate.update(OVERLOADED);
     assertThat(rate.concurrency(8)).isEqualTo(2);
     assertThat(rate.concurrency(3)).isEqualTo(1);
-    setting = 64 << 10; // below the floor, so never throttled
+    setting = 64 << 10; // A maximum below the floor is never throttled.
     assertThat(rate.concurrency(8)).isEqualTo(8);
   }
 
   @Test
-  void rateFallsFromTheActualRate() {
+  void decreaseStartsFromMeasuredThroughput() {
     rate.update(QUIET);
     rate.sent(10 * MIB * SAMPLE_NANOS / 1_000_000_000);
-    rate.update(CROWDED);
+    rate.update(OVERLOADED);
     assertThat(rate.bytesPerSecond()).isBetween(6 * MIB, 7 * MIB);
   }
 
@@ -59,7 +60,7 @@ class ThrottledRateTest {
     rate.update(QUIET);
     for (int i = 0; i < 100; i++) {
       use(1);
-      rate.update(CROWDED);
+      rate.update(OVERLOADED);
     }
     assertThat(rate.bytesPerSecond()).isEqualTo(MIB);
   }
@@ -74,7 +75,7 @@ class ThrottledRateTest {
       rate.update(FREE);
       assertThat(rate.bytesPerSecond() - before).isBetween(1L, MIB / 8 + before / 16);
     }
-    assertThat(samples).isBetween(20, 100); // 4 to 20 s
+    assertThat(samples).isBetween(20, 100); // That is 4 to 20 seconds.
   }
 
   @Test
@@ -94,9 +95,9 @@ class ThrottledRateTest {
     rate.update(QUIET);
     setting = 5 * MIB;
     assertThat(rate.bytesPerSecond()).isEqualTo(5 * MIB);
-    setting = 64 << 10; // below the floor
+    setting = 64 << 10; // This maximum is below the floor.
     assertThat(rate.bytesPerSecond()).isEqualTo(64 << 10);
-    rate.update(CROWDED);
+    rate.update(OVERLOADED);
     assertThat(rate.bytesPerSecond()).isEqualTo(64 << 10);
     setting = 64 * MIB;
     rate.update(QUIET);
@@ -104,7 +105,7 @@ class ThrottledRateTest {
   }
 
   @Test
-  void fewProbesChangeNothing() {
+  void sampleWithTooFewProbesIsIgnored() {
     rate.update(QUIET);
     rate.update(new LoadSample(SAMPLE_NANOS, 100, 3, 3));
     assertThat(rate.bytesPerSecond()).isEqualTo(32 * MIB);
@@ -130,9 +131,7 @@ class ThrottledRateTest {
     }
   }
 
-  /**
-   * Requests wait above a certain rate, the limit of a machine. The allowed rate settles near it.
-   */
+  /** Simulates a machine on which requests are delayed once transfers exceed a certain rate. */
   @ParameterizedTest
   @ValueSource(longs = {3, 6, 12, 24})
   void rateSettlesNearTheLimitOfTheMachine(long limitMib) {
@@ -140,7 +139,7 @@ class ThrottledRateTest {
     double sum = 0;
     for (int i = 0; i < 1_000; i++) {
       use(1);
-      rate.update(rate.bytesPerSecond() > limitMib * MIB ? CROWDED : FREE);
+      rate.update(rate.bytesPerSecond() > limitMib * MIB ? OVERLOADED : FREE);
       if (i >= 100) {
         assertThat(rate.bytesPerSecond()).isBetween(limitMib * MIB / 2, limitMib * MIB * 5 / 4);
         sum += rate.bytesPerSecond();
@@ -149,7 +148,7 @@ class ThrottledRateTest {
     assertThat(sum / 900).isBetween(0.7 * limitMib * MIB, 1.0 * limitMib * MIB);
   }
 
-  /** Sends at a fraction of the allowed rate. */
+  /** Simulates sending at the given fraction of the allowed rate for one sample period. */
   private void use(double part) {
     rate.sent((long) Math.ceil(part * rate.bytesPerSecond() * SAMPLE_NANOS / 1e9));
   }
