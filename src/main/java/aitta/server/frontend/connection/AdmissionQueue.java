@@ -30,8 +30,8 @@ import java.util.function.Predicate;
  */
 public final class AdmissionQueue {
   /**
-   * A request's slot in the queue. It completes with true when the request may run, or with false
-   * if the request must be refused. The holder must call {@link #leave} in either case.
+   * A request's slot in the admission queue. It completes with true when the request may run, or
+   * with false if the request must be refused. The holder must call {@link #leave} in either case.
    */
   public final class Permit extends CompletableFuture<Boolean> {
     private final long sinceNanos;
@@ -47,7 +47,10 @@ public final class AdmissionQueue {
       return nanos.getAsLong() - sinceNanos;
     }
 
-    /** Sets the maximum wait, counted from the entry. It has no effect on a completed permit. */
+    /**
+     * Sets the maximum wait, counted from when the request entered the queue. It has no effect on a
+     * completed permit.
+     */
     public void refuseAfter(Duration maxWait) {
       synchronized (AdmissionQueue.this) {
         maxWaitNanos = TimeUnit.NANOSECONDS.convert(maxWait);
@@ -82,23 +85,32 @@ public final class AdmissionQueue {
     REFUSING
   }
 
-  /** The minimum of the limit, and its initial value while the JIT compiler is still warming up. */
+  /**
+   * The minimum concurrency limit. It is also the initial limit, while the JIT compiler warms up.
+   */
   static final int LEAST = 8;
 
   /**
-   * The limit shrinks below this only on long delays. It is enough to batch messages and fsyncs.
+   * The concurrency limit shrinks below this value only on long dispatcher delays. This many
+   * requests are enough to batch messages and fsyncs.
    */
   static final int USUAL = 64;
 
   /** The maximum number of concurrent immediate refusals, also capped at a quarter of the limit. */
   static final int REFUSED = 16;
 
-  /** Every n-th request that runs immediately sends a probe. All other requests send one too. */
+  /**
+   * Among the requests that are admitted immediately, one in this many probes the dispatcher delay.
+   * Every queued or refused request triggers a probe.
+   */
   private static final int MEASURED = 16;
 
   private static final long SHORT_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
 
-  /** A write is about twenty consecutive tasks, so at this delay per task it takes a second. */
+  /**
+   * The dispatcher delay that counts as long. A write consists of about twenty consecutive tasks,
+   * so it takes a second at this delay per task.
+   */
   private static final long LONG_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
   private static final long SWEEP_MILLIS = 50;
@@ -116,6 +128,8 @@ public final class AdmissionQueue {
   private boolean isSweepDue;
 
   /**
+   * Creates an empty queue.
+   *
    * @param executor the dispatcher on which requests run
    * @param nanos a monotonic clock
    * @param longestNanos the wait after which the head of the queue counts as late
@@ -129,6 +143,8 @@ public final class AdmissionQueue {
   }
 
   /**
+   * Creates a queue with a custom timer, for tests.
+   *
    * @param later runs a task after a short delay, even if the dispatcher is saturated
    */
   AdmissionQueue(Executor executor, Executor later, LongSupplier nanos, long longestNanos) {
@@ -187,12 +203,15 @@ public final class AdmissionQueue {
     late.forEach(permit -> permit.complete(false));
   }
 
-  /** Whether more requests are queued than usually run. */
+  /** Returns whether the queue is longer than the usual concurrency limit. */
   synchronized boolean isCrowded() {
     return waiting.size() > USUAL;
   }
 
-  /** Sends a probe unless one is in flight. Concurrent probes would each raise the limit. */
+  /**
+   * Measures the dispatcher delay with a probe task, unless a probe is already in flight.
+   * Concurrent probes would each raise the concurrency limit.
+   */
   private void measure(long nowNanos) {
     if (isMeasuring.compareAndSet(false, true)) {
       executor.execute(() -> onMeasured(nanos.getAsLong() - nowNanos));
@@ -213,7 +232,10 @@ public final class AdmissionQueue {
     return first != null && now - first.sinceNanos > longestNanos;
   }
 
-  /** Adjusts the limit, and returns whether it now admits another queued request. */
+  /**
+   * Adjusts the concurrency limit to the measured dispatcher delay, and returns whether another
+   * queued request can now be admitted.
+   */
   private synchronized boolean adapt(long delayNanos) {
     int inUse = Math.min(limit, running);
     if (delayNanos >= LONG_NANOS) {

@@ -12,17 +12,21 @@ import java.util.function.IntConsumer;
 import org.apache.pekko.util.ByteString;
 
 /**
- * Connection of one client, with one HTTP request at a time. Bytes are read as they come, up to a
- * limit, and kept for the HTTP layer. Safe for use by many threads.
+ * The socket of one HTTP or Redis client. It reads bytes as they arrive, up to a limit, and buffers
+ * them for the protocol layer. An HTTP connection has one request at a time. This class is
+ * thread-safe.
  */
 public final class ClientConnection {
-  /** Bytes kept for the HTTP layer; may be exceeded by one read. */
+  /** The maximum number of bytes buffered for the protocol layer. One read may exceed it. */
   private static final int MAX_UNREAD = 64 << 10;
 
   private static final Runnable NOTHING = () -> {};
-  private static final IntConsumer NOBODY = bytes -> {};
+  private static final IntConsumer NO_WATCHER = bytes -> {};
 
-  /** Time after its last bytes in which a client has not given up: their timeouts are longer. */
+  /**
+   * A client that closes within this time after its last bytes has not timed out, because client
+   * timeouts are longer. It has only half-closed the connection or wants no response.
+   */
   static final Duration AT_ONCE = Duration.ofMillis(100);
 
   private static final ThreadLocal<ByteBuffer> BUFFER =
@@ -34,26 +38,28 @@ public final class ClientConnection {
   private final SelectionKey key;
   private final ConnectionAdmission admission = new ConnectionAdmission(this);
   private ByteString unread =
-      ByteString.emptyByteString(); // like all fields below, guarded by this
+      ByteString.emptyByteString(); // This and all fields below are guarded by this.
   private Runnable wake = NOTHING;
-  private IntConsumer watcher = NOBODY;
+  private IntConsumer watcher = NO_WATCHER;
   private final Set<Runnable> endings = new HashSet<>();
   private Runnable clientEnded = NOTHING;
-  private boolean starved; // whether the HTTP layer waits for bytes
+  private boolean starved; // whether the protocol layer is waiting for bytes
   private boolean discards;
   private boolean ended;
-  private boolean endedAtOnce; // right after the last bytes
-  private long heardNanos; // when bytes came last, or could not come
+  private boolean endedAtOnce; // whether the client closed right after its last bytes
+  private long heardNanos; // when bytes last arrived, or reading resumed after backpressure
   private boolean isAnswering;
   private boolean isLasting;
   private boolean isUsed;
-  private boolean awaitsHead; // the rest of one; a client that has sent nothing is idle
-  private long headNanos; // when its first byte was taken
+  private boolean awaitsHead; // whether a request head has started but is incomplete
+  private long headNanos; // when the first byte of the request head was taken
   private volatile long usedNanos = System.nanoTime();
-  private volatile long sentNanos = usedNanos; // when the socket last took bytes
+  private volatile long sentNanos = usedNanos; // when the socket last accepted output
 
   /**
-   * @param key registration of the channel, with interest in reading
+   * Wraps an accepted socket.
+   *
+   * @param key the channel's selector registration, with {@code OP_READ} set
    */
   ClientConnection(SocketChannel channel, SelectionKey key) throws IOException {
     this.channel = channel;
@@ -66,26 +72,27 @@ public final class ClientConnection {
     return address;
   }
 
-  /** Address at which the client has reached this node. */
+  /** Returns the local address to which the client has connected. */
   public InetSocketAddress localAddress() {
     return localAddress;
   }
 
   /**
-   * Whether the client still waits for its answer: the end of the connection has not reached this
-   * machine. A client that only ends its own side counts as gone, as the two look the same. Not
-   * noticed behind more than 64 KiB of further requests.
+   * Reads the socket and returns whether the client is still connected. A client that has closed
+   * only its sending side counts as disconnected, because the two cases look the same. A close that
+   * follows more than 64 KiB of unread input is not detected.
    */
   public synchronized boolean isWaiting() {
     while (!ended && unread.size() < MAX_UNREAD && read() > 0) {
-      // go on to what is behind
+      // Buffer the input to find out whether an end of stream follows it.
     }
     return !ended;
   }
 
   /**
-   * Whether the client may still wait, or wants no answer: as {@link #isWaiting}, but one that ends
-   * its side right after its last bytes has not given up. Those that do so have waited for a while.
+   * Returns whether the client's request should still be executed. Unlike {@link #isWaiting}, this
+   * is also true if the client closed right after its last bytes: a client that gives up on a
+   * request has waited for some time first.
    */
   public synchronized boolean hasNotGivenUp() {
     return isWaiting() || endedAtOnce;
@@ -121,12 +128,15 @@ public final class ClientConnection {
     return admission.claim();
   }
 
-  /** Has the connection last while it is idle, and expects no heads of requests. */
+  /** Exempts the connection from the idle and request head timeouts, as Redis clients require. */
   public synchronized void last() {
     isLasting = true;
   }
 
-  /** Runs an action when the connection ends; at once if it has. The action must not block. */
+  /**
+   * Runs an action when the connection closes, or immediately if it is already closed. The action
+   * must not block.
+   */
   public synchronized void atEnd(Runnable action) {
     if (channel.isOpen()) {
       endings.add(action);
@@ -136,16 +146,17 @@ public final class ClientConnection {
   }
 
   /**
-   * Ends the connection as soon as the client has ended its side, until the next request. For
-   * answers that last: where there is little to send, it takes long until sending fails.
+   * Closes the connection as soon as the client closes its side, until the next request begins.
+   * Streaming responses need this: if they send little, a failed write reveals the close too late.
    */
   public synchronized void endWithClient() {
     whenClientEnds(this::close);
   }
 
   /**
-   * Sets what is done once the client has ended its side, even if bytes before that are not taken.
-   * Holds until the next request, or for good on a connection that lasts. Must not block.
+   * Sets the action to run when the client closes its side, even if earlier input is still
+   * buffered. The action stays set until the next request, or permanently after {@link #last}. It
+   * must not block.
    */
   public synchronized void whenClientEnds(Runnable action) {
     clientEnded = action;
@@ -154,7 +165,7 @@ public final class ClientConnection {
     }
   }
 
-  /** Runs an action now that was to wait for the end. */
+  /** Runs an action registered with {@link #atEnd} now and unregisters it, unless it has run. */
   public synchronized void over(Runnable action) {
     if (endings.remove(action)) {
       action.run();
@@ -162,8 +173,9 @@ public final class ClientConnection {
   }
 
   /**
-   * Sets who is told how many bytes the HTTP layer takes, until the request is answered. That layer
-   * keeps a chunk of a body until all of it has come.
+   * Sets a callback that receives the number of bytes each time the HTTP layer takes input, until
+   * the request is answered. This reveals upload progress, which the HTTP layer hides until a whole
+   * chunk of the body has arrived.
    *
    * @param taken must not block
    */
@@ -171,11 +183,11 @@ public final class ClientConnection {
     watcher = taken;
   }
 
-  /** Records that the HTTP layer has the answer. */
+  /** Records that the response has been handed to the protocol layer. */
   public synchronized void answered() {
     isAnswering = false;
-    usedNanos = System.nanoTime(); // the answer is still to be sent
-    watcher = NOBODY;
+    usedNanos = System.nanoTime(); // Restart the idle timeout; the response is not sent yet.
+    watcher = NO_WATCHER;
   }
 
   private int read() {
@@ -196,7 +208,7 @@ public final class ClientConnection {
       heardNanos = usedNanos;
     }
     if (ended && !endedAtOnce && admission.isWaiting()) {
-      close(); // else it would stay in the line
+      close(); // Otherwise the abandoned request would stay in the admission queue.
     } else if (ended) {
       clientEnded.run();
     }
@@ -223,8 +235,8 @@ public final class ClientConnection {
   }
 
   /**
-   * Answers in place of the HTTP layer, and leaves it to the client to close: bytes that met a
-   * closed socket would make its machine drop the answer.
+   * Sends a final response, bypassing the HTTP layer, and waits for the client to close. Closing
+   * first would trigger a TCP reset if more input arrived, and the client could lose the response.
    */
   synchronized void answerLast(ByteString answer) {
     wake = NOTHING;
@@ -239,9 +251,9 @@ public final class ClientConnection {
     }
   }
 
-  // For the thread that waits for all sockets
+  // Methods called by the selector thread
 
-  /** Reads or writes what the socket is ready for. */
+  /** Handles a readiness event from the selector: reads input, and resumes pending output. */
   synchronized void ready() {
     if (!key.isValid()) {
       return;
@@ -253,27 +265,28 @@ public final class ClientConnection {
     if (!ended && unread.size() < MAX_UNREAD) {
       read();
     }
-    if ((ended || unread.size() >= MAX_UNREAD) && key.isValid()) { // else it was closed just now
+    // The key is invalid if the connection has just been closed.
+    if ((ended || unread.size() >= MAX_UNREAD) && key.isValid()) {
       key.interestOpsAnd(~SelectionKey.OP_READ);
     }
   }
 
   /**
-   * Ends a connection that has not been used for long, or whose client takes nothing of an answer
-   * for as long; and the input of one whose client does not complete the head of its next request.
-   * The HTTP layer answers that with 400.
+   * Enforces the timeouts. It closes the connection if the client has been idle, or has not read
+   * its response, for {@code idleTimeout}. It ends the input if a request head is still incomplete
+   * after {@code headTimeout}, which makes the HTTP layer respond with 400.
    */
   synchronized void endIfOverdue(long nowNanos, Duration headTimeout, Duration idleTimeout) {
     admission.sweep();
     boolean isStuck = key.isValid() && (key.interestOps() & SelectionKey.OP_WRITE) != 0;
     if (isStuck && !isLasting && nowNanos - sentNanos >= idleTimeout.toNanos()) {
-      close(); // whatever it sends meanwhile: its answer holds memory that others need
+      close(); // Close even if the client keeps sending: its unread response holds memory.
       return;
     }
     boolean isIdle = nowNanos - usedNanos >= idleTimeout.toNanos();
     boolean isLate =
         awaitsHead
-            && starved // else the delay is this node's
+            && starved // Otherwise this node, not the client, is causing the delay.
             && nowNanos - headNanos >= headTimeout.toNanos();
     if (isAnswering
         || admission.isPending()
@@ -290,24 +303,26 @@ public final class ClientConnection {
     }
   }
 
-  /** Time since a byte last went either way; 0 while a request is answered. */
+  /**
+   * Returns the time since a byte was last sent or received, or 0 while a request is in progress.
+   */
   synchronized long idleNanos(long nowNanos) {
     return isAnswering || admission.isPending() ? 0 : nowNanos - usedNanos;
   }
 
-  // For the HTTP layer
+  // Methods called by the protocol layer
 
   /**
-   * Starts to carry bytes.
+   * Attaches the protocol layer.
    *
-   * @param wakes called when there is something to take after {@link #take} found nothing, and when
-   *     the rest of {@link #send} can be sent; must not block
+   * @param wakes called when input arrives after {@link #take} returned nothing, and when the
+   *     socket can accept the bytes that {@link #send} returned; must not block
    */
   synchronized void open(Runnable wakes) {
     wake = wakes;
   }
 
-  /** Takes the bytes that have come; empty if there are none. */
+  /** Removes and returns the buffered input, which may be empty. */
   synchronized ByteString take() {
     ByteString bytes = unread;
     unread = ByteString.emptyByteString();
@@ -317,7 +332,8 @@ public final class ClientConnection {
       awaitsHead = true;
       headNanos = System.nanoTime();
       ended |=
-          !isUsed && FirstBytes.isOneWord(bytes); // so that the HTTP layer need not wait for more
+          // This cannot be HTTP, so end the input instead of waiting for more.
+          !isUsed && FirstBytes.isOneWord(bytes);
       isUsed = true;
     }
     if (bytes.size() >= MAX_UNREAD) {
@@ -327,21 +343,21 @@ public final class ClientConnection {
     return bytes;
   }
 
-  /** Whether all bytes have been taken, and no more can come. */
+  /** Returns whether the input has ended and all buffered bytes have been taken. */
   synchronized boolean isAtEnd() {
     return ended && unread.isEmpty();
   }
 
-  /** Discards what still comes, so that the client can finish writing and read its answer. */
+  /** Discards all further input, so that the client can finish writing and read its response. */
   synchronized void discard() {
     discards = true;
     take();
   }
 
   /**
-   * Sends as much as the socket takes now.
+   * Writes as many bytes as the socket accepts without blocking.
    *
-   * @return the rest
+   * @return the bytes that were not written
    */
   ByteString send(ByteString bytes) throws IOException {
     ByteBuffer buffer = BUFFER.get();
@@ -367,18 +383,18 @@ public final class ClientConnection {
     }
   }
 
-  /** Ends the connection. */
+  /** Closes the socket, releases any admission permit, and runs the {@link #atEnd} actions. */
   synchronized void close() {
-    admission.leave(); // the HTTP layer may have found no request in what came
+    admission.leave(); // The permit is still held if the input contained no valid request.
     endings.forEach(Runnable::run);
     endings.clear();
     try {
       channel.close();
     } catch (IOException e) {
-      return; // closed all the same
+      return; // The channel is closed even if close() fails.
     }
     ended = true;
     feed();
-    key.selector().wakeup(); // which frees the socket
+    key.selector().wakeup(); // The socket is released only at the next selection.
   }
 }

@@ -20,10 +20,10 @@ public final class ConnectionAdmission {
   }
 
   private final ClientConnection connection;
-  private AdmissionQueue queue; // null if requests bypass admission
+  private AdmissionQueue queue; // null if requests bypass admission control
   private Heads heads;
-  private AdmissionQueue.Permit permit; // of the next request, or null
-  private AdmissionQueue.Permit unclaimed; // already granted at the previous sweep
+  private AdmissionQueue.Permit permit; // the next request's permit, or null
+  private AdmissionQueue.Permit unclaimed; // the permit that was already granted at the last sweep
 
   ConnectionAdmission(ClientConnection connection) {
     this.connection = connection;
@@ -60,7 +60,7 @@ public final class ConnectionAdmission {
   private void onCompleted(AdmissionQueue.Permit completed, String firstHead, Duration maxWait) {
     synchronized (connection) {
       if (completed != permit) {
-        return; // it was claimed or left before
+        return; // The permit has already been claimed or released.
       }
       Duration waited = Duration.ofNanos(completed.ageNanos());
       if (!connection.hasNotGivenUp()) {
@@ -74,12 +74,12 @@ public final class ConnectionAdmission {
     }
   }
 
-  /** Whether a request holds a permit, granted or not, and has not begun. */
+  /** Returns whether a request holds a permit, granted or not, and has not begun. */
   boolean isPending() {
     return permit != null;
   }
 
-  /** Whether a request is waiting for its permit. */
+  /** Returns whether a request is still queued for admission. */
   boolean isWaiting() {
     return permit != null && !permit.isDone();
   }
@@ -92,8 +92,9 @@ public final class ConnectionAdmission {
   }
 
   /**
-   * Releases a permit that nothing has claimed since the previous sweep. The HTTP layer may have
-   * found no request in the bytes, and cannot report that behind an endless response.
+   * Releases a granted permit that no request has claimed since the previous sweep. This happens
+   * when the input contains no valid request and the HTTP layer cannot report the error, because it
+   * is still streaming an earlier response.
    */
   void sweep() {
     if (permit == unclaimed) {

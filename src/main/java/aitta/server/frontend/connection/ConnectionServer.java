@@ -19,31 +19,33 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Accepts client connections and runs the selector for all of them on one thread. The description
- * of the package explains why this replaces Pekko's own TCP binding.
+ * Accepts client connections and runs the selector for all of them on one thread. The package
+ * documentation explains why this replaces Pekko's own TCP binding.
  */
 public final class ConnectionServer {
   private static final Logger LOG = LoggerFactory.getLogger(ConnectionServer.class);
   private static final long SWEEP_MILLIS = 1000;
 
   /**
-   * Time after which an idle connection makes room for a new one. Clients under load are silent for
-   * moments, too, and would only come back.
+   * The minimum idle time before a connection may be closed to admit a new one. Busy clients also
+   * pause briefly, and would only reconnect.
    */
   private static final Duration LEAST_IDLE = Duration.ofSeconds(1);
 
-  /** Connections that wait to be accepted, beyond the open ones. */
+  /** The length of the operating system's queue of connections that are waiting to be accepted. */
   private static final int BACKLOG = 1024;
 
   /**
-   * @param max number of connections at the same time. A further one takes the place of the one
-   *     that has been idle longest, or waits while none is idle
-   * @param head time for the head of a request, from its first byte
-   * @param idle time without a byte either way between two requests
+   * The connection limits of a server.
+   *
+   * @param max the maximum number of open connections. A further connection replaces the one that
+   *     has been idle longest, or waits if none is idle
+   * @param head the timeout for receiving a request head, counted from its first byte
+   * @param idle how long a connection may be without traffic between two requests
    */
   public record Limits(int max, Duration head, Duration idle) {}
 
-  /** Takes a new connection and its bytes. Must not block. */
+  /** Receives each new connection and the flow that carries its bytes. Must not block. */
   public interface Handler
       extends BiConsumer<ClientConnection, Flow<ByteString, ByteString, NotUsed>> {}
 
@@ -53,9 +55,9 @@ public final class ConnectionServer {
   private final Handler opened;
   private final SelectionKey listening;
   private volatile boolean isClosing;
-  private boolean isFailing; // to accept connections; until the next sweep
-  private boolean isCrowded; // whether a client waits for a place
-  private boolean isBusy; // whether no connection was idle; until the next sweep
+  private boolean isFailing; // whether accept() has failed since the last sweep
+  private boolean isCrowded; // whether a new client is waiting for a connection slot
+  private boolean isBusy; // whether a search since the last sweep found no idle connection
   private long sweptNanos = System.nanoTime();
 
   private ConnectionServer(
@@ -69,9 +71,9 @@ public final class ConnectionServer {
   }
 
   /**
-   * Starts to accept connections.
+   * Binds the address and starts accepting connections.
    *
-   * @throws IOException if the address cannot be listened on
+   * @throws IOException if the address cannot be bound
    */
   public static ConnectionServer bind(InetSocketAddress address, Limits limits, Handler opened)
       throws IOException {
@@ -88,18 +90,18 @@ public final class ConnectionServer {
     }
   }
 
-  /** Address and port that the server listens on. */
+  /** Returns the address and port that the server listens on. */
   public InetSocketAddress address() {
     return (InetSocketAddress) listener.socket().getLocalSocketAddress();
   }
 
-  /** Accepts no more connections; open ones go on. */
+  /** Stops accepting connections. Open connections keep working. */
   public void unbind() throws IOException {
     listener.close();
-    selector.wakeup(); // which frees the socket
+    selector.wakeup(); // The socket is released only at the next selection.
   }
 
-  /** Ends all connections, and the thread. */
+  /** Makes the selector thread close all connections and exit. Does not wait for it. */
   public void close() {
     isClosing = true;
     selector.wakeup();
@@ -123,8 +125,9 @@ public final class ConnectionServer {
           listening.interestOps(SelectionKey.OP_ACCEPT);
         }
       } catch (IOException | RuntimeException e) {
-        if (listener.isOpen()) { // else it may have been closed just now
-          LOG.error("Waiting for connections failed", e);
+        // An exception is expected if unbind() has just closed the listener.
+        if (listener.isOpen()) {
+          LOG.error("Unexpected error in the selector loop for client connections; continuing", e);
         }
       }
     }
@@ -133,11 +136,13 @@ public final class ConnectionServer {
       listener.close();
       selector.close();
     } catch (IOException e) {
-      LOG.warn("The HTTP server did not close in order: {}", e.getMessage());
+      LOG.warn("Failed to close the listening socket for clients: {}", e.getMessage());
     }
   }
 
-  /** Ends the connection that has been idle longest; returns false if none has been for a while. */
+  /**
+   * Closes the connection that has been idle longest. Returns false if none is idle long enough.
+   */
   private boolean endIdlest(long nowNanos) {
     ClientConnection[] idlest = {null};
     long[] longest = {LEAST_IDLE.toNanos()};
@@ -152,7 +157,7 @@ public final class ConnectionServer {
     if (idlest[0] == null) {
       return false;
     }
-    idlest[0].close(); // its key is gone after the next selection
+    idlest[0].close(); // Its slot becomes free at the next selection.
     return true;
   }
 
@@ -173,7 +178,8 @@ public final class ConnectionServer {
   }
 
   private boolean hasRoom() {
-    return selector.keys().size() <= limits.max(); // one of the keys is the listener's
+    // One of the keys belongs to the listening socket.
+    return selector.keys().size() <= limits.max();
   }
 
   private void accept() {
@@ -185,12 +191,15 @@ public final class ConnectionServer {
         }
         open(channel);
         if (!hasRoom()) {
-          return; // the next selection tells whether somebody waits
+          return; // The next selection shows whether another client is waiting.
         }
       }
       isCrowded = true;
     } catch (IOException e) {
-      LOG.warn("Connections cannot be accepted for a moment: {}", e.getMessage());
+      LOG.warn(
+          "Failed to accept a client connection, retrying in a second. Check the limit on"
+              + " open files. Cause: {}",
+          e.getMessage());
       isFailing = true;
     }
     listening.interestOps(0);
@@ -200,13 +209,14 @@ public final class ConnectionServer {
     try {
       channel.configureBlocking(false);
       channel.setOption(StandardSocketOptions.TCP_NODELAY, true);
-      channel.setOption(StandardSocketOptions.SO_KEEPALIVE, true); // some may be idle for ever
+      // Detect dead peers on connections that have no idle timeout.
+      channel.setOption(StandardSocketOptions.SO_KEEPALIVE, true);
       SelectionKey key = channel.register(selector, SelectionKey.OP_READ);
       ClientConnection connection = new ClientConnection(channel, key);
       key.attach(connection);
       opened.accept(connection, Flow.fromGraph(new ConnectionStage(connection)));
     } catch (IOException e) {
-      channel.close(); // the client has gone already
+      channel.close(); // The client has already disconnected.
     }
   }
 }

@@ -13,7 +13,10 @@ import org.apache.pekko.stream.stage.GraphStage;
 import org.apache.pekko.stream.stage.GraphStageLogic;
 import org.apache.pekko.util.ByteString;
 
-/** Carries bytes between a connection and the HTTP layer. Closes the connection when it ends. */
+/**
+ * The stream stage that carries bytes between a client's socket and the protocol layer. It closes
+ * the connection when the stream completes.
+ */
 final class ConnectionStage extends GraphStage<FlowShape<ByteString, ByteString>> {
   private final ClientConnection connection;
   private final Inlet<ByteString> in = Inlet.create("ConnectionStage.toClient");
@@ -71,13 +74,13 @@ final class ConnectionStage extends GraphStage<FlowShape<ByteString, ByteString>
 
     @Override
     public void preStart() {
-      setKeepGoing(true); // the last bytes may wait for the socket
-      AsyncCallback<Done> ready = createAsyncCallback(done -> goOn());
+      setKeepGoing(true); // Stay alive until the socket has accepted the last bytes.
+      AsyncCallback<Done> ready = createAsyncCallback(done -> resume());
       connection.open(() -> ready.invoke(Done.getInstance()));
       pull(in);
     }
 
-    private void goOn() {
+    private void resume() {
       if (isAvailable(out)) {
         receive();
       }

@@ -3,13 +3,16 @@ package aitta.server.frontend.connection;
 import java.nio.charset.StandardCharsets;
 import org.apache.pekko.util.ByteString;
 
-/** What a connection can tell of a request without parsing it. */
+/** Cheap checks on the first bytes of an HTTP request, made without parsing it. */
 final class FirstBytes {
   private static final byte[] DATA = " /v1/".getBytes(StandardCharsets.US_ASCII);
 
   private FirstBytes() {}
 
-  /** Length of the head of a request for something under /v1/; 0 if the bytes begin with none. */
+  /**
+   * Returns the length of the request line and headers if the bytes start with a complete request
+   * head for a path under /v1/. Otherwise returns 0.
+   */
   static int headLengthOfData(ByteString bytes) {
     int at = endOfWord(bytes);
     for (int i = 0; i < DATA.length; i++, at++) {
@@ -17,7 +20,7 @@ final class FirstBytes {
         return 0;
       }
     }
-    int ends = 0; // of lines, without anything between them
+    int ends = 0; // the number of consecutive line endings
     for (; at < bytes.size() && ends < 2; at++) {
       byte one = bytes.apply(at);
       ends = one == '\n' ? ends + 1 : one == '\r' ? ends : 0;
@@ -26,7 +29,8 @@ final class FirstBytes {
   }
 
   /**
-   * Whether the first line is complete and has no space, as no request's and no TLS record's is.
+   * Returns whether the first line is complete and contains no space. Such input is neither an HTTP
+   * request nor a TLS record.
    */
   static boolean isOneWord(ByteString bytes) {
     int end = endOfWord(bytes);

@@ -33,8 +33,8 @@ import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.function.Supplier;
 
 /**
- * Collects all metrics of a process. Outlives its actor systems, so that counters never restart.
- * For any thread.
+ * Collects all metrics of a process. It outlives the process's actor systems, so counters are never
+ * reset. This class is thread-safe.
  */
 public final class NodeMetrics implements Telemetry, RedisTraffic.Meter, AutoCloseable {
   private final PrometheusMeterRegistry registry =
@@ -48,8 +48,10 @@ public final class NodeMetrics implements Telemetry, RedisTraffic.Meter, AutoClo
   private volatile Executor executor = Runnable::run;
 
   /**
-   * @param slowRequest requests that take longer are logged
-   * @param credentials of this node, for metrics about their files
+   * Creates the registry, including the JVM's metrics.
+   *
+   * @param slowRequest requests that take longer than this are logged
+   * @param credentials this node's credentials, for metrics on certificate expiry and stale files
    */
   public NodeMetrics(Duration slowRequest, Credentials credentials) {
     this.slowRequest = slowRequest;
@@ -82,7 +84,7 @@ public final class NodeMetrics implements Telemetry, RedisTraffic.Meter, AutoClo
     executor = readOn;
   }
 
-  /** Counts a finished request of a client. */
+  /** Counts a completed client request by its kind and outcome. */
   public void ended(Request request, Outcome outcome) {
     requests.ended(request, outcome);
   }
@@ -102,7 +104,9 @@ public final class NodeMetrics implements Telemetry, RedisTraffic.Meter, AutoClo
     return CompletableFuture.supplyAsync(registry::scrape, executor);
   }
 
-  /** Adds the present metrics to the history; takes some milliseconds and may wait for the disk. */
+  /**
+   * Adds a snapshot of the metrics to the history. Takes a few milliseconds and may block on disk.
+   */
   public void remember() {
     history.add(registry.scrape(), System.currentTimeMillis());
   }
@@ -123,7 +127,9 @@ public final class NodeMetrics implements Telemetry, RedisTraffic.Meter, AutoClo
     registry.close();
   }
 
-  /** Meters of commands of Redis. A timer is created for the first one of its kind. */
+  /**
+   * The latency timers of Redis commands, created on first use for each command family and result.
+   */
   static final class CommandMeters {
     private static final int RESULTS = Result.values().length;
 
@@ -133,7 +139,7 @@ public final class NodeMetrics implements Telemetry, RedisTraffic.Meter, AutoClo
 
     CommandMeters(MeterRegistry registry) {
       this.registry = registry;
-      timer(CommandFamily.STRING, Result.DONE); // so that the metric exists before the first one
+      timer(CommandFamily.STRING, Result.DONE); // Export the metric before the first command.
     }
 
     void ended(CommandFamily family, Result result, long nanos) {
@@ -150,7 +156,7 @@ public final class NodeMetrics implements Telemetry, RedisTraffic.Meter, AutoClo
                 .tag("family", family.label())
                 .tag("result", result.name().toLowerCase(Locale.ROOT))
                 .serviceLevelObjectives(RequestMeters.LATENCIES)
-                .register(registry); // returns the existing one if two threads race
+                .register(registry); // Micrometer returns the existing timer if two threads race.
         timers.set(index, timer);
       }
       return timer;

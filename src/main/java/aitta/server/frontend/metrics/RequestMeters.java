@@ -14,8 +14,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 
 /**
- * Meters that are updated by each request. A timer is created for the first request of its kind and
- * status.
+ * The meters that each client request updates. Latency timers are created on first use for each
+ * request kind and HTTP status.
  */
 final class RequestMeters {
   static final Duration[] LATENCIES = {
@@ -40,7 +40,7 @@ final class RequestMeters {
   private static final int FIRST_STATUS = 100;
   private static final int STATUSES = 500;
 
-  /** Outcomes of rounds, in the order of {@link #indexOf}. */
+  /** The values of the {@code outcome} tag, in the order of {@link #indexOf}. */
   private static final List<String> OUTCOMES =
       List.of("done", "quorum_not_met", "precondition_failed", "refused");
 
@@ -78,7 +78,7 @@ final class RequestMeters {
         Counter.builder("aitta.coordinator.tombstones.read")
             .description("Reads that found a tombstone")
             .register(registry);
-    answered(RequestKind.READ, 200); // so that the metric exists before the first request
+    answered(RequestKind.READ, 200); // Export the metric before the first request.
   }
 
   private DistributionSummary sizes(String kind) {
@@ -105,7 +105,7 @@ final class RequestMeters {
               .tag("kind", kind.label())
               .tag("status", String.format(Locale.ROOT, "%d", bounded + FIRST_STATUS))
               .serviceLevelObjectives(LATENCIES)
-              .register(registry); // returns the existing one if two threads race
+              .register(registry); // Micrometer returns the existing timer if two threads race.
       timers.set(index, timer);
     }
     return timer;

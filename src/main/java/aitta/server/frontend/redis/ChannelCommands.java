@@ -22,7 +22,7 @@ import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
 
-/** Commands of those who publish to channels, and listen to them. */
+/** The Pub/Sub commands: {@code PUBLISH}, {@code SUBSCRIBE}, {@code PUBSUB} and their variants. */
 final class ChannelCommands {
   private static final List<String> HELP =
       List.of(
@@ -65,7 +65,7 @@ final class ChannelCommands {
     table.add(new Command(name, arity, access, keys, CommandFamily.CHANNEL, handler));
   }
 
-  /** Whether a client of version 2 of the protocol can send a command while it listens. */
+  /** Returns whether a RESP2 client may send this command while it has subscriptions. */
   static boolean isForListeners(Command command) {
     return command.name().endsWith("SUBSCRIBE")
         || List.of("PING", "QUIT", "RESET").contains(command.name());
@@ -79,7 +79,7 @@ final class ChannelCommands {
     return call.channels().publish(message).thenApply(Reply::of);
   }
 
-  /** The client listens from the moment on in which it is told so. */
+  /** Subscribes the client. Each subscription takes effect when its confirmation is written. */
   private static CompletionStage<Reply> subscribe(Invocation call, Kind kind) {
     Session session = call.session();
     Channels channels = call.channels();
@@ -88,7 +88,8 @@ final class ChannelCommands {
       call.placeOf(names);
     }
     if (kind == Kind.PATTERN && names.stream().anyMatch(one -> one.length > Key.MAX_NAME_BYTES)) {
-      throw new RedisError("ERR a pattern has up to " + Key.MAX_NAME_BYTES + " bytes");
+      throw new RedisError(
+          "ERR pattern is too long; the limit is " + Key.MAX_NAME_BYTES + " bytes");
     }
     List<Topic> topics =
         names.stream().map(name -> channels.topic(session.bucket(), kind, name)).toList();
@@ -123,7 +124,10 @@ final class ChannelCommands {
     return confirmations.now();
   }
 
-  /** Says to how many topics the client listens now; those of slots are counted by themselves. */
+  /**
+   * Writes the confirmation of a subscribe or unsubscribe, which includes the client's number of
+   * subscriptions. Sharded channels are counted separately from channels and patterns.
+   */
   private static void confirm(
       Invocation call, Subscriptions mine, Kind kind, byte[] name, RespWriter out) {
     out.push(3);
@@ -132,7 +136,10 @@ final class ChannelCommands {
     out.integer(mine.count(kind == Kind.SHARDED));
   }
 
-  /** Clients of a cluster add up what its nodes say; others are told of all nodes. */
+  /**
+   * Handles {@code PUBSUB}. On the cluster port the reply covers only this node, because cluster
+   * clients add up the replies of all nodes. On the plain port it covers all nodes.
+   */
   private static CompletionStage<Reply> describe(Invocation call) {
     String what =
         call.subcommand("CHANNELS:-2 NUMPAT:2 NUMSUB:-2 SHARDCHANNELS:-2 SHARDNUMSUB:-2 HELP:2");

@@ -12,7 +12,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/** The command CLIENT: what connections are told about themselves and others. */
+/** The {@code CLIENT} command, which names, lists, unblocks and closes client connections. */
 final class ClientCommands {
   private static final int MAX_NAME = 256;
 
@@ -34,14 +34,14 @@ final class ClientCommands {
           "    Describe this connection.",
           "KILL <ip:port>",
           "KILL <option> ...",
-          "    End connections. ID <id>, ADDR <ip:port>, LADDR <ip:port>, USER <id of the token>,",
+          "    Close connections. ID <id>, ADDR <ip:port>, LADDR <ip:port>, USER <token id>,",
           "    SKIPME (YES|NO).",
           "LIST [TYPE (NORMAL|PUBSUB)] [ID <id> ...]",
-          "    Describe connections: with tokens those with the same one, for admins all.",
+          "    List the connections that use your token (all connections for admins).",
           "SETINFO <option> <value>",
-          "    Tell the LIB-NAME or LIB-VER of the client.",
+          "    Set the LIB-NAME or LIB-VER of the client.",
           "UNBLOCK <id> [TIMEOUT|ERROR]",
-          "    End the waiting of a connection's command.",
+          "    Unblock a connection that is in a blocking command.",
           "HELP",
           "    Print this help.");
 
@@ -60,12 +60,13 @@ final class ClientCommands {
         session.name(name(call, 2));
         yield Reply.OK.now();
       }
-      case "SETINFO" -> tell(call);
+      case "SETINFO" -> setInfo(call);
       case "INFO" -> text(Stream.of(session)).now();
       case "LIST" -> list(call).now();
       case "KILL" -> kill(call).now();
       case "HELP" -> Reply.all(HELP.stream().map(Reply::simple).toList()).now();
-      case "NO-EVICT", "NO-TOUCH" -> Reply.OK.now(); // as nothing is evicted, nor reads noted
+      // Aitta neither evicts keys nor tracks access times.
+      case "NO-EVICT", "NO-TOUCH" -> Reply.OK.now();
       case "GETREDIR" -> Reply.of(-1).now();
       case "UNBLOCK" -> unblock(call).now();
       default -> orRefuse(call).now();
@@ -93,14 +94,17 @@ final class ClientCommands {
     throw new RedisError("ERR CLIENT " + call.word(1) + " is not supported; see CLIENT HELP");
   }
 
-  /** Reads a name, which is kept as long as the connection. */
+  /**
+   * Reads and validates the connection name in argument {@code at}. Its length is limited because
+   * the name stays in memory until the connection closes.
+   */
   static String name(Invocation call, int at) {
     return checked(call, at, "Client names");
   }
 
   private static String checked(Invocation call, int at, String what) {
     if (call.bytes(at).length > MAX_NAME) {
-      throw new RedisError("ERR " + what + " have up to " + MAX_NAME + " characters.");
+      throw new RedisError("ERR " + what + " may have up to " + MAX_NAME + " characters.");
     }
     if (!call.text(at).matches("[!-~]*")) {
       throw new RedisError(
@@ -109,7 +113,7 @@ final class ClientCommands {
     return call.text(at);
   }
 
-  private static CompletionStage<Reply> tell(Invocation call) {
+  private static CompletionStage<Reply> setInfo(Invocation call) {
     switch (call.word(2)) {
       case "LIB-NAME" -> call.session().library(checked(call, 3, "lib-name"));
       case "LIB-VER" -> call.session().libraryVersion(checked(call, 3, "lib-ver"));
@@ -118,7 +122,10 @@ final class ClientCommands {
     return Reply.OK.now();
   }
 
-  /** Connections that a client may see and end: its own, for admins all. */
+  /**
+   * Returns the connections that a client may list and close: those that use the same token, or all
+   * connections if the client is an admin.
+   */
   private static Stream<Session> visible(Session session) {
     boolean isAdmin = session.principal().mayEverywhere(Role.ADMIN);
     return session.traffic().sessions().stream()
@@ -185,7 +192,9 @@ final class ClientCommands {
                 .filter(session -> !skips || session != call.session())));
   }
 
-  /** Clients that listen are of another type than all others. */
+  /**
+   * Matches connections by type: {@code PUBSUB} if they have subscriptions, else {@code NORMAL}.
+   */
   private static Predicate<Session> isOfType(String type) {
     return session -> type.equals(session.subscriptions().isEmpty() ? "NORMAL" : "PUBSUB");
   }
@@ -194,7 +203,10 @@ final class ClientCommands {
     return session -> session.address().equals(address);
   }
 
-  /** Ends connections; the client's own one once it has its reply. */
+  /**
+   * Closes connections and returns their number. The caller's own connection is closed only after
+   * its reply has been written.
+   */
   private static int end(Invocation call, Stream<Session> sessions) {
     List<Session> all = sessions.toList();
     for (Session session : all) {

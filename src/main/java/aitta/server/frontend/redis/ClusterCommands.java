@@ -12,7 +12,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
-/** Commands by which clients of a Redis cluster find its nodes. */
+/** The commands that Redis Cluster clients use to discover nodes and their hash slots. */
 final class ClusterCommands {
   private ClusterCommands() {}
 
@@ -29,7 +29,7 @@ final class ClusterCommands {
       throw new RedisError("ERR This instance has cluster support disabled");
     }
     String reason = call.store().notReadyBecause();
-    if (reason != null) { // it may not know the others yet
+    if (reason != null) { // A node that is not ready may not know the other nodes yet.
       throw new RedisError("LOADING " + reason);
     }
     return answer.apply(call.session().nodes());
@@ -63,7 +63,7 @@ final class ClusterCommands {
         out.bulk(at.host());
         out.integer(at.port());
         out.bulk(some.node().value());
-        out.array(0); // other addresses
+        out.array(0); // The node has no additional addresses.
       }
     };
   }

@@ -10,36 +10,40 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Nodes as clients of a Redis cluster see them. Any node answers for any key; the one that leads
- * the key's range does so without asking another one.
+ * The cluster topology as presented to Redis Cluster clients.
  *
- * @param all nodes, also those that cannot be reached
- * @param open those that such clients can reach, and where
- * @param leaders the likely leader of each range; none before there is a ring
+ * <p>Any node serves any key. Sending a command to the leader of the key's range only saves a
+ * network hop.
+ *
+ * @param all all nodes, including unreachable ones
+ * @param open the reachable nodes that have a cluster port, with the address of that port
+ * @param leaders the likely leader of each range; empty until the ring exists
  */
 public record ClusterNodes(
     NodeId self, List<NodeId> all, Map<NodeId, HostPort> open, List<NodeId> leaders) {
   static final int SLOTS = Spread.SLOTS;
 
-  /** Slots in a row that belong to a node. */
+  /** The consecutive hash slots from {@code first} to {@code last}, inclusive, and their node. */
   record Slots(int first, int last, NodeId node) {}
 
   public ClusterNodes {
-    all = all.stream().sorted().toList(); // so that all nodes say the same
+    all = all.stream().sorted().toList(); // Sorting makes all nodes report the same topology.
     open = Collections.unmodifiableSortedMap(new TreeMap<>(open));
   }
 
   /**
-   * Gives each slot to the leader of its range. The slots of one that cannot be reached are dealt
-   * evenly. A node that leads nothing gets one slot: clients ask only those that they find here for
-   * their {@link #ownRanges}.
+   * Assigns each hash slot to the leader of its range. The slots of an unreachable leader are
+   * spread evenly over the reachable nodes.
+   *
+   * <p>A node that leads no range still gets one slot. Clients send commands such as {@code KEYS}
+   * only to nodes that have slots, and would otherwise miss that node's {@link #ownRanges}.
    */
   List<Slots> slots() {
     if (leaders.isEmpty()) {
-      return dealt();
+      return evenSlots();
     }
     List<Slots> led = new ArrayList<>();
-    for (Slots some : dealt()) {
+    for (Slots some : evenSlots()) {
       for (int slot = some.first(); slot <= some.last(); slot++) {
         NodeId leader = leaders.get(rangeOf(slot));
         boolean isLed =
@@ -50,10 +54,10 @@ public record ClusterNodes(
     return led;
   }
 
-  private List<Slots> dealt() {
-    List<Slots> dealt = new ArrayList<>();
-    deal(0, SLOTS, all, dealt);
-    return dealt;
+  private List<Slots> evenSlots() {
+    List<Slots> evenSlots = new ArrayList<>();
+    distribute(0, SLOTS, all, evenSlots);
+    return evenSlots;
   }
 
   private int rangeOf(int slot) {
@@ -61,13 +65,14 @@ public record ClusterNodes(
   }
 
   /**
-   * First slots of the ranges of which this node tells clients that ask all nodes. Who leads a
-   * range may be known to some nodes alone, so it does not matter here.
+   * Returns the first slot of each range that this node covers in commands that clients send to all
+   * nodes, such as {@code KEYS}. The assignment ignores leadership, because nodes may disagree
+   * about the current leader of a range.
    */
   List<Integer> ownRanges() {
     List<Integer> own = new ArrayList<>();
     int last = -1;
-    for (Slots some : dealt()) {
+    for (Slots some : evenSlots()) {
       for (int slot = some.first(); slot <= some.last(); slot++) {
         if (rangeOf(slot) != last && some.node().equals(self)) {
           own.add(slot);
@@ -78,29 +83,31 @@ public record ClusterNodes(
     return own;
   }
 
-  private void deal(int from, int to, List<NodeId> among, List<Slots> dealt) {
+  private void distribute(int from, int to, List<NodeId> among, List<Slots> evenSlots) {
     int count = among.size();
     for (int i = 0; i < count; i++) {
       int first = from + (to - from) * i / count;
       int end = from + (to - from) * (i + 1) / count;
-      NodeId node = among.get((i + from) % count); // so that single slots go to different ones
+      // The offset spreads single slots over different nodes.
+      NodeId node = among.get((i + from) % count);
       if (first == end) {
         continue;
       }
       if (open.containsKey(node)) {
-        add(new Slots(first, end - 1, node), dealt);
+        add(new Slots(first, end - 1, node), evenSlots);
       } else {
-        deal(first, end, among.stream().filter(other -> !other.equals(node)).toList(), dealt);
+        distribute(
+            first, end, among.stream().filter(other -> !other.equals(node)).toList(), evenSlots);
       }
     }
   }
 
-  private static void add(Slots next, List<Slots> dealt) {
-    Slots last = dealt.isEmpty() ? null : dealt.get(dealt.size() - 1);
+  private static void add(Slots next, List<Slots> evenSlots) {
+    Slots last = evenSlots.isEmpty() ? null : evenSlots.get(evenSlots.size() - 1);
     if (last != null && last.node().equals(next.node())) {
-      dealt.set(dealt.size() - 1, new Slots(last.first(), next.last(), next.node()));
+      evenSlots.set(evenSlots.size() - 1, new Slots(last.first(), next.last(), next.node()));
     } else {
-      dealt.add(next);
+      evenSlots.add(next);
     }
   }
 }

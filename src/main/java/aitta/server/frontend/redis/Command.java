@@ -9,26 +9,29 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 
 /**
- * A command that clients may send.
+ * The definition of a Redis command: its name, arguments, required permission and handler.
  *
- * @param name in upper case
- * @param arity number of its arguments, the name included; negative for at least so many
+ * @param name the name in upper case
+ * @param arity the number of arguments including the name; -n means at least n
  */
 record Command(
     String name, int arity, Access access, Keys keys, CommandFamily family, Handler handler) {
-  /** What a client needs for a command. */
+  /** The permission that a client needs to run a command. */
   enum Access {
-    /** Nothing. */
+    /** The command needs no authentication. */
     OPEN(null),
-    /** Any token. */
+    /** The command needs a valid token, with any role. */
     ANY_TOKEN(null),
-    /** The role reader. Such commands change nothing, so several of one client may overlap. */
+    /**
+     * The command needs the reader role. It changes nothing, so several such commands of one client
+     * may run concurrently.
+     */
     READ(Role.READER),
-    /** The role reader, and writer for what such a script changes. */
+    /** The command needs the reader role, and also the writer role if its script writes. */
     SCRIPT(Role.READER),
-    /** The role reader, as long as the client listens. */
+    /** The command needs the reader role for as long as the subscription lasts. */
     LISTEN(Role.READER),
-    /** The role writer. */
+    /** The command needs the writer role. */
     WRITE(Role.WRITER);
 
     private final Role role;
@@ -37,31 +40,33 @@ record Command(
       this.role = role;
     }
 
-    /** Role on the bucket of the database; null for none. */
+    /** Returns the role required on the selected database's bucket, or null if none is required. */
     Role role() {
       return role;
     }
   }
 
-  /** Carries out a command. May throw a {@link RedisError}, or let the stage fail with it. */
+  /** Executes a command. A handler may throw a {@link RedisError} or fail its stage with one. */
   interface Handler {
     CompletionStage<Reply> run(Invocation call);
   }
 
   /**
-   * Handler that, before it returns, either fails or calls {@link Invocation#forward} once, and
-   * does not change the session. Only commands with such a handler join a {@link Pipeline}.
+   * A handler that only forwards its command to the range leader. Before it returns, it either
+   * fails or calls {@link Invocation#forward} exactly once, and it does not change the session.
+   * Only commands with such a handler can join a {@link Pipeline}.
    */
   interface Forwarding extends Handler {}
 
-  /** Copies this with another handler. */
+  /** Returns a copy of this command with a different handler. */
   Command with(Handler other) {
     return new Command(name, arity, access, keys, family, other);
   }
 
-  /** Whether it may run beside others of its kind. */
+  /** Returns whether this command may run concurrently with other reads of its connection. */
   boolean mayOverlap() {
-    // One is about all that follows, and the other may wait, which a client does for one at a time.
+    // WATCH affects all later commands. XREAD may block, and a client can block on only one command
+    // at a time.
     return access == Access.READ && !name.equals("WATCH") && !name.equals("XREAD");
   }
 

@@ -28,13 +28,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs the commands of all connections: checks them against the table, and makes a reply of
- * whatever happens.
+ * Runs the commands of all connections on one port. It checks arity and permissions, applies
+ * admission control and retries, and converts every failure into an error reply.
  *
- * @param line in which commands on data wait while the processor is behind
- * @param timeout of each request that a command needs, and of all attempts at one together
- * @param nodes that clients of a Redis cluster see; null on the port for other clients
- * @param executor on which commands are tried again
+ * @param line the admission queue in which data commands wait while the CPU is saturated
+ * @param timeout the limit for each store request of a command, and for all its retries together
+ * @param nodes the topology shown to Redis Cluster clients; null on the plain port
+ * @param executor runs the retries
  */
 record CommandRunner(
     CommandTable table,
@@ -47,16 +47,16 @@ record CommandRunner(
     Sentinel sentinel,
     Executor executor) {
   private static final Logger LOG = LoggerFactory.getLogger(CommandRunner.class);
-  private static final int SHOWN = 128;
+  private static final int MAX_ECHOED_BYTES = 128;
 
-  /** Before the second attempt; twice as long before each further one. */
-  private static final long PAUSE_MILLIS = 25;
+  /** The backoff before the first retry. It doubles with each further retry. */
+  private static final long INITIAL_BACKOFF_MILLIS = 25;
 
-  /** Errors on which some clients repeat the command. */
+  /** Error codes that promise that the command had no effect. Some clients retry on them. */
   private static final Set<String> NOTHING_DONE =
       Set.of("TRYAGAIN", "CLUSTERDOWN", "LOADING", "BUSY");
 
-  /** Result of {@link #rangeOf} for a command that cannot join a pipeline. */
+  /** The result of {@link #rangeOf} for a command that cannot join a pipeline. */
   static final int NOT_PIPELINED = -1;
 
   /**
@@ -90,9 +90,10 @@ record CommandRunner(
   }
 
   /**
-   * Runs a command; the stage never fails.
+   * Runs a command. The returned stage never fails; a failure becomes an error reply.
    *
-   * @param pipeline that the command joins if it passes its checks; null to run it by itself
+   * @param pipeline the pipeline that the command joins if it passes its checks; null to run the
+   *     command on its own
    */
   CompletionStage<Reply> run(
       Session session, List<byte[]> arguments, HeldMemory.Loan loan, Pipeline pipeline) {
@@ -120,7 +121,7 @@ record CommandRunner(
       return new Reply.Error(refusal, refusal.startsWith("LOADING ")).now();
     }
     try {
-      loan.takeCommand(arguments); // which may have to wait in the line
+      loan.takeCommand(arguments); // Count the memory now, because the command may be queued.
     } catch (RedisError e) {
       session.failTransaction();
       return Reply.error(e.getMessage()).now();
@@ -131,17 +132,20 @@ record CommandRunner(
     Supplier<CompletionStage<Reply>> handler = () -> command.handler().run(call);
     CompletionStage<Reply> reply;
     if (pipeline != null) {
-      call.join(pipeline); // which passes admission control and retries for all its commands
+      call.join(pipeline); // The pipeline does admission control and retries for its commands.
       reply = start(handler);
     } else if (command.access().role() == null) {
-      reply = attempt(call, handler, System.nanoTime() + timeout.toNanos(), PAUSE_MILLIS);
+      reply = attempt(call, handler, System.nanoTime() + timeout.toNanos(), INITIAL_BACKOFF_MILLIS);
     } else {
       reply = admit(call, handler);
     }
     return reply.exceptionally(failure -> failed(command, call, Stages.cause(failure)));
   }
 
-  /** Runs a command that is a part of another one; the stage never fails. */
+  /**
+   * Runs a command that is part of a transaction, without checking permissions again. The returned
+   * stage never fails.
+   */
   CompletionStage<Reply> runWithin(Invocation call) {
     Command command = table.find(call.bytes(0));
     return start(() -> command.handler().run(call))
@@ -164,7 +168,7 @@ record CommandRunner(
             failure -> {
               Throwable cause = Stages.cause(failure);
               long next = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(pauseMillis);
-              return next - untilNanos < 0 && isUndone(call, cause)
+              return next - untilNanos < 0 && isRetryable(call, cause)
                   ? CompletableFuture.supplyAsync(
                           () -> {
                             call.endBy(untilNanos);
@@ -177,8 +181,11 @@ record CommandRunner(
             });
   }
 
-  /** Whether a command has failed, may succeed a moment later, and has changed nothing. */
-  private static boolean isUndone(Invocation call, Throwable cause) {
+  /**
+   * Returns whether a failed command can be retried: the error is transient and the command has not
+   * written anything.
+   */
+  private static boolean isRetryable(Invocation call, Throwable cause) {
     return cause instanceof RedisError
         && (cause.getMessage().startsWith("TRYAGAIN ")
             || cause.getMessage().startsWith("CLUSTERDOWN "))
@@ -192,37 +199,40 @@ record CommandRunner(
       boolean saysNothingDone = NOTHING_DONE.contains(text.substring(0, space));
       return new Reply.Error(
           saysNothingDone && call.hasWritten()
-              ? "ERR only a part was done: "
+              ? "ERR the command was only partially applied: "
                   + text.substring(space + 1).replace("; nothing was done", "")
               : text,
           ((RedisError) cause).isFailure());
     }
-    LOG.error("{} failed by a defect", command.name(), cause);
-    return new Reply.Error("ERR internal error; the log of this node says more", true);
+    LOG.error(
+        "Redis command {} failed with an unexpected exception; please report this bug",
+        command.name(),
+        cause);
+    return new Reply.Error("ERR internal error; see this node's log for details", true);
   }
 
   /** Runs work once admission control allows it, with retries until the timeout. */
   <T> CompletionStage<T> admit(Invocation call, Supplier<CompletionStage<T>> work) {
     long untilNanos = System.nanoTime() + timeout.toNanos();
-    AdmissionQueue.Permit turn = line.enter();
-    long patienceNanos = timeout.toNanos() / 4 * 3;
-    if (!turn.isDone()) {
-      turn.refuseAfter(Duration.ofNanos(patienceNanos));
+    AdmissionQueue.Permit permit = line.enter();
+    long maxWaitNanos = timeout.toNanos() / 4 * 3;
+    if (!permit.isDone()) {
+      permit.refuseAfter(Duration.ofNanos(maxWaitNanos));
     }
-    return turn.thenCompose(
+    return permit.thenCompose(
         mayRun -> {
-          call.takeTurn(turn);
+          call.takeTurn(permit);
           CompletionStage<T> result =
-              mayRun && turn.ageNanos() < patienceNanos
-                  ? attempt(call, work, untilNanos, PAUSE_MILLIS)
+              mayRun && permit.ageNanos() < maxWaitNanos
+                  ? attempt(call, work, untilNanos, INITIAL_BACKOFF_MILLIS)
                   : CompletableFuture.failedStage(
                       new RedisError(
-                          "TRYAGAIN this node is asked for more than it can do; nothing was done"));
+                          "TRYAGAIN this node is overloaded, retry later; nothing was done"));
           return result.whenComplete((done, failure) -> call.endTurn());
         });
   }
 
-  /** Returns the error of a command that may not run; null if it may. */
+  /** Returns the error text that rejects the command, or null if the command may run. */
   private String refusal(Session session, Command command, List<byte[]> arguments) {
     String name = Arguments.word(arguments.get(0));
     if (command == null) {
@@ -264,44 +274,45 @@ record CommandRunner(
     }
     StringBuilder shown = new StringBuilder();
     for (byte[] argument : arguments.subList(1, arguments.size())) {
-      if (shown.length() < SHOWN) {
-        shown.append('\'').append(cut(argument, SHOWN - shown.length())).append("' ");
+      if (shown.length() < MAX_ECHOED_BYTES) {
+        shown.append('\'').append(cut(argument, MAX_ECHOED_BYTES - shown.length())).append("' ");
       }
     }
     return String.format(
         "ERR unknown command '%s', with args beginning with: %s",
-        cut(arguments.get(0), SHOWN), shown);
+        cut(arguments.get(0), MAX_ECHOED_BYTES), shown);
   }
 
   private static String cut(byte[] text, int length) {
     return new String(text, 0, Math.min(text.length, length), StandardCharsets.UTF_8);
   }
 
-  /** Commands of Redis that are not here, with a word on what to use instead. */
+  /** The Redis commands that Aitta does not support, each with a hint on what to use instead. */
   static final class RefusedCommands {
     private static final Map<String, String> INSTEAD = new HashMap<>();
 
     static {
-      add("send it as a script, with EVAL", "FCALL FCALL_RO FUNCTION");
-      add("CONFIG SET notify-keyspace-events has changes of keys told to channels", "MONITOR");
-      add("read the values, and compare them in the program", "LCS");
-      add("it tests the internals of Redis; GET returns a HyperLogLog", "PFDEBUG PFSELFTEST");
+      add("send the function as a script with EVAL instead", "FCALL FCALL_RO FUNCTION");
       add(
-          "a sorted set can have geohashes as scores, which the program makes",
+          "to observe changes, enable notifications with CONFIG SET notify-keyspace-events",
+          "MONITOR");
+      add("read both values and compare them in the application", "LCS");
+      add("it inspects Redis internals; use GET to read a raw HyperLogLog", "PFDEBUG PFSELFTEST");
+      add(
+          "compute geohashes in the application and store them as sorted set scores",
           "GEOADD GEODIST GEOHASH GEOPOS GEORADIUS GEORADIUS_RO GEORADIUSBYMEMBER"
               + " GEORADIUSBYMEMBER_RO GEOSEARCH GEOSEARCHSTORE");
-      add("different nodes may lead two databases; COPY with DB, and then DEL, does it", "MOVE");
-      add("different nodes may lead two databases; SELECT chooses the other one", "SWAPDB");
-      add("read the values, and write them to the other server", "MIGRATE");
+      add("databases may have different leaders; use COPY with the DB option, then DEL", "MOVE");
+      add("databases may have different leaders; use SELECT to switch databases", "SWAPDB");
+      add("read the values and write them to the other server instead", "MIGRATE");
       add(
-          "what was acknowledged is on disk; 'aitta backup' makes a copy",
+          "acknowledged writes are already on disk; use 'aitta backup' to make a backup",
           "SAVE BGSAVE BGREWRITEAOF LASTSAVE");
       add(
-          "there is no master, and the nodes replicate by themselves",
+          "Aitta handles replication and failover automatically",
           "REPLICAOF SLAVEOF REPLCONF PSYNC SYNC FAILOVER");
       add(
-          "it is about a Redis server; 'aitta' on the command line shows and changes nodes and"
-              + " tokens",
+          "it administers a Redis server; use the 'aitta' command to manage nodes and tokens",
           "ACL DEBUG LATENCY LOLWUT MODULE SHUTDOWN SLOWLOG");
     }
 
@@ -313,7 +324,7 @@ record CommandRunner(
       }
     }
 
-    /** Returns what to use instead of a command; null if Redis has none of this name. */
+    /** Returns the hint for an unsupported Redis command, or null for any other name. */
     static String instead(String name) {
       return INSTEAD.get(name);
     }

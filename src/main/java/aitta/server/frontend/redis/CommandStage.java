@@ -26,28 +26,34 @@ import org.apache.pekko.stream.stage.TimerGraphStageLogic;
 import org.apache.pekko.util.ByteString;
 
 /**
- * Answers the commands of one connection in their order. Consecutive commands for one range form a
- * {@link Pipeline}. Any other command waits for all earlier ones, and later ones wait for it; only
- * reads on the cluster port run concurrently. Replies that are ready together are sent together.
+ * The stream stage that runs the commands of one connection and replies to them in order.
+ *
+ * <p>Consecutive commands for one range form a {@link Pipeline}. Any other command waits for all
+ * earlier commands, and later commands wait for it; only reads on the cluster port run
+ * concurrently. Replies that are ready at the same time are sent in one write.
  */
 final class CommandStage extends GraphStage<FlowShape<ByteString, ByteString>> {
-  /** Number of running commands at which no further concurrent read begins. */
+  /** No further concurrent read starts while this many commands are running. */
   private static final int MAX_RUNNING = 32;
 
-  /** Bytes of replies that are not sent, after which no further one is written or begun. */
+  /** Once this many reply bytes are unsent, no reply is encoded and no command starts. */
   private static final int MAX_UNSENT = 64 << 10;
 
   /**
-   * Time without a byte taken by the client after which it is read ahead: some write a whole
-   * pipeline before they read the first reply.
+   * If the client reads no reply for this long, the stage buffers further commands despite the
+   * backpressure. Some clients write a whole pipeline before they read the first reply, and would
+   * otherwise deadlock.
    */
-  private static final Duration PATIENCE = Duration.ofMillis(100);
+  private static final Duration READ_AHEAD_DELAY = Duration.ofMillis(100);
 
-  /** Time after which a client ends that takes nothing while there is no room to read ahead. */
-  private static final Duration LAST_PATIENCE = Duration.ofSeconds(10);
+  /**
+   * The connection is closed if the client reads no reply for this long and there is no memory to
+   * buffer further commands.
+   */
+  private static final Duration UNREAD_REPLY_TIMEOUT = Duration.ofSeconds(10);
 
-  /** Time for a client to show a token: connections are few, and others may need them. */
-  private static final Duration GREETING = Duration.ofSeconds(10);
+  /** The time that a client has to authenticate before it loses its connection slot. */
+  private static final Duration AUTH_TIMEOUT = Duration.ofSeconds(10);
 
   private final CommandRunner runner;
   private final OpenCommands open;
@@ -81,14 +87,14 @@ final class CommandStage extends GraphStage<FlowShape<ByteString, ByteString>> {
     return new Logic();
   }
 
-  /** A command that has begun, until its reply is written. */
+  /** A command that has started and whose reply has not been written yet. */
   private record Running(CompletableFuture<Reply> reply, HeldMemory.Loan loan) {
     boolean isDone() {
       return reply.isDone();
     }
   }
 
-  /** Timers of a connection. */
+  /** The timer keys: the authentication deadline, and the check for unread replies. */
   private enum Timer {
     TOKEN,
     UNREAD
@@ -103,20 +109,20 @@ final class CommandStage extends GraphStage<FlowShape<ByteString, ByteString>> {
     private final IncomingCommands incoming = new IncomingCommands();
     private final RespWriter writer = new RespWriter();
     private final Deque<Running> running = new ArrayDeque<>();
-    private final Deque<Pipeline> pipelines = new ArrayDeque<>(); // several only if they just read
-    private Pipeline joinable; // of the last command that began; null if it has none
+    private final Deque<Pipeline> pipelines = new ArrayDeque<>(); // several only for reads
+    private Pipeline joinable; // the pipeline of the last started command, or null
     private final AtomicBoolean isWoken = new AtomicBoolean();
-    private boolean isWorking; // whether commands are under way, or the client listens
+    private boolean isWorking; // A command is running, or the client has subscriptions.
     private AsyncCallback<Done> wake;
-    private boolean needsMore; // whether all that has come was read
-    private boolean readsAhead; // whether more is read though replies wait for the client
-    private boolean isAlone; // whether the last command that began may change something
-    private boolean overlaps; // whether the joinable pipeline began while other commands ran
-    private boolean isOver; // whether no further command begins
-    private boolean lacksMemory; // whether the command that is passed over would have had no room
-    private long sending; // bytes
-    private long sentNanos = System.nanoTime(); // when the client took something last
-    private long held; // bytes that are counted for this connection, but for its loans
+    private boolean needsMore; // All received bytes have been parsed.
+    private boolean readsAhead; // Input is buffered although the client reads no replies.
+    private boolean isExclusive; // The last started command may write.
+    private boolean overlaps; // The joinable pipeline started while other commands were running.
+    private boolean isClosing; // The connection is closing, so no further command starts.
+    private boolean lacksMemory; // The command being skipped was rejected for lack of memory.
+    private long sending; // the number of bytes pushed downstream but not yet sent
+    private long sentNanos = System.nanoTime(); // when the socket last accepted replies
+    private long held; // bytes counted in the connection's share, excluding its loans
 
     Logic() {
       super(shape);
@@ -128,7 +134,7 @@ final class CommandStage extends GraphStage<FlowShape<ByteString, ByteString>> {
               ByteString bytes = grab(in);
               traffic.received(bytes.size());
               incoming.add(bytes);
-              goOn();
+              resume();
             }
 
             @Override
@@ -144,7 +150,7 @@ final class CommandStage extends GraphStage<FlowShape<ByteString, ByteString>> {
               sending = 0;
               readsAhead = false;
               sentNanos = System.nanoTime();
-              goOn();
+              resume();
             }
 
             @Override
@@ -153,43 +159,44 @@ final class CommandStage extends GraphStage<FlowShape<ByteString, ByteString>> {
                 super.onDownstreamFinish(cause);
                 return;
               }
-              writer.take(); // as nobody reads it
+              writer.take(); // Discard the replies, because the client will not read them.
               sending = 0;
-              goOn();
+              resume();
             }
           });
     }
 
     @Override
     public void preStart() {
-      setKeepGoing(true); // commands that have come are carried out, whoever reads the replies
+      setKeepGoing(true); // Received commands still run if the client stops reading replies.
       traffic.opened(session);
       if (session.asksForTokens()) {
-        scheduleOnce(Timer.TOKEN, GREETING);
+        scheduleOnce(Timer.TOKEN, AUTH_TIMEOUT);
       }
       wake =
           createAsyncCallback(
               done -> {
                 isWoken.set(false);
-                goOn();
+                resume();
               });
       AsyncCallback<Done> ended = createAsyncCallback(done -> onClientEnded());
-      client.whenClientEnds(() -> ended.invoke(Done.getInstance())); // also while nothing is pulled
+      // This also fires while the stage is not pulling input.
+      client.whenClientEnds(() -> ended.invoke(Done.getInstance()));
       pull(in);
     }
 
     private void onClientEnded() {
       session.rest().clientEnded(!client.hasNotGivenUp());
-      goOn(); // with what has come before
+      resume(); // Continue with the commands that arrived before the client closed.
     }
 
     @Override
     public void onTimer(Object timer) {
       if (timer == Timer.UNREAD) {
-        readsAhead = !isAvailable(out) && sinceSent() >= PATIENCE.toNanos();
-        goOn();
+        readsAhead = !isAvailable(out) && sinceSent() >= READ_AHEAD_DELAY.toNanos();
+        resume();
       } else if (session.principal() == null) {
-        failStage(new IOException("no valid token came in time"));
+        failStage(new IOException("the Redis client did not authenticate in time"));
       }
     }
 
@@ -197,14 +204,14 @@ final class CommandStage extends GraphStage<FlowShape<ByteString, ByteString>> {
       return System.nanoTime() - sentNanos;
     }
 
-    private void endForWantOfMemory() {
+    private void closeForLackOfMemory() {
       traffic.endedForWantOfMemory(client.address());
-      failStage(new IOException("no memory for more commands and replies"));
+      failStage(new IOException("the Redis client exceeded the memory limit for its buffers"));
     }
 
-    private void goOn() {
+    private void resume() {
       if (!share.goOn() || session.subscriptions().isLost()) {
-        endForWantOfMemory();
+        closeForLackOfMemory();
         return;
       }
       if (session.isKilled() || session.listensWithoutRight()) {
@@ -222,7 +229,7 @@ final class CommandStage extends GraphStage<FlowShape<ByteString, ByteString>> {
                 .reduce(ByteString.emptyByteString(), ByteString::concat));
       }
       if (!count() && !refuse()) {
-        endForWantOfMemory(); // it holds replies alone, which its client may never take
+        closeForLackOfMemory(); // Only replies use the memory, and the client may never read them.
         return;
       }
       boolean isIdle =
@@ -232,33 +239,38 @@ final class CommandStage extends GraphStage<FlowShape<ByteString, ByteString>> {
       boolean works = !isIdle || !session.subscriptions().isEmpty();
       if (works != isWorking) {
         isWorking = works;
-        note(works);
+        markBusy(works);
       }
       if (isIdle) {
         share.await();
       }
       boolean isDone = running.isEmpty() && writer.size() == 0;
-      if (isDone && (isOver || needsMore && isClosed(in))) {
+      if (isDone && (isClosing || needsMore && isClosed(in))) {
         completeStage();
-      } else if (!isOver && !isClosed(in) && !hasBeenPulled(in)) {
-        readOn();
+      } else if (!isClosing && !isClosed(in) && !hasBeenPulled(in)) {
+        requestInput();
       }
     }
 
-    /** Reads more once all that has come has begun, or if the client may else never read. */
-    private void readOn() {
+    /**
+     * Requests more input once all received commands have started, or if the client seems to be
+     * blocked writing a long pipeline and so cannot read its replies.
+     */
+    private void requestInput() {
       boolean isStuck = readsAhead && !isAvailable(out);
       if (needsMore || isStuck && memory.hasRoom()) {
         pull(in);
-      } else if (isStuck && sinceSent() >= LAST_PATIENCE.toNanos()) {
-        endForWantOfMemory();
+      } else if (isStuck && sinceSent() >= UNREAD_REPLY_TIMEOUT.toNanos()) {
+        closeForLackOfMemory();
       } else if (!isAvailable(out) && !isTimerActive(Timer.UNREAD)) {
-        scheduleOnce(Timer.UNREAD, PATIENCE);
+        scheduleOnce(Timer.UNREAD, READ_AHEAD_DELAY);
       }
     }
 
-    /** Tells whether the client waits: else the connection may have to make room for others. */
-    private void note(boolean works) {
+    /**
+     * Marks the connection as busy or idle. An idle connection may be closed to admit a new one.
+     */
+    private void markBusy(boolean works) {
       if (works) {
         client.begun();
       } else {
@@ -266,7 +278,9 @@ final class CommandStage extends GraphStage<FlowShape<ByteString, ByteString>> {
       }
     }
 
-    /** Counts what the connection holds; returns whether there is room for it. */
+    /**
+     * Updates the memory counted for this connection, and returns whether it is within the limit.
+     */
     private boolean count() {
       long messages = session.subscriptions().waitingBytes();
       long now = incoming.bytes() + writer.size() + sending + messages;
@@ -275,7 +289,11 @@ final class CommandStage extends GraphStage<FlowShape<ByteString, ByteString>> {
       return hasRoom;
     }
 
-    /** Keeps nothing of a large command that waits, or is being read; false if there is none. */
+    /**
+     * Frees memory by rejecting the large command that is queued or being parsed.
+     *
+     * @return false if there is no such command and no unparsed input, so the connection must close
+     */
     private boolean refuse() {
       if (incoming.dropLarge()) {
         fail(memory.refusal());
@@ -283,20 +301,20 @@ final class CommandStage extends GraphStage<FlowShape<ByteString, ByteString>> {
         lacksMemory = true;
         read();
       } else {
-        return incoming.isAhead(); // no more is read then
+        return incoming.isAhead(); // No further input is read while memory is short.
       }
       count();
       return true;
     }
 
-    /** Begins the commands that may run now. */
+    /** Starts every command that may run now, and writes the replies that are ready. */
     private void begin() {
       pipelines.removeIf(Pipeline::removeAnswered);
       write();
       needsMore = false;
-      while (!isOver && running.size() < Pipeline.MAX_COMMANDS && mayProduceReplies()) {
+      while (!isClosing && running.size() < Pipeline.MAX_COMMANDS && mayProduceReplies()) {
         if (!read()) {
-          needsMore = !isOver && !incoming.isAhead();
+          needsMore = !isClosing && !incoming.isAhead();
           break;
         }
         if (!beginNext()) {
@@ -318,7 +336,9 @@ final class CommandStage extends GraphStage<FlowShape<ByteString, ByteString>> {
       return writer.size() < MAX_UNSENT && !open.isClosing();
     }
 
-    /** Begins the command that was read last; returns false if it has to wait for earlier ones. */
+    /**
+     * Starts the most recently parsed command. Returns false if it must wait for earlier commands.
+     */
     private boolean beginNext() {
       boolean mayOverlap = runner.mayOverlap(session, incoming.next());
       int range = runner.rangeOf(session, incoming.next());
@@ -327,9 +347,9 @@ final class CommandStage extends GraphStage<FlowShape<ByteString, ByteString>> {
           && (mayOverlap || !overlaps)
           && memory.isLessThanHalfFull()
           && joinable.accepts(range, incoming.next())) {
-        isAlone |= !mayOverlap;
-      } else if (running.isEmpty() || mayOverlap && !isAlone && running.size() < MAX_RUNNING) {
-        isAlone = !mayOverlap;
+        isExclusive |= !mayOverlap;
+      } else if (running.isEmpty() || mayOverlap && !isExclusive && running.size() < MAX_RUNNING) {
+        isExclusive = !mayOverlap;
         overlaps = !running.isEmpty();
         joinable = null;
         if (range != CommandRunner.NOT_PIPELINED) {
@@ -341,7 +361,7 @@ final class CommandStage extends GraphStage<FlowShape<ByteString, ByteString>> {
       }
       List<byte[]> command = incoming.take();
       if (held > HeldMemory.SMALL) {
-        count(); // as the loan takes its bytes
+        count(); // The command's bytes move from the connection's count to its loan.
       }
       HeldMemory.Loan loan = memory.new Loan(share);
       CompletableFuture<Reply> reply =
@@ -360,8 +380,8 @@ final class CommandStage extends GraphStage<FlowShape<ByteString, ByteString>> {
     }
 
     /**
-     * Writes the messages that have come and the replies whose turn it is, until the client has to
-     * take some.
+     * Encodes pending Pub/Sub messages and then completed replies in command order, until the
+     * output buffer is full.
      */
     private void write() {
       while (writer.size() < MAX_UNSENT) {
@@ -378,11 +398,11 @@ final class CommandStage extends GraphStage<FlowShape<ByteString, ByteString>> {
           writer.take();
         }
         first.loan().giveBack();
-        isOver |= session.isOver();
+        isClosing |= session.isOver();
       }
     }
 
-    /** Replies with an error to a command that does not begin. */
+    /** Queues an error reply for a command that is rejected before it starts. */
     private void fail(String error) {
       session.failTransaction();
       Reply reply = Reply.error(error);
@@ -390,7 +410,7 @@ final class CommandStage extends GraphStage<FlowShape<ByteString, ByteString>> {
       write();
     }
 
-    /** Reads the next command, if it is complete. */
+    /** Parses the next command. Returns false if no complete, valid command is available. */
     private boolean read() {
       boolean isRead = false;
       while (!isRead) {
@@ -403,13 +423,13 @@ final class CommandStage extends GraphStage<FlowShape<ByteString, ByteString>> {
           fail(lacksMemory ? memory.refusal() : tooLong());
           lacksMemory = false;
         } catch (RespReader.MalformedException e) {
-          isOver = true;
+          isClosing = true;
           fail("ERR Protocol error: " + e.getMessage());
           return false;
         }
       }
       if (incoming.isHttp()) {
-        isOver = true; // a web page could otherwise make its reader's browser write here
+        isClosing = true; // Otherwise a web page could make a browser send commands to this port.
         forget();
         return false;
       }
@@ -418,7 +438,7 @@ final class CommandStage extends GraphStage<FlowShape<ByteString, ByteString>> {
 
     private String tooLong() {
       return String.format(
-          "ERR string exceeds maximum allowed size (%d bytes), or all arguments together do (%d)",
+          "ERR string exceeds maximum allowed size (%d bytes), or the command exceeds %d bytes",
           runner.maxValueBytes(), IncomingCommands.MAX_COMMAND);
     }
 

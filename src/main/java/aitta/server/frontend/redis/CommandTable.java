@@ -10,7 +10,7 @@ import java.util.Collections;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** All commands by their names. */
+/** The supported Redis commands, indexed by name. */
 final class CommandTable {
   private static final int LONGEST = 32;
 
@@ -34,22 +34,22 @@ final class CommandTable {
     return table;
   }
 
-  /** Adds a command of the connection, the server or the cluster. */
+  /** Adds a command that concerns the connection, the server or the cluster rather than data. */
   void add(String name, int arity, Access access, Keys keys, Handler handler) {
     add(new Command(name, arity, access, keys, CommandFamily.CONNECTION, handler));
   }
 
-  /** Adds a command, or replaces the one of this name. */
+  /** Adds a command, replacing any command of the same name. */
   void add(Command command) {
     byName.put(command.name(), command);
   }
 
-  /** Finds a command by its name in any case; null for none. */
+  /** Returns the command with the given name, ignoring case, or null if there is none. */
   Command find(byte[] name) {
     return name.length > LONGEST ? null : byName.get(Arguments.word(name));
   }
 
-  /** Commands in the order of their names. */
+  /** Returns all commands, sorted by name. */
   Collection<Command> commands() {
     return Collections.unmodifiableCollection(byName.values());
   }

@@ -14,9 +14,11 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
 
 /**
- * The command CONFIG: settings of Redis that clients look at, as they are here. One of them can be
- * set, for all nodes: which changes of keys are told to channels. With tokens each database has its
- * own.
+ * The {@code CONFIG} command, which reports Aitta's equivalents of the Redis settings that clients
+ * commonly read.
+ *
+ * <p>Only {@code notify-keyspace-events} can be set, and the change applies to all nodes. With
+ * access control enabled, each database has its own value.
  */
 final class ConfigCommand {
   private static final String KEY_EVENTS = "notify-keyspace-events";
@@ -45,8 +47,8 @@ final class ConfigCommand {
     return new RedisError(
         "ERR CONFIG "
             + call.text(1)
-            + " is not supported, but for notify-keyspace-events: see the configuration of the"
-            + " node");
+            + " is not supported: only notify-keyspace-events can be set; change other settings in"
+            + " the node's configuration");
   }
 
   private static String nameOfKeyEvents(Session session) {
@@ -83,7 +85,7 @@ final class ConfigCommand {
     Session session = call.session();
     if (!session.principal().may(Role.WRITER, session.bucket())) {
       session.refused("CONFIG", 403);
-      throw new RedisError("NOPERM CONFIG SET needs the role writer on the database");
+      throw new RedisError("NOPERM CONFIG SET requires the writer role on the database");
     }
     String letters = call.text(3);
     if (!letters.isEmpty()

@@ -7,7 +7,9 @@ import aitta.server.frontend.redis.protocol.RedisError;
 import aitta.server.frontend.redis.protocol.Reply;
 import java.util.concurrent.CompletionStage;
 
-/** Commands on the connection itself. */
+/**
+ * The commands that manage the connection, such as {@code AUTH}, {@code HELLO} and {@code SELECT}.
+ */
 final class ConnectionCommands {
   static final int DATABASES = 16;
 
@@ -54,9 +56,9 @@ final class ConnectionCommands {
   }
 
   /**
-   * Reads the number of a database.
+   * Reads and validates the database index in argument {@code at}.
    *
-   * @param notTheFirst error for clients of a Redis cluster, which has one alone
+   * @param notTheFirst the error for a nonzero index on the cluster port, which has only database 0
    */
   static int database(Session session, Arguments call, int at, String notTheFirst) {
     long number = call.integer(at);
@@ -85,7 +87,7 @@ final class ConnectionCommands {
           "ERR AUTH <password> called without any password configured for the default user. Are you"
               + " sure your configuration is correct?");
     }
-    // Without tokens, any password is right for this user.
+    // Without access control, any password is valid for the user "default".
     if (asks ? !call.session().authenticate(user, token) : !user.equals("default")) {
       throw new RedisError("WRONGPASS invalid username-password pair or user is disabled.");
     }

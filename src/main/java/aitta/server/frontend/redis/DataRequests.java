@@ -13,7 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 
-/** Sends commands on data to where their keys are led. */
+/** Forwards commands that read or write data to the leader of their keys' range. */
 final class DataRequests {
   private static final String OTHER =
       "ERR Copying to another database is not allowed in cluster mode";
@@ -42,19 +42,23 @@ final class DataRequests {
   }
 
   private static CompletionStage<Reply> run(Invocation call, DataCommand data) {
-    byte[] place = call.placeOf(data.keysOf(call.arguments()));
+    byte[] routingKey = call.placeOf(data.keysOf(call.arguments()));
     if (!data.name().startsWith("RESTORE")) {
       call.arguments().forEach(call::checkSize);
     }
 
-    long patience = data.patience().millis(call);
-    if (patience > 0) {
-      return call.await(place, data.isRead(), call.request(List.of(call.arguments())), patience);
+    long blockMillis = data.patience().millis(call);
+    if (blockMillis > 0) {
+      return call.await(
+          routingKey, data.isRead(), call.request(List.of(call.arguments())), blockMillis);
     }
-    return call.forward(place, data.isRead(), call.arguments()).thenApply(Reply::encoded);
+    return call.forward(routingKey, data.isRead(), call.arguments()).thenApply(Reply::encoded);
   }
 
-  /** Copies an object, into another database as servers of Redis hand objects to each other. */
+  /**
+   * Handles {@code COPY}. A copy to another database is a {@code DUMP} followed by a {@code
+   * RESTORE}, because the two databases may have different leaders.
+   */
   private static CompletionStage<Reply> copy(Invocation call, Command within) {
     Options options = Options.of(call, 3, "DB:1 REPLACE");
     if (!options.has("DB")) {
@@ -64,15 +68,16 @@ final class DataRequests {
     String bucket =
         session.bucketOf(ConnectionCommands.database(session, call, options.at("DB"), OTHER));
     if (!session.principal().may(Role.WRITER, bucket)) {
-      throw new RedisError("NOPERM COPY needs the role writer on both databases");
+      throw new RedisError("NOPERM COPY requires the writer role on both databases");
     }
     List<byte[]> copy = new ArrayList<>(List.of(ascii("COPY"), call.bytes(1), call.bytes(2)));
     if (options.has("REPLACE")) {
       copy.add(ascii("REPLACE"));
     }
     if (bucket.equals(session.bucket())) {
-      byte[] place = call.placeOf(call.arguments().subList(1, 3));
-      return call.ask(bucket, place, false, call.request(List.of(copy))).thenApply(Reply::encoded);
+      byte[] routingKey = call.placeOf(call.arguments().subList(1, 3));
+      return call.ask(bucket, routingKey, false, call.request(List.of(copy)))
+          .thenApply(Reply::encoded);
     }
     byte[] from = call.bytes(1);
     return call.ask(session.bucket(), from, true, List.of(ascii("DUMP"), from))
@@ -88,7 +93,7 @@ final class DataRequests {
 
   private static CompletionStage<Reply> restore(
       Invocation call, String bucket, byte[] object, long expires, Options options) {
-    if (expires < -1) { // it has ended since it was read
+    if (expires < -1) { // The key has expired or was deleted since the DUMP.
       return Reply.of(0).now();
     }
     byte[] to = call.bytes(2);

@@ -10,24 +10,28 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Memory that commands and replies of all connections take together, within a limit. What is
- * counted is what objects take on the heap: a command of a million short arguments takes far more
- * than its bytes. Where there is no room, connections end that wait for their clients, which may
- * never read or send the rest. Safe for use by many threads.
+ * Limits the heap memory that the commands and replies of all Redis connections use together.
+ *
+ * <p>It counts the estimated heap size, not the size on the wire: a command with a million short
+ * arguments needs far more memory than its bytes. When the limit is reached, connections that are
+ * waiting for their clients are closed, because those clients may never read their replies or
+ * finish their commands.
+ *
+ * <p>This class is thread-safe.
  */
 final class HeldMemory {
-  /** Bytes that each connection may hold, however many all of them do. */
+  /** The bytes that each connection may hold even when the total limit is exhausted. */
   static final int SMALL = 16 << 10;
 
-  /** Further bytes for an argument that is carried out: its key with a token, and what is found. */
-  private static final int CARRIED_OUT = 128;
+  /** The estimated extra bytes per argument of a running command, for its hashed key and result. */
+  private static final int RUNNING_ARGUMENT_OVERHEAD = 128;
 
-  /** Bytes for a command beside its arguments. */
-  private static final int COMMAND = 256;
+  /** The estimated fixed overhead of a command, in bytes. */
+  private static final int COMMAND_OVERHEAD = 256;
 
   private final long maxBytes;
   private final AtomicLong bytes = new AtomicLong();
-  private final Set<Share> waiting = new HashSet<>(); // guarded by itself
+  private final Set<Share> waiting = new HashSet<>(); // guarded by its own monitor
 
   HeldMemory(long maxBytes) {
     this.maxBytes = maxBytes;
@@ -45,12 +49,14 @@ final class HeldMemory {
     return bytes.get() < maxBytes;
   }
 
-  /** Whether there is memory to spare for commands that could also wait in the socket. */
+  /**
+   * Returns whether there is spare memory to buffer commands that could also wait in the socket.
+   */
   boolean isLessThanHalfFull() {
     return bytes.get() < maxBytes / 2;
   }
 
-  /** Bytes of arguments that wait, or of names. */
+  /** Returns the estimated heap size of a list of arguments or keys, in bytes. */
   static long sizeOf(List<byte[]> arguments) {
     long sum = (long) RespReader.ARGUMENT_BYTES * arguments.size();
     for (byte[] argument : arguments) {
@@ -59,12 +65,15 @@ final class HeldMemory {
     return sum;
   }
 
-  /** Error of a command for which there is no room. */
+  /** Returns the error text for a command that is rejected for lack of memory. */
   String refusal() {
     return RedisError.noMemory(maxBytes).getMessage();
   }
 
-  /** Ends those first that hold most. */
+  /**
+   * Closes connections that are waiting for their clients, largest first, until the total is below
+   * the limit. Returns whether it is.
+   */
   private boolean makeRoom() {
     synchronized (waiting) {
       while (!hasRoom() && !waiting.isEmpty()) {
@@ -76,25 +85,27 @@ final class HeldMemory {
     return hasRoom();
   }
 
-  /** What one connection holds. */
+  /** The memory that one connection holds. */
   final class Share {
     private final Runnable end;
     private long held; // guarded by this
     private volatile boolean isLost;
-    private boolean isWaiting; // known to the connection's thread
+    private boolean isWaiting; // accessed only by the connection's thread
 
     /**
-     * @param end called when the connection has to end; must not block
+     * Creates an empty share.
+     *
+     * @param end called when the connection must close to free its memory; must not block
      */
     Share(Runnable end) {
       this.end = end;
     }
 
     /**
-     * Counts bytes.
+     * Adds bytes to this share. They are counted even if they exceed the limit.
      *
-     * @param more negative for fewer
-     * @return whether there is room for them; they are counted in any case
+     * @param more the number of bytes; negative to release memory
+     * @return whether the bytes fit within the limit
      */
     boolean take(long more) {
       long all;
@@ -120,7 +131,7 @@ final class HeldMemory {
       end.run();
     }
 
-    /** Notes that the connection waits for its client, and may have to end if others need room. */
+    /** Marks the connection as waiting for its client, so it may be closed if memory runs out. */
     void await() {
       if (held() > SMALL) {
         isWaiting = true;
@@ -131,9 +142,9 @@ final class HeldMemory {
     }
 
     /**
-     * Notes that the connection does not wait any more.
+     * Marks the connection as active again.
      *
-     * @return false if it has to end
+     * @return false if its memory was reclaimed while it waited, in which case it must close
      */
     boolean goOn() {
       if (isWaiting) {
@@ -145,7 +156,7 @@ final class HeldMemory {
       return !isLost;
     }
 
-    /** Gives back everything at the end of the connection. */
+    /** Releases all memory of the share when its connection closes. */
     void end() {
       goOn();
       synchronized (this) {
@@ -156,7 +167,10 @@ final class HeldMemory {
     }
   }
 
-  /** What a command takes, until its reply is written. */
+  /**
+   * A reservation within a connection's share that is released as a whole, such as the memory of
+   * one command until its reply is written.
+   */
   final class Loan {
     private final Share share;
     private long taken;
@@ -167,9 +181,10 @@ final class HeldMemory {
     }
 
     /**
-     * Counts bytes. Fails if there is no room for them.
+     * Reserves more memory.
      *
-     * @param more negative for fewer
+     * @param more the number of bytes; negative to release memory
+     * @throws RedisError if the bytes would exceed the limit
      */
     synchronized void take(long more) {
       if (isOver || !share.take(more)) {
@@ -189,9 +204,12 @@ final class HeldMemory {
       }
     }
 
-    /** Counts a command that begins. */
+    /** Reserves the estimated memory of a running command with these arguments. */
     void takeCommand(List<byte[]> arguments) {
-      take(COMMAND + HeldMemory.sizeOf(arguments) + (long) CARRIED_OUT * arguments.size());
+      take(
+          COMMAND_OVERHEAD
+              + HeldMemory.sizeOf(arguments)
+              + (long) RUNNING_ARGUMENT_OVERHEAD * arguments.size());
     }
 
     synchronized void giveBack() {

@@ -7,13 +7,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
-/** Runs the steps of a command on several ranges or databases. */
+/** Runs the per-range or per-database steps of a command with bounded parallelism. */
 final class InParallel {
   private static final int AT_ONCE = 64;
 
   private InParallel() {}
 
-  /** Runs a step for each item, a limited number at once, and gathers what they give in order. */
+  /** Runs a step for each item, at most 64 at a time, and returns the results in item order. */
   static <T, R> CompletionStage<List<R>> each(List<T> items, Function<T, CompletionStage<R>> step) {
     return from(0, items, step, new ArrayList<>(items.size()));
   }

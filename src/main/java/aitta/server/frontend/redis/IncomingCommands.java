@@ -7,20 +7,18 @@ import java.util.Deque;
 import java.util.List;
 import org.apache.pekko.util.ByteString;
 
-/** Bytes that a client has sent, and the next command in them. For one thread. */
+/** Buffers the bytes received from a client and parses one command at a time. Not thread-safe. */
 final class IncomingCommands {
-  /**
-   * Longest command that is kept; some more than the largest value that a node can be set to take.
-   */
+  /** The maximum size of a command in bytes, slightly above the largest configurable value size. */
   static final int MAX_COMMAND = 17 << 20;
 
-  /** Longest command of a client that has not shown a token. */
-  private static final int MAX_GREETING = 16 << 10;
+  /** The maximum size of a command in bytes before the client has authenticated. */
+  private static final int MAX_UNAUTHENTICATED_COMMAND = 16 << 10;
 
   private final RespReader reader = new RespReader(MAX_COMMAND);
-  private final Deque<ByteString> ahead = new ArrayDeque<>(); // not given to the reader yet
+  private final Deque<ByteString> ahead = new ArrayDeque<>(); // received but not parsed yet
   private long aheadBytes;
-  private List<byte[]> next; // null for none
+  private List<byte[]> next; // the parsed command, or null
   private long nextBytes;
 
   void add(ByteString bytes) {
@@ -28,25 +26,26 @@ final class IncomingCommands {
     aheadBytes += bytes.size();
   }
 
-  /** Whether bytes have come that may have more commands than the next. */
+  /** Returns whether received bytes are still waiting to be parsed. */
   boolean isAhead() {
     return !ahead.isEmpty();
   }
 
-  /** Bytes in memory. */
+  /** Returns the number of bytes held in memory, parsed or not. */
   long bytes() {
     return reader.bytes() + aheadBytes + nextBytes;
   }
 
   /**
-   * Reads the next command, unless it has been read.
+   * Parses the next command, unless a parsed command is already waiting.
    *
-   * @param isKnown whether the client has shown who it is
-   * @return false if it is not complete yet
+   * @param isAuthenticated whether the client has authenticated, which raises the size limit
+   * @return false if the command is not complete yet
    */
-  boolean read(boolean isKnown) throws RespReader.TooLongException, RespReader.MalformedException {
+  boolean read(boolean isAuthenticated)
+      throws RespReader.TooLongException, RespReader.MalformedException {
     while (next == null) {
-      reader.limit(isKnown ? MAX_COMMAND : MAX_GREETING, isKnown);
+      reader.limit(isAuthenticated ? MAX_COMMAND : MAX_UNAUTHENTICATED_COMMAND, isAuthenticated);
       next = reader.next();
       if (next != null) {
         nextBytes = HeldMemory.sizeOf(next);
@@ -61,12 +60,12 @@ final class IncomingCommands {
     return true;
   }
 
-  /** The command that was read last and has not been taken; null for none. */
+  /** Returns the parsed command without removing it, or null if there is none. */
   List<byte[]> next() {
     return next;
   }
 
-  /** Whether the next command is a line of a request by HTTP. */
+  /** Returns whether the parsed command looks like a line of an HTTP request. */
   boolean isHttp() {
     byte[] name = next.get(0);
     String word = name.length > 5 ? "" : Arguments.word(name);
@@ -80,7 +79,7 @@ final class IncomingCommands {
     return taken;
   }
 
-  /** Drops the next command, if it is large. Returns whether it was. */
+  /** Drops the parsed command if it is large, and returns whether it was dropped. */
   boolean dropLarge() {
     boolean isLarge = nextBytes > HeldMemory.SMALL;
     if (isLarge) {
@@ -89,7 +88,7 @@ final class IncomingCommands {
     return isLarge;
   }
 
-  /** Keeps nothing of the command that is being read, if it is large. Returns whether it was. */
+  /** Skips the partially received command if it is large, and returns whether it is skipped. */
   boolean passOverLarge() {
     return reader.bytes() > HeldMemory.SMALL && reader.passOver();
   }

@@ -21,11 +21,11 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
 /**
- * The command INFO: what monitoring of Redis reads, as far as there is such a thing here. A field
- * that would have to be made up is left out.
+ * The {@code INFO} command, with the fields that Redis monitoring tools read. Fields that have no
+ * equivalent in Aitta are omitted rather than invented.
  */
 final class InfoCommand {
-  /** Names this start of the process. */
+  /** A random id that identifies this run of the process. */
   private static final String RUN_ID =
       (UUID.randomUUID().toString() + UUID.randomUUID()).replace("-", "").substring(0, 40);
 
@@ -108,7 +108,7 @@ final class InfoCommand {
         "blocked_clients:" + traffic.waiting());
   }
 
-  /** Memory of the process: data lies on disk, and has no limit there. */
+  /** Reports the memory of the process. {@code maxmemory} is 0 because data is stored on disk. */
   private static List<String> memory(Invocation call) {
     long used = RedisTraffic.heapBytes();
     long peak = call.session().traffic().memoryPeak();
@@ -136,7 +136,7 @@ final class InfoCommand {
     return String.format(Locale.ROOT, "%.2f", number);
   }
 
-  /** What was acknowledged is in the journal, and nothing else waits to be saved. */
+  /** Reports that no background save is pending: acknowledged writes are already in the journal. */
   private static List<String> persistence(Invocation call) {
     return List.of(
         "loading:" + (call.store().notReadyBecause() == null ? 0 : 1),
@@ -154,7 +154,7 @@ final class InfoCommand {
         "instantaneous_ops_per_sec:" + traffic.commandsPerSecond(),
         "total_net_input_bytes:" + traffic.receivedBytes(),
         "total_net_output_bytes:" + traffic.sentBytes(),
-        "rejected_connections:0", // newcomers take the place of idle ones
+        "rejected_connections:0", // New connections replace idle ones instead.
         "evicted_keys:0",
         "pubsub_channels:" + (channels == null ? 0 : channels.count(Kind.CHANNEL)),
         "pubsub_patterns:" + (channels == null ? 0 : channels.count(Kind.PATTERN)),
@@ -171,7 +171,9 @@ final class InfoCommand {
             "used_cpu_user:" + decimal(process.userSeconds()));
   }
 
-  /** Databases that have keys; none while the node cannot count them. */
+  /**
+   * Reports the key counts of non-empty databases, or nothing if the node cannot count them now.
+   */
   private static CompletionStage<List<String>> keyspace(Invocation call) {
     Session session = call.session();
     return KeyspaceRequests.used(call)
@@ -197,21 +199,23 @@ final class InfoCommand {
   }
 
   /**
-   * What the operating system counts for this process.
+   * The resource usage of this process as reported by Linux.
    *
-   * @param residentBytes memory in use
-   * @param systemSeconds time of the processor in the kernel
-   * @param userSeconds time of the processor outside of it
+   * @param residentBytes the resident set size
+   * @param systemSeconds the CPU time spent in kernel mode
+   * @param userSeconds the CPU time spent in user mode
    */
   private record ProcessFigures(long residentBytes, double systemSeconds, double userSeconds) {
-    /** Unit of the times, the same on all machines with Linux. */
+    /**
+     * The unit of CPU times in {@code /proc} (USER_HZ), which is the same on all Linux machines.
+     */
     private static final double TICKS_PER_SECOND = 100;
 
-    /** Reads them; null where there is no Linux. */
+    /** Reads the current usage from {@code /proc}, or returns null if that is unavailable. */
     static ProcessFigures now() {
       try {
         String all = Files.readString(Path.of("/proc/self/stat"));
-        // Behind the name of the process, which may have spaces: the state, and numbers.
+        // Split the fields after the process name, which is in parentheses and may contain spaces.
         String[] numbers = all.substring(all.lastIndexOf(')') + 2).split(" ");
         String memory =
             Files.readAllLines(Path.of("/proc/self/status")).stream()

@@ -22,7 +22,10 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 
-/** A command at the node that has got it from its client. */
+/**
+ * One execution of a command on the node that received it. It gives the command's handler access to
+ * the arguments, the session and the store.
+ */
 final class Invocation extends Arguments {
   private static final byte[] ANY = "0".getBytes(StandardCharsets.US_ASCII);
 
@@ -31,14 +34,16 @@ final class Invocation extends Arguments {
   private final HeldMemory.Loan loan;
   private final AtomicBoolean hasWritten = new AtomicBoolean();
   private volatile Transactions.Waiting transaction;
-  private final AtomicReference<AdmissionQueue.Permit> turn =
-      new AtomicReference<>(); // null for none
+  private final AtomicReference<AdmissionQueue.Permit> permit =
+      new AtomicReference<>(); // null unless admitted
   private volatile boolean hasWaited;
   private volatile Duration timeout;
   private Pipeline pipeline; // null unless the command has joined one
 
   /**
-   * @param loan counts what the command takes until its reply is sent
+   * Creates an invocation.
+   *
+   * @param loan accounts for the command's memory until its reply is sent
    */
   Invocation(Session session, CommandRunner runner, HeldMemory.Loan loan, List<byte[]> arguments) {
     super(arguments);
@@ -52,7 +57,7 @@ final class Invocation extends Arguments {
     return session;
   }
 
-  /** The Pub/Sub channels. To be called only while the node is ready. */
+  /** Returns the Pub/Sub channels. Must be called only while the node is ready. */
   Channels channels() {
     return runner.channels().get();
   }
@@ -65,17 +70,19 @@ final class Invocation extends Arguments {
     return runner.store();
   }
 
-  /** Time for each request that it needs. */
+  /** Returns the timeout for each store request that this command makes. */
   Duration timeout() {
     return timeout;
   }
 
-  /** Leaves its requests the time until then, on the clock of {@link System#nanoTime}. */
+  /** Shortens the request timeout so that it ends at the given {@link System#nanoTime} deadline. */
   void endBy(long nanos) {
     timeout = Duration.ofNanos(Math.max(1_000_000, nanos - System.nanoTime()));
   }
 
-  /** The transaction that this command has begun to run; null for none. */
+  /**
+   * Returns the transaction that this {@code EXEC} has started to run, or null if there is none.
+   */
   Transactions.Waiting transaction() {
     return transaction;
   }
@@ -84,40 +91,44 @@ final class Invocation extends Arguments {
     transaction = begun;
   }
 
-  /** Runs another command of this connection. */
+  /** Runs a nested command, such as a queued command of a transaction, in the same session. */
   CompletionStage<Reply> runOther(List<byte[]> command) {
     return runner.runWithin(new Invocation(session, runner, loan, command));
   }
 
-  /** Whether the command has, or may have, changed something. */
+  /** Returns whether the command has changed data or may have done so. */
   boolean hasWritten() {
     return hasWritten.get();
   }
 
-  /** Notes that it runs in its turn. */
-  void takeTurn(AdmissionQueue.Permit come) {
-    turn.set(come);
+  /** Stores the admission permit under which the command runs. */
+  void takeTurn(AdmissionQueue.Permit granted) {
+    permit.set(granted);
   }
 
-  /** Lets others run, if that was not done. */
+  /** Releases the command's admission permit. Idempotent. */
   void endTurn() {
-    AdmissionQueue.Permit mine = turn.getAndSet(null);
+    AdmissionQueue.Permit mine = permit.getAndSet(null);
     if (mine != null) {
       mine.leave();
     }
   }
 
-  /** Whether it has waited for other commands. */
+  /**
+   * Returns whether this is a blocking command, such as {@code BLPOP}, that was allowed to block.
+   */
   boolean hasWaited() {
     return hasWaited;
   }
 
-  /** Refuses at once what the leader would refuse. */
+  /** Rejects an argument above the value size limit without a round trip to the leader. */
   void checkSize(byte[] argument) {
     RedisError.checkSize(argument.length, runner.maxValueBytes());
   }
 
-  /** Makes a request for the leader of some keys, which replies as the client understands it. */
+  /**
+   * Builds a request for a range leader, which will encode the replies in the client's protocol.
+   */
   CommandRequest request(List<List<byte[]>> commands) {
     return request(session.protocol(), commands);
   }
@@ -135,7 +146,11 @@ final class Invocation extends Arguments {
         channels().hasSeldomEvents(session.bucket()));
   }
 
-  /** Finds any key for a command on some. Those of a cluster client have to share a slot. */
+  /**
+   * Returns the key by which a command on the given keys is routed to its range.
+   *
+   * @throws RedisError on the cluster port, if the keys hash to different slots
+   */
   byte[] placeOf(List<byte[]> keys) {
     if (session.isOfCluster()) {
       long slots = keys.stream().map(Spread::slotOf).distinct().count();
@@ -152,17 +167,17 @@ final class Invocation extends Arguments {
   }
 
   /**
-   * Has one command on the selected database run by the leader of its keys.
+   * Sends one command on the selected database to the leader of its keys' range.
    *
-   * @param place any of the keys
+   * @param routingKey the routing key, which is any of the command's keys
    * @return the reply, encoded for the client
    */
-  CompletionStage<byte[]> forward(byte[] place, boolean isRead, List<byte[]> command) {
+  CompletionStage<byte[]> forward(byte[] routingKey, boolean isRead, List<byte[]> command) {
     if (pipeline == null) {
-      return ask(session.bucket(), place, isRead, request(List.of(command)));
+      return ask(session.bucket(), routingKey, isRead, request(List.of(command)));
     }
     return pipeline
-        .add(this, key(session.bucket(), place), isRead, command)
+        .add(this, key(session.bucket(), routingKey), isRead, command)
         .thenApply(reply -> hold(reply, isRead));
   }
 
@@ -179,10 +194,13 @@ final class Invocation extends Arguments {
     return reply;
   }
 
-  /** Has a command run whose reply is for this node: in version 2 of the protocol. */
+  /**
+   * Runs a command whose reply this node parses itself, so the reply is always in RESP2. An error
+   * reply fails the stage with a {@link RedisError}.
+   */
   CompletionStage<EncodedReply> ask(
-      String bucket, byte[] place, boolean isRead, List<byte[]> command) {
-    return ask(bucket, place, isRead, request(2, List.of(command)))
+      String bucket, byte[] routingKey, boolean isRead, List<byte[]> command) {
+    return ask(bucket, routingKey, isRead, request(2, List.of(command)))
         .thenApply(
             reply -> {
               if (reply[0] == '-') {
@@ -194,33 +212,38 @@ final class Invocation extends Arguments {
   }
 
   /**
-   * Has commands run where their keys are led.
+   * Sends commands to the leader of their keys' range.
    *
-   * @param place any of the keys, or another one in their range
-   * @return the reply, as it is for the client
+   * @param routingKey the routing key, which is any key in that range
+   * @return the reply, encoded for the client
    */
   CompletionStage<byte[]> ask(
-      String bucket, byte[] place, boolean isRead, CommandRequest commands) {
-    return ask(new Request.RunCommands(key(bucket, place), commands.encode(), isRead, timeout));
-  }
-
-  /** Returns a key that routes to the leader of {@code place}, even if no object can have it. */
-  private static Key key(String bucket, byte[] place) {
-    Key key = Key.ofAnyLength(bucket, place);
-    return key.isStorable()
-        ? key
-        : new Key(bucket, KeyspaceRequests.SlotNames.of(Spread.slotOf(place)));
+      String bucket, byte[] routingKey, boolean isRead, CommandRequest commands) {
+    return ask(
+        new Request.RunCommands(key(bucket, routingKey), commands.encode(), isRead, timeout));
   }
 
   /**
-   * Has a command run as soon as there is something for it.
+   * Returns a key that routes to the same range as {@code routingKey}. If {@code routingKey} is not
+   * a valid key, for example because it is too long, a substitute with the same hash slot is
+   * returned.
+   */
+  private static Key key(String bucket, byte[] routingKey) {
+    Key key = Key.ofAnyLength(bucket, routingKey);
+    return key.isStorable()
+        ? key
+        : new Key(bucket, KeyspaceRequests.SlotNames.of(Spread.slotOf(routingKey)));
+  }
+
+  /**
+   * Runs a blocking command such as {@code BLPOP}, which completes once data is available.
    *
-   * @param place any of the keys
-   * @param maxMillis time after which the reply is that there is nothing
+   * @param routingKey the routing key, which is any of the command's keys
+   * @param maxMillis how long the command may block before it returns a null reply
    */
   CompletionStage<Reply> await(
-      byte[] place, boolean isRead, CommandRequest commands, long maxMillis) {
-    Key key = key(session.bucket(), place);
+      byte[] routingKey, boolean isRead, CommandRequest commands, long maxMillis) {
+    Key key = key(session.bucket(), routingKey);
     session.traffic().holdPlace();
     hasWaited = true;
     endTurn();
@@ -248,7 +271,7 @@ final class Invocation extends Arguments {
     }
     Waiting.Reason reason = isNothing ? session.rest().reason() : Waiting.Reason.TIME;
     if (reason == Waiting.Reason.STOP) {
-      session.kill(); // it will go to another node
+      session.kill(); // The client will reconnect to another node.
     } else if (reason == Waiting.Reason.UNBLOCKED) {
       throw new RedisError("UNBLOCKED client unblocked via CLIENT UNBLOCK");
     }

@@ -23,8 +23,11 @@ import java.util.concurrent.CompletionStage;
 import java.util.stream.IntStream;
 
 /**
- * Commands on all keys. Those of a database are together; those of a cluster are in many ranges, of
- * which each node tells its own, as clients add up what the nodes say.
+ * The commands that cover a whole database, such as {@code KEYS}, {@code SCAN} and {@code FLUSHDB}.
+ *
+ * <p>On the plain port, a database is stored in one range. On the cluster port it spans many
+ * ranges, and each node covers only its share of them, because cluster clients combine the replies
+ * of all nodes.
  */
 final class KeyspaceRequests {
   private static final int MAX_LISTED = 1_000;
@@ -49,7 +52,7 @@ final class KeyspaceRequests {
     table.add(table.find(ascii(name)).with(handler));
   }
 
-  /** Names a key in each range of which this node tells. */
+  /** Returns one routing key for each range that this node covers in whole-database commands. */
   static List<byte[]> places(Session session) {
     return session.isOfCluster()
         ? session.nodes().ownRanges().stream().map(SlotNames::of).toList()
@@ -57,8 +60,10 @@ final class KeyspaceRequests {
   }
 
   /**
-   * First slots of the ranges that are searched for a pattern. With a tag in it, clients ask the
-   * node that they take for that of its slot, and no other: so each node answers for that.
+   * Returns the first slot of each range that must be searched for a pattern.
+   *
+   * <p>If the pattern starts with a hash tag, clients ask only the node that they believe owns the
+   * tag's slot. Every node therefore searches that slot, whether or not it owns it.
    */
   private static List<Integer> searched(Invocation call, byte[] pattern) {
     if (!call.session().isOfCluster()) {
@@ -70,11 +75,11 @@ final class KeyspaceRequests {
         : call.session().nodes().ownRanges();
   }
 
-  private static byte[] place(Session session, int slot) {
+  private static byte[] routingKey(Session session, int slot) {
     return session.isOfCluster() ? SlotNames.of(slot) : ascii("0");
   }
 
-  /** Pattern of a scan; empty for none. */
+  /** Returns the {@code MATCH} pattern of a {@code SCAN}, or an empty array if it has none. */
   private static byte[] patternOf(Invocation call) {
     byte[] pattern = new byte[0];
     for (int i = 2; i + 1 < call.size(); i += 2) {
@@ -83,11 +88,11 @@ final class KeyspaceRequests {
     return pattern;
   }
 
-  /** Counts the keys of a database. */
+  /** Counts the keys of a database in the ranges that this node covers. */
   private static CompletionStage<Long> size(Invocation call, String bucket) {
     return InParallel.each(
             places(call.session()),
-            place -> call.ask(bucket, place, true, List.of(ascii("DBSIZE"))))
+            routingKey -> call.ask(bucket, routingKey, true, List.of(ascii("DBSIZE"))))
         .thenApply(all -> all.stream().mapToLong(EncodedReply::number).sum());
   }
 
@@ -96,13 +101,14 @@ final class KeyspaceRequests {
 
   static CompletionStage<KeyCounts> counts(Invocation call, String bucket) {
     List<byte[]> command = List.of(ascii("DBSIZE"), ascii("WITHEXPIRES"));
-    return InParallel.each(places(call.session()), place -> call.ask(bucket, place, true, command))
+    return InParallel.each(
+            places(call.session()), routingKey -> call.ask(bucket, routingKey, true, command))
         .thenApply(
             replies -> {
               long keys = 0;
               long expiring = 0;
               for (EncodedReply reply : replies) {
-                reply.number(); // the length of the array
+                reply.number(); // Skip the length of the array.
                 keys += reply.number();
                 expiring += reply.number();
               }
@@ -114,7 +120,7 @@ final class KeyspaceRequests {
     String bucket = call.session().bucket();
     return InParallel.each(
             searched(call, call.bytes(1)),
-            slot -> call.ask(bucket, place(call.session(), slot), true, call.arguments()))
+            slot -> call.ask(bucket, routingKey(call.session(), slot), true, call.arguments()))
         .thenApply(
             all -> {
               int count = all.stream().mapToInt(some -> (int) some.number()).sum();
@@ -125,7 +131,7 @@ final class KeyspaceRequests {
             });
   }
 
-  /** Asks range after range, in an order of chance, for any key. */
+  /** Handles {@code RANDOMKEY} by trying the ranges in random order until one returns a key. */
   private static CompletionStage<Reply> any(Invocation call) {
     List<byte[]> places = new ArrayList<>(places(call.session()));
     Collections.shuffle(places);
@@ -146,12 +152,15 @@ final class KeyspaceRequests {
             });
   }
 
-  /** A cursor of a cluster begins with the first slot of the range in which it is. */
+  /**
+   * Handles {@code SCAN}. On the cluster port, the high bits of the cursor hold the first slot of
+   * the range being scanned, and the low bits hold the position within that range.
+   */
   private static CompletionStage<Reply> scan(Invocation call) {
     Session session = call.session();
     List<Integer> ranges = searched(call, patternOf(call));
     long cursor = call.cursor(1);
-    // A range that another node has got meanwhile is told by that one.
+    // If the cursor's range has moved to another node, skip it; that node now covers it.
     int next = (int) Math.min(Integer.MAX_VALUE, cursor >>> Cursors.BITS);
     int range = ranges.stream().filter(one -> one >= next).findFirst().orElse(-1);
     if (range < 0) {
@@ -161,7 +170,7 @@ final class KeyspaceRequests {
     long within = range == next ? cursor & (1L << Cursors.BITS) - 1 : 0;
     command.set(1, ascii(Long.toString(within)));
     int after = ranges.stream().filter(one -> one > range).findFirst().orElse(0);
-    return call.ask(session.bucket(), place(session, range), true, command)
+    return call.ask(session.bucket(), routingKey(session, range), true, command)
         .thenCompose(
             reply -> {
               reply.number();
@@ -177,20 +186,20 @@ final class KeyspaceRequests {
   private static CompletionStage<Reply> flushAll(Invocation call) {
     List<String> buckets = databases(call.session());
     if (!buckets.stream().allMatch(one -> call.session().principal().may(Role.WRITER, one))) {
-      throw new RedisError("NOPERM FLUSHALL needs the role writer on all databases");
+      throw new RedisError("NOPERM FLUSHALL requires the writer role on all databases");
     }
     return flush(call, buckets).thenApply(done -> Reply.OK);
   }
 
-  /** Buckets of all databases. */
+  /** Returns the bucket names of all databases on the session's port. */
   static List<String> databases(Session session) {
     int count = session.isOfCluster() ? 1 : ConnectionCommands.DATABASES;
     return IntStream.range(0, count).mapToObj(session::bucketOf).toList();
   }
 
   /**
-   * Buckets of databases that have something, or had a moment ago. Who asked the leader of an empty
-   * one would make its owners begin a log.
+   * Returns the buckets of the databases that contain keys, or did so very recently. This avoids
+   * sending requests to empty databases, which would make their owners start a Raft group.
    */
   static CompletionStage<List<String>> used(Invocation call) {
     List<String> all = databases(call.session());
@@ -224,20 +233,21 @@ final class KeyspaceRequests {
     return InParallel.each(
         buckets,
         bucket ->
-            InParallel.each(places(call.session()), place -> flush(call, bucket, place, command)));
+            InParallel.each(
+                places(call.session()), routingKey -> flush(call, bucket, routingKey, command)));
   }
 
   private static CompletionStage<Boolean> flush(
-      Invocation call, String bucket, byte[] place, List<byte[]> command) {
-    return call.ask(bucket, place, false, command)
+      Invocation call, String bucket, byte[] routingKey, List<byte[]> command) {
+    return call.ask(bucket, routingKey, false, command)
         .thenCompose(
             reply ->
                 reply.line().equals("MORE")
-                    ? flush(call, bucket, place, command)
+                    ? flush(call, bucket, routingKey, command)
                     : CompletableFuture.completedStage(true));
   }
 
-  /** Names a key for each slot of a Redis cluster. */
+  /** Provides, for each Redis Cluster hash slot, a key that hashes to that slot. */
   static final class SlotNames {
     private static final byte[][] NAMES = new byte[Spread.SLOTS][];
 

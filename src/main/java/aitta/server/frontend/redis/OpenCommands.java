@@ -4,7 +4,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** Number of commands under way on a port. Safe for use by many threads. */
+/** Counts the commands in flight on a port, for graceful shutdown. This class is thread-safe. */
 final class OpenCommands {
   private final AtomicInteger running = new AtomicInteger();
   private volatile boolean isClosing;
@@ -21,7 +21,7 @@ final class OpenCommands {
     return running.get();
   }
 
-  /** Lets no further command begin. */
+  /** Prevents further commands from starting. */
   void close() {
     isClosing = true;
   }

@@ -28,10 +28,10 @@ import java.util.concurrent.CompletionStage;
  * <p>Only the connection's stage may call the methods of this class.
  */
 final class Pipeline {
-  /** Most commands without a reply. */
+  /** The maximum number of commands that may be waiting for a reply. */
   static final int MAX_COMMANDS = 1024;
 
-  /** Most bytes of these commands, unless there is only one. */
+  /** The maximum total size of the waiting commands. A single command may be larger. */
   private static final long MAX_BYTES = 1 << 20;
 
   private record Step(
@@ -48,20 +48,23 @@ final class Pipeline {
   private final Runnable wake;
   private final Deque<Step> steps = new ArrayDeque<>();
   private long bytes;
-  private CompletableFuture<?> request; // null while none is in flight
+  private CompletableFuture<?> request; // the request in flight, or null
   private boolean hasBegun;
 
   /**
-   * Most commands in the next request. It follows the length of the last prefix, so that commands
-   * are not sent hundreds of times when the leader can run only a few at a time.
+   * The maximum number of commands in the next request. It adapts to how many commands the leader
+   * ran last time, so that a command is not resent hundreds of times when the leader can run only a
+   * few per request.
    */
   private int window = MAX_COMMANDS;
 
-  private int sent; // commands in the last request
+  private int sent; // the number of commands in the last request
 
   /**
-   * @param range as {@link CommandRunner#rangeOf} returns it
-   * @param wake called by any thread when a request has completed
+   * Creates an empty pipeline.
+   *
+   * @param range the range, as returned by {@link CommandRunner#rangeOf}
+   * @param wake called on an arbitrary thread when a request has completed
    */
   Pipeline(CommandRunner runner, OpenCommands open, int range, Runnable wake) {
     this.runner = runner;
@@ -70,7 +73,7 @@ final class Pipeline {
     this.wake = wake;
   }
 
-  /** Whether a command for this range can be added now. */
+  /** Returns whether the command is for this pipeline's range and fits within its size limits. */
   boolean accepts(int commandRange, List<byte[]> command) {
     return commandRange == range
         && steps.size() < MAX_COMMANDS
@@ -133,7 +136,10 @@ final class Pipeline {
     request.whenComplete((done, failure) -> wake.run());
   }
 
-  /** Fails if the first command has no reply, so that the caller can retry what was refused. */
+  /**
+   * Sends a batch to the leader. The stage fails if the first command got no reply, so that the
+   * caller can retry a refused request.
+   */
   private static CompletionStage<Void> submit(List<Step> batch) {
     Invocation call = batch.get(0).call();
     boolean isRead = batch.stream().allMatch(Step::isRead);
@@ -169,8 +175,9 @@ final class Pipeline {
   }
 
   /**
-   * Whether the other commands of a failed request should be sent again. Reads that found no leader
-   * fail together, because each would otherwise wait for a timeout of its own.
+   * Returns whether a failed request fails only its first command, so that the others are sent
+   * again. Reads that found no leader all fail together, because each would otherwise wait for its
+   * own timeout.
    */
   private static boolean concernsOnlyFirst(Outcome outcome, boolean isRead) {
     return outcome instanceof Outcome.Overloaded
@@ -178,9 +185,7 @@ final class Pipeline {
         || !isRead && outcome instanceof Outcome.QuorumNotMet few && !few.leavesEffectUnknown();
   }
 
-  /**
-   * @param failure null for none
-   */
+  /** Fails the given commands, unless {@code failure} is null. */
   private static void fail(List<Step> failed, Throwable failure) {
     if (failure != null) {
       failed.forEach(step -> step.reply().completeExceptionally(failure));

@@ -62,7 +62,9 @@ public final class RedisPorts {
   }
 
   /**
-   * @param leaders the likely leader of each range; none before there is a ring
+   * Binds the Redis ports that the settings enable.
+   *
+   * @param leaders the likely leader of each range; empty until the ring exists
    */
   public static RedisPorts bind(
       ActorSystem<?> system,
@@ -113,7 +115,7 @@ public final class RedisPorts {
   private static ClusterNodes nodes(
       ClusterView view, Cluster cluster, HostPort own, List<NodeId> leaders) {
     Map<NodeId, HostPort> open = endpoints(view, cluster, CLUSTER_ROLE);
-    open.put(view.self(), own); // also while it is no member, and serves alone
+    open.put(view.self(), own); // Include this node even if it is not a Pekko cluster member yet.
     return new ClusterNodes(view.self(), List.copyOf(view.peers().keySet()), open, leaders);
   }
 

@@ -32,11 +32,11 @@ import org.apache.pekko.stream.javadsl.Flow;
 import org.apache.pekko.stream.javadsl.TLS;
 import org.apache.pekko.util.ByteString;
 
-/** The node's server for clients of Redis: binds it, and stops it in order. */
+/** The server for one Redis port. It accepts connections and shuts down gracefully. */
 public final class RedisServer {
   private static final Duration POLL = Duration.ofMillis(20);
 
-  /** Time for the last replies to reach their connections. */
+  /** How long shutdown waits for the last replies to be written to their sockets. */
   private static final Duration FLUSH = Duration.ofMillis(100);
 
   private static final Duration SAMPLED = Duration.ofMillis(500);
@@ -61,11 +61,12 @@ public final class RedisServer {
   }
 
   /**
-   * Starts to serve. A node may bind before it is ready: commands on data then fail.
+   * Binds the port and starts serving. A node may bind before it is ready; until then, data
+   * commands fail with {@code LOADING}.
    *
-   * @param nodes that clients of a Redis cluster see; null where the port is for other clients
-   * @param traffic of all ports of the node
-   * @throws IOException if the address cannot be listened on
+   * @param nodes the topology shown to Redis Cluster clients; null for the plain port
+   * @param traffic the connections and counters shared by all Redis ports of the node
+   * @throws IOException if the address cannot be bound
    */
   public static RedisServer bind(
       ClassicActorSystemProvider provider,
@@ -101,7 +102,7 @@ public final class RedisServer {
                 settings.http().idleTimeout(),
                 settings.http().idleTimeout()),
             (client, bytes) -> {
-              client.last(); // as pools keep idle connections
+              client.last(); // Redis connection pools expect idle connections to stay open.
               system
                   .dispatcher()
                   .execute(
@@ -121,7 +122,8 @@ public final class RedisServer {
             sentinel.refresh();
           }
           if (tokens != null && known.getAndSet(tokens.get()) != known.get()) {
-            traffic.sessions().forEach(Session::lookAgain); // some may listen without a right
+            // The tokens have changed, so a subscriber may have lost its permission.
+            traffic.sessions().forEach(Session::lookAgain);
           }
         };
     Cancellable sampling =
@@ -145,16 +147,16 @@ public final class RedisServer {
     return TLS.create(protection.tls()::get, TLSClosing.eagerClose()).reversed().join(inside);
   }
 
-  /** Address and port that the server listens on. */
+  /** Returns the address and port that the server listens on. */
   public InetSocketAddress address() {
     return server.address();
   }
 
   /**
-   * Takes no more connections and commands, lets those under way be answered, then ends all
+   * Stops accepting connections and commands, waits for the commands in flight, and then closes all
    * connections.
    *
-   * @param within after this time connections end even if commands are under way
+   * @param within the grace period, after which connections close even if commands are in flight
    */
   public CompletionStage<Done> stop(Duration within) {
     long deadlineNanos = System.nanoTime() + within.toNanos();

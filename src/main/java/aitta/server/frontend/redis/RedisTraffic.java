@@ -17,20 +17,20 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What all clients of Redis on this node do, on both ports: their connections, the memory that
- * these hold, and numbers since the start. Safe for use by many threads.
+ * The state shared by both Redis ports of a node: the open connections, the memory that they hold,
+ * and counters since startup. This class is thread-safe.
  */
 public final class RedisTraffic {
-  /** How commands end, for metrics. */
+  /** The result of a command, as reported in metrics. */
   public enum Result {
     DONE,
-    /** The client asked for something that cannot be. */
+    /** The command was invalid or not permitted: a client error. */
     REFUSED,
-    /** The node could not do it. */
+    /** The node could not execute the command: a server error. */
     FAILED
   }
 
-  /** Is told of each command that ends. Must be cheap, and not block. */
+  /** Records each completed command. Implementations must be cheap and must not block. */
   public interface Meter {
     ;
 
@@ -45,7 +45,7 @@ public final class RedisTraffic {
   private final int maxConnections;
   private final Meter meter;
   private final Map<Long, Session> sessions = new ConcurrentSkipListMap<>();
-  private final AtomicInteger held = new AtomicInteger(); // places of those who listen
+  private final AtomicInteger held = new AtomicInteger(); // subscribed or blocked clients
   private final LongAdder opened = new LongAdder();
   private final LongAdder ended = new LongAdder();
   private final LongAdder commands = new LongAdder();
@@ -53,7 +53,7 @@ public final class RedisTraffic {
   private final LongAdder received = new LongAdder();
   private final LongAdder sent = new LongAdder();
   private final AtomicLong loggedNanos = new AtomicLong(System.nanoTime() - LOG_NANOS);
-  private long sampledNanos = System.nanoTime(); // like all fields below, guarded by this
+  private long sampledNanos = System.nanoTime(); // This and all fields below are guarded by this.
   private long sampledCommands;
   private long commandsPerSecond;
   private long memoryPeak;
@@ -68,7 +68,7 @@ public final class RedisTraffic {
     return memory;
   }
 
-  /** Bytes that commands and replies hold now. */
+  /** Returns the number of bytes that commands and replies currently hold. */
   public long heldBytes() {
     return memory.bytes();
   }
@@ -77,17 +77,17 @@ public final class RedisTraffic {
     return sessions.size();
   }
 
-  /** Connections since the start. */
+  /** Returns the number of connections opened since startup. */
   public long opened() {
     return opened.sum();
   }
 
-  /** Connections since the start that had to end, as there was no memory for what they held. */
+  /** Returns the number of connections closed for lack of memory since startup. */
   public long ended() {
     return ended.sum();
   }
 
-  /** Connections whose commands wait until there is something for them. */
+  /** Returns the number of connections that are blocked in a command such as {@code BLPOP}. */
   long waiting() {
     return sessions.values().stream().filter(one -> one.rest().isOn()).count();
   }
@@ -112,13 +112,16 @@ public final class RedisTraffic {
     return sent.sum();
   }
 
-  /** Open connections in the order in which they came. */
+  /** Returns the open connections, oldest first. */
   Collection<Session> sessions() {
     return sessions.values();
   }
 
   /**
-   * Takes one of the places that clients may keep while they are silent. Fails if there is none.
+   * Reserves a slot for a subscribed or blocked client. Such clients are never closed as idle, so
+   * they may use at most half of all connections.
+   *
+   * @throws RedisError if no slot is free
    */
   void holdPlace() {
     if (held.incrementAndGet() > maxConnections / 2) {
@@ -126,7 +129,8 @@ public final class RedisTraffic {
       throw new RedisError(
           "ERR half of the "
               + maxConnections
-              + " connections of this node listen or wait already; try another node, or raise"
+              + " connections allowed on this node are already subscribed or blocked; try another"
+              + " node, or raise"
               + " aitta.http.max-connections");
     }
   }
@@ -144,15 +148,16 @@ public final class RedisTraffic {
     sessions.remove(session.id());
   }
 
-  /** Counts a connection that has to end, and says so in the log, if that was not done just now. */
+  /** Counts a connection that is closed for lack of memory, and logs at most every ten seconds. */
   void endedForWantOfMemory(InetSocketAddress client) {
     ended.increment();
     long now = System.nanoTime();
     long last = loggedNanos.get();
     if (now - last >= LOG_NANOS && loggedNanos.compareAndSet(last, now)) {
       LOG.warn(
-          "Ended the connection of a client of Redis, {}: it has not read what waits for it, and"
-              + " all clients together hold {} bytes, near aitta.http.max-bytes-in-flight",
+          "Closed the connection of Redis client {} because it is not reading its replies or"
+              + " messages. All Redis clients together hold {} bytes. Fix the slow client, or raise"
+              + " aitta.http.max-bytes-in-flight if the total is near that limit.",
           client,
           memory.bytes());
     }
@@ -167,9 +172,9 @@ public final class RedisTraffic {
   }
 
   /**
-   * Counts a command.
+   * Records a completed command.
    *
-   * @param nanos time that it took; negative if it has waited for others, and so tells nothing
+   * @param nanos its duration; negative for a blocking command, whose latency is not recorded
    */
   void ended(CommandFamily family, Reply reply, long nanos) {
     commands.increment();
@@ -183,7 +188,7 @@ public final class RedisTraffic {
     }
   }
 
-  /** Takes what is measured by the second. To be called each second; more often does no harm. */
+  /** Samples the command rate and heap usage. Call it at least once per second. */
   synchronized void sample() {
     long now = System.nanoTime();
     if (now - sampledNanos < SAMPLE_NANOS) {
@@ -200,7 +205,7 @@ public final class RedisTraffic {
     return commandsPerSecond;
   }
 
-  /** Most heap in use, of what was seen each second. */
+  /** Returns the highest heap usage in bytes among the once-per-second samples. */
   synchronized long memoryPeak() {
     memoryPeak = Math.max(memoryPeak, heapBytes());
     return memoryPeak;

@@ -58,8 +58,8 @@ final class ScriptRequests {
   }
 
   /**
-   * Makes the command for the leader, with the text, and for readers without the right to write.
-   * Other commands stay as they are.
+   * Rewrites a script command for the leader. It replaces a script's hash with its text, and uses
+   * {@code EVAL_RO} if the client may not write. Other commands are returned unchanged.
    */
   static List<byte[]> prepared(Invocation call) {
     Session session = call.session();
@@ -112,7 +112,7 @@ final class ScriptRequests {
   }
 
   /**
-   * Asks each leader: any has one script at most that takes so long that somebody could stop it.
+   * Sends {@code SCRIPT KILL} to each range leader. A range has at most one long-running script.
    */
   private static CompletionStage<Reply> kill(Invocation call) {
     CommandRequest kill = call.request(List.of(call.arguments()));

@@ -60,7 +60,7 @@ final class SentinelCommands {
             + view.reachable()
             + " of "
             + view.size()
-            + " nodes; ask another one");
+            + " nodes, which is not a majority; ask another node");
   }
 
   private static Reply address(Endpoint endpoint) {

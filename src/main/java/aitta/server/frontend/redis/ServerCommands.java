@@ -14,9 +14,11 @@ import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.CompletionStage;
 
-/** Commands on the server: what clients ask for to find out what they speak to. */
+/**
+ * The commands that describe the server, such as {@code ROLE}, {@code TIME} and {@code COMMAND}.
+ */
 final class ServerCommands {
-  /** Version of Redis whose commands and errors these are. */
+  /** The Redis version whose commands and error messages Aitta imitates. */
   static final String VERSION = "7.2.0";
 
   private ServerCommands() {}
@@ -35,7 +37,7 @@ final class ServerCommands {
     table.add("COMMAND", -1, Access.ANY_TOKEN, Keys.NONE, call -> commands(call, table));
   }
 
-  /** Says what kind of Redis a client takes this node for. */
+  /** Returns the Redis server mode that is reported to this client. */
   static String mode(Session session) {
     return session.isOfCluster() ? "cluster" : "standalone";
   }
@@ -46,7 +48,10 @@ final class ServerCommands {
         Reply.of(Long.toString(now / 1000)), Reply.of(Long.toString(now % 1000 * 1000)));
   }
 
-  /** Each write was on the disks of so many others before it was answered. */
+  /**
+   * Handles {@code WAIT} without waiting, because every write is already replicated when it is
+   * acknowledged. The reply is the number of other nodes that are certain to have it on disk.
+   */
   private static CompletionStage<Reply> await(Invocation call) {
     call.integer(1);
     checkTimeout(call, 2);
@@ -74,7 +79,7 @@ final class ServerCommands {
     }
   }
 
-  /** Number of other nodes that surely have each write. */
+  /** Returns the number of additional replicas that hold each acknowledged write: w minus one. */
   private static CompletionStage<Integer> others(Invocation call) {
     Store store = call.store();
     String bucket = call.session().bucket();
@@ -94,7 +99,7 @@ final class ServerCommands {
 
   private static CompletionStage<Reply> commands(Invocation call, CommandTable table) {
     Collection<Command> all = table.commands();
-    // Without DOCS, as in Redis 6: redis-cli then shows hints of its own, which tell more.
+    // COMMAND DOCS is unsupported, as in Redis 6. redis-cli then shows its own, better hints.
     String what = call.size() == 1 ? "" : call.subcommand("COUNT:2 LIST:2 INFO:-2 GETKEYS:-3");
     return switch (what) {
       case "" -> Reply.all(all.stream().map(ServerCommands::described).toList()).now();

@@ -24,7 +24,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 
-/** What a connection remembers between commands. Used by one command at a time. */
+/** The state that a client connection keeps between commands. One command uses it at a time. */
 final class Session {
   private static final AtomicLong LAST_ID = new AtomicLong();
 
@@ -38,29 +38,33 @@ final class Session {
   private final Protection protection;
   private final Supplier<ClusterNodes> nodes;
   private final Supplier<HeldMemory.Loan> loans;
-  private String token; // null before a valid one was sent
-  private TokenTable knownTo; // table in which the token was looked up last
-  private volatile Principal principal; // like all that follows and is volatile, shown to others
+  private String token; // null until the client has authenticated
+  private TokenTable knownTo; // the token table from which the principal was looked up
+  // Other connections read the volatile fields for CLIENT LIST.
+  private volatile Principal principal;
   private volatile String name;
   private volatile String library = "";
   private volatile String libraryVersion = "";
   private volatile int protocol;
   private volatile int database;
-  private volatile Command last; // null before the first, and for unknown ones
+  private volatile Command last; // the last command; null if it was unknown or there was none
   private volatile long lastNanos = openedNanos;
   private volatile boolean isKilled;
   private final Subscriptions subscriptions;
   private final Map<ByteBuffer, Watched> watched = new LinkedHashMap<>(); // by key
-  private HeldMemory.Loan watchedLoan; // null while there are none
-  private String watchedBucket; // that all of them are in
+  private HeldMemory.Loan watchedLoan; // null while no key is watched
+  private String watchedBucket; // the bucket of all watched keys
   private volatile Transactions.Waiting waiting; // null outside of a transaction
   private boolean isOver;
   private final Waiting rest = new Waiting();
 
   /**
-   * @param nodes that clients of a Redis cluster see; null on the port for other clients
-   * @param loans for what the connection keeps beyond a command
-   * @param wake has the connection look at {@link #isKilled}; must not block
+   * Creates the session of a new connection.
+   *
+   * @param nodes the topology shown to Redis Cluster clients; null on the plain port
+   * @param loans creates memory reservations for state that outlives a command
+   * @param wake makes the connection's stage check its state, including {@link #isKilled}; must not
+   *     block
    */
   Session(
       ClientConnection client,
@@ -81,7 +85,7 @@ final class Session {
     reset();
   }
 
-  /** Forgets everything, also the token. */
+  /** Restores the state of a new connection, which includes logging the client out. */
   void reset() {
     token = null;
     knownTo = null;
@@ -108,12 +112,12 @@ final class Session {
     return traffic;
   }
 
-  /** Address of the client, with its port. */
+  /** Returns the client's address as {@code host:port}. */
   String address() {
     return textOf(address);
   }
 
-  /** Address at which the client has reached this node, with its port. */
+  /** Returns the local address of the connection as {@code host:port}. */
   String localAddress() {
     return textOf(localAddress);
   }
@@ -126,16 +130,16 @@ final class Session {
     return localAddress.getPort();
   }
 
-  /** Id of the client's token; {@code default} without access control. */
+  /** Returns the id of the client's token, or {@code default} if access control is disabled. */
   String user() {
     Principal known = principal;
     return !asksForTokens() ? "default" : known == null ? "" : known.id();
   }
 
   /**
-   * Notes a command that begins.
+   * Records the start of a command for {@code CLIENT LIST}.
    *
-   * @param command null for an unknown one
+   * @param command null if the command is unknown
    */
   void begins(Command command, long nowNanos) {
     last = command;
@@ -150,7 +154,7 @@ final class Session {
     libraryVersion = told;
   }
 
-  /** Ends the connection as soon as it can. For any thread. */
+  /** Closes the connection as soon as possible. May be called from any thread. */
   void kill() {
     isKilled = true;
     wake.run();
@@ -160,7 +164,7 @@ final class Session {
     return isKilled;
   }
 
-  /** Has the connection look again whether it may go on. For any thread. */
+  /** Makes the connection check the client's permissions again. May be called from any thread. */
   void lookAgain() {
     wake.run();
   }
@@ -169,7 +173,7 @@ final class Session {
     return subscriptions;
   }
 
-  /** Whether the client has to leave, as it listens to what it may not hear any more. */
+  /** Returns whether the client has subscriptions but has lost the permission to read them. */
   boolean listensWithoutRight() {
     if (subscriptions.isEmpty()) {
       return false;
@@ -178,12 +182,15 @@ final class Session {
     return known == null || !known.may(Role.READER, bucket());
   }
 
-  /** Whether the client can do nothing but listen: it could not tell messages from replies. */
+  /**
+   * Returns whether the client is in RESP2 subscriber mode. Most commands are then forbidden,
+   * because RESP2 cannot distinguish pushed messages from replies.
+   */
   boolean onlyListens() {
     return protocol == 2 && !subscriptions.isEmpty();
   }
 
-  /** Describes the connection as Redis does, as far as there is such a thing here. */
+  /** Returns this connection's line of {@code CLIENT LIST}, with the fields that apply to Aitta. */
   String described() {
     long now = System.nanoTime();
     Command command = last;
@@ -210,12 +217,12 @@ final class Session {
         "lib-ver=" + libraryVersion);
   }
 
-  /** Whether the client spreads its commands over a cluster. */
+  /** Returns whether the client is connected to the Redis Cluster port. */
   boolean isOfCluster() {
     return nodes != null;
   }
 
-  /** Nodes as such a client sees them now. */
+  /** Returns the current topology. Must be called only on the Redis Cluster port. */
   ClusterNodes nodes() {
     return nodes.get();
   }
@@ -228,7 +235,10 @@ final class Session {
     return protection.tokens() != null;
   }
 
-  /** The client by its token; null without a valid one. It may have been withdrawn since. */
+  /**
+   * Returns the authenticated principal, or null if the client has no valid token. The token is
+   * checked again whenever the token table changes, because it may have been revoked.
+   */
   Principal principal() {
     if (!asksForTokens()) {
       return Principal.ANYONE;
@@ -242,9 +252,9 @@ final class Session {
   }
 
   /**
-   * Takes a token from now on, if it is valid.
+   * Authenticates the client with a token, and returns whether the token was valid.
    *
-   * @param user id of the token, or {@code default}
+   * @param user the id of the token, or {@code default}
    */
   boolean authenticate(String user, String sent) {
     Principal known = protection.tokens().get().authenticate(sent);
@@ -257,7 +267,7 @@ final class Session {
     return true;
   }
 
-  /** Notes a refused command in the audit log. */
+  /** Records a refused command in the audit log, with the equivalent HTTP status. */
   void refused(String command, int status) {
     protection
         .audit()
@@ -282,7 +292,7 @@ final class Session {
     name = chosen;
   }
 
-  /** Version of the protocol: 2 or 3. */
+  /** Returns the RESP version of the connection: 2 or 3. */
   int protocol() {
     return protocol;
   }
@@ -293,12 +303,13 @@ final class Session {
 
   void select(int number) {
     if (number != database && !subscriptions.isEmpty() && asksForTokens()) {
-      throw new RedisError("ERR each database has its own channels; UNSUBSCRIBE comes first");
+      throw new RedisError(
+          "ERR each database has its own channels; unsubscribe before selecting another database");
     }
     database = number;
   }
 
-  /** Bucket that is the chosen database. */
+  /** Returns the name of the bucket that stores the selected database. */
   String bucket() {
     return bucketOf(database);
   }
@@ -307,12 +318,12 @@ final class Session {
     return isOfCluster() ? DataCommands.CLUSTER_BUCKET : "redis-" + number;
   }
 
-  /** Whether its command waits for others, and how that ends. For any thread. */
+  /** Returns the state of the client's blocking command. May be called from any thread. */
   Waiting rest() {
     return rest;
   }
 
-  /** Commands of a transaction that wait; null outside of one. */
+  /** Returns the commands queued since {@code MULTI}, or null outside a transaction. */
   Transactions.Waiting waiting() {
     return waiting;
   }
@@ -321,7 +332,7 @@ final class Session {
     waiting = new Transactions.Waiting(loans.get(), database, watchedBucket());
   }
 
-  /** Ends a transaction, and returns what has waited. */
+  /** Leaves the transaction, unwatches all keys, and returns the queued commands. */
   Transactions.Waiting endTransaction() {
     Transactions.Waiting ended = waiting;
     waiting = null;
@@ -329,19 +340,19 @@ final class Session {
     return ended;
   }
 
-  /** Ends a transaction of which nothing was done. */
+  /** Discards the open transaction, and selects the database that was in use before it. */
   void giveUpTransaction() {
     Transactions.Waiting ended = endTransaction();
     ended.giveBack();
     database = ended.databaseBefore();
   }
 
-  /** Keys that must not change before the next transaction. */
+  /** Returns the watched keys. A change to any of them aborts the next transaction. */
   List<Watched> watched() {
     return List.copyOf(watched.values());
   }
 
-  /** Adds keys to those. Fails, and adds none, if there is no memory for them. */
+  /** Adds watched keys. Fails without adding any if they would exceed the memory limit. */
   void watch(String bucket, List<Watched> keys) {
     List<byte[]> added =
         keys.stream()
@@ -364,19 +375,19 @@ final class Session {
     }
   }
 
-  /** Notes that a command was refused: if a transaction is open, none of it will run. */
+  /** Marks the open transaction, if any, as failed, so that {@code EXEC} will abort it. */
   void failTransaction() {
     if (waiting != null) {
       waiting.fail();
     }
   }
 
-  /** Bucket of the watched keys; null if there are none. */
+  /** Returns the bucket of the watched keys, or null if no key is watched. */
   String watchedBucket() {
     return watched.isEmpty() ? null : watchedBucket;
   }
 
-  /** Whether the client has said goodbye. */
+  /** Returns whether the connection must close after the current reply, as after {@code QUIT}. */
   boolean isOver() {
     return isOver;
   }

@@ -19,26 +19,32 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /**
- * What a connection listens to, and the messages that wait for it. Messages come from any thread;
- * all else is for the thread of the connection.
+ * The Pub/Sub subscriptions of one connection, and the messages queued for it. Messages may arrive
+ * on any thread; only the connection's stage may change the subscriptions.
  */
 final class Subscriptions implements Listener {
-  /** Bytes of messages that may wait for a client, and those that may do so for a minute. */
-  static final long MOST = 32 << 20;
+  /**
+   * The hard limit on the bytes of queued messages. The soft limit below may be exceeded for up to
+   * a minute. A client that violates either limit is disconnected.
+   */
+  static final long HARD_LIMIT_BYTES = 32 << 20;
 
-  static final long MUCH = 8 << 20;
-  private static final long PATIENCE_SECONDS = 60;
+  static final long SOFT_LIMIT_BYTES = 8 << 20;
+  private static final long SOFT_LIMIT_SECONDS = 60;
 
-  /** The same, as Redis has it in its settings; these are what it has from the start. */
-  static final String LIMITS = "pubsub " + MOST + " " + MUCH + " " + PATIENCE_SECONDS;
+  /**
+   * The limits in the format of Redis's {@code client-output-buffer-limit}; they are its defaults.
+   */
+  static final String LIMITS =
+      "pubsub " + HARD_LIMIT_BYTES + " " + SOFT_LIMIT_BYTES + " " + SOFT_LIMIT_SECONDS;
 
-  /** Bytes in memory for a topic and for a message that waits, beside their own. */
+  /** The estimated heap overhead of a subscription, in bytes. */
   private static final int TOPIC = 400;
 
-  private static final int PATTERN_PART = 2 << 10; // for each 64 bytes of a pattern
+  private static final int PATTERN_PART = 2 << 10; // bytes of overhead per 64 bytes of a pattern
   private static final int MESSAGE = 64;
 
-  private record Waiting(Topic topic, Notice.Published message) {
+  private record PendingMessage(Topic topic, Notice.Published message) {
     long bytes() {
       return MESSAGE + (long) message.channel().length + message.message().length;
     }
@@ -48,15 +54,18 @@ final class Subscriptions implements Listener {
   private final Supplier<HeldMemory.Loan> loans;
   private final Runnable wake;
   private final Map<Topic, Channels> topics = new ConcurrentHashMap<>();
-  private int sharded; // how many of them
-  private HeldMemory.Loan loan; // null while it listens to nothing
-  private final Deque<Waiting> waiting = new ArrayDeque<>(); // like all below, guarded by this
+  private int sharded; // the number of sharded channels among the topics
+  private HeldMemory.Loan loan; // null while there are no subscriptions
+  // This and all fields below are guarded by this.
+  private final Deque<PendingMessage> waiting = new ArrayDeque<>();
   private long waitingBytes;
-  private long muchNanos; // since when much waits; 0 if that is not so
+  private long overSoftLimitSinceNanos; // when the soft limit was exceeded; 0 while below it
   private boolean isLost;
 
   /**
-   * @param wake has the connection look at what waits; must not block
+   * Creates an empty set of subscriptions.
+   *
+   * @param wake notifies the connection's stage that a message is queued; must not block
    */
   Subscriptions(RedisTraffic traffic, Supplier<HeldMemory.Loan> loans, Runnable wake) {
     this.traffic = traffic;
@@ -68,14 +77,14 @@ final class Subscriptions implements Listener {
     return topics.isEmpty();
   }
 
-  /** Topics of some kinds. */
+  /** Returns the subscribed topics of the given kinds. */
   List<Topic> of(Set<Kind> kinds) {
     return topics.keySet().stream().filter(topic -> kinds.contains(topic.kind())).toList();
   }
 
-  /** Number of the topics of slots, or of all others. */
-  int count(boolean ofSlots) {
-    return ofSlots ? sharded : topics.size() - sharded;
+  /** Returns the number of sharded channels if the argument is true, else of the other topics. */
+  int count(boolean isSharded) {
+    return isSharded ? sharded : topics.size() - sharded;
   }
 
   private static long bytes(Topic topic) {
@@ -83,7 +92,11 @@ final class Subscriptions implements Listener {
     return TOPIC + length + (topic.kind() == Kind.PATTERN ? PATTERN_PART * (length / 64 + 1) : 0);
   }
 
-  /** Takes the memory for topics, and a place among those who listen. Fails if there is none. */
+  /**
+   * Reserves memory for new subscriptions and, for the first one, a subscriber slot.
+   *
+   * @throws RedisError if there is not enough memory or no free slot
+   */
   void reserve(Collection<Topic> more) {
     Set<Topic> added = new HashSet<>(more);
     added.removeAll(topics.keySet());
@@ -99,7 +112,7 @@ final class Subscriptions implements Listener {
     }
   }
 
-  /** Listens to a topic, for which there is room. */
+  /** Subscribes to a topic. The caller must have called {@link #reserve} for it. */
   void add(Channels channels, Topic topic) {
     if (topics.put(topic, channels) == null) {
       sharded += topic.kind() == Kind.SHARDED ? 1 : 0;
@@ -107,7 +120,7 @@ final class Subscriptions implements Listener {
     }
   }
 
-  /** Does not listen to a topic any more; all are those of one database. */
+  /** Unsubscribes from a topic. All topics of a connection belong to the same database. */
   void remove(Kind kind, byte[] name) {
     String bucket = topics.isEmpty() ? "" : topics.keySet().iterator().next().bucket();
     Topic topic = new Topic(bucket, kind, name);
@@ -120,7 +133,7 @@ final class Subscriptions implements Listener {
     }
   }
 
-  /** Gives back the place once there is nothing left to listen to. */
+  /** Releases the subscriber slot and the memory once the last subscription is gone. */
   private void release() {
     if (topics.isEmpty() && loan != null) {
       loan.giveBack();
@@ -129,7 +142,7 @@ final class Subscriptions implements Listener {
     }
   }
 
-  /** Listens to nothing any more. */
+  /** Unsubscribes from all topics. */
   void clear() {
     topics.forEach((topic, channels) -> channels.leave(topic, this));
     topics.clear();
@@ -139,7 +152,7 @@ final class Subscriptions implements Listener {
 
   @Override
   public void take(Topic topic, Notice.Published message) {
-    Waiting next = new Waiting(topic, message);
+    PendingMessage next = new PendingMessage(topic, message);
     synchronized (this) {
       if (isLost) {
         return;
@@ -147,10 +160,14 @@ final class Subscriptions implements Listener {
       waiting.add(next);
       waitingBytes += next.bytes();
       long now = System.nanoTime();
-      muchNanos = waitingBytes <= MUCH ? 0 : muchNanos == 0 ? now : muchNanos;
+      overSoftLimitSinceNanos =
+          waitingBytes <= SOFT_LIMIT_BYTES
+              ? 0
+              : overSoftLimitSinceNanos == 0 ? now : overSoftLimitSinceNanos;
       isLost =
-          waitingBytes > MOST
-              || muchNanos != 0 && now - muchNanos > TimeUnit.SECONDS.toNanos(PATIENCE_SECONDS);
+          waitingBytes > HARD_LIMIT_BYTES
+              || overSoftLimitSinceNanos != 0
+                  && now - overSoftLimitSinceNanos > TimeUnit.SECONDS.toNanos(SOFT_LIMIT_SECONDS);
       if (isLost) {
         waiting.clear();
       }
@@ -158,29 +175,30 @@ final class Subscriptions implements Listener {
     wake.run();
   }
 
-  /** Bytes of messages that wait. */
+  /** Returns the estimated size of the queued messages in bytes. */
   synchronized long waitingBytes() {
     return waitingBytes;
   }
 
-  /** Whether the client reads too slowly, and has to lose its connection. */
+  /** Returns whether the client has exceeded its output buffer limit and must be disconnected. */
   synchronized boolean isLost() {
     return isLost;
   }
 
-  /** Writes the next message; returns false if none waits. */
+  /** Writes the next queued message. Returns false if the queue is empty. */
   boolean writeTo(RespWriter out) {
-    Waiting next;
+    PendingMessage next;
     synchronized (this) {
       next = waiting.poll();
       if (next == null) {
         return false;
       }
       waitingBytes -= next.bytes();
-      muchNanos = waitingBytes <= MUCH ? 0 : muchNanos;
+      overSoftLimitSinceNanos = waitingBytes <= SOFT_LIMIT_BYTES ? 0 : overSoftLimitSinceNanos;
     }
     Kind kind = next.topic().kind();
-    if (topics.containsKey(next.topic())) { // else the client has been told that it does not listen
+    // Drop the message if the client has unsubscribed since it was queued.
+    if (topics.containsKey(next.topic())) {
       out.push(kind == Kind.PATTERN ? 4 : 3);
       switch (kind) {
         case CHANNEL -> out.bulk("message");

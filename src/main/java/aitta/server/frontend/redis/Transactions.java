@@ -18,11 +18,14 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** Commands that run several others as one: these wait at the connection until then. */
+/**
+ * Redis transactions: {@code MULTI}, {@code EXEC}, {@code DISCARD} and {@code WATCH}. Commands are
+ * queued in the session until {@code EXEC} sends them to the range leader as one atomic request.
+ */
 final class Transactions {
   private static final Reply QUEUED = Reply.simple("QUEUED");
 
-  /** Commands on the connection and the server that run when the transaction has. */
+  /** The non-data commands allowed in a transaction. They run after its data commands commit. */
   private static final Set<String> OF_CONNECTION =
       Set.of(
           ("PING ECHO SELECT TIME CLIENT CONFIG COMMAND INFO ROLE WAIT WAITAOF CLUSTER ASKING"
@@ -39,18 +42,20 @@ final class Transactions {
     table.add(table.find(ascii("WATCH")).with(Transactions::watch));
   }
 
-  /** What waits at a connection, with the memory that it takes. */
+  /** The commands queued since {@code MULTI}, and the memory reserved for them. */
   static final class Waiting {
     private final HeldMemory.Loan loan;
     private final int databaseBefore;
     private final List<List<byte[]>> commands = new ArrayList<>();
-    private String bucket; // of all keys, watched ones too; null before the first
+    private String bucket; // the bucket of all keys, including watched ones; null until known
     private boolean isBroken;
-    private List<Watched> watched = List.of(); // since it runs
+    private List<Watched> watched = List.of(); // set by EXEC
 
     /**
-     * @param database the one that is chosen again if nothing is done
-     * @param bucket of the watched keys; null if there are none
+     * Creates an empty queue.
+     *
+     * @param database the database to select again if the transaction does not run
+     * @param bucket the bucket of the watched keys; null if there are none
      */
     Waiting(HeldMemory.Loan loan, int database, String bucket) {
       this.loan = loan;
@@ -62,12 +67,12 @@ final class Transactions {
       return databaseBefore;
     }
 
-    /** Notes that a command was refused, so that none will run. */
+    /** Records that a command was rejected, so that {@code EXEC} will abort the transaction. */
     void fail() {
       isBroken = true;
     }
 
-    /** Gives back the memory. */
+    /** Releases the memory reserved for the queued commands. */
     void giveBack() {
       loan.giveBack();
     }
@@ -77,12 +82,12 @@ final class Transactions {
     }
   }
 
-  /** Whether a command is for the connection also while others wait. */
+  /** Returns whether a command runs immediately inside a transaction instead of being queued. */
   static boolean isOfTransaction(Command command) {
     return List.of("MULTI", "EXEC", "DISCARD", "WATCH", "QUIT", "RESET").contains(command.name());
   }
 
-  /** Lets a command wait. */
+  /** Queues a command in the open transaction, and returns {@code QUEUED} or an error. */
   static Reply queue(Invocation call) {
     Session session = call.session();
     Waiting waiting = session.waiting();
@@ -92,13 +97,15 @@ final class Transactions {
       if (isOnData(command)) {
         String bucket = session.bucket();
         if (waiting.bucket != null && !waiting.bucket.equals(bucket)) {
-          throw new RedisError("ERR a transaction watches, reads and changes one database alone");
+          throw new RedisError(
+              "ERR a transaction can use only one database, including its watched keys");
         }
         waiting.bucket = bucket;
       } else if (!OF_CONNECTION.contains(name)) {
         throw new RedisError("ERR " + name + " is not possible in a transaction");
       } else if (name.equals("SELECT")) {
-        ConnectionCommands.select(session, new Arguments(command)); // for those that follow
+        // This applies to the commands queued next.
+        ConnectionCommands.select(session, new Arguments(command));
       }
       waiting.loan.takeCommand(command);
       waiting.commands.add(command);
@@ -142,7 +149,7 @@ final class Transactions {
     String bucket = call.session().bucket();
     String before = call.session().watchedBucket();
     if (before != null && !before.equals(bucket)) {
-      throw new RedisError("ERR keys of another database are watched; UNWATCH comes first");
+      throw new RedisError("ERR keys of another database are watched; send UNWATCH first");
     }
     return call.ask(bucket, call.placeOf(keys), true, call.arguments())
         .thenApply(
@@ -158,7 +165,7 @@ final class Transactions {
   private static CompletionStage<Reply> end(Invocation call) {
     Session session = call.session();
     if (call.transaction() != null) {
-      return run(call, call.transaction()); // again, as nothing was done
+      return run(call, call.transaction()); // This is a retry after an attempt that had no effect.
     }
     Waiting waiting = session.waiting();
     if (waiting == null) {
@@ -177,7 +184,8 @@ final class Transactions {
   private static CompletionStage<Reply> run(Invocation call, Waiting waiting) {
     String bucket = waiting.bucket == null ? call.session().bucket() : waiting.bucket;
     List<List<byte[]>> onData = waiting.commands.stream().filter(Transactions::isOnData).toList();
-    return CompletableFuture.completedStage(onData) // so that what throws gives memory back, too
+    // Starting from a stage ensures that the memory is released even if run throws.
+    return CompletableFuture.completedStage(onData)
         .thenCompose(commands -> run(call, bucket, commands, waiting.watched))
         .thenCompose(
             reply -> {
@@ -208,7 +216,10 @@ final class Transactions {
     return call.ask(bucket, call.placeOf(keys), isRead, request);
   }
 
-  /** Runs the commands that are not on data, one after the other, and puts all replies in order. */
+  /**
+   * Runs a committed transaction's non-data commands serially, and merges their replies with those
+   * of its data commands in the original order.
+   */
   private static CompletionStage<Reply> withOthers(
       Invocation call, List<List<byte[]>> commands, EncodedReply onData) {
     onData.number();

@@ -4,31 +4,34 @@ import aitta.core.quorum.Request.Waiter;
 import aitta.server.store.Store;
 import java.util.concurrent.ThreadLocalRandom;
 
-/** Whether a connection waits until there is something for its command, and how that ends. */
+/**
+ * Tracks whether a connection is blocked in a command such as {@code BLPOP}, and why the command
+ * was unblocked. This class is thread-safe.
+ */
 final class Waiting {
-  /** Why a command waits no longer, though there is nothing. */
+  /** The reason why a blocking command returned without data. */
   enum Reason {
-    /** Its time is over. */
+    /** The command timed out. */
     TIME,
-    /** Another client has ended it, and wants to have it fail. */
+    /** Another client sent {@code CLIENT UNBLOCK} with the {@code ERROR} option. */
     UNBLOCKED,
-    /** The node stops: the client has to go to another one. */
+    /** The node is shutting down, so the client must reconnect to another node. */
     STOP
   }
 
   private final long id = ThreadLocalRandom.current().nextLong();
   private long number;
-  private Store store; // null while it does not wait
+  private Store store; // null while the client is not blocked
   private Reason reason = Reason.TIME;
-  private boolean hasClientEnded; // its side of the connection
+  private boolean hasClientEnded; // The client has closed its sending side.
   private boolean isClientGone;
 
-  /** Makes what leaders have to know of the client for its next command. */
+  /** Returns the descriptor that identifies the client's next blocking command to the leader. */
   synchronized Waiter next(long maxMillis) {
     return new Waiter(id, ++number, maxMillis);
   }
 
-  /** Notes that the command was submitted. */
+  /** Records that a blocking command was submitted to the store. */
   synchronized void begin(Store submittedTo) {
     store = submittedTo;
     reason = Reason.TIME;
@@ -37,17 +40,19 @@ final class Waiting {
     }
   }
 
-  /** Notes that there is an answer. */
+  /** Records that the blocking command has completed. */
   synchronized void end() {
     store = null;
   }
 
-  /** Why the last answer came, if that was nothing. */
+  /**
+   * Returns why the last blocking command was unblocked. Meaningful only if it returned no data.
+   */
   synchronized Reason reason() {
     return reason;
   }
 
-  /** Whether the client has closed its sending side, or the whole connection. */
+  /** Returns whether the client has closed its sending side or the whole connection. */
   synchronized boolean hasClientEnded() {
     return hasClientEnded;
   }
@@ -56,7 +61,7 @@ final class Waiting {
     return store != null;
   }
 
-  /** Has the command answered now, if it waits. */
+  /** Unblocks the client's blocking command. Returns false if the client is not blocked. */
   synchronized boolean end(Reason why) {
     if (store == null) {
       return false;
@@ -67,9 +72,10 @@ final class Waiting {
   }
 
   /**
-   * Notes that the client sends no more: neither this command waits, nor one that begins later.
+   * Records that the client has closed its sending side. The current command is unblocked, and
+   * later commands do not block.
    *
-   * @param isGone whether it wants no answer either, so that nothing may be taken for it
+   * @param isGone whether the client will not read a reply either, so nothing may be popped for it
    */
   synchronized void clientEnded(boolean isGone) {
     hasClientEnded = true;

@@ -1,21 +1,23 @@
 /**
- * A second door to the same objects, for programs that speak to Redis: its protocol, connections,
- * and the commands that are about these, the server or the cluster. Database n is the strong bucket
- * {@code redis-n}, all in one range; clients of a Redis cluster share the bucket {@code
- * redis-cluster}, whose slots lie in many.
+ * The Redis front end: connections, and the commands that concern the connection, the server or the
+ * cluster. The Dynamo paper has no counterpart.
  *
- * <p>A command on data is checked here, and runs where its keys are led: see {@link
- * aitta.server.frontend.redis.command}. What its leader replies goes to the client as it is.
+ * <p>It serves the same objects as the HTTP API. Database n is the strong bucket {@code redis-n},
+ * which is stored in a single range. Redis Cluster clients share the bucket {@code redis-cluster},
+ * whose hash slots are spread over many ranges.
+ *
+ * <p>A data command is validated here and executed by the leader of its keys' range; see {@link
+ * aitta.server.frontend.redis.command}. The leader's reply goes to the client unchanged.
  *
  * <p>Invariants:
  *
  * <ul>
- *   <li>Commands of one connection take effect in the order in which they came. Consecutive ones
- *       for one range are committed together; see {@code Pipeline}. Only reads of the cluster port
- *       can overtake each other.
- *   <li>{@code TRYAGAIN}, {@code CLUSTERDOWN} and {@code LOADING} are said only where nothing was
- *       done that a repetition would do twice, as some clients repeat such commands by themselves.
- *   <li>What a connection keeps in memory is bounded, and so is what all of them keep together.
+ *   <li>The commands of one connection take effect in the order of their arrival. Consecutive
+ *       commands for one range are committed together; see {@code Pipeline}. Only reads on the
+ *       cluster port can overtake each other.
+ *   <li>{@code TRYAGAIN}, {@code CLUSTERDOWN} and {@code LOADING} are returned only if a retry
+ *       cannot apply a write twice, because some clients retry on these errors automatically.
+ *   <li>The memory of each connection is bounded, and so is the total of all connections.
  * </ul>
  */
 package aitta.server.frontend.redis;

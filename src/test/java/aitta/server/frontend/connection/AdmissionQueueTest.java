@@ -12,7 +12,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Tests with a processor that runs a task when the test says so. */
+/** Tests admission control with a manual clock and a dispatcher that runs tasks only on demand. */
 class AdmissionQueueTest {
   private static final long LONGEST = TimeUnit.SECONDS.toNanos(1);
 
@@ -29,7 +29,7 @@ class AdmissionQueueTest {
     }
   }
 
-  /** Returns requests that run; one more would have to wait. */
+  /** Admits requests up to the initial limit and returns their permits. The next one is queued. */
   private Deque<AdmissionQueue.Permit> fill() {
     Deque<AdmissionQueue.Permit> running = new ArrayDeque<>();
     for (int i = 0; i < AdmissionQueue.LEAST; i++) {
@@ -80,7 +80,8 @@ class AdmissionQueueTest {
       running.poll().leave();
       AdmissionQueue.Permit next = queue.enter();
       work(50);
-      if (next.complete(false)) { // has to wait, and gives up
+      // The request was queued, so the limit has dropped. Abandon the request.
+      if (next.complete(false)) {
         break;
       }
       running.add(next);
@@ -101,7 +102,9 @@ class AdmissionQueueTest {
     assertThat(runAfterMany(running, 100)).isEqualTo(AdmissionQueue.LEAST);
   }
 
-  /** Number of requests that run after many have ended, while each measurement takes so long. */
+  /**
+   * Completes many requests at the given dispatcher delay, and returns how many are then running.
+   */
   private long runAfterMany(Deque<AdmissionQueue.Permit> permits, long delayMillis) {
     for (int i = 0; i < 1200; i++) {
       permits.poll().leave();
@@ -126,7 +129,9 @@ class AdmissionQueueTest {
     List<AdmissionQueue.Permit> crowd = waitFor(AdmissionQueue.USUAL + 3, Duration.ofMillis(900));
     running.poll().leave();
     work(500);
-    assertThat(runs(crowd.get(0))).as("while there is time").isTrue();
+    assertThat(runs(crowd.get(0)))
+        .as("the oldest request runs first while it has time left")
+        .isTrue();
     work(101);
     crowd.get(crowd.size() - 1).leave();
     running.poll().leave();
@@ -153,7 +158,7 @@ class AdmissionQueueTest {
   }
 
   @Test
-  void refusesAFewRequestsImmediatelyWhenHeadIsLate() {
+  void refusesAFewRequestsImmediatelyWhenOldestHasWaitedTooLong() {
     Deque<AdmissionQueue.Permit> running = fill();
     queue.enter();
     work(1001);
@@ -168,15 +173,15 @@ class AdmissionQueueTest {
     running.poll().leave();
     running.poll().leave();
     work(50);
-    assertThat(queue.enter().isDone()).isFalse(); // the first is not late any more
+    assertThat(queue.enter().isDone()).isFalse(); // The head of the queue is no longer late.
   }
 
   @Test
-  void requestThatLeavesWhenAdmittedFreesItsSlot() {
+  void requestAbandonedDuringAdmissionFreesItsSlot() {
     Deque<AdmissionQueue.Permit> running = fill();
     AdmissionQueue.Permit permit = queue.enter();
     work(50);
-    running.poll().leave(); // its turn comes with the next task
+    running.poll().leave(); // The queued request is admitted by the next dispatcher task.
     permit.leave();
     work(0);
     assertThat(runs(queue.enter())).isTrue();
@@ -192,7 +197,7 @@ class AdmissionQueueTest {
     work(0);
     assertThat(runs(permit)).isTrue();
     sweeps.remove().run();
-    assertThat(sweeps).as("as nobody waits").isEmpty();
+    assertThat(sweeps).as("sweeps scheduled for an empty queue").isEmpty();
   }
 
   @Test
@@ -210,7 +215,7 @@ class AdmissionQueueTest {
     assertThat(hasty).isCompletedWithValue(false);
     hasty.leave();
     work(50);
-    assertThat(patient).as("as no place has become free").isNotDone();
+    assertThat(patient).as("a refusal frees no slot for queued requests").isNotDone();
   }
 
   @Test

@@ -26,7 +26,7 @@ class ClientConnectionTest {
   private static final Echo PATIENT = new Echo(Duration.ofHours(1));
   private static final Echo HASTY = new Echo(Duration.ZERO);
 
-  /** Refuses a request with its own head. */
+  /** A stub with a fixed maximum wait, whose refusal echoes the request head. */
   private record Echo(Duration maxWait) implements ConnectionAdmission.Heads {
     @Override
     public Duration maxWait(String head) {
@@ -69,7 +69,9 @@ class ClientConnectionTest {
     client.write(StandardCharsets.US_ASCII.encode(text));
   }
 
-  /** Looks for overdue heads after an hour in which this process stood still. */
+  /**
+   * Checks the timeouts as if the process had paused for an hour; returns whether the input ended.
+   */
   private boolean isEndedAfterAnHour() {
     long later = System.nanoTime() + Duration.ofHours(1).toNanos();
     connection.endIfOverdue(later, SECOND, Duration.ofHours(2));
@@ -77,7 +79,7 @@ class ClientConnectionTest {
   }
 
   @Test
-  void aClientThatEndsItsSideLaterThanItsLastBytesHasGivenUp() throws IOException {
+  void clientThatClosesLongAfterItsLastBytesHasGivenUp() throws IOException {
     send("SET a 1");
     assertThat(connection.hasNotGivenUp()).isTrue();
     Awaitility.await().pollDelay(ClientConnection.AT_ONCE).until(() -> true);
@@ -87,30 +89,30 @@ class ClientConnectionTest {
   }
 
   @Test
-  void aClientIsLateOnlyWhileItIsWaitedFor() throws IOException {
+  void headTimeoutAppliesOnlyWhileTheServerWaitsForInput() throws IOException {
     assertThat(connection.take().isEmpty()).isTrue();
-    assertThat(isEndedAfterAnHour()).isFalse(); // it has not begun to speak
+    assertThat(isEndedAfterAnHour()).isFalse(); // The client has not started a request.
     send("GET ");
     connection.ready();
     assertThat(connection.take().utf8String()).isEqualTo("GET ");
-    assertThat(isEndedAfterAnHour()).isFalse(); // nobody has asked for more
+    assertThat(isEndedAfterAnHour()).isFalse(); // The protocol layer has not asked for more input.
     assertThat(connection.take().isEmpty()).isTrue();
     send("/");
-    assertThat(isEndedAfterAnHour()).isFalse(); // it is there
+    assertThat(isEndedAfterAnHour()).isFalse(); // More input is already in the socket.
     assertThat(connection.take().utf8String()).isEqualTo("/");
     assertThat(connection.take().isEmpty()).isTrue();
     assertThat(isEndedAfterAnHour()).isTrue();
   }
 
   @Test
-  void aRequestForDataWaitsForItsTurnAndOthersDoNot() throws IOException {
+  void apiRequestsWaitForAdmissionButMetricsRequestsDoNot() throws IOException {
     List<Runnable> tasks = new ArrayList<>();
-    AdmissionQueue line =
+    AdmissionQueue queue =
         new AdmissionQueue(tasks::add, sweeps::add, System::nanoTime, SECOND.toNanos());
     List<AdmissionQueue.Permit> running =
-        Stream.generate(line::enter).limit(AdmissionQueue.LEAST).toList();
+        Stream.generate(queue::enter).limit(AdmissionQueue.LEAST).toList();
     AtomicInteger woken = new AtomicInteger();
-    connection.queueIn(line, () -> {}, PATIENT);
+    connection.queueIn(queue, () -> {}, PATIENT);
     connection.open(woken::incrementAndGet);
     connection.take();
     send("GET /metrics HTTP/1.1\r\n\r\n");
@@ -133,11 +135,11 @@ class ClientConnectionTest {
   }
 
   @Test
-  void aHeadThatComesInPiecesTakesNoPlaceInTheLine() throws IOException {
-    AdmissionQueue line =
+  void incompleteRequestHeadDoesNotEnterTheAdmissionQueue() throws IOException {
+    AdmissionQueue queue =
         new AdmissionQueue(Runnable::run, sweeps::add, System::nanoTime, SECOND.toNanos());
     AtomicInteger woken = new AtomicInteger();
-    connection.queueIn(line, () -> {}, PATIENT);
+    connection.queueIn(queue, () -> {}, PATIENT);
     connection.open(woken::incrementAndGet);
     connection.take();
     send("GET /v1/buckets HTTP/1.1\r\nHost: a\r\n");
@@ -148,12 +150,12 @@ class ClientConnectionTest {
   }
 
   @Test
-  void aClientThatTakesNothingOfItsAnswerIsEndedThoughItGoesOnSending() throws IOException {
+  void clientThatDoesNotReadItsResponseIsClosedEvenIfItKeepsSending() throws IOException {
     AtomicInteger ended = new AtomicInteger();
     connection.atEnd(ended::incrementAndGet);
     ByteString part = ByteString.fromArray(new byte[1 << 20]);
     while (connection.send(part).isEmpty()) {
-      // until the socket takes no more
+      // Write until the socket's send buffer is full.
     }
     connection.endIfOverdue(System.nanoTime(), SECOND, Duration.ofHours(1));
     assertThat(ended).hasValue(0);
@@ -165,13 +167,13 @@ class ClientConnectionTest {
   }
 
   @Test
-  void theHttpLayerIsMadeInTheTurnOfTheFirstRequest() throws IOException {
+  void httpLayerIsCreatedOnlyWhenTheFirstRequestIsAdmitted() throws IOException {
     AtomicInteger made = new AtomicInteger();
-    AdmissionQueue line =
+    AdmissionQueue queue =
         new AdmissionQueue(Runnable::run, sweeps::add, this::slowNanos, Long.MAX_VALUE);
     List<AdmissionQueue.Permit> running =
-        Stream.generate(line::enter).limit(AdmissionQueue.LEAST).toList();
-    connection.queueIn(line, made::incrementAndGet, PATIENT);
+        Stream.generate(queue::enter).limit(AdmissionQueue.LEAST).toList();
+    connection.queueIn(queue, made::incrementAndGet, PATIENT);
     send("GET /v1/buckets HTTP/1.1\r\n\r\n");
     connection.ready();
     assertThat(made).hasValue(0);
@@ -182,14 +184,14 @@ class ClientConnectionTest {
   }
 
   @Test
-  void aFirstRequestThatIsLateIsAnsweredWithoutTheHttpLayer() throws IOException {
+  void firstRequestAdmittedTooLateIsRefusedWithoutTheHttpLayer() throws IOException {
     AtomicInteger made = new AtomicInteger();
     AtomicInteger ended = new AtomicInteger();
-    AdmissionQueue line =
+    AdmissionQueue queue =
         new AdmissionQueue(Runnable::run, sweeps::add, this::slowNanos, Long.MAX_VALUE);
     List<AdmissionQueue.Permit> running =
-        Stream.generate(line::enter).limit(AdmissionQueue.LEAST).toList();
-    connection.queueIn(line, made::incrementAndGet, HASTY);
+        Stream.generate(queue::enter).limit(AdmissionQueue.LEAST).toList();
+    connection.queueIn(queue, made::incrementAndGet, HASTY);
     connection.atEnd(ended::incrementAndGet);
     String head = "PUT /v1/a HTTP/1.1\r\nContent-Length: 8\r\n\r\n";
     send(head + "half");
@@ -200,7 +202,7 @@ class ClientConnectionTest {
     client.socket().setSoTimeout(30_000);
 
     assertThat(client.socket().getInputStream().readAllBytes()).asString().isEqualTo(head);
-    assertThat(line.enter().isDone()).as("its place is free").isTrue();
+    assertThat(queue.enter().isDone()).as("the refused request has released its permit").isTrue();
     assertThat(ended).hasValue(0);
     client.close();
     Awaitility.await().until(() -> !connection.isWaiting());
@@ -209,12 +211,12 @@ class ClientConnectionTest {
   }
 
   @Test
-  void aFirstRequestIsRefusedAlsoIfItsTurnNeverComes() throws IOException {
-    AdmissionQueue line =
+  void firstRequestIsRefusedIfItIsNeverAdmitted() throws IOException {
+    AdmissionQueue queue =
         new AdmissionQueue(Runnable::run, sweeps::add, this::slowNanos, Long.MAX_VALUE);
     List<AdmissionQueue.Permit> running =
-        Stream.generate(line::enter).limit(AdmissionQueue.LEAST).toList();
-    connection.queueIn(line, () -> {}, HASTY);
+        Stream.generate(queue::enter).limit(AdmissionQueue.LEAST).toList();
+    connection.queueIn(queue, () -> {}, HASTY);
     send("GET /v1/buckets HTTP/1.1\r\n\r\n");
     connection.ready();
     sweeps.remove(0).run();
@@ -223,20 +225,22 @@ class ClientConnectionTest {
         .asString()
         .startsWith("GET /v1/buckets");
     running.get(0).leave();
-    assertThat(line.enter().isDone()).as("it has left the line").isTrue();
+    assertThat(queue.enter().isDone()).as("the refused request has left the queue").isTrue();
   }
 
   @Test
-  void aFirstRequestInACrowdWaitsHalfAsLong() throws IOException {
-    AdmissionQueue line =
+  void firstRequestWaitsHalfAsLongUnderOverload() throws IOException {
+    AdmissionQueue queue =
         new AdmissionQueue(task -> {}, sweeps::add, () -> nowNanos, Long.MAX_VALUE);
-    Stream.generate(line::enter).limit(AdmissionQueue.LEAST + AdmissionQueue.USUAL).toList();
-    connection.queueIn(line, () -> {}, PATIENT);
+    Stream.generate(queue::enter).limit(AdmissionQueue.LEAST + AdmissionQueue.USUAL).toList();
+    connection.queueIn(queue, () -> {}, PATIENT);
     send("GET /v1/buckets HTTP/1.1\r\n\r\n");
     connection.ready();
     nowNanos += Duration.ofMinutes(29).toNanos();
     sweeps.remove(0).run();
-    assertThat(connection.idleNanos(System.nanoTime())).as("as it waits").isZero();
+    assertThat(connection.idleNanos(System.nanoTime()))
+        .as("idle time while the request is queued")
+        .isZero();
     nowNanos += Duration.ofMinutes(2).toNanos();
     sweeps.remove(0).run();
     client.socket().setSoTimeout(30_000);
@@ -244,12 +248,12 @@ class ClientConnectionTest {
   }
 
   @Test
-  void aLaterRequestIsHandedOnAsRefusedIfItsTurnNeverComes() throws IOException {
-    AdmissionQueue line =
+  void laterRequestThatIsNeverAdmittedReachesTheHttpLayerAsRefused() throws IOException {
+    AdmissionQueue queue =
         new AdmissionQueue(Runnable::run, sweeps::add, this::slowNanos, Long.MAX_VALUE);
-    Stream.generate(line::enter).limit(AdmissionQueue.LEAST).toList();
+    Stream.generate(queue::enter).limit(AdmissionQueue.LEAST).toList();
     AtomicInteger woken = new AtomicInteger();
-    connection.queueIn(line, () -> {}, HASTY);
+    connection.queueIn(queue, () -> {}, HASTY);
     connection.open(woken::incrementAndGet);
     send("GET /metrics HTTP/1.1\r\n\r\n");
     connection.ready();
@@ -266,34 +270,38 @@ class ClientConnectionTest {
   }
 
   @Test
-  void aClientThatGivesUpLeavesTheLine() throws IOException {
-    AdmissionQueue line = new AdmissionQueue(task -> {}, sweeps::add, this::slowNanos, 0);
-    Stream.generate(line::enter).limit(AdmissionQueue.LEAST).toList();
-    connection.queueIn(line, () -> {}, PATIENT);
+  void disconnectedClientLeavesTheAdmissionQueue() throws IOException {
+    AdmissionQueue queue = new AdmissionQueue(task -> {}, sweeps::add, this::slowNanos, 0);
+    Stream.generate(queue::enter).limit(AdmissionQueue.LEAST).toList();
+    connection.queueIn(queue, () -> {}, PATIENT);
     send("GET /v1/buckets HTTP/1.1\r\n\r\n");
     connection.ready();
     Awaitility.await().pollDelay(ClientConnection.AT_ONCE).until(() -> true);
     client.close();
     Awaitility.await().until(() -> !connection.isWaiting());
-    assertThat(line.enter().isDone()).as("is refused, as if somebody were late").isFalse();
+    assertThat(queue.enter().isDone())
+        .as("a new request is refused because the abandoned one is still queued")
+        .isFalse();
   }
 
   @Test
-  void aTurnThatNoRequestClaimsIsLeft() throws IOException {
-    AdmissionQueue line =
+  void unclaimedPermitIsReleased() throws IOException {
+    AdmissionQueue queue =
         new AdmissionQueue(task -> {}, sweeps::add, this::slowNanos, Long.MAX_VALUE);
-    Stream.generate(line::enter).limit(AdmissionQueue.LEAST - 1).toList();
-    connection.queueIn(line, () -> {}, PATIENT);
+    Stream.generate(queue::enter).limit(AdmissionQueue.LEAST - 1).toList();
+    connection.queueIn(queue, () -> {}, PATIENT);
     send("GET /v1/x HTTP/9.9\r\n\r\n");
     connection.ready();
     connection.take();
     connection.endIfOverdue(System.nanoTime(), SECOND, Duration.ofHours(1));
-    assertThat(connection.idleNanos(System.nanoTime())).as("it may still be claimed").isZero();
+    assertThat(connection.idleNanos(System.nanoTime()))
+        .as("idle time while the permit can still be claimed")
+        .isZero();
     connection.endIfOverdue(System.nanoTime(), SECOND, Duration.ofHours(1));
-    assertThat(line.enter().isDone()).isTrue();
+    assertThat(queue.enter().isDone()).isTrue();
   }
 
-  /** Clock of a processor that is always behind. */
+  /** A clock that advances by a second on every read, so the CPU always appears saturated. */
   private long slowNanos() {
     nowNanos += SECOND.toNanos();
     return nowNanos;

@@ -46,11 +46,11 @@ class ConnectionServerTest {
   }
 
   @Test
-  void newcomerTakesThePlaceOfTheConnectionThatHasBeenIdleLongest() throws Exception {
+  void newConnectionReplacesTheLongestIdleOneAtTheLimit() throws Exception {
     try (Socket working = connect();
         Socket idle = connect()) {
       next().begun();
-      next().last(); // which is no place for ever
+      next().last(); // Exemption from the idle timeout does not protect it from replacement.
       try (Socket newcomer = connect()) {
         assertThat(next().address()).isEqualTo(newcomer.getLocalSocketAddress());
         assertThat(idle.getInputStream().read()).isEqualTo(-1);

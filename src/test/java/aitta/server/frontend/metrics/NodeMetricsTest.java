@@ -38,7 +38,7 @@ class NodeMetricsTest {
   }
 
   @Test
-  void roundsAreCountedByOutcome() {
+  void coordinatorRoundsAreCountedByOutcome() {
     Request.Read read =
         new Request.Read(
             Key.of("bucket", "key"), ConsistencyLevel.QUORUM, false, Duration.ofSeconds(1));
@@ -56,7 +56,7 @@ class NodeMetricsTest {
   }
 
   @Test
-  void partsAreReadAtEachScrape() {
+  void componentMetricsAreReadAtEachScrape() {
     AtomicLong read = new AtomicLong();
     metrics.observe(() -> new Sample(read.incrementAndGet()), Runnable::run);
     text();

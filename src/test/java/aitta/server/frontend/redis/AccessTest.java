@@ -17,7 +17,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Tokens, and what each command needs. */
+/** Tests authentication with tokens, and the role that each Redis command requires. */
 class AccessTest {
   private static final Queue<AuditEvent> AUDIT = new ConcurrentLinkedQueue<>();
   private static final Random RANDOM = new Random(5);
@@ -43,7 +43,7 @@ class AccessTest {
   }
 
   @Test
-  void nothingIsDoneWithoutAToken() {
+  void commandsAreRejectedWithoutAToken() {
     try (RespClient client = REDIS.connect()) {
       for (Command command : CommandTable.all().commands()) {
         if (command.access() != Command.Access.OPEN) {
@@ -64,7 +64,7 @@ class AccessTest {
   }
 
   @Test
-  void rolesAreThoseOfHttp() {
+  void enforcesTheSameRolesAsTheHttpApi() {
     try (RespClient client = REDIS.connect()) {
       assertThat(client.ask("AUTH", READER)).isEqualTo("+OK");
       assertThat(client.ask("GET", "a")).isEqualTo("nil");
@@ -80,7 +80,7 @@ class AccessTest {
   }
 
   @Test
-  void readersMayInspectGroupsAndSketchesButNotChangeThem() {
+  void readersMayInspectButNotChangeConsumerGroupsAndHyperLogLogs() {
     try (RespClient client = REDIS.connect()) {
       client.ask("AUTH", READER);
       for (String write :
@@ -101,7 +101,7 @@ class AccessTest {
   }
 
   @Test
-  void scriptsHaveTheRightsOfTheirClients() {
+  void scriptsRunWithTheirClientsPermissions() {
     String[] write = {"EVAL", "return redis.call('SET', 'a', '1')", "0"};
     try (RespClient client = REDIS.connect()) {
       client.ask("AUTH", READER);
@@ -118,7 +118,7 @@ class AccessTest {
   }
 
   @Test
-  void clientsSeeAndEndConnectionsWithTheirOwnTokenAlone() {
+  void clientsCanListAndKillOnlyConnectionsWithTheSameToken() {
     try (RespClient reader = REDIS.connect();
         RespClient writer = REDIS.connect()) {
       reader.ask("AUTH", READER);
@@ -131,7 +131,7 @@ class AccessTest {
   }
 
   @Test
-  void withdrawnTokenIsOfNoUseToOpenConnections() {
+  void revokedTokenStopsWorkingOnExistingConnections() {
     try (RespClient client = REDIS.connect()) {
       client.ask("AUTH", READER);
       assertThat(client.ask("PING")).isEqualTo("+PONG");
@@ -170,7 +170,7 @@ class AccessTest {
   }
 
   @Test
-  void clientWhoseTokenIsWithdrawnHearsNothingMore() {
+  void subscriberIsDisconnectedWhenItsTokenIsRevoked() {
     try (RespClient client = REDIS.connect()) {
       client.ask("AUTH", READER);
       client.ask("SUBSCRIBE", "news");

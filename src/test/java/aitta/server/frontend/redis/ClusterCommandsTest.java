@@ -12,7 +12,7 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** What clients of a Redis cluster are told: n1 is asked, and n3 is away. */
+/** Tests the Redis Cluster port. The client is connected to n1, and n3 is unreachable. */
 class ClusterCommandsTest {
   private static final NodeId N1 = new NodeId("n1");
   private static final NodeId N2 = new NodeId("n2");
@@ -27,7 +27,7 @@ class ClusterCommandsTest {
           Protection.NONE, () -> new ClusterNodes(N1, List.of(N1, N2, N3), OPEN, LEADERS));
 
   @Test
-  void nodesAreToldWithTheirSlots() {
+  void reportsReachableNodesWithTheirSlots() {
     try (RespClient client = REDIS.connect()) {
       assertThat(client.ask("CLUSTER", "SLOTS"))
           .isEqualTo(
@@ -56,7 +56,7 @@ class ClusterCommandsTest {
   }
 
   @Test
-  void nodeThatMayNotKnowTheOthersYetTellsNothing() {
+  void nodeThatIsNotReadyRepliesLoading() {
     REDIS.backend.notReady = "no ring yet";
     try (RespClient client = REDIS.connect()) {
       assertThat(client.ask("CLUSTER", "SLOTS")).isEqualTo("-LOADING no ring yet");
@@ -64,7 +64,7 @@ class ClusterCommandsTest {
   }
 
   @Test
-  void scriptsKeepToTheSlotOfTheirKeys() {
+  void scriptsCannotAccessKeysOutsideTheirSlot() {
     String copy = "return redis.call('SET', KEYS[1], redis.call('GET', ARGV[1]) or 'none')";
     try (RespClient client = REDIS.connect()) {
       assertThat(client.ask("EVAL", copy, "1", "{a}1", "{a}2")).isEqualTo("+OK");
@@ -77,7 +77,7 @@ class ClusterCommandsTest {
   }
 
   @Test
-  void thereIsOneDatabase() {
+  void onlyDatabaseZeroCanBeSelected() {
     try (RespClient client = REDIS.connect()) {
       assertThat(client.ask("SELECT", "0")).isEqualTo("+OK");
       assertThat(client.ask("SELECT", "1")).isEqualTo("-ERR SELECT is not allowed in cluster mode");
@@ -85,13 +85,13 @@ class ClusterCommandsTest {
   }
 
   @Test
-  void anyKeyIsAnsweredForButListingsShowTheOwnOnes() {
+  void nodeServesAnyKeyButListsOnlyKeysOfItsOwnSlots() {
     try (RespClient client = REDIS.connect()) {
-      assertThat(client.ask("SET", "foo", "a")).isEqualTo("+OK"); // slot 12182, of n1
-      assertThat(client.ask("SET", "bar", "b")).isEqualTo("+OK"); // slot 5061, of n1
-      assertThat(client.ask("SET", "hello", "c")).isEqualTo("+OK"); // slot 866, of n1
-      assertThat(client.ask("SET", "123456789", "c")).isEqualTo("+OK"); // slot 12739, of n1
-      assertThat(client.ask("SET", "a", "d")).isEqualTo("+OK"); // slot 15495, of n2
+      assertThat(client.ask("SET", "foo", "a")).isEqualTo("+OK"); // slot 12182, owned by n1
+      assertThat(client.ask("SET", "bar", "b")).isEqualTo("+OK"); // slot 5061, owned by n1
+      assertThat(client.ask("SET", "hello", "c")).isEqualTo("+OK"); // slot 866, owned by n1
+      assertThat(client.ask("SET", "123456789", "c")).isEqualTo("+OK"); // slot 12739, owned by n1
+      assertThat(client.ask("SET", "a", "d")).isEqualTo("+OK"); // slot 15495, owned by n2
       assertThat(client.ask("GET", "a")).isEqualTo("\"d\"");
       assertThat(client.ask("MGET", "a", "foo"))
           .isEqualTo("-CROSSSLOT Keys in request don't hash to the same slot");
@@ -116,16 +116,16 @@ class ClusterCommandsTest {
   }
 
   @Test
-  void aPatternWithATagFindsItsKeysAtAnyNode() {
+  void patternWithAHashTagFindsItsKeysOnAnyNode() {
     try (RespClient client = REDIS.connect()) {
-      client.ask("SET", "{c}:rye", "1"); // slot 7365, of n2
+      client.ask("SET", "{c}:rye", "1"); // slot 7365, owned by n2
       assertThat(client.ask("SCAN", "0", "MATCH", "{c}:*")).isEqualTo("[\"0\", [\"{c}:rye\"]]");
       assertThat(client.ask("KEYS", "{c}:*")).isEqualTo("[\"{c}:rye\"]");
     }
   }
 
   @Test
-  void transactionOnSeveralSlotsGivesItsMemoryBack() {
+  void rejectedCrossSlotTransactionReleasesItsMemory() {
     try (RespClient client = REDIS.connect()) {
       client.ask("MULTI");
       client.ask("SET", "a", "x".repeat(500_000));

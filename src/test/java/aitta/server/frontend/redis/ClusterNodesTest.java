@@ -17,18 +17,18 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** How slots follow from keys, and nodes from slots. */
+/** Tests how keys map to hash slots, and how hash slots are assigned to nodes. */
 class ClusterNodesTest {
   private static final HostPort SOMEWHERE = new HostPort("127.0.0.1", 1);
 
   @ParameterizedTest
   @CsvSource({"123456789, 12739", "foo, 12182", "'', 0", "{foo}.a, 12182", "a{foo}{b}, 12182"})
-  void slotsAreThoseOfRedis(String key, int slot) {
+  void keysHashToTheSameSlotsAsInRedis(String key, int slot) {
     assertThat(slotOf(key)).isEqualTo(slot);
   }
 
   @Test
-  void emptyOrOpenBracesAreNoTag() {
+  void emptyOrUnclosedBracesAreNotAHashTag() {
     assertThat(slotOf("{}foo")).isNotEqualTo(slotOf("{}bar"));
     assertThat(slotOf("{foo")).isNotEqualTo(slotOf("foo"));
     assertThat(slotOf("a{{b}}c")).isEqualTo(slotOf("{b"));
@@ -39,7 +39,7 @@ class ClusterNodesTest {
   }
 
   @Test
-  void nodesHaveEqualShares() {
+  void slotsAreSpreadEvenlyOverNodes() {
     for (int count = 1; count <= 100; count++) {
       List<Integer> shares = shares(ownersOf(nodes(count), nodes(count)));
       assertThat(shares).hasSize(count);
@@ -48,7 +48,7 @@ class ClusterNodesTest {
   }
 
   @Test
-  void slotsOfANodeThatGoesAreDealtToTheOthersAndNothingElseMoves() {
+  void onlyTheSlotsOfAnUnreachableNodeAreReassigned() {
     Random random = new Random();
     long seed = Long.getLong("aitta.seed", random.nextLong());
     random.setSeed(seed);
@@ -75,10 +75,10 @@ class ClusterNodesTest {
   }
 
   @Test
-  void slotsAreThoseOfTheLeaderOfTheirRange() {
+  void slotsAreAssignedToTheLeaderOfTheirRange() {
     NodeId one = new NodeId("n1");
     NodeId other = new NodeId("n2");
-    List<NodeId> leaders = List.of(other, new NodeId("n3"), one, one); // n3 is away
+    List<NodeId> leaders = List.of(other, new NodeId("n3"), one, one); // n3 is unreachable
     ClusterNodes nodes =
         new ClusterNodes(
             one, List.of(one, other), Map.of(one, SOMEWHERE, other, SOMEWHERE), leaders);
@@ -89,7 +89,7 @@ class ClusterNodesTest {
   }
 
   @Test
-  void aNodeThatLeadsNothingHasOneSlot() {
+  void nodeThatLeadsNoRangeStillGetsOneSlot() {
     NodeId idle = new NodeId("n1");
     NodeId leader = new NodeId("n2");
     Map<NodeId, HostPort> open = Map.of(idle, SOMEWHERE, leader, SOMEWHERE);
@@ -110,7 +110,9 @@ class ClusterNodesTest {
     return IntStream.range(0, count).mapToObj(i -> new NodeId("n" + i)).toList();
   }
 
-  /** The node of each slot, whatever the order in which the nodes are known. */
+  /**
+   * Returns the node of each slot. The nodes are shuffled first, since their order must not matter.
+   */
   private static List<NodeId> ownersOf(List<NodeId> all, List<NodeId> open) {
     Map<NodeId, HostPort> addresses = new HashMap<>();
     open.forEach(node -> addresses.put(node, SOMEWHERE));

@@ -26,52 +26,55 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
-/** Objects in memory, with commands that run as at the leader of all keys. */
+/** An in-memory store for tests that executes Redis commands as if it led every range. */
 public final class CommandStore {
-  /** Ranges over which the keys of a Redis cluster are spread. */
+  /** The number of ranges over which the keys of the cluster port are spread. */
   static final int RANGES = 16;
 
-  /** Stops scripts soon, for tests that wait for that. */
+  /** A short time limit for scripts, so that tests of that limit finish quickly. */
   private static final Duration LONGEST = Duration.ofMillis(700);
 
   private static final LuaScripts SCRIPTS = new LuaScripts();
 
-  private final RedisCommandExecutor judge =
+  private final RedisCommandExecutor executor =
       new RedisCommandExecutor(new Random(7), SCRIPTS, LONGEST);
   private final Map<Integer, DecidedRows> ranges = new HashMap<>();
-  private final List<Asked> waiting = new ArrayList<>();
+  private final List<PendingRequest> waiting = new ArrayList<>();
 
-  /** A request whose client may wait. */
-  private record Asked(Request.RunCommands request, CompletableFuture<Outcome> outcome) {}
+  /** A submitted request that has no outcome yet, because it may be a blocking command. */
+  private record PendingRequest(Request.RunCommands request, CompletableFuture<Outcome> outcome) {}
 
-  /** Is told of what was decided. */
+  /** Receives the Pub/Sub messages and key changes of each committed request. */
   volatile Consumer<List<Notice>> told = notices -> {};
 
   synchronized void clear() {
     ranges.clear();
   }
 
-  /** Moves the log's clock of the plain port forward. It then waits for the wall clock. */
+  /**
+   * Advances the Raft log's clock for the plain port. The clock then stays at that time until the
+   * wall clock catches up.
+   */
   synchronized void advanceLogTo(long millis) {
     ranges.computeIfAbsent(-1, one -> new DecidedRows()).passTo(millis);
   }
 
   synchronized Outcome done(Request request) {
-    return done(request, judge);
+    return done(request, executor);
   }
 
-  /** Runs a request, and then all that wait, in their order. */
+  /** Runs a request, and then retries all blocked requests in their order of arrival. */
   synchronized CompletionStage<Outcome> submit(Request request) {
     Request.RunCommands run = (Request.RunCommands) request;
-    Asked asked = new Asked(run, new CompletableFuture<>());
-    List<Asked> before = List.copyOf(waiting);
+    PendingRequest asked = new PendingRequest(run, new CompletableFuture<>());
+    List<PendingRequest> before = List.copyOf(waiting);
     waiting.add(asked);
     answer(asked, false);
     before.forEach(one -> answer(one, true));
     return asked.outcome();
   }
 
-  private void answer(Asked one, boolean hasWaited) {
+  private void answer(PendingRequest one, boolean hasWaited) {
     Request.Waiter client = one.request().waiter();
     Request.Waiter now =
         client == null
@@ -79,7 +82,8 @@ public final class CommandStore {
             : new Request.Waiter(client.id(), 1, client.maxMillis(), hasWaited ? 1 : 0, 1);
     Outcome outcome = done(one.request().with(now));
     if (outcome instanceof Outcome.NothingYet nothing) {
-      Asked again = new Asked(one.request().with(nothing.commands()), one.outcome());
+      PendingRequest again =
+          new PendingRequest(one.request().with(nothing.commands()), one.outcome());
       waiting.set(waiting.indexOf(one), again);
     } else {
       waiting.remove(one);
@@ -87,9 +91,9 @@ public final class CommandStore {
     }
   }
 
-  /** Ends the waiting of a client. */
+  /** Unblocks the blocked requests of a client. */
   synchronized void release(long client) {
-    for (Asked one : List.copyOf(waiting)) {
+    for (PendingRequest one : List.copyOf(waiting)) {
       if (one.request().waiter().id() == client) {
         waiting.remove(one);
         one.outcome().complete(done(one.request().with((Request.Waiter) null)));
@@ -103,7 +107,7 @@ public final class CommandStore {
     return decide(range, objects -> leader.run((Request.RunCommands) request, objects));
   }
 
-  /** Runs commands as a leader that has not seen any before. */
+  /** Runs a request on a fresh executor, like a new leader that knows no scan cursors. */
   synchronized Outcome doneByAnother(Request request) {
     return done(request, new RedisCommandExecutor(new Random(8), SCRIPTS, LONGEST));
   }
@@ -112,7 +116,7 @@ public final class CommandStore {
     return decide(-1, work);
   }
 
-  /** Lists what is in one range. */
+  /** Lists the contents of the plain port's range. */
   ListOutcome list(ListRequest request) {
     return decide(objects -> RangePages.page(objects, request));
   }
@@ -140,7 +144,7 @@ public final class CommandStore {
     return decide(objects -> objects.bucket(bucket).size().keys() == 0);
   }
 
-  /** Runs a command on the first database. */
+  /** Runs a command on database 0. */
   Outcome run(String... words) {
     List<byte[]> command =
         Arrays.stream(words).map(word -> word.getBytes(StandardCharsets.ISO_8859_1)).toList();

@@ -17,22 +17,24 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Commands in a waiting line that is full, and moves when the test says so. */
+/**
+ * Tests commands that wait in a full admission queue, which advances only when the test lets it.
+ */
 class CommandsInLineTest {
   private static final Duration HOUR = Duration.ofHours(1);
 
   @RegisterExtension static final RunningRedis REDIS = new RunningRedis(Protection.NONE);
 
   private final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
-  private final AdmissionQueue line =
+  private final AdmissionQueue queue =
       new AdmissionQueue(tasks::add, System::nanoTime, HOUR.toNanos());
-  private final AdmissionQueue.Permit running = line.enter();
+  private final AdmissionQueue.Permit running = queue.enter();
   private ConnectionServer server;
 
   private RespClient connect(Duration timeout) throws IOException {
     AdmissionQueue.Permit last = running;
     while (last.isDone()) {
-      last = line.enter();
+      last = queue.enter();
     }
     last.leave();
     CommandRunner runner =
@@ -40,7 +42,7 @@ class CommandsInLineTest {
             CommandTable.all(),
             REDIS.backend,
             () -> REDIS.channels.of(0),
-            line,
+            queue,
             timeout,
             1000,
             null,
@@ -67,19 +69,20 @@ class CommandsInLineTest {
   }
 
   @Test
-  void commandWhoseTurnNeverComesIsRefused() throws IOException {
+  void commandThatIsNeverAdmittedIsRefusedWithTryAgain() throws IOException {
     try (RespClient client = connect(Duration.ofMillis(10))) {
       assertThat(client.ask("GET", "a")).startsWith("-TRYAGAIN ");
     }
   }
 
   @Test
-  void clientThatGoesBeforeItsTurnDoesNotBeginToWaitForAJob() throws IOException {
+  void blpopDoesNotBlockIfItsClientDisconnectsBeforeAdmission() throws IOException {
     try (RespClient client = connect(HOUR)) {
       assertThat(client.ask("PING")).isEqualTo("+PONG");
       client.send("BLPOP", "jobs", "0");
     }
-    await().pollDelay(Duration.ofMillis(200)).until(() -> true); // mostly its end has come then
+    // This usually lets the server see the close before the command is admitted.
+    await().pollDelay(Duration.ofMillis(200)).until(() -> true);
     running.leave();
     await()
         .until(

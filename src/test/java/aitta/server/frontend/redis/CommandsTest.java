@@ -25,7 +25,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Replies to commands, by {@link Transcript transcripts} and where these cannot tell. */
+/** Tests the replies to Redis commands, with {@link Transcript transcripts} where possible. */
 class CommandsTest {
   @RegisterExtension static final RunningRedis REDIS = new RunningRedis(Protection.NONE);
 
@@ -47,14 +47,14 @@ class CommandsTest {
 
   @ParameterizedTest
   @MethodSource("transcripts")
-  void repliesAreThoseOfRedis(String name) {
+  void repliesMatchRedis(String name) {
     try (RespClient client = REDIS.connect()) {
       Transcript.check(name, client, "k");
     }
   }
 
   @Test
-  void everyCommandOfRedisIsThereOrRefusedByName() {
+  void everyRedisCommandIsSupportedOrExplicitlyRefused() {
     CommandTable table = CommandTable.all();
     for (String line : Transcript.lines("commands")) {
       String name = line.split(" ")[0].toUpperCase(Locale.ROOT);
@@ -75,7 +75,7 @@ class CommandsTest {
   }
 
   @Test
-  void connectionsAreToldWhatTheySpeakTo() {
+  void serverIdentifiesItselfAsRedis() {
     try (RespClient client = REDIS.connect()) {
       assertThat(client.ask("HELLO"))
           .startsWith("[\"server\", \"redis\", \"version\", \"7.2.0\", \"proto\", 2,");
@@ -88,7 +88,7 @@ class CommandsTest {
   }
 
   @Test
-  void version3HasTypesOfItsOwn() {
+  void resp3RepliesUseResp3Types() {
     try (RespClient client = REDIS.connect()) {
       assertThat(client.ask("HELLO", "3", "SETNAME", "me")).contains("\"proto\": 3");
       assertThat(client.ask("CLIENT", "GETNAME")).isEqualTo("\"me\"");
@@ -126,10 +126,10 @@ class CommandsTest {
     }
   }
 
-  /** As every node does, also one that knows nothing of the scan. */
+  /** The scan alternates between two nodes, so each node must continue from the other's cursor. */
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  void scansMissNothingThatIsThereAllTheTime(boolean isOfFields) {
+  void scanReturnsEveryElementThatExistsThroughout(boolean isOfFields) {
     RunningRedis other = new RunningRedis(Protection.NONE);
     other.backend.script =
         request -> CompletableFuture.completedFuture(REDIS.store.doneByAnother(request));
@@ -151,7 +151,7 @@ class CommandsTest {
         cursor = parts[0];
         for (String name : List.of(parts).subList(1, parts.length)) {
           found.add(name);
-          if (name.endsWith("7")) { // as those do who clean up
+          if (name.endsWith("7")) { // Delete some keys during the scan, as a cleanup job would.
             client.ask(isOfFields ? new String[] {"SREM", "s", name} : new String[] {"DEL", name});
           }
         }
@@ -164,7 +164,7 @@ class CommandsTest {
   }
 
   @Test
-  void databasesAreEmptied() {
+  void flushdbClearsOneDatabaseAndFlushallClearsAll() {
     try (RespClient client = REDIS.connect()) {
       assertThat(client.ask("RANDOMKEY")).isEqualTo("nil");
       client.ask("SELECT", "3");
@@ -185,7 +185,7 @@ class CommandsTest {
   }
 
   @Test
-  void cursorOfAnotherScanBeginsAnew() {
+  void cursorFromADifferentScanRestartsTheScan() {
     try (RespClient client = REDIS.connect()) {
       for (int i = 1000; i <= 2000; i++) {
         client.send("HSET", "hash", "" + i, "x");
@@ -213,7 +213,7 @@ class CommandsTest {
   }
 
   @Test
-  void databaseIsABucket() {
+  void eachDatabaseIsStoredInItsOwnBucket() {
     try (RespClient client = REDIS.connect()) {
       client.ask("SELECT", "3");
       client.ask("SET", "a", "1");
@@ -223,7 +223,7 @@ class CommandsTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"GET a", "SET a 1", "INCR a", "HGETALL a"})
-  void clientsRepeatOnlyWhatWasNotDone(String command) {
+  void retryableErrorsAreReturnedOnlyIfTheCommandHadNoEffect(String command) {
     try (RespClient client = REDIS.connect()) {
       boolean isRead = command.contains("GET");
       answerWith(new Outcome.QuorumNotMet(2, 1, "too few"));
@@ -243,7 +243,7 @@ class CommandsTest {
   }
 
   @Test
-  void allAttemptsAtACommandShareItsTime() {
+  void retriesOfACommandShareOneTimeout() {
     List<Duration> left = new CopyOnWriteArrayList<>();
     REDIS.backend.script =
         request -> {
@@ -261,7 +261,7 @@ class CommandsTest {
   }
 
   @Test
-  void commandOfWhichAPartWasDoneIsNotToBeRepeated() {
+  void partiallyAppliedCommandReturnsANonRetryableError() {
     try (RespClient client = REDIS.connect()) {
       for (Outcome refusal :
           List.of(new Outcome.Overloaded("busy"), new Outcome.NotReady("busy"))) {
@@ -269,7 +269,8 @@ class CommandsTest {
             request ->
                 CompletableFuture.completedFuture(
                     request.key().bucket().equals("redis-7") ? refusal : REDIS.store.done(request));
-        assertThat(client.ask("FLUSHALL")).isEqualTo("-ERR only a part was done: busy");
+        assertThat(client.ask("FLUSHALL"))
+            .isEqualTo("-ERR the command was only partially applied: busy");
       }
     }
   }
@@ -294,7 +295,7 @@ class CommandsTest {
   }
 
   @Test
-  void namesAndValuesHaveLimits() {
+  void keyAndValueSizeLimitsAreEnforced() {
     try (RespClient client = REDIS.connect()) {
       assertThat(client.ask("SET", "", "x")).startsWith("-ERR a key has 1 to 1024 bytes, not 0");
       assertThat(client.ask("SADD", "s", "x".repeat(1 << 20)))
@@ -310,7 +311,7 @@ class CommandsTest {
   }
 
   @Test
-  void nothingIsWrittenWhereOneOfSeveralValuesIsTooLarge() {
+  void nothingIsWrittenIfOneOfSeveralValuesIsTooLarge() {
     String large = "x".repeat((1 << 20) + 1);
     try (RespClient client = REDIS.connect()) {
       assertThat(client.ask("MSET", "a", "1", "b", large)).startsWith("-ERR string exceeds");

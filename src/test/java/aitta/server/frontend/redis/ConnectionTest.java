@@ -14,11 +14,11 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Order, ends and limits of connections. */
+/** Tests the reply order, closing and size limits of Redis connections. */
 class ConnectionTest {
   @RegisterExtension static final RunningRedis REDIS = new RunningRedis(Protection.NONE);
 
-  /** As some programs do, which would else wait for ever. */
+  /** Some clients do this, and would deadlock if the server stopped reading their commands. */
   @Test
   void clientMayWriteItsWholePipelineBeforeItReads() {
     String large = "x".repeat(600_000);
@@ -40,7 +40,7 @@ class ConnectionTest {
   }
 
   @Test
-  void valueThatIsTooLargeIsAnErrorOfItsCommandAlone() {
+  void oversizedValueFailsOnlyItsOwnCommand() {
     try (RespClient client = REDIS.connect()) {
       for (int megabytes : new int[] {2, 16, 17, 40}) {
         client.send("SET", "a", "x".repeat(megabytes << 20)).send("GET", "a");
@@ -52,7 +52,7 @@ class ConnectionTest {
   }
 
   @Test
-  void moreCommandsThanFitIntoAnyQueueAreAnsweredInOrder() {
+  void veryLongPipelineIsAnsweredInOrder() {
     try (RespClient client = REDIS.connect()) {
       client.ask("SET", "large", "x".repeat(10_000));
       Thread sender =
@@ -72,18 +72,18 @@ class ConnectionTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"POST / HTTP/1.1\r\n", "GET / HTTP/1.1\r\nHost: localhost\r\n"})
-  void browserIsNotAnswered(String request) {
+  void httpRequestFromABrowserCannotWriteData(String request) {
     try (RespClient browser = REDIS.connect()) {
       browser.send((request + "SET a 1\r\n").getBytes(StandardCharsets.US_ASCII));
       while (!browser.read().equals("end")) {
-        // the first line alone may be a command
+        // Skip replies: the request line itself may be a valid GET command.
       }
     }
     assertThat(REDIS.store.isEmpty("redis-0")).isTrue();
   }
 
   @Test
-  void whatIsNoCommandEndsItsConnectionAlone() {
+  void protocolErrorClosesOnlyTheOffendingConnection() {
     try (RespClient good = REDIS.connect();
         RespClient bad = REDIS.connect()) {
       good.ask("SET", "a", "1");
@@ -95,9 +95,9 @@ class ConnectionTest {
     }
   }
 
-  /** Unless the machine stands still between the command and the end. */
+  /** The test retries, because a pause between the command and the close looks like giving up. */
   @Test
-  void clientThatEndsItsSideAtOnceHasNotGivenUpItsCommands() {
+  void commandsRunIfTheClientHalfClosesRightAfterSending() {
     Awaitility.await()
         .until(
             () -> {
@@ -110,8 +110,9 @@ class ConnectionTest {
   }
 
   @Test
-  void commandsAreCarriedOutThoughTheirClientDoesNotReadTheReplies() {
-    RunningRedis own = new RunningRedis(Protection.NONE); // which may still be at work afterwards
+  void commandsRunEvenIfTheClientDoesNotReadTheReplies() {
+    // Use a separate server, because it may still run commands after the test.
+    RunningRedis own = new RunningRedis(Protection.NONE);
     own.backend.script =
         request ->
             CompletableFuture.supplyAsync(
@@ -132,7 +133,7 @@ class ConnectionTest {
   }
 
   @Test
-  void commandsUnderWayAreAnsweredBeforeTheServerStops() {
+  void commandsInFlightAreAnsweredBeforeTheServerStops() {
     RunningRedis own = new RunningRedis(Protection.NONE);
     CompletableFuture<Outcome> late = new CompletableFuture<>();
     own.backend.script = request -> late;

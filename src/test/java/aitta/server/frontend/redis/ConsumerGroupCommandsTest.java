@@ -8,11 +8,11 @@ import java.util.HexFormat;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** What the transcripts of consumer groups cannot show: times, dumps and limits. */
+/** Tests what the consumer group transcripts cannot cover: idle times, dumps and limits. */
 class ConsumerGroupCommandsTest {
   @RegisterExtension static final RunningRedis REDIS = new RunningRedis(Protection.NONE);
 
-  /** A stream with two groups, as Redis 7.0 dumps and describes it. */
+  /** A stream with two consumer groups, as serialized by {@code DUMP} in Redis 7.0. */
   private static final String DUMP =
       "1301100000000000000001000000000000000030300000001400030100010101816e02000102"
           + "0100010001010104010201010100010201040102010201000103010401ff0303000100000003"
@@ -39,19 +39,19 @@ class ConsumerGroupCommandsTest {
   }
 
   @Test
-  void groupsSurviveADumpOfRedisAndOfAitta() {
+  void groupsAreRestoredFromRedisAndAittaDumps() {
     try (RespClient client = REDIS.connect()) {
       String dump = new String(HexFormat.of().parseHex(DUMP), StandardCharsets.ISO_8859_1);
       assertThat(client.ask("RESTORE", "s", "0", dump)).isEqualTo("+OK");
       assertThat(ask(client, "XINFO STREAM s FULL")).isEqualTo(INFO);
-      assertThat(ask(client, "COPY s s DB 1")).isEqualTo("1"); // which sends a dump
+      assertThat(ask(client, "COPY s s DB 1")).isEqualTo("1"); // This uses DUMP and RESTORE.
       ask(client, "SELECT 1");
       assertThat(ask(client, "XINFO STREAM s FULL")).isEqualTo(INFO);
     }
   }
 
   @Test
-  void idleTimesFollowTheLogClock() {
+  void idleTimesUseTheRaftLogClock() {
     long start = System.currentTimeMillis() + 1_000_000_000; // far ahead of this machine's clock
     try (RespClient client = REDIS.connect()) {
       REDIS.store.advanceLogTo(start);

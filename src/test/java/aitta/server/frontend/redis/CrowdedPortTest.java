@@ -16,10 +16,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
- * Clients that listen or wait keep their places on a full port, but leave half of them to others.
+ * Tests the connection limit. Subscribed and blocked clients are never closed to admit new clients,
+ * but may use only half of all connections.
  */
 class CrowdedPortTest {
-  private static final int PLACES = 6;
+  private static final int MAX_CONNECTIONS = 6;
 
   @RegisterExtension
   static final RunningRedis REDIS = new RunningRedis(Protection.NONE, null, settings());
@@ -27,7 +28,7 @@ class CrowdedPortTest {
   private static Settings settings() {
     try {
       Path file = Files.createTempFile("aitta", ".conf");
-      Files.writeString(file, "aitta.http.max-connections = " + PLACES);
+      Files.writeString(file, "aitta.http.max-connections = " + MAX_CONNECTIONS);
       Settings settings = Settings.load(Optional.of(file), Map.of());
       Files.delete(file);
       return settings;
@@ -37,27 +38,28 @@ class CrowdedPortTest {
   }
 
   @Test
-  void newcomersTakeThePlacesOfThoseWhoDoNotListen() {
+  void newConnectionsReplaceIdleClientsButNotSubscribers() {
     List<RespClient> listening = new ArrayList<>();
     List<RespClient> others = new ArrayList<>();
-    for (int i = 0; i < PLACES / 2; i++) {
+    for (int i = 0; i < MAX_CONNECTIONS / 2; i++) {
       listening.add(REDIS.connect());
       assertThat(listening.get(i).ask("SUBSCRIBE", "a")).contains("subscribe");
     }
-    for (int i = 0; i < PLACES; i++) {
+    for (int i = 0; i < MAX_CONNECTIONS; i++) {
       others.add(REDIS.connect());
       assertThat(others.get(i).ask("SUBSCRIBE", "a")).startsWith("-ERR half of the 6 connections");
     }
-    assertThat(others.get(PLACES - 1).ask("PUBLISH", "a", "1")).isEqualTo("" + PLACES / 2);
+    assertThat(others.get(MAX_CONNECTIONS - 1).ask("PUBLISH", "a", "1"))
+        .isEqualTo("" + MAX_CONNECTIONS / 2);
     assertThat(listening).allMatch(client -> client.read().contains("message"));
     listening.get(0).ask("UNSUBSCRIBE");
-    assertThat(others.get(PLACES - 1).ask("SUBSCRIBE", "a")).contains("subscribe");
+    assertThat(others.get(MAX_CONNECTIONS - 1).ask("SUBSCRIBE", "a")).contains("subscribe");
     listening.forEach(RespClient::close);
     others.forEach(RespClient::close);
   }
 
   @Test
-  void thoseWhoListenAndThoseWhoWaitShareTheirHalf() {
+  void subscribedAndBlockedClientsShareHalfOfTheConnectionLimit() {
     try (RespClient listening = REDIS.connect();
         RespClient waiting = REDIS.connect();
         RespClient both = REDIS.connect();

@@ -25,11 +25,14 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Whatever some clients send, or do not read, others are served. */
+/**
+ * Tests that well-behaved clients are still served, whatever other clients send or fail to read.
+ * After each test, {@code disconnect} checks that a normal client can read and write.
+ */
 class HostileClientsTest {
   private static final String LARGE = "x".repeat(1 << 20);
   private static final String NO_MEMORY =
-      "-ERR no memory for so much at once: all clients together may hold 16MiB"
+      "-ERR not enough memory for this command: all clients together may hold 16MiB"
           + " (aitta.http.max-bytes-in-flight)";
 
   @RegisterExtension
@@ -74,7 +77,7 @@ class HostileClientsTest {
   }
 
   @Test
-  void clientsThatNeverReadTheirReplies() {
+  void clientsThatNeverReadRepliesDoNotStarveOthers() {
     for (int i = 0; i < 10; i++) {
       RespClient client = hostile();
       for (int j = 0; j < 20; j++) {
@@ -85,7 +88,7 @@ class HostileClientsTest {
   }
 
   @Test
-  void commandsThatNeverEnd() {
+  void incompleteCommandsDoNotExhaustMemory() {
     byte[] part = ascii("*3\r\n$3\r\nSET\r\n$1\r\na\r\n$9000000\r\n" + "x".repeat(8_000_000));
     for (int i = 0; i < 10; i++) {
       hostile().send(part);
@@ -96,7 +99,7 @@ class HostileClientsTest {
     }
   }
 
-  /** Has reads of the key "late" wait for the outcome that this returns. */
+  /** Makes requests for the key "late" wait until the test completes the returned future. */
   private static CompletableFuture<Outcome> answerLate() {
     CompletableFuture<Outcome> late = new CompletableFuture<>();
     REDIS.backend.script =
@@ -108,9 +111,9 @@ class HostileClientsTest {
   }
 
   @Test
-  void largeCommandsBehindOthersThatTakeLong() {
+  void largeCommandsQueuedBehindSlowOnesAreRejectedAtTheMemoryLimit() {
     CompletableFuture<Outcome> late = answerLate();
-    for (int i = 0; i < 20; i++) { // there is room for fewer
+    for (int i = 0; i < 20; i++) { // These commands do not all fit within the memory limit.
       hostile().send("GET", "late").send("SET", "a", LARGE).send("PING");
     }
     Awaitility.await().until(() -> REDIS.traffic.heldBytes() > 12 << 20);
@@ -123,8 +126,8 @@ class HostileClientsTest {
   }
 
   @Test
-  void manyShortArguments() {
-    String[] command = new String[40_000]; // 280 kB, and some 6 MB on the heap
+  void shortArgumentsCountWithTheirHeapOverhead() {
+    String[] command = new String[40_000]; // 280 kB on the wire, about 6 MB on the heap
     Arrays.fill(command, "a");
     command[0] = "MGET";
     CompletableFuture<Outcome> late = new CompletableFuture<>();
@@ -146,7 +149,7 @@ class HostileClientsTest {
   }
 
   @Test
-  void namesOfConnections() {
+  void oversizedConnectionNamesAreRejected() {
     for (int i = 0; i < 3; i++) {
       assertThat(hostile().ask("CLIENT", "SETNAME", LARGE)).contains("have up to 256 characters");
       assertThat(hostile().ask("HELLO", "3", "SETNAME", LARGE)).contains("up to 256 characters");
@@ -156,7 +159,7 @@ class HostileClientsTest {
   }
 
   @Test
-  void dumpOfManySmallMembers() {
+  void restoreThatWouldExceedTheMemoryLimitIsRejected() {
     String[] members = new String[50_002];
     for (int part = 0; part < 2; part++) {
       members[0] = "SADD";
@@ -173,7 +176,7 @@ class HostileClientsTest {
   }
 
   @Test
-  void commandWhoseReplyWouldFillTheMemory() {
+  void commandWhoseReplyWouldExceedTheMemoryLimitIsRejected() {
     String[] command = new String[1000];
     Arrays.fill(command, "large");
     command[0] = "MGET";
@@ -185,7 +188,7 @@ class HostileClientsTest {
   }
 
   @Test
-  void namesThatTogetherWouldFillTheMemory() {
+  void keysCommandIsRejectedAtTheMemoryLimitButScanWorks() {
     for (int i = 0; i <= 20_000; i++) {
       Key key = Key.of("redis-0", "x".repeat(1000) + i);
       REDIS.store.decide(objects -> set(objects, key));
@@ -200,7 +203,7 @@ class HostileClientsTest {
   }
 
   @Test
-  void pipelineWhoseRepliesAreNeverRead() {
+  void unreadPipelineRepliesDoNotStarveOthers() {
     CompletableFuture<Outcome> late = answerLate();
     hostile().pipeline(Collections.nCopies(12, "GET late"));
     Awaitility.await().until(() -> REDIS.backend.requests.size() > 1);
@@ -210,7 +213,7 @@ class HostileClientsTest {
   }
 
   @Test
-  void textsThatAreLongerThanAnyName() {
+  void hugeRangeBoundsGetNormalReplies() {
     String digits = "1".repeat(1 << 20);
     assertThat(hostile().ask("ZCOUNT", "a", digits, "5"))
         .isEqualTo("-ERR min or max is not a float");
@@ -218,7 +221,7 @@ class HostileClientsTest {
   }
 
   @Test
-  void anyBytes() {
+  void randomlyCorruptedInputNeverCausesAnInternalError() {
     long seed = new Random().nextLong();
     Random random = new Random(seed);
     byte[] commands =
@@ -241,7 +244,7 @@ class HostileClientsTest {
   }
 
   @Test
-  void allRepliesOfATransactionCountTogether() {
+  void repliesOfATransactionCountTogetherTowardsTheMemoryLimit() {
     good.ask("MULTI");
     good.ask("SET", "done", "1");
     for (int i = 0; i < 100; i++) {
@@ -252,7 +255,7 @@ class HostileClientsTest {
   }
 
   @Test
-  void eachElementThatASortGetsCounts() {
+  void sortGetResultsCountTowardsTheMemoryLimit() {
     List<String> push = new ArrayList<>(List.of("RPUSH", "numbers"));
     List<String> sort = new ArrayList<>(List.of("SORT_RO", "numbers"));
     for (int i = 0; i < 1_000; i++) {
@@ -264,7 +267,7 @@ class HostileClientsTest {
   }
 
   @Test
-  void watchedKeysCountUntilTheyAreLetGo() {
+  void watchedKeysCountTowardsTheMemoryLimitUntilUnwatched() {
     String reply = "+OK";
     for (int round = 0; round < 30 && reply.equals("+OK"); round++) {
       String[] watch = new String[1_000];
@@ -277,7 +280,7 @@ class HostileClientsTest {
   }
 
   @Test
-  void aHashOfLargeValuesIsReadInSteps() {
+  void hashOfLargeValuesIsReadInBatches() {
     for (int i = 0; i < 20; i++) {
       good.ask("HSET", "sacks", "f" + (10 + i), LARGE);
     }

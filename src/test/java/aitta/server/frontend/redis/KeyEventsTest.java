@@ -11,7 +11,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What those who listen are told of changed keys. */
+/** Tests the keyspace notifications that subscribers receive when keys change. */
 class KeyEventsTest {
   @RegisterExtension static final RunningRedis REDIS = new RunningRedis(Protection.NONE);
 
@@ -19,11 +19,11 @@ class KeyEventsTest {
 
   @ParameterizedTest
   @CsvSource({"events, EA", "seldom-events, Emn"})
-  void eventsAreThoseOfRedis(String file, String letters) {
+  void keyspaceNotificationsMatchRedis(String file, String letters) {
     try (RespClient client = REDIS.connect();
         RespClient other = REDIS.connect();
         RespClient listener = REDIS.connect()) {
-      // The first script of all may take longer than one has.
+      // Warm up the Lua interpreter: the first script may exceed the time limit.
       Awaitility.await().until(() -> client.ask("EVAL", "return 1", "0").equals("1"));
       client.ask("CONFIG", "SET", "notify-keyspace-events", letters);
       listener.ask("PSUBSCRIBE", "__keyevent@0__:*");

@@ -9,12 +9,12 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Clients that publish and listen, in both versions of the protocol. */
+/** Tests Pub/Sub commands in RESP2 and RESP3. */
 class ListeningTest {
   @RegisterExtension static final RunningRedis REDIS = new RunningRedis(Protection.NONE);
 
   @Test
-  void clientOfVersionTwoCanOnlyListenUntilItHasLeftAll() {
+  void resp2SubscriberCannotRunDataCommandsUntilItUnsubscribes() {
     try (RespClient client = REDIS.connect();
         RespClient other = REDIS.connect()) {
       assertThat(client.ask("SUBSCRIBE", "a", "b")).isEqualTo("[\"subscribe\", \"a\", 1]");
@@ -47,7 +47,7 @@ class ListeningTest {
   }
 
   @Test
-  void clientOfVersionThreeDoesOtherThingsMeanwhile() {
+  void resp3SubscriberCanRunOtherCommands() {
     try (RespClient client = REDIS.connect()) {
       client.ask("HELLO", "3");
       assertThat(client.ask("SUBSCRIBE", "a")).isEqualTo(">[\"subscribe\", \"a\", 1]");
@@ -63,7 +63,7 @@ class ListeningTest {
   }
 
   @Test
-  void messagesOfTransactionsAndScriptsGoOutOnceTheseAreDecided() {
+  void transactionsAndScriptsPublishOnlyAfterTheyCommit() {
     try (RespClient client = REDIS.connect();
         RespClient other = REDIS.connect()) {
       client.ask("SUBSCRIBE", "a");
@@ -73,7 +73,8 @@ class ListeningTest {
       client.ask("PING");
       assertThat(other.ask("EXEC")).isEqualTo("[0, 0]");
       other.ask("EVAL", "return redis.call('PUBLISH', KEYS[1], ARGV[1])", "1", "a", "3");
-      other.ask("EVAL", "redis.call('PUBLISH', 'a', 'no') while true do end", "0"); // is stopped
+      // This script times out, so its message must not be published.
+      other.ask("EVAL", "redis.call('PUBLISH', 'a', 'no') while true do end", "0");
       other.ask("PUBLISH", "a", "4");
       for (int i = 1; i <= 4; i++) {
         assertThat(client.read()).isEqualTo("[\"message\", \"a\", \"" + i + "\"]");
@@ -82,7 +83,7 @@ class ListeningTest {
   }
 
   @Test
-  void topicsAndThoseWhoListenAreCounted() {
+  void pubsubCommandCountsChannelsAndSubscribers() {
     try (RespClient client = REDIS.connect();
         RespClient other = REDIS.connect()) {
       client.ask("SUBSCRIBE", "a.1");
@@ -108,7 +109,7 @@ class ListeningTest {
   }
 
   @Test
-  void clientThatDoesNotReadItsMessagesLosesItsConnectionAndOthersHearAll() {
+  void slowSubscriberIsDisconnectedWhileOthersReceiveEveryMessage() {
     String large = "x".repeat(1 << 20);
     List<String> heard = new ArrayList<>();
     try (RespClient slow = REDIS.connect();
@@ -129,7 +130,7 @@ class ListeningTest {
   }
 
   @Test
-  void changesOfKeysAreTold() {
+  void expiryOfAKeyPublishesAKeyspaceNotification() {
     try (RespClient client = REDIS.connect();
         RespClient other = REDIS.connect()) {
       assertThat(other.ask("CONFIG", "SET", "notify-keyspace-events", "Q")).startsWith("-ERR CONF");

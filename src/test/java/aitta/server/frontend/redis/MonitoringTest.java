@@ -10,11 +10,11 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** What monitoring, and people who look for a client, are told. */
+/** Tests {@code INFO} and {@code CLIENT}, which monitoring tools and operators use. */
 class MonitoringTest {
   @RegisterExtension static final RunningRedis REDIS = new RunningRedis(Protection.NONE);
 
-  /** Fields that exporters, dashboards and frameworks read. */
+  /** The {@code INFO} fields that exporters, dashboards and frameworks read. */
   private static final List<String> READ =
       List.of(
           "redis_version redis_mode os process_id run_id tcp_port uptime_in_seconds uptime_in_days",
@@ -43,9 +43,9 @@ class MonitoringTest {
     return Long.parseLong(fields.get(name));
   }
 
-  /** Each that is asked needs a log of its own. */
+  /** A request to an empty database would needlessly start a Raft group for it. */
   @Test
-  void databasesThatHaveNothingAreNotAsked() {
+  void infoSendsNoRequestsToEmptyDatabases() {
     try (RespClient client = REDIS.connect()) {
       REDIS.backend.requests.clear();
       assertThat(info(client)).doesNotContainKey("db0");
@@ -59,7 +59,7 @@ class MonitoringTest {
   }
 
   @Test
-  void infoHasWhatMonitoringReads() {
+  void infoContainsTheFieldsThatMonitoringToolsRead() {
     try (RespClient client = REDIS.connect()) {
       client.ask("SADD", "tags", "a", "b", "c");
       client.ask("SET", "a", "1", "EX", "3600");
@@ -83,7 +83,7 @@ class MonitoringTest {
   }
 
   @Test
-  void infoMayBeAboutSomeSections() {
+  void infoReturnsOnlyTheRequestedSections() {
     try (RespClient client = REDIS.connect()) {
       assertThat(info(client, "replication", "Cluster"))
           .containsOnlyKeys("role", "connected_slaves", "cluster_enabled");
@@ -93,7 +93,7 @@ class MonitoringTest {
   }
 
   @Test
-  void clientsAreListedAndEnded() {
+  void clientsCanBeListedAndKilled() {
     try (RespClient client = REDIS.connect();
         RespClient other = REDIS.connect();
         RespClient third = REDIS.connect()) {

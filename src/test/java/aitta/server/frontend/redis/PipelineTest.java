@@ -28,7 +28,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Which commands of a connection travel together, and what happens after each kind of response. */
+/**
+ * Tests which commands of a connection are batched into one request to the leader, and how each
+ * kind of response is handled.
+ */
 class PipelineTest {
   private static final NodeId SELF = new NodeId("n1");
 
@@ -39,7 +42,7 @@ class PipelineTest {
       new RunningRedis(
           Protection.NONE, () -> new ClusterNodes(SELF, List.of(SELF), Map.of(), List.of()));
 
-  /** A request that waits until the test responds. */
+  /** A request to the leader that stays pending until the test responds. */
   private record Sent(Request.RunCommands request, CompletableFuture<Outcome> outcome) {
     void reply(String... lines) {
       String replies = String.join("\r\n", lines) + "\r\n";
@@ -101,7 +104,7 @@ class PipelineTest {
   }
 
   @Test
-  void commandThatIsRefusedLocallyKeepsItsPosition() throws Exception {
+  void locallyRejectedCommandKeepsItsPositionInTheReplies() throws Exception {
     try (RespClient client = REDIS.connect()) {
       client.pipeline(List.of("INCR a", "INCR", "INCR b"));
       expectOnly("INCR a", "INCR b").reply(":1", ":2");

@@ -14,10 +14,10 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Plain client that shows replies as text: {@code "a"} for a string, {@code nil} for nothing,
- * {@code [1, "a"]} for an array, {@code no array} for none, {@code {"a": 1}} for a map, {@code
- * ("a")} for a set, {@code >["a"]} for a message; simple texts, errors and decimal numbers as they
- * are sent.
+ * A minimal Redis client for tests that renders replies as text: {@code "a"} for a bulk string,
+ * {@code nil} for null, {@code [1, "a"]} for an array, {@code no array} for a null array, {@code
+ * {"a": 1}} for a map, {@code ("a")} for a set, and {@code >["a"]} for a push message. Simple
+ * strings, errors and doubles appear as they are sent.
  */
 public final class RespClient implements AutoCloseable {
   private final Socket socket;
@@ -48,7 +48,7 @@ public final class RespClient implements AutoCloseable {
     }
   }
 
-  /** Bytes of a command; one character is one byte. */
+  /** Encodes a command in RESP, with one byte per character. */
   public static byte[] command(String... words) {
     StringBuilder text = new StringBuilder("*").append(words.length).append("\r\n");
     for (String word : words) {
@@ -71,14 +71,14 @@ public final class RespClient implements AutoCloseable {
     }
   }
 
-  /** Sends commands in one write. Spaces separate the words of each. */
+  /** Sends several commands in one write. Each string is split into arguments at spaces. */
   public RespClient pipeline(List<String> commands) {
     ByteArrayOutputStream all = new ByteArrayOutputStream();
     commands.forEach(line -> all.writeBytes(command(line.split(" "))));
     return send(all.toByteArray());
   }
 
-  /** Sends no more; replies still come. */
+  /** Closes the sending side of the socket. Replies can still be read. */
   void finish() {
     try {
       socket.shutdownOutput();
@@ -91,7 +91,7 @@ public final class RespClient implements AutoCloseable {
     return send(words).read();
   }
 
-  /** Reads one reply; {@code end} if the server has ended the connection. */
+  /** Reads one reply as text, or returns {@code "end"} if the server has closed the connection. */
   public String read() {
     try {
       String line = line();
@@ -115,7 +115,7 @@ public final class RespClient implements AutoCloseable {
           }
           yield "{" + String.join(", ", pairs) + "}";
         }
-        default -> throw new AssertionError("no reply begins so: " + line);
+        default -> throw new AssertionError("unknown RESP type in reply: " + line);
       };
     } catch (EOFException | SocketException e) {
       return "end";
@@ -124,7 +124,6 @@ public final class RespClient implements AutoCloseable {
     }
   }
 
-  /** Reads several replies. */
   public List<String> read(int count) {
     List<String> replies = new ArrayList<>();
     for (int i = 0; i < count; i++) {

@@ -21,7 +21,10 @@ import org.junit.jupiter.api.extension.AfterAllCallback;
 import org.junit.jupiter.api.extension.BeforeEachCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
-/** Bound server in front of a {@link CommandStore}, which each test finds empty. */
+/**
+ * A JUnit extension that runs a Redis server on a {@link CommandStore}, which is cleared before
+ * each test.
+ */
 public final class RunningRedis implements BeforeEachCallback, AfterAllCallback {
   final FakeStore backend = new FakeStore();
   final CommandStore store = new CommandStore();
@@ -35,7 +38,9 @@ public final class RunningRedis implements BeforeEachCallback, AfterAllCallback 
   }
 
   /**
-   * @param nodes that clients of a Redis cluster see; null for a server for other clients
+   * Starts a server with the default settings.
+   *
+   * @param nodes the topology shown to Redis Cluster clients; null for a plain port
    */
   RunningRedis(Protection protection, Supplier<ClusterNodes> nodes) {
     this(protection, nodes, Settings.load(Optional.empty(), Map.of()));

@@ -71,7 +71,7 @@ class SentinelTest {
   }
 
   @Test
-  void knowsNoOtherMasterName() {
+  void rejectsAnUnknownMasterName() {
     assertThat(ask("SENTINEL", "GET-MASTER-ADDR-BY-NAME", "other")).isEqualTo("no array");
     assertThat(ask("SENTINEL", "MASTER", "other")).isEqualTo("-ERR No such master with that name");
   }

@@ -11,12 +11,12 @@ import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Commands that run as one. */
+/** Tests Redis transactions: {@code MULTI}, {@code EXEC}, {@code DISCARD} and {@code WATCH}. */
 class TransactionsTest {
   @RegisterExtension static final RunningRedis REDIS = new RunningRedis(Protection.NONE);
 
   @Test
-  void commandsWaitAndRunTogether() {
+  void commandsAreQueuedUntilExec() {
     try (RespClient client = REDIS.connect();
         RespClient other = REDIS.connect()) {
       assertThat(client.ask("MULTI")).isEqualTo("+OK");
@@ -33,7 +33,7 @@ class TransactionsTest {
   }
 
   @Test
-  void nothingRunsAfterACommandThatWasRefused() {
+  void execAbortsIfAQueuedCommandWasRejected() {
     try (RespClient client = REDIS.connect()) {
       for (String refused : new String[] {"GET", "FOO a", "FLUSHALL", "GEOPOS a b"}) {
         client.ask("MULTI");
@@ -51,7 +51,7 @@ class TransactionsTest {
   }
 
   @Test
-  void nothingRunsOnceAWatchedKeyHasChanged() {
+  void execAbortsIfAWatchedKeyHasChanged() {
     try (RespClient client = REDIS.connect();
         RespClient other = REDIS.connect()) {
       for (String[] change :
@@ -76,14 +76,14 @@ class TransactionsTest {
   }
 
   @Test
-  void watchedKeysAreInTheDatabaseOfTheTransaction() {
+  void watchedKeysMustBeInTheTransactionsDatabase() {
     try (RespClient client = REDIS.connect();
         RespClient other = REDIS.connect()) {
       client.ask("WATCH", "a");
       assertThat(client.ask("SELECT", "1")).isEqualTo("+OK");
       assertThat(client.ask("WATCH", "b")).startsWith("-ERR keys of another database are watched");
       client.ask("MULTI");
-      assertThat(client.ask("SET", "a", "1")).startsWith("-ERR a transaction watches, reads and");
+      assertThat(client.ask("SET", "a", "1")).startsWith("-ERR a transaction can use only one");
       assertThat(client.ask("EXEC")).startsWith("-EXECABORT");
       assertThat(client.ask("SET", "a", "1")).isEqualTo("+OK");
 
@@ -95,12 +95,13 @@ class TransactionsTest {
       client.ask("SELECT", "0");
       assertThat(client.ask("GET", "a")).isEqualTo("+QUEUED");
       assertThat(client.ask("EXEC")).isEqualTo("no array");
-      assertThat(client.ask("GET", "a")).isEqualTo("\"1\""); // as the other one was not chosen
+      // The aborted transaction's SELECT had no effect.
+      assertThat(client.ask("GET", "a")).isEqualTo("\"1\"");
     }
   }
 
   @Test
-  void whatWaitsTakesMemoryUntilTheEnd() {
+  void queuedCommandsHoldMemoryUntilExec() {
     try (RespClient client = REDIS.connect()) {
       client.ask("MULTI");
       client.ask("SET", "a", "x".repeat(1 << 20));
@@ -112,7 +113,7 @@ class TransactionsTest {
   }
 
   @Test
-  void commandsOnTheConnectionHaveTheirTurn() {
+  void connectionCommandsReplyInOrderWithinATransaction() {
     try (RespClient client = REDIS.connect()) {
       client.ask("SET", "a", "0");
       for (String[] command :
@@ -129,14 +130,15 @@ class TransactionsTest {
       client.ask("MULTI");
       client.ask("GET", "a");
       client.ask("SELECT", "0");
-      assertThat(client.ask("GET", "a")).startsWith("-ERR a transaction watches, reads and");
+      assertThat(client.ask("GET", "a")).startsWith("-ERR a transaction can use only one");
       assertThat(client.ask("EXEC")).startsWith("-EXECABORT");
-      assertThat(client.ask("GET", "a")).isEqualTo("\"9\""); // as the other one was not chosen
+      // The aborted transaction's SELECT had no effect.
+      assertThat(client.ask("GET", "a")).isEqualTo("\"9\"");
     }
   }
 
   @Test
-  void aTransactionIsSentAgainIfNothingWasDone() {
+  void transactionIsRetriedIfItHadNoEffect() {
     try (RespClient client = REDIS.connect()) {
       client.ask("MULTI");
       client.ask("INCR", "a");
@@ -151,14 +153,14 @@ class TransactionsTest {
   }
 
   @Test
-  void aKeyThatHasComeAndGoneHasChanged() {
+  void watchedKeyThatWasCreatedAndDeletedCountsAsChanged() {
     try (RespClient client = REDIS.connect();
         RespClient other = REDIS.connect()) {
       for (int i = 0; i < 2; i++) {
         client.ask("WATCH", "lock");
         other.ask("SET", "lock", "1");
         other.ask("DEL", "lock");
-        client.ask("WATCH", "lock"); // the first one counts
+        client.ask("WATCH", "lock"); // The first WATCH of the key still applies.
         client.ask("MULTI");
         client.ask("SET", "lock", "2");
         assertThat(client.ask("EXEC")).isEqualTo("no array");
@@ -171,7 +173,7 @@ class TransactionsTest {
   }
 
   @Test
-  void nothingRunsAfterACommandThatWasTooLongToRead() {
+  void execAbortsAfterAnOversizedCommand() {
     try (RespClient client = REDIS.connect()) {
       client.ask("MULTI");
       client.ask("SET", "a", "1");

@@ -11,8 +11,8 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * Commands with the replies that Redis gives to them, one after the other, from a file in {@code
- * src/test/resources/aitta/server/frontend/redis}. They do without any order of chance.
+ * Replays a file of commands and the replies that Redis gives to them, from {@code
+ * src/test/resources/aitta/server/frontend/redis}. Transcripts avoid replies in random order.
  */
 public final class Transcript {
   public static final List<String> ALL =
@@ -37,9 +37,9 @@ public final class Transcript {
   private Transcript() {}
 
   /**
-   * Sends the commands and compares the replies.
+   * Sends the commands of a transcript and asserts that the replies match.
    *
-   * @param fresh begins all keys, so that earlier ones are in nobody's way
+   * @param fresh a prefix for all keys, which keeps them apart from the keys of earlier runs
    */
   public static void check(String name, RespClient client, String fresh) {
     for (String line : lines(name)) {
@@ -53,7 +53,7 @@ public final class Transcript {
     }
   }
 
-  /** Lines of a file, without comments. */
+  /** Returns the lines of a transcript file, without its comments. */
   public static List<String> lines(String name) {
     Path file = Path.of("src/test/resources/aitta/server/frontend/redis", name + ".txt");
     try (Stream<String> lines = Files.lines(file)) {
@@ -63,7 +63,7 @@ public final class Transcript {
     }
   }
 
-  /** A time that passes is given with a wave. */
+  /** Compares a reply. An expected value such as {@code ~100} is a TTL that may have decreased. */
   private static void check(String what, String reply, String expected) {
     if (expected.startsWith("~")) {
       long seconds = Long.parseLong(expected.substring(1));

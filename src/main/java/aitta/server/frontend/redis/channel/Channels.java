@@ -22,15 +22,15 @@ import java.util.function.UnaryOperator;
 import org.apache.pekko.actor.typed.ActorRef;
 
 /**
- * Passes messages from all who publish to all who listen, at any node. Safe for use by many
- * threads; nothing blocks.
+ * Cluster-wide Pub/Sub: delivers each published message to the subscribers on all nodes. This class
+ * is thread-safe, and no method blocks.
  */
 public final class Channels {
-  /** Time for another node to say who listens there. */
-  private static final int ASK_MILLIS = 1_000;
+  /** The timeout for another node to report its subscribers. */
+  private static final int COUNT_TIMEOUT_MILLIS = 1_000;
 
-  /** Time for which a client that has published in a transaction waits for other nodes. */
-  private static final int PATIENCE_MILLIS = 200;
+  /** How long the reply to a transaction or script waits for its messages to reach other nodes. */
+  private static final int PUBLISH_TIMEOUT_MILLIS = 200;
 
   private final Peers peers;
   private final Supplier<Map<NodeId, Long>> others;
@@ -38,15 +38,16 @@ public final class Channels {
   private final UnaryOperator<String> events;
   private final Listeners listeners = new Listeners();
   private final Map<NodeId, PeerLink> links = new ConcurrentHashMap<>();
-  private final Wanted wanted;
+  private final Wanted interests;
   private final ScriptCache scripts;
 
   /**
-   * @param start number of this node's actor system, counted on its data directory
-   * @param others other nodes in reach, with the same number of theirs
-   * @param sharing for each database the one whose channels it uses
-   * @param events for each database which changes of its keys are told, by letters as in {@code
-   *     notify-keyspace-events}
+   * Creates the Pub/Sub service of a node.
+   *
+   * @param start this node's incarnation, which increases with each start of its actor system
+   * @param others the other reachable nodes and their incarnations
+   * @param sharing maps each database to the database whose channels it shares
+   * @param events maps each database to its {@code notify-keyspace-events} flags
    */
   public Channels(
       Peers peers,
@@ -58,7 +59,7 @@ public final class Channels {
     this.others = others;
     this.sharing = sharing;
     this.events = events;
-    this.wanted = new Wanted(peers, start, others, listeners::slots);
+    this.interests = new Wanted(peers, start, others, listeners::slots);
     this.scripts = new ScriptCache(peers, () -> others.get().keySet());
   }
 
@@ -77,20 +78,23 @@ public final class Channels {
             message.getBytes(StandardCharsets.UTF_8)));
   }
 
-  /** Topic of a client that uses this database. */
+  /** Returns the topic that a channel name or pattern denotes in the given database. */
   public Topic topic(String bucket, Kind kind, byte[] name) {
     return new Topic(sharing.apply(bucket), kind, name);
   }
 
-  /** Completes once all nodes in reach send what is published on these topics here. */
+  /**
+   * Asks all reachable nodes to forward messages on these topics to this node. The stage completes
+   * once they have responded or timed out.
+   */
   public CompletionStage<Void> expect(Collection<Topic> topics) {
-    return wanted.want(topics);
+    return interests.want(topics);
   }
 
-  /** Gives a listener all that comes from now on, after {@link #expect}. */
+  /** Subscribes a listener to all future messages on a topic. Call {@link #expect} first. */
   public void listen(Topic topic, Listener listener) {
     listeners.add(topic, listener);
-    wanted.want(List.of(topic)); // in case that it took long
+    interests.want(List.of(topic)); // The interest may have lapsed since the call to expect.
   }
 
   public void leave(Topic topic, Listener listener) {
@@ -98,9 +102,10 @@ public final class Channels {
   }
 
   /**
-   * Sends a message to all who listen. Completes once their nodes have it, or do not answer.
+   * Sends a message to all subscribers. The stage completes once their nodes have acknowledged the
+   * message or timed out.
    *
-   * @return to how many it went, as far as that is known
+   * @return the number of subscribers that are known to have received it
    */
   public CompletionStage<Long> publish(Notice.Published message) {
     Notice.Published shared =
@@ -111,7 +116,7 @@ public final class Channels {
             message.message());
     CompletableFuture<Long> count = CompletableFuture.completedFuture(listeners.deliver(shared));
     for (NodeId node : others.get().keySet()) {
-      if (wanted.isWanted(node, shared)) {
+      if (interests.isWanted(node, shared)) {
         CompletableFuture<Long> there =
             links.computeIfAbsent(node, one -> new PeerLink(peers, one)).send(shared);
         count = count.thenCombine(there, Long::sum);
@@ -121,10 +126,10 @@ public final class Channels {
   }
 
   /**
-   * Tells of what a leader has decided.
+   * Publishes the messages and keyspace notifications of a request that a leader has committed.
    *
-   * @param then called once the nodes of those who listen have all messages of the client, so that
-   *     its next one cannot overtake them
+   * @param then called once the subscribers' nodes have the client's messages or have timed out, so
+   *     that the client's next message does not overtake them
    */
   public void tell(List<Notice> notices, Runnable then) {
     CompletableFuture<?> sent = null;
@@ -140,26 +145,26 @@ public final class Channels {
     if (sent == null) {
       then.run();
     } else {
-      sent.completeOnTimeout(null, PATIENCE_MILLIS, TimeUnit.MILLISECONDS).thenRun(then);
+      sent.completeOnTimeout(null, PUBLISH_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS).thenRun(then);
     }
   }
 
-  /** Whether {@code keymiss} or {@code new} is told of keys of a database. */
+  /** Returns whether {@code keymiss} or {@code new} notifications are enabled for a database. */
   public boolean hasSeldomEvents(String bucket) {
     String letters = events.apply(bucket);
     return letters.indexOf('m') >= 0 || letters.indexOf('n') >= 0;
   }
 
-  /** Number of topics at this node. */
+  /** Returns the number of topics of a kind that have subscribers on this node. */
   public long count(Kind kind) {
     return listeners.count(kind);
   }
 
   /**
-   * Counts who listens to what.
+   * Returns the number of subscribers per topic name.
    *
-   * @param names the topics that are meant; empty for all that match the pattern
-   * @param isEverywhere whether at all nodes, or at this one
+   * @param names the topics to count; empty for all topics that match the pattern
+   * @param isEverywhere true to count on all reachable nodes, false to count only on this node
    */
   public CompletionStage<Map<String, Long>> find(
       String bucket, Kind kind, List<String> names, byte[] pattern, boolean isEverywhere) {
@@ -173,7 +178,7 @@ public final class Channels {
           peers.request(
               node,
               id -> new ChannelMessage.AskListeners(id, shared, kind.ordinal(), names, text),
-              ASK_MILLIS);
+              COUNT_TIMEOUT_MILLIS);
       all = all.thenCombine(there, Channels::sum);
     }
     return all;
@@ -186,20 +191,20 @@ public final class Channels {
     return counts;
   }
 
-  /** Answers another node. */
+  /** Handles a Pub/Sub or script cache request from another node. */
   public void answer(
-      NodeId from, ChannelMessage.OfListeners question, ActorRef<PeerMessage.Reply> replyTo) {
-    if (question instanceof ChannelMessage.Deliver deliver) {
+      NodeId from, ChannelMessage.OfListeners request, ActorRef<PeerMessage.Reply> replyTo) {
+    if (request instanceof ChannelMessage.Deliver deliver) {
       long[] counts = deliver.messages().stream().mapToLong(listeners::deliver).toArray();
       replyTo.tell(new ChannelMessage.Delivered(deliver.id(), counts));
-    } else if (question instanceof ChannelMessage.OfScripts change) {
+    } else if (request instanceof ChannelMessage.OfScripts change) {
       scripts.apply(change);
       replyTo.tell(new ChannelMessage.Delivered(change.id(), new long[0]));
-    } else if (question instanceof ChannelMessage.Want want) {
-      wanted.note(from, want);
+    } else if (request instanceof ChannelMessage.Want want) {
+      interests.note(from, want);
       replyTo.tell(new ChannelMessage.Delivered(want.id(), new long[0]));
     } else {
-      ChannelMessage.AskListeners ask = (ChannelMessage.AskListeners) question;
+      ChannelMessage.AskListeners ask = (ChannelMessage.AskListeners) request;
       byte[] pattern = ask.pattern().getBytes(StandardCharsets.ISO_8859_1);
       List<ChannelMessage.Heard> heard = new ArrayList<>();
       listeners
@@ -209,8 +214,8 @@ public final class Channels {
     }
   }
 
-  /** Tells other nodes what has changed here. To be called each second. */
+  /** Sends changes in this node's subscriptions to the other nodes. Call it once per second. */
   public void look() {
-    wanted.look();
+    interests.look();
   }
 }

@@ -7,18 +7,22 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** Turns changes of keys into messages, as the setting {@code notify-keyspace-events} wants it. */
+/**
+ * Converts key changes into Redis keyspace notifications, as {@code notify-keyspace-events} asks.
+ */
 public final class KeyEvents {
   private static final String KINDS = "g$lshzxetdn";
 
-  /** Kinds that {@code A} stands for. */
+  /** The event classes for which the flag {@code A} is an alias. */
   private static final String ALL = "g$lshzxetd";
 
   private static final String OTHERS = "KEm";
 
   private KeyEvents() {}
 
-  /** Writes the letters of a setting as Redis does. */
+  /**
+   * Returns the flags of {@code notify-keyspace-events} in the canonical form that Redis prints.
+   */
   public static String normalized(String letters) {
     String given = letters.replace("A", ALL);
     boolean hasAll = ALL.chars().allMatch(kind -> given.indexOf(kind) >= 0);
@@ -34,9 +38,9 @@ public final class KeyEvents {
   }
 
   /**
-   * Makes the messages about a change.
+   * Returns the notifications to publish for a key change.
    *
-   * @param letters setting for the key's database
+   * @param letters the {@code notify-keyspace-events} flags of the key's database
    */
   static List<Notice.Published> of(Notice.Changed change, String letters) {
     boolean isWanted =

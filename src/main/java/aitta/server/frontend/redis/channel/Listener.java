@@ -2,12 +2,12 @@ package aitta.server.frontend.redis.channel;
 
 import aitta.core.strong.row.Notice;
 
-/** Connection that listens. Equal to none but itself. */
+/** A connection that subscribes to Pub/Sub topics. Implementations must use identity equality. */
 public interface Listener {
   /**
-   * Takes a message; must not block.
+   * Receives a published message. Must not block.
    *
-   * @param topic by which it has come: its channel, or a pattern that fits
+   * @param topic the subscription that matched: the message's channel, or a pattern
    */
   void take(Topic topic, Notice.Published message);
 }

@@ -11,11 +11,12 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicIntegerArray;
 
-/** Connections that listen at this node. Safe for use by many threads. */
+/** The Pub/Sub subscribers on this node, indexed by topic. This class is thread-safe. */
 final class Listeners {
   private final Map<Topic, Set<Listener>> byTopic = new ConcurrentHashMap<>();
   private final Map<Topic, Glob> patterns = new ConcurrentHashMap<>();
-  private final AtomicIntegerArray topics = new AtomicIntegerArray(Topic.SLOTS); // by slot
+  // the number of subscribed topics in each hash slot
+  private final AtomicIntegerArray topics = new AtomicIntegerArray(Topic.SLOTS);
 
   void add(Topic topic, Listener listener) {
     byTopic.compute(
@@ -48,7 +49,7 @@ final class Listeners {
         });
   }
 
-  /** Gives a message to all that want it, and returns how often. */
+  /** Delivers a message to every matching subscription, and returns the number of deliveries. */
   long deliver(Notice.Published message) {
     long count = deliver(Topic.of(message), message);
     if (!message.isSharded()) {
@@ -71,7 +72,7 @@ final class Listeners {
     return count;
   }
 
-  /** Slots in which there is anything to listen to. */
+  /** Returns the hash slots in which at least one topic has a subscriber. */
   BitSet slots() {
     BitSet slots = new BitSet(Topic.SLOTS);
     for (int i = 0; i < Topic.SLOTS; i++) {
@@ -80,7 +81,7 @@ final class Listeners {
     return slots;
   }
 
-  /** Counts the topics of a kind in all databases. */
+  /** Returns the number of subscribed topics of a kind, across all databases. */
   long count(Kind kind) {
     return kind == Kind.PATTERN
         ? patterns.size()
@@ -88,9 +89,9 @@ final class Listeners {
   }
 
   /**
-   * Counts who listens to what.
+   * Returns the number of local subscribers per topic name.
    *
-   * @param names the topics that are meant; empty for all that match
+   * @param names the topics to count; empty for all topics that match the pattern
    */
   Map<String, Long> find(String bucket, Kind kind, List<String> names, Glob pattern) {
     Map<String, Long> found = new HashMap<>();

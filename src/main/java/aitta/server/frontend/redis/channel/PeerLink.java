@@ -13,25 +13,29 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Messages on their way to one node. What comes while some are under way goes with the next ones,
- * so all stay in order, however large they are. Safe for use by many threads.
+ * Forwards published messages to one other node. Only one batch is in flight at a time, which keeps
+ * messages in order whatever their size; messages that arrive meanwhile form the next batch. This
+ * class is thread-safe.
  */
 final class PeerLink {
-  /** Bytes that go together; a larger message goes alone. */
-  private static final int MAX_TOGETHER = 64 << 10;
+  /** The maximum size of a batch in bytes. A larger message is sent as a batch of its own. */
+  private static final int MAX_BATCH_BYTES = 64 << 10;
 
-  /** Bytes that may wait; further messages are lost. */
+  /** The maximum size of the queue in bytes. Messages beyond it are dropped. */
   private static final long MAX_WAITING = 16 << 20;
 
   private static final int OVERHEAD = 200;
 
-  /** Time after which a node counts as silent, and nobody waits for it until it answers again. */
-  private static final int PATIENCE_MILLIS = 500;
+  /**
+   * The timeout of a batch. After a timeout, publishers stop waiting for the node until it responds
+   * again.
+   */
+  private static final int TIMEOUT_MILLIS = 500;
 
-  /** Time after which a node drops a message that has come late. */
+  /** The receiving node drops a batch that arrives later than this. */
   private static final int MAX_DELAY_MILLIS = 10_000;
 
-  private record Waiting(Notice.Published message, CompletableFuture<Long> listeners) {
+  private record OutgoingMessage(Notice.Published message, CompletableFuture<Long> listeners) {
     long bytes() {
       return (long) message.channel().length + message.message().length + OVERHEAD;
     }
@@ -39,21 +43,25 @@ final class PeerLink {
 
   private final Peers peers;
   private final NodeId node;
-  private final Deque<Waiting> waiting = new ArrayDeque<>(); // like all below, guarded by this
+  // This and all fields below are guarded by this.
+  private final Deque<OutgoingMessage> waiting = new ArrayDeque<>();
   private long bytes;
   private boolean isSending;
-  private boolean isSilent;
+  private boolean isUnresponsive;
 
   PeerLink(Peers peers, NodeId node) {
     this.peers = peers;
     this.node = node;
   }
 
-  /** Sends a message. Completes with the number of those who get it, or 0 if that is not known. */
+  /**
+   * Queues a message. The future completes with the number of subscribers that received it on the
+   * other node, or with 0 if that is unknown.
+   */
   CompletableFuture<Long> send(Notice.Published message) {
-    Waiting next = new Waiting(message, new CompletableFuture<>());
+    OutgoingMessage next = new OutgoingMessage(message, new CompletableFuture<>());
     synchronized (this) {
-      if (isSilent) {
+      if (isUnresponsive) {
         next.listeners().complete(0L);
       }
       if (bytes > 0 && bytes + next.bytes() > MAX_WAITING) {
@@ -71,44 +79,44 @@ final class PeerLink {
   }
 
   private void sendNext() {
-    List<Waiting> together = new ArrayList<>();
+    List<OutgoingMessage> batch = new ArrayList<>();
     synchronized (this) {
       long size = 0;
       while (!waiting.isEmpty()
-          && (together.isEmpty() || size + waiting.peek().bytes() <= MAX_TOGETHER)) {
+          && (batch.isEmpty() || size + waiting.peek().bytes() <= MAX_BATCH_BYTES)) {
         size += waiting.peek().bytes();
-        together.add(waiting.remove());
+        batch.add(waiting.remove());
       }
       bytes -= size;
-      isSending = !together.isEmpty();
+      isSending = !batch.isEmpty();
     }
-    if (together.isEmpty()) {
+    if (batch.isEmpty()) {
       return;
     }
     CompletableFuture<PeerMessage.Reply> answer = new CompletableFuture<>();
     long id = peers.open((from, reply) -> answer.complete(reply));
     answer
-        .completeOnTimeout(null, PATIENCE_MILLIS, TimeUnit.MILLISECONDS)
+        .completeOnTimeout(null, TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)
         .thenAccept(
             reply -> {
               peers.close(id);
-              answered(together, reply);
+              answered(batch, reply);
               sendNext();
             });
-    List<Notice.Published> messages = together.stream().map(Waiting::message).toList();
+    List<Notice.Published> messages = batch.stream().map(OutgoingMessage::message).toList();
     peers.ask(node, new ChannelMessage.Deliver(id, messages), MAX_DELAY_MILLIS);
   }
 
-  private void answered(List<Waiting> together, PeerMessage.Reply reply) {
-    List<Waiting> inVain;
+  private void answered(List<OutgoingMessage> batch, PeerMessage.Reply reply) {
+    List<OutgoingMessage> unconfirmed;
     synchronized (this) {
-      isSilent = reply == null;
-      inVain = isSilent ? List.copyOf(waiting) : List.of();
+      isUnresponsive = reply == null;
+      unconfirmed = isUnresponsive ? List.copyOf(waiting) : List.of();
     }
-    inVain.forEach(one -> one.listeners().complete(0L));
-    for (int i = 0; i < together.size(); i++) {
+    unconfirmed.forEach(one -> one.listeners().complete(0L));
+    for (int i = 0; i < batch.size(); i++) {
       boolean isKnown = reply instanceof ChannelMessage.Delivered;
-      together
+      batch
           .get(i)
           .listeners()
           .complete(isKnown ? ((ChannelMessage.Delivered) reply).listeners()[i] : 0L);

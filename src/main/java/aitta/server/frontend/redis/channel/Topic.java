@@ -5,27 +5,29 @@ import aitta.server.frontend.redis.protocol.RedisError;
 import java.nio.charset.StandardCharsets;
 
 /**
- * What a client can listen to.
+ * A Pub/Sub channel or pattern to which a client can subscribe.
  *
- * @param bucket database to which it belongs
- * @param name of the channel, or the pattern; one character per byte
+ * @param bucket the database to which the topic belongs
+ * @param name the channel name or pattern, with one character per byte
  */
 public record Topic(String bucket, Kind kind, String name) {
-  /** Kinds of topics. Their order is part of the messages between nodes. */
+  /** The kinds of topics. Ordinals are sent between nodes, so the order must not change. */
   public enum Kind {
     CHANNEL,
     PATTERN,
-    /** Channel of a slot, as clients of a Redis cluster know them. */
+    /** A sharded channel ({@code SSUBSCRIBE}), which belongs to a Redis Cluster hash slot. */
     SHARDED
   }
 
   /** The channel on which Sentinel clients learn the address of a new master. */
   static final String SWITCH_MASTER = "+switch-master";
 
-  /** Number of slots over which the names of channels are spread. */
+  /**
+   * The number of slots into which channel names are hashed when nodes exchange their interests.
+   */
   static final int SLOTS = 1024;
 
-  /** Slot of all patterns. */
+  /** The slot reserved for all pattern subscriptions. */
   static final int OF_PATTERNS = 0;
 
   public Topic(String bucket, Kind kind, byte[] name) {

@@ -16,21 +16,25 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 
 /**
- * Which nodes want which messages, by slots of names. This node tells the others at once when it
- * wants more, and later that it wants less. Safe for use by many threads.
+ * Tracks which nodes have subscribers in which hash slots of channel names, so that a message is
+ * forwarded only to interested nodes. This node announces a new interest immediately and withdraws
+ * an interest lazily. This class is thread-safe.
  */
 final class Wanted {
-  /** Time for another node to note it; then it is told again, but nobody waits for that. */
-  private static final int MILLIS = 500;
+  /**
+   * How long a subscriber waits for another node to acknowledge an announcement. After a timeout,
+   * the announcement is repeated in the background.
+   */
+  private static final int TIMEOUT_MILLIS = 500;
 
   /**
-   * What a node has said.
+   * The slots in which a node has announced interest.
    *
-   * @param start of its actor system
-   * @param version higher for what it said later since then
+   * @param start the incarnation of the node's actor system
+   * @param version orders the announcements within one incarnation
    */
-  private record Said(long start, long version, BitSet slots) {
-    Said newest(Said other) {
+  private record Announcement(long start, long version, BitSet slots) {
+    Announcement newest(Announcement other) {
       boolean isOlder = start == other.start ? version < other.version : start < other.start;
       return isOlder ? other : this;
     }
@@ -40,18 +44,22 @@ final class Wanted {
   private final long start;
   private final Supplier<Map<NodeId, Long>> others;
   private final Supplier<BitSet> own;
-  private final Map<NodeId, Said> byNode = new ConcurrentHashMap<>();
+  private final Map<NodeId, Announcement> byNode = new ConcurrentHashMap<>();
   private final Map<NodeId, List<Long>> noted =
-      new HashMap<>(); // start and version; like all below
-  private BitSet told = new BitSet(); // guarded by this
-  private BitSet recent = new BitSet(); // wanted since the last look, perhaps by nobody yet
+      new HashMap<>(); // the incarnation of each node and the version that it has acknowledged
+  private BitSet announced =
+      new BitSet(); // the announced slots; all mutable state is guarded by this
+  // slots requested since the last refresh, possibly without a subscriber yet
+  private BitSet recent = new BitSet();
   private long version = 1;
-  private CompletableFuture<Void> telling = CompletableFuture.completedFuture(null);
+  private CompletableFuture<Void> announcing = CompletableFuture.completedFuture(null);
 
   /**
-   * @param start number of this node's actor system
-   * @param others nodes in reach, with the same number of theirs
-   * @param own slots in which this node has listeners
+   * Creates the tracker of a node.
+   *
+   * @param start the incarnation of this node's actor system
+   * @param others the other reachable nodes and their incarnations
+   * @param own the slots in which this node has subscribers
    */
   Wanted(Peers peers, long start, Supplier<Map<NodeId, Long>> others, Supplier<BitSet> own) {
     this.peers = peers;
@@ -60,47 +68,57 @@ final class Wanted {
     this.own = own;
   }
 
-  /** Notes what another node wants. */
+  /** Records another node's announcement, unless a newer one is already known. */
   void note(NodeId node, ChannelMessage.Want want) {
-    Said said = new Said(want.start(), want.version(), BitSet.valueOf(want.slots()));
-    byNode.merge(node, said, Said::newest);
+    Announcement announcement =
+        new Announcement(want.start(), want.version(), BitSet.valueOf(want.slots()));
+    byNode.merge(node, announcement, Announcement::newest);
   }
 
-  /** Whether a node wants a message, as far as it has said so. */
+  /**
+   * Returns whether a node may have a subscriber for a message. A node that has not announced
+   * anything yet gets all messages.
+   */
   boolean isWanted(NodeId node, Notice.Published message) {
-    Said said = byNode.get(node);
-    return said == null
-        || said.slots().get(Topic.of(message).slot())
-        || !message.isSharded() && said.slots().get(Topic.OF_PATTERNS);
+    Announcement announcement = byNode.get(node);
+    return announcement == null
+        || announcement.slots().get(Topic.of(message).slot())
+        || !message.isSharded() && announcement.slots().get(Topic.OF_PATTERNS);
   }
 
-  /** Completes once the other nodes send all that is published on these topics here. */
+  /**
+   * Announces interest in topics. The stage completes once the other nodes have acknowledged the
+   * announcement or timed out.
+   */
   synchronized CompletionStage<Void> want(Collection<Topic> topics) {
     topics.forEach(topic -> recent.set(topic.slot()));
     BitSet more = (BitSet) recent.clone();
-    more.andNot(told);
+    more.andNot(announced);
     if (!more.isEmpty()) {
-      told.or(more);
+      announced.or(more);
       version++;
-      telling = tell();
+      announcing = announce();
     }
-    return telling;
+    return announcing;
   }
 
-  /** Notes what is not wanted any more, and tells nodes that do not know. For each second. */
+  /**
+   * Withdraws interest in slots without subscribers, and sends the current announcement to nodes
+   * that have not acknowledged it. Call it once per second.
+   */
   synchronized void look() {
     BitSet now = own.get();
     now.or(recent);
     recent = new BitSet();
-    if (!now.equals(told)) {
-      told = now;
+    if (!now.equals(announced)) {
+      announced = now;
       version++;
     }
-    tell();
+    announce();
   }
 
-  private CompletableFuture<Void> tell() {
-    long[] slots = told.toLongArray();
+  private CompletableFuture<Void> announce() {
+    long[] slots = announced.toLongArray();
     List<CompletableFuture<?>> all = new ArrayList<>();
     others
         .get()
@@ -113,7 +131,7 @@ final class Wanted {
                         .request(
                             node,
                             id -> new ChannelMessage.Want(id, start, known.get(1), slots),
-                            MILLIS)
+                            TIMEOUT_MILLIS)
                         .thenAccept(reply -> noted(node, known, reply != null)));
               }
             });

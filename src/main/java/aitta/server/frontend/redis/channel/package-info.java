@@ -1,22 +1,22 @@
 /**
- * Channels of clients of Redis: who listens at this node, and the way of a message to all nodes.
- * Nothing of it is stored, nor touches the disk.
+ * Redis Pub/Sub across the cluster: the subscribers on this node, and the forwarding of messages to
+ * other nodes. Nothing is written to disk. The Dynamo paper has no counterpart.
  *
- * <p>Each node has its own {@linkplain aitta.server.frontend.redis.channel.Listeners listeners},
- * and tells the others roughly {@linkplain aitta.server.frontend.redis.channel.Wanted what they
- * want}: a bit for each of a thousand slots of names. A message goes to the nodes that want its
- * slot, and to those that have not said anything yet. A leader {@linkplain
- * aitta.server.frontend.redis.channel.KeyEvents tells of keys} that have changed once that is
- * decided.
+ * <p>Each node has its own {@linkplain aitta.server.frontend.redis.channel.Listeners subscribers},
+ * and sends the other nodes a {@linkplain aitta.server.frontend.redis.channel.Wanted summary of
+ * their topics}: one bit for each of 1,024 hash slots of channel names. A message is forwarded to
+ * the nodes that have announced its slot, and to nodes that have announced nothing yet. A range
+ * leader publishes {@linkplain aitta.server.frontend.redis.channel.KeyEvents keyspace
+ * notifications} once a change is committed.
  *
  * <p>Invariants:
  *
  * <ul>
- *   <li>A listener gets a message once, or not at all. It may miss some while nodes come and go.
- *   <li>Who publishes one message after the other is heard in that order: the next one begins once
- *       the nodes that want the first have it.
- *   <li>A client is told that it listens once all nodes in reach know that: what others publish
- *       from then on reaches it.
+ *   <li>Delivery is at most once. A subscriber may miss messages while nodes join or fail.
+ *   <li>The messages of one publisher arrive in order, because its next command starts only after
+ *       the interested nodes have the previous message.
+ *   <li>A subscription is confirmed only after all reachable nodes know about it, so the subscriber
+ *       receives what is published after the confirmation.
  * </ul>
  */
 package aitta.server.frontend.redis.channel;

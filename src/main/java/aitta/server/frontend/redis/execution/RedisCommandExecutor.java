@@ -33,34 +33,38 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs commands where their keys are led. One that fails changes nothing; in a transaction the
- * others stay, as in Redis. Safe for use by many threads.
+ * Executes Redis commands on the leader of their keys' range. A failed command changes nothing. As
+ * in Redis, a failure inside a transaction does not roll back its other commands. This class is
+ * thread-safe.
  */
 public final class RedisCommandExecutor {
-  private static final String DEFECT =
-      "ERR internal error; the log of the node that leads the key says more";
+  private static final String INTERNAL_ERROR =
+      "ERR internal error; see the log of the key's leader node for details";
   private static final Logger LOG = LoggerFactory.getLogger(RedisCommandExecutor.class);
 
-  /** Time for scripts on the thread of a log: most need far less. */
+  /** How long a script may run on the Raft replica's own thread. Most scripts need far less. */
   private static final Duration BRIEF = Duration.ofMillis(20);
 
-  /** Threads for the others. Each may need 64 MiB. */
+  /** The number of threads for long-running scripts. Each script may use up to 64 MiB. */
   private static final int MAX_THREADS = 2;
 
   private final RandomGenerator random;
   private final ScriptRunner scripts;
-  private final Duration longest;
+  private final Duration scriptTimeout;
   private final Cursors cursors = new Cursors();
   private final Executor threads = threads();
 
   /**
-   * @param random safe for use by many threads
-   * @param longest time for the scripts of a request
+   * Creates an executor.
+   *
+   * @param random must be thread-safe
+   * @param scriptTimeout the time limit for all scripts of one request
    */
-  public RedisCommandExecutor(RandomGenerator random, ScriptRunner scripts, Duration longest) {
+  public RedisCommandExecutor(
+      RandomGenerator random, ScriptRunner scripts, Duration scriptTimeout) {
     this.random = random;
     this.scripts = scripts;
-    this.longest = longest;
+    this.scriptTimeout = scriptTimeout;
   }
 
   private static Executor threads() {
@@ -70,7 +74,8 @@ public final class RedisCommandExecutor {
             MAX_THREADS,
             10,
             TimeUnit.SECONDS,
-            new LinkedBlockingQueue<>(), // each log has one request in it at most
+            // Bounded in effect: each range submits at most one request.
+            new LinkedBlockingQueue<>(),
             Daemons.named("aitta-script"));
     threads.allowCoreThreadTimeOut(true);
     return threads;
@@ -92,28 +97,28 @@ public final class RedisCommandExecutor {
 
   /** Runs one command or transaction, and encodes the reply for the client. */
   public Outcome run(Request.RunCommands request, ObjectStore objects) {
-    return run(request, objects, new RunningScripts(scripts, longest, true).begin());
+    return run(request, objects, new RunningScripts(scripts, scriptTimeout, true).begin());
   }
 
   /**
-   * Runs commands, as above, unless their scripts take long.
+   * Like {@link #run}, but allows scripts only a few milliseconds.
    *
-   * @throws TakesLongException if they do; nothing was done
+   * @throws TakesLongException if the scripts need longer; the request then had no effect
    */
   public Outcome runBriefly(Request.RunCommands request, ObjectStore objects) {
     return run(request, objects, new RunningScripts(scripts, BRIEF, false).begin());
   }
 
-  /** Runs commands in a thread of their own, see {@link RequestExecutor#runAside}. */
+  /** Runs commands on a script thread; see {@link RequestExecutor#runAside}. */
   public RequestExecutor.Aside runAside(
       Request.RunCommands request,
       ObjectStore objects,
       Function<Supplier<Outcome>, Outcome> around,
       Consumer<Outcome> done) {
-    RunningScripts running = new RunningScripts(scripts, longest, true);
+    RunningScripts running = new RunningScripts(scripts, scriptTimeout, true);
     threads.execute(
         () -> {
-          Outcome outcome = failed(DEFECT);
+          Outcome outcome = failed(INTERNAL_ERROR);
           try {
             outcome = around.apply(() -> run(request, objects, running.begin()));
           } catch (TakesLongException e) {
@@ -136,19 +141,21 @@ public final class RedisCommandExecutor {
           : done(request, e.nothing());
     } catch (EntryFullException e) {
       if (isAlone) {
-        return failed("ERR it would change more than fits into one step; nothing was done");
+        return failed(
+            "ERR the changes are too large for one atomic write, split them up; nothing was done");
       }
       throw e;
     } catch (RedisError e) {
       return failed(e.getMessage() + "; nothing was done");
     } catch (TakesLongException | CorruptionException e) {
       throw e;
-    } catch (RuntimeException e) { // which would else end the leader
-      if (running.isUnwanted()) { // what it reads may have changed meanwhile
+    } catch (RuntimeException e) { // An uncaught exception would crash the range leader.
+      // The run was cancelled, so the data that it read may have changed.
+      if (running.isUnwanted()) {
         throw new TakesLongException();
       }
-      LOG.error("a command failed by a defect", e);
-      return failed(DEFECT);
+      LOG.error("A Redis command failed with an unexpected exception; please report this bug", e);
+      return failed(INTERNAL_ERROR);
     }
   }
 

@@ -2,7 +2,7 @@
  * The leader's side of the Redis port: it decodes a request, runs its commands within a Raft entry,
  * and encodes the replies. The Dynamo paper has no counterpart.
  *
- * <p>The commands of a request run in order, and a script that takes long moves to another thread
- * so that it does not block Raft.
+ * <p>The commands of a request run in order. A long-running script moves to another thread so that
+ * it does not block Raft.
  */
 package aitta.server.frontend.redis.execution;

@@ -3,7 +3,7 @@ package aitta.server.frontend.redis.protocol;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
-/** Reads a reply in version 2 of the protocol that a leader has written for this node. */
+/** Parses the RESP-encoded replies of a range leader, reading from front to back. */
 public final class EncodedReply {
   private final byte[] bytes;
   private int at;
@@ -12,7 +12,7 @@ public final class EncodedReply {
     this.bytes = bytes;
   }
 
-  /** Reads a line without its type. */
+  /** Reads one line and returns it without its leading type character. */
   public String line() {
     int start = at + 1;
     while (bytes[at] != '\r') {
@@ -22,12 +22,12 @@ public final class EncodedReply {
     return new String(bytes, start, at - 2 - start, StandardCharsets.UTF_8);
   }
 
-  /** Reads an integer, or how many elements of an array follow. */
+  /** Reads an integer reply, or the element count in the header of an array. */
   public long number() {
     return Long.parseLong(line());
   }
 
-  /** Reads bytes; null for nothing. */
+  /** Reads a RESP2 bulk string. Returns null for a null reply. */
   public byte[] bulk() {
     int length = (int) number();
     if (length < 0) {
@@ -37,7 +37,7 @@ public final class EncodedReply {
     return Arrays.copyOfRange(bytes, at - length - 2, at - 2);
   }
 
-  /** Reads a whole reply, in either version of the protocol, and leaves it as it is. */
+  /** Returns the raw bytes of the next complete reply, which may be in RESP2 or RESP3. */
   public byte[] next() {
     int start = at;
     pass();
@@ -48,7 +48,8 @@ public final class EncodedReply {
     char type = (char) bytes[at];
     String line = line();
     if ("$=!".indexOf(type) >= 0) {
-      at += Math.max(-2, Integer.parseInt(line)) + 2; // there is nothing behind -1
+      // A length of -1 means null, which has no payload.
+      at += Math.max(-2, Integer.parseInt(line)) + 2;
       at -= line.equals("-1") ? 1 : 0;
     } else if ("*~>%".indexOf(type) >= 0) {
       for (int left = Integer.parseInt(line) * (type == '%' ? 2 : 1); left > 0; left--) {
@@ -61,7 +62,7 @@ public final class EncodedReply {
     return at < bytes.length;
   }
 
-  /** All that was not read, as it is. */
+  /** Returns the raw bytes that have not been read yet. */
   public byte[] rest() {
     return Arrays.copyOfRange(bytes, at, bytes.length);
   }

@@ -4,8 +4,8 @@ import aitta.core.quorum.Outcome;
 import aitta.server.support.config.Sizes;
 
 /**
- * Error that ends a command, with the text that Redis has for it, as clients read that. Carries no
- * stack, since it is no defect.
+ * Fails a command with an error reply. The text matches Redis's where one exists, because clients
+ * parse it. The exception has no stack trace, since it does not indicate a bug.
  */
 public final class RedisError extends RuntimeException {
 
@@ -19,8 +19,11 @@ public final class RedisError extends RuntimeException {
   private final boolean isFailure;
 
   /**
-   * @param text begins with a word for programs. {@code TRYAGAIN} and {@code CLUSTERDOWN} make some
-   *     of them repeat the command: only where nothing was done
+   * Creates an error.
+   *
+   * @param text the reply, which starts with an error code such as {@code ERR}. Use {@code
+   *     TRYAGAIN} and {@code CLUSTERDOWN} only if the command had no effect, because some clients
+   *     retry on them
    */
   public RedisError(String text) {
     this(text, text.matches("(TRYAGAIN|CLUSTERDOWN|LOADING) .*"));
@@ -31,27 +34,30 @@ public final class RedisError extends RuntimeException {
     this.isFailure = isFailure;
   }
 
-  /** Error of a command for which there is no room. */
+  /** Returns the error for a command that would exceed the memory limit shared by all clients. */
   public static RedisError noMemory(long maxBytes) {
     return new RedisError(
-        "ERR no memory for so much at once: all clients together may hold "
+        "ERR not enough memory for this command: all clients together may hold "
             + Sizes.format(maxBytes)
-            + " (aitta.http.max-bytes-in-flight); ask for a part of it");
+            + " (aitta.http.max-bytes-in-flight); send or request less data at a time");
   }
 
-  /** Refuses a value that is too large. */
+  /** Throws a {@code RedisError} if a value of the given size exceeds the limit. */
   public static void checkSize(long bytes, int maxBytes) {
     if (bytes > maxBytes) {
       throw new RedisError("ERR string exceeds maximum allowed size (" + maxBytes + " bytes)");
     }
   }
 
-  /** Whether the node failed; else it refused what was asked. */
+  /** Returns true for a server-side failure, and false for an invalid or forbidden command. */
   public boolean isFailure() {
     return isFailure;
   }
 
-  /** Error for an outcome. Where it is unclear, only a read may be repeated. */
+  /**
+   * Converts an unsuccessful outcome into an error. A missed quorum is reported as retryable
+   * ({@code CLUSTERDOWN}) only for reads, because a write may have taken effect.
+   */
   public static RedisError of(Outcome outcome, boolean isRead) {
     if (outcome instanceof Outcome.QuorumNotMet few) {
       return new RedisError((isRead ? "CLUSTERDOWN " : "ERR ") + few.detail(), true);

@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** Reply to a command, written when those before it are. */
+/** The reply to a command. It is encoded only after all earlier replies have been written. */
 @FunctionalInterface
 public interface Reply {
   Reply OK = out -> out.simple("OK");
@@ -24,12 +24,12 @@ public interface Reply {
     return of(isSo ? 1 : 0);
   }
 
-  /** Replies with bytes; null for nothing. */
+  /** Returns a bulk string reply, or a null reply if the value is null. */
   static Reply of(byte[] value) {
     return out -> out.bulk(value);
   }
 
-  /** Replies with a line of text. */
+  /** Returns a RESP simple string, such as {@code +OK}. */
   static Reply simple(String text) {
     return out -> out.simple(text);
   }
@@ -38,7 +38,7 @@ public interface Reply {
     return out -> out.bulk(text);
   }
 
-  /** Replies with what a leader has written. */
+  /** Wraps a reply that a range leader has already encoded. */
   static Reply encoded(byte[] reply) {
     return reply.length > 0 && reply[0] == '-'
         ? error(new String(reply, 1, reply.length - 3, StandardCharsets.UTF_8))
@@ -46,9 +46,9 @@ public interface Reply {
   }
 
   /**
-   * Error in place of a reply.
+   * An error reply.
    *
-   * @param isFailure whether the node failed; else it refused what was asked
+   * @param isFailure true for a server-side failure, false for an invalid or forbidden command
    */
   record Error(String text, boolean isFailure) implements Reply {
     @Override
@@ -72,7 +72,7 @@ public interface Reply {
     return all(List.of(replies));
   }
 
-  /** Replies with names and what they stand for, in the order of the map. */
+  /** Returns a map reply whose entries are in the iteration order of the given map. */
   static Reply map(Map<String, Reply> all) {
     return out -> {
       out.map(all.size());
@@ -92,9 +92,10 @@ public interface Reply {
   }
 
   /**
-   * Replies with names and their values.
+   * Returns an array reply of name-value pairs.
    *
-   * @param nestsFrom version of the protocol from which on each pair is an array of its own
+   * @param nestsFrom the lowest RESP version in which each pair is a nested array; in earlier
+   *     versions the array is flat
    */
   static Reply pairs(List<byte[]> names, List<Reply> values, int nestsFrom) {
     return out -> {
@@ -110,7 +111,7 @@ public interface Reply {
     };
   }
 
-  /** This reply, where nothing has to be waited for. */
+  /** Returns this reply as an already completed stage. */
   default CompletionStage<Reply> now() {
     return CompletableFuture.completedStage(this);
   }

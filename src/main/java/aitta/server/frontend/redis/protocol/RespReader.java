@@ -7,12 +7,12 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * Reads commands from the bytes of a client: arrays of the Redis protocol (RESP), or lines of
- * words, as people type them. Memory grows with the bytes that have come, never with a length that
- * was only announced. For one thread.
+ * An incremental parser for client commands: RESP arrays, and inline commands as typed into a
+ * terminal. Its memory grows with the bytes received, never with a length that the client has
+ * merely announced. Not thread-safe.
  */
 public final class RespReader {
-  /** Bytes that are no command. Nothing behind them can be understood. */
+  /** Signals a protocol violation. The rest of the input cannot be parsed. */
   public static final class MalformedException extends Exception {
 
     private MalformedException(String message) {
@@ -20,7 +20,7 @@ public final class RespReader {
     }
   }
 
-  /** A command that was too long to be kept. It has been read to its end; others may follow. */
+  /** Signals that an oversized command was skipped. Parsing can continue with the next command. */
   public static final class TooLongException extends Exception {
 
     private TooLongException() {
@@ -35,9 +35,10 @@ public final class RespReader {
   static final int MAX_LINE = 64 << 10;
 
   /**
-   * Longest command that is read to its end without being kept, as long as Redis' longest value.
+   * The size of the largest command that is skipped rather than treated as a protocol violation. It
+   * equals the maximum value size of Redis.
    */
-  private static final int MAX_PASSED = 512 << 20;
+  private static final int MAX_SKIPPED = 512 << 20;
 
   private static final int SMALL = 1024;
   private static final int USUAL = 8 << 10;
@@ -48,26 +49,28 @@ public final class RespReader {
   private byte[] buffer = new byte[SMALL];
   private int from;
   private int to;
-  private int searched; // bytes in which no line ends
-  private List<byte[]> arguments = List.of(); // of the command that is being read
-  private int missing; // number of its arguments that are still to come
-  private int length = -1; // of the next one; -1 until its line is complete
+  private int searched; // bytes already searched for a line ending
+  private List<byte[]> arguments = List.of(); // the current command's arguments so far
+  private int missing; // the number of arguments still expected
+  private int length = -1; // the next argument's length; -1 until its header is complete
   private int argumentBytes;
-  private boolean passesOver; // whether nothing of the command is kept
-  private int passed; // bytes of the next argument that were not kept
-  private long allPassed; // bytes of the command that were not kept
+  private boolean isSkipping; // whether the current command is being skipped
+  private int skipped; // bytes skipped in the current argument
+  private long totalSkipped; // bytes skipped in the current command
 
   /**
-   * @param maxBytes longest command, in bytes; a longer one is malformed
+   * Creates a parser.
+   *
+   * @param maxBytes the maximum size of a command; a larger command counts as malformed
    */
   public RespReader(int maxBytes) {
     this.maxBytes = maxBytes;
   }
 
   /**
-   * Changes the limit for the next command.
+   * Sets the size limit for the next command.
    *
-   * @param reads whether longer ones are read to their end
+   * @param reads true to skip a larger command, false to treat it as malformed
    */
   public void limit(int bytes, boolean reads) {
     maxBytes = bytes;
@@ -75,13 +78,14 @@ public final class RespReader {
   }
 
   /**
-   * Keeps nothing of the command that is being read: {@link #next} fails once it is complete.
+   * Discards the partially received command and skips its remaining bytes. {@link #next} throws
+   * {@link TooLongException} once the command is complete.
    *
-   * @return false if there is none, or nothing of it was kept
+   * @return false if no command is partially received, or if it is already being skipped
    */
   public boolean passOver() {
-    boolean holds = missing > 0 && !passesOver;
-    passesOver |= holds;
+    boolean holds = missing > 0 && !isSkipping;
+    isSkipping |= holds;
     if (holds) {
       arguments = List.of();
       argumentBytes = 0;
@@ -89,17 +93,17 @@ public final class RespReader {
     return holds;
   }
 
-  /** Bytes in memory. */
+  /** Returns the number of bytes that the parser holds in memory. */
   public int bytes() {
     return buffer.length + argumentBytes;
   }
 
-  /** Takes bytes that have come. */
+  /** Appends received bytes to the input buffer. */
   public void add(ByteBuffer more) {
     int size = to - from;
     int count = more.remaining();
     if (count > buffer.length - to) {
-      int useful = length < 0 || passesOver ? Integer.MAX_VALUE : length + LARGE;
+      int useful = length < 0 || isSkipping ? Integer.MAX_VALUE : length + LARGE;
       move(
           size + count <= buffer.length
               ? buffer.length
@@ -109,7 +113,7 @@ public final class RespReader {
     to += count;
   }
 
-  /** Moves what was not read to the start of a buffer of this length. */
+  /** Moves the unparsed bytes to the start of a buffer of {@code room} bytes. */
   private void move(int room) {
     byte[] moved = room == buffer.length ? buffer : new byte[room];
     System.arraycopy(buffer, from, moved, 0, to - from);
@@ -118,7 +122,9 @@ public final class RespReader {
     from = 0;
   }
 
-  /** Returns the next command with its name and arguments; null if it is not complete. */
+  /**
+   * Returns the next command as its name followed by its arguments, or null if it is incomplete.
+   */
   public List<byte[]> next() throws MalformedException, TooLongException {
     try {
       return read();
@@ -152,16 +158,16 @@ public final class RespReader {
         if (line == null) {
           return null;
         }
-        int most = readsLonger ? MAX_PASSED : MAX_ARGUMENTS;
+        int most = readsLonger ? MAX_SKIPPED : MAX_ARGUMENTS;
         missing = Math.max(0, number(line, most, "multibulk length"));
         arguments = new ArrayList<>(Math.min(missing, 16));
         argumentBytes = 0;
-        passesOver = missing > MAX_ARGUMENTS;
-        allPassed = 0;
+        isSkipping = missing > MAX_ARGUMENTS;
+        totalSkipped = 0;
       } else if (!readArgument()) {
         return null;
-      } else if (missing == 0 && passesOver) {
-        passesOver = false;
+      } else if (missing == 0 && isSkipping) {
+        isSkipping = false;
         throw new TooLongException();
       } else if (missing == 0) {
         List<byte[]> command = arguments;
@@ -183,7 +189,7 @@ public final class RespReader {
         return false;
       }
       int room = maxBytes - argumentBytes;
-      length = number(line, readsLonger ? MAX_PASSED : room, "bulk length");
+      length = number(line, readsLonger ? MAX_SKIPPED : room, "bulk length");
       if (length < 0) {
         throw new MalformedException("invalid bulk length");
       }
@@ -191,8 +197,8 @@ public final class RespReader {
         passOver();
       }
     }
-    if (passesOver) {
-      return passArgument();
+    if (isSkipping) {
+      return skipArgument();
     }
     if (to - from < length + 2) {
       return false;
@@ -205,18 +211,18 @@ public final class RespReader {
     return true;
   }
 
-  private boolean passArgument() throws MalformedException {
-    int count = Math.min(to - from, length + 2 - passed);
+  private boolean skipArgument() throws MalformedException {
+    int count = Math.min(to - from, length + 2 - skipped);
     from += count;
-    passed += count;
-    allPassed += count;
-    if (allPassed > MAX_PASSED) {
-      throw new MalformedException("too long a command");
+    skipped += count;
+    totalSkipped += count;
+    if (totalSkipped > MAX_SKIPPED) {
+      throw new MalformedException("command exceeds 512 MiB");
     }
-    if (passed < length + 2) {
+    if (skipped < length + 2) {
       return false;
     }
-    passed = 0;
+    skipped = 0;
     length = -1;
     missing--;
     return true;
@@ -226,7 +232,7 @@ public final class RespReader {
     return b > ' ' && b < 127 ? (char) b : '?';
   }
 
-  /** Takes a line without its end; null if it is not complete. */
+  /** Consumes a line and returns it without its line ending, or null if the line is incomplete. */
   private String line(String what) throws MalformedException {
     int limit = Math.min(to, from + MAX_LINE);
     for (int i = from + searched; i < limit; i++) {
@@ -245,7 +251,7 @@ public final class RespReader {
     return null;
   }
 
-  /** Reads the number behind the first character. */
+  /** Parses the length that follows the type character of a header line, such as {@code $5}. */
   private static int number(String line, int most, String what) throws MalformedException {
     try {
       int number = Integer.parseInt(line.substring(1));

@@ -6,37 +6,38 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * Writes replies in version 2 or 3 of the Redis protocol (RESP). Large values are passed on as they
- * are, not copied. For one thread.
+ * Encodes replies in RESP2 or RESP3, the two versions of the Redis protocol. Large values are
+ * referenced rather than copied. Not thread-safe.
  */
 public final class RespWriter {
   private static final byte[] END = {'\r', '\n'};
   private static final int LEAST = 256;
 
-  /** Bytes that are gathered before they are passed on; values of this size are not copied. */
+  /** The size of an output chunk in bytes. A value of at least this size becomes its own chunk. */
   private static final int CHUNK = 16 << 10;
 
   private byte[] bytes = new byte[LEAST];
   private int size;
-  private List<byte[]> full = new ArrayList<>(); // before them
+  // completed chunks, which precede the current buffer
+  private List<byte[]> full = new ArrayList<>();
   private int fullSize;
-  private boolean isThird;
+  private boolean isResp3;
 
-  /** Chooses the version for what is written from now on. */
+  /** Sets the RESP version, 2 or 3, for all subsequent output. */
   public void version(int protocol) {
-    isThird = protocol == 3;
+    isResp3 = protocol == 3;
   }
 
   public int version() {
-    return isThird ? 3 : 2;
+    return isResp3 ? 3 : 2;
   }
 
-  /** Number of bytes that have not been taken. */
+  /** Returns the number of bytes written but not yet taken. */
   public int size() {
     return fullSize + size;
   }
 
-  /** Takes what was written, in pieces. */
+  /** Removes the output and returns it as a list of chunks. */
   public List<byte[]> take() {
     pass();
     List<byte[]> taken = full;
@@ -45,7 +46,7 @@ public final class RespWriter {
     return taken;
   }
 
-  /** Takes what was written, as one. */
+  /** Removes the output and returns it as a single array. */
   public byte[] takeAll() {
     byte[] all = new byte[size()];
     int at = 0;
@@ -70,7 +71,7 @@ public final class RespWriter {
     fullSize += piece.length;
   }
 
-  /** Writes what is a reply already. */
+  /** Appends a reply that is already encoded. */
   public void encoded(byte[] reply) {
     put(reply);
   }
@@ -80,9 +81,9 @@ public final class RespWriter {
   }
 
   /**
-   * Writes an error.
+   * Writes an error reply.
    *
-   * @param text begins with a word for programs, such as {@code ERR}
+   * @param text starts with an error code, such as {@code ERR}
    */
   public void error(String text) {
     line('-', text.replace('\r', ' ').replace('\n', ' '));
@@ -92,7 +93,7 @@ public final class RespWriter {
     line(':', Long.toString(number));
   }
 
-  /** Writes bytes; null for nothing. */
+  /** Writes a bulk string, or a null reply if the value is null. */
   public void bulk(byte[] value) {
     if (value == null) {
       nil();
@@ -107,9 +108,9 @@ public final class RespWriter {
     bulk(text.getBytes(StandardCharsets.UTF_8));
   }
 
-  /** Writes text for people. */
+  /** Writes human-readable text: a verbatim string in RESP3, a bulk string in RESP2. */
   public void verbatim(String text) {
-    if (isThird) {
+    if (isResp3) {
       byte[] value = ("txt:" + text).getBytes(StandardCharsets.UTF_8);
       line('=', Integer.toString(value.length));
       put(value);
@@ -119,9 +120,9 @@ public final class RespWriter {
     }
   }
 
-  /** Writes a number that may have a fraction. */
+  /** Writes a formatted floating-point number: a double in RESP3, a bulk string in RESP2. */
   public void decimal(String number) {
-    if (isThird) {
+    if (isResp3) {
       line(',', number);
     } else {
       bulk(number);
@@ -129,36 +130,38 @@ public final class RespWriter {
   }
 
   public void nil() {
-    if (isThird) {
+    if (isResp3) {
       line('_', "");
     } else {
       line('$', "-1");
     }
   }
 
-  /** Writes nothing in place of an array. */
+  /** Writes a null array, which RESP2 encodes differently from a null string. */
   public void noArray() {
-    line(isThird ? '_' : '*', isThird ? "" : "-1");
+    line(isResp3 ? '_' : '*', isResp3 ? "" : "-1");
   }
 
-  /** Begins an array; its elements follow. */
+  /** Writes the header of an array. The caller must write {@code count} elements next. */
   public void array(int count) {
     line('*', Integer.toString(count));
   }
 
-  /** Begins an array that is no reply to a command; its elements follow. */
+  /**
+   * Writes the header of a push message, such as a Pub/Sub message, with {@code count} elements.
+   */
   public void push(int count) {
-    line(isThird ? '>' : '*', Integer.toString(count));
+    line(isResp3 ? '>' : '*', Integer.toString(count));
   }
 
-  /** Begins a set; its elements follow. */
+  /** Writes the header of a set. The caller must write {@code count} elements next. */
   public void set(int count) {
-    line(isThird ? '~' : '*', Integer.toString(count));
+    line(isResp3 ? '~' : '*', Integer.toString(count));
   }
 
-  /** Begins a map; so many names follow, each with its value. */
+  /** Writes the header of a map. The caller must write {@code count} key-value pairs next. */
   public void map(int count) {
-    line(isThird ? '%' : '*', Integer.toString(isThird ? count : 2 * count));
+    line(isResp3 ? '%' : '*', Integer.toString(isResp3 ? count : 2 * count));
   }
 
   private void line(char type, String text) {
@@ -175,7 +178,7 @@ public final class RespWriter {
     }
     if (size + more.length > CHUNK) {
       pass();
-      bytes = new byte[CHUNK]; // as more of the same reply may follow
+      bytes = new byte[CHUNK]; // Allocate a full chunk, because this is a large reply.
     } else if (more.length > bytes.length - size) {
       bytes = Arrays.copyOf(bytes, Math.min(CHUNK, Math.max(size + more.length, 2 * bytes.length)));
     }

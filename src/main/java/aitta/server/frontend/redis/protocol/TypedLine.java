@@ -5,9 +5,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Commands as people type them, and as files for {@code redis-cli --pipe} may have them: words with
- * spaces between. A word with spaces is in quotes; double ones also know {@code \n}, {@code \x0a}
- * and the like.
+ * Parses inline commands, as typed into a terminal or sent by {@code redis-cli --pipe}. Arguments
+ * are separated by spaces, and an argument that contains spaces is quoted. Double quotes support
+ * escapes such as {@code \t} and {@code \x0a}.
  */
 public final class TypedLine {
   private static final String SPACES = " \t\r\f\013";
@@ -17,15 +17,15 @@ public final class TypedLine {
   private TypedLine() {}
 
   /**
-   * Splits a line into its words.
+   * Splits an inline command into its arguments.
    *
-   * @param line one character per byte
-   * @return null if a quote does not end, or is not at the end of its word
+   * @param line the command, with one character per byte
+   * @return null if a quote is not closed, or if a closing quote is not followed by a space
    */
   public static List<byte[]> words(String line) {
     List<byte[]> words = new ArrayList<>();
-    StringBuilder word = null; // null between two of them
-    char quote = 0; // 0 outside
+    StringBuilder word = null; // null between arguments
+    char quote = 0; // the open quote character, or 0 outside quotes
     String text = line + ' ';
     for (int i = 0; i < text.length(); i++) {
       char c = text.charAt(i);

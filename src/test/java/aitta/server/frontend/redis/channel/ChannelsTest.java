@@ -18,7 +18,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** The way of messages between three nodes. */
+/** Tests the forwarding of Pub/Sub messages between three nodes. */
 class ChannelsTest {
   private static final String BUCKET = "redis-0";
 
@@ -29,7 +29,7 @@ class ChannelsTest {
     nodes.close();
   }
 
-  private static final class Heard implements Listener {
+  private static final class RecordingSubscriber implements Listener {
     private final Queue<String> all = new ConcurrentLinkedQueue<>();
 
     @Override
@@ -42,8 +42,8 @@ class ChannelsTest {
     return text.getBytes(StandardCharsets.US_ASCII);
   }
 
-  private Heard listen(int node, Kind kind, String name) {
-    Heard heard = new Heard();
+  private RecordingSubscriber listen(int node, Kind kind, String name) {
+    RecordingSubscriber heard = new RecordingSubscriber();
     Topic topic = nodes.of(node).topic(BUCKET, kind, ascii(name));
     join(nodes.of(node).expect(List.of(topic)));
     nodes.of(node).listen(topic, heard);
@@ -62,7 +62,7 @@ class ChannelsTest {
   }
 
   @Test
-  void aScriptLoadedAtOneNodeIsKnownAtAllUntilOneOfThemFlushes() {
+  void loadingAndFlushingScriptsAppliesToAllNodes() {
     String hash = join(nodes.of(0).scripts().load(ascii("return 1")));
     assertThat(nodes.of(2).scripts().find(hash)).contains(ascii("return 1"));
     join(nodes.of(1).scripts().flush());
@@ -71,15 +71,15 @@ class ChannelsTest {
   }
 
   @Test
-  void loadingAScriptSucceedsWhileAnotherNodeIsSilent() {
+  void loadingAScriptSucceedsWhileAnotherNodeIsUnresponsive() {
     nodes.cut(1);
     String hash = join(nodes.of(0).scripts().load(ascii("return 1")));
     assertThat(nodes.of(2).scripts().find(hash)).isPresent();
   }
 
   @Test
-  void eachListenerHearsEachPublisherInOrder() {
-    List<Heard> all = new ArrayList<>();
+  void everySubscriberReceivesMessagesInPublishOrder() {
+    List<RecordingSubscriber> all = new ArrayList<>();
     for (int node = 0; node < 3; node++) {
       all.add(listen(node, Kind.CHANNEL, "news"));
       all.add(listen(node, Kind.PATTERN, "n*"));
@@ -95,8 +95,8 @@ class ChannelsTest {
   }
 
   @Test
-  void messagesGoOnlyToNodesThatWantThem() {
-    Heard heard = listen(1, Kind.CHANNEL, "news");
+  void messagesAreForwardedOnlyToNodesWithSubscribers() {
+    RecordingSubscriber heard = listen(1, Kind.CHANNEL, "news");
     assertThat(publish(0, "news", "1")).isEqualTo(1);
     assertThat(publish(0, "weather", "2")).isZero();
     assertThat(nodes.sent).hasValue(1);
@@ -104,8 +104,8 @@ class ChannelsTest {
   }
 
   @Test
-  void nodeStopsToWantWhatNobodyHears() {
-    Heard heard = listen(1, Kind.CHANNEL, "news");
+  void forwardingStopsAfterTheLastSubscriberLeaves() {
+    RecordingSubscriber heard = listen(1, Kind.CHANNEL, "news");
     nodes.of(1).leave(nodes.of(1).topic(BUCKET, Kind.CHANNEL, ascii("news")), heard);
     await()
         .untilAsserted(
@@ -119,11 +119,11 @@ class ChannelsTest {
   }
 
   @Test
-  void silentNodeHoldsUpNobodyForLongAndHearsAgain() {
-    Heard cut = listen(1, Kind.CHANNEL, "news");
-    Heard well = listen(2, Kind.CHANNEL, "news");
+  void unresponsiveNodeDoesNotStallPublishersAndReceivesAgainAfterRecovery() {
+    RecordingSubscriber cut = listen(1, Kind.CHANNEL, "news");
+    RecordingSubscriber well = listen(2, Kind.CHANNEL, "news");
     nodes.cut(1);
-    for (int i = 0; i < 100; i++) { // which would take 50 s if each waited
+    for (int i = 0; i < 100; i++) { // This would take 50 s if each message waited for the timeout.
       publish(0, "news", "" + i);
     }
     assertThat(well.all).hasSize(100);
@@ -138,9 +138,9 @@ class ChannelsTest {
   }
 
   @Test
-  void nodeThatCouldNotSayWhatItWantsSaysItLater() {
+  void subscriptionMadeDuringAPartitionIsAnnouncedAfterItHeals() {
     nodes.cut(1);
-    Heard heard = listen(1, Kind.CHANNEL, "news");
+    RecordingSubscriber heard = listen(1, Kind.CHANNEL, "news");
     publish(0, "news", "lost");
     nodes.heal();
     await()
@@ -154,7 +154,7 @@ class ChannelsTest {
   }
 
   @Test
-  void listenersOfAllNodesAreCounted() {
+  void subscribersAreCountedAcrossAllNodes() {
     listen(0, Kind.CHANNEL, "news");
     listen(1, Kind.CHANNEL, "news");
     listen(2, Kind.CHANNEL, "weather");
@@ -168,8 +168,8 @@ class ChannelsTest {
   }
 
   @Test
-  void changesOfKeysAreToldAsTheSettingWantsIt() {
-    Heard heard = listen(1, Kind.PATTERN, "__key*");
+  void keyspaceNotificationsFollowTheConfiguredFlags() {
+    RecordingSubscriber heard = listen(1, Kind.PATTERN, "__key*");
     AtomicInteger answered = new AtomicInteger();
     List<Notice> change = List.of(new Notice.Changed(Key.of(BUCKET, "a"), '$', "set"));
     for (String letters : List.of("", "KE", "K$", "EA", "gKE")) {

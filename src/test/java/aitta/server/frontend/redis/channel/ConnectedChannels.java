@@ -19,7 +19,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 
-/** Channels of several nodes, whose messages go from one to the other in this process. */
+/** The Pub/Sub services of several nodes, connected by an in-process network. */
 public final class ConnectedChannels implements AutoCloseable {
   private record Node(Channels channels, Peers peers, ExecutorService thread) {}
 
@@ -27,10 +27,10 @@ public final class ConnectedChannels implements AutoCloseable {
   private final Map<NodeId, Node> nodes = new ConcurrentHashMap<>();
   private final Set<NodeId> deaf = ConcurrentHashMap.newKeySet();
 
-  /** Number of messages to listeners that went to another node. */
+  /** The number of published messages that were forwarded to another node. */
   final AtomicLong sent = new AtomicLong();
 
-  /** Letters of {@code notify-keyspace-events}, by database. */
+  /** Maps each database to its {@code notify-keyspace-events} flags. */
   public volatile UnaryOperator<String> events = bucket -> "";
 
   public ConnectedChannels(int count) {
@@ -48,8 +48,8 @@ public final class ConnectedChannels implements AutoCloseable {
         new Peers(
             self,
             clock,
-            (from, question, deadline, reply) ->
-                channels[0].answer(from, (ChannelMessage.OfListeners) question, reply),
+            (from, request, deadline, reply) ->
+                channels[0].answer(from, (ChannelMessage.OfListeners) request, reply),
             (to, envelope) -> pass(self, to, envelope),
             DirectRef::of);
     channels[0] =
@@ -78,7 +78,7 @@ public final class ConnectedChannels implements AutoCloseable {
     return true;
   }
 
-  /** Lets no message reach a node, or come from it, though it counts as one in reach. */
+  /** Drops all messages to and from a node, while the others still consider it reachable. */
   void cut(int node) {
     deaf.add(ids.get(node));
   }

@@ -38,7 +38,7 @@ class RespReaderTest {
   }
 
   @Test
-  void commandsAreTheSameWhereverTheirBytesAreCut() throws Exception {
+  void parsesTheSameCommandsHoweverTheInputIsSplit() throws Exception {
     String text =
         "*2\r\n$3\r\nGET\r\n$2\r\n\r\n\r\n*0\r\n*-1\r\n\r\nPING  a\r\nquit\n*1\r\n$0\r\n\r\n"
             + "*3\r\n$3\r\nSET\r\n$1\r\n*\r\n$1\r\n$\r\n";
@@ -67,7 +67,7 @@ class RespReaderTest {
           *1;$x            | invalid bulk length
           *1;$1001         | invalid bulk length
           """)
-  void lengthsThatCannotBeRightEndTheConnection(String lines, String error) {
+  void invalidLengthsAreProtocolErrors(String lines, String error) {
     assertThatThrownBy(() -> read(lines.replace(";", "\r\n") + "\r\n"))
         .isInstanceOf(MalformedException.class)
         .hasMessage(error);
@@ -84,36 +84,36 @@ class RespReaderTest {
         "SET \"a\\\"\\x41\\xg\\\\\\tb\"; SET|a\"Axg\\\tb",
         "SET 'it\\'s \\x41'; SET|it's \\x41"
       })
-  void wordsOnALineMayBeInQuotes(String line, String command) throws Exception {
+  void inlineArgumentsMayBeQuoted(String line, String command) throws Exception {
     assertThat(read(line + "\r\n")).containsExactly(command);
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"SET a \"b", "SET a 'b\\'", "SET a \"b\"c", "SET a \"b\\"})
-  void quotesThatDoNotEndWithTheirWordEndTheConnection(String line) {
+  void unbalancedQuotesAreProtocolErrors(String line) {
     assertThatThrownBy(() -> read(line + "\r\n")).hasMessage("unbalanced quotes in request");
   }
 
   @Test
-  void lineMayBeLong() throws Exception {
+  void acceptsALongInlineCommand() throws Exception {
     assertThat(read("ECHO " + "b".repeat(60_000))).isEmpty();
     assertThat(read("b\r\n")).containsExactly("ECHO|" + "b".repeat(60_001));
   }
 
   @Test
-  void lineWithoutEndIsNotKeptForEver() throws Exception {
+  void rejectsAnUnterminatedLineAtTheLengthLimit() throws Exception {
     assertThat(read("a".repeat(RespReader.MAX_LINE))).isEmpty();
     assertThatThrownBy(() -> read("a")).hasMessage("too big inline request");
   }
 
   @Test
-  void allArgumentsTogetherAreLimited() throws Exception {
+  void limitsTheTotalSizeOfAllArguments() throws Exception {
     assertThat(read("*3\r\n$500\r\n" + "a".repeat(500) + "\r\n")).isEmpty();
     assertThatThrownBy(() -> read("$500\r\n")).hasMessage("invalid bulk length");
   }
 
   @Test
-  void commandThatIsTooLongIsReadToItsEndWithoutBeingKept() throws Exception {
+  void skipsAnOversizedCommandWithoutBufferingIt() throws Exception {
     RespReader patient = new RespReader(MAX);
     byte[] long1 = RespClient.command("SET", "a", "b".repeat(200_000), "c", "");
     byte[] many =
@@ -135,7 +135,7 @@ class RespReaderTest {
   }
 
   @Test
-  void commandsThatAreLongerThanAnyValueOfRedisEndTheConnection() {
+  void argumentAboveTheRedisMaximumIsAProtocolError() {
     RespReader patient = new RespReader(MAX);
     patient.limit(MAX, true);
     patient.add(ByteBuffer.wrap("*1\r\n$536870913\r\n".getBytes(StandardCharsets.UTF_8)));
@@ -143,7 +143,7 @@ class RespReaderTest {
   }
 
   @Test
-  void memoryIsTakenForWhatHasComeAlone() throws Exception {
+  void allocatesMemoryOnlyForBytesReceived() throws Exception {
     RespReader large = new RespReader(1 << 30);
     large.add(ByteBuffer.wrap("*1000000\r\n$1000000000\r\nabc".getBytes(StandardCharsets.UTF_8)));
     assertThat(large.next()).isNull();
@@ -151,7 +151,7 @@ class RespReaderTest {
   }
 
   @Test
-  void memoryOfALargeCommandIsGivenBackThoughOthersFollow() throws Exception {
+  void releasesMemoryOfALargeCommandEvenIfMoreInputFollows() throws Exception {
     RespReader large = new RespReader(1 << 20);
     byte[] command = RespClient.command("SET", "a", "b".repeat(900_000));
     for (int from = 0; from < command.length; from += 60_000) {
@@ -168,7 +168,7 @@ class RespReaderTest {
   }
 
   @Test
-  void memoryOfALargeCommandIsGivenBack() throws Exception {
+  void releasesMemoryAfterALargeCommand() throws Exception {
     RespReader large = new RespReader(1 << 20);
     large.add(ByteBuffer.wrap(RespClient.command("SET", "a", "b".repeat(200_000))));
     assertThat(large.next()).hasSize(3);
@@ -177,7 +177,7 @@ class RespReaderTest {
   }
 
   @Test
-  void noBytesHarmTheReader() throws Exception {
+  void randomInputCausesOnlyProtocolErrors() throws Exception {
     long seed = new Random().nextLong();
     Random random = new Random(seed);
     String alphabet = "*$\r\n0123456789-a";

@@ -183,6 +183,7 @@ class LimitsTest {
             stopped(
                 "local s = ('x'):rep(1e6) for i = 1, 30 do"
                     + " pcall(redis.call, 'SET', 'k' .. i, s) end"))
-        .startsWith("-ERR it would change more than fits into one step; nothing was done");
+        .startsWith(
+            "-ERR the changes are too large for one atomic write, split them up; nothing was done");
   }
 }

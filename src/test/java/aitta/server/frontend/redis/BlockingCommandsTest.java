@@ -11,11 +11,11 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Commands that wait until there is something for them, as their clients see them. */
-class WaitingTest {
+/** Tests blocking commands such as {@code BLPOP} from the client's point of view. */
+class BlockingCommandsTest {
   @RegisterExtension static final RunningRedis REDIS = new RunningRedis(Protection.NONE);
 
-  /** Sends a command that has to wait, and returns once it does. */
+  /** Sends a blocking command, and returns once the server reports the client as blocked. */
   private static void wait(RespClient client, String... words) {
     long before = REDIS.traffic.waiting();
     client.send(words);
@@ -23,7 +23,7 @@ class WaitingTest {
   }
 
   @Test
-  void whoCameFirstIsServedFirst() {
+  void blockedClientsAreServedInArrivalOrder() {
     try (RespClient first = REDIS.connect();
         RespClient second = REDIS.connect();
         RespClient third = REDIS.connect();
@@ -44,7 +44,7 @@ class WaitingTest {
   }
 
   @Test
-  void nobodyWaitsInTransactionsAndScripts() {
+  void blockingCommandsDoNotBlockInTransactionsOrScripts() {
     try (RespClient client = REDIS.connect();
         RespClient other = REDIS.connect()) {
       client.ask("MULTI");
@@ -63,7 +63,7 @@ class WaitingTest {
   }
 
   @Test
-  void objectsOfOtherKindsAreNoReasonToStopWaiting() {
+  void writeOfAnotherTypeDoesNotUnblockAClient() {
     try (RespClient client = REDIS.connect();
         RespClient other = REDIS.connect()) {
       other.ask("SET", "jobs", "x");
@@ -80,7 +80,7 @@ class WaitingTest {
   }
 
   @Test
-  void anotherClientCanEndTheWaiting() {
+  void clientUnblockUnblocksAnotherClient() {
     try (RespClient client = REDIS.connect();
         RespClient other = REDIS.connect()) {
       String id = client.ask("CLIENT", "ID");
@@ -96,7 +96,7 @@ class WaitingTest {
   }
 
   @Test
-  void aClientThatHasGoneTakesNothing() {
+  void disconnectedClientPopsNothing() {
     try (RespClient other = REDIS.connect()) {
       try (RespClient client = REDIS.connect()) {
         wait(client, "BLPOP", "jobs", "0");
@@ -108,7 +108,7 @@ class WaitingTest {
   }
 
   @Test
-  void aClientThatHasGoneTakesNothingThoughMoreOfItsCommandsHaveCome() {
+  void disconnectedClientPopsNothingEvenWithPipelinedCommands() {
     try (RespClient other = REDIS.connect()) {
       try (RespClient client = REDIS.connect()) {
         client.send("BLPOP jobs 0\r\nPING\r\nBLPOP jobs 0\r\n".getBytes(StandardCharsets.US_ASCII));
@@ -130,7 +130,7 @@ class WaitingTest {
     assertThat(REDIS.store.has("redis-0", "after")).isFalse();
   }
 
-  /** A real node answers this way for a client that has been blocked for a while. */
+  /** The store responds {@code NotReady} here, as a real node does when a blocked client closes. */
   @Test
   void blockedClientThatClosesItsSendingSideLaterGetsNoError() {
     CompletableFuture<Outcome> outcome = new CompletableFuture<>();
@@ -144,7 +144,7 @@ class WaitingTest {
   }
 
   @Test
-  void readersOfStreamsWaitForWhatIsNew() {
+  void xreadBlocksUntilANewEntryIsAdded() {
     try (RespClient first = REDIS.connect();
         RespClient second = REDIS.connect();
         RespClient other = REDIS.connect()) {
@@ -173,7 +173,7 @@ class WaitingTest {
   }
 
   @Test
-  void timesAreChecked() {
+  void invalidTimeoutsAreRejected() {
     try (RespClient client = REDIS.connect()) {
       assertThat(client.ask("BLPOP", "jobs", "-1")).isEqualTo("-ERR timeout is negative");
       assertThat(client.ask("BLPOP", "jobs", "soon"))
@@ -184,7 +184,7 @@ class WaitingTest {
   }
 
   @Test
-  void readsThatWaitInAPipelineDoSoOneAfterTheOther() {
+  void pipelinedBlockingReadsBlockSerially() {
     try (RespClient client = REDIS.connect();
         RespClient other = REDIS.connect()) {
       wait(client, "XREAD", "BLOCK", "0", "STREAMS", "a", "$");
