@@ -33,18 +33,18 @@ class GrowingFormatsTest {
           Map.entry(
               "core.feed.KnownPlaces#decode", "01050100000000000000070901000000000000000b0c0800"),
           Map.entry("core.strong.BucketSize#decode", "030102"),
-          Map.entry("core.strong.EntryEffects#decode", "0105010161010102"),
+          Map.entry("core.strong.row.EntryEffects#decode", "0105010161010102"),
           Map.entry("core.strong.StoredValue#decode", "070903612f62000080000000000000010000"),
           Map.entry("core.version.SiblingsFormat#decode", "0300000000"),
           Map.entry("server.eventual.hint.Hint#decode", "01050300000000"),
           Map.entry("server.strong.table.RaftFormat#decodeMessage", "030701020304000506"),
           Map.entry("server.strong.table.SnapshotChunk#decode", "03010203000101010102"),
           Map.entry("server.strong.replica.RaftEventSerializer#decode", "0101030500"),
-          Map.entry("server.peer.Bundle#decode", "010202050600"),
-          Map.entry("server.peer.Chunk#decode", "01016eac020102020708"),
+          Map.entry("server.cluster.peer.Bundle#decode", "010202050600"),
+          Map.entry("server.cluster.peer.Chunk#decode", "01016eac020102020708"),
           Map.entry("server.eventual.replica.table.RangeStatistics#decode", "03ac02"),
           Map.entry(
-              "server.redis.command.CommandRequest#decode", "01020005060101016107010101620100"),
+              "server.frontend.redis.command.CommandRequest#decode", "01020005060101016107010101620100"),
           Map.entry(
               "server.eventual.replica.RangeReplicaSerializer#decodeState",
               "0103ac02fffffffffffffffb1104010161000000000000000b0501"),
@@ -60,7 +60,7 @@ class GrowingFormatsTest {
           Map.entry("core.feed.FeedCursors", "has a checksum: FeedCursorsTest"),
           Map.entry("core.ring.RingFormat", "has a checksum: RingFormatTest"),
           Map.entry("core.strong.Fields", "a StoredValue, which can grow, and then a name"),
-          Map.entry("core.strong.IdempotentWrites", "ends with a StoredValue"),
+          Map.entry("core.strong.request.IdempotentWrites", "ends with a StoredValue"),
           Map.entry("core.strong.StreamEntries", "reads the beginning: its fields"),
           Map.entry(
               "core.strong.BlockingReplies", "reads the beginning: a time, a number, an answer"),
@@ -69,20 +69,20 @@ class GrowingFormatsTest {
           Map.entry("core.strong.RetryReplies", "GrowingMessagesTest: as many as there are"),
           Map.entry("core.strong.StoredObject", "needs its key; ends with a StoredValue"),
           Map.entry("core.version.ContextTokens", "has a checksum: ContextTokensTest"),
-          Map.entry("server.backup.ChecksummedBytes", "has a checksum: FormatsTest"),
-          Map.entry("server.backup.IncrementReader", "has a checksum: IncrementFilesTest"),
+          Map.entry("server.store.backup.format.ChecksummedBytes", "has a checksum: FormatsTest"),
+          Map.entry("server.store.backup.continuous.IncrementReader", "has a checksum: IncrementFilesTest"),
           Map.entry("core.strong.SavedObjects", "reads the beginning: a change"),
           Map.entry(
               "server.eventual.replica.table.EventualListing", "reads a time in a row's name"),
           Map.entry("server.eventual.hint.HintStoreSerializer", "HintFormatTest"),
           Map.entry(
-              "server.membership.directory.AtomicFile", "has a checksum: GoldenDirectoryTest"),
+              "server.cluster.membership.directory.AtomicFile", "has a checksum: GoldenDirectoryTest"),
           Map.entry("server.strong.replica.RaftReplica", "reads the beginning of a note"),
           Map.entry("server.strong.replica.RaftSalvage", "reads what RaftFormat writes"),
           Map.entry("server.strong.table.RaftTable", "reads what RaftFormat writes"),
-          Map.entry("server.membership.directory.DirectoryFingerprint", "reads the beginning"),
-          Map.entry("server.peer.Cbor", "GrowingMessagesTest"),
-          Map.entry("server.peer.PeerFormat", "GrowingMessagesTest"),
+          Map.entry("server.cluster.membership.directory.DirectoryFingerprint", "reads the beginning"),
+          Map.entry("server.support.serialization.Cbor", "GrowingMessagesTest"),
+          Map.entry("server.cluster.peer.PeerFormat", "GrowingMessagesTest"),
           Map.entry(
               "server.eventual.replica.table.RecoverySources",
               "needs a directory id: KeptFormatsTest"));
