@@ -198,6 +198,7 @@ public final class RaftSupervisor extends AbstractBehavior<RaftSupervisor.Comman
     Optional<ActorRef<RaftReplica.Command>> replica = running.get(range);
     if (command == RaftReplica.AcceptLoss.INSTANCE && damage.isDamagedOnlyCopy(range)) {
       state.isLossAccepted = true;
+      running.put(range, Optional.empty()); // Later requests wait for the salvaged table.
       if (state.backoff == null) {
         resume(range);
       } else {
@@ -205,7 +206,9 @@ public final class RaftSupervisor extends AbstractBehavior<RaftSupervisor.Comman
       }
     } else if (replica.isPresent()) {
       replica.get().tell(command);
-    } else if (command instanceof RaftReplica.Execute execute && setup.states().isDamaged(range)) {
+    } else if (command instanceof RaftReplica.Execute execute
+        && setup.states().isDamaged(range)
+        && !state.isLossAccepted) {
       refuseAsDamaged(range, execute);
     } else {
       hold(range, command);
