@@ -4,14 +4,17 @@ import aitta.core.raft.Effects.OutgoingMessage;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Replies that wait until what they rest on is on disk. Only the last one of a kind is kept. */
+/**
+ * Messages that are held back until the state they depend on is on disk. Only the latest message of
+ * each type is kept for each recipient.
+ */
 record DeferredResponses(List<Held> held) {
   static final DeferredResponses NONE = new DeferredResponses(List.of());
 
   /**
-   * A reply.
+   * A message that is held back.
    *
-   * @param write number of the write that it waits for
+   * @param write number of the disk write that must complete first
    */
   private record Held(long write, OutgoingMessage sending) {
     boolean isReplacedBy(OutgoingMessage other) {
@@ -36,7 +39,10 @@ record DeferredResponses(List<Held> held) {
     return new DeferredResponses(more);
   }
 
-  /** Adds those that may be sent after a write to {@code sent}, and returns those that wait on. */
+  /**
+   * Adds the messages that may be sent now that {@code write} is on disk to {@code sent}, and
+   * returns the messages that must keep waiting.
+   */
   DeferredResponses release(long write, List<OutgoingMessage> sent) {
     List<Held> left = new ArrayList<>();
     for (Held one : held) {

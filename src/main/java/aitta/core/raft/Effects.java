@@ -4,15 +4,18 @@ import aitta.core.model.NodeId;
 import java.util.List;
 
 /**
- * What a shell has to do after a fact. Messages need not wait for the write: those that must are
- * held back until it is reported as persisted.
+ * The actions that the caller of {@link RaftProtocol#on} (the shell) must carry out. The messages
+ * may be sent before the write completes, because the protocol itself holds back every message that
+ * depends on the write.
  *
- * @param write null for none. There is no other one until this one is reported
- * @param decided entries to apply, in order, each once. The event with {@code write}, or an earlier
- *     one, has to contain their effects, since the log may drop them with that write
- * @param answers to be followed after {@code decided} is applied
- * @param wakeAtMillis time for the next {@link Fact.Signal#TICK}; it replaces the earlier one.
- *     {@link RaftProtocol#NEVER} for none
+ * @param write the state to persist, or null. No further write is requested until this one is
+ *     reported as persisted
+ * @param decided newly committed entries, to be applied in order and exactly once. Their effects
+ *     must be persisted together with {@code write} or earlier, because that write may compact the
+ *     entries
+ * @param answers notifications to handle after {@code decided} has been applied
+ * @param wakeAtMillis time of the next {@link Fact.Signal#TICK}, or {@link RaftProtocol#NEVER}; it
+ *     replaces any earlier timer
  */
 public record Effects(
     Write write,
@@ -26,31 +29,46 @@ public record Effects(
     answers = List.copyOf(answers);
   }
 
-  /** A message and its receiver. */
   public record OutgoingMessage(NodeId to, Message message) {}
 
   /**
-   * What became of a proposal or read, or of the table. A decided proposal is told by its entry.
+   * A notification for the shell about a proposal, a read or the state machine. A successful
+   * proposal has no notification: its entry appears among the committed entries.
    */
   public sealed interface Answer {}
 
-  /** The proposal was refused and will never be decided: it may be sent to another leader. */
+  /**
+   * The proposal was rejected and will never be committed, so it may be retried at another leader.
+   */
   public record ProposalRejected(Position at) implements Answer {}
 
-  /** This owner leads no more. The proposal may be decided, now or later: never send it again. */
+  /**
+   * This replica has lost its leadership. The proposal may still be committed, so it must not be
+   * proposed again.
+   */
   public record ProposalUncertain(Position at) implements Answer {}
 
-  /** Reads up to {@code number} may be answered from the entries applied so far. */
+  /**
+   * A majority has confirmed the leadership, so the reads numbered up to {@code number} may be
+   * served from the entries applied so far.
+   */
   public record ReadConfirmed(long number) implements Answer {}
 
-  /** Reads up to {@code number} must be sent to another leader. */
+  /**
+   * This replica is not the leader, so the reads numbered up to {@code number} must be retried
+   * elsewhere.
+   */
   public record ReadRejected(long number) implements Answer {}
 
   /**
-   * The table has to become equal to the leader's; {@link Fact.SnapshotInstalled} says when it has.
+   * The shell must replace its state machine with a snapshot from {@code leader}, and then report
+   * {@link Fact.SnapshotInstalled}.
    */
   public record FetchSnapshot(NodeId leader) implements Answer {}
 
-  /** The range has other owners, who need this table no more: its rows can be deleted. */
+  /**
+   * The range has moved to other owners, which no longer need this replica. The shell may delete
+   * the replica's data.
+   */
   public record OwnershipEnded() implements Answer {}
 }

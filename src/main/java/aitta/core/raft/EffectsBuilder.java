@@ -5,14 +5,14 @@ import aitta.core.raft.Effects.OutgoingMessage;
 import java.util.ArrayList;
 import java.util.List;
 
-/** What a log does because of one fact, while that is being put together. */
+/** Collects the {@link Effects} of one {@link Fact} while the protocol processes it. */
 final class EffectsBuilder {
   final long nowMillis;
 
-  /** To be sent at once. */
+  /** Messages that are sent immediately. */
   final List<OutgoingMessage> messages = new ArrayList<>();
 
-  /** To be sent once everything that they may rest on is on disk. */
+  /** Messages that are sent only after all pending state is on disk. */
   final List<OutgoingMessage> replies = new ArrayList<>();
 
   final List<Entry> decided = new ArrayList<>();

@@ -7,152 +7,161 @@ import aitta.core.raft.Message.Vote;
 import java.util.HashSet;
 import java.util.Set;
 
-/** What owners do to get a leader: one stands, the others vote. Raft, sections 3.4, 3.6 and 9.6. */
+/**
+ * Leader election: the logic of candidates and voters, including pre-votes. Ongaro, sections 3.4,
+ * 3.6 and 9.6.
+ */
 final class Election {
-  private static final int TURN_MILLIS = 100;
+  private static final int STAGGER_MILLIS = 100;
 
   /**
-   * How often the pause between two trials doubles. Else the trials of hundreds of ranges keep busy
-   * nodes from answering any.
+   * Maximum number of times that the delay between pre-vote rounds doubles. Without this backoff,
+   * the pre-votes of hundreds of ranges would keep busy nodes from responding to any of them.
    */
-  private static final int DOUBLINGS = 3;
+  private static final int MAX_BACKOFF_DOUBLINGS = 3;
 
   private Election() {}
 
-  /** Goes on without a leader until there is another one. */
-  static void begin(RaftProtocol log) {
-    log.become(Follower.OF_NOBODY);
-    await(log);
+  /** Becomes a follower without a leader and starts the election timer. */
+  static void begin(RaftProtocol raft) {
+    raft.become(Follower.OF_NOBODY);
+    await(raft);
   }
 
   /**
-   * Waits until it is this owner's turn to stand: the first one that can be reached begins. In a
-   * new log it begins at once, as nobody can lead, and others wait for what they were asked. The
-   * others leave it more time then: all logs of a cluster may begin at once, on nodes that are
-   * slow.
+   * Starts the election timer. Timeouts are staggered in the order of the owners, so the first
+   * reachable owner campaigns first.
+   *
+   * <p>In term 0 there cannot be a leader yet and requests are already waiting, so the first owner
+   * campaigns immediately. The other owners then wait longer than usual, because all Raft groups of
+   * a cluster may be starting at once on slow nodes.
    */
-  static void await(RaftProtocol log) {
+  static void await(RaftProtocol raft) {
     long before =
-        log.members.all().stream()
-            .takeWhile(owner -> !owner.equals(log.self))
-            .filter(owner -> !log.isGone(owner))
+        raft.members.all().stream()
+            .takeWhile(owner -> !owner.equals(raft.self))
+            .filter(owner -> !raft.isGone(owner))
             .count();
-    before += log.isReluctant() ? log.members.owners().size() : 0;
-    if (log.state.term() == 0) {
-      log.wakeIn(before * RaftProtocol.ANSWER_MILLIS / 2);
+    before += raft.isReluctant() ? raft.members.owners().size() : 0;
+    if (raft.state.term() == 0) {
+      raft.wakeIn(before * RaftProtocol.ANSWER_MILLIS / 2);
     } else {
-      log.wakeIn((before * TURN_MILLIS + log.random.nextInt(TURN_MILLIS / 2)) << log.trials);
+      raft.wakeIn(
+          (before * STAGGER_MILLIS + raft.random.nextInt(STAGGER_MILLIS / 2)) << raft.trials);
     }
   }
 
-  /** Waits some time in which others may get ahead, so that not all stand at once. */
-  private static void awaitOthers(RaftProtocol log) {
-    log.wakeIn(RaftProtocol.ANSWER_MILLIS + log.random.nextInt(RaftProtocol.ANSWER_MILLIS));
+  /** Sets a randomized election timeout, so that the replicas do not all campaign at once. */
+  private static void setRandomTimeout(RaftProtocol raft) {
+    raft.wakeIn(RaftProtocol.ANSWER_MILLIS + raft.random.nextInt(RaftProtocol.ANSWER_MILLIS));
   }
 
   /**
-   * Tries to lead, if it may vote and a majority can be reached. An owner without its table looks
-   * for a leader.
+   * Starts a pre-vote or an election if this replica is a voter and can reach a majority. A replica
+   * with incomplete data cannot lead, so it only searches for a leader.
    */
-  static void stand(RaftProtocol log, boolean isTrial) {
-    Set<NodeId> reachable = reachable(log);
-    if (!reachable.contains(log.self) || !canWin(log, reachable)) {
-      log.become(Follower.OF_NOBODY);
-      log.wakeAt = RaftProtocol.NEVER;
+  static void stand(RaftProtocol raft, boolean isTrial) {
+    Set<NodeId> reachable = reachable(raft);
+    if (!reachable.contains(raft.self) || !canWin(raft, reachable)) {
+      raft.become(Follower.OF_NOBODY);
+      raft.wakeAt = RaftProtocol.NEVER;
       return;
     }
-    awaitOthers(log);
-    if (!log.canLead()) {
-      log.become(Follower.OF_NOBODY);
-      log.others().forEach(peer -> log.send(peer, Signal.FIND_LEADER));
+    setRandomTimeout(raft);
+    if (!raft.canLead()) {
+      raft.become(Follower.OF_NOBODY);
+      raft.others().forEach(peer -> raft.send(peer, Signal.FIND_LEADER));
       return;
     }
-    if (isTrial) { // it may be repeated soon: others are about to start, or to lose their leader
-      log.wakeIn((TURN_MILLIS / 2 + log.random.nextInt(TURN_MILLIS / 2)) << log.trials);
-      log.trials = Math.min(DOUBLINGS, log.trials + 1);
+    // Retry the pre-vote soon: the peers may be about to start, or to notice that their leader is
+    // gone.
+    if (isTrial) {
+      raft.wakeIn((STAGGER_MILLIS / 2 + raft.random.nextInt(STAGGER_MILLIS / 2)) << raft.trials);
+      raft.trials = Math.min(MAX_BACKOFF_DOUBLINGS, raft.trials + 1);
     } else {
-      log.state = log.state.vote(log.state.term() + 1, log.self);
+      raft.state = raft.state.vote(raft.state.term() + 1, raft.self);
     }
-    log.become(new Candidate(isTrial, Set.of(log.self)));
-    log.others().forEach(peer -> log.reply(peer, new RequestVote(log.entries.last(), isTrial)));
+    raft.become(new Candidate(isTrial, Set.of(raft.self)));
+    raft.others().forEach(peer -> raft.reply(peer, new RequestVote(raft.entries.last(), isTrial)));
   }
 
-  private static Set<NodeId> reachable(RaftProtocol log) {
-    Set<NodeId> reachable = log.members.all();
-    reachable.removeIf(log::isGone);
+  private static Set<NodeId> reachable(RaftProtocol raft) {
+    Set<NodeId> reachable = raft.members.all();
+    reachable.removeIf(raft::isGone);
     return reachable;
   }
 
   /**
-   * Whether the votes of these nodes make this owner the leader. Owners that have left the cluster
-   * are not waited for once an operator has accepted the loss of what only they had.
+   * Returns whether the votes of {@code voters} are enough to elect this replica. Once an operator
+   * has accepted data loss, former owners that have left the cluster no longer block the election.
    */
-  static boolean canWin(RaftProtocol log, Set<NodeId> voters) {
-    Members members = log.members;
+  static boolean canWin(RaftProtocol raft, Set<NodeId> voters) {
+    Members members = raft.members;
     Set<NodeId> heard = voters;
-    if (log.lossAcceptedIn == members.epoch()) {
+    if (raft.lossAcceptedIn == members.epoch()) {
       heard = new HashSet<>(voters);
       heard.addAll(members.departed());
     }
-    return members.hasMajority(voters) && members.isInAllMajorities(heard, log.hasBegun());
+    return members.hasMajority(voters) && members.isInAllMajorities(heard, raft.hasBegun());
   }
 
-  static void vote(RaftProtocol log, NodeId from, RequestVote request) {
-    if (request.isTrial() && !hasLost(log, from)) {
+  static void vote(RaftProtocol raft, NodeId from, RequestVote request) {
+    if (request.isTrial() && !mayGrantPreVote(raft, from)) {
       return;
     }
-    NodeId vote = log.state.vote();
+    NodeId vote = raft.state.vote();
     boolean isFree = request.isTrial() || vote == null || vote.equals(from);
-    if (!isFree && isSplitBy(log, from)) {
-      await(log);
+    if (!isFree && isSplitBy(raft, from)) {
+      await(raft);
     }
-    if (!isFree || request.last().compareTo(log.newest()) < 0) {
+    if (!isFree || request.last().compareTo(raft.newest()) < 0) {
       return;
     }
     if (!request.isTrial() && vote == null) {
-      log.state = log.state.vote(log.state.term(), from);
-      log.become(Follower.OF_NOBODY);
-      awaitOthers(log);
+      raft.state = raft.state.vote(raft.state.term(), from);
+      raft.become(Follower.OF_NOBODY);
+      setRandomTimeout(raft);
     }
-    log.reply(from, new Vote(request.isTrial()));
+    raft.reply(from, new Vote(request.isTrial()));
   }
 
   /**
-   * Whether this owner stands, and cannot win without one who stands, too. A is gone, and B and C
-   * have each voted for themselves: neither need wait for an answer.
+   * Returns whether the vote is split: this replica is a candidate and cannot win without the vote
+   * of {@code rival}, another candidate. For example, A is down, and B and C have each voted for
+   * themselves. Both can then retry without waiting for the full timeout.
    */
-  private static boolean isSplitBy(RaftProtocol log, NodeId rival) {
-    Set<NodeId> left = reachable(log);
+  private static boolean isSplitBy(RaftProtocol raft, NodeId rival) {
+    Set<NodeId> left = reachable(raft);
     left.remove(rival);
-    return log.phase instanceof Candidate own && !own.isTrial() && !canWin(log, left);
+    return raft.phase instanceof Candidate own && !own.isTrial() && !canWin(raft, left);
   }
 
   /**
-   * Whether this owner knows no leader. Asks the one that it knows: if that stays silent, the next
-   * candidate gets the vote.
+   * Returns whether this replica knows of no leader, and so may grant a pre-vote. If it knows a
+   * leader, it pings that leader; if the leader does not respond, the next pre-vote is granted.
    */
-  private static boolean hasLost(RaftProtocol log, NodeId candidate) {
-    if (log.phase instanceof Leader leader) {
-      leader.probe(log, candidate);
+  private static boolean mayGrantPreVote(RaftProtocol raft, NodeId candidate) {
+    if (raft.phase instanceof Leader leader) {
+      leader.probe(raft, candidate);
       return false;
     }
-    log.leader().ifPresent(leader -> doubt(log, leader));
-    return log.leader().isEmpty();
+    raft.leader().ifPresent(leader -> doubt(raft, leader));
+    return raft.leader().isEmpty();
   }
 
-  /** Asks the leader to show itself. If it does not in time, it is given up. */
-  static void doubt(RaftProtocol log, NodeId leader) {
-    log.send(leader, Signal.FIND_LEADER);
-    if (log.wakeAt == RaftProtocol.NEVER) {
-      log.wakeIn(RaftProtocol.ANSWER_MILLIS);
+  /** Pings the leader. If the leader does not respond in time, this replica starts an election. */
+  static void doubt(RaftProtocol raft, NodeId leader) {
+    raft.send(leader, Signal.FIND_LEADER);
+    if (raft.wakeAt == RaftProtocol.NEVER) {
+      raft.wakeIn(RaftProtocol.ANSWER_MILLIS);
     }
   }
 
   /**
-   * Wants to lead.
+   * The candidate role.
    *
-   * @param isTrial whether it asks for pre-votes, before it begins a term
-   * @param votes who would vote for it, or has; itself included
+   * @param isTrial whether the replica is collecting pre-votes and has not incremented its term yet
+   * @param votes the replicas that have granted their vote or pre-vote, including this one
    */
   record Candidate(boolean isTrial, Set<NodeId> votes) implements Phase {
     Candidate {
@@ -160,39 +169,42 @@ final class Election {
     }
 
     @Override
-    public void received(RaftProtocol log, NodeId from, Message.Body body) {
+    public void received(RaftProtocol raft, NodeId from, Message.Body body) {
       if (body instanceof Vote vote) {
         if (!vote.isTrial()) {
-          Promise.note(log, from, promise -> promise.vote(log.state.term()));
+          Promise.note(raft, from, promise -> promise.vote(raft.state.term()));
         }
         if (vote.isTrial() == isTrial) {
           Set<NodeId> more = new HashSet<>(votes);
           more.add(from);
-          log.become(new Candidate(isTrial, more));
+          raft.become(new Candidate(isTrial, more));
         }
       } else if (body.isOfLeader()) {
-        log.follow(from);
-        log.phase.received(log, from, body);
+        raft.follow(from);
+        raft.phase.received(raft, from, body);
       }
     }
 
-    /** Begins a term, or leads, once it has a majority. Its own vote counts when it is on disk. */
+    /**
+     * With a majority of pre-votes, starts the real election; with a majority of votes, becomes the
+     * leader. The candidate's own vote counts only once it is on disk.
+     */
     @Override
-    public void settle(RaftProtocol log) {
-      if (!canWin(log, votes)) {
+    public void settle(RaftProtocol raft) {
+      if (!canWin(raft, votes)) {
         return;
       }
       if (isTrial) {
-        Election.stand(log, false);
-      } else if (log.isAllOnDisk()) {
-        log.become(Leader.begin(log));
-        log.phase.settle(log);
+        Election.stand(raft, false);
+      } else if (raft.isAllOnDisk()) {
+        raft.become(Leader.begin(raft));
+        raft.phase.settle(raft);
       }
     }
 
     @Override
-    public void wake(RaftProtocol log) {
-      Election.stand(log, true);
+    public void wake(RaftProtocol raft) {
+      Election.stand(raft, true);
     }
   }
 }

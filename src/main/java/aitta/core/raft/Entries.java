@@ -4,8 +4,10 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Entries after a base, without gaps. Immutable: versions share one list, and only the version that
- * ends where the list ends appends to it; any other one copies it first.
+ * The in-memory Raft log: consecutive entries that follow a base position.
+ *
+ * <p>Instances are immutable. To make appends cheap, they share one backing list. Only the instance
+ * that ends at the end of that list appends in place; any other instance copies the list first.
  */
 final class Entries {
   private final Position base;
@@ -26,7 +28,10 @@ final class Entries {
     return new Entries(base, new ArrayList<>(), 0, 0, 0);
   }
 
-  /** Position before the first entry. All up to it is decided. */
+  /**
+   * Returns the position before the first entry. All entries up to that position are committed and
+   * compacted.
+   */
   Position base() {
     return base;
   }
@@ -35,7 +40,10 @@ final class Entries {
     return from == to ? base : shared.get(to - 1).at();
   }
 
-  /** Position of the last entry up to an index that is not empty, or else the base. */
+  /**
+   * Returns the position of the last entry at or before {@code upTo} that is not a no-op, or the
+   * base if there is no such entry.
+   */
   Position lastWithContent(long upTo) {
     long index = upTo;
     while (index > base.index() && get(index).content() == Entry.Content.NONE) {
@@ -53,7 +61,9 @@ final class Entries {
   }
 
   /**
-   * @param index from the base's to the last one's
+   * Returns the position of the entry at an index.
+   *
+   * @param index between the base index and the last index, inclusive
    */
   Position at(long index) {
     return index == base.index() ? base : get(index).at();
@@ -63,23 +73,26 @@ final class Entries {
     return shared.get(from + Math.toIntExact(index - base.index() - 1));
   }
 
-  /** Whether {@code position} is known: that of the base, or of an entry. */
+  /** Returns whether {@code position} matches the base or one of the entries. */
   boolean has(Position position) {
     long index = position.index();
     return index >= base.index() && index <= lastIndex() && at(index).equals(position);
   }
 
-  /** Returns the entries after one index, up to another. */
+  /** Returns the entries from index {@code after} (exclusive) to index {@code upTo} (inclusive). */
   List<Entry> between(long after, long upTo) {
     int start = from + Math.toIntExact(after - base.index());
     return List.copyOf(shared.subList(start, start + Math.toIntExact(upTo - after)));
   }
 
-  /** Returns the entries after an index, at least one and no more than fit. */
-  List<Entry> batch(long after, long mostBytes) {
+  /**
+   * Returns as many entries following index {@code after} as fit into the byte limit, but at least
+   * one.
+   */
+  List<Entry> batch(long after, long maxBytes) {
     long upTo = after + 1;
     long size = get(upTo).content().sizeBytes();
-    while (upTo < lastIndex() && size + get(upTo + 1).content().sizeBytes() <= mostBytes) {
+    while (upTo < lastIndex() && size + get(upTo + 1).content().sizeBytes() <= maxBytes) {
       upTo++;
       size += get(upTo).content().sizeBytes();
     }
@@ -96,21 +109,23 @@ final class Entries {
     return new Entries(base, own.shared, own.from, own.to + 1, size);
   }
 
-  /** Returns the entries up to {@code index}. */
+  /** Returns a copy of this log without the entries after {@code index}. */
   Entries upTo(long index) {
     return copy(from, to - Math.toIntExact(lastIndex() - index), base);
   }
 
   /**
-   * Drops entries that every owner has, and older ones above a size.
+   * Compacts the log. Drops the entries that every replica has stored, and then further old entries
+   * until the log fits into the byte limit.
    *
+   * @param minMatchIndex highest index that every replica has stored
    * @param droppable index of the last entry that may be dropped
    */
-  Entries trimmed(long everywhere, long droppable, long mostBytes) {
-    long index = Math.max(base.index(), Math.min(everywhere, droppable));
+  Entries trimmed(long minMatchIndex, long droppable, long maxBytes) {
+    long index = Math.max(base.index(), Math.min(minMatchIndex, droppable));
     Entries rest = index == base.index() ? this : without(index);
     long size = rest.bytes;
-    while (size > mostBytes && index < droppable) {
+    while (size > maxBytes && index < droppable) {
       index++;
       size -= get(index).content().sizeBytes();
     }
@@ -119,7 +134,8 @@ final class Entries {
 
   private Entries without(long index) {
     int start = from + Math.toIntExact(index - base.index());
-    if (start > shared.size() / 8) { // the shared list keeps dropped ones in memory
+    // Copy the rest, because the shared list would keep the dropped entries in memory.
+    if (start > shared.size() / 8) {
       return copy(start, to, at(index));
     }
     long size = bytes;

@@ -1,10 +1,15 @@
 package aitta.core.raft;
 
-/** Entry of a range's log. A position names one entry for ever. */
+/**
+ * An entry of a range's Raft log. Two entries with the same position always have the same content.
+ */
 public record Entry(Position at, Content content) {
-  /** What an entry does, known to the shell alone. Immutable. */
+  /**
+   * The state machine command in an entry, which is opaque to the protocol. Implementations must be
+   * immutable.
+   */
   public interface Content {
-    /** Content of the entry that each leader begins with. */
+    /** The no-op that each leader appends at the start of its term. */
     Content NONE =
         new Content() {
           @Override
@@ -18,7 +23,7 @@ public record Entry(Position at, Content content) {
           }
         };
 
-    /** Size that counts towards the length of the log. */
+    /** Returns the number of bytes that count towards the log's memory limit. */
     int sizeBytes();
   }
 

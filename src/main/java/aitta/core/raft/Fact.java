@@ -2,54 +2,60 @@ package aitta.core.raft;
 
 import aitta.core.model.NodeId;
 
-/** What a log is told. */
+/** An input to {@link RaftProtocol}: a message, a client request, a timer tick or a local event. */
 public sealed interface Fact {
-  /** A message came from another owner. */
+  /** A message has arrived from another replica. */
   record Received(NodeId from, Message message) implements Fact {}
 
-  /** A {@link Write} is on disk. */
+  /** The {@link Write} with this number has reached the disk. */
   record Persisted(long number) implements Fact {}
 
   /**
-   * An entry shall be decided.
+   * Asks the leader to append and replicate an entry.
    *
-   * @param at what {@link RaftProtocol#turn} returned before the content was made
+   * @param at the position that {@link RaftProtocol#turn} returned before the content was computed
    */
   record Propose(Position at, Entry.Content content) implements Fact {}
 
   /**
-   * A read wants to see everything that was answered before it came.
+   * Requests a linearizable read, which must see every write that was acknowledged before it.
    *
-   * @param number greater than those of earlier reads
+   * @param number identifies the read; must be greater than the numbers of earlier reads
    */
   record Read(long number) implements Fact {}
 
-  /** The table has the state as of a decided entry of the leader. */
+  /**
+   * The state machine now holds a snapshot from the leader, taken at the committed entry {@code
+   * at}.
+   */
   record SnapshotInstalled(Position at) implements Fact {}
 
   /**
-   * The range has a new epoch, or an owner of the one before has departed. Whoever does not know an
-   * epoch yet takes no part in it.
+   * The range has a new epoch (a new set of owners), or an owner of the previous epoch has left the
+   * cluster. A replica does not participate in an epoch until it has received this fact.
    */
   record Reconfigured(Members members) implements Fact {}
 
-  /** A node cannot be reached. */
+  /** A peer has become unreachable. */
   record PeerGone(NodeId peer) implements Fact {}
 
-  /** A node can be reached again, or its connection is a new one. */
+  /** A peer is reachable again, or its connection has been re-established. */
   record PeerBack(NodeId peer) implements Fact {}
 
-  /** Facts without fields. */
+  /** Inputs that carry no data. */
   enum Signal implements Fact {
-    /** The time has come that {@link Effects#wakeAtMillis} named. */
+    /** The timer requested by {@link Effects#wakeAtMillis} has fired. */
     TICK,
-    /** The leader has not answered a request in time. */
+    /** A client request to the leader has timed out. */
     LEADER_SILENT,
-    /** This node cannot write, or is about to stop, and should not lead. */
+    /** This node should give up leadership, because it cannot write or is about to stop. */
     HAND_OVER,
-    /** This node can write again. */
+    /** This node can write again, so it may become the leader again. */
     MAY_LEAD,
-    /** An operator accepts that decided entries are lost, where the log waits for them. */
+    /**
+     * An operator has accepted the loss of committed entries. A replica that is blocked on them may
+     * resume.
+     */
     LOSS_ACCEPTED
   }
 }

@@ -12,93 +12,99 @@ import aitta.core.raft.Message.SnapshotRequired;
 import java.util.stream.Stream;
 
 /**
- * Follows a leader, or waits for one.
+ * The follower role.
  *
- * @param leader null for none
- * @param isCopying whether the shell was asked to copy the state of this leader
+ * @param leader the current leader, or null if it is unknown
+ * @param isCopying whether the shell has been asked to fetch a snapshot from this leader
  */
 record Follower(NodeId leader, boolean isCopying) implements Phase {
   static final Follower OF_NOBODY = new Follower(null, false);
 
   @Override
-  public void received(RaftProtocol log, NodeId from, Message.Body body) {
+  public void received(RaftProtocol raft, NodeId from, Message.Body body) {
     if (!body.isOfLeader()) {
       return;
     }
-    log.follow(from);
-    if (body instanceof Committed decided && !log.members.owners().contains(log.self)) {
-      if (decided.last().epoch() == log.state.epoch()) {
-        SnapshotTransfer.leave(log);
+    raft.follow(from);
+    if (body instanceof Committed decided && !raft.members.owners().contains(raft.self)) {
+      if (decided.last().epoch() == raft.state.epoch()) {
+        SnapshotTransfer.leave(raft);
       } else {
-        log.wakeIn(RaftProtocol.ANSWER_MILLIS); // a candidate may still need this vote
+        // Do not retire yet: a candidate may still need this replica's vote.
+        raft.wakeIn(RaftProtocol.ANSWER_MILLIS);
       }
       return;
     }
-    if (log.isWhole() && isGivenUp(log, body)) {
-      SnapshotTransfer.begin(log);
+    if (raft.isWhole() && conflictsWithCommitted(raft, body)) {
+      SnapshotTransfer.begin(raft);
     }
     if (body instanceof Confirm confirm) {
-      log.send(from, new Confirmed(confirm.read()));
-    } else if (body instanceof SnapshotRequired needed && log.isWhole()) {
-      if (hasUpTo(log, needed.base())) {
-        log.decided = Math.max(log.decided, needed.base().index()); // it may not be told again
-        log.reply(from, new Appended(needed.base().index())); // a late message
+      raft.send(from, new Confirmed(confirm.read()));
+    } else if (body instanceof SnapshotRequired needed && raft.isWhole()) {
+      if (matchesUpTo(raft, needed.base())) {
+        // The leader may not announce this commit index again.
+        raft.decided = Math.max(raft.decided, needed.base().index());
+        // The snapshot request was stale, so report the log position instead.
+        raft.reply(from, new Appended(needed.base().index()));
       } else {
-        SnapshotTransfer.begin(log);
+        SnapshotTransfer.begin(raft);
       }
     }
-    if (!log.isWhole()) {
-      SnapshotTransfer.from(log, from);
+    if (!raft.isWhole()) {
+      SnapshotTransfer.from(raft, from);
     } else if (body instanceof Append append) {
-      append(log, from, append);
+      append(raft, from, append);
     } else if (body instanceof Committed decided) {
-      decided(log, from, decided.last());
+      decided(raft, from, decided.last());
     } else if (body == Signal.TAKE_OVER
-        && log.isReluctant()
-        && log.members.owners().contains(from)) {
-      log.send(from, Signal.FIND_LEADER); // it shall go on, which a former owner must not
-    } else if (body == Signal.TAKE_OVER && log.canLead()) {
-      Election.stand(log, false);
+        && raft.isReluctant()
+        && raft.members.owners().contains(from)) {
+      // Decline the transfer, so that the leader stays. A transfer from a former owner is never
+      // declined.
+      raft.send(from, Signal.FIND_LEADER);
+    } else if (body == Signal.TAKE_OVER && raft.canLead()) {
+      Election.stand(raft, false);
     }
-    if (log.entries.at(log.decided).term() == log.state.term()) {
-      Promise.note(log, from, promise -> promise.has(log.state.term(), log.decided));
-    }
-  }
-
-  private static void decided(RaftProtocol log, NodeId from, Position last) {
-    if (log.entries.has(last)) {
-      log.decided = Math.max(log.decided, last.index());
-    } else if (last.index() > log.decided) {
-      lacks(log, from, last.index());
+    if (raft.entries.at(raft.decided).term() == raft.state.term()) {
+      Promise.note(raft, from, promise -> promise.has(raft.state.term(), raft.decided));
     }
   }
 
-  private static void append(RaftProtocol log, NodeId from, Append append) {
+  private static void decided(RaftProtocol raft, NodeId from, Position last) {
+    if (raft.entries.has(last)) {
+      raft.decided = Math.max(raft.decided, last.index());
+    } else if (last.index() > raft.decided) {
+      rejectAppend(raft, from, last.index());
+    }
+  }
+
+  private static void append(RaftProtocol raft, NodeId from, Append append) {
     Position before = append.before();
-    if (!log.isWhole()) {
-      SnapshotTransfer.from(log, from);
+    if (!raft.isWhole()) {
+      SnapshotTransfer.from(raft, from);
       return;
     }
-    if (!hasUpTo(log, before)) {
-      lacks(log, from, before.index());
+    if (!matchesUpTo(raft, before)) {
+      rejectAppend(raft, from, before.index());
       return;
     }
-    append.entries().forEach(entry -> take(log, entry));
+    append.entries().forEach(entry -> appendEntry(raft, entry));
     long last = before.index() + append.entries().size();
-    log.decided = Math.max(log.decided, Math.min(append.decided(), last));
-    log.everywhere = Math.max(log.everywhere, append.everywhere());
-    log.reply(from, new Appended(last));
+    raft.decided = Math.max(raft.decided, Math.min(append.decided(), last));
+    raft.everywhere = Math.max(raft.everywhere, append.everywhere());
+    raft.reply(from, new Appended(last));
   }
 
   /**
-   * Whether the leader has other entries in place of decided ones: an operator has accepted their
-   * loss while this owner was away, or has forced one of the epochs that it has missed.
+   * Returns whether the leader's log conflicts with entries that this replica has committed. That
+   * can happen only if, while this replica was offline, an operator accepted the loss of those
+   * entries or forced a change of owners.
    */
-  private static boolean isGivenUp(RaftProtocol log, Message.Body body) {
-    Position own = log.entries.at(log.decided);
-    boolean hasMissedEpochs = own.epoch() + 1 < log.state.epoch();
-    return (hasMissedEpochs || Recovering.isLossBetween(own.term(), log.state.term()))
-        && positionsIn(body).anyMatch(at -> at.index() <= log.decided && !hasUpTo(log, at));
+  private static boolean conflictsWithCommitted(RaftProtocol raft, Message.Body body) {
+    Position own = raft.entries.at(raft.decided);
+    boolean hasMissedEpochs = own.epoch() + 1 < raft.state.epoch();
+    return (hasMissedEpochs || Recovering.isLossBetween(own.term(), raft.state.term()))
+        && positionsIn(body).anyMatch(at -> at.index() <= raft.decided && !matchesUpTo(raft, at));
   }
 
   private static Stream<Position> positionsIn(Message.Body body) {
@@ -111,48 +117,51 @@ record Follower(NodeId leader, boolean isCopying) implements Phase {
   }
 
   /**
-   * Whether this owner has what the leader has up to {@code last}. Entries up to the base are
-   * decided, so every leader has the same.
+   * Returns whether this replica's log matches the leader's up to {@code last}. Compacted entries
+   * are committed, so they match every leader's log.
    */
-  private static boolean hasUpTo(RaftProtocol log, Position last) {
-    Position base = log.entries.base();
-    return last.index() < base.index() ? last.compareTo(base) < 0 : log.entries.has(last);
+  private static boolean matchesUpTo(RaftProtocol raft, Position last) {
+    Position base = raft.entries.base();
+    return last.index() < base.index() ? last.compareTo(base) < 0 : raft.entries.has(last);
   }
 
-  /** Takes an entry of the leader, in place of others that were never decided. */
-  private static void take(RaftProtocol log, Entry entry) {
+  /**
+   * Appends an entry from the leader, first truncating any uncommitted entries that conflict with
+   * it.
+   */
+  private static void appendEntry(RaftProtocol raft, Entry entry) {
     long index = entry.at().index();
-    if (index <= log.entries.base().index() || log.entries.has(entry.at())) {
+    if (index <= raft.entries.base().index() || raft.entries.has(entry.at())) {
       return;
     }
-    if (index <= log.entries.lastIndex()) {
-      if (index <= log.decided) {
-        throw new IllegalStateException(entry + " would replace a decided entry of " + log);
+    if (index <= raft.entries.lastIndex()) {
+      if (index <= raft.decided) {
+        throw new IllegalStateException(entry + " would replace a decided entry of " + raft);
       }
-      log.entries = log.entries.upTo(index - 1);
-      log.disk = log.disk.truncated(index - 1);
+      raft.entries = raft.entries.upTo(index - 1);
+      raft.disk = raft.disk.truncated(index - 1);
     }
-    log.entries = log.entries.with(entry);
+    raft.entries = raft.entries.with(entry);
   }
 
-  private static void lacks(RaftProtocol log, NodeId leader, long index) {
-    long next = Math.min(log.entries.lastIndex(), index - 1);
-    log.reply(leader, new AppendRejected(index, Math.max(log.decided, next)));
-  }
-
-  @Override
-  public void wake(RaftProtocol log) {
-    Election.stand(log, true);
+  private static void rejectAppend(RaftProtocol raft, NodeId leader, long index) {
+    long next = Math.min(raft.entries.lastIndex(), index - 1);
+    raft.reply(leader, new AppendRejected(index, Math.max(raft.decided, next)));
   }
 
   @Override
-  public void reachable(RaftProtocol log, NodeId peer, boolean isReachable) {
+  public void wake(RaftProtocol raft) {
+    Election.stand(raft, true);
+  }
+
+  @Override
+  public void reachable(RaftProtocol raft, NodeId peer, boolean isReachable) {
     if (!isReachable && peer.equals(leader)) {
-      Election.begin(log);
+      Election.begin(raft);
     } else if (isReachable && leader == null) {
-      Election.await(log);
+      Election.await(raft);
     } else if (isReachable && peer.equals(leader)) {
-      Election.doubt(log, leader);
+      Election.doubt(raft, leader);
     }
   }
 }

@@ -1,24 +1,28 @@
 package aitta.core.raft;
 
 /**
- * What a leader knows of another owner.
+ * The leader's replication state for one follower.
  *
- * @param has index up to which it has the leader's entries on disk
- * @param next index of the entry to send next
- * @param isAsked whether it has to answer, and gets no further entries before
- * @param misses how often the leader looked in vain for an answer
- * @param isCopying whether it copies the leader's state, and takes no entries
- * @param wasOffered whether it was asked to take over
+ * @param has highest index that the follower is known to have on disk (Raft's matchIndex)
+ * @param next index of the next entry to send (Raft's nextIndex)
+ * @param isAsked whether an append is unacknowledged; no further entries are sent until the
+ *     follower responds
+ * @param misses number of consecutive timer ticks without the expected response
+ * @param isCopying whether the follower is installing a snapshot and accepts no entries
+ * @param wasOffered whether the follower has been offered the leadership
  */
 record FollowerProgress(
     long has, long next, boolean isAsked, int misses, boolean isCopying, boolean wasOffered) {
-  private static final int SILENT = 4;
+  private static final int MAX_MISSES = 4;
 
   static FollowerProgress after(long last) {
     return new FollowerProgress(0, last + 1, false, 0, false, false);
   }
 
-  /** The peer got entries up to {@code last}, or a question whether it has them. */
+  /**
+   * Records that the follower was sent the entries up to {@code last}, or an empty append that
+   * probes for them.
+   */
   FollowerProgress sent(long last) {
     return new FollowerProgress(has, last + 1, true, misses, isCopying, wasOffered);
   }
@@ -32,7 +36,10 @@ record FollowerProgress(
     return new FollowerProgress(Math.min(has, index), index + 1, false, 0, false, false);
   }
 
-  /** It is asked again and again: its word that the copy is done may be lost. */
+  /**
+   * Records that the follower is installing a snapshot. The leader keeps probing it, because the
+   * follower's message that the installation is complete may be lost.
+   */
   FollowerProgress copying() {
     return new FollowerProgress(0, next, true, 0, true, false);
   }
@@ -49,12 +56,15 @@ record FollowerProgress(
     return new FollowerProgress(has, next, isAsked, misses, isCopying, now);
   }
 
-  /** Never one that copies: it would begin again under the next leader. */
+  /**
+   * Returns whether the follower counts as unresponsive. A follower that is installing a snapshot
+   * never does, because it would have to start over if this leader stepped down.
+   */
   boolean isSilent() {
-    return misses >= SILENT && !isCopying;
+    return misses >= MAX_MISSES && !isCopying;
   }
 
-  /** Whether to ask again now. The times between grow to 64 looks. */
+  /** Returns whether to probe the follower on this tick. The interval doubles up to 64 ticks. */
   boolean isToBeAsked() {
     return misses > 1 && (Integer.bitCount(misses) == 1 || misses % 64 == 0);
   }

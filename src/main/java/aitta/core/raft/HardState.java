@@ -3,36 +3,44 @@ package aitta.core.raft;
 import aitta.core.model.NodeId;
 
 /**
- * What an owner must never forget, beside its entries.
+ * The state that a replica must persist in addition to its log entries.
  *
- * @param epoch newest one that it took part in
- * @param vote who got this owner's vote in {@code term}; null for nobody
- * @param floor newest entry that this owner may have had before it lost its table; it votes only
- *     for logs as new
- * @param isLost whether votes and entries may be forgotten on which others rely: the owner does
- *     nothing but ask the others
+ * @param epoch the newest epoch in which the replica has participated
+ * @param vote the candidate that the replica voted for in {@code term}, or null
+ * @param floor the newest entry that the replica may have had before it lost its data. The replica
+ *     votes only for candidates whose logs are at least this up to date
+ * @param isLost whether the replica may have lost votes or entries that other replicas rely on.
+ *     While this is true, the replica only runs the recovery protocol
  */
 public record HardState(
     int epoch, long term, NodeId vote, Position floor, Table table, boolean isLost) {
-  /** State of the rows that entries change. */
+  /** The condition of the replica's state machine, which is stored in a table. */
   public enum Table {
-    /** Has the effects of all decided entries up to some index. */
+    /** The state machine reflects all committed entries up to some index. */
     WHOLE,
-    /** Is being copied from the leader: its owner votes, but neither acknowledges nor leads. */
+    /**
+     * A snapshot from the leader is being installed. The replica votes, but it neither acknowledges
+     * entries nor leads.
+     */
     COPYING
   }
 
-  /** State of an owner that has never had a log. */
+  /** Returns the state of a replica that starts for the first time. */
   public static HardState fresh() {
     return new HardState(0, 0, null, Position.START, Table.WHOLE, false);
   }
 
-  /** The same of an owner whose disk may have had a newer state. */
+  /**
+   * Returns a copy that is marked as possibly stale, for example after the disk was restored from a
+   * backup.
+   */
   public HardState lost() {
     return new HardState(epoch, term, vote, floor, table, true);
   }
 
-  /** The same of an owner that has forgotten nothing after all. */
+  /**
+   * Returns a copy without the data-loss flag, for a replica that turns out to have lost nothing.
+   */
   HardState found() {
     return new HardState(epoch, term, vote, floor, table, false);
   }
@@ -49,7 +57,10 @@ public record HardState(
     return new HardState(epoch, term, vote, floor, now, isLost);
   }
 
-  /** Goes on with what others have told. */
+  /**
+   * Returns a copy with the given term, vote, floor and table state, and with the data-loss flag
+   * cleared.
+   */
   HardState recalled(long in, NodeId candidate, Position newest, Table now) {
     return new HardState(epoch, in, candidate, newest, now, false);
   }

@@ -16,322 +16,339 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Decides entries.
+ * The leader role: replicates and commits entries, confirms reads and transfers leadership.
  *
- * @param first index of the empty entry that its term begins with
- * @param told index up to which followers were told that entries are decided
- * @param heir who was asked to take over; null for nobody
+ * @param first index of the no-op entry that starts this leader's term
+ * @param told the commit index that was last announced to the followers
+ * @param heir the target of a pending leadership transfer, or null
  */
 record Leader(
     long first, Map<NodeId, FollowerProgress> peers, long told, PendingReads reads, NodeId heir)
     implements Phase {
   private static final int RETRY_MILLIS = 250;
-  private static final int TELL_MILLIS = 200;
+  private static final int COMMIT_NOTICE_MILLIS = 200;
   private static final int BATCH_BYTES = 1 << 20;
 
-  /** Begins the term with an empty entry: older ones count as decided with it, never before. */
-  static Leader begin(RaftProtocol log) {
-    long last = log.entries.lastIndex();
+  /**
+   * Starts the term by appending a no-op entry. Entries of earlier terms are committed only
+   * together with that entry.
+   */
+  static Leader begin(RaftProtocol raft) {
+    long last = raft.entries.lastIndex();
     Map<NodeId, FollowerProgress> peers = new TreeMap<>();
-    log.members.owners().stream()
-        .filter(owner -> !owner.equals(log.self))
+    raft.members.owners().stream()
+        .filter(owner -> !owner.equals(raft.self))
         .forEach(owner -> peers.put(owner, FollowerProgress.after(last)));
-    log.add(Entry.Content.NONE);
-    log.wakeAt = RaftProtocol.NEVER;
-    return new Leader(last + 1, peers, log.delivered, PendingReads.NONE, null);
+    raft.add(Entry.Content.NONE);
+    raft.wakeAt = RaftProtocol.NEVER;
+    return new Leader(last + 1, peers, raft.delivered, PendingReads.NONE, null);
   }
 
-  private void with(RaftProtocol log, NodeId id, FollowerProgress peer) {
+  private void with(RaftProtocol raft, NodeId id, FollowerProgress peer) {
     Map<NodeId, FollowerProgress> changed = new TreeMap<>(peers);
     changed.put(id, peer);
-    log.become(new Leader(first, changed, told, reads, heir));
+    raft.become(new Leader(first, changed, told, reads, heir));
   }
 
-  private void with(RaftProtocol log, PendingReads now) {
-    log.become(new Leader(first, peers, told, now, heir));
+  private void with(RaftProtocol raft, PendingReads now) {
+    raft.become(new Leader(first, peers, told, now, heir));
   }
 
-  private void with(RaftProtocol log, long nowTold, NodeId nowHeir) {
-    log.become(new Leader(first, peers, nowTold, reads, nowHeir));
+  private void with(RaftProtocol raft, long nowTold, NodeId nowHeir) {
+    raft.become(new Leader(first, peers, nowTold, reads, nowHeir));
   }
 
-  private static Leader now(RaftProtocol log) {
-    return (Leader) log.phase;
+  private static Leader now(RaftProtocol raft) {
+    return (Leader) raft.phase;
   }
 
-  /** Whether nothing stands in the way of the next entry. */
-  boolean isFree(RaftProtocol log) {
-    return heir == null && isReady(log) && log.delivered == log.entries.lastIndex();
+  /**
+   * Returns whether a new entry may be proposed: all earlier entries are applied, and no leadership
+   * transfer is pending.
+   */
+  boolean isFree(RaftProtocol raft) {
+    return heir == null && isReady(raft) && raft.delivered == raft.entries.lastIndex();
   }
 
   /** See {@link RaftProtocol#isReplicated}. */
-  boolean isReplicated(RaftProtocol log) {
-    return peers.values().stream().anyMatch(peer -> !peer.isCopying() && peer.has() >= log.decided)
-        || isWithFormerOwner(log);
+  boolean isReplicated(RaftProtocol raft) {
+    return peers.values().stream().anyMatch(peer -> !peer.isCopying() && peer.has() >= raft.decided)
+        || isWithFormerOwner(raft);
   }
 
   /**
-   * {A,B,C} has become {A,B} while B was behind, and B has yet to copy the table of A. Until it
-   * has, nothing is decided, and C keeps its table: that of A is not the only one. C need not have
-   * an entry that is still open: that would wait for B, and B for a table that can't be read.
+   * Returns whether a reachable former owner still holds all committed data.
+   *
+   * <p>For example, {A,B,C} became {A,B} while B was lagging. Nothing is committed until B has
+   * installed a snapshot from A, and until then C keeps its data, so A does not hold the only copy.
+   * C need not have A's uncommitted entries: they wait for B, and B would wait forever if A's table
+   * is unreadable.
    */
-  private static boolean isWithFormerOwner(RaftProtocol log) {
-    return log.members.owners().size() > 1
-        && log.entries.at(log.decided).epoch() < log.state.epoch()
-        && log.formerOwnerHas.entrySet().stream()
+  private static boolean isWithFormerOwner(RaftProtocol raft) {
+    return raft.members.owners().size() > 1
+        && raft.entries.at(raft.decided).epoch() < raft.state.epoch()
+        && raft.formerOwnerHas.entrySet().stream()
             .filter(
-                has -> !log.isGone(has.getKey()) && log.members.remaining().contains(has.getKey()))
+                has ->
+                    !raft.isGone(has.getKey()) && raft.members.remaining().contains(has.getKey()))
             .anyMatch(
-                has -> has.getValue().compareTo(log.entries.lastWithContent(log.decided)) >= 0);
+                has -> has.getValue().compareTo(raft.entries.lastWithContent(raft.decided)) >= 0);
   }
 
-  private boolean isReady(RaftProtocol log) {
-    return log.delivered >= first;
+  private boolean isReady(RaftProtocol raft) {
+    return raft.delivered >= first;
   }
 
-  void propose(RaftProtocol log, Entry.Content content) {
-    log.add(content);
-    with(log, log.delivered, null); // the entry's message tells it
+  void propose(RaftProtocol raft, Entry.Content content) {
+    raft.add(content);
+    // The append that carries the new entry also announces the commit index.
+    with(raft, raft.delivered, null);
   }
 
-  void read(RaftProtocol log, long number) {
-    with(log, reads.ask(number));
+  void read(RaftProtocol raft, long number) {
+    with(raft, reads.ask(number));
   }
 
   @Override
-  public void received(RaftProtocol log, NodeId from, Message.Body body) {
+  public void received(RaftProtocol raft, NodeId from, Message.Body body) {
     FollowerProgress peer = peers.get(from);
     if (peer == null) {
       if (body == Signal.FIND_LEADER) {
-        probe(log, from);
+        probe(raft, from);
       }
     } else if (body instanceof Appended appended) {
-      with(log, from, peer.appended(appended.index()));
+      with(raft, from, peer.appended(appended.index()));
       if (appended.index() >= first) {
-        Promise.note(log, from, promise -> promise.has(log.state.term(), appended.index()));
+        Promise.note(raft, from, promise -> promise.has(raft.state.term(), appended.index()));
       }
     } else if (body instanceof AppendRejected lacks) {
-      lacks(log, from, lacks);
+      lacks(raft, from, lacks);
     } else if (body == Signal.COPYING) {
-      with(log, from, peer.copying());
+      with(raft, from, peer.copying());
     } else if (body instanceof Confirmed confirmed) {
-      with(log, from, peer.heard());
-      now(log).with(log, reads.confirm(from, confirmed.read()));
+      with(raft, from, peer.heard());
+      now(raft).with(raft, reads.confirm(from, confirmed.read()));
     } else if (body == Signal.FIND_LEADER) {
       if (from.equals(heir)) {
-        with(log, told, null); // it does not want to lead
+        with(raft, told, null); // The follower has declined the leadership transfer.
       }
-      now(log).probe(log, from);
+      now(raft).probe(raft, from);
     } else if (body.isOfLeader()) {
-      throw new IllegalStateException(from + " leads in the same term as " + log);
+      throw new IllegalStateException(from + " leads in the same term as " + raft);
     }
-  }
-
-  /** Goes back to what the peer has, or lets it copy the state if it lacks even the base. */
-  private void lacks(RaftProtocol log, NodeId id, AppendRejected lacks) {
-    long base = log.entries.base().index();
-    with(log, id, peers.get(id).lacks(Math.max(lacks.last(), base)));
-    if (lacks.index() <= base) {
-      log.send(id, new SnapshotRequired(log.entries.base()));
-      now(log).with(log, id, now(log).peers.get(id).sent(base));
-    }
-  }
-
-  /** Asks a peer whether it has all that was sent to it. */
-  void probe(RaftProtocol log, NodeId id) {
-    if (!peers.containsKey(id)) { // an owner of the epoch before
-      log.send(id, new Committed(log.entries.at(log.delivered)));
-      return;
-    }
-    FollowerProgress peer = peers.get(id);
-    long before = Math.max(peer.next() - 1, log.entries.base().index());
-    append(log, id, before, List.of());
-    with(log, id, peer.sent(before));
-  }
-
-  private static void append(RaftProtocol log, NodeId to, long before, List<Entry> entries) {
-    log.send(to, new Append(log.entries.at(before), entries, log.delivered, log.everywhere));
-  }
-
-  @Override
-  public void settle(RaftProtocol log) {
-    decide(log);
-    log.deliver();
-    for (NodeId id : peers.keySet()) {
-      now(log).sendEntries(log, id);
-    }
-    now(log).confirmReads(log);
-    now(log).handOver(log);
-    now(log).setTimer(log);
   }
 
   /**
-   * Finds what a majority has on disk. Entries of earlier terms count only together with one of
-   * this term: Raft, figure 3.7.
+   * Handles a rejected append by moving the follower's next index back. If the follower needs
+   * compacted entries, asks it to fetch a snapshot.
    */
-  private void decide(RaftProtocol log) {
-    List<NodeId> owners = log.members.owners();
+  private void lacks(RaftProtocol raft, NodeId id, AppendRejected lacks) {
+    long base = raft.entries.base().index();
+    with(raft, id, peers.get(id).lacks(Math.max(lacks.last(), base)));
+    if (lacks.index() <= base) {
+      raft.send(id, new SnapshotRequired(raft.entries.base()));
+      now(raft).with(raft, id, now(raft).peers.get(id).sent(base));
+    }
+  }
+
+  /** Sends an empty append to check whether a follower has all the entries that were sent to it. */
+  void probe(RaftProtocol raft, NodeId id) {
+    if (!peers.containsKey(id)) { // A former owner only needs the commit position.
+      raft.send(id, new Committed(raft.entries.at(raft.delivered)));
+      return;
+    }
+    FollowerProgress peer = peers.get(id);
+    long before = Math.max(peer.next() - 1, raft.entries.base().index());
+    append(raft, id, before, List.of());
+    with(raft, id, peer.sent(before));
+  }
+
+  private static void append(RaftProtocol raft, NodeId to, long before, List<Entry> entries) {
+    raft.send(to, new Append(raft.entries.at(before), entries, raft.delivered, raft.everywhere));
+  }
+
+  @Override
+  public void settle(RaftProtocol raft) {
+    advanceCommitIndex(raft);
+    raft.deliver();
+    for (NodeId id : peers.keySet()) {
+      now(raft).sendEntries(raft, id);
+    }
+    now(raft).confirmReads(raft);
+    now(raft).handOver(raft);
+    now(raft).setTimer(raft);
+  }
+
+  /**
+   * Advances the commit index to the highest entry that a majority has on disk. Entries of earlier
+   * terms are committed only together with an entry of this term. Ongaro, figure 3.7.
+   */
+  private void advanceCommitIndex(RaftProtocol raft) {
+    List<NodeId> owners = raft.members.owners();
     long[] has = new long[owners.size()];
     Arrays.setAll(
         has,
-        i -> owners.get(i).equals(log.self) ? log.disk.safe() : peers.get(owners.get(i)).has());
+        i -> owners.get(i).equals(raft.self) ? raft.disk.safe() : peers.get(owners.get(i)).has());
     Arrays.sort(has);
     long byMajority = has[(has.length - 1) / 2];
     if (byMajority >= first) {
-      log.decided = Math.max(log.decided, byMajority);
+      raft.decided = Math.max(raft.decided, byMajority);
     }
-    log.everywhere = Math.max(log.everywhere, has[0]);
+    raft.everywhere = Math.max(raft.everywhere, has[0]);
   }
 
-  private void sendEntries(RaftProtocol log, NodeId id) {
+  private void sendEntries(RaftProtocol raft, NodeId id) {
     FollowerProgress peer = peers.get(id);
-    if (peer.isAsked() || peer.isCopying() || log.isGone(id)) {
+    if (peer.isAsked() || peer.isCopying() || raft.isGone(id)) {
       return;
     }
     long before = peer.next() - 1;
-    if (before < log.entries.base().index()) {
-      probe(log, id);
-    } else if (before < log.entries.lastIndex()) {
-      List<Entry> entries = log.entries.batch(before, BATCH_BYTES);
-      append(log, id, before, entries);
-      with(log, id, peer.sent(before + entries.size()));
+    if (before < raft.entries.base().index()) {
+      probe(raft, id);
+    } else if (before < raft.entries.lastIndex()) {
+      List<Entry> entries = raft.entries.batch(before, BATCH_BYTES);
+      append(raft, id, before, entries);
+      with(raft, id, peer.sent(before + entries.size()));
     }
   }
 
-  private void confirmReads(RaftProtocol log) {
-    if (!isReady(log) || !reads.isWaiting()) {
+  private void confirmReads(RaftProtocol raft) {
+    if (!isReady(raft) || !reads.isWaiting()) {
       return;
     }
     if (!reads.isRoundOpen()) {
-      PendingReads round = reads.begin(log.self);
+      PendingReads round = reads.begin(raft.self);
       peers.keySet().stream()
-          .filter(id -> !log.isGone(id))
+          .filter(id -> !raft.isGone(id))
           .sorted(Comparator.comparingInt(id -> peers.get(id).misses()))
-          .limit(log.members.owners().size() / 2)
-          .forEach(id -> log.send(id, new Confirm(round.round())));
-      with(log, round);
+          .limit(raft.members.owners().size() / 2)
+          .forEach(id -> raft.send(id, new Confirm(round.round())));
+      with(raft, round);
       if (peers.isEmpty()) {
-        now(log).confirmReads(log);
+        now(raft).confirmReads(raft);
       }
-    } else if (log.members.hasMajority(reads.confirmed())) {
-      log.answer(new Effects.ReadConfirmed(reads.round()));
-      with(log, reads.end());
-      now(log).confirmReads(log);
+    } else if (raft.members.hasMajority(reads.confirmed())) {
+      raft.answer(new Effects.ReadConfirmed(reads.round()));
+      with(raft, reads.end());
+      now(raft).confirmReads(raft);
     }
   }
 
-  /** Hands over to the first owner that is reachable and has everything, if that is another one. */
-  private void handOver(RaftProtocol log) {
-    if (!isFree(log)) {
+  /** Transfers leadership to a more preferred owner, if one is reachable and fully caught up. */
+  private void handOver(RaftProtocol raft) {
+    if (!isFree(raft)) {
       return;
     }
-    for (NodeId owner : log.members.owners()) {
-      if (owner.equals(log.self)) {
+    for (NodeId owner : raft.members.owners()) {
+      if (owner.equals(raft.self)) {
         return;
       }
       FollowerProgress peer = peers.get(owner);
-      boolean hasAll = peer.has() == log.entries.lastIndex() && peer.misses() == 0;
-      if (hasAll && !peer.wasOffered() && !log.isGone(owner)) {
-        offer(log, owner);
+      boolean hasAll = peer.has() == raft.entries.lastIndex() && peer.misses() == 0;
+      if (hasAll && !peer.wasOffered() && !raft.isGone(owner)) {
+        offer(raft, owner);
         return;
       }
     }
-    giveAway(log); // a former owner asks until one takes over: offers may be lost
+    giveAway(raft); // A former owner keeps offering the leadership, because offers may be lost.
   }
 
-  private void offer(RaftProtocol log, NodeId id) {
-    log.send(id, Signal.TAKE_OVER);
-    with(log, id, peers.get(id).offered(true));
-    now(log).with(log, told, id);
+  private void offer(RaftProtocol raft, NodeId id) {
+    raft.send(id, Signal.TAKE_OVER);
+    with(raft, id, peers.get(id).offered(true));
+    now(raft).with(raft, told, id);
   }
 
-  /** Hands over to whoever has most. Where that one does not want to, the others get their turn. */
-  void giveAway(RaftProtocol log) {
+  /**
+   * Offers the leadership to the most up-to-date follower that has not had an offer yet. If that
+   * follower declines, later calls try the other followers.
+   */
+  void giveAway(RaftProtocol raft) {
     List<NodeId> reachable =
         peers.keySet().stream()
-            .filter(id -> !log.isGone(id) && !peers.get(id).isCopying())
+            .filter(id -> !raft.isGone(id) && !peers.get(id).isCopying())
             .toList();
     if (reachable.stream().allMatch(id -> peers.get(id).wasOffered())) {
-      reachable.forEach(id -> now(log).with(log, id, peers.get(id).offered(false)));
+      reachable.forEach(id -> now(raft).with(raft, id, peers.get(id).offered(false)));
     }
-    Leader now = now(log);
+    Leader now = now(raft);
     reachable.stream()
         .filter(id -> !now.peers.get(id).wasOffered())
         .max(Comparator.comparingLong(id -> peers.get(id).has()))
-        .ifPresent(id -> now.offer(log, id));
+        .ifPresent(id -> now.offer(raft, id));
   }
 
-  private boolean awaits(RaftProtocol log, NodeId id) {
-    return !log.isGone(id) && (peers.get(id).isAsked() || reads.lacks(id));
+  private boolean awaits(RaftProtocol raft, NodeId id) {
+    return !raft.isGone(id) && (peers.get(id).isAsked() || reads.lacks(id));
   }
 
-  private void setTimer(RaftProtocol log) {
+  private void setTimer(RaftProtocol raft) {
     boolean isAwaiting = heir != null;
     for (NodeId id : peers.keySet()) {
-      isAwaiting |= awaits(log, id);
+      isAwaiting |= awaits(raft, id);
     }
-    if (!isAwaiting && told == log.delivered) {
-      log.wakeAt = RaftProtocol.NEVER;
-    } else if (log.wakeAt == RaftProtocol.NEVER) {
-      log.wakeIn(isAwaiting ? RETRY_MILLIS : TELL_MILLIS);
+    if (!isAwaiting && told == raft.delivered) {
+      raft.wakeAt = RaftProtocol.NEVER;
+    } else if (raft.wakeAt == RaftProtocol.NEVER) {
+      raft.wakeIn(isAwaiting ? RETRY_MILLIS : COMMIT_NOTICE_MILLIS);
     }
   }
 
   @Override
-  public void wake(RaftProtocol log) {
-    if (told < log.delivered) {
-      Committed decided = new Committed(log.entries.at(log.delivered));
-      peers.keySet().stream().filter(id -> !log.isGone(id)).forEach(id -> log.send(id, decided));
+  public void wake(RaftProtocol raft) {
+    if (told < raft.delivered) {
+      Committed decided = new Committed(raft.entries.at(raft.delivered));
+      peers.keySet().stream().filter(id -> !raft.isGone(id)).forEach(id -> raft.send(id, decided));
     }
-    with(log, log.delivered, null);
+    with(raft, raft.delivered, null);
     for (NodeId id : peers.keySet()) {
-      if (awaits(log, id)) {
-        now(log).missed(log, id);
+      if (awaits(raft, id)) {
+        now(raft).missed(raft, id);
       }
     }
-    now(log).stepDownIfAlone(log);
+    now(raft).stepDownIfAlone(raft);
   }
 
-  private void missed(RaftProtocol log, NodeId id) {
+  private void missed(RaftProtocol raft, NodeId id) {
     FollowerProgress peer = peers.get(id).missed();
-    with(log, id, peer);
+    with(raft, id, peer);
     if (reads.lacks(id)) {
-      log.send(id, new Confirm(reads.round()));
+      raft.send(id, new Confirm(reads.round()));
     }
     if (peer.isAsked() && peer.isToBeAsked()) {
-      now(log).probe(log, id);
+      now(raft).probe(raft, id);
     }
   }
 
-  private void stepDownIfAlone(RaftProtocol log) {
+  private void stepDownIfAlone(RaftProtocol raft) {
     List<NodeId> reachable =
-        log.members.owners().stream()
-            .filter(id -> !log.isGone(id))
-            .filter(id -> id.equals(log.self) || !peers.get(id).isSilent())
+        raft.members.owners().stream()
+            .filter(id -> !raft.isGone(id))
+            .filter(id -> id.equals(raft.self) || !peers.get(id).isSilent())
             .toList();
-    if (!log.members.hasMajority(reachable)) {
-      Election.begin(log);
+    if (!raft.members.hasMajority(reachable)) {
+      Election.begin(raft);
     }
   }
 
   @Override
-  public void reachable(RaftProtocol log, NodeId peer, boolean isReachable) {
+  public void reachable(RaftProtocol raft, NodeId peer, boolean isReachable) {
     if (isReachable && peers.containsKey(peer)) {
-      with(log, peer, peers.get(peer).offered(false));
-      now(log).probe(log, peer);
+      with(raft, peer, peers.get(peer).offered(false));
+      now(raft).probe(raft, peer);
     } else {
-      stepDownIfAlone(log);
+      stepDownIfAlone(raft);
     }
   }
 
-  /** Says what is left open when this owner leads no more. */
-  void end(RaftProtocol log) {
-    Position last = log.entries.last();
-    if (last.index() > Math.max(first, log.delivered)) {
-      log.answer(new Effects.ProposalUncertain(last));
+  /** Notifies the shell of the pending proposal and reads when this leader steps down. */
+  void end(RaftProtocol raft) {
+    Position last = raft.entries.last();
+    if (last.index() > Math.max(first, raft.delivered)) {
+      raft.answer(new Effects.ProposalUncertain(last));
     }
     if (reads.isWaiting()) {
-      log.answer(new Effects.ReadRejected(reads.asked()));
+      raft.answer(new Effects.ReadRejected(reads.asked()));
     }
   }
 }

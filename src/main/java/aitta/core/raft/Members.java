@@ -7,20 +7,23 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Owners who vote in an epoch.
+ * The voting configuration of a Raft group in one epoch. Each change of the range's owners starts a
+ * new epoch.
  *
- * <p>A leader has an entry of its epoch, and so everything decided before. Who has none yet needs
- * also a vote from each majority of the epoch before: {A,B,C} becomes {A,B,D}, and the last entry
- * is on A and C. B and D alone would lose it, but B needs A or C too. C may lead until an owner has
- * everything.
+ * <p>A replica with an entry of the current epoch has everything that was committed earlier. A
+ * candidate without such an entry also needs a vote from every majority of the previous epoch. For
+ * example, {A,B,C} becomes {A,B,D} while the last entry is only on A and C. B and D alone would
+ * lose that entry, so B also needs the vote of A or C. C may lead until a current owner has caught
+ * up.
  *
- * <p>Of an even number, half are enough: when {A,B} becomes {B}, B has all that was decided. As an
- * epoch takes one owner away at most, those who stay never need the one who goes.
+ * <p>Half of an even number of owners intersects every majority: when {A,B} becomes {B}, B has
+ * every committed entry. An epoch removes at most one owner, so the remaining owners never depend
+ * on the removed one.
  *
- * @param owners in the order in which they are preferred as leaders
- * @param before owners of the epoch before; empty if this is the first one
- * @param departed those of {@code before} that have left the cluster: unlike one that is down, they
- *     will never say what they had. May change within an epoch.
+ * @param owners the current owners, in order of preference for leadership
+ * @param before the owners of the previous epoch; empty in the first epoch
+ * @param departed the members of {@code before} that have left the cluster. Unlike a node that is
+ *     down, they will never report their logs. This set may change within an epoch.
  */
 public record Members(int epoch, List<NodeId> owners, List<NodeId> before, Set<NodeId> departed) {
   public Members {
@@ -29,19 +32,19 @@ public record Members(int epoch, List<NodeId> owners, List<NodeId> before, Set<N
     departed = Set.copyOf(departed);
   }
 
-  /** Members of which none has left the cluster. */
+  /** Creates a configuration in which no former owner has left the cluster. */
   public Members(int epoch, List<NodeId> owners, List<NodeId> before) {
     this(epoch, owners, before, Set.of());
   }
 
-  /** All who may vote, owners first. */
+  /** Returns all voters: the current owners, followed by the owners of the previous epoch. */
   public Set<NodeId> all() {
     Set<NodeId> all = new LinkedHashSet<>(owners);
     all.addAll(before);
     return all;
   }
 
-  /** Whether most owners of the epoch before are still owners. */
+  /** Returns whether a majority of the previous epoch's owners are still owners. */
   public boolean keepsMajority() {
     return before.isEmpty() || isMajority(before, owners);
   }
@@ -50,7 +53,7 @@ public record Members(int epoch, List<NodeId> owners, List<NodeId> before, Set<N
     return isMajority(owners, nodes);
   }
 
-  /** All who may vote and have not left the cluster. */
+  /** Returns the voters that have not left the cluster. */
   Set<NodeId> remaining() {
     Set<NodeId> remaining = all();
     remaining.removeAll(departed);
@@ -58,9 +61,10 @@ public record Members(int epoch, List<NodeId> owners, List<NodeId> before, Set<N
   }
 
   /**
-   * Whether each majority that may have decided something has one of these nodes.
+   * Returns whether {@code nodes} intersects every majority that may have committed an entry.
    *
-   * @param hasBegun whether somebody has an entry of this epoch
+   * @param hasBegun whether some replica has an entry of this epoch; if so, majorities of the
+   *     previous epoch no longer matter
    */
   boolean isInAllMajorities(Collection<NodeId> nodes, boolean hasBegun) {
     Set<NodeId> others = all();

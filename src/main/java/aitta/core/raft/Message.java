@@ -3,15 +3,16 @@ package aitta.core.raft;
 import java.util.List;
 
 /**
- * Message between owners of one range. Any may be lost, doubled, late or out of order.
+ * A Raft message between two replicas of one range. Messages may be lost, duplicated, delayed or
+ * reordered.
  *
- * @param epoch of the replica set that the sender knows
- * @param term of the sender
+ * @param epoch the sender's epoch, which identifies the set of owners
+ * @param term the sender's current term
  */
 public record Message(int epoch, long term, Body body) {
-  /** What a message says. */
+  /** The payload of a Raft message. */
   public sealed interface Body {
-    /** Whether only the leader of a term sends such messages. */
+    /** Returns whether only a leader sends this type of message. */
     default boolean isOfLeader() {
       return this instanceof Append
           || this instanceof Committed
@@ -20,12 +21,15 @@ public record Message(int epoch, long term, Body body) {
           || this == Signal.TAKE_OVER;
     }
 
-    /** Whether the sender has voted in its term, for itself. */
+    /**
+     * Returns whether this message implies that the sender has voted for itself in its current
+     * term.
+     */
     default boolean isOfVoter() {
       return isOfLeader() || this instanceof RequestVote request && !request.isTrial();
     }
 
-    /** Whether the sender knows no leader. */
+    /** Returns whether this message implies that the sender knows of no leader. */
     default boolean isOfSeeker() {
       return this instanceof RequestVote
           || this instanceof RecoveryRequest
@@ -34,20 +38,22 @@ public record Message(int epoch, long term, Body body) {
   }
 
   /**
-   * Asks for a vote.
+   * Raft's RequestVote request.
    *
-   * @param isTrial whether this is a pre-vote, which binds nobody: Raft, section 9.6
+   * @param last position of the candidate's last log entry
+   * @param isTrial whether this is a pre-vote, which changes no term or vote. Ongaro, section 9.6
    */
   public record RequestVote(Position last, boolean isTrial) implements Body {}
 
-  /** Grants a vote. Who does not grant one is silent. */
+  /** Grants a vote or pre-vote. A replica that denies its vote sends no response. */
   public record Vote(boolean isTrial) implements Body {}
 
   /**
-   * Brings entries, or asks with none whether the receiver has {@code before}.
+   * Raft's AppendEntries request. Without entries, it probes whether the follower has the entry at
+   * {@code before}.
    *
-   * @param decided index up to which entries are decided, and on the sender's disk
-   * @param everywhere index up to which every owner has all entries on disk
+   * @param decided highest index that is committed and on the leader's disk
+   * @param everywhere highest index that all owners have on disk
    */
   public record Append(Position before, List<Entry> entries, long decided, long everywhere)
       implements Body {
@@ -56,59 +62,79 @@ public record Message(int epoch, long term, Body body) {
     }
   }
 
-  /** The sender has on disk what the leader has, up to {@code index}. */
+  /**
+   * A successful AppendEntries response: the follower's log matches the leader's up to {@code
+   * index} and is on disk.
+   */
   public record Appended(long index) implements Body {}
 
   /**
-   * The sender does not have an entry that it was asked for, or another one in its place.
+   * A failed AppendEntries response: the follower lacks the entry that the request builds on, or
+   * has a conflicting entry.
    *
-   * @param index of that entry
-   * @param last index after which the leader may try again
+   * @param index index of the missing or conflicting entry
+   * @param last the leader should retry with the entries after this index
    */
   public record AppendRejected(long index, long last) implements Body {}
 
-  /** The receiver lacks entries that the leader no longer has: those up to {@code base}. */
+  /**
+   * Asks a follower to fetch a snapshot, because it lacks entries up to {@code base}, which the
+   * leader has compacted.
+   */
   public record SnapshotRequired(Position base) implements Body {}
 
-  /** All entries up to this one are decided, and on the sender's disk. Not answered. */
+  /**
+   * Announces that all entries up to {@code last} are committed and on the leader's disk. It needs
+   * no acknowledgement.
+   */
   public record Committed(Position last) implements Body {}
 
-  /** Asks whether the sender still leads. */
+  /**
+   * Asks a follower to confirm that the sender is still the leader, so that a read can be served.
+   * Ongaro, section 6.4.
+   */
   public record Confirm(long read) implements Body {}
 
-  /** The sender knows of no newer leader. */
+  /** The response to {@link Confirm}: the follower knows of no newer term. */
   public record Confirmed(long read) implements Body {}
 
   /**
-   * The sender has just started, and asks whether it has forgotten something.
+   * Sent by a replica after each start, to find out whether it has lost a vote or entries that the
+   * receiver relies on.
    *
-   * @param id number for the answer
-   * @param hasVoted whether it has voted in its term
-   * @param newest entry that it has, or may have had
+   * @param id correlates the response with this request
+   * @param hasVoted whether the sender has voted in its current term
+   * @param newest the newest entry that the sender has, or may have had before a data loss
    */
   public record RecoveryRequest(long id, boolean hasVoted, Position newest) implements Body {}
 
   /**
-   * Term and newest entry of the sender, for an owner that has just started.
+   * The response to {@link RecoveryRequest}, which describes the responder's log.
    *
-   * @param newest entry that the sender has, or may have had
-   * @param has newest entry that is in its table or log
-   * @param isForgotten whether the receiver has promised the sender more than it knows
-   * @param isLost whether the sender may have forgotten something itself
+   * @param newest the newest entry that the responder has, or may have had before a data loss
+   * @param has the newest entry that the responder actually holds
+   * @param isForgotten whether the requester has lost a vote or an entry that it acknowledged to
+   *     the responder
+   * @param isLost whether the responder may have lost data itself
    */
   public record RecoveryResponse(
       long id, Position newest, Position has, boolean isForgotten, boolean isLost)
       implements Body {}
 
-  /** Messages without fields. */
+  /** Messages that carry no data other than the epoch and term. */
   public enum Signal implements Body {
-    /** The sender's term is newer than that of a question, or its epoch than that of its node. */
+    /**
+     * Rejects a request from an older term. A replica also sends this message if its log has
+     * reached an epoch that its node has forgotten.
+     */
     NEWER_TERM,
-    /** Asks the leader to show itself. */
+    /** Asks the receiver to respond if it is the leader. */
     FIND_LEADER,
-    /** Asks the receiver to lead at once. Raft, section 3.10. */
+    /**
+     * Asks the receiver to start an election immediately (Raft's TimeoutNow). Ongaro, section 3.10.
+     */
     TAKE_OVER,
-    /** The sender is copying the leader's state, and will say where it stands. */
+    /** The sender is installing a snapshot and will report its log position afterwards. */
     COPYING
   }
 }

@@ -9,54 +9,55 @@ import aitta.core.raft.Message.Signal;
 import java.util.Map;
 
 /**
- * What an owner does with any message before its phase sees it: compares epochs and terms, and
- * answers what all phases answer alike. Raft, figure 3.1, rules for all servers.
+ * Handles the parts of an incoming message that do not depend on the replica's role: it compares
+ * epochs and terms, and handles vote and recovery requests. All other messages go to the current
+ * role. Ongaro, figure 3.1, "Rules for Servers".
  */
 final class MessageDispatch {
   private MessageDispatch() {}
 
-  static void take(RaftProtocol log, NodeId from, Message message) {
-    if (!log.isOther(from) || message.epoch() != log.state.epoch()) {
+  static void take(RaftProtocol raft, NodeId from, Message message) {
+    if (!raft.isOther(from) || message.epoch() != raft.state.epoch()) {
       return;
     }
-    if (log.isGone(from)) {
-      log.reachable(from, true);
+    if (raft.isGone(from)) {
+      raft.reachable(from, true);
     }
     Body body = message.body();
     if (body.isOfSeeker()
-        && log.phase instanceof Follower follower
+        && raft.phase instanceof Follower follower
         && from.equals(follower.leader())) {
-      Election.begin(log); // it has restarted
+      Election.begin(raft); // The leader itself is looking for a leader, so it has restarted.
     }
-    if (body instanceof RecoveryResponse told && !log.members.owners().contains(from)) {
-      log.formerOwnerHas = told.isLost() ? Map.of() : Map.of(from, told.has());
-    } else if (body instanceof RecoveryRequest && log.formerOwnerHas.containsKey(from)) {
-      log.formerOwnerHas = Map.of(); // it has restarted, perhaps without its table
+    if (body instanceof RecoveryResponse told && !raft.members.owners().contains(from)) {
+      raft.formerOwnerHas = told.isLost() ? Map.of() : Map.of(from, told.has());
+    } else if (body instanceof RecoveryRequest && raft.formerOwnerHas.containsKey(from)) {
+      raft.formerOwnerHas = Map.of(); // The former owner has restarted and may have lost its data.
     }
-    if (body instanceof RecoveryRequest recall) {
-      Recovering.answer(log, from, message.term(), recall);
-    } else if (log.phase instanceof Recovering recalling) {
-      if (body instanceof RecoveryResponse recalled) {
-        log.phase = recalling.with(from, message.term(), recalled);
+    if (body instanceof RecoveryRequest recoveryRequest) {
+      Recovering.answer(raft, from, message.term(), recoveryRequest);
+    } else if (raft.phase instanceof Recovering recovering) {
+      if (body instanceof RecoveryResponse response) {
+        raft.phase = recovering.with(from, message.term(), response);
       } else {
-        recalling.received(log, from, body);
+        recovering.received(raft, from, body);
       }
-    } else if (message.term() < log.state.term()) {
+    } else if (message.term() < raft.state.term()) {
       if (body.isOfLeader() || body.isOfSeeker()) {
-        log.reply(from, Signal.NEWER_TERM);
+        raft.reply(from, Signal.NEWER_TERM);
       }
     } else {
-      if (message.term() > log.state.term()) {
-        log.state = log.state.vote(message.term(), null);
-        Election.begin(log);
+      if (message.term() > raft.state.term()) {
+        raft.state = raft.state.vote(message.term(), null);
+        Election.begin(raft);
       }
       if (body.isOfVoter()) {
-        Promise.note(log, from, promise -> promise.vote(log.state.term()));
+        Promise.note(raft, from, promise -> promise.vote(raft.state.term()));
       }
       if (body instanceof RequestVote request) {
-        Election.vote(log, from, request);
+        Election.vote(raft, from, request);
       } else {
-        log.phase.received(log, from, body);
+        raft.phase.received(raft, from, body);
       }
     }
   }

@@ -5,13 +5,13 @@ import java.util.HashSet;
 import java.util.Set;
 
 /**
- * Reads that wait until a majority has confirmed the leader. Raft, section 6.4. Those that come
- * while a round is on its way share the next one.
+ * Linearizable reads that wait for a majority to confirm the leadership. Reads that arrive during a
+ * confirmation round share the next round. Ongaro, section 6.4.
  *
- * @param asked newest read
- * @param round newest read that the present round confirms
- * @param confirmed who has confirmed the round, the leader included
- * @param fresh newest read that may be answered
+ * @param asked number of the newest read
+ * @param round number of the newest read that the current round covers
+ * @param confirmed the replicas that have confirmed the current round, including the leader
+ * @param fresh number of the newest read that may be served
  */
 record PendingReads(long asked, long round, Set<NodeId> confirmed, long fresh) {
   static final PendingReads NONE = new PendingReads(0, 0, Set.of(), 0);
@@ -28,7 +28,7 @@ record PendingReads(long asked, long round, Set<NodeId> confirmed, long fresh) {
     return round > fresh;
   }
 
-  /** Whether the round still lacks the word of this owner. */
+  /** Returns whether the current round still awaits a confirmation from {@code peer}. */
   boolean lacks(NodeId peer) {
     return isRoundOpen() && !confirmed.contains(peer);
   }

@@ -5,11 +5,11 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * What an owner has on disk when it starts.
+ * The state that a replica loads from disk when it starts.
  *
  * @param base position before the first entry
- * @param applied index of the last entry whose effects the table has
- * @param promises what {@link RaftProtocol#promises} was
+ * @param applied index of the last entry that was applied to the state machine
+ * @param promises the last persisted value of {@link RaftProtocol#promises}
  */
 public record PersistentState(
     HardState state,
@@ -17,12 +17,15 @@ public record PersistentState(
     List<Entry> entries,
     long applied,
     Map<NodeId, Promise> promises) {
-  /** Nothing but a state: that of an owner without entries. */
+  /** Returns the persistent state of a replica with an empty log. */
   public static PersistentState of(HardState state) {
     return new PersistentState(state, Position.START, List.of(), 0, Map.of());
   }
 
-  /** The same of an owner whose disk may have had a newer state. */
+  /**
+   * Returns a copy that is marked as possibly stale, for example after the disk was restored from a
+   * backup.
+   */
   public PersistentState lost() {
     return new PersistentState(state.lost(), base, entries, applied, promises);
   }

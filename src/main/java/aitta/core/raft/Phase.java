@@ -3,17 +3,20 @@ package aitta.core.raft;
 import aitta.core.model.NodeId;
 import aitta.core.raft.Election.Candidate;
 
-/** Part that an owner plays in its term. Immutable: it replaces itself in the log. */
+/**
+ * The role of a replica: follower, candidate, leader or recovering. Roles are immutable; a role
+ * changes its state by installing a new instance in the {@link RaftProtocol}.
+ */
 sealed interface Phase permits Follower, Candidate, Leader, Recovering {
-  /** Takes a message of the present term, other than a request for a vote. */
-  void received(RaftProtocol log, NodeId from, Message.Body body);
+  /** Handles a message of the current term, other than a vote request. */
+  void received(RaftProtocol raft, NodeId from, Message.Body body);
 
-  /** Does what it set the timer for. */
-  void wake(RaftProtocol log);
+  /** Handles the expiry of the timer that this role has set. */
+  void wake(RaftProtocol raft);
 
-  /** Looks after each fact whether something can go on. */
-  default void settle(RaftProtocol log) {}
+  /** Makes any progress that has become possible. Called after every input. */
+  default void settle(RaftProtocol raft) {}
 
-  /** Learns that a node has gone or come back. */
-  default void reachable(RaftProtocol log, NodeId peer, boolean isReachable) {}
+  /** Handles a peer becoming reachable or unreachable. */
+  default void reachable(RaftProtocol raft, NodeId peer, boolean isReachable) {}
 }

@@ -1,16 +1,17 @@
 package aitta.core.raft;
 
 /**
- * Epoch, term and index of an entry. Of two logs, the one whose last position is greater is newer,
- * and its owner may lead. Raft, section 3.6.1.
+ * The epoch, term and index of a log entry. Of two logs, the one with the greater last position is
+ * more up to date. Ongaro, section 3.6.1.
  *
- * <p>The epoch counts first, as terms need not rise with a forced reconfiguration: A is left alone
- * in term 1, though B and C were in term 5. What A decides then is newer than all that they had.
+ * <p>Epochs are compared first, because a forced reconfiguration need not increase the term. For
+ * example, A becomes the only owner in term 1, although B and C had reached term 5. The entries
+ * that A commits afterwards must count as newer than all entries of B and C.
  *
- * @param index counts the entries of a range, from 1
+ * @param index the log index, starting at 1
  */
 public record Position(int epoch, long term, long index) implements Comparable<Position> {
-  /** Position before the first entry. */
+  /** The position before the first entry of every log. */
   public static final Position START = new Position(0, 0, 0);
 
   @Override

@@ -6,22 +6,23 @@ import java.util.Map;
 import java.util.function.UnaryOperator;
 
 /**
- * What another owner has promised this one in a term: its vote, or that it has entries on disk. An
- * owner that starts with an older disk is told by this that it has forgotten something.
+ * The vote and the acknowledgements that a peer has given this replica in one term. If the peer
+ * restarts with a stale disk, this record reveals that it has lost data.
  *
- * @param index of the last entry of that term that it has; 0 for none
+ * @param index index of the last entry of that term that the peer is known to have stored; 0 if
+ *     there is none
  */
 public record Promise(long term, boolean isVote, long index) {
   static final Promise NONE = new Promise(0, false, 0);
 
-  /** Notes what another owner has just promised. */
-  static void note(RaftProtocol log, NodeId from, UnaryOperator<Promise> more) {
-    Promise known = log.promises.getOrDefault(from, NONE);
+  /** Updates the recorded promise of the peer {@code from}. */
+  static void note(RaftProtocol raft, NodeId from, UnaryOperator<Promise> more) {
+    Promise known = raft.promises.getOrDefault(from, NONE);
     Promise now = more.apply(known);
     if (!now.equals(known)) {
-      Map<NodeId, Promise> all = new HashMap<>(log.promises);
+      Map<NodeId, Promise> all = new HashMap<>(raft.promises);
       all.put(from, now);
-      log.promises = Map.copyOf(all);
+      raft.promises = Map.copyOf(all);
     }
   }
 
@@ -40,15 +41,15 @@ public record Promise(long term, boolean isVote, long index) {
   }
 
   /**
-   * Whether an owner knows that it has promised this.
+   * Returns whether the state that a restarted peer reports still includes this promise.
    *
-   * @param itsTerm term that it is in
-   * @param hasVoted whether it has voted in that term
-   * @param newest entry that it has, or had
+   * @param peerTerm the peer's current term
+   * @param hasVoted whether the peer has voted in that term
+   * @param newest the newest entry that the peer has, or may have had
    */
-  boolean isKept(long itsTerm, boolean hasVoted, Position newest) {
-    if (itsTerm != term) {
-      return itsTerm > term;
+  boolean isKept(long peerTerm, boolean hasVoted, Position newest) {
+    if (peerTerm != term) {
+      return peerTerm > term;
     }
     boolean hasEntries = newest.term() == term && newest.index() >= index;
     return (hasVoted || !isVote) && (hasEntries || index == 0);

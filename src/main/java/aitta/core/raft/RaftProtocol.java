@@ -15,35 +15,36 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * One owner's part in the log of a key range: it is told facts, one after the other, and says what
- * to do. Not thread-safe.
+ * The Raft algorithm for one replica of a key range, as a pure state machine. The caller (the
+ * shell) passes in one {@link Fact} at a time and carries out the returned {@link Effects}. Not
+ * thread-safe.
  *
- * <p>A new log wants a {@link Fact.Signal#TICK} first. To have something decided, the shell asks
- * for a {@link #turn}, judges all that waits against the entries applied so far, and proposes one
- * entry with that turn. It asks again after each fact, since then the turn may be another one, or
- * none.
+ * <p>The first input must be a {@link Fact.Signal#TICK}. To commit a change, the shell gets the
+ * next position from {@link #turn}, executes all waiting commands against the applied state, and
+ * proposes one entry at that position. Any input may change or revoke the position, so the shell
+ * must check it again after each one.
  *
  * <pre>
- * effects = log.on(fact, now)
- * apply effects.decided: their rows and effects.write go into the next event
- * send effects.messages, follow effects.answers, set the timer to effects.wakeAtMillis
- * once that event is on disk:   log.on(new Persisted(write.number()), now)
- * if log.turn() is there, and commands wait:
- *   content = rows that change, each command judged against applied rows and the commands before it
- *   log.on(new Propose(turn, content), now)
+ * effects = raft.on(fact, now)
+ * apply the committed entries; persist their changes together with effects.write
+ * send the messages, handle the notifications, set the timer to effects.wakeAtMillis
+ * once the write is on disk: raft.on(new Persisted(write.number()), now)
+ * if commands are waiting and there is a position for a proposal:
+ *   content = the changes of executing the commands in order on the applied state
+ *   raft.on(new Propose(position, content), now)
  * </pre>
  *
- * <p>After each start it asks the other owners whether it has forgotten something. If the shell
- * knows that the disk may have had a newer state, it begins with {@link PersistentState#lost}.
+ * <p>After each start, the replica asks its peers whether it has lost votes or entries. If the
+ * shell already knows that the disk may be stale, it passes {@link PersistentState#lost}.
  */
 public final class RaftProtocol {
-  /** Time at which nothing happens. */
+  /** The wake-up time that means that no timer is set. */
   public static final long NEVER = Long.MAX_VALUE;
 
   static final int ANSWER_MILLIS = 500;
 
   final NodeId self;
-  private long mostBytes = Long.MAX_VALUE;
+  private long maxBytes = Long.MAX_VALUE;
   final RandomGenerator random;
 
   Members members;
@@ -51,22 +52,25 @@ public final class RaftProtocol {
   Entries entries;
   WriteProgress disk;
   Phase phase;
-  long decided; // index of the last entry known to be decided
-  long delivered; // index of the last one given to the shell
-  long everywhere; // index up to which all owners have the entries
-  Map<NodeId, Promise> promises; // those of the other owners
-  Map<NodeId, Position> formerOwnerHas = Map.of(); // as told in this epoch, since both started
-  int lossAcceptedIn; // epoch; 0 for none since the start
-  long wakeAt = Long.MIN_VALUE / 2; // at once
-  int trials; // since it last knew a leader, up to a few; they make its elections slower
-  private Set<NodeId> gone = Set.of();
+  long decided; // highest index known to be committed
+  long delivered; // highest index handed to the shell to apply
+  long everywhere; // highest index that all owners have stored
+  Map<NodeId, Promise> promises; // votes and acknowledgements received from each peer
+  // The last entry of the former owner, as reported in this epoch. Cleared if either node restarts.
+  Map<NodeId, Position> formerOwnerHas = Map.of();
+  int lossAcceptedIn; // epoch in which an operator accepted data loss; 0 if none since startup
+  long wakeAt = Long.MIN_VALUE / 2; // the first tick is due immediately
+  int trials; // pre-vote rounds since a leader was last known (capped); the backoff exponent
+  private Set<NodeId> unreachable = Set.of();
   private boolean isReluctant;
   private DeferredResponses held = DeferredResponses.NONE;
-  private EffectsBuilder reaction; // to the present fact; null between two
+  private EffectsBuilder reaction; // effects of the input being processed; null between inputs
 
   /**
-   * @param members of the newest epoch that the shell knows
-   * @param random for the time until an election
+   * Creates a replica from its persisted state.
+   *
+   * @param members the configuration of the newest epoch that the shell knows
+   * @param random randomizes election timeouts
    */
   public RaftProtocol(NodeId self, Members members, PersistentState saved, RandomGenerator random) {
     if (members.epoch() < saved.state().epoch()) {
@@ -89,8 +93,8 @@ public final class RaftProtocol {
   }
 
   /**
-   * Position for the next entry, if this owner may propose one now: it leads, and has applied all
-   * entries before it.
+   * Returns the position of the next entry if this replica may propose one now, that is, if it is
+   * the leader and has applied all earlier entries.
    */
   public Optional<Position> turn() {
     return phase instanceof Leader leader && leader.isFree(this)
@@ -98,12 +102,12 @@ public final class RaftProtocol {
         : Optional.empty();
   }
 
-  /** Newest epoch that this owner knows. */
+  /** Returns the newest epoch that this replica knows. */
   public int epoch() {
     return state.epoch();
   }
 
-  /** Owner that leads as far as this one knows, perhaps itself. */
+  /** Returns the current leader as far as this replica knows, which may be the replica itself. */
   public Optional<NodeId> leader() {
     return phase instanceof Leader
         ? Optional.of(self)
@@ -111,24 +115,26 @@ public final class RaftProtocol {
   }
 
   /**
-   * Whether this owner may vote for the range's next replica set: it has an entry of the present
-   * epoch on disk. Else two changes in a row could lose what was decided before the first.
+   * Returns whether this replica may vote on the range's next set of owners, which requires an
+   * entry of the current epoch on disk. Without this rule, two consecutive changes of owners could
+   * lose entries that were committed before the first change.
    */
   public boolean canReconfigure() {
     return canLead() && entries.at(disk.safe()).epoch() == state.epoch();
   }
 
   /**
-   * What the other owners have promised this one. To be written with each event, so that they can
-   * be told if they forget it.
+   * Returns the votes and acknowledgements that peers have given this replica. The shell persists
+   * them, so that a peer that loses its disk can be informed of the loss.
    */
   public Map<NodeId, Promise> promises() {
     return promises;
   }
 
   /**
-   * Whether this owner cannot go on before others, or an operator, say what is lost: it has
-   * forgotten something, or too many who may have had the last entry have left the cluster.
+   * Returns whether this replica is blocked by possible data loss until its peers or an operator
+   * resolve it. Either the replica has lost data itself, or too many nodes that may have had the
+   * last entry have left the cluster.
    */
   public boolean isWaiting() {
     boolean isOwner = members.owners().contains(self);
@@ -140,35 +146,41 @@ public final class RaftProtocol {
     return members.hasMajority(remaining) && !Election.canWin(this, remaining);
   }
 
-  /** Whether another node is known to have all that is decided. */
+  /** Returns whether another node is known to have all committed data. */
   public boolean isReplicated() {
     return phase instanceof Leader leader ? leader.isReplicated(this) : leader().isPresent();
   }
 
-  /** Size of the entries that it holds in memory. */
+  /** Returns the total size of the log entries in memory. */
   public long bytes() {
     return entries.bytes();
   }
 
-  /** Sets the size from which on applied entries are dropped although an owner lacks them. */
+  /**
+   * Sets the log size above which applied entries are compacted even if a follower still needs
+   * them.
+   */
   public void keepAtMost(long bytes) {
-    mostBytes = bytes;
+    maxBytes = bytes;
   }
 
-  /** Whether an owner can't be reached. */
+  /** Returns whether any current owner of the range is unreachable. */
   public boolean isOwnerAway() {
-    return !Collections.disjoint(members.owners(), gone);
+    return !Collections.disjoint(members.owners(), unreachable);
   }
 
-  /** Position of the last applied entry: what a copy of the table made now is as of. */
+  /**
+   * Returns the position of the last applied entry, which is also the position of a snapshot taken
+   * now.
+   */
   public Position applied() {
     return entries.at(delivered);
   }
 
   /**
-   * Takes in a fact.
+   * Processes one input and returns the actions that the shell must carry out.
    *
-   * @param nowMillis of a monotonic clock
+   * @param nowMillis the current time on a monotonic clock
    */
   public Effects on(Fact fact, long nowMillis) {
     reaction = new EffectsBuilder(nowMillis);
@@ -255,29 +267,35 @@ public final class RaftProtocol {
     if (!isOther(peer)) {
       return;
     }
-    Set<NodeId> changed = new HashSet<>(gone);
+    Set<NodeId> changed = new HashSet<>(unreachable);
     if (isReachable) {
       changed.remove(peer);
     } else {
       changed.add(peer);
     }
-    gone = Set.copyOf(changed);
+    unreachable = Set.copyOf(changed);
     phase.reachable(this, peer, isReachable);
   }
 
-  // ---- what phases do
+  // ---- Operations used by the roles
 
-  /** Forgets who is gone of those who vote no more: nobody would say when they are back. */
+  /**
+   * Removes nodes that are no longer voters from the unreachable set, because the shell would never
+   * report that they are reachable again.
+   */
   void forgetStrangers() {
-    gone = gone.stream().filter(this::isOther).collect(Collectors.toUnmodifiableSet());
+    unreachable =
+        unreachable.stream().filter(this::isOther).collect(Collectors.toUnmodifiableSet());
   }
 
-  /** Sends a message at once: it must say nothing of this owner that is not on disk. */
+  /**
+   * Sends a message immediately. The message must not reveal local state that is not on disk yet.
+   */
   void send(NodeId to, Body body) {
     reaction.messages.add(new OutgoingMessage(to, new Message(state.epoch(), state.term(), body)));
   }
 
-  /** Sends a message once everything is on disk. */
+  /** Sends a message once all pending state is on disk. */
   void reply(NodeId to, Body body) {
     reaction.replies.add(new OutgoingMessage(to, new Message(state.epoch(), state.term(), body)));
   }
@@ -306,26 +324,26 @@ public final class RaftProtocol {
     entries = entries.with(new Entry(at, content));
   }
 
-  /** Gives decided entries to the shell once they are on this owner's disk. */
+  /** Hands committed entries to the shell once they are on the local disk, and compacts the log. */
   void deliver() {
     long upTo = Math.min(decided, disk.safe());
     if (upTo > delivered) {
       reaction.decided.addAll(entries.between(delivered, upTo));
       delivered = upTo;
     }
-    entries = entries.trimmed(everywhere, delivered, mostBytes);
+    entries = entries.trimmed(everywhere, delivered, maxBytes);
   }
 
   void wakeIn(long millis) {
     wakeAt = reaction.nowMillis + millis;
   }
 
-  /** Whether this owner has an entry of the present epoch. */
+  /** Returns whether this replica has an entry of the current epoch. */
   boolean hasBegun() {
     return entries.last().epoch() == state.epoch();
   }
 
-  /** All others who may vote. */
+  /** Returns all voters other than this replica. */
   Stream<NodeId> others() {
     return members.all().stream().filter(owner -> !owner.equals(self));
   }
@@ -336,25 +354,37 @@ public final class RaftProtocol {
   }
 
   boolean isGone(NodeId peer) {
-    return gone.contains(peer);
+    return unreachable.contains(peer);
   }
 
-  /** Whether the table is as of {@link #applied}: not being copied, nor given up. */
+  /**
+   * Returns whether the state machine is complete as of {@link #applied}. It is incomplete while a
+   * snapshot is being installed, and after the range has moved away.
+   */
   public boolean isWhole() {
     return state.table() == HardState.Table.WHOLE;
   }
 
-  /** Whether the table is whole, and no empty or older one in place of one that was lost. */
+  /**
+   * Returns whether the state machine is complete, and is not an empty or stale replacement for
+   * lost data.
+   */
   public boolean hasItsTable() {
     return !state.isLost() && canLead();
   }
 
-  /** Whether its entries are as new as those that it may have had. */
+  /**
+   * Returns whether this replica may become the leader: its state machine is complete, and its log
+   * is at least as up to date as before any data loss.
+   */
   boolean canLead() {
     return isWhole() && entries.last().compareTo(state.floor()) >= 0;
   }
 
-  /** Whether this owner is about to stop, or cannot write, and leaves the lead to others. */
+  /**
+   * Returns whether this replica avoids leadership, because its node is about to stop or cannot
+   * write.
+   */
   boolean isReluctant() {
     return isReluctant;
   }
@@ -363,12 +393,15 @@ public final class RaftProtocol {
     return !disk.isBusy() && !disk.lacks(state, entries);
   }
 
-  /** The newest entry that this owner has, or may have had. */
+  /**
+   * Returns the position of the newest entry that this replica has, or may have had before a data
+   * loss.
+   */
   Position newest() {
     return Position.newer(state.floor(), entries.last());
   }
 
-  /** Phase, state and entries, for logs and error messages. */
+  /** Describes the role, hard state and entries for diagnostics. */
   @Override
   public String toString() {
     return self + " " + phase + " " + state + " decided " + decided + " of " + entries;

@@ -4,40 +4,44 @@ import aitta.core.model.NodeId;
 import java.util.HashMap;
 import java.util.Map;
 
-/** What an owner does when the range gets other owners, or one of those before has departed. */
+/** Handles a change of the range's owners, and the departure of a former owner from the cluster. */
 final class Reconfiguration {
   private Reconfiguration() {}
 
-  /** Begins an epoch. Its first leader needs votes of a majority of the epoch before. */
-  static void learn(RaftProtocol log, Members next) {
-    if (next.epoch() > log.state.epoch()) {
-      log.promises = next.epoch() == log.state.epoch() + 1 ? ofVoters(log, next) : Map.of();
-      log.members = next;
-      log.formerOwnerHas = Map.of();
-      log.forgetStrangers();
-      log.state = log.state.epoch(next.epoch());
-      if (log.phase instanceof Recovering) {
-        log.wakeIn(0);
-      } else if (next.all().contains(log.self)) {
-        Election.begin(log);
+  /**
+   * Adopts a new configuration. A new epoch triggers an election, in which the votes must also
+   * cover the majorities of the previous epoch; see {@link Members}.
+   */
+  static void learn(RaftProtocol raft, Members next) {
+    if (next.epoch() > raft.state.epoch()) {
+      raft.promises = next.epoch() == raft.state.epoch() + 1 ? ofVoters(raft, next) : Map.of();
+      raft.members = next;
+      raft.formerOwnerHas = Map.of();
+      raft.forgetStrangers();
+      raft.state = raft.state.epoch(next.epoch());
+      if (raft.phase instanceof Recovering) {
+        raft.wakeIn(0);
+      } else if (next.all().contains(raft.self)) {
+        Election.begin(raft);
       } else {
-        log.become(Follower.OF_NOBODY);
-        SnapshotTransfer.leave(log);
+        raft.become(Follower.OF_NOBODY);
+        SnapshotTransfer.leave(raft);
       }
-    } else if (next.epoch() == log.state.epoch() && !next.equals(log.members)) {
-      log.members = next;
-      if (log.phase.equals(Follower.OF_NOBODY) && next.all().contains(log.self)) {
-        Election.await(log);
+    } else if (next.epoch() == raft.state.epoch() && !next.equals(raft.members)) {
+      raft.members = next;
+      if (raft.phase.equals(Follower.OF_NOBODY) && next.all().contains(raft.self)) {
+        Election.await(raft);
       }
     }
   }
 
   /**
-   * Promises of those who still vote. A node that has none of this log any more, and becomes an
-   * owner again, has not forgotten anything that matters: it must count like a new one.
+   * Returns the recorded promises of the nodes that are still voters. A node that has deleted its
+   * replica and later becomes an owner again must count as a new replica, not as one that has lost
+   * data.
    */
-  private static Map<NodeId, Promise> ofVoters(RaftProtocol log, Members next) {
-    Map<NodeId, Promise> kept = new HashMap<>(log.promises);
+  private static Map<NodeId, Promise> ofVoters(RaftProtocol raft, Members next) {
+    Map<NodeId, Promise> kept = new HashMap<>(raft.promises);
     kept.keySet().retainAll(next.all());
     return Map.copyOf(kept);
   }

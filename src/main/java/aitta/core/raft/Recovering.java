@@ -12,22 +12,23 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Has just started, and asks the other owners whether it has forgotten a vote or an entry that it
- * promised them. Before it knows, it does nothing else.
+ * The role of a replica that has just started. The replica asks its peers whether it has lost a
+ * vote or an entry that it acknowledged to them, and takes no part in Raft until it knows.
  *
- * <p>Mostly it has forgotten nothing, and goes on once all that can be reached have said so, one at
- * least. Else it needs the terms and newest entries of all others: C acknowledges entry 7 of A,
- * then loses its disk. B has 6. Would C vote at once, B could lead without 7. When A has told C of
- * 7, C votes for A alone.
+ * <p>Usually nothing is lost, and the replica continues once all reachable peers, and at least one,
+ * have confirmed that. Otherwise it needs the terms and newest entries of all peers. For example, C
+ * acknowledges entry 7 to the leader A and then loses its disk, while B only has entry 6. If C
+ * voted immediately, B could be elected without entry 7. After A has reported entry 7 to C, C votes
+ * only for A.
  *
- * <p>It mostly waits for present owners alone: those of the epoch before may have left for good. A
- * single owner needs no answer.
+ * <p>The replica usually waits only for the current owners, because former owners may have left
+ * permanently. A sole owner needs no response.
  *
- * @param id number drawn at the start, since answers to an earlier one may still come
- * @param told answers so far
- * @param rounds how often it has asked
- * @param isAccepted whether an operator has accepted that entries are lost: the newest log that can
- *     be reached goes on
+ * @param id a random request id, which filters out responses to an earlier start
+ * @param told the responses received so far
+ * @param rounds the number of times that the request has been sent
+ * @param isAccepted whether an operator has accepted data loss, in which case the newest reachable
+ *     log wins
  */
 record Recovering(long id, Map<NodeId, Answer> told, int rounds, boolean isAccepted)
     implements Phase {
@@ -39,9 +40,10 @@ record Recovering(long id, Map<NodeId, Answer> told, int rounds, boolean isAccep
   private static final int TERM_BITS = 40;
 
   /**
-   * Rounds, of half a second each, after which an owner that stays silent counts as unreachable.
+   * Number of request rounds, half a second each, after which an unresponsive peer counts as
+   * unreachable.
    */
-  private static final int PATIENCE = 2;
+  private static final int MAX_ROUNDS = 2;
 
   private static final long TERMS_SKIPPED = 1 << 8;
 
@@ -51,8 +53,8 @@ record Recovering(long id, Map<NodeId, Answer> told, int rounds, boolean isAccep
     told = Map.copyOf(told);
   }
 
-  static Recovering begin(RaftProtocol log, boolean isAccepted) {
-    return new Recovering(log.random.nextLong(), Map.of(), 0, isAccepted);
+  static Recovering begin(RaftProtocol raft, boolean isAccepted) {
+    return new Recovering(raft.random.nextLong(), Map.of(), 0, isAccepted);
   }
 
   Recovering with(NodeId from, long itsTerm, RecoveryResponse recalled) {
@@ -64,137 +66,146 @@ record Recovering(long id, Map<NodeId, Answer> told, int rounds, boolean isAccep
     return new Recovering(id, more, rounds, isAccepted);
   }
 
-  /** Answers another owner that has just started. */
-  static void answer(RaftProtocol log, NodeId from, long itsTerm, RecoveryRequest recall) {
-    Promise promise = log.promises.getOrDefault(from, Promise.NONE);
+  /** Responds to the recovery request of a peer that has just started. */
+  static void answer(RaftProtocol raft, NodeId from, long itsTerm, RecoveryRequest recall) {
+    Promise promise = raft.promises.getOrDefault(from, Promise.NONE);
     boolean isKept = promise.isKept(itsTerm, recall.hasVoted(), recall.newest());
-    Position has = log.isWhole() ? log.entries.last() : Position.START;
-    log.reply(
-        from, new RecoveryResponse(recall.id(), log.newest(), has, !isKept, log.state.isLost()));
+    Position has = raft.isWhole() ? raft.entries.last() : Position.START;
+    raft.reply(
+        from, new RecoveryResponse(recall.id(), raft.newest(), has, !isKept, raft.state.isLost()));
   }
 
-  /** Goes on without what is lost, if this owner waits for that. */
-  static void lossAccepted(RaftProtocol log) {
-    if (log.isWaiting()) {
-      log.lossAcceptedIn = log.members.epoch();
-      log.become(begin(log, true));
-      log.phase.wake(log);
+  /** Restarts recovery without the lost data, if this replica is blocked by a data loss. */
+  static void lossAccepted(RaftProtocol raft) {
+    if (raft.isWaiting()) {
+      raft.lossAcceptedIn = raft.members.epoch();
+      raft.become(begin(raft, true));
+      raft.phase.wake(raft);
     }
   }
 
-  /** Whether an operator has accepted a loss between these terms. */
+  /** Returns whether an operator accepted a data loss between the two terms. */
   static boolean isLossBetween(long term, long later) {
     return term >> TERM_BITS < later >> TERM_BITS;
   }
 
   /**
-   * Asks a leader again that has begun the epoch since it answered: then no owner of the epoch
-   * before is needed, who may have left.
+   * Repeats the recovery request to a leader that has appended an entry of the current epoch since
+   * its last response. The new response makes it unnecessary to hear from former owners, which may
+   * have left.
    */
   @Override
-  public void received(RaftProtocol log, NodeId from, Message.Body body) {
+  public void received(RaftProtocol raft, NodeId from, Message.Body body) {
     Answer answer = told.get(from);
-    if (body.isOfLeader() && answer != null && answer.body().newest().epoch() < log.state.epoch()) {
-      log.send(from, question(log));
+    if (body.isOfLeader()
+        && answer != null
+        && answer.body().newest().epoch() < raft.state.epoch()) {
+      raft.send(from, recoveryRequest(raft));
     }
   }
 
-  private RecoveryRequest question(RaftProtocol log) {
-    return new RecoveryRequest(id, log.state.vote() != null, log.newest());
+  private RecoveryRequest recoveryRequest(RaftProtocol raft) {
+    return new RecoveryRequest(id, raft.state.vote() != null, raft.newest());
   }
 
   @Override
-  public void wake(RaftProtocol log) {
-    RecoveryRequest recall = question(log);
-    Set<NodeId> sound = sound();
-    log.phase = new Recovering(id, told, rounds + 1, isAccepted);
-    log.others()
-        .filter(peer -> !sound.contains(peer) && !log.isGone(peer))
+  public void wake(RaftProtocol raft) {
+    RecoveryRequest recall = recoveryRequest(raft);
+    Set<NodeId> intactPeers = intactPeers();
+    raft.phase = new Recovering(id, told, rounds + 1, isAccepted);
+    raft.others()
+        .filter(peer -> !intactPeers.contains(peer) && !raft.isGone(peer))
         .forEach(
             peer -> {
-              log.send(peer, recall);
-              log.wakeIn(RaftProtocol.ANSWER_MILLIS);
+              raft.send(peer, recall);
+              raft.wakeIn(RaftProtocol.ANSWER_MILLIS);
             });
   }
 
   @Override
-  public void reachable(RaftProtocol log, NodeId peer, boolean isReachable) {
+  public void reachable(RaftProtocol raft, NodeId peer, boolean isReachable) {
     if (isReachable) {
-      log.wakeIn(0);
+      raft.wakeIn(0);
     }
   }
 
   @Override
-  public void settle(RaftProtocol log) {
-    if (!log.members.all().contains(log.self)) {
-      log.become(Follower.OF_NOBODY);
-      SnapshotTransfer.leave(log);
+  public void settle(RaftProtocol raft) {
+    if (!raft.members.all().contains(raft.self)) {
+      raft.become(Follower.OF_NOBODY);
+      SnapshotTransfer.leave(raft);
       return;
     }
     if (!isAccepted && told.values().stream().anyMatch(answer -> answer.body().isForgotten())) {
-      log.state = log.state.lost();
+      raft.state = raft.state.lost();
     }
-    boolean isAlone = log.others().findAny().isEmpty();
+    boolean isAlone = raft.others().findAny().isEmpty();
     boolean isHeard =
-        rounds > PATIENCE
+        rounds > MAX_ROUNDS
             || rounds > 0
-                && awaited(log).stream()
-                    .allMatch(peer -> told.containsKey(peer) || log.isGone(peer));
+                && awaited(raft).stream()
+                    .allMatch(peer -> told.containsKey(peer) || raft.isGone(peer));
     if (isAlone) {
-      end(log, log.state.recalled(log.state.term(), log.state.vote(), log.newest(), Table.WHOLE));
+      end(
+          raft,
+          raft.state.recalled(raft.state.term(), raft.state.vote(), raft.newest(), Table.WHOLE));
     } else if (isAccepted) {
       if (isHeard) {
-        accept(log);
+        accept(raft);
       }
-    } else if (log.state.isLost()) {
-      if (isHeard && isKnownToOthers(log)) {
-        recall(log);
-      } else if (told.keySet().containsAll(awaited(log)) && isNothingMissing(log)) {
-        end(log, log.state.found());
+    } else if (raft.state.isLost()) {
+      if (isHeard && isKnownToOthers(raft)) {
+        recall(raft);
+      } else if (told.keySet().containsAll(awaited(raft)) && isNothingMissing(raft)) {
+        end(raft, raft.state.found());
       }
-    } else if (isHeard && (!sound().isEmpty() || isOnlyOwner(log))) {
-      boolean isBehind = newestTerm(log) > log.state.term();
-      end(log, isBehind ? log.state.vote(newestTerm(log), null) : log.state);
+    } else if (isHeard && (!intactPeers().isEmpty() || isOnlyOwner(raft))) {
+      boolean isBehind = newestTerm(raft) > raft.state.term();
+      end(raft, isBehind ? raft.state.vote(newestTerm(raft), null) : raft.state);
     }
   }
 
   /**
-   * Owners that have to answer, if they can be reached. Those of the epoch before too, where they
-   * alone may know of an entry: {A,B} becomes {A,C}, and A loses its disk. Or {A,B,C} becomes
-   * {A,B,D}, and A has lost an entry that B has missed.
+   * Returns the peers that must respond if they are reachable. Former owners are included if only
+   * they may know of an entry. For example, {A,B} becomes {A,C} and A loses its disk; or {A,B,C}
+   * becomes {A,B,D} and A loses an entry that B never received.
    */
-  private static List<NodeId> awaited(RaftProtocol log) {
-    Members members = log.members;
-    boolean areOwnersEnough = log.hasBegun() || members.keepsMajority() && !log.state.isLost();
-    return log.others()
+  private static List<NodeId> awaited(RaftProtocol raft) {
+    Members members = raft.members;
+    boolean areOwnersEnough = raft.hasBegun() || members.keepsMajority() && !raft.state.isLost();
+    return raft.others()
         .filter(peer -> !areOwnersEnough || members.owners().contains(peer))
         .toList();
   }
 
-  private static boolean isOnlyOwner(RaftProtocol log) {
-    return log.members.owners().equals(List.of(log.self));
+  private static boolean isOnlyOwner(RaftProtocol raft) {
+    return raft.members.owners().equals(List.of(raft.self));
   }
 
-  /** Those who have answered, and have forgotten nothing themselves. */
-  private Set<NodeId> sound() {
+  /** Returns the peers that have responded and have not lost data themselves. */
+  private Set<NodeId> intactPeers() {
     return told.keySet().stream()
         .filter(peer -> !told.get(peer).body().isLost())
         .collect(Collectors.toSet());
   }
 
-  /** Whether the others know every entry that can have been decided. */
-  private boolean isKnownToOthers(RaftProtocol log) {
+  /**
+   * Returns whether the peers with intact data together know of every entry that may have been
+   * committed.
+   */
+  private boolean isKnownToOthers(RaftProtocol raft) {
     boolean hasBegun =
-        told.values().stream().anyMatch(a -> a.body().newest().epoch() == log.state.epoch());
-    return log.members.isInAllMajorities(sound(), hasBegun);
+        told.values().stream().anyMatch(a -> a.body().newest().epoch() == raft.state.epoch());
+    return raft.members.isInAllMajorities(intactPeers(), hasBegun);
   }
 
   /**
-   * Whether nobody misses anything, though too many may have forgotten something: all directories
-   * of a cluster were copied, or nobody ever had a log.
+   * Returns whether the responses show that nothing is missing, even though too many replicas
+   * suspect a data loss. That happens if all data directories of a cluster were copied, or if the
+   * range never had a log.
    */
-  private boolean isNothingMissing(RaftProtocol log) {
-    boolean isEmpty = log.newest().equals(Position.START);
+  private boolean isNothingMissing(RaftProtocol raft) {
+    boolean isEmpty = raft.newest().equals(Position.START);
     return told.values().stream()
         .map(Answer::body)
         .allMatch(
@@ -205,50 +216,54 @@ record Recovering(long id, Map<NodeId, Answer> told, int rounds, boolean isAccep
   }
 
   /**
-   * Goes on. Its vote in the newest term may have been given: it counts as given. If somebody has
-   * not told his term, it goes on in one that nobody can be in.
+   * Completes recovery after a data loss. The replica may already have voted in the newest term, so
+   * it records that vote as used. If some peer has not reported its term, the replica skips ahead
+   * to a term that no peer can have reached.
    */
-  private void recall(RaftProtocol log) {
-    Position newest = log.newest();
+  private void recall(RaftProtocol raft) {
+    Position newest = raft.newest();
     for (Answer answer : told.values()) {
       newest = Position.newer(newest, answer.body().newest());
     }
-    boolean isEmpty = log.entries.last().equals(Position.START) && !newest.equals(Position.START);
-    Table table = isEmpty ? Table.COPYING : log.state.table();
-    long term = newestTerm(log) + (log.others().allMatch(told::containsKey) ? 0 : TERMS_SKIPPED);
-    end(log, log.state.recalled(term, log.self, newest, table));
+    boolean isEmpty = raft.entries.last().equals(Position.START) && !newest.equals(Position.START);
+    Table table = isEmpty ? Table.COPYING : raft.state.table();
+    long term = newestTerm(raft) + (raft.others().allMatch(told::containsKey) ? 0 : TERMS_SKIPPED);
+    end(raft, raft.state.recalled(term, raft.self, newest, table));
   }
 
-  private long newestTerm(RaftProtocol log) {
+  private long newestTerm(RaftProtocol raft) {
     return Math.max(
-        log.state.term(), told.values().stream().mapToLong(Answer::term).max().orElse(0));
+        raft.state.term(), told.values().stream().mapToLong(Answer::term).max().orElse(0));
   }
 
-  /** Goes on with the newest log of those that can be reached. */
-  private void accept(RaftProtocol log) {
-    Position own = log.isWhole() ? log.entries.last() : Position.START;
+  /**
+   * Completes recovery after an operator has accepted data loss, based on the newest reachable log.
+   */
+  private void accept(RaftProtocol raft) {
+    Position own = raft.isWhole() ? raft.entries.last() : Position.START;
     Position newest = own;
     for (Answer answer : told.values()) {
       newest = Position.newer(newest, answer.body().has());
     }
     boolean isFirst =
-        log.members.all().stream()
-            .filter(owner -> owner.equals(log.self) || told.containsKey(owner))
+        raft.members.all().stream()
+            .filter(owner -> owner.equals(raft.self) || told.containsKey(owner))
             .findFirst()
-            .filter(log.self::equals)
+            .filter(raft.self::equals)
             .isPresent();
-    // Where nobody has a whole table, one of them has to begin with what it has.
+    // If no replica has a complete state machine, the first owner continues with the data that it
+    // has.
     boolean isSource = own.equals(newest) && (isFirst || !own.equals(Position.START));
     Table table = isSource ? Table.WHOLE : own.equals(Position.START) ? Table.COPYING : Table.WHOLE;
-    long term = newestTerm(log) + (1L << TERM_BITS);
-    end(log, log.state.recalled(term, log.self, newest, table));
+    long term = newestTerm(raft) + (1L << TERM_BITS);
+    end(raft, raft.state.recalled(term, raft.self, newest, table));
   }
 
-  /** Looks for a leader. If there is none, it stands when it is its turn. */
-  private static void end(RaftProtocol log, HardState state) {
-    log.state = state;
-    log.become(Follower.OF_NOBODY);
-    log.others().forEach(peer -> log.send(peer, Signal.FIND_LEADER));
-    Election.await(log);
+  /** Ends recovery: becomes a follower, searches for the leader and starts the election timer. */
+  private static void end(RaftProtocol raft, HardState state) {
+    raft.state = state;
+    raft.become(Follower.OF_NOBODY);
+    raft.others().forEach(peer -> raft.send(peer, Signal.FIND_LEADER));
+    Election.await(raft);
   }
 }

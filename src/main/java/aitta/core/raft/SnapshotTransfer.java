@@ -4,57 +4,63 @@ import aitta.core.model.NodeId;
 import aitta.core.raft.Message.Signal;
 
 /**
- * How an owner gets the table of the leader, because it lacks entries that nobody has any more, or
- * its own table is lost. Meanwhile it votes, but neither acknowledges nor leads.
+ * The follower's side of installing a snapshot, which is needed if it lacks compacted entries or
+ * has lost its state machine. During the transfer the replica votes, but it neither acknowledges
+ * entries nor leads. Ongaro, section 5.1.
  */
 final class SnapshotTransfer {
   private SnapshotTransfer() {}
 
-  /** Gives up the table: it is too far behind. */
-  static void begin(RaftProtocol log) {
-    HardState now = log.state;
-    log.state = now.recalled(now.term(), now.vote(), log.newest(), HardState.Table.COPYING);
+  /** Marks the state machine as incomplete, so that a snapshot will replace it. */
+  static void begin(RaftProtocol raft) {
+    HardState now = raft.state;
+    raft.state = now.recalled(now.term(), now.vote(), raft.newest(), HardState.Table.COPYING);
   }
 
-  /** Gives up the table for good: the owners of this epoch have everything. */
-  static void leave(RaftProtocol log) {
-    if (log.isWhole()) {
-      begin(log);
+  /**
+   * Retires the replica of a former owner, after the current owners have received all of its data.
+   */
+  static void leave(RaftProtocol raft) {
+    if (raft.isWhole()) {
+      begin(raft);
     }
-    log.everywhere = log.delivered;
-    log.wakeAt = RaftProtocol.NEVER;
-    log.answer(new Effects.OwnershipEnded());
+    raft.everywhere = raft.delivered;
+    raft.wakeAt = RaftProtocol.NEVER;
+    raft.answer(new Effects.OwnershipEnded());
   }
 
-  /** Has the shell copy the table of this leader, unless it does so already. */
-  static void from(RaftProtocol log, NodeId leader) {
-    log.reply(leader, Signal.COPYING);
-    if (log.phase instanceof Follower now && !now.isCopying()) {
-      log.answer(new Effects.FetchSnapshot(leader));
-      log.become(new Follower(leader, true));
+  /**
+   * Asks the shell to fetch a snapshot from {@code leader}, unless that transfer is already
+   * running.
+   */
+  static void from(RaftProtocol raft, NodeId leader) {
+    raft.reply(leader, Signal.COPYING);
+    if (raft.phase instanceof Follower now && !now.isCopying()) {
+      raft.answer(new Effects.FetchSnapshot(leader));
+      raft.become(new Follower(leader, true));
     }
   }
 
   /**
-   * Goes on with the copied table.
+   * Resumes replication after a snapshot has been installed.
    *
-   * @param at decided entry as of which it is
+   * @param at the last committed entry that the snapshot includes
    */
-  static void end(RaftProtocol log, Position at) {
-    if (log.isWhole()) {
-      throw new IllegalStateException("a copy as of " + at + " has come, but " + log);
+  static void end(RaftProtocol raft, Position at) {
+    if (raft.isWhole()) {
+      throw new IllegalStateException("a copy as of " + at + " has come, but " + raft);
     }
-    log.state = log.state.table(HardState.Table.WHOLE);
-    log.entries = Entries.after(at);
-    log.disk = log.disk.copied(at.index());
-    log.decided = at.index();
-    log.delivered = at.index();
-    log.everywhere = 0;
-    if (log.phase instanceof Follower follower) {
-      log.phase = new Follower(follower.leader(), false);
+    raft.state = raft.state.table(HardState.Table.WHOLE);
+    raft.entries = Entries.after(at);
+    raft.disk = raft.disk.copied(at.index());
+    raft.decided = at.index();
+    raft.delivered = at.index();
+    raft.everywhere = 0;
+    if (raft.phase instanceof Follower follower) {
+      raft.phase = new Follower(follower.leader(), false);
     }
-    log.leader()
+    raft.leader()
         .ifPresent(
-            leader -> log.reply(leader, new Message.AppendRejected(at.index() + 1, at.index())));
+            leader -> raft.reply(leader, new Message.AppendRejected(at.index() + 1, at.index())));
   }
 }

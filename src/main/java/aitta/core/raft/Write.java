@@ -3,10 +3,10 @@ package aitta.core.raft;
 import java.util.List;
 
 /**
- * What has to be written, as one event: keep only the stored entries after {@code base} and up to
- * {@code keep}, then add {@code entries}.
+ * State that the shell must persist atomically. The shell stores {@code state}, keeps only the
+ * stored entries after {@code base} and up to index {@code keep}, and then appends {@code entries}.
  *
- * @param number reported back by {@link Fact.Persisted}
+ * @param number identifies this write in {@link Fact.Persisted}
  */
 public record Write(long number, HardState state, Position base, long keep, List<Entry> entries) {
   public Write {

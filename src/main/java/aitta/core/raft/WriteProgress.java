@@ -1,13 +1,13 @@
 package aitta.core.raft;
 
 /**
- * How far the disk is behind the memory. One write is on its way at a time; what changes meanwhile
- * is the next one.
+ * Tracks how much of the in-memory state has been persisted. One write is in flight at a time;
+ * changes made meanwhile go into the next write.
  *
- * @param number of the last write
- * @param state what the disk has after that write; null if it may have none
- * @param handed index up to which that write and earlier ones have the entries in memory
- * @param safe index up to which they are on disk
+ * @param number number of the latest write
+ * @param state the hard state on disk after that write; null if the disk may have none
+ * @param handed highest index that has been handed to the shell for writing
+ * @param safe highest index that is on disk
  */
 record WriteProgress(long number, boolean isBusy, HardState state, long handed, long safe) {
   boolean lacks(HardState now, Entries entries) {
@@ -25,12 +25,15 @@ record WriteProgress(long number, boolean isBusy, HardState state, long handed, 
     return new WriteProgress(number, false, state, handed, handed);
   }
 
-  /** The entries after {@code index} are others now. */
+  /**
+   * Records that the entries after {@code index} were truncated, so their replacements must be
+   * written.
+   */
   WriteProgress truncated(long index) {
     return new WriteProgress(number, isBusy, state, Math.min(handed, index), Math.min(safe, index));
   }
 
-  /** The table and its entries were replaced by a copy as of {@code index}. */
+  /** Records that a snapshot as of {@code index} has replaced the state machine and the log. */
   WriteProgress copied(long index) {
     return new WriteProgress(number, isBusy, state, index, index);
   }

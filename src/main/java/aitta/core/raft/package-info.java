@@ -1,37 +1,41 @@
 /**
- * The log of a key range, for what its owners must decide: Raft as published, without actor, disk,
- * clock or chance. Ongaro, <em>Consensus: Bridging Theory and Practice</em>, 2014.
+ * The Raft consensus algorithm as a pure state machine, without actors, disk access, clocks or its
+ * own randomness. Each key range has one Raft group, whose replicas are on the nodes that own the
+ * range. Ongaro, <em>Consensus: Bridging Theory and Practice</em>, 2014.
  *
- * <p>{@link aitta.core.raft.RaftProtocol} is one owner's part. A shell tells it facts and does what
- * the {@link aitta.core.raft.Effects} say. The stories under {@code
- * src/test/resources/aitta/core/log} show what owners say to each other.
+ * <p>{@link aitta.core.raft.RaftProtocol} is one replica. Its caller, the <em>shell</em>, passes in
+ * inputs and carries out the returned {@link aitta.core.raft.Effects}. The transcripts in {@code
+ * src/test/resources/aitta/core/raft} show example message exchanges.
  *
  * <p>Invariants:
  *
  * <ul>
- *   <li>A term has one leader at most. Who leads has all entries that were decided in earlier
- *       terms.
- *   <li>All owners apply the same entries in the same order.
- *   <li>Nobody hears of a term, vote or entry of this owner before it is on this owner's disk. Only
- *       a leader's new entries travel while its own disk writes them.
- *   <li>An owner that may have forgotten a vote or an entry neither votes nor acknowledges until it
- *       knows what it can have promised.
+ *   <li>A term has at most one leader, and that leader has all entries committed in earlier terms.
+ *   <li>All replicas apply the same entries in the same order.
+ *   <li>A replica persists its term, vote and entries before any other node learns of them. The
+ *       only exception is that a leader sends new entries while it writes them to its own disk.
+ *   <li>A replica that may have lost a vote or an entry neither votes nor acknowledges entries
+ *       until it has recovered.
  * </ul>
  *
- * <p>Departures from Raft:
+ * <p>Differences from the published algorithm:
  *
  * <ul>
- *   <li>No heartbeats, so that thousands of quiet ranges cost nothing. The failure detector tells
- *       of lost nodes, and whoever misses an answer of the leader asks it to show itself.
- *   <li>One entry is on its way at a time, since the next one is judged against decided entries.
- *   <li>Pre-votes (section 9.6) are refused by who knows a leader; it asks that leader first.
- *   <li>The first owner in the range's order that has everything gets leadership handed over, so
- *       that leaders are spread as ranges are.
- *   <li>Owners change by epochs, which are decided outside the log, not by entries (section 4).
- *       {@link aitta.core.raft.Members} says whose votes the first leader of an epoch needs.
- *   <li>An owner may lose its disk, or start with an older one. So owners remember what others
- *       promised them ({@link aitta.core.raft.Promise}), and who starts asks them first; {@link
- *       aitta.core.raft.HardState#floor} stands for entries that it had.
+ *   <li>There are no heartbeats, so thousands of idle ranges cost nothing. The cluster's failure
+ *       detector reports unreachable nodes, and followers ping a leader that fails to respond to a
+ *       request.
+ *   <li>Only one entry is in flight at a time, because the next entry is computed from the
+ *       committed state.
+ *   <li>A replica that knows a leader denies pre-votes (section 9.6) and pings that leader instead.
+ *   <li>Leadership is transferred to the first owner in the range's preference list that is caught
+ *       up, so that leaders are spread as evenly as ranges.
+ *   <li>Membership changes are numbered epochs that are agreed outside the log, not configuration
+ *       entries (chapter 4). {@link aitta.core.raft.Members} defines which votes the first leader
+ *       of an epoch needs.
+ *   <li>A replica may lose its disk or restart from an older copy. Replicas therefore record each
+ *       other's votes and acknowledgements ({@link aitta.core.raft.Promise}), and a starting
+ *       replica checks its state against those records. {@link aitta.core.raft.HardState#floor}
+ *       represents the entries that it has lost.
  * </ul>
  */
 package aitta.core.raft;

@@ -6,7 +6,10 @@ import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
 
-/** Copies logs. All that a log's fields hold is immutable, so a copy of the fields is enough. */
+/**
+ * Clones and hashes {@link RaftProtocol} instances for the model checker. Their fields hold only
+ * immutable values, so a shallow copy is enough.
+ */
 final class Clones {
   private static final List<Field> FIELDS =
       Stream.of(RaftProtocol.class.getDeclaredFields())
@@ -46,14 +49,17 @@ final class Clones {
     }
   }
 
-  /** Hash of all that decides what a log does, but for the time: a timer may fire at any. */
+  /**
+   * Hashes all state that determines a replica's behaviour. The timer's deadline is left out,
+   * because the model lets a timer fire at any time.
+   */
   static int hash(RaftProtocol log) {
     if (log == null) {
       return 0;
     }
     try {
       int hash = log.wakeAt == RaftProtocol.NEVER ? 1 : 2;
-      WriteProgress disk = log.disk; // without the number of its last write
+      WriteProgress disk = log.disk; // The write number is left out of the hash below.
       hash =
           31 * hash
               + new WriteProgress(0, disk.isBusy(), disk.state(), disk.handed(), disk.safe())

@@ -11,7 +11,10 @@ import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/** D has replaced C beside A and B. The epoch has no entry yet, and B reaches neither A nor C. */
+/**
+ * Tests elections after a former owner has left the cluster. The owners have changed from {A,B,C}
+ * to {A,B,D}, the new epoch has no entry yet, and B can reach neither A nor C.
+ */
 class DepartedOwnerTest {
   private static final NodeId A = new NodeId("a");
   private static final NodeId B = new NodeId("b");
@@ -22,49 +25,49 @@ class DepartedOwnerTest {
       new PersistentState(
           HardState.fresh().epoch(1).vote(1, A), new Position(1, 1, 6), List.of(), 6, Map.of());
 
-  private RaftProtocol log;
+  private RaftProtocol raft;
   private long now;
   private long wakeAt;
 
-  /** B may have been cut off while A and C decided all that there is. */
+  /** B may have been partitioned while A and C committed all existing entries. */
   @Test
-  void emptyOwnersDoNotBeginAnew() {
+  void ownersWithEmptyLogsDoNotElectALeaderByThemselves() {
     start(EMPTY);
     departed(C);
-    assertThat(log.leader()).isEmpty();
+    assertThat(raft.leader()).isEmpty();
   }
 
-  /** A and C may have decided more since. */
+  /** A and C may have committed more entries since the earlier loss was accepted. */
   @Test
-  void aLossThatWasAcceptedBeforeDoesNotCountForAnother() {
+  void earlierAcceptedDataLossDoesNotCoverANewLoss() {
     HardState afterLoss = HardState.fresh().epoch(1).vote(1L << 40, A);
     start(new PersistentState(afterLoss, new Position(1, 1, 6), List.of(), 6, Map.of()));
     departed(A, C);
-    assertThat(log.leader()).isEmpty();
+    assertThat(raft.leader()).isEmpty();
   }
 
   @Test
-  void aLogWithEntriesWaitsForTheOwnerThatMayHaveMore() {
+  void electionWaitsForAnOwnerThatMayHaveNewerEntries() {
     start(UP_TO_SIX);
     departed(C);
-    assertThat(log.leader()).isEmpty();
-    assertThat(log.isWaiting()).as("A may come back").isFalse();
+    assertThat(raft.leader()).isEmpty();
+    assertThat(raft.isWaiting()).as("A may come back").isFalse();
   }
 
   @Test
-  void onceThatIsRemovedTooItGoesOnAtTheWordOfAnOperator() {
+  void electionAfterTwoOwnersLeftNeedsAnOperatorToAcceptDataLoss() {
     start(UP_TO_SIX);
     departed(A, C);
-    assertThat(log.leader()).isEmpty();
-    assertThat(log.isWaiting()).isTrue();
+    assertThat(raft.leader()).isEmpty();
+    assertThat(raft.isWaiting()).isTrue();
 
     tell(Fact.Signal.LOSS_ACCEPTED);
     runTimers();
-    assertThat(log.leader()).contains(B);
+    assertThat(raft.leader()).contains(B);
   }
 
   private void start(PersistentState saved) {
-    log = new RaftProtocol(B, members(Set.of()), saved, () -> 1L << 33);
+    raft = new RaftProtocol(B, members(Set.of()), saved, () -> 1L << 33);
     tell(new Fact.PeerGone(A));
     tell(new Fact.PeerGone(C));
     runTimers();
@@ -80,15 +83,18 @@ class DepartedOwnerTest {
   }
 
   private void runTimers() {
-    while (wakeAt != RaftProtocol.NEVER && log.leader().isEmpty()) {
+    while (wakeAt != RaftProtocol.NEVER && raft.leader().isEmpty()) {
       now = Math.max(now, wakeAt);
       tell(Fact.Signal.TICK);
     }
   }
 
-  /** Writes reach the disk at once. D is empty, and votes for whoever asks. */
+  /**
+   * Passes an input to B, with writes completing immediately. The simulated D has an empty log and
+   * grants every vote.
+   */
   private void tell(Fact fact) {
-    Effects effects = log.on(fact, now);
+    Effects effects = raft.on(fact, now);
     wakeAt = effects.wakeAtMillis();
     if (effects.write() != null) {
       tell(new Fact.Persisted(effects.write().number()));

@@ -10,18 +10,20 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** When an owner of a new log stands, while the others are too busy to vote. */
+/**
+ * Tests the election timeouts of a replica in a new Raft group whose peers are too busy to vote.
+ */
 class ElectionTest {
   private static final NodeId A = new NodeId("a");
   private static final NodeId B = new NodeId("b");
   private static final NodeId C = new NodeId("c");
 
-  private RaftProtocol log;
+  private RaftProtocol raft;
   private long now;
 
   private void start(NodeId self) {
     Members members = new Members(1, List.of(A, B, C), List.of());
-    log = new RaftProtocol(self, members, StoredLog.EMPTY.saved(), () -> 1L << 33);
+    raft = new RaftProtocol(self, members, StoredLog.EMPTY.saved(), () -> 1L << 33);
     for (Effects.OutgoingMessage sent : tell(Fact.Signal.TICK).messages()) {
       long id = ((RecoveryRequest) sent.message().body()).id();
       RecoveryResponse nothing =
@@ -31,38 +33,38 @@ class ElectionTest {
   }
 
   private Effects tell(Fact fact) {
-    Effects effects = log.on(fact, now);
+    Effects effects = raft.on(fact, now);
     if (effects.write() != null) {
       tell(new Fact.Persisted(effects.write().number()));
     }
     return effects;
   }
 
-  /** Wakes the log so often, and returns how long it slept each time, in ms. */
+  /** Fires the replica's timer {@code count} times and returns each timeout in milliseconds. */
   private List<Long> pauses(int count) {
     List<Long> pauses = new ArrayList<>();
     while (pauses.size() < count) {
-      pauses.add(log.wakeAt - now);
-      now = log.wakeAt;
+      pauses.add(raft.wakeAt - now);
+      now = raft.wakeAt;
       tell(Fact.Signal.TICK);
     }
     return pauses;
   }
 
   @Test
-  void theFirstOwnerStandsAtOnceAndThenLessAndLessOften() {
+  void firstOwnerCampaignsImmediatelyAndThenBacksOff() {
     start(A);
     assertThat(pauses(6)).containsExactly(0L, 51L, 102L, 204L, 408L, 408L);
   }
 
   @Test
-  void theNextOwnerLeavesItMoreTimeThanInALogThatIsInUse() {
+  void secondOwnerHasALongerElectionTimeoutInANewGroup() {
     start(B);
     assertThat(pauses(1)).containsExactly(250L);
   }
 
   @Test
-  void anOwnerThatHasHadALeaderIsQuickAgain() {
+  void electionBackoffResetsAfterContactWithALeader() {
     start(A);
     pauses(6);
     tell(new Fact.Received(B, new Message(1, 1, new Append(Position.START, List.of(), 0, 0))));
@@ -71,15 +73,15 @@ class ElectionTest {
   }
 
   @Test
-  void aSplitVoteIsRepeatedSoonUnlessAThirdOwnerMayDecideIt() {
+  void splitVoteIsRetriedQuicklyUnlessAThirdOwnerCanBreakTheTie() {
     start(A);
     pauses(1);
     tell(new Fact.Received(B, new Message(1, 0, new Message.Vote(true))));
     Message rival = new Message(1, 1, new Message.RequestVote(Position.START, false));
     tell(new Fact.Received(B, rival));
-    assertThat(log.wakeAt - now).isGreaterThanOrEqualTo(RaftProtocol.ANSWER_MILLIS);
+    assertThat(raft.wakeAt - now).isGreaterThanOrEqualTo(RaftProtocol.ANSWER_MILLIS);
     tell(new Fact.PeerGone(C));
     tell(new Fact.Received(B, rival));
-    assertThat(log.wakeAt - now).isLessThan(100);
+    assertThat(raft.wakeAt - now).isLessThan(100);
   }
 }

@@ -1,40 +1,43 @@
 package aitta.core.raft;
 
-/** Deliberate mistake of an owner, its shell or a client. This base class makes none. */
+/**
+ * Hooks for injecting a deliberate bug into a replica, its shell or a client. This base class
+ * injects no bug.
+ */
 class Flaw {
   static final Flaw NONE = new Flaw();
 
-  /** Changes what an owner does. */
+  /** Lets a bug alter the effects that a replica returns for an input. */
   Effects effects(World world, int node, Fact fact, Effects effects) {
     return effects;
   }
 
-  /** Changes what an owner finds on its disk. */
+  /** Lets a bug alter the state that a replica loads from disk when it starts. */
   StoredLog found(World world, StoredLog disk) {
     return disk;
   }
 
-  /** Changes what an owner knows of an epoch. */
+  /** Lets a bug alter the configuration that a replica receives for an epoch. */
   Members learnt(Members members) {
     return members;
   }
 
-  /** Whether an owner votes for a next epoch. */
+  /** Returns whether a replica votes for the next change of owners. */
   boolean canReconfigure(RaftProtocol log) {
     return log.canReconfigure();
   }
 
-  /** Changes what a write leaves on the disk. */
+  /** Lets a bug alter the state that a write leaves on disk. */
   StoredLog written(StoredLog before, StoredLog now) {
     return now;
   }
 
-  /** Last entry that a read shows. */
+  /** Returns the position of the last entry that is visible to a read. */
   Position shown(RaftProtocol log) {
     return log.applied();
   }
 
-  /** Whether a client sends a proposal again after this answer. */
+  /** Returns whether a client retries its proposal after this notification. */
   boolean isSentAgain(Effects.Answer answer) {
     return answer instanceof Effects.ProposalRejected;
   }

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Lists the deliberate mistakes that the search has to find. */
+/** The deliberate bugs that the model checker and the random walks must detect. */
 final class Flaws {
   private Flaws() {}
 
@@ -45,7 +45,7 @@ final class Flaws {
     }
   }
 
-  /** The refusal of an entry that does not follow the last one becomes an acknowledgement. */
+  /** Turns the rejection of an append that would leave a gap in the log into an acknowledgement. */
   private static final class AcknowledgesAfterGap extends Flaw {
     @Override
     Effects effects(World world, int node, Fact fact, Effects effects) {
@@ -89,7 +89,9 @@ final class Flaws {
     }
   }
 
-  /** Nobody remembers what an owner had promised, nor does that owner. */
+  /**
+   * Hides data loss from a restarted replica: neither its peers nor its own disk report the loss.
+   */
   private static class ForgetsPromises extends Flaw {
     @Override
     Effects effects(World world, int node, Fact fact, Effects effects) {
@@ -143,7 +145,10 @@ final class Flaws {
     }
   }
 
-  /** Raft, figure 3.7: a majority has an entry of an earlier term, and it is overwritten. */
+  /**
+   * Commits an entry of an earlier term by counting replicas, although it can still be overwritten.
+   * Ongaro, figure 3.7.
+   */
   private static final class CountsOldTerms extends Flaw {
     @Override
     Effects effects(World world, int node, Fact fact, Effects effects) {
@@ -179,7 +184,10 @@ final class Flaws {
     }
   }
 
-  /** An owner that has gone on to the next epoch still answers the leader of the last one. */
+  /**
+   * Makes a replica that has moved to the next epoch still acknowledge appends from the previous
+   * epoch's leader.
+   */
   private static final class AcknowledgesSealed extends Flaw {
     @Override
     Effects effects(World world, int node, Fact fact, Effects effects) {
@@ -211,7 +219,7 @@ final class Flaws {
     }
   }
 
-  /** A vote is sent, and never gets to the disk. */
+  /** Makes a replica grant votes without persisting them. */
   static final class ForgetsVotes extends Flaw {
     @Override
     StoredLog written(StoredLog before, StoredLog now) {

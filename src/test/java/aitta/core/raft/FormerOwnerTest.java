@@ -13,8 +13,9 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 /**
- * B was an owner in epoch 2, and has nine entries up to term 5. Then A was left alone by force, in
- * epoch 17, with less of both.
+ * Tests a former owner with a longer but obsolete log. B was an owner in epoch 2 and has nine
+ * entries, up to term 5. An operator then forced A to be the only owner. A is in epoch 17, with
+ * fewer entries and a lower term.
  */
 class FormerOwnerTest {
   private static final NodeId A = new NodeId("a");
@@ -22,10 +23,10 @@ class FormerOwnerTest {
   private static final Position OF_A = new Position(17, 2, 3);
   private static final Members OWNER_AGAIN = new Members(18, List.of(A, B), List.of(A));
 
-  private RaftProtocol log;
+  private RaftProtocol raft;
 
   @Test
-  void votesForTheLogThatHasGoneOn() {
+  void votesForAShorterLogFromANewerEpoch() {
     start(OWNER_AGAIN);
     assertThat(hear(new RequestVote(OF_A, true)).messages())
         .extracting(sent -> sent.message().body())
@@ -33,19 +34,19 @@ class FormerOwnerTest {
   }
 
   @Test
-  void copiesTheLogThatHasGoneOn() {
+  void replacesItsObsoleteLogWithASnapshotFromTheLeader() {
     start(OWNER_AGAIN);
     Entry first = new Entry(new Position(18, 5, 4), Entry.Content.NONE);
     assertThat(hear(new Append(OF_A, List.of(first), 3, 0)).answers())
         .containsExactly(new Effects.FetchSnapshot(A));
   }
 
-  /** Nobody would answer, and it would ask for ever. */
+  /** No replica would respond to a non-owner, so its search would never end. */
   @Test
-  void looksForNoLeaderWhileItIsNoOwner() {
+  void doesNotSearchForALeaderWhileItIsNotAnOwner() {
     start(new Members(17, List.of(A), List.of(A)));
-    long wakeAt = log.on(new Fact.PeerBack(A), 0).wakeAtMillis();
-    Effects effects = log.on(Fact.Signal.TICK, wakeAt);
+    long wakeAt = raft.on(new Fact.PeerBack(A), 0).wakeAtMillis();
+    Effects effects = raft.on(Fact.Signal.TICK, wakeAt);
     assertThat(effects.messages()).isEmpty();
     assertThat(effects.wakeAtMillis()).isEqualTo(RaftProtocol.NEVER);
   }
@@ -54,9 +55,9 @@ class FormerOwnerTest {
     HardState state = HardState.fresh().epoch(2).vote(5, B);
     PersistentState saved =
         new PersistentState(state, new Position(2, 5, 9), List.of(), 9, Map.of());
-    log = new RaftProtocol(B, members, saved, () -> 1L << 33);
-    Effects effects = log.on(Fact.Signal.TICK, 0);
-    log.on(new Fact.Persisted(effects.write().number()), 0);
+    raft = new RaftProtocol(B, members, saved, () -> 1L << 33);
+    Effects effects = raft.on(Fact.Signal.TICK, 0);
+    raft.on(new Fact.Persisted(effects.write().number()), 0);
     for (Effects.OutgoingMessage sent : effects.messages()) {
       hear(
           new RecoveryResponse(
@@ -65,6 +66,6 @@ class FormerOwnerTest {
   }
 
   private Effects hear(Message.Body body) {
-    return log.on(new Fact.Received(A, new Message(18, 5, body)), 0);
+    return raft.on(new Fact.Received(A, new Message(18, 5, body)), 0);
   }
 }

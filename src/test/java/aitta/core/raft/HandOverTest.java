@@ -16,7 +16,10 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** {A,B,C} has become {A,B,D}. Idle logs have no timers, so each has to get past that by itself. */
+/**
+ * Tests leadership transfer after the owners have changed from {A,B,C} to {A,B,D}. Idle replicas
+ * have no timers, so each replica must complete the transition without outside help.
+ */
 class HandOverTest {
   private static final NodeId A = new NodeId("a");
   private static final NodeId B = new NodeId("b");
@@ -27,11 +30,11 @@ class HandOverTest {
   private static final Position BEGUN = new Position(2, 2, 2);
   private static final HardState KEPT = HardState.fresh().epoch(1).vote(1, A);
 
-  private RaftProtocol log;
+  private RaftProtocol raft;
   private long now;
 
   @Test
-  void aFormerOwnerOffersTheLeadAgainWhereAllOffersWereLost() {
+  void formerOwnerRetriesLeadershipTransferIfAllOffersAreLost() {
     start(C, KEPT);
     wake();
     hear(A, 1, new Vote(true));
@@ -39,38 +42,44 @@ class HandOverTest {
     hear(A, 2, new Vote(false));
     hear(B, 2, new Vote(false));
     MEMBERS.owners().forEach(owner -> hear(owner, 2, new Appended(BEGUN.index())));
-    assertThat(log.leader()).contains(C);
+    assertThat(raft.leader()).contains(C);
     for (int i = 0; i < 2 * MEMBERS.owners().size(); i++) {
       assertThat(wake()).contains(Signal.TAKE_OVER);
     }
   }
 
   @Test
-  void anOwnerWithAFullDiskTakesTheLeadFromAFormerOwner() {
+  void ownerWithAFullDiskAcceptsLeadershipOnlyFromAFormerOwner() {
     start(A, KEPT);
     tell(Fact.Signal.HAND_OVER);
     assertThat(hear(B, 2, Signal.TAKE_OVER)).containsExactly(Signal.FIND_LEADER);
     assertThat(hear(C, 3, Signal.TAKE_OVER)).contains(new RequestVote(LAST, false));
   }
 
-  /** B and D have answered before the epoch began, so A needed C, which has left since. */
+  /**
+   * B and D responded before the new epoch had an entry, so A needed a response from C, which has
+   * since left.
+   */
   @Test
-  void anOwnerThatHasLostItsTableAsksTheLeaderAgainInsteadOfAFormerOwner() {
+  void replicaThatLostItsDataRecoversFromTheLeaderWithoutTheFormerOwner() {
     long id = start(A, HardState.fresh().lost());
-    assertThat(log.phase).isInstanceOf(Recovering.class);
+    assertThat(raft.phase).isInstanceOf(Recovering.class);
     assertThat(hear(B, 2, new Append(BEGUN, List.of(), 2, 0)))
         .singleElement()
         .isInstanceOf(RecoveryRequest.class);
     hear(B, 2, new RecoveryResponse(id, BEGUN, BEGUN, false, false));
     tell(new Fact.PeerGone(C));
-    assertThat(log.phase).isInstanceOf(Follower.class);
+    assertThat(raft.phase).isInstanceOf(Follower.class);
   }
 
-  /** Starts a log, to which the other owners say what they have. Returns the id of its question. */
+  /**
+   * Starts a replica, delivers the owners' recovery responses, and returns the id of the recovery
+   * request.
+   */
   private long start(NodeId self, HardState state) {
     Position base = state.isLost() ? Position.START : LAST;
     PersistentState saved = new PersistentState(state, base, List.of(), base.index(), Map.of());
-    log = new RaftProtocol(self, MEMBERS, saved, () -> 1L << 33);
+    raft = new RaftProtocol(self, MEMBERS, saved, () -> 1L << 33);
     long id = ((RecoveryRequest) tell(Fact.Signal.TICK).get(0)).id();
     MEMBERS
         .owners()
@@ -79,8 +88,8 @@ class HandOverTest {
   }
 
   private List<Body> wake() {
-    assertThat(log.wakeAt).isNotEqualTo(RaftProtocol.NEVER);
-    now = log.wakeAt;
+    assertThat(raft.wakeAt).isNotEqualTo(RaftProtocol.NEVER);
+    now = raft.wakeAt;
     return tell(Fact.Signal.TICK);
   }
 
@@ -88,9 +97,12 @@ class HandOverTest {
     return tell(new Fact.Received(from, new Message(MEMBERS.epoch(), term, body)));
   }
 
-  /** Returns what the log sends, with a disk that takes no time. */
+  /**
+   * Passes an input to the replica and returns the messages that it sends. Writes complete
+   * immediately.
+   */
   private List<Body> tell(Fact fact) {
-    Effects effects = log.on(fact, now);
+    Effects effects = raft.on(fact, now);
     List<Body> sent = new ArrayList<>();
     effects.messages().forEach(one -> sent.add(one.message().body()));
     if (effects.write() != null) {

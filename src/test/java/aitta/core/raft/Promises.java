@@ -5,13 +5,17 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** What must hold in a {@link World}, and what has to be remembered to check it. */
+/**
+ * Checks Raft's safety properties in a {@link World}, and records the history needed for those
+ * checks.
+ */
 final class Promises {
   final List<Entry> chain;
-  private final List<Long> terms; // in which each entry of the chain was decided, or a later one
+  // for each committed entry, the term of its commit or a later term
+  private final List<Long> terms;
   private final Map<Long, Integer> leaders;
-  private final Map<Long, Position> shown; // entries that reads were answered from, by index
-  long seen; // newest entry that an answer rested on
+  private final Map<Long, Position> shown; // by index, the entries that reads have observed
+  long seen; // highest index that a response to a client has depended on
 
   Promises() {
     chain = new ArrayList<>();
@@ -28,7 +32,7 @@ final class Promises {
     seen = other.seen;
   }
 
-  /** Thrown when a promise was broken. */
+  /** Thrown when a safety or liveness property is violated. */
   static final class Broken extends AssertionError {
     private static final long serialVersionUID = 1;
 
@@ -43,7 +47,10 @@ final class Promises {
     }
   }
 
-  /** State machine safety: all owners apply the same entries in the same order, each once. */
+  /**
+   * Checks State Machine Safety: all replicas apply the same entries in the same order, each
+   * exactly once.
+   */
   void applied(Entry entry, long term) {
     int index = (int) entry.at().index();
     expect(index <= chain.size() + 1, "%s was applied before %s", entry, chain.size() + 1);
@@ -54,7 +61,7 @@ final class Promises {
     Position read = shown.getOrDefault(entry.at().index(), entry.at());
     expect(read.equals(entry.at()), "%s after a read of %s", entry, read);
     boolean isNew = chain.stream().noneMatch(e -> e.content().equals(entry.content()));
-    expect(isNew || entry.content() == Entry.Content.NONE, "%s was done before", entry);
+    expect(isNew || entry.content() == Entry.Content.NONE, "%s was applied twice", entry);
     chain.add(entry);
     terms.add(term);
   }
@@ -64,7 +71,7 @@ final class Promises {
   }
 
   void read(World.Waiting read, Position last) {
-    expect(last.index() >= read.seen(), "%s was answered as of %s", read, last);
+    expect(last.index() >= read.seen(), "stale read: %s was served at %s", read, last);
     answered(last.index());
     if (last.index() > chain.size()) {
       shown.put(last.index(), last);
@@ -75,12 +82,12 @@ final class Promises {
     RaftProtocol log = logs[node];
     if (log.phase instanceof Leader) {
       Integer other = leaders.putIfAbsent(log.state.term(), node);
-      expect(other == null || other == node, "two lead in term %s", log.state.term());
+      expect(other == null || other == node, "two leaders in term %s", log.state.term());
       if (other == null) {
         for (int i = 0; i < chain.size(); i++) {
           boolean isDue = terms.get(i) < log.state.term();
           Position at = chain.get(i).at();
-          expect(!isDue || isIn(at, log.entries), "%s leads without %s", log, at);
+          expect(!isDue || isIn(at, log.entries), "leader %s lacks committed entry %s", log, at);
         }
       }
     }
@@ -95,7 +102,7 @@ final class Promises {
     return at.index() < entries.base().index() || entries.has(at);
   }
 
-  /** Log matching: where two logs have the same position, all before it is the same. */
+  /** Checks Log Matching: if two logs agree at one index, they agree at all earlier indexes. */
   private static void checkMatch(Entries one, Entries other) {
     boolean isSame = false;
     long low = Math.max(one.base().index(), other.base().index());

@@ -8,11 +8,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Tests that the search finds every deliberate mistake. */
+/**
+ * Verifies the test harness itself: the model checker or a random walk must detect every
+ * deliberately injected bug.
+ */
 class RaftFlawsTest {
   private static final int WALKS = Integer.getInteger("aitta.log.flaw-walks", 20_000);
 
-  /** Seeds known to find a mistake, tried first. */
+  /** For each injected bug, a seed that is known to expose it and is tried first. */
   private static final Map<String, Long> KNOWN =
       Map.ofEntries(
           Map.entry("a leader answers reads from memory", 1056L),
@@ -33,7 +36,7 @@ class RaftFlawsTest {
 
   @ParameterizedTest
   @MethodSource("names")
-  void isFound(String name) {
+  void randomWalkDetectsTheInjectedBug(String name) {
     Flaw flaw = Flaws.all().get(name);
     String found = Walk.of(KNOWN.getOrDefault(name, 0L), 300, flaw);
     for (long seed = 0; found.isEmpty() && seed < WALKS; seed++) {
@@ -43,9 +46,9 @@ class RaftFlawsTest {
   }
 
   @Test
-  void aForgottenVoteIsFound() {
+  void modelCheckerDetectsAVoteThatIsNotPersisted() {
     World scene = Scenes.twoCandidates(new Flaws.ForgetsVotes());
     Search.Result result = Search.from(scene, Map.of(Step.Kind.CRASH, 1), 100_000);
-    assertThat(result.wrong()).contains("two lead in term 1");
+    assertThat(result.wrong()).contains("two leaders in term 1");
   }
 }

@@ -5,65 +5,70 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** Tests that nothing promised is broken, whatever happens in a small world. */
+/**
+ * Checks Raft's safety properties in small clusters, with bounded model checking and random walks.
+ */
 class RaftSearchTest {
   private static final int WALKS = Integer.getInteger("aitta.log.walks", 3000);
   private static final int STATES = Integer.getInteger("aitta.log.states", 6000);
 
   @Test
-  void elections() {
-    expectNothingWrong(Scenes.beginning(3, Flaw.NONE), Map.of(Step.Kind.WAKE, 2));
+  void concurrentElectionsAreSafe() {
+    expectNoViolation(Scenes.beginning(3, Flaw.NONE), Map.of(Step.Kind.WAKE, 2));
   }
 
   @Test
-  void votesAndCrashes() {
-    expectNothingWrong(
+  void crashesDuringAnElectionAreSafe() {
+    expectNoViolation(
         Scenes.twoCandidates(Flaw.NONE),
         Map.of(Step.Kind.CRASH, 1, Step.Kind.CRASH_AFTER_WRITE, 1));
   }
 
   @Test
-  void entriesReadsAndCrashes() {
-    expectNothingWrong(
+  void proposalsAndReadsAreSafeDespiteACrash() {
+    expectNoViolation(
         Scenes.leader(3, Flaw.NONE),
         Map.of(Step.Kind.PROPOSE, 2, Step.Kind.READ, 1, Step.Kind.CRASH, 1, Step.Kind.WAKE, 2));
   }
 
   @Test
-  void lostDisks() {
-    expectNothingWrong(
+  void losingADiskIsSafe() {
+    expectNoViolation(
         Scenes.leader(3, Flaw.NONE),
         Map.of(Step.Kind.PROPOSE, 1, Step.Kind.LOSE_DISK, 1, Step.Kind.WAKE, 2));
   }
 
   @Test
-  void twoOwners() {
-    expectNothingWrong(
+  void groupOfTwoReplicasIsSafe() {
+    expectNoViolation(
         Scenes.leader(2, Flaw.NONE),
         Map.of(Step.Kind.PROPOSE, 2, Step.Kind.READ, 1, Step.Kind.CRASH, 2, Step.Kind.WAKE, 3));
   }
 
   @Test
-  void oneOwner() {
-    expectNothingWrong(
+  void groupOfOneReplicaIsSafe() {
+    expectNoViolation(
         Scenes.beginning(1, Flaw.NONE),
         Map.of(Step.Kind.PROPOSE, 3, Step.Kind.READ, 2, Step.Kind.CRASH, 3, Step.Kind.WAKE, 5));
   }
 
-  private static void expectNothingWrong(World scene, Map<Step.Kind, Integer> limits) {
+  private static void expectNoViolation(World scene, Map<Step.Kind, Integer> limits) {
     Search.Result result = Search.from(scene, limits, STATES);
     assertThat(result.wrong()).isEmpty();
   }
 
-  /** The other, which is replaced, alone has the entries then. */
+  /**
+   * In these schedules, the only remaining copy of the entries is on the owner that is being
+   * replaced.
+   */
   @Test
-  void theOneOfTwoOwnersThatStaysLosesItsDisk() {
+  void reconfigurationOfTwoOwnersIsSafeIfTheRemainingOwnerLosesItsDisk() {
     assertThat(Walk.of(3261, 300, Flaw.NONE)).isEmpty();
     assertThat(Walk.of(6321, 300, Flaw.NONE)).isEmpty();
   }
 
   @Test
-  void longStories() {
+  void randomWalksAreSafeAndEndInRecovery() {
     for (long seed = 0; seed < WALKS; seed++) {
       assertThat(Walk.of(seed, 300, Flaw.NONE)).isEmpty();
     }

@@ -17,66 +17,73 @@ class RecoveringTest {
   private static final NodeId C = new NodeId("c");
   private static final NodeId D = new NodeId("d");
 
-  /** Entry 7 was decided on A and C. D replaces C, and A starts from a copy that ends with 6. */
+  /**
+   * Entry 7 was committed on A and C. D replaces C, and A restarts from a backup that ends at entry
+   * 6.
+   */
   @Test
-  void anOlderCopyWaitsForTheOwnerBeforeUntilTheEpochHasBegun() {
+  void restoredReplicaWaitsForTheFormerOwnerWhileTheNewEpochHasNoEntry() {
     Position six = new Position(1, 1, 6);
     Members members = new Members(2, List.of(A, B, D), List.of(A, B, C));
     PersistentState saved =
         new PersistentState(HardState.fresh().epoch(1).vote(1, A), six, List.of(), 6, Map.of());
-    RaftProtocol log = new RaftProtocol(A, members, saved.lost(), () -> 1L << 33);
-    Effects started = log.on(Fact.Signal.TICK, 0);
-    log.on(new Fact.Persisted(started.write().number()), 0);
+    RaftProtocol raft = new RaftProtocol(A, members, saved.lost(), () -> 1L << 33);
+    Effects started = raft.on(Fact.Signal.TICK, 0);
+    raft.on(new Fact.Persisted(started.write().number()), 0);
     long id = ((RecoveryRequest) started.messages().get(0).message().body()).id();
 
-    hear(log, B, new RecoveryResponse(id, six, six, false, false));
-    hear(log, D, new RecoveryResponse(id, Position.START, Position.START, false, false));
-    assertThat(log.phase).isInstanceOf(Recovering.class);
+    hear(raft, B, new RecoveryResponse(id, six, six, false, false));
+    hear(raft, D, new RecoveryResponse(id, Position.START, Position.START, false, false));
+    assertThat(raft.phase).isInstanceOf(Recovering.class);
 
     Position seven = new Position(1, 1, 7);
-    Effects told = hear(log, C, new RecoveryResponse(id, seven, seven, true, false));
-    log.on(new Fact.Persisted(told.write().number()), 0);
-    assertThat(hear(log, B, new RequestVote(six, true)).messages()).isEmpty();
-    assertThat(hear(log, C, new RequestVote(seven, true)).messages()).hasSize(1);
+    Effects told = hear(raft, C, new RecoveryResponse(id, seven, seven, true, false));
+    raft.on(new Fact.Persisted(told.write().number()), 0);
+    assertThat(hear(raft, B, new RequestVote(six, true)).messages()).isEmpty();
+    assertThat(hear(raft, C, new RequestVote(seven, true)).messages()).hasSize(1);
   }
 
-  /** The same, but B was away from the beginning, and A has lost its disk: all three are empty. */
+  /**
+   * A and C committed entries while B was down. D replaces C, and A loses its disk, so all three
+   * current owners are empty.
+   */
   @Test
-  void aLostDiskIsNotTakenForANewLogWhileTheOwnerBeforeHasNotAnswered() {
-    RaftProtocol log = emptyAmongEmptyOwners();
-    long id = ((Recovering) log.phase).id();
-    assertThat(log.isWaiting()).as("an operator can accept the loss").isTrue();
+  void replicaWithALostDiskWaitsForTheFormerOwnerEvenIfAllOwnersAreEmpty() {
+    RaftProtocol raft = emptyAmongEmptyOwners();
+    long id = ((Recovering) raft.phase).id();
+    assertThat(raft.isWaiting()).as("an operator can accept the loss").isTrue();
 
     Position seven = new Position(1, 1, 7);
-    Effects told = hear(log, C, new RecoveryResponse(id, seven, seven, true, false));
-    log.on(new Fact.Persisted(told.write().number()), 0);
-    assertThat(hear(log, B, new RequestVote(Position.START, true)).messages()).isEmpty();
-    assertThat(hear(log, C, new RequestVote(seven, true)).messages()).hasSize(1);
+    Effects told = hear(raft, C, new RecoveryResponse(id, seven, seven, true, false));
+    raft.on(new Fact.Persisted(told.write().number()), 0);
+    assertThat(hear(raft, B, new RequestVote(Position.START, true)).messages()).isEmpty();
+    assertThat(hear(raft, C, new RequestVote(seven, true)).messages()).hasSize(1);
   }
 
-  /** That B and D are empty does not show that there never was a log. */
+  /** The empty logs of B and D do not prove that the range never had entries. */
   @Test
-  void theOwnerBeforeIsNotGivenUpWithoutAnOperator() {
-    RaftProtocol log = emptyAmongEmptyOwners();
-    log.on(new Fact.Reconfigured(new Members(2, List.of(A, B, D), List.of(A, B, C), Set.of(C))), 0);
-    assertThat(log.isWaiting()).isTrue();
+  void recoveryStaysBlockedAfterTheFormerOwnerLeavesTheCluster() {
+    RaftProtocol raft = emptyAmongEmptyOwners();
+    raft.on(
+        new Fact.Reconfigured(new Members(2, List.of(A, B, D), List.of(A, B, C), Set.of(C))), 0);
+    assertThat(raft.isWaiting()).isTrue();
   }
 
   private static RaftProtocol emptyAmongEmptyOwners() {
     Members members = new Members(2, List.of(A, B, D), List.of(A, B, C));
     PersistentState saved = PersistentState.of(HardState.fresh()).lost();
-    RaftProtocol log = new RaftProtocol(A, members, saved, () -> 1L << 33);
-    Effects started = log.on(Fact.Signal.TICK, 0);
-    log.on(new Fact.Persisted(started.write().number()), 0);
+    RaftProtocol raft = new RaftProtocol(A, members, saved, () -> 1L << 33);
+    Effects started = raft.on(Fact.Signal.TICK, 0);
+    raft.on(new Fact.Persisted(started.write().number()), 0);
     long id = ((RecoveryRequest) started.messages().get(0).message().body()).id();
-    log.on(new Fact.PeerGone(C), 0);
-    hear(log, B, new RecoveryResponse(id, Position.START, Position.START, false, false));
-    hear(log, D, new RecoveryResponse(id, Position.START, Position.START, false, false));
-    assertThat(log.phase).isInstanceOf(Recovering.class);
-    return log;
+    raft.on(new Fact.PeerGone(C), 0);
+    hear(raft, B, new RecoveryResponse(id, Position.START, Position.START, false, false));
+    hear(raft, D, new RecoveryResponse(id, Position.START, Position.START, false, false));
+    assertThat(raft.phase).isInstanceOf(Recovering.class);
+    return raft;
   }
 
-  private static Effects hear(RaftProtocol log, NodeId from, Message.Body body) {
-    return log.on(new Fact.Received(from, new Message(2, 1, body)), 0);
+  private static Effects hear(RaftProtocol raft, NodeId from, Message.Body body) {
+    return raft.on(new Fact.Received(from, new Message(2, 1, body)), 0);
   }
 }

@@ -12,8 +12,9 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 /**
- * A has decided nine entries with C, who is no owner any more. B, if it is one, has six. A starts
- * and is elected: may it drop its table, should that be damaged?
+ * Tests {@link RaftProtocol#isReplicated}, which determines whether a leader may discard a damaged
+ * table. A has committed nine entries with C, which is no longer an owner. B, if it is an owner,
+ * has six entries. A restarts and is elected.
  */
 class ReplicatedTest {
   private static final NodeId A = new NodeId("a");
@@ -23,56 +24,56 @@ class ReplicatedTest {
   private static final Position NINE = new Position(1, 1, 9);
   private static final Members TWO_LEFT = new Members(2, List.of(A, B), List.of(A, B, C));
 
-  private RaftProtocol log;
+  private RaftProtocol raft;
   private Position ofFormerOwner;
   private long wakeAt;
 
   @Test
-  void formerOwnerKeepsAllUntilTheOtherOwnerHasIt() {
+  void formerOwnerCountsAsACopyWhileTheOtherOwnerLags() {
     lead(TWO_LEFT, NINE);
-    assertThat(log.isReplicated()).isTrue();
+    assertThat(raft.isReplicated()).isTrue();
   }
 
   @Test
-  void itMayHaveAnEntryMoreThatWasNeverDecided() {
+  void formerOwnerWithAnExtraUncommittedEntryCountsAsACopy() {
     lead(TWO_LEFT, new Position(1, 1, 10));
-    assertThat(log.isReplicated()).isTrue();
+    assertThat(raft.isReplicated()).isTrue();
   }
 
   @Test
-  void itNeedNotHaveAnEntryThatIsStillOpen() {
+  void formerOwnerNeedNotHaveTheLeadersUncommittedEntry() {
     lead(TWO_LEFT, NINE, new Entry(new Position(1, 1, 10), () -> 1));
-    assertThat(log.isReplicated()).isTrue();
+    assertThat(raft.isReplicated()).isTrue();
   }
 
   @Test
-  void formerOwnerThatLacksAnEntryDoesNotCount() {
+  void formerOwnerThatLacksACommittedEntryIsNotACopy() {
     lead(TWO_LEFT, SIX);
-    assertThat(log.isReplicated()).isFalse();
+    assertThat(raft.isReplicated()).isFalse();
   }
 
   @Test
-  void formerOwnerCountsOnlyWhileItCanBeReached() {
+  void formerOwnerCountsAsACopyOnlyWhileReachable() {
     lead(TWO_LEFT, NINE);
-    log.on(new Fact.PeerGone(C), 0);
-    assertThat(log.isReplicated()).isFalse();
-    log.on(new Fact.PeerBack(C), 0);
-    assertThat(log.isReplicated()).isTrue();
+    raft.on(new Fact.PeerGone(C), 0);
+    assertThat(raft.isReplicated()).isFalse();
+    raft.on(new Fact.PeerBack(C), 0);
+    assertThat(raft.isReplicated()).isTrue();
   }
 
   @Test
-  void formerOwnerThatHasRestartedMayHaveLostItsTable() {
+  void formerOwnerNoLongerCountsAsACopyAfterItRestarts() {
     lead(TWO_LEFT, NINE);
-    log.on(
+    raft.on(
         new Fact.Received(C, new Message(2, 0, new RecoveryRequest(7, false, Position.START))), 0);
-    assertThat(log.isReplicated()).isFalse();
+    assertThat(raft.isReplicated()).isFalse();
   }
 
-  /** It decides alone, and then the former owner gives up its table. */
+  /** A sole owner commits by itself, after which the former owner deletes its data. */
   @Test
   void singleOwnerHasTheOnlyCopy() {
     lead(new Members(2, List.of(A), List.of(A, C)), NINE);
-    assertThat(log.isReplicated()).isFalse();
+    assertThat(raft.isReplicated()).isFalse();
   }
 
   private void lead(Members members, Position formerOwnerHas, Entry... open) {
@@ -80,16 +81,19 @@ class ReplicatedTest {
     PersistentState saved =
         new PersistentState(
             HardState.fresh().epoch(1).vote(1, A), NINE, List.of(open), 9, Map.of());
-    log = new RaftProtocol(A, members, saved, () -> 1L << 33);
-    for (int ticks = 0; ticks < 5 && log.leader().isEmpty(); ticks++) {
+    raft = new RaftProtocol(A, members, saved, () -> 1L << 33);
+    for (int ticks = 0; ticks < 5 && raft.leader().isEmpty(); ticks++) {
       tell(Fact.Signal.TICK, wakeAt);
     }
-    assertThat(log.leader()).contains(A);
+    assertThat(raft.leader()).contains(A);
   }
 
-  /** The others answer all but entries. */
+  /**
+   * Passes an input to A. The simulated peers respond to recovery and vote requests, but not to
+   * appends.
+   */
   private void tell(Fact fact, long now) {
-    Effects effects = log.on(fact, now);
+    Effects effects = raft.on(fact, now);
     wakeAt = effects.wakeAtMillis();
     for (Effects.OutgoingMessage sent : effects.messages()) {
       Position has = sent.to().equals(C) ? ofFormerOwner : SIX;

@@ -2,7 +2,7 @@ package aitta.core.raft;
 
 import java.util.random.RandomGenerator;
 
-/** Worlds from which a search begins. */
+/** Initial cluster states for the model checker and the random walks. */
 final class Scenes {
   private static final RandomGenerator NO_CHANCE = () -> 1L << 33;
   private static final int A = 0;
@@ -13,7 +13,7 @@ final class Scenes {
 
   private Scenes() {}
 
-  /** Owners that have just started. */
+  /** Returns a cluster whose replicas have just started and have no leader. */
   static World beginning(int owners, Flaw flaw) {
     return begin(owners, owners, flaw, NO_CHANCE);
   }
@@ -24,7 +24,7 @@ final class Scenes {
     return world;
   }
 
-  /** A leads, and its first entry is decided. */
+  /** Returns a cluster in which A is the leader and has committed its first entry. */
   static World leader(int owners, Flaw flaw) {
     return lead(beginning(owners, flaw));
   }
@@ -35,7 +35,7 @@ final class Scenes {
     return world;
   }
 
-  /** A and C have the pre-votes for the same term. */
+  /** Returns a cluster in which A and C have both won the pre-vote for the same term. */
   static World twoCandidates(Flaw flaw) {
     World world = beginning(3, flaw);
     play(world, Step.Kind.WAKE, A, 0);
@@ -44,7 +44,7 @@ final class Scenes {
     return world;
   }
 
-  /** A leads, but B and C cannot reach it. */
+  /** Returns a cluster in which A is the leader, but B and C consider it unreachable. */
   static World lostLeader(Flaw flaw, RandomGenerator random) {
     World world = lead(begin(3, 3, flaw, random));
     play(world, Step.Kind.FIND_GONE, B, A);
@@ -53,8 +53,9 @@ final class Scenes {
   }
 
   /**
-   * A leads {A,B,C}, and D replaces C, when B has missed an entry. The entry is on its way to C, or
-   * decided by A and C. Then E replaces A, if that is allowed so soon.
+   * Returns a cluster in the middle of a reconfiguration. A leads {A,B,C}, B has missed an entry,
+   * and D replaces C. That entry is either still in flight to C, or committed by A and C. In the
+   * latter case E then replaces A, if the protocol already allows it.
    */
   static World newOwners(boolean isDecided, Flaw flaw, RandomGenerator random) {
     World world = lead(begin(3, 5, flaw, random));

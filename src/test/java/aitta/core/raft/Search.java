@@ -8,15 +8,16 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Breadth-first search through everything that can happen after a scene. Messages arrive in any
- * order or never, and writes end at any time; all other steps have a limit each.
+ * A bounded model checker: a breadth-first search of all executions from an initial state. Messages
+ * arrive in any order or never, and writes complete at any time. Faults, timeouts and client
+ * requests are limited per kind.
  */
 final class Search {
-  /** Steps without a limit. */
+  /** The kinds of step that may occur any number of times in an execution. */
   private static final Set<Step.Kind> FREE =
       Set.of(Step.Kind.HEAR, Step.Kind.WRITE, Step.Kind.START, Step.Kind.COPY);
 
-  /** A world and how it came about. */
+  /** A reached state, with the predecessor and the step that led to it. */
   private record Found(World world, int[] used, Found before, Step step) {
     private long fingerprint() {
       return world.fingerprint() * 31 + Arrays.hashCode(used);
@@ -30,16 +31,16 @@ final class Search {
       return steps;
     }
 
-    /** The same without the world, which takes much room. */
+    /** Returns a copy that keeps only the trace, to save memory. */
     private Found bare() {
       return new Found(null, null, before, step);
     }
   }
 
   /**
-   * What a search came to.
+   * The result of a search.
    *
-   * @param wrong empty if nothing was wrong
+   * @param wrong the violation and its trace; empty if none was found
    */
   record Result(int states, int depth, boolean isComplete, String wrong) {}
 

@@ -1,10 +1,10 @@
 package aitta.core.raft;
 
 /**
- * One thing that happens in a {@link World}.
+ * One transition of a {@link World}, such as a message delivery, a timeout or a fault.
  *
- * @param node to whom
- * @param other another node, or the number of a message
+ * @param node index of the affected node
+ * @param other index of a second node or of a message, depending on the kind
  */
 record Step(Kind kind, int node, int other) {
   enum Kind {
@@ -22,7 +22,7 @@ record Step(Kind kind, int node, int other) {
     START,
     LOSE_DISK,
     COPY_DISK,
-    /** Starts with the copy of its disk. */
+    /** The node restarts from an earlier copy of its disk. */
     GO_BACK,
     FIND_GONE,
     FIND_BACK,
@@ -30,9 +30,9 @@ record Step(Kind kind, int node, int other) {
     HAND_OVER,
     CUT,
     MEND,
-    /** A new owner takes the place of another one. */
+    /** A new owner replaces an existing owner, which starts a new epoch. */
     REPLACE,
-    /** An owner hears of the newest epoch. */
+    /** A node learns the configuration of the newest epoch. */
     LEARN;
 
     boolean isOfPacket() {

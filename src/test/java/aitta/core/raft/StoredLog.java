@@ -5,7 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/** Disk of an owner, as a shell would keep it. */
+/** An in-memory model of what the shell stores on a replica's disk. */
 record StoredLog(
     HardState state,
     Position base,
@@ -18,7 +18,9 @@ record StoredLog(
       new StoredLog(HardState.fresh().lost(), Position.START, List.of(), 0, Map.of());
 
   /**
-   * @param nowApplied entries whose effects the write's event brings to disk, or earlier ones did
+   * Returns the contents of the disk after a write.
+   *
+   * @param nowApplied index of the last entry whose effects are on disk after this write
    */
   StoredLog with(Write write, long nowApplied, Map<NodeId, Promise> nowPromised) {
     long base = write.base().index();
@@ -28,7 +30,7 @@ record StoredLog(
     return new StoredLog(write.state(), write.base(), now, nowApplied, nowPromised);
   }
 
-  /** The same of an owner who knows that it may have had a newer state. */
+  /** Returns a copy that is marked as possibly stale. */
   StoredLog lost() {
     return new StoredLog(state.lost(), base, entries, applied, promises);
   }

@@ -10,29 +10,30 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * A few owners, their disks and connections, moved by the lines of a transcript:
+ * Simulates a few replicas with their disks and connections, driven by the commands of a
+ * transcript:
  *
  * <pre>
- * owners A B C        begins, each with an empty disk
- * A wakes             its timer fires
- * A writes            its write reaches the disk, and it hears of it
- * A hears B           takes the oldest message from B
- * A misses B          loses the oldest message from B
- * A proposes x        an entry, if it has the turn
- * A reads 1           a read that wants to be fresh
- * A stands still      takes no part in "all settle"
- * A goes on           does again
- * A restarts          with what it has on disk; messages to it are lost
- * A loses its disk    and starts without
- * A keeps a copy      of its disk
- * A goes back         to that copy, without knowing it
- * A accepts the loss  as its operator does
- * A copies B          the table of B, as it is now
- * A finds B gone      or back; or silent, if B leads
- * D replaces C        in the next epoch, of which all hear
- * A leaves            for good, and the others hear of an epoch without it
- * A gives way         wants another leader
- * all settle          all writes and messages, until there are none
+ * owners A B C        starts the replicas with empty disks
+ * A wakes             fires A's timer
+ * A writes            completes A's pending disk write
+ * A hears B           delivers the oldest message from B to A
+ * A misses B          drops the oldest message from B to A
+ * A proposes x        proposes an entry with the content x
+ * A reads 1           starts linearizable read number 1
+ * A stands still      pauses A, so that "all settle" skips it
+ * A goes on           resumes A
+ * A restarts          restarts A from its disk and drops the messages to it
+ * A loses its disk    restarts A with an empty disk
+ * A keeps a copy      backs up A's disk
+ * A goes back         restarts A from that backup, without informing A
+ * A accepts the loss  accepts data loss, as an operator would
+ * A copies B          installs a current snapshot of B on A
+ * A finds B gone      reports B as unreachable; also "back", or "silent" for a leader
+ * D replaces C        starts a new epoch on all replicas, with D instead of C
+ * A leaves            removes A permanently and starts a new epoch without it
+ * A gives way         asks A to transfer its leadership
+ * all settle          completes writes and delivers messages until none are left
  * </pre>
  */
 final class Story {
@@ -41,7 +42,8 @@ final class Story {
   private final Map<NodeId, RaftProtocol> logs = new TreeMap<>();
   private final Map<NodeId, StoredLog> disks = new HashMap<>();
   private final Map<NodeId, Write> writes = new HashMap<>();
-  private final Map<NodeId, Long> tables = new HashMap<>(); // entries applied with the write
+  // applied index as of each pending write
+  private final Map<NodeId, Long> tables = new HashMap<>();
   private final Map<NodeId, StoredLog> copies = new HashMap<>();
   private final Map<String, List<Message>> connections = new TreeMap<>();
   private final Map<NodeId, Long> timers = new HashMap<>();
@@ -49,7 +51,7 @@ final class Story {
   private Members members;
   private long now;
 
-  /** Carries out a line and returns what the owners do. */
+  /** Executes one transcript command and returns the replicas' reactions as lines of text. */
   List<String> play(String line) {
     String[] words = line.split(" ");
     if (words[0].equals("owners")) {

@@ -2,7 +2,7 @@ package aitta.core.raft;
 
 import java.util.Locale;
 
-/** Content of an entry in tests. */
+/** A string that serves as the content of a log entry in tests. */
 record Text(String text) implements Entry.Content {
   @Override
   public int sizeBytes() {
@@ -14,7 +14,7 @@ record Text(String text) implements Entry.Content {
     return text;
   }
 
-  /** Describes the body of a message in a line. */
+  /** Formats a Raft message as one line of a transcript. */
   static String of(Message.Body body) {
     if (body instanceof Message.RequestVote request) {
       return (request.isTrial()

@@ -11,9 +11,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Plays the stories in {@code src/test/resources/aitta/core/log}. Lines at the margin are what
- * happens, indented ones what the owners do about it. {@code -Daitta.transcripts=write} writes the
- * latter anew.
+ * Replays the transcripts in {@code src/test/resources/aitta/core/raft}. Unindented lines are
+ * commands, and indented lines are the expected reactions of the replicas. Run with {@code
+ * -Daitta.transcripts=write} to regenerate the expected lines.
  */
 class TranscriptTest {
   private static final Path FOLDER = Path.of("src/test/resources/aitta/core/raft");
@@ -26,7 +26,7 @@ class TranscriptTest {
 
   @ParameterizedTest
   @MethodSource("names")
-  void goesAsWritten(String name) throws IOException {
+  void replicasBehaveAsTheTranscriptShows(String name) throws IOException {
     Path file = FOLDER.resolve(name);
     String expected = Files.readString(file);
     Story story = new Story();

@@ -8,16 +8,19 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.stream.IntStream;
 
-/** A long random story of one world, then a quiet time in which it must recover. */
+/**
+ * A randomized test run: a long sequence of random steps and faults, followed by a fault-free
+ * period in which the cluster must recover.
+ */
 final class Walk {
   private static final Step.Kind[] KINDS = Step.Kind.values();
 
   private final Random random;
-  private final int faults; // in a hundred steps
+  private final int faults; // percentage of steps that are faults
   private final int wakes;
-  private final int disorder; // messages in a hundred that are not the oldest
-  private final Step.Kind favourite; // half of all faults
-  private int frozen; // owner that stands still, A at first; a number of no owner for none
+  private final int disorder; // percentage of messages delivered out of order
+  private final Step.Kind favourite; // this kind makes up half of all faults
+  private int frozen; // index of the paused node; out of range if no node is paused
   private final World world;
   private final List<Step> steps = new ArrayList<>();
 
@@ -45,7 +48,10 @@ final class Walk {
     };
   }
 
-  /** What went wrong, and the steps before it; empty if all was well. */
+  /**
+   * Runs a random walk. Returns the violation and the steps that led to it, or an empty string if
+   * there was none.
+   */
   static String of(long seed, int length, Flaw flaw) {
     Walk walk = new Walk(seed, flaw);
     try {
@@ -99,7 +105,10 @@ final class Walk {
     }
   }
 
-  /** Ends all faults. A leader has to come, decide something, bring it to all, and be quiet. */
+  /**
+   * Heals all faults and checks liveness: a leader must be elected, commit an entry and replicate
+   * it to all owners, and then the cluster must become idle.
+   */
   private void recover() {
     int owners = world.logs.length;
     world.drop();
@@ -140,7 +149,8 @@ final class Walk {
       play(Step.Kind.WAKE, first.get(), 0);
     }
     if (world.length() == before || !world.isEqual() || !world.packets.isEmpty()) {
-      throw new Promises.Broken("no progress, or no quiet: " + Arrays.toString(world.logs));
+      throw new Promises.Broken(
+          "the cluster made no progress or did not become idle: " + Arrays.toString(world.logs));
     }
   }
 
@@ -160,6 +170,7 @@ final class Walk {
         return;
       }
     }
-    throw new Promises.Broken("messages without end: " + Arrays.toString(world.logs));
+    throw new Promises.Broken(
+        "the replicas never stop sending messages: " + Arrays.toString(world.logs));
   }
 }

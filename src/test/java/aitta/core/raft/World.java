@@ -12,50 +12,52 @@ import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
 
 /**
- * Up to three owners of a range with their disks, the messages between them, and what clients were
- * answered. A message may be lost, late, out of order and doubled; timers fire at any time, so that
- * clocks may stand or run ahead. After each step, everything that was promised is checked.
+ * A model of one Raft group: its replicas, their disks, the messages in flight and the responses to
+ * clients. Messages may be lost, delayed, reordered or duplicated. Timers may fire at any time,
+ * which models stalled and fast clocks. The safety properties are checked after every step.
  */
 final class World {
   private static final int MOST_BYTES = 4;
 
-  /** A message on its way. */
+  /** A message in flight. */
   record Packet(int from, int to, Message message) {}
 
   /**
-   * A read that waits.
+   * A read that has not been served yet.
    *
-   * @param seen newest entry that any answer rested on when it came
+   * @param seen the highest index that any response had depended on when the read started
    */
   record Waiting(int node, long number, long seen) {}
 
   final RaftProtocol[] logs;
   final StoredLog[] disks;
   final Write[] writes;
-  private final long[] tables; // entries that the table will have with the write
-  private final List<Map<NodeId, Promise>> promised; // that it will know
-  private final StoredLog[] copies; // older states of the disks
+  private final long[] tables; // applied index as of each node's pending write
+  private final List<Map<NodeId, Promise>> promised; // promises as of each pending write
+  private final StoredLog[] copies; // a backup of each node's disk
   private int starts;
   final List<Packet> packets;
-  final int[] copying; // from whom; -1 for nobody
+  final int[] copying; // the source of each node's snapshot transfer; -1 if none
   final Position[] proposed;
-  private final Text[] contents; // of what was proposed
-  private final List<Text> unsent; // proposals that clients send again
-  final Position[] turns; // last one that each owner had
+  private final Text[] contents; // content of each node's last proposal
+  private final List<Text> unsent; // proposals that clients will retry
+  final Position[] turns; // each node's most recent position for a proposal
   private final boolean[][] cut;
   private final Promises promises;
   private final List<Waiting> reads;
   private final RandomGenerator random;
   private final Flaw flaw;
-  private final Members[] known; // null for who has never owned the range
+  private final Members[] known; // each node's configuration; null if it has no replica
   Members newest;
   int proposals;
   long readNumber;
   long now;
 
   /**
-   * @param first owners of the first epoch
-   * @param owners these and all later ones
+   * Creates a cluster and starts the replicas of the first epoch.
+   *
+   * @param first number of owners in the first epoch
+   * @param owners total number of nodes, including those that may become owners later
    */
   World(int first, int owners, Flaw flaw, RandomGenerator random) {
     this.flaw = flaw;
@@ -119,7 +121,7 @@ final class World {
     return node.value().charAt(0) - 'A';
   }
 
-  /** Whether the owner is up, and has all that it ever had. */
+  /** Returns whether the node is running and has neither lost data nor a pending recovery. */
   boolean isSound(int node) {
     return logs[node] != null
         && logs[node].canLead()
@@ -128,7 +130,7 @@ final class World {
         && disks[node].state().table() == HardState.Table.WHOLE;
   }
 
-  /** Whether this step can happen now. */
+  /** Returns whether the step is enabled in the current state. */
   boolean allows(Step step) {
     int node = step.node();
     RaftProtocol log = logs[node];
@@ -155,7 +157,7 @@ final class World {
     };
   }
 
-  /** Whether the new owners need this one no more. */
+  /** Returns whether the node is a former owner that has retired its replica. */
   private boolean hasLeft(int node) {
     return !newest.owners().contains(name(node))
         && disks[node].state().epoch() == newest.epoch()
@@ -218,7 +220,10 @@ final class World {
     }
   }
 
-  /** Starts an owner with an older disk. It knows that, unless each of the others will tell it. */
+  /**
+   * Restarts a node from a backup of its disk. The disk is marked as stale, unless every peer can
+   * detect the loss from its recorded promises.
+   */
   private void goBack(int node) {
     stop(node);
     HardState then = copies[node].state();
@@ -267,7 +272,7 @@ final class World {
     reads.removeIf(read -> read.node() == node);
   }
 
-  /** Owners who would vote for a next epoch. */
+  /** Returns the nodes that would currently vote for another change of owners. */
   private List<NodeId> voters() {
     return IntStream.range(0, logs.length)
         .filter(i -> logs[i] != null && known[i] == newest && flaw.canReconfigure(logs[i]))
@@ -285,7 +290,7 @@ final class World {
     }
   }
 
-  /** Drops replicas that no epoch needs any more. */
+  /** Removes the replicas that are no longer voters in the newest epoch. */
   void drop() {
     for (int i = 0; i < logs.length; i++) {
       if (!newest.all().contains(name(i))) {
@@ -297,7 +302,7 @@ final class World {
 
   private void start(int node) {
     int number = ++starts;
-    RandomGenerator chance = () -> random.nextLong() ^ number; // no two starts are the same
+    RandomGenerator chance = () -> random.nextLong() ^ number; // each start draws different numbers
     copying[node] = -1;
     StoredLog disk = flaw.found(this, disks[node]);
     logs[node] = new RaftProtocol(name(node), flaw.learnt(known[node]), disk.saved(), chance);
@@ -355,12 +360,12 @@ final class World {
     }
   }
 
-  /** Index of the newest entry that was applied anywhere. */
+  /** Returns the highest index that any replica has applied. */
   long length() {
     return promises.chain.size();
   }
 
-  /** Whether all owners have applied everything. */
+  /** Returns whether all current owners have applied every committed entry. */
   boolean isEqual() {
     return newest.owners().stream()
         .allMatch(owner -> logs[number(owner)].applied().index() == length());

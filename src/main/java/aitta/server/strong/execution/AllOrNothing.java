@@ -13,20 +13,26 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * Does all the work of a request, or refuses it: it is too large for an entry, needs room on a full
- * disk, or meets damaged rows. Every request passes here, also one that has waited or takes long.
- * Safe for use by many threads.
+ * Executes a request atomically on the leader. The request is rolled back and refused if its
+ * changes do not fit into one Raft entry, if it adds data while the disk is full, or if it
+ * encounters corrupt rows. All requests pass through this class, including blocking and
+ * long-running ones. This class is thread-safe.
  *
- * @param n owners of the range
- * @param damage told of rows that cannot be read
+ * @param n number of owners of the range
+ * @param damage notified of corrupt rows
  */
 record AllOrNothing(int n, BooleanSupplier isDiskFull, Consumer<CorruptionException> damage) {
   private static final Outcome TOO_LARGE =
       new Outcome.Overloaded(
-          "the change needs more than " + (Transaction.MAX_BYTES >> 20) + " MiB in one entry");
+          "the request changes more than "
+              + (Transaction.MAX_BYTES >> 20)
+              + " MiB, the limit of one Raft entry; split it into smaller requests");
 
   /**
-   * @throws EntryFullException if there would be room for it in an entry of its own
+   * Runs {@code work} atomically and returns its outcome or a refusal.
+   *
+   * @throws EntryFullException if the changes do not fit into the current entry but may fit into an
+   *     empty one
    */
   Outcome run(Request request, ObjectStore objects, Supplier<Outcome> work) {
     boolean isAlone = objects.isUnchanged();
@@ -39,14 +45,17 @@ record AllOrNothing(int n, BooleanSupplier isDiskFull, Consumer<CorruptionExcept
       }
       throw e;
     } catch (GrowsException e) {
-      return refusal("the disk of the node that leads the key is full");
+      return refusal("the disk of the leader of this key's range is full");
     } catch (CorruptionException e) {
       damage.accept(e);
-      return refusal("the copy of the node that leads the key is damaged");
+      return refusal("the data on the leader of this key's range is damaged");
     }
   }
 
-  /** Reads go on, and deletes, which may make room. */
+  /**
+   * Runs {@code work} and throws if it has grown the bucket. On a full disk this still allows
+   * reads, and deletes, which may free space.
+   */
   private static Outcome unlessItGrows(
       Request request, ObjectStore objects, Supplier<Outcome> work) {
     Bucket bucket = objects.bucket(request.key().bucket());

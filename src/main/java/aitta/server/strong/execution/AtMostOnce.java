@@ -13,16 +13,16 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /**
- * Runs no request twice. Say leader A has a change decided, and dies before it answers. The
- * client's node asks the next leader, B, which finds the answer in the {@link RetryReplies} and
- * repeats it.
+ * Deduplicates retried requests, so that each is executed at most once. For example, leader A
+ * commits a write and crashes before it responds. The client's node retries at the next leader, B,
+ * which finds the stored reply in {@link RetryReplies} and returns it.
  *
- * <p>The answer to a repeated question is kept also if nothing has changed. Else the first question
- * could come late, and take a lock that its client was refused.
+ * <p>The reply to a retry is stored even if the request changed nothing. Otherwise the first
+ * attempt could arrive late and acquire a lock that the client was already refused.
  *
- * @param n owners of the range
+ * @param n number of owners of the range
  */
-record AtMostOnce(RequestExecutor judge, int n, AllOrNothing whole) {
+record AtMostOnce(RequestExecutor executor, int n, AllOrNothing allOrNothing) {
   /** Limit for the replies of a pipeline that only reads, which need not be stored. */
   private static final int MAX_READ_BYTES = 1 << 20;
 
@@ -45,12 +45,13 @@ record AtMostOnce(RequestExecutor judge, int n, AllOrNothing whole) {
       return known;
     }
     long before = objects.changes();
-    List<Request> commands = judge.split(request);
+    List<Request> commands = executor.split(request);
     Outcome first =
-        whole.run(
+        allOrNothing.run(
             request,
             objects,
-            () -> keepIfNeeded(request, judge.run(commands.get(0), objects, n), objects, before));
+            () ->
+                keepIfNeeded(request, executor.run(commands.get(0), objects, n), objects, before));
     int maxBytes = request.isRead() ? MAX_READ_BYTES : MAX_WRITE_BYTES;
     if (commands.size() == 1
         || !(first instanceof Outcome.CommandsDone done)
@@ -64,7 +65,8 @@ record AtMostOnce(RequestExecutor judge, int n, AllOrNothing whole) {
         replies.writeBytes(runNext(commands.get(i), objects, maxBytes - replies.size()));
       }
     } catch (EntryFullException | TakesLongException | DoesNotFitException e) {
-      // That command was undone. It will be the first one of the sender's next request.
+      // The failed command was rolled back. The sender resubmits it as the first command of its
+      // next request.
     }
     Outcome all = new Outcome.CommandsDone(replies.toByteArray());
     objects.rows().beyondLimit(() -> keepIfNeeded(request, all, objects, before));
@@ -75,20 +77,22 @@ record AtMostOnce(RequestExecutor judge, int n, AllOrNothing whole) {
   private byte[] runNext(Request command, ObjectStore objects, int maxBytes) {
     Supplier<Outcome> work =
         () -> {
-          Outcome outcome = judge.run(command, objects, n);
+          Outcome outcome = executor.run(command, objects, n);
           if (outcome instanceof Outcome.CommandsDone done && done.reply().length > maxBytes) {
             throw new DoesNotFitException();
           }
           return outcome;
         };
-    if (whole.run(command, objects, work) instanceof Outcome.CommandsDone done) {
+    if (allOrNothing.run(command, objects, work) instanceof Outcome.CommandsDone done) {
       return done.reply();
     }
     throw new DoesNotFitException();
   }
 
   /**
-   * @param before {@link ObjectStore#changes} before the request ran
+   * Stores the reply if the request has changed something or is a retry.
+   *
+   * @param before the value of {@link ObjectStore#changes} before the request ran
    */
   private static Outcome keepIfNeeded(
       Request request, Outcome outcome, ObjectStore objects, long before) {
@@ -108,7 +112,10 @@ record AtMostOnce(RequestExecutor judge, int n, AllOrNothing whole) {
     }
   }
 
-  /** Finds the outcome of a request that was done before; null for others. */
+  /**
+   * Returns the stored outcome of a request that has already been executed, or null for a new
+   * request.
+   */
   Outcome known(Request request, ObjectStore objects) {
     byte[] reply = null;
     if (request instanceof Request.RunCommands run && run.place() != null) {
@@ -126,7 +133,9 @@ record AtMostOnce(RequestExecutor judge, int n, AllOrNothing whole) {
     return request instanceof Request.RunCommands run ? run.place() : null;
   }
 
-  /** Stores the answer to a request, if that may be repeated. */
+  /**
+   * Stores the reply to a request that has a deduplication id, so that a retry gets the same reply.
+   */
   static void keep(Request request, Outcome outcome, ObjectStore objects) {
     Request.Place place = placeOf(request);
     if (place != null && outcome instanceof Outcome.CommandsDone done) {

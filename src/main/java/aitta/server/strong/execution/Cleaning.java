@@ -5,41 +5,48 @@ import aitta.core.strong.request.Cleaner;
 import java.util.function.LongConsumer;
 
 /**
- * When the leader of a range deletes what has ended, and rows of fields whose objects are gone: a
- * bounded part with an entry, a pause, the next part. A range is looked at soon after a change, and
- * when something ends; else it is left alone. Other owners keep the same times, so that whoever
- * leads next begins with it.
+ * Schedules the leader's deletion of expired objects, orphaned field rows and old delete records.
+ * The work is done in bounded batches, one per Raft entry, with a pause between batches.
+ *
+ * <p>A range is checked shortly after a change and when its next object expires; an idle range
+ * costs nothing. Followers run the same timers, so that a new leader starts with any overdue work.
  */
 public final class Cleaning {
-  /** Most objects, most rows of fields, and most deletes that go with one entry. */
+  /** Limit per Raft entry for each kind of work: expired objects, field rows and delete records. */
   private static final int MAX_ROWS = 1_000;
 
   private static final long PAUSE_MILLIS = 50;
 
-  /** Time after a change until its expiry is looked at. */
-  private static final long LOOK_MILLIS = 1_000;
+  /** Delay between a committed change and the next check for expired objects. */
+  private static final long CHECK_DELAY_MILLIS = 1_000;
 
   private static final long MAX_SLEEP_MILLIS = 86_400_000;
 
   private final long graceMillis;
-  private final LongConsumer alarm;
+  private final LongConsumer startTimer;
   private boolean isDue;
-  private boolean isSoon; // whether the alarm is set, and for no later than LOOK_MILLIS
+  private boolean isSoon; // whether the timer is set to fire within CHECK_DELAY_MILLIS
 
   /**
-   * @param graceMillis time for which readers of changes are told that an object was deleted
-   * @param alarm sets the time in ms until {@link #wake}, in place of an earlier one
+   * Creates the schedule for one range.
+   *
+   * @param graceMillis how long delete records are kept for change feeds
+   * @param startTimer schedules a call of {@link #wake} after the given milliseconds, replacing any
+   *     earlier timer
    */
-  public Cleaning(long graceMillis, LongConsumer alarm) {
+  public Cleaning(long graceMillis, LongConsumer startTimer) {
     this.graceMillis = graceMillis;
-    this.alarm = alarm;
+    this.startTimer = startTimer;
   }
 
-  /** Learns that something was decided, and so may have to be deleted. */
+  /**
+   * Schedules a check after an entry was committed, because the entry may have left something to
+   * delete.
+   */
   void changed() {
     if (!isSoon) {
       isSoon = true;
-      alarm.accept(LOOK_MILLIS);
+      startTimer.accept(CHECK_DELAY_MILLIS);
     }
   }
 
@@ -52,7 +59,7 @@ public final class Cleaning {
     return isDue;
   }
 
-  /** Deletes a part, and says when to look again. */
+  /** Deletes one batch and schedules the next check. */
   void run(ObjectStore objects) {
     isDue = false;
     Cleaner cleaner = new Cleaner(objects);
@@ -62,10 +69,10 @@ public final class Cleaning {
     long next = cleaner.nextEnd(graceMillis);
     if (hasMore) {
       isSoon = true;
-      alarm.accept(PAUSE_MILLIS);
+      startTimer.accept(PAUSE_MILLIS);
     } else if (next != ObjectStore.NEVER && !isSoon) {
       long sleep = Math.max(PAUSE_MILLIS, next - objects.millis());
-      alarm.accept(Math.min(MAX_SLEEP_MILLIS, sleep));
+      startTimer.accept(Math.min(MAX_SLEEP_MILLIS, sleep));
     }
   }
 }

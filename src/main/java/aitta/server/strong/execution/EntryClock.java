@@ -4,8 +4,9 @@ import aitta.server.support.clock.NodeClock;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Time of a log's entries, ms since 1970: that of the leader's clock, but it goes on from the last
- * entry where that clock is behind. So a lock that has ended for one leader has ended for the next.
+ * Provides the timestamps of Raft entries, in milliseconds since 1970. It follows the leader's wall
+ * clock, but continues from the last committed entry if that clock is behind. A lock that has
+ * expired under one leader therefore stays expired under the next.
  */
 public final class EntryClock {
   private final NodeClock clock;
@@ -21,7 +22,7 @@ public final class EntryClock {
     return Math.max(clock.millis(), lastMillis + passed);
   }
 
-  /** Takes in the time of a decided entry. */
+  /** Advances the clock to at least the timestamp of a committed entry. */
   public void decided(long millis) {
     if (millis > lastMillis) {
       lastMillis = millis;

@@ -25,37 +25,45 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Requests at the leader of a range. Those that wait run one after the other, and each sees what
- * those before it have done. They are answered together: once the entry with their changes is
- * decided, or, if nothing has changed, once others have confirmed that this node still leads.
+ * Executes client requests on the leader of a range. Queued requests run serially, and each sees
+ * the changes of the earlier ones. The responses of a batch are sent together: after the entry with
+ * its changes is committed or, if nothing changed, after a majority has confirmed the leadership.
  *
- * <p>One that takes long runs in a thread of its own; those behind it wait, as long as they may.
+ * <p>A long-running request moves to its own thread. Later requests wait for it until their
+ * deadlines.
  */
 public final class LeaderExecution {
-  /** Most requests that run before any of them is answered. */
-  private static final int MAX_TOGETHER = 4_096;
+  /** Maximum number of requests in one batch. */
+  private static final int MAX_BATCH_REQUESTS = 4_096;
 
-  /** Time after which no further one begins before those are answered: some run scripts. */
-  private static final long MAX_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+  /**
+   * Time after which a batch admits no further requests. It bounds the latency when requests run
+   * scripts.
+   */
+  private static final long MAX_BATCH_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
-  /** Time for the answer to one that waits in vain, so that it comes before its deadline. */
-  private static final long ANSWER_NANOS = TimeUnit.MILLISECONDS.toNanos(150);
+  /**
+   * A queued request is refused this long before its deadline, so that the refusal reaches the
+   * sender in time.
+   */
+  private static final long RESPONSE_MARGIN_NANOS = TimeUnit.MILLISECONDS.toNanos(150);
 
   private static final Outcome BUSY =
-      new Outcome.Busy("a script runs where the key is led, and all else there waits for it");
+      new Outcome.Busy(
+          "a script is running on the leader of this key's range; other commands on that range wait until it finishes");
 
-  /** What to do after some requests have run. */
+  /** The Raft operation that must succeed before the responses of a batch can be sent. */
   public sealed interface Step {}
 
-  /** Have these changes decided. */
+  /** The batch has changes, which must be proposed as the entry at position {@code at}. */
   public record Decide(Position at, EntryEffects effects) implements Step {}
 
-  /** Have this node confirmed as the leader. */
+  /** The batch changed nothing, so a majority only has to confirm the leadership. */
   public record Confirm(long read) implements Step {}
 
   /** What the execution needs from the Raft replica that runs it. */
   public interface Host {
-    /** May be called on any thread. */
+    /** Returns whether the local disk is full. May be called on any thread. */
     boolean isDiskFull();
 
     /** Returns a new id for a term in which this node leads, for the cursors of change feeds. */
@@ -66,134 +74,156 @@ public final class LeaderExecution {
 
     void executed(int requests);
 
-    /** Has {@link LeaderExecution#silent} called after a delay, in place of an earlier timer. */
+    /**
+     * Schedules a call of {@link LeaderExecution#silent} after a delay, replacing any earlier
+     * timer.
+     */
     void startLivenessTimer(long millis);
 
     /** Reports rows that cannot be read. May be called on any thread. */
     void damageFound(CorruptionException cause);
 
-    /** Has {@link LeaderExecution#ran} called on the replica's thread. Called on another thread. */
+    /**
+     * Schedules a call of {@link LeaderExecution#ran} on the replica's thread. Called on the thread
+     * of the long-running request.
+     */
     void longRunFinished(long run, @Nullable Outcome outcome);
   }
 
   private final NodeId self;
-  private final RequestExecutor judge;
+  private final RequestExecutor executor;
   private final PendingAnswers pending;
-  private final AllOrNothing whole;
+  private final AllOrNothing allOrNothing;
   private final AtMostOnce once;
   private final Cleaning cleaning;
-  private final Waiters waiters;
+  private final Waiters blockedClients;
   private final NodeClock clock;
   private final Host host;
   private final Deque<LeaderRequest> waiting = new ArrayDeque<>();
-  private final Deque<LeaderRequest> held = new ArrayDeque<>(); // behind those who came before
-  private LeaderRequest slow; // which takes too long for this thread; null for none
-  private LongRun aside; // null for none
-  private long longRuns; // counts the long runs; the number identifies the present one
-  private long termOfChanges; // the last in which this node has changed something
+  // Blocking requests that must not overtake earlier blocked clients during a liveness check.
+  private final Deque<LeaderRequest> held = new ArrayDeque<>();
+  private LeaderRequest slow; // the next request to move to its own thread, or null
+  private LongRun longRunning; // the request running on its own thread, or null
+  private long longRuns; // counts long-running requests and identifies the current one
+  private long termOfChanges; // the last term in which this node proposed a change
   private long termOfWriter = -1;
-  private long writer; // writer id of the versions that this node creates in that term
+  private long writer; // writer id for the versions that this node creates in termOfWriter
 
   /**
+   * Creates the execution for one range.
+   *
    * @param n number of owners of the range
-   * @param pending holds the responses until they are certain
+   * @param pending holds the responses until they are safe to send
    */
   public LeaderExecution(
       NodeId self,
       int n,
-      RequestExecutor judge,
+      RequestExecutor executor,
       NodeClock clock,
       PendingAnswers pending,
       Cleaning cleaning,
       Host host) {
     this.self = self;
-    this.judge = judge;
+    this.executor = executor;
     this.clock = clock;
     this.pending = pending;
     this.cleaning = cleaning;
     this.host = host;
-    this.whole = new AllOrNothing(n, host::isDiskFull, host::damageFound);
-    this.once = new AtMostOnce(judge, n, whole);
-    this.waiters =
+    this.allOrNothing = new AllOrNothing(n, host::isDiskFull, host::damageFound);
+    this.once = new AtMostOnce(executor, n, allOrNothing);
+    this.blockedClients =
         new Waiters(
             self,
-            (request, objects) -> judge.run(request, objects, n),
-            whole,
+            (request, objects) -> executor.run(request, objects, n),
+            allOrNothing,
             clock,
             host::startLivenessTimer);
   }
 
   public void add(LeaderRequest request) {
-    if (aside == null || !aside.answers(request)) {
+    if (longRunning == null || !longRunning.answers(request)) {
       waiting.add(request);
     }
     if (request.from() != null) {
-      waiters.heard(request.from());
+      blockedClients.heard(request.from());
     }
-    goOn();
+    resumeHeld();
   }
 
-  /** Learns which nodes can be reached, before and now. */
+  /** Handles a change in the set of reachable nodes. */
   public void reach(Set<NodeId> before, Set<NodeId> now) {
-    waiters.reach(before, now);
-  }
-
-  /** Goes on without the nodes that have not shown in time that they are alive. */
-  public void silent() {
-    waiters.silent();
-    goOn();
+    blockedClients.reach(before, now);
   }
 
   /**
-   * Keeps a request until a node has shown that it is alive. That node's own ones are sent again:
-   * while they are open it would send nothing, and pass for dead.
+   * Drops the blocked clients of the nodes that have failed the liveness check, and resumes the
+   * held requests.
+   */
+  public void silent() {
+    blockedClients.silent();
+    resumeHeld();
+  }
+
+  /**
+   * Holds a blocking request until the pending liveness check ends. A request from the checked node
+   * itself is redirected back instead: while it is held, that node would send nothing and be
+   * considered dead.
    */
   private void hold(LeaderRequest request) {
-    if (request.id() != 0 && waiters.isAsked(request.from())) { // one without is never sent again
+    // A request with id 0 is never resent, so it must be held.
+    if (request.id() != 0 && blockedClients.isAsked(request.from())) {
       request.refer(self);
     } else {
       held.add(request);
     }
   }
 
-  private void goOn() {
-    while (!held.isEmpty() && !waiters.isHeld()) {
+  private void resumeHeld() {
+    while (!held.isEmpty() && !blockedClients.isHeld()) {
       waiting.addFirst(held.removeLast());
     }
   }
 
-  /** Whether there is something to run. */
+  /** Returns whether {@link #run} has work to do. */
   public boolean isWaiting() {
-    boolean isFree = aside == null && (!waiting.isEmpty() || cleaning.isDue() || waiters.isReady());
-    return isFree || aside != null && aside.hasEnded();
-  }
-
-  /** Whether a request runs in a thread of its own, so that others may have to be refused. */
-  public boolean isHeldUp() {
-    return aside != null && !aside.hasEnded();
+    boolean isFree =
+        longRunning == null && (!waiting.isEmpty() || cleaning.isDue() || blockedClients.isReady());
+    return isFree || longRunning != null && longRunning.hasEnded();
   }
 
   /**
-   * Refuses those that wait for another request and can do so no longer. Another leader may have
-   * done one: an earlier one, whose answer is in the rows, or a later one, so this is confirmed.
+   * Returns whether a long-running request is blocking the queue, so that queued requests may time
+   * out.
+   */
+  public boolean isHeldUp() {
+    return longRunning != null && !longRunning.hasEnded();
+  }
+
+  /**
+   * Refuses the requests that are about to time out behind a long-running request.
    *
-   * @return null if there are none
+   * <p>A retried request may already have been executed. If an earlier leader executed it, the
+   * stored reply is returned. To rule out a later leader, the responses wait for a leadership
+   * confirmation.
+   *
+   * @return the confirmation to perform, or null if no request is about to time out
    */
   public Step refuseLate(DecidedRows rows) {
     if (!isHeldUp()) {
       return null;
     }
-    long soonNanos = clock.nanos() + ANSWER_NANOS;
+    long soonNanos = clock.nanos() + RESPONSE_MARGIN_NANOS;
     List<LeaderRequest> late = new ArrayList<>();
     waiting.removeIf(request -> request.isLate(soonNanos) && late.add(request));
-    if (aside.hasBegun()) {
-      aside.announce();
-    } else if (aside.request().isLate(soonNanos)) {
-      late.add(aside.request());
-      aside.stop();
-      aside = null;
+    if (longRunning.hasBegun()) {
+      longRunning.announce();
+    } else if (longRunning.request().isLate(soonNanos)) {
+      late.add(longRunning.request());
+      longRunning.stop();
+      longRunning = null;
     }
-    ObjectStore objects = new ObjectStore(new Transaction(rows, 0, 0)); // only read
+    // used only to look up stored replies
+    ObjectStore objects = new ObjectStore(new Transaction(rows, 0, 0));
     List<Answer> answers = new ArrayList<>();
     for (LeaderRequest request : late) {
       Outcome known = once.known(request.request(), objects);
@@ -202,39 +232,46 @@ public final class LeaderExecution {
     return answers.isEmpty() ? null : new Confirm(pending.confirm(answers));
   }
 
-  /** Takes the outcome of a request that has run in a thread of its own, if it still counts. */
+  /**
+   * Records the outcome of a long-running request, unless that request has been cancelled
+   * meanwhile.
+   */
   public void ran(long run, @Nullable Outcome outcome) {
-    if (aside != null && run == longRuns) {
-      aside.ended(outcome);
+    if (longRunning != null && run == longRuns) {
+      longRunning.ended(outcome);
     }
   }
 
   /**
-   * Sends a request that runs in a thread of its own elsewhere, with nothing done, if its turn is
-   * over: others may change what it reads.
+   * Cancels and redirects the long-running request if this node has lost the leadership or the
+   * reserved log position, because other entries may then change the data that the request has
+   * read.
    *
-   * @param turn null if there is none at present
+   * @param position the position of the next proposal, or null if none can be made now
    */
-  public void keepTurn(boolean leads, Position turn) {
+  public void keepTurn(boolean leads, Position position) {
     if (!leads) {
-      slow = null; // it is looked up again, as another leader may do it meanwhile
+      // Deduplicate the request again later, because another leader may execute it meanwhile.
+      slow = null;
     }
-    if (aside != null && (!leads || turn != null && !turn.equals(aside.turn()))) {
-      aside.stop();
-      aside.request().refer(null);
-      aside = null;
+    if (longRunning != null
+        && (!leads || position != null && !position.equals(longRunning.turn()))) {
+      longRunning.stop();
+      longRunning.request().refer(null);
+      longRunning = null;
     }
   }
 
-  /** Number of requests that are not answered yet. */
+  /** Returns the number of requests that have not received a response yet. */
   public int open() {
     int open = waiting.size() + held.size() + pending.count();
-    return aside == null ? open : open + 1;
+    return longRunning == null ? open : open + 1;
   }
 
   /**
-   * Sends late requests back. Mostly nobody waits for them any more; but where a clock has stood
-   * still, a request can seem late that has just been sent, and is asked again.
+   * Redirects the requests whose deadlines have passed. Usually their senders have given up. After
+   * a clock stall, however, a fresh request can appear late, and the redirect makes its sender
+   * retry.
    */
   public void forget(long nowNanos) {
     for (Deque<LeaderRequest> requests : List.of(waiting, held)) {
@@ -250,50 +287,52 @@ public final class LeaderExecution {
   }
 
   /**
-   * Runs what waits, as far as it fits into an entry. What has ended goes with changes that are
-   * made anyway, or with an entry of its own, so no read waits for a disk because of it.
+   * Executes as many queued requests as fit into one entry. Expired objects are deleted together
+   * with other changes or in a separate entry, so that cleanup never makes a read-only batch wait
+   * for the disk.
    *
-   * @param turn position of the entry, if there has to be one
-   * @param rows as all earlier entries left them
-   * @param millis time of the entry
-   * @return null if there is nothing to do
+   * @param position position of the entry, if one is needed
+   * @param rows the state after all earlier entries
+   * @param millis timestamp of the entry
+   * @return the Raft operation to perform, or null if there is none
    */
-  public Step run(Position turn, DecidedRows rows, long millis) {
-    if (turn.term() != termOfWriter) {
-      termOfWriter = turn.term();
+  public Step run(Position position, DecidedRows rows, long millis) {
+    if (position.term() != termOfWriter) {
+      termOfWriter = position.term();
       writer = host.nextWriterId();
     }
-    if (aside == null && slow != null && slow == waiting.peek()) {
+    if (longRunning == null && slow != null && slow == waiting.peek()) {
       long run = ++longRuns;
-      aside =
+      longRunning =
           LongRun.begin(
               waiting.remove(),
-              turn,
+              position,
               rows.copy(),
               millis,
               writer,
-              judge,
-              whole,
+              executor,
+              allOrNothing,
               outcome -> host.longRunFinished(run, outcome));
       slow = null;
-      waiting.removeIf(aside::answers);
+      waiting.removeIf(longRunning::answers);
     }
-    if (aside == null) {
-      Transaction entry = new Transaction(rows, turn.index(), millis, writer);
+    if (longRunning == null) {
+      Transaction entry = new Transaction(rows, position.index(), millis, writer);
       ObjectStore objects = new ObjectStore(entry);
-      return end(turn, entry, objects, runWaiting(objects));
+      return end(position, entry, objects, runWaiting(objects));
     }
-    if (!aside.hasEnded()) {
+    if (!longRunning.hasEnded()) {
       return null;
     }
-    LongRun ended = aside;
-    aside = null;
+    LongRun ended = longRunning;
+    longRunning = null;
     List<Answer> answers = new ArrayList<>();
     answers.add(answer(ended.request(), ended.outcome(), ended.objects()));
-    // Others get the next entry: the time of this one is long past, and a lock would end too soon.
-    waiters.note(ended.objects());
+    // Blocked clients are served in the next entry. This entry's timestamp is long past, so a lock
+    // acquired in it would expire too early.
+    blockedClients.note(ended.objects());
     try {
-      return end(turn, ended.entry(), ended.objects(), answers);
+      return end(position, ended.entry(), ended.objects(), answers);
     } finally {
       ended.rest();
     }
@@ -305,12 +344,13 @@ public final class LeaderExecution {
       serve(objects, answers);
       runAll(objects, answers);
     } catch (EntryFullException e) {
-      // The next one gets an entry of its own.
+      // The entry is full. The remaining requests go into the next entry.
     }
     return answers;
   }
 
-  private Step end(Position turn, Transaction entry, ObjectStore objects, List<Answer> answers) {
+  private Step end(
+      Position position, Transaction entry, ObjectStore objects, List<Answer> answers) {
     host.executed(answers.size());
     if (cleaning.isDue() && (answers.isEmpty() || !entry.isEmpty())) {
       cleaning.run(objects);
@@ -321,13 +361,13 @@ public final class LeaderExecution {
     if (entry.isEmpty()) {
       return new Confirm(pending.confirm(answers));
     }
-    if (turn.term() != termOfChanges) {
-      termOfChanges = turn.term();
+    if (position.term() != termOfChanges) {
+      termOfChanges = position.term();
       ChangeIndex.begin(entry, host.nextFeedStart());
     }
     ChangeIndex.end(entry);
-    pending.decide(turn, answers, objects.takeNotices());
-    return new Decide(turn, entry.effects());
+    pending.decide(position, answers, objects.takeNotices());
+    return new Decide(position, entry.effects());
   }
 
   private static Answer answer(LeaderRequest request, Outcome outcome, ObjectStore objects) {
@@ -340,18 +380,18 @@ public final class LeaderExecution {
     // with the pipeline, whose response has to wait for the messages that it has published.
     BooleanSupplier betweenCommands =
         () -> {
-          waiters.serve(
+          blockedClients.serve(
               objects, (served, outcome) -> answers.add(new Answer(served, outcome, List.of())));
-          return clock.nanos() - begunNanos <= MAX_NANOS;
+          return clock.nanos() - begunNanos <= MAX_BATCH_NANOS;
         };
     while (!waiting.isEmpty()
-        && answers.size() < MAX_TOGETHER
+        && answers.size() < MAX_BATCH_REQUESTS
         && waiting.peek() != slow
-        && clock.nanos() - begunNanos <= MAX_NANOS) {
+        && clock.nanos() - begunNanos <= MAX_BATCH_NANOS) {
       LeaderRequest request = waiting.peek();
       boolean mayWait =
           request.request() instanceof Request.RunCommands run && run.waiter() != null;
-      if (mayWait && waiters.isHeld()) {
+      if (mayWait && blockedClients.isHeld()) {
         hold(waiting.remove());
         continue;
       }
@@ -359,10 +399,10 @@ public final class LeaderExecution {
       try {
         outcome =
             mayWait
-                ? waiters.run(request, (Request.RunCommands) request.request(), objects)
+                ? blockedClients.run(request, (Request.RunCommands) request.request(), objects)
                 : once.run(request.request(), objects, betweenCommands);
       } catch (TakesLongException e) {
-        slow = request; // so it runs by itself once the others are answered
+        slow = request; // it moves to its own thread after the current batch
         return;
       }
       answers.add(answer(request, outcome, objects));
@@ -372,31 +412,39 @@ public final class LeaderExecution {
   }
 
   private void serve(ObjectStore objects, List<Answer> answers) {
-    waiters.serve(objects, (served, outcome) -> answers.add(answer(served, outcome, objects)));
+    blockedClients.serve(
+        objects, (served, outcome) -> answers.add(answer(served, outcome, objects)));
   }
 
-  /** Deletes what has ended, as soon as there is a turn. */
+  /**
+   * Marks cleanup as due, so that expired objects are deleted when the next entry can be proposed.
+   */
   public void clean() {
     cleaning.wake();
   }
 
-  /** Learns that an entry is decided, with which something may have to be deleted. */
+  /** Schedules a cleanup check after an entry has been committed. */
   public void decided() {
     cleaning.changed();
   }
 
-  /** Sends all that waits to other owners. */
+  /**
+   * Cancels the long-running request and redirects all queued requests, without naming a leader.
+   */
   public void fail() {
     keepTurn(false, null);
     refer(null);
   }
 
-  /** Sends all that waits to another leader. */
+  /**
+   * Redirects all queued requests and blocked clients to {@code leader}, which is null if it is
+   * unknown.
+   */
   public void refer(NodeId leader) {
     waiting.forEach(request -> request.refer(leader));
     waiting.clear();
     held.forEach(request -> request.refer(leader));
     held.clear();
-    waiters.refer(leader);
+    blockedClients.refer(leader);
   }
 }

@@ -26,7 +26,7 @@ public record LeaderRequest(
     return nowNanos - deadlineNanos >= 0;
   }
 
-  /** Copies this with an id under which it is answered later. */
+  /** Returns a copy with a different correlation id, for a response that is sent later. */
   public LeaderRequest as(long other) {
     return new LeaderRequest(other, from, request, deadlineNanos, replyTo);
   }
@@ -36,16 +36,17 @@ public record LeaderRequest(
   }
 
   /**
-   * Tells that it takes longer than others may: up to {@link RequestExecutor#LONGEST} from now on.
+   * Notifies the sender that the request is long-running and may take up to {@link
+   * RequestExecutor#LONGEST} from now.
    */
   public void announce() {
     replyTo.tell(new PeerMessage.Underway(id, 0, ClientContext.NOTHING));
   }
 
   /**
-   * Sends it elsewhere; nothing was done.
+   * Responds with a redirect, so that the sender retries the request.
    *
-   * @param leader null if none is known
+   * @param leader the node to retry at, or null if the leader is unknown
    */
   public void refer(NodeId leader) {
     replyTo.tell(new PeerMessage.LeaderIs(id, leader == null ? List.of() : List.of(leader)));

@@ -10,8 +10,9 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * Request that takes long, and so runs in a thread of its own, with the entry for its changes.
- * Other requests of the log wait for it; the log itself goes on. For the log's thread.
+ * A request, such as a slow script, that runs on its own thread and collects its changes for its
+ * own Raft entry. Other requests on the range wait for it, but the Raft protocol keeps running.
+ * Confined to the replica's actor.
  */
 final class LongRun {
   private final LeaderRequest request;
@@ -21,7 +22,7 @@ final class LongRun {
   private final ObjectStore objects;
   private RequestExecutor.Aside aside;
   private boolean isAnnounced;
-  private Outcome outcome; // null until it has ended
+  private Outcome outcome; // null until the request has finished
 
   private LongRun(
       LeaderRequest request, Position turn, DecidedRows rows, long millis, long writer) {
@@ -33,8 +34,11 @@ final class LongRun {
   }
 
   /**
-   * @param rows for this request alone
-   * @param finished called on the thread of the request; with null if it was stopped
+   * Starts a request on its own thread.
+   *
+   * @param rows a view that only this request uses
+   * @param finished called on the request's thread with the outcome, or with null if the request
+   *     was cancelled
    */
   static LongRun begin(
       LeaderRequest request,
@@ -42,15 +46,15 @@ final class LongRun {
       DecidedRows rows,
       long millis,
       long writer,
-      RequestExecutor judge,
-      AllOrNothing whole,
+      RequestExecutor executor,
+      AllOrNothing allOrNothing,
       Consumer<Outcome> finished) {
     LongRun run = new LongRun(request, turn, rows, millis, writer);
     run.aside =
-        judge.runAside(
+        executor.runAside(
             request.request(),
             run.objects,
-            work -> whole.run(request.request(), run.objects, () -> run.keepingAnswer(work)),
+            work -> allOrNothing.run(request.request(), run.objects, () -> run.keepingAnswer(work)),
             outcome -> {
               rows.rest();
               finished.accept(outcome);
@@ -58,7 +62,10 @@ final class LongRun {
     return run;
   }
 
-  /** Does the work and stores its answer, so that the entry has both or neither. */
+  /**
+   * Runs the request and stores its reply for retries, so that the entry contains both the changes
+   * and the reply, or neither.
+   */
   private Outcome keepingAnswer(Supplier<Outcome> work) {
     Outcome done = work.get();
     AtMostOnce.keep(request.request(), done, objects);
@@ -93,7 +100,10 @@ final class LongRun {
     return outcome != null;
   }
 
-  /** Answers a request that is about this one; false for others. */
+  /**
+   * Responds immediately to a request that controls the running one, such as {@code SCRIPT KILL}.
+   * Returns false for any other request.
+   */
   boolean answers(LeaderRequest other) {
     Outcome answer = aside.answer(other.request());
     if (answer != null) {
@@ -102,12 +112,14 @@ final class LongRun {
     return answer != null;
   }
 
-  /** Whether it has got its thread. */
+  /** Returns whether a thread has started to run the request. */
   boolean hasBegun() {
     return aside.hasBegun();
   }
 
-  /** Tells its client, once, that the answer may come later than others do. */
+  /**
+   * Notifies the sender, at most once, that the response may take longer than the usual timeout.
+   */
   void announce() {
     if (!isAnnounced) {
       isAnnounced = true;
@@ -115,7 +127,7 @@ final class LongRun {
     }
   }
 
-  /** Drops what it has done. */
+  /** Cancels the request and discards its changes. */
   void stop() {
     aside.stop();
     if (hasEnded()) {
@@ -123,7 +135,7 @@ final class LongRun {
     }
   }
 
-  /** Lets go of the disk, once its changes are taken. */
+  /** Releases the storage scan. Call this after the request's changes have been read. */
   void rest() {
     rows.rest();
   }

@@ -10,33 +10,36 @@ import java.util.Deque;
 import java.util.List;
 
 /**
- * Answers of a leader that are not certain yet: they rest on an entry that is being decided, or on
- * others' word that this node still leads. For the log's thread.
+ * Holds a leader's responses until they are safe to send: until their entry is committed or, for
+ * requests that changed nothing, until a majority has confirmed the leadership. Confined to the
+ * replica's actor.
  */
 public final class PendingAnswers {
   /**
-   * What a request is answered once that is certain.
+   * A response that waits to be sent.
    *
-   * @param notices of which others are told first
+   * @param notices notifications, such as published messages, to deliver before the response
    */
   record Answer(LeaderRequest request, Outcome outcome, List<Notice> notices) {}
 
-  /** Answers that wait for the read with this number. */
+  /** The responses that wait for the leadership confirmation with this read number. */
   private record Reading(long read, List<Answer> answers) {}
 
-  private final RequestExecutor judge;
+  private final RequestExecutor executor;
   private final int n;
   private final Deque<Reading> reading = new ArrayDeque<>();
-  private Position deciding; // null for nothing
-  private List<Answer> decided = List.of(); // once that is
-  private List<Notice> ended = List.of(); // of what has ended with it
+  private Position proposedAt; // position of the proposed entry, or null
+  private List<Answer> decided = List.of(); // responses to send when that entry commits
+  private List<Notice> ended = List.of(); // notifications for objects that expire in that entry
   private long lastRead;
 
   /**
-   * @param n owners of the range
+   * Creates an empty set of responses.
+   *
+   * @param n number of owners of the range
    */
-  public PendingAnswers(RequestExecutor judge, int n) {
-    this.judge = judge;
+  public PendingAnswers(RequestExecutor executor, int n) {
+    this.executor = executor;
     this.n = n;
   }
 
@@ -48,34 +51,39 @@ public final class PendingAnswers {
     return count;
   }
 
-  /** Adds answers of requests that have changed nothing; returns the number of the read. */
+  /**
+   * Holds the responses of requests that changed nothing. Returns the read number for which the
+   * leadership must be confirmed.
+   */
   long confirm(List<Answer> answers) {
     reading.add(new Reading(++lastRead, answers));
     return lastRead;
   }
 
   /**
-   * Adds answers that rest on an entry.
+   * Holds responses until the entry at {@code at} is committed.
    *
-   * @param notices of what has ended with it
+   * @param notices notifications for the objects that expire in that entry
    */
   void decide(Position at, List<Answer> answers, List<Notice> notices) {
-    deciding = at;
+    proposedAt = at;
     decided = answers;
     ended = notices;
   }
 
-  /** Answers what rests on an entry. */
+  /** Sends the responses that were waiting for the committed entry at {@code at}. */
   public void decided(Position at) {
-    if (at.equals(deciding)) {
-      deciding = null;
+    if (at.equals(proposedAt)) {
+      proposedAt = null;
       tell(decided);
-      judge.tell(ended, () -> {});
+      executor.tell(ended, () -> {});
       decided = List.of();
     }
   }
 
-  /** Answers reads up to this one. */
+  /**
+   * Sends the responses of all reads up to this number, after the leadership has been confirmed.
+   */
   public void confirmed(long read) {
     while (!reading.isEmpty() && reading.peek().read() <= read) {
       tell(reading.remove().answers());
@@ -84,24 +92,27 @@ public final class PendingAnswers {
 
   private void tell(List<Answer> answers) {
     for (Answer answer : answers) {
-      judge.tell(answer.notices(), () -> answer.request().answer(answer.outcome()));
+      executor.tell(answer.notices(), () -> answer.request().answer(answer.outcome()));
     }
   }
 
-  /** Sends reads up to this one to another leader. */
+  /** Redirects all reads up to this number, because the leadership could not be confirmed. */
   public void unconfirmed(long read, NodeId leader) {
     while (!reading.isEmpty() && reading.peek().read() <= read) {
       reading.remove().answers().forEach(answer -> answer.request().refer(leader));
     }
   }
 
-  /** Gives up an entry that will never be decided, or of which that is not known. */
+  /**
+   * Fails the requests of a proposal that was rejected or whose fate is unknown. Requests that are
+   * safe to retry are redirected; the others get an error that reports an unknown outcome.
+   */
   public void lost(Position at, boolean mayBeDecided, NodeId leader) {
-    if (at != null && at.equals(deciding)) {
-      deciding = null;
+    if (at != null && at.equals(proposedAt)) {
+      proposedAt = null;
       for (Answer answer : decided) {
         if (mayBeDecided && !answer.request().request().mayRepeat()) {
-          answer.request().answer(unclear());
+          answer.request().answer(unknownOutcome());
         } else {
           answer.request().refer(leader);
         }
@@ -110,14 +121,16 @@ public final class PendingAnswers {
     }
   }
 
-  /** Gives up everything: what was proposed may be decided. */
+  /** Fails all pending responses. A proposed entry may still be committed by the next leader. */
   public void fail() {
-    lost(deciding, true, null);
+    lost(proposedAt, true, null);
     unconfirmed(lastRead, null);
   }
 
-  private Outcome unclear() {
+  private Outcome unknownOutcome() {
     return new Outcome.QuorumNotMet(
-        n / 2 + 1, 1, "the owners have another leader now; it may have been done");
+        n / 2 + 1,
+        1,
+        "the leader of the range changed before the write was confirmed; it may have been done");
   }
 }

@@ -22,124 +22,146 @@ import java.util.function.BiFunction;
 import java.util.function.LongConsumer;
 
 /**
- * Clients that wait at the leader of a range until there is something for them. An entry that
- * changes an object also serves those who wait for it, in the order in which they have come.
+ * The clients that are blocked at the leader of a range in commands such as {@code BLPOP}. An entry
+ * that changes an object also serves the clients that are blocked on it, in arrival order.
  *
- * <p>What is taken for a client whose node has died is lost. So a node has to have been heard of
- * just now; if not, it is asked first, and those behind wait for its answer, unless it can't be
- * reached any more. For the log's thread.
+ * <p>An element that is popped for a client on a dead node is lost. A client is therefore served
+ * only if its node has sent a message very recently. Otherwise the leader first checks that the
+ * node is alive, and later clients wait for that check. Clients on unreachable nodes are skipped.
+ * Confined to the replica's actor.
  */
 final class Waiters {
-  /** Most clients that wait for objects of one range. */
-  private static final int MAX = 100_000;
+  /** Maximum number of blocked clients per range. */
+  private static final int MAX_CLIENTS = 100_000;
 
-  /** Most bytes of their commands. */
+  /** Maximum total size of the blocked clients' commands per range. */
   private static final long MAX_BYTES = 64L << 20;
 
-  /** Time since its last message for which a node passes for alive. */
+  /** How long after its last message a node is assumed to be alive. */
   private static final long ALIVE_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
-  /** Time for a node to answer whether it is alive. */
-  private static final long ANSWER_MILLIS = 500;
+  /** How long a node has to respond to a liveness check. */
+  private static final long LIVENESS_TIMEOUT_MILLIS = 500;
 
   /**
-   * A client with its request.
+   * A blocked client.
    *
-   * @param request whose answer reaches the client although it waits
-   * @param keys objects of which one has to change before it is tried again
+   * @param request carries the id under which the client's later response is sent
+   * @param keys the command is retried when one of these objects changes
    */
-  private record Waiting(
+  private record BlockedClient(
       LeaderRequest request, Request.RunCommands run, long sinceNanos, List<Key> keys) {
-    private static final Comparator<Waiting> IN_ORDER =
-        (one, other) -> {
-          int order = Long.signum(one.sinceNanos - other.sinceNanos);
-          return order != 0 ? order : Long.compare(one.run.waiter().id(), other.run.waiter().id());
+    private static final Comparator<BlockedClient> IN_ORDER =
+        (blocked, other) -> {
+          int order = Long.signum(blocked.sinceNanos - other.sinceNanos);
+          return order != 0
+              ? order
+              : Long.compare(blocked.run.waiter().id(), other.run.waiter().id());
         };
   }
 
   private final NodeId self;
-  private final BiFunction<Request, ObjectStore, Outcome> judge;
-  private final AllOrNothing whole;
+  private final BiFunction<Request, ObjectStore, Outcome> executor;
+  private final AllOrNothing allOrNothing;
   private final NodeClock clock;
-  private final LongConsumer alarm;
-  private final Map<Long, Waiting> byClient = new HashMap<>();
-  private final Map<Key, TreeSet<Waiting>> byKey = new HashMap<>();
+  private final LongConsumer startLivenessTimer;
+  private final Map<Long, BlockedClient> byClient = new HashMap<>();
+  private final Map<Key, TreeSet<BlockedClient>> byKey = new HashMap<>();
   private final Map<NodeId, Long> heardNanos = new HashMap<>();
-  private final Set<NodeId> asked = new HashSet<>(); // whether they are alive
-  private final Set<NodeId> gone = new HashSet<>(); // that could be reached before
-  private final Set<Key> changed = new LinkedHashSet<>(); // since their clients were tried last
+  private final Set<NodeId> probed = new HashSet<>(); // nodes with a pending liveness check
+  private final Set<NodeId> unreachable = new HashSet<>(); // nodes that have become unreachable
+  // keys changed since their blocked clients were last tried
+  private final Set<Key> changed = new LinkedHashSet<>();
   private long bytes;
 
   /**
-   * @param judge runs a request
-   * @param alarm sets the time in ms until {@link #silent}
+   * Creates an empty queue.
+   *
+   * @param executor executes a request
+   * @param startLivenessTimer schedules a call of {@link #silent} after the given milliseconds
    */
   Waiters(
       NodeId self,
-      BiFunction<Request, ObjectStore, Outcome> judge,
-      AllOrNothing whole,
+      BiFunction<Request, ObjectStore, Outcome> executor,
+      AllOrNothing allOrNothing,
       NodeClock clock,
-      LongConsumer alarm) {
+      LongConsumer startLivenessTimer) {
     this.self = self;
-    this.judge = judge;
-    this.whole = whole;
+    this.executor = executor;
+    this.allOrNothing = allOrNothing;
     this.clock = clock;
-    this.alarm = alarm;
-  }
-
-  /** Whether somebody may be served, and no node has to answer first. */
-  boolean isReady() {
-    return !changed.isEmpty() && asked.isEmpty();
-  }
-
-  /** Whether requests of others that may wait have to stay behind those that are here. */
-  boolean isHeld() {
-    return !asked.isEmpty();
-  }
-
-  /** Whether a node has to show that it is alive; null stands for this one. */
-  boolean isAsked(NodeId node) {
-    return asked.contains(node);
-  }
-
-  /** Notes that a node is alive. */
-  void heard(NodeId node) {
-    heardNanos.put(node, clock.nanos());
-    asked.remove(node);
-    gone.remove(node);
-  }
-
-  /** Learns which nodes can be reached, before and now. */
-  void reach(Set<NodeId> before, Set<NodeId> now) {
-    gone.addAll(before);
-    gone.removeAll(now);
-    gone.remove(self);
-  }
-
-  /** Gives up the clients of nodes that were asked and are silent. Those that live ask again. */
-  void silent() {
-    for (Waiting one : List.copyOf(byClient.values())) {
-      if (asked.contains(one.request().from())) {
-        giveUp(one);
-      }
-    }
-    asked.clear();
-  }
-
-  private void giveUp(Waiting one) {
-    remove(one);
-    one.request().refer(null);
+    this.startLivenessTimer = startLivenessTimer;
   }
 
   /**
-   * Runs a request whose client may wait. One that comes again is not done again, nor one that
-   * comes when the client has gone on to its next.
+   * Returns whether a blocked client may be servable now: one of its keys has changed, and no
+   * liveness check is pending.
+   */
+  boolean isReady() {
+    return !changed.isEmpty() && probed.isEmpty();
+  }
+
+  /**
+   * Returns whether a liveness check is pending. New blocking requests must then wait, so that they
+   * do not overtake the clients that are already blocked.
+   */
+  boolean isHeld() {
+    return !probed.isEmpty();
+  }
+
+  /**
+   * Returns whether a liveness check of {@code node} is pending. Null stands for the local node.
+   */
+  boolean isAsked(NodeId node) {
+    return probed.contains(node);
+  }
+
+  /**
+   * Records that a message has arrived from a node, which completes any liveness check of that
+   * node.
+   */
+  void heard(NodeId node) {
+    heardNanos.put(node, clock.nanos());
+    probed.remove(node);
+    unreachable.remove(node);
+  }
+
+  /** Handles a change in the set of reachable nodes. */
+  void reach(Set<NodeId> before, Set<NodeId> now) {
+    unreachable.addAll(before);
+    unreachable.removeAll(now);
+    unreachable.remove(self);
+  }
+
+  /**
+   * Drops the blocked clients of the nodes that did not respond to the liveness check. If such a
+   * node is alive after all, it resends their commands.
+   */
+  void silent() {
+    for (BlockedClient blocked : List.copyOf(byClient.values())) {
+      if (probed.contains(blocked.request().from())) {
+        giveUp(blocked);
+      }
+    }
+    probed.clear();
+  }
+
+  private void giveUp(BlockedClient blocked) {
+    remove(blocked);
+    blocked.request().refer(null);
+  }
+
+  /**
+   * Executes a blocking command, and queues the client if the command cannot complete yet. A
+   * duplicate is not executed again, nor is a stale request that arrives after the client's next
+   * one.
    *
-   * @return {@link Outcome.NothingYet} if the client waits now, or has gone
+   * @return {@link Outcome.NothingYet} if the client is now blocked or no longer waits for this
+   *     request
    */
   Outcome run(LeaderRequest request, Request.RunCommands run, ObjectStore objects) {
     Request.Waiter client = run.waiter();
-    Waiting before = byClient.get(client.id());
+    BlockedClient before = byClient.get(client.id());
     if (before != null && before.run().waiter().number() > client.number()
         || objects.answers().lastOf(client.id()) > client.number()) {
       return new Outcome.NothingYet(List.of(), run.commands());
@@ -148,19 +170,22 @@ final class Waiters {
       remove(before);
     }
     if (run.commands().length == 0) {
-      return new Outcome.NothingYet(List.of(), run.commands()); // the client has gone
+      // An empty command cancels the wait of a client that has disconnected.
+      return new Outcome.NothingYet(List.of(), run.commands());
     }
     Outcome outcome = once(run, objects);
     if (!(outcome instanceof Outcome.NothingYet nothing)) {
       return outcome;
     }
-    if (byClient.size() >= MAX || bytes >= MAX_BYTES) {
-      return new Outcome.Overloaded(byClient.size() + " clients wait for objects of this range");
+    if (byClient.size() >= MAX_CLIENTS || bytes >= MAX_BYTES) {
+      return new Outcome.Overloaded(
+          byClient.size()
+              + " clients are already blocked on keys of this range, which is at its limit; retry later");
     }
     long since = clock.nanos() - TimeUnit.MILLISECONDS.toNanos(client.waitedMillis());
     long waited = Math.max(1, client.waitedMillis());
     add(
-        new Waiting(
+        new BlockedClient(
             request.as(client.back()),
             run.with(nothing.commands())
                 .with(
@@ -177,14 +202,14 @@ final class Waiters {
     if (known != null) {
       return new Outcome.CommandsDone(known);
     }
-    return whole.run(
+    return allOrNothing.run(
         run,
         objects,
         () -> {
           long before = objects.changes();
-          Outcome outcome = judge.apply(run, objects);
-          // Also "nothing" and errors are kept: an earlier question may still be on its way, and
-          // take a job.
+          Outcome outcome = executor.apply(run, objects);
+          // Empty replies and errors are stored too. Otherwise an earlier attempt that is still in
+          // flight could pop an element that no client receives.
           boolean isKept = objects.changes() != before || !run.isRead();
           if (isKept && outcome instanceof Outcome.CommandsDone done) {
             objects.answers().keep(client.id(), client.number(), done.reply());
@@ -193,20 +218,20 @@ final class Waiters {
         });
   }
 
-  private void add(Waiting one) {
-    byClient.put(one.run().waiter().id(), one);
-    bytes += one.run().commands().length;
-    for (Key key : one.keys()) {
-      byKey.computeIfAbsent(key, any -> new TreeSet<>(Waiting.IN_ORDER)).add(one);
+  private void add(BlockedClient blocked) {
+    byClient.put(blocked.run().waiter().id(), blocked);
+    bytes += blocked.run().commands().length;
+    for (Key key : blocked.keys()) {
+      byKey.computeIfAbsent(key, any -> new TreeSet<>(BlockedClient.IN_ORDER)).add(blocked);
     }
   }
 
-  private void remove(Waiting one) {
-    byClient.remove(one.run().waiter().id());
-    bytes -= one.run().commands().length;
-    for (Key key : one.keys()) {
-      TreeSet<Waiting> line = byKey.get(key);
-      if (line != null && line.remove(one) && line.isEmpty()) {
+  private void remove(BlockedClient blocked) {
+    byClient.remove(blocked.run().waiter().id());
+    bytes -= blocked.run().commands().length;
+    for (Key key : blocked.keys()) {
+      TreeSet<BlockedClient> queue = byKey.get(key);
+      if (queue != null && queue.remove(blocked) && queue.isEmpty()) {
         byKey.remove(key);
         changed.remove(key);
       }
@@ -214,10 +239,10 @@ final class Waiters {
   }
 
   /**
-   * Serves those who wait for what has changed.
+   * Serves the clients that are blocked on changed keys.
    *
-   * @param answer told of each answer
-   * @throws EntryFullException if the others have to be served with a later entry
+   * @param answer receives each served request and its outcome
+   * @throws EntryFullException if the remaining clients have to be served in a later entry
    */
   void serve(ObjectStore objects, BiConsumer<LeaderRequest, Outcome> answer) {
     note(objects);
@@ -230,7 +255,7 @@ final class Waiters {
     }
   }
 
-  /** Notes what has changed, for the next {@link #serve}. */
+  /** Records which keys with blocked clients have changed, for the next call of {@link #serve}. */
   void note(ObjectStore objects) {
     for (Key key : objects.takeChanged()) {
       if (byKey.containsKey(key)) {
@@ -239,43 +264,46 @@ final class Waiters {
     }
   }
 
-  /** Returns false if a node has to answer first. */
+  /**
+   * Serves the clients that are blocked on one key. Returns false if a liveness check has to
+   * complete first.
+   */
   private boolean serve(Key key, ObjectStore objects, BiConsumer<LeaderRequest, Outcome> answer) {
-    TreeSet<Waiting> line = byKey.get(key);
-    Waiting one = line == null ? null : line.first();
-    while (one != null && objects.mayUnblock(key)) {
-      NodeId node = one.request().from();
-      if (gone.contains(node) || isOver(one)) {
-        giveUp(one);
-        one = line.higher(one);
+    TreeSet<BlockedClient> queue = byKey.get(key);
+    BlockedClient blocked = queue == null ? null : queue.first();
+    while (blocked != null && objects.mayUnblock(key)) {
+      NodeId node = blocked.request().from();
+      if (unreachable.contains(node) || hasTimedOut(blocked)) {
+        giveUp(blocked);
+        blocked = queue.higher(blocked);
         continue;
       }
       if (!isAlive(node)) {
-        asked.add(node);
-        one.request().refer(self);
-        alarm.accept(ANSWER_MILLIS);
+        probed.add(node);
+        blocked.request().refer(self);
+        startLivenessTimer.accept(LIVENESS_TIMEOUT_MILLIS);
         return false;
       }
       note(objects);
-      Outcome outcome = once(one.run(), objects);
+      Outcome outcome = once(blocked.run(), objects);
       if (outcome instanceof Outcome.NothingYet) {
-        objects.takeChanged(); // what was undone again
+        objects.takeChanged(); // discard the changes that were rolled back
       } else {
-        remove(one);
-        answer.accept(one.request(), outcome);
+        remove(blocked);
+        answer.accept(blocked.request(), outcome);
       }
-      one = line.higher(one);
+      blocked = queue.higher(blocked);
     }
     return true;
   }
 
   /**
-   * Whether a client has waited for as long as it wanted to. Then it has asked a last time, perhaps
-   * another leader, where there was nothing: this question was late.
+   * Returns whether the client's blocking timeout has expired. Such a client has made its final
+   * attempt, possibly at another leader, so the request queued here is stale.
    */
-  private boolean isOver(Waiting one) {
-    long waited = TimeUnit.NANOSECONDS.toMillis(clock.nanos() - one.sinceNanos());
-    return waited >= one.run().waiter().maxMillis();
+  private boolean hasTimedOut(BlockedClient blocked) {
+    long waited = TimeUnit.NANOSECONDS.toMillis(clock.nanos() - blocked.sinceNanos());
+    return waited >= blocked.run().waiter().maxMillis();
   }
 
   private boolean isAlive(NodeId node) {
@@ -285,13 +313,13 @@ final class Waiters {
 
   /** Sends all to another leader. */
   void refer(NodeId leader) {
-    List<Waiting> all = new ArrayList<>(byClient.values());
+    List<BlockedClient> all = new ArrayList<>(byClient.values());
     byClient.clear();
     byKey.clear();
     changed.clear();
-    asked.clear();
+    probed.clear();
     heardNanos.clear();
     bytes = 0;
-    all.forEach(one -> one.request().refer(leader));
+    all.forEach(blocked -> blocked.request().refer(leader));
   }
 }

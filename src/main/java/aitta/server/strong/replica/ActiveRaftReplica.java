@@ -72,22 +72,28 @@ import org.slf4j.LoggerFactory;
 final class ActiveRaftReplica {
   private static final Logger LOG = LoggerFactory.getLogger(RaftReplica.class);
 
-  /** How long committed entries wait to be applied together with another write. */
+  /** Maximum time that committed entries wait to be applied together with another disk write. */
   private static final long APPLY_DELAY_MILLIS = 200;
 
   /** How long an unfinished snapshot stays open for a follower that has stopped fetching it. */
   private static final long SNAPSHOT_IDLE_MILLIS = 30_000;
 
-  /** Interval at which requests that wait behind a script are checked for their deadlines. */
+  /**
+   * Interval at which requests that are queued behind a long-running script are checked for their
+   * deadlines.
+   */
   private static final long LONG_RUN_CHECK_MILLIS = 50;
 
   private static final long HAND_OVER_MILLIS = 2_000;
 
-  /** A read that any leader answers as soon as a majority has confirmed its leadership. */
+  /** A dummy read that only serves to have a majority confirm the leadership. */
   private static final Request ANY_READ =
       new Request.Read(Key.of("any", "any"), ConsistencyLevel.ONE, false, Duration.ZERO);
 
-  /** An {@link AwaitApplied} that is answered once the table has the entry at {@code index}. */
+  /**
+   * An {@link AwaitApplied} request that completes once the entry at {@code index} has been applied
+   * to the table.
+   */
   private record Barrier(long index, long logMillis, ActorRef<AwaitResponse> replyTo) {}
 
   private final TableId table;
@@ -103,13 +109,15 @@ final class ActiveRaftReplica {
   private final LeaderExecution execution;
   private final SnapshotReceiver snapshotReceiver;
   private final SnapshotSender snapshotSender;
-  private final Map<Long, Command> awaitingLeadership = new HashMap<>(); // by the id of the check
-  private final Deque<Barrier> barriers = new ArrayDeque<>(); // in the order of their indexes
+  // keyed by the id of the leadership check
+  private final Map<Long, Command> awaitingLeadership = new HashMap<>();
+  private final Deque<Barrier> barriers = new ArrayDeque<>(); // ordered by index
 
   private State state;
   private DecidedRows committed;
   private Set<NodeId> reachable;
-  private @Nullable NodeId suspected; // a leader that has been silent since it was suspected
+  // a leader that has sent nothing since it was suspected of failure
+  private @Nullable NodeId suspected;
   private @Nullable NodeId lastLeader;
   private boolean isDiskFull;
   private long lastLeadershipCheck;
@@ -117,8 +125,10 @@ final class ActiveRaftReplica {
   private long tickAtMillis = RaftProtocol.NEVER;
 
   /**
+   * Creates the protocol instance from the recovered state.
+   *
    * @param members the voters in the newest epoch of the range
-   * @param stored what the table holds in {@code state}
+   * @param stored the Raft state that was read from the table
    */
   ActiveRaftReplica(
       TableId table,
@@ -174,7 +184,7 @@ final class ActiveRaftReplica {
     }
   }
 
-  /** Takes in a command. Requests only queue up here; {@link #advance} runs them. */
+  /** Handles a command. Client requests are only queued here; {@link #advance} executes them. */
   void handle(Command command) {
     if (command instanceof Execute execute) {
       execution.add(execute.request());
@@ -187,7 +197,8 @@ final class ActiveRaftReplica {
       if (isLeader()) {
         checkLeadership(fetch, fetch.deadlineNanos());
       } else {
-        RaftReplica.refuse(fetch); // the feed tries every owner, so it need not wait for a leader
+        // The feed reader tries every owner, so it need not wait for an election here.
+        RaftReplica.refuse(fetch);
       }
     } else if (command instanceof AwaitApplied await) {
       checkLeadership(await, await.deadlineNanos());
@@ -232,7 +243,10 @@ final class ActiveRaftReplica {
     }
   }
 
-  /** A change of the cluster view can also bring new owners, or the departure of a former one. */
+  /**
+   * Notifies the protocol of reachability changes. It also refreshes the configuration, because the
+   * new cluster view may have new owners or lack a former one.
+   */
   private void onReachabilityChanged(Set<NodeId> nodes) {
     Set<NodeId> before = reachable;
     reachable = nodes;
@@ -253,7 +267,9 @@ final class ActiveRaftReplica {
         new LeaderRequest(lastLeadershipCheck, null, ANY_READ, deadlineNanos, self.narrow()));
   }
 
-  /** Takes the response to the read of {@link #checkLeadership}. */
+  /**
+   * Resumes or refuses a deferred command when the read of {@link #checkLeadership} has completed.
+   */
   void leadershipChecked(PeerMessage.Reply response) {
     Command command = awaitingLeadership.remove(response.id());
     boolean isConfirmed =
@@ -286,7 +302,8 @@ final class ActiveRaftReplica {
     boolean wasWhole = raft.isWhole();
     Effects effects = raft.on(fact, nowMillis());
     if (!wasWhole && raft.isWhole()) {
-      // An accepted loss also makes the table whole, and no late chunk may overwrite it then.
+      // The table is complete again, possibly because an operator accepted data loss. Cancel the
+      // transfer, so that no late snapshot chunk overwrites the table.
       snapshotReceiver.end();
       events.discardObjects(false);
     }
@@ -298,7 +315,8 @@ final class ActiveRaftReplica {
     setup.statistics().decided(effects.decided().size());
     effects.decided().forEach(this::onCommitted);
     effects.answers().forEach(this::onAnswer);
-    if (effects.wakeAtMillis() < tickAtMillis) { // an early tick does no harm
+    // the timer is never postponed; an early tick is harmless
+    if (effects.wakeAtMillis() < tickAtMillis) {
       tickAtMillis = effects.wakeAtMillis();
       startTimer(Timeout.RAFT_TICK, Math.max(0, tickAtMillis - nowMillis()));
     }
@@ -308,7 +326,8 @@ final class ActiveRaftReplica {
     Message last = null;
     byte[] encoded = null;
     for (Effects.OutgoingMessage outgoing : messages) {
-      if (!outgoing.message().equals(last)) { // followers usually get the same message
+      // encode once if several followers get the same message
+      if (!outgoing.message().equals(last)) {
         last = outgoing.message();
         encoded = RaftFormat.encode(last);
       }
@@ -380,7 +399,7 @@ final class ActiveRaftReplica {
       lastLeader = leader;
     }
     if (leader != null && !leader.equals(setup.self()) && !leader.equals(suspected)) {
-      execution.refer(leader); // otherwise the requests wait for an election
+      execution.refer(leader); // without a usable leader, the requests stay queued
     }
     if (execution.isHeldUp() && !timers.isTimerActive(Timeout.LONG_RUN)) {
       startTimer(Timeout.LONG_RUN, LONG_RUN_CHECK_MILLIS);
@@ -389,7 +408,7 @@ final class ActiveRaftReplica {
     serveSnapshots();
     if (setup.self().equals(leader)) {
       setup.statistics().leads(range, execution.open());
-    } else if (leader != null) { // without a successor, the waiting requests are still open here
+    } else if (leader != null) { // until a new leader is known, queued requests still count here
       setup.statistics().leadsNot(range);
     }
     int settledEpoch = raft.canReconfigure() ? raft.epoch() : 0;
@@ -397,7 +416,10 @@ final class ActiveRaftReplica {
     return batch;
   }
 
-  /** Offers the leadership repeatedly, because the other owners' disks may be full too. */
+  /**
+   * Tries to transfer the leadership while the local disk is full. The offer is repeated, because
+   * the other owners' disks may be full too.
+   */
   private void yieldWhileDiskIsFull() {
     if (isDiskFull != setup.capacity().isDiskFull()) {
       isDiskFull = !isDiskFull;
@@ -416,7 +438,10 @@ final class ActiveRaftReplica {
     }
   }
 
-  /** Committed entries are applied with the next write, or by themselves after a delay. */
+  /**
+   * Returns the next batch of events to persist, or null. Committed entries are applied with the
+   * next disk write, or by themselves after a delay.
+   */
   private @Nullable EventBatch nextBatch() {
     if (events.isInFlight()) {
       return null;
@@ -454,7 +479,10 @@ final class ActiveRaftReplica {
     return raft.isReplicated();
   }
 
-  /** Returns the effects of a committed entry that the table lacks, if they are in memory. */
+  /**
+   * Returns the cached effects of a committed entry that has not been applied to the table yet, or
+   * null.
+   */
   @Nullable EntryEffects cachedEffects(long index) {
     return committed.effects(index);
   }

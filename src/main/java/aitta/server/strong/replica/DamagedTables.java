@@ -18,7 +18,8 @@ import org.slf4j.LoggerFactory;
  * empty table replaces it, which the leader then fills. The only copy of a range is kept until an
  * operator accepts the loss; then {@link RaftSalvage} copies what is readable.
  *
- * <p>Thread-safe, and outlives restarts of the replicas. Its methods block on the disk.
+ * <p>This class is thread-safe and outlives restarts of the replicas. Its methods block on disk
+ * I/O.
  */
 final class DamagedTables {
   private static final Logger LOG = LoggerFactory.getLogger(RaftReplica.class);
@@ -28,6 +29,8 @@ final class DamagedTables {
   private final Map<Integer, TableId> salvageTargets = new ConcurrentHashMap<>();
 
   /**
+   * Creates the handler for all replicas of a node.
+   *
    * @param tables returns the current table of a range, according to the node's storage
    */
   DamagedTables(RaftSetup setup, IntFunction<TableId> tables) {
@@ -40,7 +43,10 @@ final class DamagedTables {
         .formatted(range);
   }
 
-  /** Returns the table that a starting replica uses. A salvage that has begun is never undone. */
+  /**
+   * Returns the table that a starting replica must use. Once a salvage has begun, that is the
+   * salvage's target table.
+   */
   TableId tableInUse(int range) {
     TableId table = tables.apply(range);
     try {
@@ -56,8 +62,8 @@ final class DamagedTables {
   }
 
   /**
-   * Replaces a table if {@code cause} is damage and the table is expendable. Reports a damaged only
-   * copy to the operator.
+   * Replaces a table with an empty one if {@code cause} indicates data corruption and the table can
+   * be rebuilt. If the table is the only copy, reports the corruption to the operator instead.
    *
    * @param isExpendable whether other owners can rebuild the table
    * @return whether the table was replaced
@@ -88,10 +94,15 @@ final class DamagedTables {
     return setup.states().isDamaged(range) && isOnlyCopy(tableInUse(range));
   }
 
-  /** Makes the range's next replica salvage the damaged table. No replica may be running. */
+  /**
+   * Makes the range's replica salvage the damaged table at its next start. The replica must not be
+   * running.
+   */
   void acceptLoss(int range) {
     TableId table = tableInUse(range);
-    LOG.warn("{}: an operator has accepted the loss of what is damaged", table);
+    LOG.warn(
+        "An operator has accepted data loss for the damaged table {}; salvaging its readable objects",
+        table);
     salvageTargets.put(range, table.next());
     setup.states().noteDamage(range, false);
     setup.states().noteOpened(range, false);
@@ -103,12 +114,18 @@ final class DamagedTables {
         && !isPartialSnapshot(table);
   }
 
-  /** Whether the table is known to be an unfinished snapshot from an owner that has all of it. */
+  /**
+   * Returns whether the table is known to be an unfinished snapshot, whose source still has the
+   * complete data.
+   */
   private boolean isPartialSnapshot(TableId table) {
     try {
       return new RaftTable(table, setup.store()).hardState().table() == HardState.Table.COPYING
           && !RaftSalvage.isUnfinished(setup.store(), table);
-    } catch (CorruptionException e) { // a first snapshot counts as applied with its last chunk
+      // The hard state is unreadable. A new owner's applied index stays 0 until its first snapshot
+      // is
+      // complete.
+    } catch (CorruptionException e) {
       return !setup.members().apply(table.range()).before().isEmpty()
           && RaftSalvage.applied(setup.store(), table) == 0;
     }

@@ -16,16 +16,18 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * Answers readers that follow a strong bucket. Changes have the same numbers at every owner: those
- * of their entries.
+ * Builds the pages of a strong bucket's change feed. Change numbers are derived from Raft log
+ * indexes, so they are the same on every owner.
  */
 final class FeedPages {
-  private static final int MAX_LOOKED = 512;
+  private static final int MAX_SCANNED = 512;
 
   private FeedPages() {}
 
   /**
-   * @param rows as the decided entries left them
+   * Returns the next page of changes, or a refusal if the cursor has expired.
+   *
+   * @param rows the state after all committed entries
    */
   static PeerMessage.Reply answer(RangeMessage.FetchChanges fetch, DecidedRows rows) {
     long next = ChangeIndex.next(rows, Place.behind(rows.decided()));
@@ -40,18 +42,21 @@ final class FeedPages {
       return new PeerMessage.Refused(
           fetch.id(),
           Reason.FORGOTTEN,
-          "deletes in range " + fetch.range() + " are forgotten that were not told yet");
+          "the cursor has expired: range "
+              + fetch.range()
+              + " has purged deletes that the reader has not received");
     }
     Show show = fetch.values() ? Show.VALUES : Show.META;
     List<Changed> changes = new ArrayList<>();
-    int looked = 0;
+    int scanned = 0;
     long bytes = 0;
     for (ChangeIndex.Changed one : ChangeIndex.of(rows, fetch.bucket(), from.number(), show)) {
-      if (looked++ == MAX_LOOKED
+      if (scanned++ == MAX_SCANNED
           || changes.size() >= fetch.max()
           || bytes >= RangeMessage.MAX_CHANGES_BYTES) {
-        // The page omits keys that changed again before next, so a rollback to before next must
-        // expire the cursor too. The reader continues from complete().
+        // The page omits keys that changed again before the change number "next", so a rollback to
+        // before that number must expire the cursor too. The reader resumes from the cursor's
+        // complete() position.
         Place at = from.movedTo(one.number()).pausedAt(next);
         return new RangeMessage.Changes(fetch.id(), changes, at, true);
       }

@@ -13,16 +13,19 @@ import org.apache.pekko.Done;
 import org.apache.pekko.actor.Cancellable;
 import org.apache.pekko.actor.typed.ActorSystem;
 
-/** Who leads the logs of the ranges, and how this node stops to. */
+/**
+ * Reports the expected Raft leader of each range, and transfers this node's leaderships before it
+ * stops.
+ */
 public record Leadership(
     ActorSystem<?> system, Owners owners, RaftRouter logs, RaftStatistics statistics) {
   private static final Duration HAND_OVER = Duration.ofSeconds(2);
   private static final Duration POLL = Duration.ofMillis(20);
 
   /**
-   * The first owner in reach of each range: it leads, or will once it has caught up. The leader
-   * that this node has last heard of may have handed over since, and clients keep what they are
-   * told.
+   * Returns the first reachable owner of each range, which is the leader or becomes the leader once
+   * it has caught up. Clients cache this list, so it is a better hint than the last observed
+   * leader, which may have transferred its leadership since.
    */
   public List<NodeId> ofAllRanges() {
     return IntStream.range(0, owners.ranges()).mapToObj(this::of).toList();
@@ -34,18 +37,18 @@ public record Leadership(
   }
 
   /**
-   * Lets other nodes lead the ranges that this one leads, so that no request has to find out that
-   * it is gone. Completes once they do, or after {@link #HAND_OVER}.
+   * Transfers this node's leaderships to other owners, so that requests do not have to wait for a
+   * failover when it stops. Completes when the transfers are done, or after {@link #HAND_OVER}.
    */
   public CompletionStage<Done> handOver() {
     CompletableFuture<Done> done = new CompletableFuture<>();
-    ledThoughOthersCould().forEach(logs::handOver);
+    transferableRanges().forEach(logs::handOver);
     Cancellable poll =
         Supervision.every(
             system,
             POLL,
             () -> {
-              if (ledThoughOthersCould().isEmpty()) {
+              if (transferableRanges().isEmpty()) {
                 done.complete(Done.getInstance());
               }
             });
@@ -53,7 +56,7 @@ public record Leadership(
         .whenComplete((ended, failure) -> poll.cancel());
   }
 
-  private List<Integer> ledThoughOthersCould() {
+  private List<Integer> transferableRanges() {
     return statistics.led().stream()
         .filter(
             range ->

@@ -41,7 +41,10 @@ final class PendingEvents {
   /** The log is compacted earlier once this many bytes have been appended. */
   private static final int COMPACTION_BYTES = 64 << 10;
 
-  /** The protocol's write and the snapshot chunk that the batch in flight completes. */
+  /**
+   * The protocol write and the snapshot chunk that are complete once the batch in flight is
+   * persisted.
+   */
   record InFlight(@Nullable Write write, SnapshotReceiver.@Nullable Part part) {}
 
   private final TableId table;
@@ -67,7 +70,10 @@ final class PendingEvents {
     write = next;
   }
 
-  /** Records a loss atomically with the protocol's next write, which accounts for it. */
+  /**
+   * Records the number of a data loss atomically with the protocol's next write, whose hard state
+   * reflects that loss.
+   */
   void recordLoss(long number) {
     loss = new LossRecorded(number);
   }
@@ -77,7 +83,10 @@ final class PendingEvents {
     isApplyDue = true;
   }
 
-  /** Starts to delete all objects, batch by batch, or stops because the range is back. */
+  /**
+   * Starts deleting all objects in batches if the range has moved to other owners. Otherwise
+   * cancels any such deletion.
+   */
   void discardObjects(boolean hasLeftRange) {
     isDiscarding = hasLeftRange;
     isApplyDue |= hasLeftRange;
@@ -109,7 +118,8 @@ final class PendingEvents {
     if (part != null) {
       SnapshotChunk.Differences differences = part.differencesTo(store, table);
       events.add(new SnapshotChunkInstalled(differences.changes()));
-      completed = differences.areAll() ? part : null; // otherwise the next batch continues it
+      // otherwise the next batch continues this chunk
+      completed = differences.areAll() ? part : null;
       boolean isLast = completed != null && part.isLast();
       addWrite(state, isLast ? part.at().index() : state.applied(), events);
       if (isLast) {
@@ -123,7 +133,8 @@ final class PendingEvents {
         events.add(new EntriesApplied(committed));
       }
       addWrite(state, committed, events);
-      // Under load, acknowledgements change with every entry. They are recorded when it ends.
+      // Under load, the peers' acknowledgements change with every entry. To save writes, they are
+      // recorded only for a new term or in a batch without a protocol write.
       if ((write == null || hasNewTerm(promises)) && !promises.equals(recordedPromises)) {
         recordedPromises = promises;
         events.add(new PromisesRecorded(promises));
@@ -144,6 +155,8 @@ final class PendingEvents {
   }
 
   /**
+   * Adds the events for the protocol's pending write, if there is one.
+   *
    * @param applied index of the last applied entry after this batch
    */
   private void addWrite(State state, long applied, List<Event> events) {
@@ -174,7 +187,8 @@ final class PendingEvents {
         base - state.first() >= COMPACTION_ENTRIES
             || bytesSinceCompaction >= COMPACTION_BYTES
             || base > last;
-    // A base above the applied index comes from a write that preceded an older snapshot.
+    // Never compact beyond the applied index. The base can exceed that index if this write was
+    // requested before an older snapshot was installed.
     if (isDue && base >= state.first() && base <= applied) {
       events.add(new LogCompacted(write.base()));
       bytesSinceCompaction = 0;
@@ -191,7 +205,7 @@ final class PendingEvents {
     return false;
   }
 
-  /** Ends the batch in flight, and returns what it held. */
+  /** Marks the batch in flight as persisted and returns its contents. */
   InFlight written() {
     InFlight written = inFlight;
     inFlight = null;

@@ -6,21 +6,25 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 
 /**
- * Memory and disk that the logs of a node share. Safe for use by many threads.
+ * Divides a node's memory budget for log entries among its Raft replicas, and reports whether the
+ * disk is full. This class is thread-safe.
  *
- * <p>A log keeps entries in memory until all owners have them. One that is busy may take all the
- * memory that the others leave; an owner that lacks older entries gets a copy of the table.
+ * <p>A replica keeps entries in memory until all owners have them. A busy replica may use all the
+ * memory that the other replicas leave free. A follower that needs dropped entries gets a snapshot
+ * instead.
  */
 public final class RaftCapacity {
   private final long maxBytes;
   private final long leastBytes;
   private final BooleanSupplier isDiskFull;
-  private final Map<Integer, Long> held = new ConcurrentHashMap<>(); // by range
+  private final Map<Integer, Long> held = new ConcurrentHashMap<>(); // bytes in use, by range
   private final AtomicLong allHeld = new AtomicLong();
 
   /**
-   * @param maxBytes for the entries of all logs
-   * @param leastBytes that each log may keep, whatever the others do
+   * Creates the shared budget.
+   *
+   * @param maxBytes limit for the entries of all replicas together
+   * @param leastBytes amount that each replica may keep regardless of the total
    * @param isDiskFull must not block
    */
   public RaftCapacity(long maxBytes, long leastBytes, BooleanSupplier isDiskFull) {
@@ -30,11 +34,12 @@ public final class RaftCapacity {
   }
 
   /**
-   * Notes the size of a log's entries, and returns the size that they may have. To be called after
-   * each fact, not before: the next one may not come for long.
+   * Records the current size of a replica's log and returns its size limit. Call this after each
+   * protocol input, not before, because the next input may be a long time away.
    *
-   * @param isOwnerAway whether they wait for a node that may never come back. Such logs leave half
-   *     of the memory to those with an owner that is merely behind
+   * @param isOwnerAway whether the entries are kept for an unreachable node, which may never
+   *     return. Such logs share only half of the budget, which leaves the rest for followers that
+   *     are merely lagging
    */
   long allow(int range, long bytes, boolean isOwnerAway) {
     Long before = held.put(range, bytes);
@@ -42,7 +47,7 @@ public final class RaftCapacity {
     return Math.max(leastBytes, (isOwnerAway ? maxBytes / 2 : maxBytes) - ofOthers);
   }
 
-  /** Notes that a log holds no entries any more. */
+  /** Releases the memory that a stopped replica has used. */
   void release(int range) {
     allow(range, 0, false);
   }

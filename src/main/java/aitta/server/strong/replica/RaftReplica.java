@@ -75,7 +75,7 @@ public final class RaftReplica extends AbstractPersistentActorWithTimers {
    */
   public record Execute(LeaderRequest request) implements Command {}
 
-  /** A protocol message from another owner's replica. */
+  /** A Raft message from another replica of the range. */
   public record RaftMessage(NodeId from, Message message) implements Command {}
 
   /** Reads a chunk of a snapshot. The response is {@link PeerMessage.Objects} or a refusal. */
@@ -98,7 +98,7 @@ public final class RaftReplica extends AbstractPersistentActorWithTimers {
   /** The failure detector's view has changed; {@code nodes} are reachable now. */
   public record ReachabilityChanged(Set<NodeId> nodes) implements Command {}
 
-  /** A request to this leader has timed out on some node. */
+  /** A client request that some node sent to {@code leader} has timed out. */
   public record LeaderSuspected(NodeId leader) implements Command {}
 
   public record OwnersChanged(Members members) implements Command {}
@@ -108,7 +108,10 @@ public final class RaftReplica extends AbstractPersistentActorWithTimers {
     INSTANCE
   }
 
-  /** Resumes although acknowledged writes may be lost. Only an operator asks for this. */
+  /**
+   * Resumes a blocked replica although acknowledged writes may be lost. Only an operator triggers
+   * this command.
+   */
   public enum AcceptLoss implements Command {
     INSTANCE
   }
@@ -116,10 +119,13 @@ public final class RaftReplica extends AbstractPersistentActorWithTimers {
   /** The leader's response to this replica's request for a snapshot chunk. */
   record SnapshotChunkReceived(PeerMessage.Reply response) implements Command {}
 
-  /** A script has finished on its own thread. It has no outcome if it was stopped. */
+  /**
+   * A long-running script has finished on its own thread. The outcome is null if the script was
+   * cancelled.
+   */
   record LongRunFinished(long run, @Nullable Outcome outcome) implements Command {}
 
-  /** A request has hit rows that cannot be read. */
+  /** A request has encountered corrupt rows in storage. */
   record DamageFound(CorruptionException cause) implements Command {}
 
   /** Executes all requests that arrived before it as one Raft entry: the group commit. */
@@ -127,7 +133,7 @@ public final class RaftReplica extends AbstractPersistentActorWithTimers {
     INSTANCE
   }
 
-  /** Timers. Each is its own key. */
+  /** Timer messages. Each constant also serves as the key of its timer. */
   enum Timeout implements Command {
     RAFT_TICK,
     APPLY_COMMITTED,
@@ -145,9 +151,10 @@ public final class RaftReplica extends AbstractPersistentActorWithTimers {
   public sealed interface AwaitResponse {}
 
   /**
-   * The table has every write that was acknowledged before the request.
+   * The response to {@link AwaitApplied}: the table has every write that was acknowledged before
+   * the request.
    *
-   * @param logMillis the Raft log's time, by which the reader has to evaluate expiry
+   * @param logMillis the Raft log's time, which the reader must use to evaluate expiry
    */
   public record Applied(long logMillis) implements AwaitResponse {}
 
@@ -178,7 +185,7 @@ public final class RaftReplica extends AbstractPersistentActorWithTimers {
   /** The other owners' votes and acknowledgements, kept in case they lose their disks. */
   public record PromisesRecorded(Map<NodeId, Promise> promises) implements Event {}
 
-  /** The recorded term and vote account for this loss of data; see {@link LostRaftLogs}. */
+  /** The persisted hard state reflects the data loss with this number; see {@link LostRaftLogs}. */
   public record LossRecorded(long loss) implements Event {}
 
   /** A chunk of the leader's snapshot arrived and differed from the local objects in these rows. */
@@ -187,7 +194,7 @@ public final class RaftReplica extends AbstractPersistentActorWithTimers {
   /** All chunks of the snapshot as of {@code at} were installed. It replaces the whole log. */
   public record SnapshotCompleted(Position at) implements Event {}
 
-  /** These rows of objects were deleted because the range has moved to other owners. */
+  /** These object rows were deleted because the range has moved to other owners. */
   public record ObjectsDiscarded(List<byte[]> rows) implements Event {}
 
   /** {@link RaftSalvage} began to fill this table. The log restarts after {@code base}. */
@@ -334,8 +341,9 @@ public final class RaftReplica extends AbstractPersistentActorWithTimers {
   private final RaftTable rows;
 
   private State state = State.EMPTY;
-  private long seqNr; // of the last batch that the table has
-  private @Nullable EventBatch unwritten; // journalled, but the table has had no room for it
+  private long seqNr; // sequence number of the last batch written to the table
+  // in the journal, but not in the table because the disk is full
+  private @Nullable EventBatch unwritten;
   private @Nullable RaftSalvage salvage;
   private @Nullable ActiveRaftReplica active;
   private boolean isFlushScheduled;
@@ -429,9 +437,10 @@ public final class RaftReplica extends AbstractPersistentActorWithTimers {
   }
 
   /**
-   * Waits until this node learns the epoch that its log had reached before a restart. If all nodes
-   * have forgotten that epoch, the owners vote again and reach the same result. So this replica
-   * must block neither its own node's vote nor the votes of the other owners.
+   * Waits until this node learns the epoch that its Raft log had reached before a restart. If all
+   * nodes have forgotten that epoch, the owners vote on it again and reach the same result. This
+   * replica therefore allows its own node to vote, and notifies the other owners so that they vote
+   * too.
    */
   private void awaitEpoch(int epoch, List<NodeId> owners) {
     setup.states().note(range, epoch - 1, false, false);
@@ -444,7 +453,10 @@ public final class RaftReplica extends AbstractPersistentActorWithTimers {
     timers().startSingleTimer(Timeout.RETRY_ACTIVATION, Timeout.RETRY_ACTIVATION, RETRY_DELAY);
   }
 
-  /** Other actors learn this actor's address only after {@link #activate}. */
+  /**
+   * Handles commands after recovery. Client and peer commands arrive only after {@link #activate}
+   * has published this actor's address.
+   */
   @Override
   public Receive createReceive() {
     return receiveBuilder()
@@ -482,8 +494,9 @@ public final class RaftReplica extends AbstractPersistentActorWithTimers {
   }
 
   /**
-   * The journal allocates its space in advance, but the table does not. On a full disk the batch
-   * waits here, and the replica keeps serving reads.
+   * Writes a journalled batch to the table. The journal preallocates its space but the table does
+   * not, so this write can fail on a full disk. It is then retried, and the replica keeps serving
+   * reads meanwhile.
    */
   private void onPersisted(EventBatch batch) {
     try {
@@ -516,13 +529,16 @@ public final class RaftReplica extends AbstractPersistentActorWithTimers {
     } else if (active.written(state)) {
       advance();
     } else {
-      getContext().stop(getSelf()); // the next incarnation reads the replaced log from the table
+      getContext().stop(getSelf()); // after the restart, the log is reloaded from the table
     }
   }
 
   // ---- Failures
 
-  /** A replica that has the only copy of damaged data keeps serving the rows that it can read. */
+  /**
+   * Replaces the corrupt table and restarts if other owners have the data. A replica with the only
+   * copy keeps serving the rows that it can read.
+   */
   private void onDamageFound(CorruptionException cause) {
     if (cause.tables().contains(table) && damage.replace(table, cause, this::isExpendable)) {
       getContext().stop(getSelf());
@@ -548,7 +564,10 @@ public final class RaftReplica extends AbstractPersistentActorWithTimers {
     fail(cause);
   }
 
-  /** Only the next recovery can tell whether the batch has reached the journal. */
+  /**
+   * Restarts the replica, because only recovery can determine whether the batch has reached the
+   * journal.
+   */
   @Override
   public void onPersistFailure(Throwable cause, Object event, long sequenceNr) {
     restart(cause);
@@ -590,7 +609,10 @@ public final class RaftReplica extends AbstractPersistentActorWithTimers {
     super.postStop();
   }
 
-  /** Tells the sender of a command that it was not executed. Notifications need no response. */
+  /**
+   * Responds to the sender of a command that it was not executed. Commands that expect no response
+   * are dropped.
+   */
   static void refuse(Command command) {
     if (command instanceof Execute execute) {
       execute.request().refer(null);

@@ -63,15 +63,16 @@ public record RaftRouter(
   }
 
   /**
-   * Whether this node may vote for the next replica set of a range: its log has begun the present
-   * epoch, or the next one is decided already. Starts the log if need be, so that it soon has.
+   * Returns whether this node may vote on the next replica set of a range. It may if its Raft log
+   * has an entry of the current epoch, or if the next epoch has already been agreed. Starts the
+   * replica if necessary, so that a later call can succeed.
    */
   public boolean isSettled(Owners owners, int range) {
     begin(range);
     return states().isSettled(range, owners.replicaSet(range).epoch());
   }
 
-  /** Starts the log of a range, unless it runs. */
+  /** Starts the Raft replica of a range unless it has already been started. */
   public void begin(int range) {
     if (!running.containsKey(range)) {
       supervisor.tell(new RaftSupervisor.Start(range));
@@ -87,7 +88,7 @@ public record RaftRouter(
     }
   }
 
-  /** Tells all logs that the ring has changed, or which nodes can be reached. */
+  /** Notifies all Raft replicas that the ring or the set of reachable nodes has changed. */
   public void viewChanged(Owners owners, Set<NodeId> reachable) {
     states().reach(reachable);
     supervisor.tell(new RaftSupervisor.ViewChanged(reachable));
@@ -99,9 +100,10 @@ public record RaftRouter(
   }
 
   /**
-   * Starts a log that nobody has asked for yet, if its first election may be impossible later. When
-   * {A,B,C} has become {A,B,D}, that needs A or C: once C has left the cluster, A must not fail.
-   * The same holds where only one of two owners stays, and may lose its disk.
+   * Starts an unused replica early if the first election of its epoch could become impossible
+   * later. For example, after {A,B,C} has become {A,B,D}, the election needs A or C; once C has
+   * left the cluster, it would not survive a failure of A. The same applies if only one of two
+   * owners stays, because that owner may lose its disk.
    */
   private void beginIfUrgent(Owners owners, int range) {
     ReplicaSet set = owners.replicaSet(range);
@@ -123,14 +125,15 @@ public record RaftRouter(
     }
   }
 
-  /** Ranges whose logs wait to be told what they have forgotten. */
+  /** Returns the ranges whose replicas are blocked by lost or damaged data. */
   public int[] waiting() {
     return states().waiting();
   }
 
   /** Lets the replica of a range resume without its lost data, if it waits for an operator. */
   public void acceptLoss(int range) {
-    if (running.containsKey(range)) { // the supervisor handles a damaged only copy
+    // Send through the supervisor, which handles the case that the only copy is damaged.
+    if (running.containsKey(range)) {
       supervisor.tell(new RaftSupervisor.Deliver(range, RaftReplica.AcceptLoss.INSTANCE));
     }
   }
@@ -167,31 +170,31 @@ public record RaftRouter(
   }
 
   /**
-   * Passes a question on, if it is for a log.
+   * Forwards a peer request to the Raft replica that it addresses.
    *
    * @param deadlineNanos on the monotonic clock of this node
-   * @return false for other questions
+   * @return false if the request is not meant for a Raft replica
    */
   public boolean answer(
       NodeId from,
-      PeerMessage.Question question,
+      PeerMessage.Question peerRequest,
       long deadlineNanos,
       ActorRef<PeerMessage.Reply> replyTo) {
-    if (question instanceof PeerMessage.AskLeader ask) {
+    if (peerRequest instanceof PeerMessage.AskLeader ask) {
       LeaderRequest request =
           new LeaderRequest(ask.id(), from, ask.request(), deadlineNanos, replyTo);
       tell(ask.range(), new RaftReplica.Execute(request));
-    } else if (question instanceof PeerMessage.OfRaft raft) {
+    } else if (peerRequest instanceof PeerMessage.OfRaft raft) {
       Message message = RaftFormat.decodeMessage(raft.message());
       if (message.body() == Message.Signal.NEWER_TERM) {
         states().noteDecided(raft.range(), message.epoch());
       }
       tell(raft.range(), new RaftReplica.RaftMessage(from, message));
-    } else if (question instanceof PeerMessage.FetchObjects fetch) {
+    } else if (peerRequest instanceof PeerMessage.FetchObjects fetch) {
       tell(fetch.range(), new RaftReplica.FetchSnapshotChunk(from, fetch, replyTo));
-    } else if (question instanceof PeerMessage.LeaderSuspected suspicion) {
+    } else if (peerRequest instanceof PeerMessage.LeaderSuspected suspicion) {
       tell(suspicion.range(), new RaftReplica.LeaderSuspected(suspicion.leader()));
-    } else if (question instanceof RangeMessage.FetchChanges fetch && fetch.strong()) {
+    } else if (peerRequest instanceof RangeMessage.FetchChanges fetch && fetch.strong()) {
       tell(fetch.range(), new RaftReplica.FetchChanges(fetch, deadlineNanos, replyTo));
     } else {
       return false;

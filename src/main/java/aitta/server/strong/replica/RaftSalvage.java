@@ -24,19 +24,22 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Fills a log's table with what can be read of the damaged one before it, event by event. That one
- * is dropped at the end; a salvage that a crash has broken off begins again. Only for the single
- * owner of a range: others would have other objects as of the same entry. Waits for the disk.
+ * Copies the readable objects of a damaged table into a new table, one event at a time, and then
+ * drops the damaged table. A salvage that is interrupted by a crash starts over.
+ *
+ * <p>Only the sole owner of a range may salvage, because other replicas would otherwise hold
+ * different objects at the same log index. The methods block on disk I/O.
  */
 final class RaftSalvage {
-  // Entries and terms may be lost. Their numbers must not come again, as versions are made of them.
+  // The newest entries and terms may be unreadable. Skip ahead so that their numbers are never
+  // reused, because object versions are derived from them.
   private static final long ENTRIES_SKIPPED = 1 << 20;
   private static final long TERMS_SKIPPED = 1 << 8;
 
   /** Replaces a term that cannot be read. It exceeds every term that elections can reach. */
   private static final long UNKNOWN_TERM = 1L << 60;
 
-  /** The same for an index. */
+  /** Replaces an applied index that cannot be read. It exceeds every index that a log can reach. */
   private static final long UNKNOWN_INDEX = 1L << 42;
 
   private enum Phase {
@@ -51,7 +54,7 @@ final class RaftSalvage {
   private final RaftSetup shared;
   private final RowStore store;
   private final StoredRows stored;
-  private final Overlay rows; // with the entries that were not applied yet
+  private final Overlay rows; // the damaged table plus its unapplied entries
   private final Salvage objects;
   private Phase phase;
 
@@ -66,12 +69,15 @@ final class RaftSalvage {
     phase = exists(store, damaged) ? Phase.BEGIN : Phase.COPY;
   }
 
-  /** Whether a table is being filled in this way. */
+  /** Returns whether a salvage into this table has started but not completed. */
   static boolean isUnfinished(RowStore store, TableId table) {
     return store.get(table, RaftTable.SALVAGED) != null;
   }
 
-  /** Returns the next event once the table has the previous one; null after the last event. */
+  /**
+   * Returns the next event to persist, or null after the last one. The previous event must have
+   * been written to the table.
+   */
   @Nullable Event next() {
     try (stored;
         StoredRows copy = new StoredRows(table, store)) {
@@ -96,7 +102,10 @@ final class RaftSalvage {
     }
   }
 
-  /** A single owner has decided all entries on its disk: those that can be read count. */
+  /**
+   * Returns the event that starts the salvage. A sole owner commits every entry that reaches its
+   * disk, so all readable unapplied entries are included.
+   */
   private Event first() {
     long last = applied(store, damaged);
     long millis = RaftTable.millisIn(readable(RaftTable.MILLIS));
@@ -117,7 +126,10 @@ final class RaftSalvage {
     return new SalvageStarted(base, millis);
   }
 
-  /** Whether a table has had an event, even if its mark cannot be read. */
+  /**
+   * Returns whether any event has been written to the table. A table with a corrupt mark counts as
+   * written.
+   */
   static boolean exists(RowStore store, TableId table) {
     try {
       return store.mark(table).orElse(TableMark.NONE).seqNr() > 0;
@@ -126,7 +138,10 @@ final class RaftSalvage {
     }
   }
 
-  /** Index of the last entry that a table has applied; one behind it if that cannot be read. */
+  /**
+   * Returns the index of the last entry applied to a table, or an upper bound if that index is
+   * unreadable.
+   */
   static long applied(RowStore store, TableId table) {
     try {
       return RaftTable.appliedAt(store.mark(table).orElse(TableMark.NONE));
@@ -135,7 +150,7 @@ final class RaftSalvage {
     }
   }
 
-  /** Reads a row of the damaged table; null if there is none, or it cannot be read. */
+  /** Reads a row of the damaged table. Returns null if the row is absent or corrupt. */
   private byte[] readable(byte[] row) {
     try {
       return store.get(damaged, row);
@@ -145,7 +160,7 @@ final class RaftSalvage {
   }
 
   private boolean isDamage(RuntimeException e) {
-    stored.close(); // a scan that has failed is of no more use
+    stored.close(); // a failed scan cannot be reused
     return e instanceof MalformedException
         || e instanceof CorruptionException damage && damage.tables().contains(damaged);
   }

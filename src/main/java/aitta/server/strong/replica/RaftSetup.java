@@ -45,7 +45,7 @@ public record RaftSetup(
     RaftStatistics statistics,
     ChangeSignals signals) {
 
-  /** Who votes in the newest epoch of a range that this node knows. */
+  /** Returns the voting configuration of a range in the newest epoch that this node knows. */
   public static Members membersOf(Owners owners, int range) {
     ReplicaSet set = owners.replicaSet(range);
     Set<NodeId> departed = new HashSet<>(set.before());

@@ -9,11 +9,14 @@ import java.util.function.IntPredicate;
 import java.util.stream.Stream;
 
 /**
- * What a node and its logs know of each other beside their threads. Safe for use by many threads.
+ * Status that a node shares with its Raft replicas without actor messages: the replicas publish
+ * their state here and read the set of reachable nodes. This class is thread-safe.
  */
 public final class RaftStates {
-  private final Map<Integer, Integer> settled = new ConcurrentHashMap<>(); // epochs, by range
-  private final Map<Integer, Integer> decided = new ConcurrentHashMap<>(); // epochs, by range
+  // By range, the newest epoch of which the local replica has an entry.
+  private final Map<Integer, Integer> settled = new ConcurrentHashMap<>();
+  // By range, the newest epoch that another owner's replica has reported.
+  private final Map<Integer, Integer> decided = new ConcurrentHashMap<>();
   private final Set<Integer> behind = ConcurrentHashMap.newKeySet();
   private final Set<Integer> waiting = ConcurrentHashMap.newKeySet();
   private final Set<Integer> damaged = ConcurrentHashMap.newKeySet();
@@ -24,17 +27,17 @@ public final class RaftStates {
     reachable = nodes;
   }
 
-  /** Nodes that can be reached, for a log that starts, or starts again after a failure. */
+  /** Returns the currently reachable nodes. A replica reads them when it starts or restarts. */
   Set<NodeId> reachable() {
     return reachable;
   }
 
   /**
-   * Notes the state of a log.
+   * Publishes the status of a replica.
    *
-   * @param settledEpoch newest epoch whose successor it may vote for; 0 for none
-   * @param isWaiting whether it may have forgotten something, and nobody can tell it
-   * @param isBehind whether it lacks objects that the leader has yet to give it
+   * @param settledEpoch the newest epoch on whose successor the node may vote; 0 if there is none
+   * @param isWaiting whether the replica is blocked by a possible data loss
+   * @param isBehind whether the replica still needs a snapshot from the leader
    */
   void note(int range, int settledEpoch, boolean isWaiting, boolean isBehind) {
     if (isBehind) {
@@ -50,7 +53,7 @@ public final class RaftStates {
     }
   }
 
-  /** Notes whether a range's single owner has found its log damaged. */
+  /** Records whether this node holds the only copy of a range and that copy is damaged. */
   void noteDamage(int range, boolean isDamaged) {
     if (isDamaged) {
       damaged.add(range);
@@ -63,12 +66,18 @@ public final class RaftStates {
     return damaged.contains(range);
   }
 
-  /** Whether a log has been through its events since the node started, or has failed at that. */
+  /**
+   * Returns whether the replica of a range has finished replaying its journal, successfully or not,
+   * since the node started.
+   */
   public boolean hasReplayed(int range) {
     return settled.containsKey(range);
   }
 
-  /** Notes whether the table of a log has had all its events since the node started. */
+  /**
+   * Records whether the replica of a range has successfully replayed its journal since the node
+   * started.
+   */
   void noteOpened(int range, boolean isOpened) {
     if (isOpened) {
       opened.add(range);
@@ -77,15 +86,18 @@ public final class RaftStates {
     }
   }
 
-  /** Ranges whose logs have failed at their replay, and have not made up for it yet. */
+  /** Returns the ranges whose journal replay has failed and has not succeeded since. */
   public List<Integer> failedReplays() {
     return settled.keySet().stream().filter(range -> !opened.contains(range)).sorted().toList();
   }
 
   /**
-   * Notes an epoch that another owner's log has reached. A and B decide epoch 2, the log of A
-   * begins it, and A crashes before any ring has it. B can no longer begin epoch 1 with A. It has
-   * to vote all the same, and may: that can only decide the same owners again.
+   * Records that another owner's Raft log has reached an epoch, which allows this node to vote on
+   * that epoch.
+   *
+   * <p>For example, A and B agree on epoch 2, A's log enters it, and A crashes before any ring
+   * records the change. B can no longer commit an entry of epoch 1 with A, but must still vote.
+   * That is safe, because the vote can only choose the same owners again.
    */
   void noteDecided(int range, int epoch) {
     decided.merge(range, epoch, Math::max);
@@ -95,12 +107,18 @@ public final class RaftStates {
     return settled.getOrDefault(range, 0) >= epoch || decided.getOrDefault(range, 0) > epoch;
   }
 
-  /** Number of some ranges whose logs are catching up. */
+  /**
+   * Returns how many of the ranges that match {@code counts} have a replica that is still catching
+   * up.
+   */
   public int behind(IntPredicate counts) {
     return (int) behind.stream().filter(counts::test).count();
   }
 
-  /** Ranges whose logs wait to be told what they have forgotten, or to give up what is damaged. */
+  /**
+   * Returns the ranges whose replicas are blocked by a possible data loss, or by damage to the only
+   * copy.
+   */
   public int[] waiting() {
     return Stream.concat(waiting.stream(), damaged.stream())
         .distinct()

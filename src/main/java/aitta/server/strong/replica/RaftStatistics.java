@@ -5,13 +5,14 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
 
-/** What the logs of a node do. Safe for use by many threads. */
+/** Counters for the Raft replicas of a node. This class is thread-safe. */
 public final class RaftStatistics {
-  private final Map<Integer, Integer> led = new ConcurrentHashMap<>(); // with their open requests
+  // pending requests, by range that this node leads
+  private final Map<Integer, Integer> led = new ConcurrentHashMap<>();
   private final LongAdder decided = new LongAdder();
   private final LongAdder judged = new LongAdder();
 
-  /** Notes that this node leads a range, and how many requests are not answered there. */
+  /** Records that this node leads a range, and the number of requests pending there. */
   void leads(int range, int open) {
     led.put(range, open);
   }
@@ -28,22 +29,22 @@ public final class RaftStatistics {
     judged.add(requests);
   }
 
-  /** Ranges that this node leads. */
+  /** Returns the ranges that this node leads. */
   public Set<Integer> led() {
     return Set.copyOf(led.keySet());
   }
 
-  /** Requests that the leaders here have not answered. */
+  /** Returns the number of pending requests across all ranges that this node leads. */
   public long openCount() {
     return led.values().stream().mapToLong(open -> open).sum();
   }
 
-  /** Entries whose decision this node has learned since its start. */
+  /** Returns the number of entries that this node's replicas have seen committed since startup. */
   public long decidedCount() {
     return decided.sum();
   }
 
-  /** Requests that were judged here since the start. */
+  /** Returns the number of requests that this node has executed as a leader since startup. */
   public long judgedCount() {
     return judged.sum();
   }

@@ -69,15 +69,18 @@ public final class RaftSupervisor extends AbstractBehavior<RaftSupervisor.Comman
   private static final Duration MAX_BACKOFF = Duration.ofSeconds(2);
   private static final FiniteDuration BACKOFF_RESET = FiniteDuration.create(2, TimeUnit.SECONDS);
 
-  /** How long requests wait for a recovery. A replica without events needs less. */
+  /**
+   * How long requests are held for a recovering replica. A replica with no events to replay starts
+   * well within this time.
+   */
   private static final Duration HOLD = Duration.ofMillis(200);
 
   private static final int MAX_HELD = 256;
 
   private static final class Range {
     final List<RaftReplica.Command> held = new ArrayList<>();
-    @Nullable ActorRef<Void> backoff; // absent while the only copy is unreadable
-    boolean isLossAccepted; // takes effect once the present replica has stopped
+    @Nullable ActorRef<Void> backoff; // null while the only copy of the range is unreadable
+    boolean isLossAccepted; // takes effect once the running replica has stopped
   }
 
   private final RaftSetup setup;
@@ -101,10 +104,13 @@ public final class RaftSupervisor extends AbstractBehavior<RaftSupervisor.Comman
     this.running = running;
     this.failures = failures;
     context.spawn(refusingDeadLetters(), "dead-letters");
-    Set.copyOf(running.keySet()).forEach(this::start); // this actor itself has been restarted
+    // Restart the replicas that were running before this supervisor was restarted.
+    Set.copyOf(running.keySet()).forEach(this::start);
   }
 
   /**
+   * Creates the supervisor.
+   *
    * @param tables returns the current table of a range
    * @param running the started ranges, each with its replica while that is ready; only this actor
    *     changes the map
@@ -221,8 +227,9 @@ public final class RaftSupervisor extends AbstractBehavior<RaftSupervisor.Comman
   }
 
   /**
-   * Holds requests for the leader, and Raft messages, because a candidate that gets no response
-   * waits before it asks again. A replica reads the owners and the reachable nodes when it starts.
+   * Buffers a command for a replica that is not ready. Client requests are held, and so are Raft
+   * messages, because a dropped vote request would delay the election. Other commands are refused
+   * or dropped; the replica reads the current owners and reachability when it starts.
    */
   private void hold(int range, RaftReplica.Command command) {
     boolean isRequest =
@@ -256,7 +263,7 @@ public final class RaftSupervisor extends AbstractBehavior<RaftSupervisor.Comman
   private Behavior<Command> onReplicaReady(ReplicaReady ready) {
     ActorRef<RaftReplica.Command> replica = ready.replica();
     getContext().watchWith(replica, new ReplicaStopped(ready.range(), replica));
-    // The view may have changed after the replica read it.
+    // The set of reachable nodes may have changed since the replica read it at startup.
     replica.tell(new RaftReplica.ReachabilityChanged(setup.states().reachable()));
     List<RaftReplica.Command> held = ranges.get(ready.range()).held;
     held.forEach(replica::tell);

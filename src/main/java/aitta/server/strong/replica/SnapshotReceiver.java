@@ -14,14 +14,14 @@ import org.apache.pekko.actor.typed.ActorRef;
  * next one is requested. Ongaro, section 5.1. Confined to the replica's actor.
  */
 final class SnapshotReceiver {
-  /** Time after which an unanswered question for a part is asked again. */
+  /** Time after which an unanswered chunk request is retried. */
   static final int PART_MILLIS = 3_000;
 
   /**
-   * A part that is to be written.
+   * A received snapshot chunk that waits to be written.
    *
-   * @param at entry as of which all parts are
-   * @param from row with which it begins
+   * @param at the last entry that the snapshot includes
+   * @param from the row at which the chunk starts
    */
   record Part(Position at, byte[] from, SnapshotChunk rows) {
     boolean isLast() {
@@ -36,51 +36,57 @@ final class SnapshotReceiver {
   private final int range;
   private final Peers peers;
   private final ActorRef<RaftReplica.Command> replica;
-  private final Runnable alarm;
-  private NodeId leader; // null while nothing is copied
-  private Position at; // entry as of which the parts are; null before the first one
-  private byte[] from; // row with which the next part begins
-  private Part part; // null for none
-  private long question; // the last one for a part
+  private final Runnable startRetryTimer;
+  private NodeId leader; // null while no transfer is running
+  private Position at; // last entry in the snapshot; null before the first chunk
+  private byte[] from; // the row at which the next chunk starts
+  private Part part; // the chunk that waits to be written, or null
+  private long requestId; // id of the latest chunk request
 
   /**
+   * Creates an idle receiver.
+   *
    * @param replica receives the leader's responses, and passes them to {@link #take}
-   * @param alarm starts the timer for {@link #retry}; see {@link #PART_MILLIS}
+   * @param startRetryTimer starts the timer for {@link #retry}; see {@link #PART_MILLIS}
    */
-  SnapshotReceiver(int range, Peers peers, ActorRef<RaftReplica.Command> replica, Runnable alarm) {
+  SnapshotReceiver(
+      int range, Peers peers, ActorRef<RaftReplica.Command> replica, Runnable startRetryTimer) {
     this.range = range;
     this.peers = peers;
     this.replica = replica;
-    this.alarm = alarm;
+    this.startRetryTimer = startRetryTimer;
   }
 
-  /** Begins a copy, in place of an earlier one. */
-  void begin(NodeId whose) {
-    restart(whose);
+  /** Starts to fetch a snapshot from a leader, abandoning any transfer in progress. */
+  void begin(NodeId source) {
+    restart(source);
     fetch();
   }
 
-  private void restart(NodeId whose) {
-    leader = whose;
+  private void restart(NodeId source) {
+    leader = source;
     at = null;
     from = new byte[0];
     part = null;
   }
 
   private void fetch() {
-    peers.close(question); // the previous request may have had no response
-    question = peers.open(replica, (node, reply) -> new RaftReplica.SnapshotChunkReceived(reply));
-    peers.ask(leader, new PeerMessage.FetchObjects(question, range, from), PART_MILLIS);
-    alarm.run();
+    peers.close(requestId); // the previous request may have had no response
+    requestId = peers.open(replica, (node, reply) -> new RaftReplica.SnapshotChunkReceived(reply));
+    peers.ask(leader, new PeerMessage.FetchObjects(requestId, range, from), PART_MILLIS);
+    startRetryTimer.run();
   }
 
-  /** Takes in a reply. A refusal, or a part of a newer copy, begins it again after a pause. */
+  /**
+   * Handles the response to a chunk request. After a refusal, or a chunk of a different snapshot,
+   * the transfer starts over when the retry timer fires.
+   */
   void take(PeerMessage.Reply reply) {
-    if (leader == null || part != null || reply.id() != question) {
+    if (leader == null || part != null || reply.id() != requestId) {
       return; // a late or duplicated response
     }
-    peers.close(question);
-    question = 0;
+    peers.close(requestId);
+    requestId = 0;
     SnapshotChunk rows =
         reply instanceof PeerMessage.Objects objects ? SnapshotChunk.decode(objects.part()) : null;
     if (rows != null && (at == null || at.equals(rows.at()))) {
@@ -97,25 +103,25 @@ final class SnapshotReceiver {
     }
   }
 
-  /** Part that waits for the disk; null for none. */
+  /** Returns the chunk that waits to be written, or null. */
   Part part() {
     return part;
   }
 
   /**
-   * Whether a copy was given up while its last part was written. That part has replaced the entries
-   * in the table all the same, so those in memory do not fit it any more.
+   * Returns whether the transfer was abandoned while its last chunk was being written. That chunk
+   * has still replaced the stored log, so the log in memory no longer matches the table.
    *
-   * @param written null for none
+   * @param written the chunk that was just written, or null
    */
   boolean hasGivenUpLast(Part written) {
     return written != null && written != part && written.isLast();
   }
 
   /**
-   * Goes on after a part is in the table.
+   * Continues the transfer after a chunk has been written to the table.
    *
-   * @return whether the copy is complete; never if another one has begun since
+   * @return whether the snapshot is complete; false if the chunk belongs to an abandoned transfer
    */
   boolean isCompleteWith(Part written) {
     if (written != part) {
@@ -132,7 +138,7 @@ final class SnapshotReceiver {
   }
 
   void end() {
-    peers.close(question);
+    peers.close(requestId);
     leader = null;
     part = null;
   }

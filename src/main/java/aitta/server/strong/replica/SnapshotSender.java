@@ -19,67 +19,71 @@ import java.util.Map;
  * it must be closed when the follower stops fetching. Confined to the replica's actor.
  */
 final class SnapshotSender {
-  private record Copy(RowScan scan, Position at) {}
+  private record OpenSnapshot(RowScan scan, Position at) {}
 
   private final TableId table;
   private final RowStore store;
-  private final Map<NodeId, Copy> copies = new HashMap<>();
-  private final List<RaftReplica.FetchSnapshotChunk> asked = new ArrayList<>();
+  private final Map<NodeId, OpenSnapshot> copies = new HashMap<>();
+  private final List<RaftReplica.FetchSnapshotChunk> queued = new ArrayList<>();
 
   SnapshotSender(TableId table, RowStore store) {
     this.table = table;
     this.store = store;
   }
 
-  /** Takes in a question for a part. */
-  void add(RaftReplica.FetchSnapshotChunk question) {
-    asked.add(question);
+  /** Queues a chunk request. */
+  void add(RaftReplica.FetchSnapshotChunk request) {
+    queued.add(request);
   }
 
   boolean isAsked() {
-    return !asked.isEmpty();
+    return !queued.isEmpty();
   }
 
   /**
-   * Answers all questions.
+   * Responds to all queued chunk requests.
    *
-   * @param at entry as of which the table is now
+   * @param at the last entry that has been applied to the table
    */
   void answer(Position at) {
-    asked.forEach(one -> one.replyTo().tell(part(one.from(), one.request(), at)));
-    asked.clear();
+    queued.forEach(one -> one.replyTo().tell(part(one.from(), one.request(), at)));
+    queued.clear();
   }
 
-  /** Refuses all questions. */
+  /** Refuses all queued chunk requests. */
   void refuse() {
-    for (RaftReplica.FetchSnapshotChunk one : asked) {
+    for (RaftReplica.FetchSnapshotChunk one : queued) {
       one.replyTo()
           .tell(
               new PeerMessage.Refused(
-                  one.request().id(), PeerMessage.Reason.NOT_CAUGHT_UP, "its table is not whole"));
+                  one.request().id(),
+                  PeerMessage.Reason.NOT_CAUGHT_UP,
+                  "this replica cannot serve a complete snapshot now; retry at the current leader"));
     }
-    asked.clear();
+    queued.clear();
   }
 
-  private PeerMessage.Reply part(NodeId to, PeerMessage.FetchObjects question, Position at) {
-    if (question.from().length == 0) {
+  private PeerMessage.Reply part(NodeId to, PeerMessage.FetchObjects request, Position at) {
+    if (request.from().length == 0) {
       end(to);
-      copies.put(to, new Copy(SnapshotChunk.scan(store, table), at));
+      copies.put(to, new OpenSnapshot(SnapshotChunk.scan(store, table), at));
     }
-    Copy copy = copies.get(to);
+    OpenSnapshot copy = copies.get(to);
     if (copy == null) {
       return new PeerMessage.Refused(
-          question.id(), PeerMessage.Reason.LATE, "this copy is over; begin a new one");
+          request.id(),
+          PeerMessage.Reason.LATE,
+          "the snapshot has been closed; request a new one from its first chunk");
     }
-    SnapshotChunk part = SnapshotChunk.read(copy.scan(), copy.at(), question.from());
+    SnapshotChunk part = SnapshotChunk.read(copy.scan(), copy.at(), request.from());
     if (part.next().length == 0) {
       end(to);
     }
-    return new PeerMessage.Objects(question.id(), part.encode());
+    return new PeerMessage.Objects(request.id(), part.encode());
   }
 
   private void end(NodeId to) {
-    Copy copy = copies.remove(to);
+    OpenSnapshot copy = copies.remove(to);
     if (copy != null) {
       copy.scan().close();
     }

@@ -14,44 +14,55 @@ import java.util.List;
 import java.util.function.Predicate;
 
 /**
- * Has a request on a strong bucket answered by the leader of its range, whichever owner that is.
+ * Routes one request on a strong bucket to the Raft leader of its range, following redirects and
+ * retrying until the deadline.
  *
  * <pre>
- * Asking ── refused ──▶ Pausing ── its time is over ──▶ Asking
- *    └───── another leader is named, or this one is gone ───┘
+ * Asking ── refused ──▶ Pausing ── backoff elapsed ──▶ Asking
+ *    └────── redirected, or the leader is unreachable ─────┘
  * </pre>
  *
- * <p>A write goes to another owner only if the last one has surely not done it: one whose answer is
- * lost may be decided, and would be done twice. What only reads may ask anybody again, and so may
- * commands, which have a {@link Request.Place} by which the next leader knows them.
+ * <p>A write is sent to another owner only if the previous owner has certainly not executed it. If
+ * a response is lost, the write may have been committed, and a retry would execute it twice. Reads
+ * can always be retried. So can Redis commands, because leaders deduplicate them by their {@link
+ * Request.Place}.
  */
 final class LeaderCoordinator implements Coordinator {
-  /** Time without an answer after which the others are told that the leader may be gone. */
+  /**
+   * Time without a response after which the other owners are notified that the leader may have
+   * failed.
+   */
   private static final Duration SUSPECT_AFTER = Duration.ofMillis(500);
 
   /**
-   * The same for one whose node answers other requests meanwhile, and is probably only busy. At
-   * most half of the time that is left: the question may be lost.
+   * Replaces {@link #SUSPECT_AFTER} for a leader that still responds to other requests and is
+   * probably just busy. The wait is capped at half of the remaining time, because the request may
+   * have been lost.
    */
   private static final Duration SUSPECT_BUSY_AFTER = Duration.ofSeconds(2);
 
-  /** The same for one that only another owner can reach: it may have died, unnoticed there. */
+  /**
+   * Replaces {@link #SUSPECT_AFTER} for a leader that this node cannot reach but another owner has
+   * named. That owner may not have noticed yet that the leader has crashed.
+   */
   private static final Duration SUSPECT_UNREACHABLE_AFTER = Duration.ofMillis(100);
 
-  /** Time between two checks whether the leader can still be reached. */
+  /** Interval between checks of whether the leader is still reachable. */
   private static final Duration CHECK_INTERVAL = Duration.ofMillis(50);
 
   private final RoutingContext shared;
   private final Request request;
-  private final boolean isChange; // commands that write: may be committed despite a redirect
-  private final boolean hasPlace; // by which leaders recognize a repetition, see Request.Place
+  // Redis commands that write; they may be committed despite a redirect.
+  private final boolean isChange;
+  private final boolean hasPlace; // whether the request has an id for deduplication
   private final RequestTrace trace;
   private final RunningRequest running;
   private final Search search = new Search();
   private Phase phase;
-  private long id; // of the last question, or a repeated refusal would pass for one of the next
+  // New for each attempt, so that a duplicated refusal is not attributed to a later attempt.
+  private long id;
   private long deadlineNanos;
-  private boolean isRepeated; // as the first question, or its answer, may be lost
+  private boolean isRepeated; // whether the request was resent after an attempt without a response
   private boolean isClosed;
 
   LeaderCoordinator(RoutingContext shared, Request request, RunningRequest running) {
@@ -67,13 +78,18 @@ final class LeaderCoordinator implements Coordinator {
   }
 
   /**
-   * @param leader as another owner says, who may know better than this node whether it can be
-   *     reached; null if it is unknown: then the owners are asked in turn
+   * Sends the request to the presumed leader.
+   *
+   * @param leader the leader named in a redirect, which may be more current than this node's view
+   *     of reachability. If null, the cached leader is used, or else the owners are tried in
+   *     rotation
    */
   private void ask(NodeId leader) {
     Route route = shared.routes().of(request.key());
     NodeId known = leader == null ? shared.leaders().of(route.range()) : leader;
-    boolean isGood = // a former owner would keep the request, and wait for a leader
+    // A cached leader must still be an owner: a former owner would queue the request and wait for
+    // an election.
+    boolean isGood =
         leader == null
             ? known != null && route.isOwner(known) && route.reachable().contains(known)
             : route.reachable().contains(leader) || mayAskAnother();
@@ -89,13 +105,14 @@ final class LeaderCoordinator implements Coordinator {
     int budget = running.millisUntil(deadlineNanos);
     Request sent =
         isRepeatedChange() ? ((Request.RunCommands) request).at(place().repeated()) : request;
-    PeerMessage.AskLeader question = new PeerMessage.AskLeader(id, route.range(), sent);
+    PeerMessage.AskLeader message = new PeerMessage.AskLeader(id, route.range(), sent);
     if (request instanceof Request.RunCommands commands && commands.waiter() != null) {
-      // The leader later wakes a blocked client through the same replyTo, under an id of
-      // WaitingClients. Only Peers knows that id, so even a local leader must respond through it.
-      shared.peers().ask(asked, question, budget);
+      // The leader later wakes a blocked client through the same replyTo, under an id that
+      // BlockingCommandTracker has registered. Only Peers knows that id, so even a local leader
+      // must respond through Peers.
+      shared.peers().ask(asked, message, budget);
     } else {
-      running.send(asked, question, budget);
+      running.send(asked, message, budget);
     }
     phase = new Asking(route, asked);
     wakeAfter(CHECK_INTERVAL.toNanos());
@@ -110,12 +127,15 @@ final class LeaderCoordinator implements Coordinator {
     return ((Request.RunCommands) request).place();
   }
 
-  /** Whether it is a change for which an earlier question has got no answer, and may still come. */
+  /**
+   * Returns whether this is a retried write whose earlier attempt got no response and may still
+   * reach a leader.
+   */
   private boolean isRepeatedChange() {
     return isRepeated && hasPlace;
   }
 
-  /** Whether nothing is done twice if another owner is asked, too. */
+  /** Returns whether the request can be retried at another owner without being executed twice. */
   private boolean mayAskAnother() {
     return request.mayRepeat();
   }
@@ -135,7 +155,7 @@ final class LeaderCoordinator implements Coordinator {
     } else if (reply instanceof PeerMessage.Underway) {
       extendDeadline();
     } else {
-      running.close(id); // a question that this refusal has overtaken is void
+      running.close(id); // ignore any later response to the refused attempt
 
       if (phase instanceof Asking asking) {
         asking.refused(reply);
@@ -145,19 +165,22 @@ final class LeaderCoordinator implements Coordinator {
   }
 
   /**
-   * Turns the refusal of a repeated change into "may have been done", as leaders remember results
-   * but not refusals. Say A sends B a change twice, and the first message is delayed. B refuses the
-   * second as its disk is full, gets room, and then carries out the first.
+   * Reports the refusal of a retried write as an unknown outcome, because leaders remember results
+   * but not refusals. For example, A sends a write to B twice, and the first message is delayed. B
+   * refuses the second message because its disk is full, frees some space, and then executes the
+   * first.
    */
   private Outcome unlessRefused(Outcome outcome) {
     if (outcome instanceof Outcome.CommandsDone
         || outcome instanceof Outcome.QuorumNotMet unclear && unclear.received() > 0) {
       return outcome;
     }
-    return notMet("were asked twice, and refused it the second time" + whatWasDone(true));
+    return notMet(
+        "refused a retry of the request after the first attempt got no response"
+            + effectSuffix(true));
   }
 
-  /** Waits for longer, as the leader says that the request takes it long. */
+  /** Extends the deadline after the leader has reported that the request is long-running. */
   private void extendDeadline() {
     deadlineNanos =
         shared.clock().nanos() + RequestExecutor.LONGEST.plus(request.timeout()).toNanos();
@@ -173,9 +196,11 @@ final class LeaderCoordinator implements Coordinator {
     return isClosed ? ENDED : this;
   }
 
-  /** What the request waits for. An answer to the last question is taken in either phase. */
+  /**
+   * The state of the routed request. A response to the latest attempt is accepted in every state.
+   */
   private abstract static sealed class Phase {
-    final Route route; // as it was when an owner was last looked for
+    final Route route; // the route at the start of this state
 
     Phase(Route route) {
       this.route = route;
@@ -184,10 +209,10 @@ final class LeaderCoordinator implements Coordinator {
     abstract void wake(long nowNanos, boolean isLate);
   }
 
-  /** An owner is asked as the leader, and watched until it answers. */
+  /** The request has been sent to the presumed leader, which is monitored until it responds. */
   private final class Asking extends Phase {
     private final NodeId asked;
-    private final boolean wasReachable; // as this node saw it then
+    private final boolean wasReachable; // this node's view when the request was sent
     private final long busyUntilNanos;
     private long suspectAtNanos;
 
@@ -204,20 +229,23 @@ final class LeaderCoordinator implements Coordinator {
     void refused(PeerMessage.Reply reply) {
       if (reply instanceof PeerMessage.LeaderIs is
           && !is.leader().isEmpty()
-          && search.takeReferral()) {
+          && search.countRedirect()) {
         ask(is.leader().get(0));
       } else {
-        search.forgetReferrals();
-        shared.leaders().learn(route.range(), null); // it has refused, so nothing was done
+        search.resetRedirects();
+        // the request was refused, so it has not been executed
+        shared.leaders().learn(route.range(), null);
         pause(route);
       }
     }
 
     /**
-     * Node A has asked B, and hears nothing. If B can no longer be reached, A asks C, unless B may
-     * have done the write: then its client is told so. If B is only silent, A tells C, which may
-     * elect another leader. A request without a place that cannot be done twice is then asked once
-     * more, as a message may be lost; others wait for B.
+     * Checks on a leader that has not responded yet. Suppose node A has sent the request to B.
+     *
+     * <p>If B has become unreachable, A retries at C if that is safe, and otherwise reports an
+     * unknown outcome to the client. If B is reachable but unresponsive, A notifies C, which may
+     * start an election. An idempotent request without a deduplication id is then resent once, in
+     * case a message was lost. Other requests keep waiting for B.
      */
     @Override
     void wake(long now, boolean isLate) {
@@ -225,7 +253,7 @@ final class LeaderCoordinator implements Coordinator {
           wasReachable && !shared.routes().of(request.key()).reachable().contains(asked);
       boolean isSilent = !isLate && now - suspectAtNanos >= 0 && !isBusy(now);
       if (isGone || isSilent) {
-        shared.leaders().learn(route.range(), null); // for those that come now
+        shared.leaders().learn(route.range(), null); // keep new requests away from this leader
         shared.health().silent(asked, now);
         reportSuspect();
         suspectAtNanos = now + SUSPECT_AFTER.toNanos();
@@ -237,10 +265,10 @@ final class LeaderCoordinator implements Coordinator {
       } else if (isGone || isLate) {
         end(
             notMet(
-                "were led by "
+                "elected "
                     + asked
-                    + ", which does not answer"
-                    + whatWasDone(isChange || !request.mayRepeat())));
+                    + " as their leader, but it does not respond"
+                    + effectSuffix(isChange || !request.mayRepeat())));
       } else {
         wakeAfter(CHECK_INTERVAL.toNanos());
       }
@@ -252,7 +280,7 @@ final class LeaderCoordinator implements Coordinator {
           && shared.health().hasAnsweredAsLeader(asked, now - SUSPECT_AFTER.toNanos());
     }
 
-    /** Tells the other owners that the leader does not answer this node. */
+    /** Notifies the other owners that the leader is not responding to this node. */
     private void reportSuspect() {
       for (NodeId owner : route.owners()) {
         if (!owner.equals(asked) && route.reachable().contains(owner)) {
@@ -262,7 +290,10 @@ final class LeaderCoordinator implements Coordinator {
     }
   }
 
-  /** No owner can be reached, or the last one has refused: they are asked again in a moment. */
+  /**
+   * The request backs off before the next attempt, because no owner is reachable or the last
+   * attempt was refused.
+   */
   private final class Pausing extends Phase {
     Pausing(Route route) {
       super(route);
@@ -271,14 +302,14 @@ final class LeaderCoordinator implements Coordinator {
     @Override
     void wake(long now, boolean isLate) {
       if (isLate) {
-        end(notMet("have no leader" + whatWasDone(isChange)));
+        end(notMet("have no leader" + effectSuffix(isChange)));
       } else {
         ask(null);
       }
     }
   }
 
-  private static String whatWasDone(boolean isUnclear) {
+  private static String effectSuffix(boolean isUnclear) {
     return isUnclear ? "; it may have been done" : "; nothing was done";
   }
 
@@ -303,43 +334,53 @@ final class LeaderCoordinator implements Coordinator {
     running.close(id);
   }
 
-  /** Decides whom to ask, and when, while the leader is unknown. It outlasts the phases. */
+  /**
+   * Chooses the next owner to try, and the backoff, while the leader is unknown. Its state is kept
+   * across attempts.
+   */
   private static final class Search {
-    /** Time until owners without a leader are asked again, at first. */
+    /** Minimum backoff before the next attempt when no leader is known. */
     private static final Duration PAUSE = Duration.ofMillis(10);
 
-    /** Later pauses are 1/8 of the time without a leader so far: many requests wait for one. */
+    /**
+     * The backoff grows to 1/8 of the time spent without a leader, because many requests may be
+     * retrying at once.
+     */
     private static final int BACKOFF_DIVISOR = 8;
 
-    /** Redirects that are followed without a pause: A may name B as the leader, and B name A. */
-    private static final int MAX_REFERRALS = 2;
+    /**
+     * Maximum number of redirects to follow without a backoff. It breaks loops in which A names B
+     * as the leader and B names A.
+     */
+    private static final int MAX_REDIRECTS = 2;
 
-    private int turn; // counts the owners that were asked without knowing the leader
-    private int referrals; // since the last pause after a refusal
-    private long lostNanos; // when the first pause began; 0 for none
+    private int rotation; // round-robin counter over the owners
+    private int redirects; // redirects since the last backoff
+    private long lostNanos; // start of the first backoff; 0 before it
 
     /**
-     * Next owner in turn; one that is silent only if all are, since a write may be lost there.
+     * Returns the next reachable owner in round-robin order. Unresponsive owners are skipped unless
+     * all owners are unresponsive, because a write sent to one may get no response.
      *
-     * @return null if none can be reached
+     * @return null if no owner is reachable
      */
     NodeId next(Route route, Predicate<NodeId> isSilent) {
       List<NodeId> here = route.owners().stream().filter(route.reachable()::contains).toList();
       List<NodeId> responsive = here.stream().filter(isSilent.negate()).toList();
       List<NodeId> asked = responsive.isEmpty() ? here : responsive;
-      return asked.isEmpty() ? null : asked.get(turn++ % asked.size());
+      return asked.isEmpty() ? null : asked.get(rotation++ % asked.size());
     }
 
-    /** Counts a redirect, and says whether to follow it. */
-    boolean takeReferral() {
-      return referrals++ < MAX_REFERRALS;
+    /** Counts a redirect and returns whether it may be followed without a backoff. */
+    boolean countRedirect() {
+      return redirects++ < MAX_REDIRECTS;
     }
 
-    void forgetReferrals() {
-      referrals = 0;
+    void resetRedirects() {
+      redirects = 0;
     }
 
-    /** Length of a pause that begins now. */
+    /** Returns the duration of a backoff that starts now. */
     long pauseNanos(long nowNanos) {
       lostNanos = lostNanos == 0 ? nowNanos : lostNanos;
       return Math.max(PAUSE.toNanos(), (nowNanos - lostNanos) / BACKOFF_DIVISOR);

@@ -11,8 +11,8 @@ import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 
 /**
  * Routes requests on strong buckets to the Raft leaders of their ranges. A node has a small pool of
- * these actors. Each runs many requests, each as a {@link LeaderCoordinator}. Ongaro, 2014, section
- * 6.2.
+ * these actors, and each actor runs one {@link LeaderCoordinator} per request in flight. Ongaro,
+ * 2014, section 6.2.
  */
 public final class LeaderRouter extends RequestActor {
   private final RoutingContext shared;

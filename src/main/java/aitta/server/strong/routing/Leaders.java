@@ -8,40 +8,43 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 
 /**
- * Last known leader of each range's log, and the {@link Place}s by which leaders recognize this
- * node's repeated requests. Safe for use by many threads.
+ * Caches the last known Raft leader of each range, and allocates the {@link Place} ids that leaders
+ * use to deduplicate this node's retried requests. This class is thread-safe.
  */
 public final class Leaders {
   private final AtomicReferenceArray<NodeId> leaders;
   private final long node = ThreadLocalRandom.current().nextLong();
   private final AtomicInteger places = new AtomicInteger();
   private final ConcurrentLinkedDeque<Place> free =
-      new ConcurrentLinkedDeque<>(); // the last used first
+      new ConcurrentLinkedDeque<>(); // most recently used first
 
   public Leaders(int ranges) {
     leaders = new AtomicReferenceArray<>(ranges);
   }
 
-  /** Leader of a range; null if none is known. */
+  /** Returns the cached leader of a range, or null if it is unknown. */
   public NodeId of(int range) {
     return leaders.get(range);
   }
 
-  /** Takes a place for a change that may have to be sent to several leaders. */
+  /** Allocates a deduplication id for a write that may have to be retried at several leaders. */
   Place takePlace() {
     Place last = free.poll();
     return last == null ? new Place(node, places.getAndIncrement(), 1) : last.next();
   }
 
-  /** Gives a place back; a late duplicate of its request is recognized by its turn. */
+  /**
+   * Releases a deduplication id for reuse. Each reuse has a higher sequence number, so leaders
+   * still recognize late duplicates of the old request.
+   */
   void givePlace(Place used) {
     free.push(used);
   }
 
   /**
-   * Records a leader.
+   * Updates the cached leader of a range.
    *
-   * @param leader null for none
+   * @param leader null to clear the cache entry
    */
   public void learn(int range, NodeId leader) {
     leaders.set(range, leader);

@@ -5,6 +5,6 @@ import aitta.server.cluster.peer.Peers;
 import aitta.server.cluster.request.PeerHealth;
 import aitta.server.support.clock.NodeClock;
 
-/** What all requests on strong buckets share on one node. Thread-safe. */
+/** The services and caches that a node uses to route requests on strong buckets. Thread-safe. */
 public record RoutingContext(
     Peers peers, NodeClock clock, Route.Routes routes, PeerHealth health, Leaders leaders) {}

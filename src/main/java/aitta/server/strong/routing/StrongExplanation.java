@@ -17,22 +17,24 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 
 /**
- * Reads what each owner's table has of an object in a strong bucket. One that is behind the leader
- * shows an older version, which no client is ever told.
+ * Collects each owner's local copy of an object in a strong bucket, for the explain endpoint. A
+ * lagging follower reports an older version, which ordinary reads never return.
  */
 public final class StrongExplanation {
   private static final String TOPIC = "held-object";
 
-  /** JSON document of a question. */
-  private record Asked(int range, String bucket, byte[] name) {}
+  /** The JSON request that asks an owner for its local copy. */
+  private record CopyRequest(int range, String bucket, byte[] name) {}
 
-  /** JSON document of an answer. */
-  private record Held(byte[] siblings, boolean isWhole) {}
+  /** The JSON response with an owner's local copy. */
+  private record CopyResponse(byte[] siblings, boolean isWhole) {}
 
   private final ControlPlane control;
 
   /**
-   * @param blocking runs reads of the disk
+   * Registers the handler that serves this node's copies to other nodes.
+   *
+   * @param blocking runs the disk reads
    */
   public StrongExplanation(ControlPlane control, RaftTables tables, Executor blocking) {
     this.control = control;
@@ -40,24 +42,27 @@ public final class StrongExplanation {
         TOPIC,
         document ->
             CompletableFuture.supplyAsync(
-                () -> answer(tables, Json.parse(document, Asked.class)), blocking));
+                () -> answer(tables, Json.parse(document, CopyRequest.class)), blocking));
   }
 
-  private static String answer(RaftTables tables, Asked asked) {
+  private static String answer(RaftTables tables, CopyRequest asked) {
     Siblings held = tables.find(asked.range(), new Key(asked.bucket(), asked.name()));
-    return Json.text(new Held(SiblingsFormat.encode(held), tables.isWhole(asked.range())));
+    return Json.text(new CopyResponse(SiblingsFormat.encode(held), tables.isWhole(asked.range())));
   }
 
-  /** Asks all owners. Completes within the time; who did not answer has no siblings. */
+  /**
+   * Queries all owners of the key. Completes within the timeout; an owner that did not respond is
+   * reported with null siblings.
+   */
   public CompletableFuture<List<ExplainedReplica>> of(Route route, Key key, int timeoutMillis) {
-    String asked = Json.text(new Asked(route.range(), key.bucket(), key.name()));
+    String asked = Json.text(new CopyRequest(route.range(), key.bucket(), key.name()));
     List<CompletableFuture<ExplainedReplica>> answers = new ArrayList<>();
     for (NodeId owner : route.owners()) {
-      CompletionStage<String> said =
+      CompletionStage<String> response =
           route.reachable().contains(owner)
               ? control.ask(owner, TOPIC, asked, timeoutMillis)
               : CompletableFuture.completedStage(null);
-      answers.add(said.thenApply(document -> replica(owner, document)).toCompletableFuture());
+      answers.add(response.thenApply(document -> replica(owner, document)).toCompletableFuture());
     }
     return Stages.all(answers);
   }
@@ -66,7 +71,7 @@ public final class StrongExplanation {
     if (document == null) {
       return new ExplainedReplica(owner, true, null, true);
     }
-    Held held = Json.parse(document, Held.class);
+    CopyResponse held = Json.parse(document, CopyResponse.class);
     return new ExplainedReplica(
         owner, true, SiblingsFormat.decode(held.siblings()), held.isWhole());
   }

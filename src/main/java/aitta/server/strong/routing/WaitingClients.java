@@ -28,29 +28,34 @@ import org.apache.pekko.actor.typed.javadsl.Receive;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 
 /**
- * Actor with the clients of this node that are in a blocking command, such as {@code BLPOP}. They
- * wait at the leader of a range; here each has an entry and a timer. The leader is asked again when
- * it says so or can't be reached any more, and now and then, since an answer may be lost. When the
- * time of a client is over it is asked a last time, so that nothing is taken for somebody who has
- * an answer already. There is one question at a time: one that overtakes the last would wait for
- * nobody, and take a job.
+ * Tracks the clients of this node that are in a blocking Redis command, such as {@code BLPOP}. The
+ * clients are queued at the leader of the range; this actor keeps an entry and a timer for each.
+ *
+ * <p>The command is resent when the leader asks for that, when the leader becomes unreachable, and
+ * periodically in case a response was lost. When the client's timeout expires, a final non-blocking
+ * attempt cancels the wait, so that no element is popped for a client that already has its
+ * response.
+ *
+ * <p>Each client has at most one attempt in flight. Otherwise a delayed attempt could arrive after
+ * the final one and pop an element that no client receives.
  */
 public final class WaitingClients extends AbstractBehavior<WaitingClients.Command> {
   public sealed interface Command {}
 
   /**
-   * Runs a request of a client that may wait.
+   * Starts a blocking command.
    *
-   * @param replyTo receives one outcome, perhaps after hours
+   * @param replyTo receives exactly one outcome, possibly hours later
    */
   public record Submit(Request.RunCommands request, Caller caller, ActorRef<Outcome> replyTo)
       implements Command {}
 
   /**
-   * Lets a client wait no longer.
+   * Unblocks a client before its timeout.
    *
    * @param client id of the {@link Request.Waiter}
-   * @param isGone whether it wants no answer any more, so that nothing may be taken for it
+   * @param isGone whether the client has disconnected, in which case no element may be popped for
+   *     it
    */
   public record Release(long client, boolean isGone) implements Command {}
 
@@ -61,49 +66,54 @@ public final class WaitingClients extends AbstractBehavior<WaitingClients.Comman
 
   private record Wake(long client, long replyId) implements Command {}
 
-  private enum Look implements Command {
+  private enum CheckReachability implements Command {
     INSTANCE
   }
 
-  /** Time until the owners are asked again after they could not answer. */
-  private static final Duration PAUSE = Duration.ofMillis(250);
+  /** Delay before a failed attempt is retried. */
+  private static final Duration RETRY_DELAY = Duration.ofMillis(250);
 
-  /** Time for which owners that can't answer are asked again, since all is done once. */
+  /**
+   * How long failed attempts are retried. Retries are safe because the leader deduplicates them.
+   */
   private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(5);
 
-  /** Time beyond the timeout of a request after which its router counts as failed. */
+  /** Time beyond a request's timeout after which the router actor is considered to have failed. */
   private static final Duration ROUTER_GRACE = Duration.ofMinutes(1);
 
   /**
-   * Time per blocked client between renewals: questions that are repeated in case an answer was
-   * lost. Each client renews after its request's timeout, or after this times the number of clients
-   * if that is longer: 5 s for 1,000 clients.
+   * Limits the rate of renewals, which resend a blocked command in case a response was lost. A
+   * client renews after its request's timeout, or after this duration times the number of blocked
+   * clients if that is longer: 5 s for 1,000 clients.
    */
   private static final Duration RENEWAL_SPACING = Duration.ofMillis(5);
 
-  /** Longest time between two renewals: a leader must still remember an answer that was lost. */
+  /**
+   * Maximum interval between renewals. The leader must still remember a lost response when the
+   * renewal arrives.
+   */
   private static final Duration MAX_RENEWAL = Duration.ofSeconds(60);
 
-  /** Time between two checks of the nodes that can be reached, while somebody waits. */
-  private static final Duration LOOK_INTERVAL = Duration.ofMillis(250);
+  /** Interval between checks of the leaders' reachability while any client is blocked. */
+  private static final Duration REACHABILITY_CHECK_INTERVAL = Duration.ofMillis(250);
 
-  /** One client with its request. */
-  private static final class Waiting {
+  /** The state of one client's blocking command. */
+  private static final class BlockedCommand {
     Request.RunCommands request;
     final Caller caller;
     final ActorRef<Outcome> replyTo;
     final long sinceNanos;
-    long replyId; // id for replies of the leader
-    boolean isAsking; // whether a question has no answer yet
-    boolean isRecalled; // whether the leader has wished to be asked again meanwhile
+    long replyId; // correlation id for the leader's later messages
+    boolean isAsking; // whether an attempt is in flight
+    boolean isResendRequested; // whether the leader asked for a resend during that attempt
     boolean hasWaited;
-    boolean mayBeServed; // as it waits at a leader, or an answer was lost
-    boolean isDue; // whether it is to wait no longer
-    boolean isLast; // whether it was asked a last time
-    long failedNanos; // when the owners could not answer first, since their last answer
+    boolean mayBeServed; // true once the client was queued at a leader or a response was lost
+    boolean isDue; // whether the client has timed out or was unblocked
+    boolean isLast; // whether the final, non-blocking attempt was sent
+    long failedNanos; // start of the current series of failed attempts
     boolean hasFailed;
 
-    Waiting(Submit message, long sinceNanos) {
+    BlockedCommand(Submit message, long sinceNanos) {
       this.request = message.request();
       this.caller = message.caller();
       this.replyTo = message.replyTo();
@@ -125,7 +135,7 @@ public final class WaitingClients extends AbstractBehavior<WaitingClients.Comman
   private final Route.Routes routes;
   private final Leaders leaders;
   private final RequestPool routers;
-  private final Map<Long, Waiting> waiting = new HashMap<>();
+  private final Map<Long, BlockedCommand> waiting = new HashMap<>();
   private Set<NodeId> reachable = Set.of();
 
   private WaitingClients(
@@ -143,7 +153,9 @@ public final class WaitingClients extends AbstractBehavior<WaitingClients.Comman
   }
 
   /**
-   * @param routers send each request to the leader
+   * Creates the actor.
+   *
+   * @param routers the actors that send each attempt to the leader
    */
   public static Behavior<Command> create(RoutingContext shared, RequestPool routers) {
     return Behaviors.setup(
@@ -159,36 +171,37 @@ public final class WaitingClients extends AbstractBehavior<WaitingClients.Comman
         .onMessage(Answered.class, this::onAnswered)
         .onMessage(Replied.class, this::onReplied)
         .onMessage(Wake.class, this::onWake)
-        .onMessage(Look.class, message -> onLook())
+        .onMessage(CheckReachability.class, message -> onCheckReachability())
         .onSignal(PreRestart.class, signal -> onEnd())
         .onSignal(PostStop.class, signal -> onEnd())
         .build();
   }
 
   private Behavior<Command> onSubmit(Submit message) {
-    Waiting one = new Waiting(message, clock.nanos());
-    long client = one.client();
-    one.replyId = peers.open(getContext().getSelf(), (from, reply) -> new Replied(client, reply));
-    waiting.put(client, one);
-    ask(one);
+    BlockedCommand blocked = new BlockedCommand(message, clock.nanos());
+    long client = blocked.client();
+    blocked.replyId =
+        peers.open(getContext().getSelf(), (from, reply) -> new Replied(client, reply));
+    waiting.put(client, blocked);
+    ask(blocked);
     return this;
   }
 
-  private void ask(Waiting one) {
-    timers.cancel(one);
-    one.isAsking = true;
-    one.isRecalled = false;
-    one.isLast = one.isDue;
-    long replyId = one.replyId;
-    Caller caller = one.caller;
+  private void ask(BlockedCommand blocked) {
+    timers.cancel(blocked);
+    blocked.isAsking = true;
+    blocked.isResendRequested = false;
+    blocked.isLast = blocked.isDue;
+    long replyId = blocked.replyId;
+    Caller caller = blocked.caller;
     NodeId self = peers.self();
     Request.RunCommands asked =
         new Request.RunCommands(
-            one.key(),
-            one.request.commands(),
-            one.request.isRead(),
-            timeout(one),
-            state(one, one.isLast ? 0 : replyId));
+            blocked.key(),
+            blocked.request.commands(),
+            blocked.request.isRead(),
+            timeout(blocked),
+            state(blocked, blocked.isLast ? 0 : replyId));
     getContext()
         .ask(
             Outcome.class,
@@ -201,142 +214,158 @@ public final class WaitingClients extends AbstractBehavior<WaitingClients.Comman
   }
 
   /**
-   * Timeout of the next question: the request's, or after a failure at most what is left of {@link
-   * #RETRY_NANOS}.
+   * Returns the timeout of the next attempt. It is the request's own timeout, capped after a
+   * failure at the remainder of {@link #RETRY_NANOS}.
    */
-  private Duration timeout(Waiting one) {
-    Duration usual = one.request.timeout();
-    if (!one.hasFailed || one.hasWaited && !one.isLast) {
+  private Duration timeout(BlockedCommand blocked) {
+    Duration usual = blocked.request.timeout();
+    if (!blocked.hasFailed || blocked.hasWaited && !blocked.isLast) {
       return usual;
     }
-    long left = Math.max(PAUSE.toNanos(), RETRY_NANOS - (clock.nanos() - one.failedNanos));
+    long left =
+        Math.max(RETRY_DELAY.toNanos(), RETRY_NANOS - (clock.nanos() - blocked.failedNanos));
     return usual.toNanos() < left ? usual : Duration.ofNanos(left);
   }
 
-  private Request.Waiter state(Waiting one, long replyId) {
-    Request.Waiter client = one.request.waiter();
+  private Request.Waiter state(BlockedCommand blocked, long replyId) {
+    Request.Waiter client = blocked.request.waiter();
     return new Request.Waiter(
-        client.id(), client.number(), client.maxMillis(), waitedMillis(one), replyId);
+        client.id(), client.number(), client.maxMillis(), waitedMillis(blocked), replyId);
   }
 
-  private long waitedMillis(Waiting one) {
-    return TimeUnit.NANOSECONDS.toMillis(clock.nanos() - one.sinceNanos);
+  private long waitedMillis(BlockedCommand blocked) {
+    return TimeUnit.NANOSECONDS.toMillis(clock.nanos() - blocked.sinceNanos);
   }
 
   /** Returns the waiting client, or null if the request with this reply id has ended. */
-  private Waiting find(long client, long replyId) {
-    Waiting one = waiting.get(client);
-    return one != null && one.replyId == replyId ? one : null;
+  private BlockedCommand find(long client, long replyId) {
+    BlockedCommand blocked = waiting.get(client);
+    return blocked != null && blocked.replyId == replyId ? blocked : null;
   }
 
   private Behavior<Command> onAnswered(Answered message) {
-    Waiting one = find(message.asked().waiter().id(), message.replyId());
+    BlockedCommand blocked = find(message.asked().waiter().id(), message.replyId());
     Outcome outcome = message.outcome();
-    if (one == null) {
+    if (blocked == null) {
       if (outcome instanceof Outcome.NothingYet) {
-        tellGone(message.asked()); // as it went before the leader had the question
+        cancelAtLeader(message.asked()); // the client left before the leader queued it
       }
       return this;
     }
-    one.isAsking = false;
-    one.mayBeServed |=
+    blocked.isAsking = false;
+    blocked.mayBeServed |=
         outcome instanceof Outcome.NothingYet || outcome instanceof Outcome.QuorumNotMet;
     if (outcome instanceof Outcome.NothingYet nothing) {
-      one.hasWaited = true;
-      one.hasFailed = false;
-      one.request = one.request.with(nothing.commands());
-      wakeAfter(one.isDue || one.isRecalled ? Duration.ZERO : renewal(one), one);
+      blocked.hasWaited = true;
+      blocked.hasFailed = false;
+      blocked.request = blocked.request.with(nothing.commands());
+      wakeAfter(
+          blocked.isDue || blocked.isResendRequested ? Duration.ZERO : renewal(blocked), blocked);
     } else if (outcome instanceof Outcome.CommandsDone) {
-      end(one, outcome);
-    } else if (isRetried(one, outcome)) {
-      timers.startSingleTimer(one, new Wake(one.client(), one.replyId), PAUSE);
+      end(blocked, outcome);
+    } else if (isRetried(blocked, outcome)) {
+      timers.startSingleTimer(blocked, new Wake(blocked.client(), blocked.replyId), RETRY_DELAY);
     } else {
-      fail(one, outcome);
+      fail(blocked, outcome);
     }
     return this;
   }
 
-  /** A refusal of the last question says nothing of earlier ones: a job may have been taken. */
-  private void fail(Waiting one, Outcome outcome) {
-    if (one.hasWaited) {
-      tellGone(one.request);
+  /**
+   * Fails a blocking command. If an earlier attempt may have popped an element, the outcome is
+   * reported as unknown, even if the last attempt was refused.
+   */
+  private void fail(BlockedCommand blocked, Outcome outcome) {
+    if (blocked.hasWaited) {
+      cancelAtLeader(blocked.request);
     }
-    if (!one.mayBeServed || one.request.isRead() || outcome instanceof Outcome.QuorumNotMet) {
-      end(one, outcome);
+    if (!blocked.mayBeServed
+        || blocked.request.isRead()
+        || outcome instanceof Outcome.QuorumNotMet) {
+      end(blocked, outcome);
       return;
     }
-    int quorum = routes.of(one.key()).owners().size() / 2 + 1;
+    int quorum = routes.of(blocked.key()).owners().size() / 2 + 1;
     end(
-        one,
+        blocked,
         new Outcome.QuorumNotMet(
-            quorum, 0, "the leader could not be asked again; it may have been done"));
+            quorum,
+            0,
+            "the blocking command could not be resent to the leader; it may have been done"));
   }
 
   /**
-   * Whether to ask again though the owners can't answer: a client that is blocked already stays so.
+   * Returns whether to retry after a failed attempt. A client that is already blocked stays
+   * blocked; other clients retry for at most {@link #RETRY_NANOS}.
    */
-  private boolean isRetried(Waiting one, Outcome outcome) {
-    if (!one.hasFailed) {
-      one.hasFailed = true;
-      one.failedNanos = clock.nanos();
+  private boolean isRetried(BlockedCommand blocked, Outcome outcome) {
+    if (!blocked.hasFailed) {
+      blocked.hasFailed = true;
+      blocked.failedNanos = clock.nanos();
     }
-    return one.hasWaited && !one.isLast
-        || (one.mayBeServed || outcome instanceof Outcome.Busy)
-            && clock.nanos() - one.failedNanos < RETRY_NANOS;
+    return blocked.hasWaited && !blocked.isLast
+        || (blocked.mayBeServed || outcome instanceof Outcome.Busy)
+            && clock.nanos() - blocked.failedNanos < RETRY_NANOS;
   }
 
-  /** Time after which the leader is asked again. */
-  private Duration renewal(Waiting one) {
-    Duration inTurn = RENEWAL_SPACING.multipliedBy(waiting.size());
-    Duration wanted = one.request.timeout().compareTo(inTurn) > 0 ? one.request.timeout() : inTurn;
+  /** Returns the delay until the blocked command is resent to the leader. */
+  private Duration renewal(BlockedCommand blocked) {
+    Duration spread = RENEWAL_SPACING.multipliedBy(waiting.size());
+    Duration wanted =
+        blocked.request.timeout().compareTo(spread) > 0 ? blocked.request.timeout() : spread;
     return wanted.compareTo(MAX_RENEWAL) < 0 ? wanted : MAX_RENEWAL;
   }
 
-  private void wakeAfter(Duration time, Waiting one) {
-    long left = one.request.waiter().maxMillis() - waitedMillis(one);
+  private void wakeAfter(Duration time, BlockedCommand blocked) {
+    long left = blocked.request.waiter().maxMillis() - waitedMillis(blocked);
     long millis = Math.max(0, Math.min(time.toMillis(), left));
-    timers.startSingleTimer(one, new Wake(one.client(), one.replyId), Duration.ofMillis(millis));
-    if (!timers.isTimerActive(Look.INSTANCE)) {
-      timers.startTimerWithFixedDelay(Look.INSTANCE, Look.INSTANCE, LOOK_INTERVAL);
+    timers.startSingleTimer(
+        blocked, new Wake(blocked.client(), blocked.replyId), Duration.ofMillis(millis));
+    if (!timers.isTimerActive(CheckReachability.INSTANCE)) {
+      timers.startTimerWithFixedDelay(
+          CheckReachability.INSTANCE, CheckReachability.INSTANCE, REACHABILITY_CHECK_INTERVAL);
     }
   }
 
   private Behavior<Command> onWake(Wake message) {
-    Waiting one = find(message.client(), message.replyId());
-    if (one != null && !one.isAsking) {
-      one.isDue |= waitedMillis(one) >= one.request.waiter().maxMillis();
-      ask(one);
+    BlockedCommand blocked = find(message.client(), message.replyId());
+    if (blocked != null && !blocked.isAsking) {
+      blocked.isDue |= waitedMillis(blocked) >= blocked.request.waiter().maxMillis();
+      ask(blocked);
     }
     return this;
   }
 
-  /** Takes an answer of the leader, or its wish to be asked again. */
+  /**
+   * Handles a message from the leader to a blocked client: either the result, or a request to
+   * resend the command.
+   */
   private Behavior<Command> onReplied(Replied message) {
-    Waiting one = find(message.client(), message.reply().id());
-    if (one == null) {
+    BlockedCommand blocked = find(message.client(), message.reply().id());
+    if (blocked == null) {
       return this;
     }
     if (message.reply() instanceof PeerMessage.Forwarded answer) {
-      end(one, answer.outcome());
-    } else if (!one.caller.isWaiting().getAsBoolean()) {
-      giveUp(one);
-    } else if (one.isAsking) {
-      one.isRecalled = true; // the answer that is on its way may be from before
+      end(blocked, answer.outcome());
+    } else if (!blocked.caller.isWaiting().getAsBoolean()) {
+      giveUp(blocked);
+    } else if (blocked.isAsking) {
+      blocked.isResendRequested = true; // the response in flight may predate this request
     } else {
-      ask(one);
+      ask(blocked);
     }
     return this;
   }
 
-  /** Asks the next leader for those who wait at one that can't be reached any more. */
-  private Behavior<Command> onLook() {
+  /** Resends the commands of the clients whose leader is unknown or has become unreachable. */
+  private Behavior<Command> onCheckReachability() {
     Set<NodeId> now = routes.reachable();
     if (now != reachable) {
       reachable = now;
-      for (Waiting one : List.copyOf(waiting.values())) {
-        NodeId leader = leaders.of(routes.of(one.key()).range());
-        if (!one.isAsking && (leader == null || !now.contains(leader))) {
-          ask(one);
+      for (BlockedCommand blocked : List.copyOf(waiting.values())) {
+        NodeId leader = leaders.of(routes.of(blocked.key()).range());
+        if (!blocked.isAsking && (leader == null || !now.contains(leader))) {
+          ask(blocked);
         }
       }
     }
@@ -344,27 +373,27 @@ public final class WaitingClients extends AbstractBehavior<WaitingClients.Comman
   }
 
   private Behavior<Command> onRelease(Release message) {
-    Waiting one = waiting.get(message.client());
-    if (one == null) {
+    BlockedCommand blocked = waiting.get(message.client());
+    if (blocked == null) {
       return this;
     }
     if (message.isGone()) {
-      giveUp(one);
-    } else if (!one.isDue) {
-      one.isDue = true;
-      if (!one.isAsking) {
-        ask(one);
+      giveUp(blocked);
+    } else if (!blocked.isDue) {
+      blocked.isDue = true;
+      if (!blocked.isAsking) {
+        ask(blocked);
       }
     }
     return this;
   }
 
-  private void giveUp(Waiting one) {
-    tellGone(one.request);
-    end(one, new Outcome.NotReady("the client has gone"));
+  private void giveUp(BlockedCommand blocked) {
+    cancelAtLeader(blocked.request);
+    end(blocked, new Outcome.NotReady("the client has disconnected"));
   }
 
-  private void tellGone(Request.RunCommands request) {
+  private void cancelAtLeader(Request.RunCommands request) {
     int range = routes.of(request.key()).range();
     NodeId leader = leaders.of(range);
     if (leader != null) {
@@ -378,19 +407,19 @@ public final class WaitingClients extends AbstractBehavior<WaitingClients.Comman
     }
   }
 
-  private void end(Waiting one, Outcome outcome) {
-    waiting.remove(one.request.waiter().id());
-    peers.close(one.replyId);
-    timers.cancel(one);
+  private void end(BlockedCommand blocked, Outcome outcome) {
+    waiting.remove(blocked.request.waiter().id());
+    peers.close(blocked.replyId);
+    timers.cancel(blocked);
     if (waiting.isEmpty()) {
-      timers.cancel(Look.INSTANCE);
+      timers.cancel(CheckReachability.INSTANCE);
     }
-    one.replyTo.tell(outcome);
+    blocked.replyTo.tell(outcome);
   }
 
   private Behavior<Command> onEnd() {
-    for (Waiting one : List.copyOf(waiting.values())) {
-      end(one, new Outcome.NotReady("this node is stopping"));
+    for (BlockedCommand blocked : List.copyOf(waiting.values())) {
+      end(blocked, new Outcome.NotReady("this node is stopping"));
     }
     return this;
   }

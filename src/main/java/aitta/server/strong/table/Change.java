@@ -3,7 +3,10 @@ package aitta.server.strong.table;
 import aitta.core.raft.Entry;
 import aitta.core.strong.row.EntryEffects;
 
-/** Content of an entry that changes objects. Decoded where it is applied, and not before. */
+/**
+ * The content of a Raft entry that changes objects. It is kept in encoded form and decoded only
+ * when it is applied.
+ */
 public final class Change implements Entry.Content {
   private final byte[] bytes;
   private EntryEffects effects;
@@ -21,7 +24,7 @@ public final class Change implements Entry.Content {
     return bytes;
   }
 
-  /** Returns what it does, and keeps just the bytes from now on. */
+  /** Returns the decoded row changes. Any cached decoded form is released to save memory. */
   public EntryEffects takeEffects() {
     EntryEffects taken = effects == null ? EntryEffects.decode(bytes) : effects;
     effects = null;

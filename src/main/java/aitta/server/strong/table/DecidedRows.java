@@ -7,8 +7,8 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 
 /**
- * Rows as the decided entries left them: those of the table, and over them the effects of entries
- * that are on their way to it.
+ * A view of the rows after all committed entries. It overlays the stored table with the effects of
+ * the entries that are committed but not written to the table yet.
  */
 public final class DecidedRows implements Rows {
   private record Applying(long index, EntryEffects effects) {}
@@ -19,7 +19,9 @@ public final class DecidedRows implements Rows {
   private long decided;
 
   /**
-   * @param applied index of the last entry whose effects the table has
+   * Creates a view without pending entries.
+   *
+   * @param applied index of the last entry that has been applied to the table
    */
   public DecidedRows(StoredRows stored, long applied) {
     this.stored = stored;
@@ -28,8 +30,8 @@ public final class DecidedRows implements Rows {
   }
 
   /**
-   * Copies the rows for another thread, which {@link #rest}s them at the end. They stay right until
-   * a further entry is decided.
+   * Returns a copy for use by another thread, which must call {@link #rest} when it is done. The
+   * copy is valid until the next entry is committed.
    */
   public DecidedRows copy() {
     DecidedRows copy = new DecidedRows(stored.copy(), decided);
@@ -38,9 +40,9 @@ public final class DecidedRows implements Rows {
   }
 
   /**
-   * Takes in a decided entry.
+   * Adds a committed entry to the view.
    *
-   * @param effects null for none
+   * @param effects null for a no-op entry
    */
   public void add(long index, EntryEffects effects) {
     decided = index;
@@ -50,7 +52,10 @@ public final class DecidedRows implements Rows {
     }
   }
 
-  /** What an entry does that is on its way to the table; null if it is not, or does nothing. */
+  /**
+   * Returns the effects of a committed entry that is not in the table yet. Returns null for any
+   * other entry, and for a no-op.
+   */
   public EntryEffects effects(long index) {
     for (Applying one : applying) {
       if (one.index() >= index) {
@@ -60,12 +65,15 @@ public final class DecidedRows implements Rows {
     return null;
   }
 
-  /** Index of the last decided entry. */
+  /** Returns the index of the last committed entry. */
   public long decided() {
     return decided;
   }
 
-  /** Reports that the table has the effects of all entries up to one. */
+  /**
+   * Drops the entries up to {@code index} from the overlay, after they have been written to the
+   * table.
+   */
   public void stored(long index) {
     stored.close();
     if (applying.removeIf(one -> one.index() <= index)) {
@@ -74,7 +82,7 @@ public final class DecidedRows implements Rows {
     }
   }
 
-  /** Lets go of the disk until rows are read again. */
+  /** Closes the underlying storage scan. The next read reopens it. */
   public void rest() {
     stored.close();
   }

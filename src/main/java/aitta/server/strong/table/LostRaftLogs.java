@@ -10,11 +10,12 @@ import java.util.function.ObjLongConsumer;
 import java.util.function.UnaryOperator;
 
 /**
- * Ranges whose logs this data directory has lost, or may have in an older state. Each is named here
- * until its log has noted that in its own table. Safe for use by many threads.
+ * Tracks the ranges whose Raft logs in this data directory are lost or may be stale. A range stays
+ * in the set until its replica has recorded the loss in its own table. This class is thread-safe.
  *
- * <p>The disk has a name for some seconds more. So a loss has a number, which the table notes, too:
- * a log that has caught up, and crashes in these seconds, is not lost again.
+ * <p>The persisted set lags behind by a few seconds. Each loss therefore has a number, which the
+ * table records too, so that a replica that recovers and then crashes within those seconds is not
+ * treated as lost again.
  */
 public final class LostRaftLogs {
   private final Set<Integer> ranges = ConcurrentHashMap.newKeySet();
@@ -24,10 +25,13 @@ public final class LostRaftLogs {
   private volatile boolean hasChanged;
 
   /**
-   * @param loss number that no table has noted before these ranges were lost, nor those after it
-   * @param disk stores the ranges with that number, and blocks until they are stored; may throw an
-   *     {@link UncheckedIOException}
-   * @param tables drops a table, and returns the one that takes its place
+   * Creates the set from its persisted state.
+   *
+   * @param loss the number of the newest loss. No table may have recorded this or a higher number
+   *     before the ranges were lost
+   * @param disk persists the ranges and the loss number, blocking until done; may throw an {@link
+   *     UncheckedIOException}
+   * @param tables drops a table and returns its replacement
    */
   public LostRaftLogs(
       Collection<Integer> ranges,
@@ -40,7 +44,7 @@ public final class LostRaftLogs {
     this.disk = disk;
   }
 
-  /** Those whose logs have not noted it yet. */
+  /** Returns the ranges whose replicas have not recorded the loss yet. */
   public Set<Integer> ranges() {
     return Set.copyOf(ranges);
   }
@@ -49,12 +53,12 @@ public final class LostRaftLogs {
     return ranges.contains(range);
   }
 
-  /** Number of the newest loss. */
+  /** Returns the number that identifies the most recent data loss. */
   public long loss() {
     return loss;
   }
 
-  /** Reports that the table of a log knows it. */
+  /** Removes a range from the set, after its replica has recorded the loss in its table. */
   public void noted(int range) {
     if (!ranges.isEmpty() && ranges.remove(range)) {
       hasChanged = true;
@@ -62,22 +66,24 @@ public final class LostRaftLogs {
   }
 
   /**
-   * Gives up the damaged table of a log, and returns an empty one. The loss is on disk first: else
-   * the log could take itself for a new one after a crash. Blocks on the disk.
+   * Drops a damaged table and returns its replacement. The loss is persisted first; otherwise,
+   * after a crash, the replica could mistake itself for a new one. Blocks on disk I/O.
    *
-   * @param begin makes the next table, before this one is dropped: a log without any would go back
-   *     to its first
-   * @throws UncheckedIOException if that fails; the table stays
+   * @param begin creates the replacement before the damaged table is dropped, because a replica
+   *     without any table would fall back to its first table id
+   * @throws UncheckedIOException if the loss cannot be persisted; the damaged table is then kept
    */
   public synchronized TableId replace(TableId damaged, Consumer<TableId> begin) {
-    loss++; // a crash may bring the damaged table back, which may have noted the last one
+    // Use a new number: a crash may bring back the damaged table, which may have recorded the
+    // previous one.
+    loss++;
     ranges.add(damaged.range());
     disk.accept(Set.copyOf(ranges), loss);
     begin.accept(damaged.next());
     return tables.apply(damaged);
   }
 
-  /** Stores what has changed. Blocks on the disk. */
+  /** Persists the set if it has changed. Blocks on disk I/O. */
   public synchronized void keep() {
     if (hasChanged) {
       hasChanged = false;

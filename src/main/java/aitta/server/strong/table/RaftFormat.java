@@ -16,8 +16,8 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Encoding of what logs write and send. A position is epoch, term and index; an entry its position
- * and its content with its length, which is 0 for that of a leader's first entry.
+ * The binary encoding of Raft state and messages. A position is encoded as epoch, term and index.
+ * An entry is its position followed by its length-prefixed content; a no-op entry has length 0.
  */
 public final class RaftFormat {
   private static final Message.Signal[] SIGNALS = Message.Signal.values();
@@ -141,7 +141,9 @@ public final class RaftFormat {
   }
 
   /**
-   * @throws MalformedException if the bytes are damaged, or of an unknown kind
+   * Decodes a Raft message.
+   *
+   * @throws MalformedException if the bytes are corrupt or the message type is unknown
    */
   public static Message decodeMessage(byte[] bytes) {
     Input in = new Input(bytes);
@@ -182,7 +184,8 @@ public final class RaftFormat {
       default:
         int signal = kind - FIRST_SIGNAL;
         if (signal < 0 || signal >= SIGNALS.length) {
-          throw new MalformedException("a message of a log of kind " + kind);
+          throw new MalformedException(
+              "unknown Raft message type " + kind + "; was it sent by a newer version?");
         }
         return SIGNALS[signal];
     }

@@ -26,20 +26,23 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The rows of a range's Raft log, which share one table with the range's objects:
+ * Reads and builds the rows that store a range's Raft log. They share one table with the range's
+ * objects, and their keys start with a zero byte:
  *
  * <ul>
  *   <li>0, e, index (8 bytes): an entry; see {@link RaftFormat}
  *   <li>0, h: the {@link HardState}, with term and vote
- *   <li>0, l: the number of the last loss that row h accounts for; see {@link LostRaftLogs}
- *   <li>0, p: the votes and acknowledgements that other owners have given this one
- *   <li>0, s: during a salvage, the value that row h gets when it completes
+ *   <li>0, l: the number of the last data loss that the hard state reflects; see {@link
+ *       LostRaftLogs}
+ *   <li>0, p: the votes and acknowledgements that other owners have given this replica
+ *   <li>0, s: during a salvage, the hard state to install when the salvage completes
  *   <li>0, z: the position before the first entry
- *   <li>0, S, a: the time of the last applied entry that changed something. It is stored among the
+ *   <li>0, S, a: the timestamp of the last applied entry other than a no-op. It is stored among the
  *       objects so that snapshots include it
  * </ul>
  *
- * <p>The note of the table's mark begins with the index of the last applied entry.
+ * <p>The index of the last applied entry is the first field of the note in the table's {@link
+ * TableMark}.
  */
 public final class RaftTable {
   public static final byte[] STATE = {0, 'h'};
@@ -97,7 +100,10 @@ public final class RaftTable {
     return Arrays.equals(putLoss(loss).value(), store.get(table, LOSS));
   }
 
-  /** Time of the last entry that changed something, in ms since 1970; 0 if there is none. */
+  /**
+   * Returns the timestamp of the last applied entry other than a no-op, in milliseconds since 1970,
+   * or 0 if there is none.
+   */
   public long lastMillis() {
     return millisIn(store.get(table, MILLIS));
   }
@@ -106,7 +112,7 @@ public final class RaftTable {
     return row == null ? 0 : new Input(row).getVarint();
   }
 
-  /** Returns the index of the last entry whose effects a table with this mark has. */
+  /** Returns the index of the last applied entry, as recorded in a table's mark. */
   public static long appliedAt(TableMark mark) {
     return mark.note().length == 0 ? 0 : new Input(mark.note()).getVarint();
   }

@@ -17,10 +17,12 @@ import java.util.Map;
 import java.util.function.IntFunction;
 
 /**
- * Reads the tables of a node's range logs beside their owners. Safe for use by many threads.
+ * Reads the tables of a node's Raft replicas directly, without involving the replica actors. This
+ * class is thread-safe.
  *
- * @param tables names the table of a range: another one after damage
- * @param ledAtMillis times of the logs that this node leads, by range, as far as they are known
+ * @param tables returns the current table of a range, which changes when a damaged table is
+ *     replaced
+ * @param ledAtMillis the current log time of each range that this node leads, where known
  */
 public record RaftTables(
     RowStore store, IntFunction<TableId> tables, Map<Integer, Long> ledAtMillis) {
@@ -34,20 +36,23 @@ public record RaftTables(
   }
 
   /**
-   * Time of a range's log, ms since 1970. Only its leader knows how much has passed since the last
-   * entry, so for others it is that entry's.
+   * Returns the time of a range's Raft log, in milliseconds since 1970. Only the leader knows how
+   * much time has passed since the last entry, so other replicas return that entry's timestamp.
    */
   public long millis(int range) {
     Long led = ledAtMillis.get(range);
     return led == null ? RaftTable.millisIn(store.get(of(range), RaftTable.MILLIS)) : led;
   }
 
-  /** Table of a range, whether it has rows or not. */
+  /** Returns the id of the range's current table, even if that table has no rows. */
   public TableId of(int range) {
     return tables.apply(range);
   }
 
-  /** Finds an object as this node has it, perhaps older than the leader's; empty for none. */
+  /**
+   * Returns the local copy of an object, which may be older than the leader's. The result is empty
+   * if the object is absent.
+   */
   public Siblings find(int range, Key object) {
     try (StoredRows rows = new StoredRows(of(range), store)) {
       return SavedObjects.find(rows, object);
@@ -55,8 +60,9 @@ public record RaftTables(
   }
 
   /**
-   * Whether a range has its objects here, or none: not while they are being copied from another
-   * owner, or may be older than this node's promises.
+   * Returns whether the local table holds a complete state of the range, which may be empty.
+   * Returns false while a snapshot is being installed, or if the replica may have lost acknowledged
+   * entries.
    */
   public boolean isWhole(int range) {
     HardState state = new RaftTable(of(range), store).hardState();
@@ -64,15 +70,19 @@ public record RaftTables(
   }
 
   /**
-   * Whether this owner has acknowledged no entry of a range, and has forgotten none. Only the first
-   * owners can say so: later ones may still have to fetch what those have decided.
+   * Returns whether this replica has never acknowledged an entry of the range and has lost no data.
+   * This can be true only in the first epoch, because later owners may still have to fetch entries
+   * that earlier owners committed.
    */
   public boolean isUnused(int range, int epoch, LostRaftLogs lost) {
-    // In this order, as a loss is named until the table knows it.
+    // Check the lost set first: a range leaves that set only after its table has recorded the loss.
     return epoch == 1 && !lost.has(range) && store.mark(of(range)).isEmpty();
   }
 
-  /** Number and size of the objects of some ranges, without those that cannot be read now. */
+  /**
+   * Returns the number and total size of the objects in the given ranges. Unreadable data is
+   * skipped.
+   */
   public BucketSize size(Collection<Integer> ranges) {
     byte[] from = RangeListing.SIZES.getBytes(StandardCharsets.ISO_8859_1);
     byte[] to = from.clone();
@@ -89,7 +99,7 @@ public record RaftTables(
           expiring += bucket.expiring();
         }
       } catch (StorageException | MalformedException e) {
-        // The status has to go out all the same; damage is for the log to deal with.
+        // The status report must not fail. The Raft replica handles corruption.
       }
     }
     return new BucketSize(keys, bytes, expiring);

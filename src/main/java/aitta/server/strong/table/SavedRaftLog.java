@@ -11,11 +11,11 @@ import aitta.server.persistence.state.table.TableId;
 import aitta.server.persistence.state.table.TableMark;
 
 /**
- * An owner's log of a range in a checkpoint, with the objects of strong buckets.
+ * One replica's Raft log and objects, as stored in a backup checkpoint.
  *
- * <p>A write that was acknowledged before the backup may be on disk as an entry alone, not yet
- * applied by any owner. So the log with the newest entry counts, as in an election, and all its
- * entries are applied: it has every decided one.
+ * <p>A write that was acknowledged before the backup may exist only as a log entry that no replica
+ * has applied yet. Readers therefore choose the most up-to-date log, as an election does, and apply
+ * all its entries. That log contains every committed entry.
  */
 public final class SavedRaftLog {
   private final SavedState state;
@@ -25,7 +25,9 @@ public final class SavedRaftLog {
   private final Position newest;
 
   /**
-   * @throws aitta.core.codec.MalformedException if the log is damaged
+   * Reads the log of a table in the checkpoint.
+   *
+   * @throws aitta.core.codec.MalformedException if the log is corrupt
    */
   public SavedRaftLog(SavedState state, TableId table, TableMark mark) {
     this.state = state;
@@ -47,17 +49,23 @@ public final class SavedRaftLog {
     return table.range();
   }
 
-  /** Whether it has all objects, and not a part of them that was on its way. */
+  /**
+   * Returns whether the table has all objects of the range, rather than a partly installed
+   * snapshot.
+   */
   public boolean isWhole() {
     return isWhole;
   }
 
-  /** Whether it has entries that another log of the same range lacks. */
+  /** Returns whether this log is more up to date than another log of the same range. */
   public boolean isNewerThan(SavedRaftLog other) {
     return newest.compareTo(other.newest) > 0;
   }
 
-  /** Visits all objects, as {@link SavedObjects#visit}. */
+  /**
+   * Visits all objects after applying the unapplied entries in memory. See {@link
+   * SavedObjects#visit}.
+   */
   public <E extends Exception> void visit(long millis, SavedObjects.Visitor<E> visitor) throws E {
     PersistentState saved = read();
     try (StoredRows stored = new StoredRows(table, state)) {

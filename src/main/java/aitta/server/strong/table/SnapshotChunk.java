@@ -13,36 +13,36 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * A part of the rows of objects in an owner's table, for one that lacks entries which nobody has
- * any more.
+ * One chunk of a Raft snapshot: consecutive object rows of the leader's table.
  *
- * @param at entry as of which they are
- * @param next row with which the next part begins; empty behind the last part
+ * @param at the last entry that the snapshot includes
+ * @param next the row at which the next chunk starts; empty in the last chunk
  */
 public record SnapshotChunk(Position at, List<Row> rows, byte[] next) {
   private static final byte[] FIRST = {0, 'S'};
   private static final byte[] END = {0, 'S' + 1};
   private static final int MAX_BYTES = 512 << 10;
 
-  /** Most bytes of names that are deleted with one event. */
+  /** Limit on the total size of the row names that one event deletes. */
   static final int MAX_DELETED_BYTES = 4 << 20;
 
   /**
-   * Changes of a table.
+   * The row changes that make a local table match a chunk.
    *
-   * @param areAll false if it has more rows that the part lacks, as after a large delete
+   * @param areAll false if the size limit was reached and more rows remain to be deleted, for
+   *     example after a bulk delete on the leader
    */
   public record Differences(List<RowChange> changes, boolean areAll) {}
 
-  /** Opens a scan of all of them, as they are now. */
+  /** Opens a point-in-time scan of all object rows in a table. */
   public static RowScan scan(RowStore store, TableId table) {
     return store.scan(table, FIRST, END);
   }
 
   /**
-   * Reads a part.
+   * Reads one chunk from a scan.
    *
-   * @param from empty for the first one
+   * @param from the row at which to start; empty for the first chunk
    */
   public static SnapshotChunk read(RowScan scan, Position at, byte[] from) {
     List<Row> rows = new ArrayList<>();
@@ -62,9 +62,9 @@ public record SnapshotChunk(Position at, List<Row> rows, byte[] next) {
   }
 
   /**
-   * Returns what makes a table equal to this part.
+   * Returns the row changes that make a local table match this chunk.
    *
-   * @param from row with which the part begins; empty for the first one
+   * @param from the row at which the chunk starts; empty for the first chunk
    */
   public Differences differencesTo(RowStore store, TableId table, byte[] from) {
     List<RowChange> changes = new ArrayList<>();

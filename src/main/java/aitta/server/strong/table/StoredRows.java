@@ -7,29 +7,32 @@ import aitta.server.persistence.state.table.TableRows;
 import java.util.Arrays;
 
 /**
- * Rows of a table as the log's last event left them. Keeps one scan open: {@link #close} it after
- * each event, and when the log has nothing to do. For the log's thread.
+ * Reads the rows of a Raft replica's table. It caches rows and keeps one scan open, so call {@link
+ * #close} after each write to the table and whenever the replica becomes idle. Not thread-safe.
  */
 public final class StoredRows implements Rows, AutoCloseable {
   private static final byte[] FIRST = {0};
 
   private final TableId table;
   private final TableRows store;
-  private RowScan scan; // null for none
-  private Row found; // by the last search; null for none
-  private Row last; // as it was read; null for none
+  private RowScan scan; // opened lazily
+  private Row found; // cached result of the last range lookup, or null
+  private Row last; // cached result of the last get, or null
 
   public StoredRows(TableId table, TableRows store) {
     this.table = table;
     this.store = store;
   }
 
-  /** Makes another reader of the table, for any one thread. */
+  /** Returns an independent reader of the same table, which another thread may use. */
   StoredRows copy() {
     return new StoredRows(table, store);
   }
 
-  /** Most commands ask twice for their object: to judge it, and to replace it. */
+  /**
+   * Caches the last row, because most commands read their object twice: to evaluate the command and
+   * to replace the object.
+   */
   @Override
   public byte[] get(byte[] row) {
     if (last == null || !Arrays.equals(last.name(), row)) {
@@ -48,7 +51,10 @@ public final class StoredRows implements Rows, AutoCloseable {
     return scan().seekLast(from, to) ? current() : null;
   }
 
-  /** Copies a value only once, although an overlay asks for it with each of its own rows. */
+  /**
+   * Returns the row under the scan. The row is cached, because an overlay repeats the same lookup
+   * for each of its own rows.
+   */
   private Row current() {
     byte[] name = scan.row();
     if (found == null || !Arrays.equals(found.name(), name)) {

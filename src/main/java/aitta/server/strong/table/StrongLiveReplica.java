@@ -11,7 +11,7 @@ import java.io.IOException;
 import java.util.Arrays;
 import java.util.List;
 
-/** Objects of a range's strong buckets in the store of a running node. */
+/** Gives continuous backups access to the strong-bucket objects of one range on a running node. */
 public final class StrongLiveReplica implements LiveReplica {
   private static final int MAX_NAMES = 50_000;
 
@@ -24,10 +24,10 @@ public final class StrongLiveReplica implements LiveReplica {
   }
 
   /**
-   * Opens a replica.
+   * Opens a replica for a backup.
    *
-   * @param saved what is saved of it; null for nothing
-   * @return null if it has not changed since, or has not all objects now
+   * @param saved the position up to which the replica has been backed up, or null if it never was
+   * @return null if the replica has not changed since then, or if its table is currently incomplete
    */
   public static StrongLiveReplica open(
       RowStore store, TableId table, TableMark mark, SavedPlace saved) {

@@ -15,8 +15,8 @@ import aitta.server.persistence.state.table.TableRows;
 import java.util.List;
 
 /**
- * Objects of a range's strong buckets in the table of a running log, as one decided entry left
- * them. Read without the log, as for backups. For one thread.
+ * A point-in-time view of the objects in a running Raft replica's table, as of one applied entry.
+ * Backups use it to read without involving the replica's actor. Not thread-safe.
  */
 public final class TableObjects implements AutoCloseable {
   private final RowScan scan;
@@ -43,7 +43,7 @@ public final class TableObjects implements AutoCloseable {
   }
 
   /**
-   * Whether the table has all objects of its range.
+   * Returns whether the table has all objects of its range.
    *
    * @see RaftTables#isWhole
    */
@@ -52,9 +52,8 @@ public final class TableObjects implements AutoCloseable {
   }
 
   /**
-   * Number of the next change, the same at all owners.
-   *
-   * @param mark of the table
+   * Returns the number of the next change after a table's mark. Change numbers are the same on all
+   * owners.
    */
   public static long next(TableMark mark) {
     return Place.behind(RaftTable.appliedAt(mark));
@@ -68,7 +67,7 @@ public final class TableObjects implements AutoCloseable {
   /**
    * Visits objects as {@link SavedObjects#visitForJoin} does.
    *
-   * @param objects null for all
+   * @param objects the keys to visit, or null to visit all objects
    */
   public <E extends Exception> void visit(List<Key> objects, SavedObjects.Visitor<E> visitor)
       throws E {

@@ -27,7 +27,10 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Pipelines at the leader. Each request runs in one entry, at a leader that has only the rows. */
+/**
+ * Tests the execution and deduplication of Redis pipelines. Each request runs in its own entry on a
+ * fresh leader, which knows only the stored rows.
+ */
 class AtMostOnceTest {
   private static final Request.Place PLACE = new Request.Place(7, 20, 3);
 
@@ -90,7 +93,8 @@ class AtMostOnceTest {
     Request.RunCommands request = pipeline(Collections.nCopies(500, "INCR a"));
     String first = replies(request.at(PLACE));
     assertThat(first).startsWith(":1 :2 ").endsWith(" :500");
-    replies(pipeline(List.of("INCR b")).at(new Request.Place(7, 21, 1))); // shares a row with PLACE
+    // this request's reply is stored in the same row as the reply for PLACE
+    replies(pipeline(List.of("INCR b")).at(new Request.Place(7, 21, 1)));
     assertThat(replies(request.at(PLACE.repeated()))).isEqualTo(first);
     assertThat(replies("GET a")).isEqualTo("$3 500");
   }
@@ -137,7 +141,7 @@ class AtMostOnceTest {
   }
 
   @Test
-  void firstCommandWhoseReplyCannotBeStoredRunsAloneAndOnce() {
+  void commandWhoseReplyIsTooLargeToStoreEndsThePipelineAndRunsOnlyOnce() {
     replies("RPUSH jobs " + "x".repeat(RetryReplies.MAX_STORED_BYTES) + " b c");
     Request.RunCommands request = pipeline(List.of("LPOP jobs", "LPOP jobs"));
     assertThat(replies(request.at(PLACE))).endsWith("xx");

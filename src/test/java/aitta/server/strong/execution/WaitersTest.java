@@ -1,7 +1,6 @@
 package aitta.server.strong.execution;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import aitta.core.model.Key;
 import aitta.core.model.NodeId;
@@ -30,19 +29,22 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Clients that wait at a leader, as the nodes see them that ask for them. */
+/**
+ * Tests blocking commands and deduplication on a Raft leader, from the viewpoint of the nodes that
+ * forward their clients' requests.
+ */
 class WaitersTest {
   private static final NodeId SELF = new NodeId("self");
   private static final NodeId OTHER = new NodeId("other");
 
   private TestSystem system;
-  private RaftReplicaUnderTest log;
+  private RaftReplicaUnderTest replica;
   private final BlockingQueue<PeerMessage.Reply> replies = new LinkedBlockingQueue<>();
 
   @BeforeEach
   void start(@TempDir Path dir) {
     system = TestSystem.real(dir);
-    log = new RaftReplicaUnderTest(system, TableId.log(RaftReplicaUnderTest.RANGE));
+    replica = new RaftReplicaUnderTest(system, TableId.log(RaftReplicaUnderTest.RANGE));
   }
 
   @AfterEach
@@ -61,12 +63,12 @@ class WaitersTest {
   }
 
   private void ask(long id, NodeId from, Request request) {
-    log.tell(
+    replica.tell(
         new RaftReplica.Execute(
             new LeaderRequest(id, from, request, Long.MAX_VALUE / 2, DirectRef.of(replies::add))));
   }
 
-  /** Next reply: its id, and what it says. */
+  /** Waits for the next response and formats it as its id followed by its content. */
   private String next() throws InterruptedException {
     PeerMessage.Reply reply = replies.poll(30, TimeUnit.SECONDS);
     if (!(reply instanceof PeerMessage.Forwarded forwarded)) {
@@ -84,14 +86,14 @@ class WaitersTest {
   }
 
   @Test
-  void aLateQuestionTakesNoLockThatItsRepetitionWasRefused() {
+  void delayedFirstAttemptCannotAcquireALockThatItsRetryWasDenied() {
     Request.Place place = new Request.Place(7, 20, 3);
     Request.RunCommands lock = command(null, "SETNX", "jobs", "late");
-    log.run(command(null, "SET", "jobs", "other"));
-    assertThat(text(log.run(lock.at(place.repeated())))).isEqualTo(":0\r\n");
-    log.run(command(null, "DEL", "jobs"));
-    log.run(lock.at(place));
-    assertThat(text(log.run(command(null, "EXISTS", "jobs")))).isEqualTo(":0\r\n");
+    replica.run(command(null, "SET", "jobs", "other"));
+    assertThat(text(replica.run(lock.at(place.repeated())))).isEqualTo(":0\r\n");
+    replica.run(command(null, "DEL", "jobs"));
+    replica.run(lock.at(place));
+    assertThat(text(replica.run(command(null, "EXISTS", "jobs")))).isEqualTo(":0\r\n");
   }
 
   private static String text(Outcome outcome) {
@@ -99,18 +101,18 @@ class WaitersTest {
   }
 
   @Test
-  void aClientThatMayWaitAddsNothingToAFullDiskButMayTakeSomething() {
-    log.run(command(null, "RPUSH", "jobs", "a", "b"));
-    log.isDiskFull.set(true);
-    assertThat(log.run(command(waiter(5, 11), "BLMOVE", "jobs", "begun", "LEFT", "LEFT", "0")))
+  void blockingCommandMayPopButNotAddDataWhenTheDiskIsFull() {
+    replica.run(command(null, "RPUSH", "jobs", "a", "b"));
+    replica.isDiskFull.set(true);
+    assertThat(replica.run(command(waiter(5, 11), "BLMOVE", "jobs", "begun", "LEFT", "LEFT", "0")))
         .isInstanceOf(Outcome.QuorumNotMet.class);
-    Outcome taken = log.run(command(waiter(6, 12), "BLPOP", "jobs", "0"));
+    Outcome taken = replica.run(command(waiter(6, 12), "BLPOP", "jobs", "0"));
     assertThat(text(taken)).endsWith("\r\na\r\n");
   }
 
   @Test
-  void whatWasTakenForAClientIsTakenOnceWhoeverAsksAgain() throws InterruptedException {
-    log.run(command(null, "DEL", "jobs")); // once it leads
+  void retriedBlockingPopReturnsTheSameElementWithoutPoppingAgain() throws InterruptedException {
+    replica.run(command(null, "DEL", "jobs")); // waits until the replica is the leader
     ask(1, SELF, command(waiter(5, 11), "BLPOP", "jobs", "0"));
     assertThat(next()).isEqualTo("1 nothing yet");
     ask(2, SELF, command(waiter(6, 12), "BLPOP", "jobs", "0"));
@@ -123,19 +125,19 @@ class WaitersTest {
     ask(5, SELF, command(waiter(6, 0), "BLPOP", "jobs", "0"));
     assertThat(next()).isEqualTo("5 *-1 ");
     ask(6, SELF, command(null, "RPUSH", "jobs", "b"));
-    assertThat(next()).isEqualTo("6 :1 "); // nobody waits any more
+    assertThat(next()).isEqualTo("6 :1 "); // no client is blocked any more
     ask(7, SELF, command(null, "LLEN", "jobs"));
     assertThat(next()).isEqualTo("7 :1 ");
   }
 
   @Test
   void blockedClientIsServedBetweenTheCommandsOfAPipeline() throws InterruptedException {
-    log.run(command(null, "DEL", "jobs")); // once it leads
+    replica.run(command(null, "DEL", "jobs")); // waits until the replica is the leader
     ask(1, SELF, command(waiter(5, 11), "BLPOP", "jobs", "0"));
     assertThat(next()).isEqualTo("1 nothing yet");
     ask(2, SELF, AtMostOnceTest.pipeline(List.of("RPUSH jobs a", "LPOP jobs")));
     assertThat(next()).isEqualTo("11 *2 $4 jobs $1 a ");
-    assertThat(next()).isIn("2 :1 $-1 ", "2 :1 "); // a slow leader ends the pipeline early
+    assertThat(next()).isIn("2 :1 $-1 ", "2 :1 "); // a slow leader may end the pipeline early
   }
 
   @ParameterizedTest
@@ -147,18 +149,21 @@ class WaitersTest {
   })
   void blockedConsumerIsWokenByAChangeOfItsGroup(String change, String reply)
       throws InterruptedException {
-    log.run(command(null, "XADD", "jobs", "1", "n", "1"));
-    log.run(command(null, "XGROUP", "CREATE", "jobs", "g", "$"));
+    replica.run(command(null, "XADD", "jobs", "1", "n", "1"));
+    replica.run(command(null, "XGROUP", "CREATE", "jobs", "g", "$"));
     ask(1, SELF, command(waiter(5, 11), "XREADGROUP GROUP g c BLOCK 0 STREAMS jobs >".split(" ")));
     assertThat(next()).isEqualTo("1 nothing yet");
-    log.run(command(null, change.split(" ")));
+    replica.run(command(null, change.split(" ")));
     assertThat(next()).isEqualTo("11 " + reply + " ");
   }
 
-  /** Its node cannot know whether a leader that died has done it. */
+  /**
+   * The client's node retries because it cannot know whether a crashed leader has executed the
+   * write.
+   */
   @Test
-  void aChangeThatComesAgainIsDoneOnce() throws InterruptedException {
-    log.run(command(null, "DEL", "n"));
+  void retriedWriteIsExecutedOnlyOnce() throws InterruptedException {
+    replica.run(command(null, "DEL", "n"));
     Request.Place place = new Request.Place(7, 20, 3);
     Request.RunCommands add = command(null, "INCR", "n");
     Request.RunCommands set = command(null, "SET", "n", "5");
@@ -172,15 +177,15 @@ class WaitersTest {
     assertThat(next()).isEqualTo("4 :6 ");
     ask(5, SELF, set.at(new Request.Place(7, 17, 9)));
     assertThat(next()).isEqualTo("5 +OK ");
-    ask(6, SELF, add.at(place)); // late: nobody waits for it any more
+    ask(6, SELF, add.at(place)); // a stale duplicate, superseded by request 4
     assertThat(next()).isEqualTo("6 nothing yet");
     ask(7, SELF, command(null, "GET", "n"));
     assertThat(next()).isEqualTo("7 $1 6 ");
   }
 
   @Test
-  void aQuestionThatComesLateWaitsForNobody() throws InterruptedException {
-    log.run(command(null, "DEL", "jobs"));
+  void staleRequestIsIgnoredAfterTheClientsNextBlockingCommand() throws InterruptedException {
+    replica.run(command(null, "DEL", "jobs"));
     Request late = command(waiter(5, 11), "BLPOP", "jobs", "0");
     Request.Waiter next = new Request.Waiter(5, 2, Request.Waiter.FOR_EVER, 0, 12);
     ask(1, SELF, command(next, "BLPOP", "jobs", "0"));
@@ -199,8 +204,8 @@ class WaitersTest {
   }
 
   @Test
-  void aQuestionThatTheLastOneHasOvertakenTakesNothing() throws InterruptedException {
-    log.run(command(null, "DEL", "jobs"));
+  void attemptThatArrivesAfterTheFinalAttemptPopsNothing() throws InterruptedException {
+    replica.run(command(null, "DEL", "jobs"));
     ask(1, SELF, command(waiter(5, 0), "BLPOP", "jobs", "0"));
     assertThat(next()).isEqualTo("1 *-1 ");
     ask(2, SELF, command(null, "RPUSH", "jobs", "a"));
@@ -212,40 +217,45 @@ class WaitersTest {
   }
 
   @Test
-  void nothingIsTakenForANodeThatDoesNotShowThatItIsAlive() throws InterruptedException {
-    log.run(command(null, "DEL", "jobs"));
+  void nothingIsPoppedForAClientWhoseNodeFailsTheLivenessCheck() throws InterruptedException {
+    replica.run(command(null, "DEL", "jobs"));
     ask(1, OTHER, command(waiter(5, 11), "BLPOP", "jobs", "0"));
     assertThat(next()).isEqualTo("1 nothing yet");
-    await().pollDelay(Duration.ofMillis(100)).until(() -> true); // the node is silent meanwhile
+    replica.aheadNanos.addAndGet(
+        TimeUnit.MILLISECONDS.toNanos(100)); // OTHER sends nothing for 100 ms
     ask(2, SELF, command(null, "RPUSH", "jobs", "a"));
     assertThat(List.of(next(), next())).contains("11 ask again", "2 :1 ");
     ask(3, SELF, command(waiter(6, 12), "BLPOP", "jobs", "0"));
-    assertThat(next()).isEqualTo("11 ask again"); // it is given up, and may come back
+    // the liveness check timed out, so the client is dropped
+    assertThat(next()).isEqualTo("11 ask again");
     assertThat(next()).isEqualTo("3 *2 $4 jobs $1 a ");
   }
 
   @Test
-  void nobodyWaitsForANodeThatCannotBeReachedAnyMore() throws InterruptedException {
-    log.reach(Set.of(SELF, OTHER));
-    log.run(command(null, "DEL", "jobs"));
+  void clientOnAnUnreachableNodeIsSkippedWithoutALivenessCheck() throws InterruptedException {
+    replica.reach(Set.of(SELF, OTHER));
+    replica.run(command(null, "DEL", "jobs"));
     ask(1, OTHER, command(waiter(5, 11), "BLPOP", "jobs", "0"));
     assertThat(next()).isEqualTo("1 nothing yet");
     ask(2, SELF, command(waiter(6, 12), "BLPOP", "jobs", "0"));
     assertThat(next()).isEqualTo("2 nothing yet");
-    log.reach(Set.of(SELF));
+    replica.reach(Set.of(SELF));
     ask(3, SELF, command(null, "RPUSH", "jobs", "a"));
     assertThat(next()).isEqualTo("11 ask again");
     assertThat(next()).isEqualTo("3 :1 ");
     assertThat(next()).isEqualTo("12 *2 $4 jobs $1 a ");
   }
 
-  /** It was answered by another leader meanwhile, as this one got the question late. */
+  /**
+   * The request reached this leader late, and another leader has already responded to the timed-out
+   * client.
+   */
   @Test
-  void nothingIsTakenForAClientThatHasWaitedForAsLongAsItWantedTo() throws InterruptedException {
-    log.run(command(null, "DEL", "jobs"));
+  void nothingIsPoppedForAClientWhoseTimeoutHasExpired() throws InterruptedException {
+    replica.run(command(null, "DEL", "jobs"));
     ask(1, SELF, command(new Request.Waiter(5, 1, 50, 0, 11), "BLPOP", "jobs", "0"));
     assertThat(next()).isEqualTo("1 nothing yet");
-    await().pollDelay(Duration.ofMillis(100)).until(() -> true);
+    replica.aheadNanos.addAndGet(TimeUnit.MILLISECONDS.toNanos(100));
     ask(2, SELF, command(null, "RPUSH", "jobs", "a"));
     assertThat(next()).isEqualTo("11 ask again");
     assertThat(next()).isEqualTo("2 :1 ");

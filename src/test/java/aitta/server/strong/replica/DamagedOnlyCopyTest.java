@@ -43,21 +43,21 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The log of a range's single owner, some of whose rows cannot be read. */
+/** Tests how a Raft replica handles corrupt rows when it holds the only copy of its range. */
 class DamagedOnlyCopyTest {
-  private static final Duration PATIENCE = Duration.ofSeconds(30);
+  private static final Duration TIMEOUT = Duration.ofSeconds(30);
   private static final TableId TABLE = TableId.log(RANGE);
 
   @TempDir Path dir;
   private TestSystem system;
-  private RaftReplicaUnderTest log;
+  private RaftReplicaUnderTest replica;
   private volatile Predicate<String> isDamaged = row -> false;
   private volatile boolean canDrop = true;
-  private volatile TableId withDamagedMark; // null for none
+  private volatile TableId withDamagedMark; // the table whose mark is corrupt, or null
   private volatile boolean isNothingApplied;
   private Members members = new Members(1, List.of(RaftReplicaUnderTest.SELF), List.of());
   private int keysOfRedis;
-  private volatile HardState state; // read instead of the stored one; null for that
+  private volatile HardState state; // if not null, returned instead of the stored hard state
   private final AtomicInteger drops = new AtomicInteger();
 
   @BeforeEach
@@ -65,14 +65,14 @@ class DamagedOnlyCopyTest {
     system = TestSystem.real(dir);
     start(TABLE);
     for (String name : List.of("barley", "oats", "rye", "spelt", "wheat")) {
-      log.write(key(name), name, 0);
+      replica.write(key(name), name, 0);
     }
     for (String sack : List.of("first", "second")) {
-      log.write(key("cart").inMap(sack), "1", 0);
-      log.write(key("wagon").inMap(sack + "-sack"), "1", 0);
+      replica.write(key("cart").inMap(sack), "1", 0);
+      replica.write(key("wagon").inMap(sack + "-sack"), "1", 0);
     }
-    log.write(key("last"), "perhaps an entry alone", 0);
-    system.stop(log.actor);
+    replica.write(key("last"), "perhaps an entry alone", 0);
+    system.stop(replica.actor);
   }
 
   @AfterEach
@@ -81,10 +81,10 @@ class DamagedOnlyCopyTest {
   }
 
   @Test
-  void logThatCannotStartSaysSoAndGoesOnOnceTheLossIsAccepted() {
+  void unreadableReplicaRefusesRequestsUntilTheLossIsAccepted() {
     isDamaged = row -> row.equals("\0h");
     start(TABLE);
-    assertThat(log.write(key("new"), "1", 0))
+    assertThat(replica.write(key("new"), "1", 0))
         .isInstanceOfSatisfying(
             Outcome.QuorumNotMet.class,
             refused -> assertThat(refused.detail()).contains("damaged", "accept-loss"));
@@ -97,47 +97,47 @@ class DamagedOnlyCopyTest {
   void onlyObjectsWithADamagedRowAreLost() {
     isDamaged = row -> row.matches("(?s)\0So.*(oats|spelt)|\0Sf.*second-sack");
     start(TABLE);
-    await().atMost(PATIENCE).until(() -> log.rows().stream().anyMatch(isDamaged));
-    assertThat(log.delete(key("oats"))).isInstanceOf(Outcome.QuorumNotMet.class);
-    assertThat(log.delete(key("barley"))).isInstanceOf(Outcome.WriteDone.class);
+    await().atMost(TIMEOUT).until(() -> replica.rows().stream().anyMatch(isDamaged));
+    assertThat(replica.delete(key("oats"))).isInstanceOf(Outcome.QuorumNotMet.class);
+    assertThat(replica.delete(key("barley"))).isInstanceOf(Outcome.WriteDone.class);
     acceptLoss();
     expect("cart", "last", "new", "rye", "wheat");
   }
 
   @Test
-  void salvageThatWasBrokenOffGoesOnUnasked() {
+  void interruptedSalvageResumesAutomaticallyAfterARestart() {
     isDamaged = row -> row.equals("\0h");
     canDrop = false;
     start(TABLE);
     acceptLoss();
-    await().atMost(PATIENCE).until(() -> drops.get() > 0);
-    system.stop(log.actor);
+    await().atMost(TIMEOUT).until(() -> drops.get() > 0);
+    system.stop(replica.actor);
     canDrop = true;
     start(TABLE);
     expect("barley", "cart", "last", "new", "oats", "rye", "spelt", "wagon", "wheat");
   }
 
   @Test
-  void damageBehindTheFieldsOfAnObjectDoesNotLoseIt() {
+  void objectSurvivesDamageToTheRowsThatFollowItsFields() {
     isDamaged = row -> row.matches("(?s)\0So.*barley|\0Sk.*");
     start(TABLE);
-    log.delete(key("barley"));
+    replica.delete(key("barley"));
     acceptLoss();
     expect("cart", "last", "new", "oats", "rye", "spelt", "wagon", "wheat");
   }
 
   @Test
-  void indexOfARankingIsMadeAnewThoughTheSalvageBeginsAgain() {
-    int members = 1_100; // so many are counted by parts
+  void sortedSetIndexIsRebuiltEvenIfTheSalvageRestarts() {
+    int members = 1_100; // large enough for the sorted set to need a rank index
     start(TABLE);
     List<String> words = new ArrayList<>(List.of("ZADD", "yields"));
     for (int i = 0; i < members; i++) {
       words.addAll(List.of(Integer.toString(-i), "field" + i));
     }
-    log.run(RaftReplicaUnderTest.command(words.toArray(String[]::new)));
+    replica.run(RaftReplicaUnderTest.command(words.toArray(String[]::new)));
     keysOfRedis++;
-    await().atMost(PATIENCE).until(() -> log.rows().size() > 2 * members);
-    system.stop(log.actor);
+    await().atMost(TIMEOUT).until(() -> replica.rows().size() > 2 * members);
+    system.stop(replica.actor);
     AtomicInteger reads = new AtomicInteger();
     isDamaged =
         row -> {
@@ -151,42 +151,44 @@ class DamagedOnlyCopyTest {
     expect("barley", "cart", "last", "new", "oats", "rye", "spelt", "wagon", "wheat");
     assertThat(reads).hasValueGreaterThan(1);
     try (StoredRows rows = new StoredRows(TABLE.next(), system.store())) {
-      StoredSortedSet ranking =
+      StoredSortedSet sortedSet =
           new ObjectStore(new Transaction(rows, 0, 0)).sortedSet(Key.of("redis-0", "yields"));
-      assertThat(ranking.byScore(false)).hasSize(members);
+      assertThat(sortedSet.byScore(false)).hasSize(members);
       for (int i = 0; i < members; i += 99) {
-        assertThat(ranking.rank(("field" + i).getBytes(StandardCharsets.UTF_8)))
+        assertThat(sortedSet.rank(("field" + i).getBytes(StandardCharsets.UTF_8)))
             .isEqualTo(members - 1 - i);
       }
     }
   }
 
-  /** The range is on its way here: the owner before has all of it. */
+  /** The table is an unfinished snapshot, and the previous owner still has the complete data. */
   @Test
-  void halfCopiedTableIsReplacedUnasked() {
+  void damagedPartialSnapshotIsReplacedWithoutAnOperator() {
     state = new HardState(1, 1, null, Position.START, HardState.Table.COPYING, false);
     isDamaged = row -> row.equals("\0z");
     start(TABLE);
-    await().atMost(PATIENCE).until(() -> drops.get() > 0 || log.states.isDamaged(RANGE));
-    assertThat(log.states.isDamaged(RANGE)).isFalse();
+    await().atMost(TIMEOUT).until(() -> drops.get() > 0 || replica.states.isDamaged(RANGE));
+    assertThat(replica.states.isDamaged(RANGE)).isFalse();
   }
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  void newOwnerThatCannotReadItsStateKeepsOnlyATableThatItHasGotWhole(boolean isWhole) {
+  void newOwnerWithCorruptHardStateKeepsItsTableOnlyIfTheSnapshotWasComplete(boolean isWhole) {
     members = new Members(2, List.of(RaftReplicaUnderTest.SELF), List.of(new NodeId("before")));
     isNothingApplied = !isWhole;
     isDamaged = row -> row.equals("\0h");
     start(TABLE);
-    await().atMost(PATIENCE).until(() -> drops.get() > 0 || log.states.isDamaged(RANGE));
-    assertThat(log.states.isDamaged(RANGE)).isEqualTo(isWhole);
+    await().atMost(TIMEOUT).until(() -> drops.get() > 0 || replica.states.isDamaged(RANGE));
+    assertThat(replica.states.isDamaged(RANGE)).isEqualTo(isWhole);
   }
 
   @Test
-  void tableWhoseMarkCannotBeReadIsSalvaged() {
+  void tableWithCorruptMetadataIsSalvaged() {
     start(TABLE);
-    await().atMost(PATIENCE).until(() -> log.rows().stream().anyMatch(row -> row.endsWith("last")));
-    system.stop(log.actor);
+    await()
+        .atMost(TIMEOUT)
+        .until(() -> replica.rows().stream().anyMatch(row -> row.endsWith("last")));
+    system.stop(replica.actor);
     withDamagedMark = TABLE;
     isDamaged = row -> row.equals("\0h");
     start(TABLE);
@@ -195,22 +197,25 @@ class DamagedOnlyCopyTest {
   }
 
   @Test
-  void logStartsThoughTheMarkOfItsNextTableCannotBeRead() {
+  void replicaStartsEvenIfItsSuccessorTableHasCorruptMetadata() {
     withDamagedMark = TABLE.next();
     start(TABLE);
-    assertThat(log.write(key("new"), "1", 0)).isInstanceOf(Outcome.WriteDone.class);
+    assertThat(replica.write(key("new"), "1", 0)).isInstanceOf(Outcome.WriteDone.class);
   }
 
   private void acceptLoss() {
-    await().atMost(PATIENCE).until(() -> log.states.waiting().length == 1);
-    log.tell(RaftReplica.AcceptLoss.INSTANCE);
+    await().atMost(TIMEOUT).until(() -> replica.states.waiting().length == 1);
+    replica.tell(RaftReplica.AcceptLoss.INSTANCE);
   }
 
-  /** Writes the object "new", and expects these objects in the next table. */
+  /**
+   * Writes the object "new", then asserts that the salvaged table contains exactly the named
+   * objects.
+   */
   private void expect(String... names) {
-    assertThat(log.write(key("new"), "1", 0)).isInstanceOf(Outcome.WriteDone.class);
+    assertThat(replica.write(key("new"), "1", 0)).isInstanceOf(Outcome.WriteDone.class);
     RaftTables tables = new RaftTables(system.store(), range -> TABLE.next());
-    await().atMost(PATIENCE).until(() -> !tables.find(RANGE, key("new")).versions().isEmpty());
+    await().atMost(TIMEOUT).until(() -> !tables.find(RANGE, key("new")).versions().isEmpty());
     List<String> found = new ArrayList<>();
     try (StoredRows rows = new StoredRows(TABLE.next(), system.store())) {
       ObjectStore objects = new ObjectStore(new Transaction(rows, 0, 0));
@@ -221,12 +226,12 @@ class DamagedOnlyCopyTest {
     assertThat(tables.size(List.of(RANGE)).keys()).isEqualTo(names.length + keysOfRedis);
     assertThat(tables.isWhole(RANGE)).isTrue();
     assertThat(system.store().tables()).containsExactly(TABLE.next());
-    assertThat(log.states.waiting()).isEmpty();
+    assertThat(replica.states.waiting()).isEmpty();
   }
 
   private void start(TableId table) {
     LostRaftLogs lost = new LostRaftLogs(List.of(), 1, (ranges, loss) -> {}, this::drop);
-    log = new RaftReplicaUnderTest(system, damagedStore(), table, lost, members);
+    replica = new RaftReplicaUnderTest(system, damagedStore(), table, lost, members);
   }
 
   private TableId drop(TableId table) {

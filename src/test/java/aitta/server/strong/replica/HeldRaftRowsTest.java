@@ -41,8 +41,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * A busy log, whose last events the store holds in memory, meets a crash, a copy of its table and a
- * backup. Its entries are large and soon dropped, so RocksDB never gets most of them.
+ * Tests crashes, snapshots and backups of a busy Raft replica whose latest rows the store still
+ * buffers in memory. The entries are large and compacted quickly, so most of them never reach
+ * RocksDB.
  */
 class HeldRaftRowsTest {
   private static final TableId TABLE = TableId.log(1);
@@ -50,7 +51,8 @@ class HeldRaftRowsTest {
 
   private final Random random = new Random(7);
   private final List<EventBatch> journal = new ArrayList<>();
-  private final Map<Key, Integer> values = new HashMap<>(); // hashes, after the last entry
+  // hash of each key's value after the last entry
+  private final Map<Key, Integer> values = new HashMap<>();
   @TempDir Path home;
   private StateStore store;
   private RaftTableWriter writer;
@@ -73,7 +75,7 @@ class HeldRaftRowsTest {
     return home.resolve("store-" + folders++);
   }
 
-  /** Writes entries. With each, the one before it is applied and dropped. */
+  /** Appends entries. Each append also applies and compacts the previous entry. */
   private void write(int entries) {
     for (int i = 0; i < entries; i++) {
       long applied = journal.size();
@@ -103,7 +105,10 @@ class HeldRaftRowsTest {
     return of.mark(TABLE).orElse(TableMark.NONE).seqNr();
   }
 
-  /** Writes until the store holds several events: more than a table without a log could. */
+  /**
+   * Appends entries until the store buffers more than three events in memory, which it does only
+   * for Raft tables.
+   */
   private void writeUntilSomeAreHeld() {
     for (int tries = 0; tries < 20; tries++) {
       write(3);
@@ -113,7 +118,7 @@ class HeldRaftRowsTest {
         }
       }
     }
-    throw new AssertionError("no events are held");
+    throw new AssertionError("the store never buffered more than three events");
   }
 
   private static Map<String, Integer> hashes(RowScan scan) {
@@ -127,7 +132,7 @@ class HeldRaftRowsTest {
   }
 
   @Test
-  void aReplayFromTheMarkOnDiskFindsEveryEntryThatItApplies() {
+  void journalReplayAfterACrashRestoresAllBufferedRows() {
     for (int crash = 0; crash < 4; crash++) {
       writeUntilSomeAreHeld();
       try (StateStore crashed = CrashedStore.of(store, folder())) {
@@ -142,7 +147,7 @@ class HeldRaftRowsTest {
   }
 
   @Test
-  void whatTheJournalMayDeleteOutlastsACrash() {
+  void eventsReportedAsFlushedSurviveACrash() {
     writeUntilSomeAreHeld();
     assertThat(store.flushedSeqNr(TABLE)).isZero();
     store.flush();
@@ -153,7 +158,7 @@ class HeldRaftRowsTest {
   }
 
   @Test
-  void aCopyIsAsOfItsEntryWhileBothOwnersHoldRows() {
+  void snapshotIsConsistentWhileLeaderAndFollowerBufferRows() {
     write(100);
     writeUntilSomeAreHeld();
     try (StateStore follower = CrashedStore.of(store, folder())) {
@@ -165,7 +170,7 @@ class HeldRaftRowsTest {
       Position at = new Position(1, 1, journal.size() - 1);
       Map<Key, Integer> expected = objects(store);
 
-      assertThat(copy(at, follower)).as("parts").isGreaterThan(1);
+      assertThat(copy(at, follower)).as("number of snapshot chunks").isGreaterThan(1);
 
       assertThat(objects(follower)).isEqualTo(expected).isNotEqualTo(objects(store));
       PersistentState saved = new RaftTableWriter(follower, TABLE).read();
@@ -174,7 +179,7 @@ class HeldRaftRowsTest {
     }
   }
 
-  /** Copies the table while the leader goes on, and returns the number of parts. */
+  /** Transfers a snapshot while the leader keeps writing, and returns the number of chunks. */
   private int copy(Position at, StateStore follower) {
     RaftTableWriter receiver = new RaftTableWriter(follower, TABLE);
     int parts = 0;
@@ -189,7 +194,10 @@ class HeldRaftRowsTest {
     return parts;
   }
 
-  /** Reads each key by itself, so that no scan is compared with a scan. */
+  /**
+   * Reads each key with a point lookup, so that the expected values do not depend on the scans
+   * under test.
+   */
   private static Map<Key, Integer> objects(StateStore of) {
     Map<Key, Integer> found = new HashMap<>();
     for (int i = 0; i < KEYS; i++) {
@@ -207,7 +215,7 @@ class HeldRaftRowsTest {
   }
 
   @Test
-  void aBackupHasTheEntriesThatWereHeld() {
+  void backupIncludesEntriesThatWereBufferedInMemory() {
     write(40);
     writeUntilSomeAreHeld();
     Path checkpoint = folder();
@@ -220,7 +228,7 @@ class HeldRaftRowsTest {
   }
 
   @Test
-  void aContinuousBackupReadsTheHeldRowsOfOneMoment() {
+  void continuousBackupReadsAPointInTimeViewOfBufferedRows() {
     write(40);
     writeUntilSomeAreHeld();
     Map<Key, Integer> expected = objects(store);

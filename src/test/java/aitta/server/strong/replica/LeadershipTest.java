@@ -21,7 +21,7 @@ class LeadershipTest {
           3);
 
   @Test
-  void preferredOwnerIsNamedAgainOnceItIsBack() {
+  void preferredOwnerIsReportedAsLeaderOnceItIsReachableAgain() {
     List<NodeId> order = RING.replicaSetOf(0).owners();
     Set<NodeId> away = new HashSet<>(Set.of(order.get(0)));
     Owners owners = new Owners(order.get(2), () -> RING, node -> !away.contains(node));

@@ -22,20 +22,20 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What goes on at a leader while a script takes long there. Such a script has 3 s here. */
+/** Tests a Raft leader while it runs a long Lua script. Scripts time out after 3 s in this test. */
 class LongScriptTest {
-  private static final Duration PATIENCE = Duration.ofSeconds(30);
+  private static final Duration TIMEOUT = Duration.ofSeconds(30);
   private static final Key KEY = Key.of("redis-0", "rye");
 
   @TempDir Path dir;
   private TestSystem system;
-  private RaftReplicaUnderTest log;
+  private RaftReplicaUnderTest replica;
 
   @BeforeEach
   void open() {
     system = TestSystem.real(dir);
-    log = new RaftReplicaUnderTest(system, TableId.log(RaftReplicaUnderTest.RANGE));
-    log.write(KEY, "1", 0); // waits until the log leads
+    replica = new RaftReplicaUnderTest(system, TableId.log(RaftReplicaUnderTest.RANGE));
+    replica.write(KEY, "1", 0); // waits until the replica is the leader
   }
 
   @AfterEach
@@ -43,13 +43,13 @@ class LongScriptTest {
     system.close();
   }
 
-  /** Begins a script that does not end by itself, and waits until it holds others up. */
+  /** Starts a script with an infinite loop, and waits until it blocks other requests. */
   private CompletableFuture<PeerMessage.Reply> loop(String first) {
     CompletableFuture<PeerMessage.Reply> reply =
-        log.send(command("EVAL", first + " while true do end", "0"), PATIENCE);
+        replica.send(command("EVAL", first + " while true do end", "0"), TIMEOUT);
     await()
-        .atMost(PATIENCE)
-        .until(() -> busy(log.send(command("GET", "rye"), Duration.ofMillis(1))));
+        .atMost(TIMEOUT)
+        .until(() -> busy(replica.send(command("GET", "rye"), Duration.ofMillis(1))));
     return reply;
   }
 
@@ -66,16 +66,16 @@ class LongScriptTest {
   }
 
   private String run(String... words) {
-    return text(log.run(command(words)));
+    return text(replica.run(command(words)));
   }
 
   @Test
-  void allButItsOwnLogGoesOnUntilItIsKilled() {
+  void scriptBlocksOnlyItsOwnRangeUntilItIsKilled() {
     CompletableFuture<PeerMessage.Reply> script = loop("redis.call('GET', 'rye')");
     RaftReplicaUnderTest other =
         new RaftReplicaUnderTest(system, TableId.log(RaftReplicaUnderTest.RANGE + 1));
     assertThat(other.write(KEY, "2", 0)).isInstanceOf(Outcome.WriteDone.class);
-    CompletableFuture<PeerMessage.Reply> behind = log.send(command("GET", "rye"), PATIENCE);
+    CompletableFuture<PeerMessage.Reply> behind = replica.send(command("GET", "rye"), TIMEOUT);
     assertThat(script).isNotDone();
 
     assertThat(run("SCRIPT", "KILL")).isEqualTo("+OK\r\n");
@@ -84,33 +84,33 @@ class LongScriptTest {
     assertThat(run("SCRIPT", "KILL")).startsWith("-NOTBUSY ");
   }
 
-  /** As they come from a node whose last leader had them decided, and never answered. */
+  /** Simulates retries of writes that the previous leader committed but never responded to. */
   @Test
-  void changesThatWereDoneBeforeAreNotToldThatNothingWasDone() {
+  void retriedWriteGetsItsStoredReplyInsteadOfABusyError() {
     Request.RunCommands add = command("INCR", "rye").at(new Request.Place(7, 0, 1));
     Request.RunCommands take = command("BLPOP", "jobs", "1").with(new Request.Waiter(5, 1, 1_000));
     run("RPUSH", "jobs", "plough");
-    String sum = text(log.run(add));
-    String job = text(outcome(log.send(take, PATIENCE)));
+    String sum = text(replica.run(add));
+    String job = text(outcome(replica.send(take, TIMEOUT)));
     loop("");
-    CompletableFuture<PeerMessage.Reply> added = log.send(add, Duration.ofMillis(1));
-    CompletableFuture<PeerMessage.Reply> taken = log.send(take, Duration.ofMillis(1));
+    CompletableFuture<PeerMessage.Reply> added = replica.send(add, Duration.ofMillis(1));
+    CompletableFuture<PeerMessage.Reply> taken = replica.send(take, Duration.ofMillis(1));
     assertThat(text(outcome(added))).isEqualTo(sum).isEqualTo(":2\r\n");
     assertThat(text(outcome(taken))).isEqualTo(job).contains("plough");
   }
 
   @Test
-  void oneThatHasNoThreadYetIsKilled() {
+  void scriptCanBeKilledBeforeItsThreadStarts() {
     for (int i = 0; i < 10; i++) {
       CompletableFuture<PeerMessage.Reply> script =
-          log.send(command("EVAL", "while true do end", "0"), PATIENCE);
+          replica.send(command("EVAL", "while true do end", "0"), TIMEOUT);
       assertThat(run("SCRIPT", "KILL")).isEqualTo("+OK\r\n");
       assertThat(text(outcome(script))).startsWith("-ERR Script killed by user");
     }
   }
 
   @Test
-  void oneThatHasWrittenIsStoppedByItsTimeAlone() {
+  void scriptThatHasWrittenCannotBeKilledButTimesOutAndRollsBack() {
     CompletableFuture<PeerMessage.Reply> script = loop("redis.call('SET', 'rye', 5)");
     assertThat(run("SCRIPT", "KILL")).startsWith("-UNKILLABLE ");
     assertThat(text(outcome(script)))
@@ -119,45 +119,46 @@ class LongScriptTest {
   }
 
   @Test
-  void changesOfALongOneAreKept() {
+  void writesOfALongScriptAreCommitted() {
     assertThat(run("EVAL", "for i = 1, 1e7 do end return redis.call('INCR', KEYS[1])", "1", "rye"))
         .isEqualTo(":2\r\n");
     assertThat(run("GET", "rye")).isEqualTo("$1\r\n2\r\n");
   }
 
   @Test
-  void aLongOneAddsNothingToAFullDiskButMayDelete() {
-    log.isDiskFull.set(true);
+  void longScriptMayDeleteButNotAddDataWhenTheDiskIsFull() {
+    replica.isDiskFull.set(true);
     String slowly = "for i = 1, 1e7 do end return ";
-    assertThat(log.run(command("EVAL", slowly + "redis.call('APPEND', KEYS[1], 2)", "1", "rye")))
+    assertThat(
+            replica.run(command("EVAL", slowly + "redis.call('APPEND', KEYS[1], 2)", "1", "rye")))
         .isInstanceOf(Outcome.QuorumNotMet.class);
     assertThat(run("GET", "rye")).isEqualTo("$1\r\n1\r\n");
     assertThat(run("EVAL", slowly + "redis.call('DEL', KEYS[1])", "1", "rye")).isEqualTo(":1\r\n");
   }
 
   @Test
-  void itsClientIsSentToTheNextLeader() {
+  void runningScriptIsRedirectedWhenLeadershipIsLost() {
     CompletableFuture<PeerMessage.Reply> script = loop("redis.call('SET', 'rye', 5)");
     List<NodeId> others = List.of(new NodeId("other"));
-    log.tell(new RaftReplica.OwnersChanged(new Members(3, others, others)));
+    replica.tell(new RaftReplica.OwnersChanged(new Members(3, others, others)));
     assertThat(script.join()).isInstanceOf(PeerMessage.LeaderIs.class);
   }
 
   @Test
-  void itsClientIsAnsweredWhenTheNodeStops() {
+  void runningScriptIsRolledBackAndRedirectedWhenTheReplicaStops() {
     CompletableFuture<PeerMessage.Reply> script = loop("redis.call('SET', 'rye', 5)");
-    system.stop(log.actor);
+    system.stop(replica.actor);
     assertThat(script.join()).isInstanceOf(PeerMessage.LeaderIs.class);
-    log = new RaftReplicaUnderTest(system, TableId.log(RaftReplicaUnderTest.RANGE));
+    replica = new RaftReplicaUnderTest(system, TableId.log(RaftReplicaUnderTest.RANGE));
     assertThat(run("GET", "rye")).isEqualTo("$1\r\n1\r\n");
   }
 
   @Test
-  void aLockThatHasWaitedForOneHasAllItsTime() {
+  void lockQueuedBehindAScriptGetsItsFullTtl() {
     CompletableFuture<PeerMessage.Reply> script = loop("redis.call('GET', 'rye')");
-    log.aheadMillis.set(3_600_000);
+    replica.aheadMillis.set(3_600_000);
     CompletableFuture<PeerMessage.Reply> lock =
-        log.send(command("SET", "lock", "a", "NX", "EX", "600"), PATIENCE);
+        replica.send(command("SET", "lock", "a", "NX", "EX", "600"), TIMEOUT);
     run("SCRIPT", "KILL");
     script.join();
     assertThat(text(outcome(lock))).isEqualTo("+OK\r\n");

@@ -5,26 +5,26 @@ import static org.assertj.core.api.Assertions.assertThat;
 import org.junit.jupiter.api.Test;
 
 class RaftCapacityTest {
-  private final RaftCapacity room = new RaftCapacity(1_000, 10, () -> false);
+  private final RaftCapacity capacity = new RaftCapacity(1_000, 10, () -> false);
 
-  /** Lets a log grow as far as it may, and returns its size. */
+  /** Grows a replica's log to its memory limit and returns that size. */
   private long fill(int range, boolean isOwnerAway) {
-    long bytes = room.allow(range, 0, isOwnerAway);
-    assertThat(room.allow(range, bytes, isOwnerAway)).isEqualTo(bytes);
+    long bytes = capacity.allow(range, 0, isOwnerAway);
+    assertThat(capacity.allow(range, bytes, isOwnerAway)).isEqualTo(bytes);
     return bytes;
   }
 
   @Test
-  void logsThatWaitForANodeShareHalfOfTheMemory() {
+  void logsWithAnUnreachableOwnerShareHalfOfTheMemory() {
     assertThat(fill(1, true)).isEqualTo(500);
     assertThat(fill(2, true)).isEqualTo(10);
     assertThat(fill(3, false)).isEqualTo(490);
   }
 
   @Test
-  void whatALogDropsIsFreeForOthers() {
+  void memoryFreedByOneLogIsAvailableToOtherLogs() {
     fill(1, true);
-    room.allow(1, 100, false);
+    capacity.allow(1, 100, false);
     assertThat(fill(2, true)).isEqualTo(400);
   }
 }

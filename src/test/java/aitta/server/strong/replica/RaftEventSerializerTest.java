@@ -35,7 +35,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Compares each event with its sample in {@code raft-events.txt}, as journals have stored it. */
+/**
+ * Checks that each event's encoding matches its sample in {@code raft-events.txt}, so that existing
+ * journals stay readable.
+ */
 class RaftEventSerializerTest {
   private static final NodeId NODE = new NodeId("a");
   private static final Position AT = new Position(1, 2, 3);
@@ -92,7 +95,7 @@ class RaftEventSerializerTest {
   }
 
   @Test
-  void componentsThatLaterVersionsAddAreSkipped() {
+  void fieldsAddedByLaterVersionsAreSkipped() {
     byte[] grown = HexFormat.of().parseHex("0102" + "030502ffff" + "040700");
     assertThat(serializer.fromBinary(grown, "raft-events"))
         .isEqualTo(new EventBatch(List.of(new EntriesTruncated(5), new EntriesApplied(7))));

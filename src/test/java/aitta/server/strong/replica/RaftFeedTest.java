@@ -26,7 +26,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** One owner's Raft log as the feeds of strong buckets see it. */
+/** Tests how a Raft replica serves the change feed of a strong bucket. */
 class RaftFeedTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
   private static final TableId TABLE = TableId.log(RaftReplicaUnderTest.RANGE);
@@ -35,7 +35,7 @@ class RaftFeedTest {
   @TempDir Path dir;
   @TempDir Path snapshot;
   private TestSystem system;
-  private RaftReplicaUnderTest log;
+  private RaftReplicaUnderTest replica;
 
   @BeforeEach
   void open() {
@@ -49,7 +49,7 @@ class RaftFeedTest {
 
   private void start(NodeId... others) {
     LostRaftLogs none = new LostRaftLogs(List.of(), 1, (ranges, loss) -> {}, TableId::next);
-    log = new RaftReplicaUnderTest(system, TABLE, none, others);
+    replica = new RaftReplicaUnderTest(system, TABLE, none, others);
   }
 
   private CompletableFuture<PeerMessage.Reply> fetch(Place after, int max) {
@@ -57,7 +57,7 @@ class RaftFeedTest {
         new RangeMessage.FetchChanges(
             1, RaftReplicaUnderTest.RANGE, 1, true, "barn", new byte[0], after, max, false, false);
     CompletableFuture<PeerMessage.Reply> reply = new CompletableFuture<>();
-    log.tell(
+    replica.tell(
         new RaftReplica.FetchChanges(
             fetch, System.nanoTime() + TIMEOUT.toNanos(), DirectRef.of(reply::complete)));
     return reply.orTimeout(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
@@ -67,12 +67,12 @@ class RaftFeedTest {
     return ((PeerMessage.Refused) reply).reason();
   }
 
-  /** The first requests may arrive while the log is still replaying its events. */
+  /** The first request may arrive while the replica is still replaying its journal. */
   @Test
   void ownerWithoutALeaderRefusesInsteadOfWaiting() {
     start(OTHER);
     assertThat(reason(fetch(Place.NOW, 9).join())).isEqualTo(Reason.NOT_CAUGHT_UP);
-    await().atMost(TIMEOUT).until(() -> log.states.hasReplayed(RaftReplicaUnderTest.RANGE));
+    await().atMost(TIMEOUT).until(() -> replica.states.hasReplayed(RaftReplicaUnderTest.RANGE));
     assertThat(reason(fetch(Place.NOW, 9).join())).isEqualTo(Reason.NOT_CAUGHT_UP);
   }
 
@@ -102,7 +102,7 @@ class RaftFeedTest {
   }
 
   @Test
-  void positionInABacklogRecordsTheEndOfTheHistoryThatItDependsOn() {
+  void cursorOfAPartialPageRecordsTheLatestChangeNumber() {
     start();
     List.of("rye", "oats", "barley").forEach(this::write);
     RangeMessage.Changes first = changes(Place.BEGINNING, 1);
@@ -113,7 +113,7 @@ class RaftFeedTest {
   }
 
   private void write(String key) {
-    log.write(Key.of("barn", key), "1", 0);
+    replica.write(Key.of("barn", key), "1", 0);
   }
 
   private RangeMessage.Changes changes(Place after, int max) {

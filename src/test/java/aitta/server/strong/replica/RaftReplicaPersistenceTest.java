@@ -34,7 +34,7 @@ import org.apache.pekko.persistence.testkit.javadsl.PersistenceTestKit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The Raft replica as a persistent actor, on journal plugins other than Aitta's own. */
+/** Tests the Raft replica as a persistent actor, using journal plugins other than Aitta's own. */
 class RaftReplicaPersistenceTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
   private static final TableId TABLE = TableId.log(RANGE);
@@ -67,7 +67,7 @@ class RaftReplicaPersistenceTest {
           .filteredOn(EntriesAppended.class::isInstance)
           .flatMap(event -> ((EntriesAppended) event).entries())
           .map(entry -> entry.at().index())
-          .containsExactly(1L, 2L); // the entry that begins the term, and the write
+          .containsExactly(1L, 2L); // the no-op that starts the term, and the write
     }
   }
 

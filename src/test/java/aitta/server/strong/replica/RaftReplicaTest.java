@@ -33,20 +33,20 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The log of a range on a real disk, without other owners. */
+/** Tests a single Raft replica on a real disk, without running peers. */
 class RaftReplicaTest {
   private static final Key KEY = Key.of("barn", "rye");
-  private static final Duration PATIENCE = Duration.ofSeconds(30);
+  private static final Duration TIMEOUT = Duration.ofSeconds(30);
   private static final TableId TABLE = TableId.log(RaftReplicaUnderTest.RANGE);
 
   @TempDir Path dir;
   private TestSystem system;
-  private RaftReplicaUnderTest log;
+  private RaftReplicaUnderTest replica;
 
   @BeforeEach
   void open() {
     system = TestSystem.real(dir);
-    log = new RaftReplicaUnderTest(system, TABLE);
+    replica = new RaftReplicaUnderTest(system, TABLE);
   }
 
   @AfterEach
@@ -55,82 +55,82 @@ class RaftReplicaTest {
   }
 
   @Test
-  void whatEndsIsDeletedThoughNobodyAsks() {
-    log.delete(KEY); // waits until the log leads
-    log.write(KEY, "12", log.nowMillis() + 3_000);
-    // The leader's first entry, the write, and the delete.
-    await().atMost(PATIENCE).until(() -> log.statistics.decidedCount() == 3);
-    await().atMost(PATIENCE).until(() -> log.rows().isEmpty());
+  void expiredObjectIsDeletedWithoutBeingRead() {
+    replica.delete(KEY); // waits until the replica is the leader
+    replica.write(KEY, "12", replica.nowMillis() + 3_000);
+    // The three entries are the leader's no-op, the write, and the deletion of the expired object.
+    await().atMost(TIMEOUT).until(() -> replica.statistics.decidedCount() == 3);
+    await().atMost(TIMEOUT).until(() -> replica.rows().isEmpty());
   }
 
   @Test
-  void logsWithTheSameEntriesIssueDifferentDots(@TempDir Path otherDir) {
+  void independentReplicasWithIdenticalLogsUseDifferentWriterIds(@TempDir Path otherDir) {
     try (TestSystem other = TestSystem.real(otherDir)) {
-      Dot here = firstDot(log);
+      Dot here = firstDot(replica);
       Dot there = firstDot(new RaftReplicaUnderTest(other, TABLE));
       assertThat(here.writer()).isNotEqualTo(there.writer());
     }
   }
 
-  private static Dot firstDot(RaftReplicaUnderTest log) {
-    log.write(KEY, "12", 0);
-    Outcome read = log.run(new Request.Read(KEY, ConsistencyLevel.QUORUM, true, PATIENCE));
+  private static Dot firstDot(RaftReplicaUnderTest replica) {
+    replica.write(KEY, "12", 0);
+    Outcome read = replica.run(new Request.Read(KEY, ConsistencyLevel.QUORUM, true, TIMEOUT));
     return ((Outcome.ReadDone) read).siblings().versions().get(0).dot();
   }
 
   @Test
   void objectsOfAllBucketsAreCountedForTheStatus() {
-    log.write(Key.of("barn", "rye"), "12", 0);
-    log.write(Key.of("shed", "oats"), "345", 0);
+    replica.write(Key.of("barn", "rye"), "12", 0);
+    replica.write(Key.of("shed", "oats"), "345", 0);
     RaftTables tables = new RaftTables(system.store(), range -> TABLE);
     await()
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .until(() -> tables.size(List.of(TABLE.range())), new BucketSize(2, 5, 0)::equals);
   }
 
   @Test
-  void whatEndedWhileNobodyLedIsDeleted() {
-    log.write(KEY, "12", log.nowMillis() + 60_000);
-    system.stop(log.actor);
-    log = new RaftReplicaUnderTest(system, TABLE);
-    log.aheadMillis.set(61_000);
-    await().atMost(PATIENCE).until(() -> log.rows().isEmpty());
+  void objectThatExpiredWithoutALeaderIsDeletedAfterRestart() {
+    replica.write(KEY, "12", replica.nowMillis() + 60_000);
+    system.stop(replica.actor);
+    replica = new RaftReplicaUnderTest(system, TABLE);
+    replica.aheadMillis.set(61_000);
+    await().atMost(TIMEOUT).until(() -> replica.rows().isEmpty());
   }
 
   @Test
   void listingUsesLogTimeAfterLocalClockMovesBack() {
-    log.aheadMillis.set(3_600_000);
-    long written = log.nowMillis();
-    log.write(KEY, "12", 0);
-    log.aheadMillis.set(0);
-    long deadline = System.nanoTime() + PATIENCE.toNanos();
+    replica.aheadMillis.set(3_600_000);
+    long written = replica.nowMillis();
+    replica.write(KEY, "12", 0);
+    replica.aheadMillis.set(0);
+    long deadline = System.nanoTime() + TIMEOUT.toNanos();
     Map<Integer, Long> times =
-        log.router.led(List.of(TABLE.range()), deadline).toCompletableFuture().join();
+        replica.router.led(List.of(TABLE.range()), deadline).toCompletableFuture().join();
     assertThat(times.get(TABLE.range())).isGreaterThanOrEqualTo(written);
   }
 
   @Test
-  void fieldsOfADeletedObjectAreClearedInParts() {
+  void fieldsOfADeletedMapAreRemovedInBatches() {
     for (int i = 0; i < 1_500; i++) {
-      log.write(KEY.inMap("sack" + i), "1", 0);
+      replica.write(KEY.inMap("sack" + i), "1", 0);
     }
-    await().atMost(PATIENCE).until(() -> log.rows().size() > 1_500);
-    assertThat(log.delete(KEY)).isInstanceOf(Outcome.WriteDone.class);
-    await().atMost(PATIENCE).until(() -> log.rows().isEmpty());
+    await().atMost(TIMEOUT).until(() -> replica.rows().size() > 1_500);
+    assertThat(replica.delete(KEY)).isInstanceOf(Outcome.WriteDone.class);
+    await().atMost(TIMEOUT).until(() -> replica.rows().isEmpty());
   }
 
   @Test
-  void aLogThatIsAheadOfItsNodeLetsTheOtherOwnersVoteAgain() {
-    log.write(KEY, "12", 0);
+  void replicaWithANewerEpochThanItsNodeLetsPeersVoteOnThatEpochAgain() {
+    replica.write(KEY, "12", 0);
     List<NodeId> self = List.of(RaftReplicaUnderTest.SELF);
-    log.tell(new RaftReplica.OwnersChanged(new Members(2, self, self)));
-    await().atMost(PATIENCE).until(() -> log.states.isSettled(TABLE.range(), 2));
-    system.stop(log.actor);
+    replica.tell(new RaftReplica.OwnersChanged(new Members(2, self, self)));
+    await().atMost(TIMEOUT).until(() -> replica.states.isSettled(TABLE.range(), 2));
+    system.stop(replica.actor);
 
     LostRaftLogs none = new LostRaftLogs(List.of(), 1, (ranges, loss) -> {}, TableId::next);
-    log = new RaftReplicaUnderTest(system, TABLE, none, new NodeId("other"));
-    await().atMost(PATIENCE).until(() -> !log.sent.isEmpty());
-    Message told = RaftFormat.decodeMessage(((PeerMessage.OfRaft) log.sent.peek()).message());
+    replica = new RaftReplicaUnderTest(system, TABLE, none, new NodeId("other"));
+    await().atMost(TIMEOUT).until(() -> !replica.sent.isEmpty());
+    Message told = RaftFormat.decodeMessage(((PeerMessage.OfRaft) replica.sent.peek()).message());
     assertThat(told.body()).isEqualTo(Message.Signal.NEWER_TERM);
 
     RaftStates other = new RaftStates();
@@ -140,51 +140,55 @@ class RaftReplicaTest {
   }
 
   @Test
-  void objectsAreDeletedOnceTheRangeHasLeft() {
-    log.write(KEY, "12", 0);
-    await().atMost(PATIENCE).until(() -> !log.rows().isEmpty());
+  void objectsAreDeletedAfterTheRangeMovesToOtherOwners() {
+    replica.write(KEY, "12", 0);
+    await().atMost(TIMEOUT).until(() -> !replica.rows().isEmpty());
     List<NodeId> others = List.of(new NodeId("other"));
-    log.tell(new RaftReplica.OwnersChanged(new Members(3, others, others)));
-    await().atMost(PATIENCE).until(() -> log.rows().isEmpty());
+    replica.tell(new RaftReplica.OwnersChanged(new Members(3, others, others)));
+    await().atMost(TIMEOUT).until(() -> replica.rows().isEmpty());
   }
 
   @Test
-  void aTableThatMayBeOlderThanItsOwnersPromisesIsNotGivenToOthers() {
-    log.write(KEY, "12", 0);
-    system.stop(log.actor);
+  void replicaThatMayHaveLostDataRefusesSnapshotRequests() {
+    replica.write(KEY, "12", 0);
+    system.stop(replica.actor);
     NodeId other = new NodeId("other");
     LostRaftLogs lost = lostBy(1);
-    log = new RaftReplicaUnderTest(system, TABLE, lost, other);
+    replica = new RaftReplicaUnderTest(system, TABLE, lost, other);
     await()
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .until(
-            () -> log.router.running().getOrDefault(TABLE.range(), Optional.empty()).isPresent());
+            () ->
+                replica.router.running().getOrDefault(TABLE.range(), Optional.empty()).isPresent());
     Queue<PeerMessage.Reply> replies = new ConcurrentLinkedQueue<>();
     PeerMessage.FetchObjects fetch =
         new PeerMessage.FetchObjects(1, RaftReplicaUnderTest.RANGE, new byte[0]);
     await()
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .until(
             () -> {
-              log.tell(
+              replica.tell(
                   new RaftReplica.FetchSnapshotChunk(other, fetch, DirectRef.of(replies::add)));
               return replies.size() > 5;
             });
     assertThat(replies).allMatch(PeerMessage.Refused.class::isInstance);
   }
 
-  /** The directory names a log for some seconds after it has caught up. */
+  /**
+   * The data directory still lists a range as lost for a few seconds after its replica has
+   * recovered.
+   */
   @ParameterizedTest
   @CsvSource({"1, true", "2, false"})
-  void aLogThatHasCaughtUpIsLostAgainOnlyByAnotherLoss(long loss, boolean isWhole) {
-    system.stop(log.actor);
-    log = new RaftReplicaUnderTest(system, TABLE, lostBy(1));
-    log.write(KEY, "12", 0);
-    system.stop(log.actor);
+  void recoveredReplicaIsMarkedLostAgainOnlyByANewDataLoss(long loss, boolean isWhole) {
+    system.stop(replica.actor);
+    replica = new RaftReplicaUnderTest(system, TABLE, lostBy(1));
+    replica.write(KEY, "12", 0);
+    system.stop(replica.actor);
 
     LostRaftLogs lost = lostBy(loss);
-    log = new RaftReplicaUnderTest(system, TABLE, lost, new NodeId("other"));
-    await().atMost(PATIENCE).until(() -> lost.ranges().isEmpty());
+    replica = new RaftReplicaUnderTest(system, TABLE, lost, new NodeId("other"));
+    await().atMost(TIMEOUT).until(() -> lost.ranges().isEmpty());
     assertThat(new RaftTables(system.store(), TableId::log).isWhole(RaftReplicaUnderTest.RANGE))
         .isEqualTo(isWhole);
   }
@@ -194,33 +198,33 @@ class RaftReplicaTest {
         List.of(RaftReplicaUnderTest.RANGE), loss, (ranges, number) -> {}, TableId::next);
   }
 
-  /** A single owner has nobody who could tell it. */
+  /** A sole owner has no peers to recover from, so it must continue with the data that it has. */
   @Test
-  void theOnlyOwnerGoesOnWithAnOlderCopy() {
-    log.write(KEY, "12", 0);
-    system.stop(log.actor);
-    log = new RaftReplicaUnderTest(system, TABLE, lostBy(1));
-    assertThat(log.delete(KEY)).isInstanceOf(Outcome.WriteDone.class);
+  void soleOwnerKeepsServingFromAPossiblyStaleDisk() {
+    replica.write(KEY, "12", 0);
+    system.stop(replica.actor);
+    replica = new RaftReplicaUnderTest(system, TABLE, lostBy(1));
+    assertThat(replica.delete(KEY)).isInstanceOf(Outcome.WriteDone.class);
   }
 
   @Test
-  void aQuietLogLeavesTheMemoryOfDroppedEntriesToOthers() {
-    log.write(KEY, "12", 0);
-    assertThat(log.room.allow(RaftReplicaUnderTest.RANGE + 1, 0, false))
+  void idleReplicaReleasesTheMemoryOfCompactedEntries() {
+    replica.write(KEY, "12", 0);
+    assertThat(replica.room.allow(RaftReplicaUnderTest.RANGE + 1, 0, false))
         .isEqualTo(RaftReplicaUnderTest.MAX_BYTES);
   }
 
   @Test
-  void aLeaderWithAFullDiskTakesNothingNewButReadsAndDeletes() {
-    log.write(KEY, "12", 0);
-    log.isDiskFull.set(true);
-    assertThat(log.write(Key.of("barn", "oats"), "1", 0))
+  void leaderWithAFullDiskRejectsNewDataButAllowsDeletes() {
+    replica.write(KEY, "12", 0);
+    replica.isDiskFull.set(true);
+    assertThat(replica.write(Key.of("barn", "oats"), "1", 0))
         .isInstanceOfSatisfying(
             Outcome.QuorumNotMet.class,
             refused -> assertThat(refused.detail()).endsWith("is full; nothing was done"));
-    assertThat(log.delete(KEY)).isInstanceOf(Outcome.WriteDone.class);
-    await().atMost(PATIENCE).until(() -> log.rows().isEmpty());
-    log.isDiskFull.set(false);
-    assertThat(log.write(KEY, "13", 0)).isInstanceOf(Outcome.WriteDone.class);
+    assertThat(replica.delete(KEY)).isInstanceOf(Outcome.WriteDone.class);
+    await().atMost(TIMEOUT).until(() -> replica.rows().isEmpty());
+    replica.isDiskFull.set(false);
+    assertThat(replica.write(KEY, "13", 0)).isInstanceOf(Outcome.WriteDone.class);
   }
 }

@@ -47,18 +47,22 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorRef;
 
-/** Log of a range with a single owner, and a clock that a test moves. */
+/**
+ * A test fixture that runs one Raft replica, by default as the sole owner of its range, with a
+ * clock that the test can advance.
+ */
 public final class RaftReplicaUnderTest {
   public static final int RANGE = 3;
-  public static final long MAX_BYTES = 1 << 20; // of the entries of all logs
+  public static final long MAX_BYTES = 1 << 20; // memory budget for the entries of all logs
   public static final NodeId SELF = new NodeId("self");
-  private static final Duration PATIENCE = Duration.ofSeconds(30);
+  private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
   public final RaftStatistics statistics = new RaftStatistics();
   public final RaftStates states = new RaftStates();
   public final AtomicBoolean isDiskFull = new AtomicBoolean();
   public final RaftCapacity room = new RaftCapacity(MAX_BYTES, 0, isDiskFull::get);
   public final AtomicLong aheadMillis = new AtomicLong();
+  public final AtomicLong aheadNanos = new AtomicLong();
   public final Queue<PeerMessage> sent = new ConcurrentLinkedQueue<>();
   private final TestSystem system;
   private final TableId table;
@@ -66,7 +70,7 @@ public final class RaftReplicaUnderTest {
   private final NodeClock clock =
       new NodeClock(
           () -> System.currentTimeMillis() + aheadMillis.get(),
-          System::nanoTime,
+          () -> System.nanoTime() + aheadNanos.get(),
           Duration.ofDays(1));
   private final RedisCommandExecutor commands =
       new RedisCommandExecutor(new Random(1), new LuaScripts(), Duration.ofSeconds(3));
@@ -75,7 +79,7 @@ public final class RaftReplicaUnderTest {
   /** The supervisor. Stopping it stops the replica. */
   public final ActorRef<RaftSupervisor.Command> actor;
 
-  private record ForAll(RedisCommandExecutor commands) implements RequestExecutor {
+  private record TestExecutor(RedisCommandExecutor commands) implements RequestExecutor {
     @Override
     public Outcome run(Request request, ObjectStore objects, int n) {
       return request instanceof Request.RunCommands run
@@ -103,7 +107,9 @@ public final class RaftReplicaUnderTest {
   }
 
   /**
-   * @param others further owners, which never answer
+   * Starts a replica in the first epoch.
+   *
+   * @param others additional owners, which never respond
    */
   public RaftReplicaUnderTest(
       TestSystem system, TableId table, LostRaftLogs lost, NodeId... others) {
@@ -111,7 +117,9 @@ public final class RaftReplicaUnderTest {
   }
 
   /**
-   * @param store through which the log sees that of the system
+   * Starts a replica on a custom store.
+   *
+   * @param store a wrapper around the system's store, for example one that injects faults
    */
   RaftReplicaUnderTest(
       TestSystem system, RowStore store, TableId table, LostRaftLogs lost, NodeId... others) {
@@ -131,7 +139,7 @@ public final class RaftReplicaUnderTest {
         new Peers(
             SELF,
             clock,
-            (from, question, deadline, reply) -> {},
+            (from, peerRequest, deadline, reply) -> {},
             (to, envelope) -> sent.add(envelope.message()),
             DirectRef::of);
     RaftSetup setup =
@@ -142,7 +150,7 @@ public final class RaftReplicaUnderTest {
             peers,
             new Random(1),
             range -> members,
-            new ForAll(commands),
+            new TestExecutor(commands),
             lost,
             states,
             room,
@@ -151,7 +159,8 @@ public final class RaftReplicaUnderTest {
             statistics,
             new ChangeSignals());
     router =
-        RaftRouter.start(setup, range -> table, failure -> {}, system::spawn, system.kit().scheduler());
+        RaftRouter.start(
+            setup, range -> table, failure -> {}, system::spawn, system.kit().scheduler());
     actor = router.supervisor();
     router.begin(RANGE);
   }
@@ -166,24 +175,24 @@ public final class RaftReplicaUnderTest {
     actor.tell(new RaftSupervisor.ViewChanged(nodes));
   }
 
-  /** Runs a request, as soon as the log leads. */
+  /** Executes a request, retrying until the replica is the leader. */
   public Outcome run(Request request) {
     return ((PeerMessage.Forwarded)
             await()
-                .atMost(PATIENCE)
+                .atMost(TIMEOUT)
                 .pollDelay(Duration.ZERO)
                 .until(() -> ask(request), PeerMessage.Forwarded.class::isInstance))
         .outcome();
   }
 
   private PeerMessage.Reply ask(Request request) {
-    return send(request, PATIENCE).join();
+    return send(request, TIMEOUT).join();
   }
 
-  /** Sends a request that waits for so long. */
-  public CompletableFuture<PeerMessage.Reply> send(Request request, Duration patience) {
+  /** Sends a request once, with the given timeout, and returns the future response. */
+  public CompletableFuture<PeerMessage.Reply> send(Request request, Duration timeout) {
     CompletableFuture<PeerMessage.Reply> answer = new CompletableFuture<>();
-    long deadline = clock.nanos() + patience.toNanos();
+    long deadline = clock.nanos() + timeout.toNanos();
     ActorRef<PeerMessage.Reply> replyTo =
         DirectRef.of(
             reply -> {
@@ -192,16 +201,16 @@ public final class RaftReplicaUnderTest {
               }
             });
     tell(new RaftReplica.Execute(new LeaderRequest(1, SELF, request, deadline, replyTo)));
-    return answer.orTimeout(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+    return answer.orTimeout(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
   }
 
-  /** Makes a request for a command of Redis. */
+  /** Builds a request for one Redis command. */
   public static Request.RunCommands command(String... words) {
     List<byte[]> command =
         Arrays.stream(words).map(word -> word.getBytes(StandardCharsets.UTF_8)).toList();
     CommandRequest commands =
         new CommandRequest(2, 0, 1 << 20, 1L << 30, false, List.of(), List.of(command), false);
-    return new Request.RunCommands(Key.of("redis-0", "any"), commands.encode(), false, PATIENCE);
+    return new Request.RunCommands(Key.of("redis-0", "any"), commands.encode(), false, TIMEOUT);
   }
 
   public Outcome write(Key key, String value, long expiresAtMillis) {
@@ -222,19 +231,22 @@ public final class RaftReplicaUnderTest {
         ConsistencyLevel.QUORUM,
         false,
         false,
-        PATIENCE);
+        TIMEOUT);
   }
 
   public long nowMillis() {
     return clock.millis();
   }
 
-  /** Names of all rows of objects, as the disk has them, but for the time of the last entry. */
+  /**
+   * Returns the names of the stored object rows, excluding the log's timestamp and the change
+   * feed's metadata.
+   */
   public List<String> rows() {
     List<String> rows = new ArrayList<>();
     try (RowScan scan = SnapshotChunk.scan(system.store(), table)) {
       while (scan.next()) {
-        if ("adekxyz".indexOf(scan.row()[2]) < 0) { // else what is known of changes
+        if ("adekxyz".indexOf(scan.row()[2]) < 0) { // skip the timestamp and the change feed's rows
           rows.add(new String(scan.row(), StandardCharsets.ISO_8859_1));
         }
       }

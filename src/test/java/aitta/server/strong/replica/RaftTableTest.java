@@ -36,13 +36,15 @@ class RaftTableTest {
 
   @TempDir Path directory;
 
-  /** Else a leader whose clock is behind would show again what has ended, after its restart. */
+  /**
+   * Otherwise expired objects would reappear after the restart of a leader whose clock is behind.
+   */
   @Test
-  void timeOfTheLastEntryIsKeptWhenTheEntryIsDropped() {
+  void timestampOfTheLastEntrySurvivesLogCompaction() {
     try (StateStore store = StateStore.open(directory, StateSettings.defaults())) {
       RaftTableWriter writer = new RaftTableWriter(store, TABLE);
       Position at = new Position(1, 1, 1);
-      byte[] large = new byte[64 << 10]; // small ones are dropped together
+      byte[] large = new byte[64 << 10]; // large enough to trigger compaction by itself
       Entry entry =
           new Entry(at, new Change(new EntryEffects(5_000, List.of(new Row(ROW, large)))));
       HardState state = HardState.fresh();
@@ -57,9 +59,12 @@ class RaftTableTest {
     }
   }
 
-  /** Else the table would begin behind what is applied, and could never be read again. */
+  /**
+   * Otherwise the log would start after the applied index, and the table could never be loaded
+   * again.
+   */
   @Test
-  void aWriteFromBeforeAnOlderCopyDropsNothingOfIt() {
+  void staleWriteDoesNotCompactBeyondAnInstalledSnapshot() {
     try (StateStore store = StateStore.open(directory, StateSettings.defaults())) {
       RaftTableWriter writer = new RaftTableWriter(store, TABLE);
       Position older = new Position(1, 1, 7);
@@ -70,9 +75,9 @@ class RaftTableTest {
     }
   }
 
-  /** One event for all of them could be more than the journal takes. */
+  /** A single event with all the deletions could exceed the journal's size limit. */
   @Test
-  void rowsThatACopyLacksAreDeletedInSeveralEvents() {
+  void rowsMissingFromASnapshotAreDeletedInSeveralBatches() {
     try (StateStore store = StateStore.open(directory, StateSettings.defaults())) {
       List<RowChange> old = new ArrayList<>();
       for (int i = 0; i < 10_000; i++) {
@@ -91,7 +96,7 @@ class RaftTableTest {
   }
 
   @Test
-  void onlyAFirstOwnerWithoutTableOrLossKnowsThatItsLogIsUnused() {
+  void rangeCountsAsUnusedOnlyInTheFirstEpochWithNoTableAndNoDataLoss() {
     try (StateStore store = StateStore.open(directory, StateSettings.defaults())) {
       RaftTables tables = new RaftTables(store, TableId::log);
       LostRaftLogs lost = new LostRaftLogs(List.of(2), 1, (ranges, loss) -> {}, TableId::next);

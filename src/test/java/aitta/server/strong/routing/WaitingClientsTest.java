@@ -26,7 +26,10 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Clients that wait, at the node to which they have come. */
+/**
+ * Tests how the node that a blocked client is connected to renews, retries and ends the client's
+ * command.
+ */
 class WaitingClientsTest {
   private static final NodeId SELF = new NodeId("self");
   private static final NodeId LEADER = new NodeId("leader");
@@ -41,7 +44,7 @@ class WaitingClientsTest {
       new Peers(
           SELF,
           clock,
-          (from, question, deadline, reply) -> {},
+          (from, peerRequest, deadline, reply) -> {},
           (to, envelope) -> true,
           DirectRef::of);
   private final Leaders leaders = new Leaders(1);
@@ -84,7 +87,7 @@ class WaitingClientsTest {
     clients.tell(new WaitingClients.Submit(request, Caller.THIS_NODE, DirectRef.of(answers::add)));
   }
 
-  /** Answers the next question to the leader, and returns what it was. */
+  /** Responds to the next attempt in place of the leader, and returns that attempt's request. */
   private Request.RunCommands answer(Outcome outcome) throws InterruptedException {
     RequestActor.Submit next =
         router.expectMessageClass(RequestActor.Submit.class, Duration.ofSeconds(30));
@@ -92,34 +95,41 @@ class WaitingClientsTest {
     return (Request.RunCommands) next.request();
   }
 
-  private Outcome told() throws InterruptedException {
+  private Outcome nextOutcome() throws InterruptedException {
     return answers.poll(30, TimeUnit.SECONDS);
   }
 
   @Test
-  void theLeaderTellsWhenThereIsSomething() throws InterruptedException {
+  void blockedClientReceivesTheResultThatTheLeaderPushes() throws InterruptedException {
     begin(Request.Waiter.FOR_EVER);
     long back = answer(NOTHING).waiter().back();
     peers.tell(SELF, new PeerMessage.LeaderIs(back, List.of()));
-    assertThat(answer(NOTHING).commands()).containsExactly(9); // as they mean the same later
+    // the resend uses the commands as the leader rewrote them
+    assertThat(answer(NOTHING).commands()).containsExactly(9);
     peers.tell(SELF, new PeerMessage.Forwarded(back, JOB));
-    assertThat(told()).isEqualTo(JOB);
+    assertThat(nextOutcome()).isEqualTo(JOB);
     assertThat(peers.openCount()).isZero();
   }
 
-  /** The leader has served the client, and that answer was lost. */
+  /**
+   * The leader may have served the client with a response that was lost, so a local refusal cannot
+   * be final.
+   */
   @Test
-  void aLastQuestionThatThisNodeRefusesIsAskedAgain() throws InterruptedException {
+  void finalAttemptIsRetriedAfterALocalOverloadRefusal() throws InterruptedException {
     begin(1);
     answer(NOTHING);
     assertThat(answer(new Outcome.Overloaded("too many")).waiter().back()).isZero();
     answer(JOB);
-    assertThat(told()).isEqualTo(JOB);
+    assertThat(nextOutcome()).isEqualTo(JOB);
   }
 
-  /** Both come to this node at once, by different ways. */
+  /**
+   * The leader's response and its resend request take different paths to this actor, so they can
+   * arrive in either order.
+   */
   @Test
-  void theWishToBeAskedAgainMayOvertakeAnAnswer() throws InterruptedException {
+  void resendRequestIsHonouredIfItOvertakesTheResponse() throws InterruptedException {
     begin(Request.Waiter.FOR_EVER);
     RequestActor.Submit first =
         router.expectMessageClass(RequestActor.Submit.class, Duration.ofSeconds(30));
@@ -127,51 +137,50 @@ class WaitingClientsTest {
     peers.tell(SELF, new PeerMessage.LeaderIs(back, List.of()));
     first.replyTo().tell(NOTHING);
     answer(JOB);
-    assertThat(told()).isEqualTo(JOB);
+    assertThat(nextOutcome()).isEqualTo(JOB);
   }
 
   @Test
-  void theNextLeaderIsAskedOnceTheLastOneCannotBeReached() throws InterruptedException {
+  void commandIsResentWhenTheLeaderBecomesUnreachable() throws InterruptedException {
     begin(Request.Waiter.FOR_EVER);
     answer(NOTHING);
     reachable = Set.of(SELF);
     answer(new Outcome.QuorumNotMet(2, 1, "they have no leader yet"));
     assertThat(answer(JOB).waiter().number()).isEqualTo(1);
-    assertThat(told()).isEqualTo(JOB);
+    assertThat(nextOutcome()).isEqualTo(JOB);
   }
 
   @Test
-  void theLeaderIsAskedAgainAfterTheTimeOfARequestAsItsAnswerMayBeLost()
-      throws InterruptedException {
+  void commandIsResentAfterTheRequestTimeoutInCaseAResponseWasLost() throws InterruptedException {
     begin(Request.Waiter.FOR_EVER, Duration.ofMillis(100));
     answer(NOTHING);
     assertThat(answer(JOB).waiter().mayWait()).isTrue();
-    assertThat(told()).isEqualTo(JOB);
+    assertThat(nextOutcome()).isEqualTo(JOB);
   }
 
   @Test
-  void ownersThatCannotAnswerHaveFiveSecondsForAllQuestions() throws InterruptedException {
+  void retriesAfterAQuorumFailureShareAFiveSecondBudget() throws InterruptedException {
     begin(Request.Waiter.FOR_EVER);
     Outcome failure = new Outcome.QuorumNotMet(2, 1, "they have no leader yet");
     assertThat(answer(failure).timeout()).hasSeconds(60);
     assertThat(answer(JOB).timeout()).isLessThan(Duration.ofSeconds(5));
-    assertThat(told()).isEqualTo(JOB);
+    assertThat(nextOutcome()).isEqualTo(JOB);
   }
 
   @Test
-  void aLastQuestionEndsTheWaiting() throws InterruptedException {
+  void timeoutUnblockOrDisconnectEndsTheWait() throws InterruptedException {
     begin(1);
     answer(NOTHING);
     assertThat(answer(JOB).waiter().mayWait()).isFalse();
-    assertThat(told()).isEqualTo(JOB);
+    assertThat(nextOutcome()).isEqualTo(JOB);
     begin(Request.Waiter.FOR_EVER);
     answer(NOTHING);
     clients.tell(new WaitingClients.Release(5, false));
     assertThat(answer(JOB).waiter().mayWait()).isFalse();
-    assertThat(told()).isEqualTo(JOB);
+    assertThat(nextOutcome()).isEqualTo(JOB);
     begin(Request.Waiter.FOR_EVER);
     answer(NOTHING);
     clients.tell(new WaitingClients.Release(5, true));
-    assertThat(told()).isInstanceOf(Outcome.NotReady.class);
+    assertThat(nextOutcome()).isInstanceOf(Outcome.NotReady.class);
   }
 }

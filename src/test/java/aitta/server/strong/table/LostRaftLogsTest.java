@@ -24,13 +24,13 @@ class LostRaftLogsTest {
           });
 
   @Test
-  void logIsNeverWithoutATable() {
+  void replacementTableIsCreatedBeforeTheDamagedTableIsDropped() {
     lost.replace(DAMAGED, next -> steps.add("begin " + next.taken()));
     assertThat(steps).containsExactly("note [7] as loss 2", "begin 1", "drop 0");
   }
 
   @Test
-  void damagedTableStaysWhileThereIsNoRoomForTheNext() {
+  void damagedTableIsKeptIfTheDiskHasNoSpaceForItsReplacement() {
     assertThatThrownBy(
             () ->
                 lost.replace(

@@ -19,7 +19,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The cost of a command, in entries that RocksDB skips, does not grow with earlier deletes. */
+/**
+ * Checks that the cost of a command, measured in RocksDB entries skipped, does not grow with the
+ * number of earlier deletes.
+ */
 class MassDeleteTest {
   private static final TableId TABLE = new TableId(TableId.LOG, 0, 1);
   private static final Key SORTED = Key.of("b", "a");
@@ -40,7 +43,7 @@ class MassDeleteTest {
   }
 
   @Test
-  void newSortedSetIsReadWithoutPassingDeletedKeys() {
+  void readingANewSortedSetDoesNotScanTombstonesOfDeletedKeys() {
     execute(objects -> keys(0, 20_000).forEach(key -> objects.setValue(key, new byte[1], 0)));
     execute(objects -> keys(0, 20_000).forEach(objects::delete));
 
@@ -76,7 +79,7 @@ class MassDeleteTest {
   }
 
   @Test
-  void expiryDoesNotPassTheKeysThatExpiredBefore() {
+  void expiryDoesNotScanTombstonesOfPreviouslyExpiredKeys() {
     for (int first = 0; first < 10_000; first += 100) {
       Iterable<Key> keys = keys(first, first + 100);
       execute(objects -> keys.forEach(key -> objects.setValue(key, new byte[1], entry + 1)));
@@ -99,7 +102,10 @@ class MassDeleteTest {
     return IntStream.range(from, to).mapToObj(i -> Key.of("b", "k" + (100_000 + i))).toList();
   }
 
-  /** Executes and applies one entry, whose time is its index, and returns the skipped entries. */
+  /**
+   * Executes and applies one Raft entry, using its index as its timestamp. Returns the number of
+   * RocksDB entries that were skipped meanwhile.
+   */
   private long execute(Consumer<ObjectStore> work) {
     long before = store.statistics().skippedEntries();
     try (StoredRows rows = new StoredRows(TABLE, store)) {

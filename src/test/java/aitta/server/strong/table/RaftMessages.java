@@ -8,15 +8,15 @@ import aitta.server.cluster.peer.message.PeerMessage;
 import java.util.List;
 import java.util.function.UnaryOperator;
 
-/** Messages between logs, for tests that change them on their way. */
+/** Helpers for tests that inspect or modify Raft messages in transit. */
 public final class RaftMessages {
   private RaftMessages() {}
 
-  public static Message of(PeerMessage.OfRaft question) {
-    return RaftFormat.decodeMessage(question.message());
+  public static Message of(PeerMessage.OfRaft envelope) {
+    return RaftFormat.decodeMessage(envelope.message());
   }
 
-  /** Copies an entry with other rows. */
+  /** Returns a copy of an entry whose row changes are transformed by {@code rows}. */
   public static Entry withRows(Entry entry, UnaryOperator<List<Row>> rows) {
     if (!(entry.content() instanceof Change change)) {
       return entry;
@@ -26,10 +26,10 @@ public final class RaftMessages {
         entry.at(), new Change(new EntryEffects(effects.millis(), rows.apply(effects.rows()))));
   }
 
-  /** Copies a message with another body. */
-  public static PeerMessage.OfRaft with(PeerMessage.OfRaft question, Message.Body body) {
-    Message message = of(question);
+  /** Returns a copy of a Raft message with a different body. */
+  public static PeerMessage.OfRaft with(PeerMessage.OfRaft envelope, Message.Body body) {
+    Message message = of(envelope);
     Message changed = new Message(message.epoch(), message.term(), body);
-    return new PeerMessage.OfRaft(question.id(), question.range(), RaftFormat.encode(changed));
+    return new PeerMessage.OfRaft(envelope.id(), envelope.range(), RaftFormat.encode(changed));
   }
 }

@@ -8,11 +8,14 @@ import aitta.server.persistence.state.table.TableId;
 import aitta.server.persistence.state.table.TableMark;
 import java.util.List;
 
-/** Looks into the tables of logs, for tests in other packages. */
+/** Lets tests in other packages inspect stored Raft logs. */
 public final class StoredRaftLogs {
   private StoredRaftLogs() {}
 
-  /** Whether a log that had lost its table has all entries again that it may have acknowledged. */
+  /**
+   * Returns whether a replica that lost its data has regained all the entries that it may have
+   * acknowledged.
+   */
   public static boolean hasReachedItsFloor(RowStore store, TableId table) {
     PersistentState saved =
         new RaftTable(table, store)

@@ -14,7 +14,10 @@ import aitta.server.strong.replica.RaftTableWriter;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** Log of a range on a disk, written as its owner writes it. */
+/**
+ * A test fixture that writes a range's Raft log to a store, in the same format as a running
+ * replica.
+ */
 public final class WrittenRaftLog {
   private final RaftTableWriter writer;
   private final DecidedRows decided;
@@ -26,12 +29,12 @@ public final class WrittenRaftLog {
     this.decided = new DecidedRows(new StoredRows(table, store), 0);
   }
 
-  /** Writes an entry, which is not applied yet. */
+  /** Appends an entry without applying it. */
   public void append(Consumer<ObjectStore> change) {
     append(HardState.fresh(), change);
   }
 
-  /** Writes an entry while the objects are being copied from another owner. */
+  /** Appends an entry and marks the table as being in the middle of a snapshot installation. */
   public void appendWhileCopying(Consumer<ObjectStore> change) {
     append(new HardState(1, 1, null, Position.START, HardState.Table.COPYING, false), change);
   }
@@ -46,7 +49,7 @@ public final class WrittenRaftLog {
     long applied = last;
     last++;
     decided.add(last, effects);
-    // With an entry, the effects of those before it are applied.
+    // Each append also applies all earlier entries.
     writer.write(write, applied);
     decided.stored(applied);
   }
