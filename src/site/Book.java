@@ -1,9 +1,11 @@
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
@@ -13,6 +15,7 @@ import org.commonmark.Extension;
 import org.commonmark.ext.gfm.tables.TablesExtension;
 import org.commonmark.ext.heading.anchor.HeadingAnchorExtension;
 import org.commonmark.node.AbstractVisitor;
+import org.commonmark.node.Image;
 import org.commonmark.node.Link;
 import org.commonmark.node.Node;
 import org.commonmark.parser.Parser;
@@ -23,8 +26,9 @@ import org.commonmark.renderer.html.HtmlRenderer;
  * java Book.java FOLDER [CONSOLE]}, from the root of the source tree. CONSOLE is the address of the
  * console, for the menu of pages that a node serves.
  *
- * <p>The pages load nothing from elsewhere and run no script. A file outside of the pages that is
- * linked, such as README.md, becomes a page of its own. The same sources give the same bytes.
+ * <p>The pages run no script and load nothing from other hosts. PNG and SVG images are copied. Any
+ * other linked file, such as README.md or a Java source, becomes a page of its own. The output is
+ * one flat folder, so linked files need distinct names. The same sources give the same bytes.
  */
 class Book {
   private static final Path SITE = Path.of("src", "site");
@@ -39,6 +43,7 @@ class Book {
   private final Path target;
   private final String menu;
   private final Set<Path> linked = new LinkedHashSet<>();
+  private final Map<String, Path> sourceByPageName = new HashMap<>();
 
   private Book(Path target, String console) throws IOException {
     this.target = target;
@@ -77,12 +82,18 @@ class Book {
   }
 
   private void add(Path file) throws IOException {
+    Path other = sourceByPageName.put(pageName(file), file);
+    if (other != null) {
+      throw new IOException(
+          "%s and %s would both become %s. Rename one, or remove the links to it."
+              .formatted(other, file, pageName(file)));
+    }
     String name = file.toString();
     if (name.endsWith(".md")) {
       Node text = PARSER.parse(Files.readString(file));
       text.accept(new Links(file.resolveSibling("")));
       write(pageName(file), RENDERER.render(text));
-    } else if (name.endsWith(".svg")) {
+    } else if (isImage(name)) {
       Files.write(target.resolve(pageName(file)), Files.readAllBytes(file));
     } else {
       String text = Files.readString(file).replace("&", "&amp;").replace("<", "&lt;");
@@ -112,7 +123,7 @@ class Book {
         """;
     String title = body.substring(body.indexOf('>') + 1, body.indexOf("</h"));
     String here = menu.replace(own, own + " aria-current=\"page\"");
-    String reachable = body.replace("<pre>", "<pre tabindex=\"0\">"); // else no key scrolls it
+    String reachable = body.replace("<pre>", "<pre tabindex=\"0\">"); // for keyboard scrolling
     Files.writeString(target.resolve(name), page.formatted(title, here, reachable));
   }
 
@@ -124,10 +135,14 @@ class Book {
 
   private static String pageName(Path file) {
     String name = file.getFileName().toString();
-    return name.endsWith(".svg") ? name : name.replaceFirst("\\.md$", "") + ".html";
+    return isImage(name) ? name : name.replaceFirst("\\.md$", "") + ".html";
   }
 
-  /** Links to sources become links to what is made of them. */
+  private static boolean isImage(String name) {
+    return name.endsWith(".svg") || name.endsWith(".png");
+  }
+
+  /** Points relative links and images at the generated files, and adds their sources to the book. */
   private class Links extends AbstractVisitor {
     private final Path folder;
 
@@ -137,13 +152,23 @@ class Book {
 
     @Override
     public void visit(Link link) {
-      if (!link.getDestination().contains(":") && !link.getDestination().startsWith("#")) {
-        String[] parts = link.getDestination().split("#", 2);
-        Path file = folder.resolve(parts[0]).normalize();
-        linked.add(file);
-        link.setDestination(pageName(file) + (parts.length > 1 ? "#" + parts[1] : ""));
-      }
+      link.setDestination(include(link.getDestination()));
       visitChildren(link);
+    }
+
+    @Override
+    public void visit(Image image) {
+      image.setDestination(include(image.getDestination()));
+    }
+
+    private String include(String destination) {
+      if (destination.contains(":") || destination.startsWith("#")) {
+        return destination;
+      }
+      String[] parts = destination.split("#", 2);
+      Path file = folder.resolve(parts[0]).normalize();
+      linked.add(file);
+      return pageName(file) + (parts.length > 1 ? "#" + parts[1] : "");
     }
   }
 }

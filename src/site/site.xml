@@ -2,12 +2,13 @@
 <site xmlns="http://maven.apache.org/SITE/2.0.0" name="Aitta">
   <body>
     <menu name="Aitta">
-      <item name="Overview" href="index.html"/>
-      <item name="First steps" href="README.html"/>
+      <item name="Contents" href="index.html"/>
+      <item name="Introduction" href="README.html"/>
+      <item name="Guarantees" href="guarantees.html"/>
       <item name="Examples" href="examples.html"/>
       <item name="HTTP API" href="http-api.html"/>
       <item name="Java client" href="java-client.html"/>
-      <item name="Coming from Redis" href="redis.html"/>
+      <item name="Redis" href="redis.html"/>
       <item name="Command line" href="command-line.html"/>
       <item name="Configuration" href="configuration.html"/>
       <item name="Operations" href="operations.html"/>

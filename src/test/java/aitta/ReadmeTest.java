@@ -28,6 +28,17 @@ class ReadmeTest {
         .allSatisfy(link -> assertThat(Path.of(link.group(1))).exists());
   }
 
+  /** The content security policy of the served documentation blocks inline styles and scripts. */
+  @Test
+  void diagramsUseNoInlineStylesOrScripts() throws IOException {
+    try (Stream<Path> images = Files.list(Path.of("src", "site", "images"))) {
+      assertThat(images.filter(image -> image.toString().endsWith(".svg")))
+          .isNotEmpty()
+          .allSatisfy(
+              svg -> assertThat(svg).content().doesNotContain("<style", " style=", "<script"));
+    }
+  }
+
   /**
    * Interactive zsh, the default on macOS, does not treat {@code #} as the start of a comment, and
    * does not split a variable into words.

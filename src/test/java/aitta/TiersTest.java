@@ -79,7 +79,7 @@ class TiersTest {
   @Test
   void testsThatTheDocumentationNamesForGuaranteesRunWithoutAProfile() throws IOException {
     List<MatchResult> named =
-        matches(Path.of("src/site/markdown/contributing.md"), "`(\\w+IT)#(\\w+)`");
+        matches(Path.of("src/site/markdown/guarantees.md"), "`(\\w+IT)#(\\w+)`");
     assertThat(named).isNotEmpty();
     for (MatchResult test : named) {
       String code = SOURCES.get(Path.of("aitta", "cluster", test.group(1) + ".java"));

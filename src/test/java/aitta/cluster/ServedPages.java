@@ -19,6 +19,8 @@ final class ServedPages {
   private static final String CONSOLE = "/";
   private static final String BOOK = "/docs/";
   private static final Path SOURCES = Path.of("src", "site", "markdown");
+  private static final Map<String, String> IMAGE_TYPES =
+      Map.of("png", "image/png", "svg", "image/svg+xml");
   private static final Pattern LINK = Pattern.compile("(?:href|src)=\"([^\"]*)\"");
 
   private final Map<String, String> texts = new TreeMap<>(); // by path
@@ -31,7 +33,13 @@ final class ServedPages {
     while (!open.isEmpty()) {
       String path = open.pop();
       if (!found.texts.containsKey(path)) {
-        String text = client.get(path).expect(200).text();
+        Reply response = client.get(path).expect(200);
+        String imageType = IMAGE_TYPES.get(path.substring(path.lastIndexOf('.') + 1));
+        if (imageType != null) {
+          assertThat(response.need("Content-Type")).as(path).isEqualTo(imageType);
+          assertThat(response.need("Content-Security-Policy")).contains("img-src 'self'");
+        }
+        String text = path.endsWith(".png") ? "" : response.text();
         found.texts.put(path, text);
         links(path, text).map(URI::getPath).forEach(open::add);
       }
@@ -53,6 +61,7 @@ final class ServedPages {
           .isNotEmpty()
           .allSatisfy(path -> assertThat(texts).containsKey(path));
     }
+    assertThat(texts).containsKeys(BOOK + "console.png", BOOK + "node.svg");
     texts.forEach(
         (path, text) -> {
           assertThat(links(path, text).filter(link -> !hasAnchor(link))).as(path).isEmpty();

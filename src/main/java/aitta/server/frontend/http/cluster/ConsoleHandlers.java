@@ -184,6 +184,7 @@ public final class ConsoleHandlers {
             case "css" -> "text/css; charset=utf-8";
             case "js" -> "text/javascript; charset=utf-8";
             case "svg" -> "image/svg+xml";
+            case "png" -> "image/png";
             default -> throw new IllegalStateException("no media type is known for " + name);
           });
     }
