@@ -19,5 +19,11 @@
  *
  * <p>Departures: a read asks r replicas, not all N, and all but one of them for digests. When one
  * is slow, the read asks one more: Dean and Barroso, <em>The Tail at Scale</em>, 2013.
+ *
+ * <p>A context with more than 32 entries reaches the client as an abbreviated token, which names
+ * only the versions that the client saw. The next write fetches their history from an owner. For
+ * example, B and C have b1, which replaced a1, while A still has a1. A client reads b1 and writes
+ * through A. A learns from B that b1 covers a1, so the new version replaces both. If no owner
+ * supplies the history, the write replaces only b1, and A shows a1 until it is repaired.
  */
 package aitta.core.quorum;

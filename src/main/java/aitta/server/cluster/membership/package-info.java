@@ -20,5 +20,8 @@
  * <p>Departures from the paper: there an operator's command makes the first ring, here a fresh
  * cluster waits for its initial nodes and has them vote. There seeds keep rings from drifting
  * apart, here every node also probes the known addresses outside its cluster.
+ *
+ * <p>While any member is unreachable, Pekko does not admit a new member at the address of an old
+ * one. A node that restarts while another node is down therefore rejoins on a fallback port.
  */
 package aitta.server.cluster.membership;

@@ -10,5 +10,18 @@
  * hint for it is on disk; a write replaces only versions that were known while its client still
  * waited (guarantee 8); a change of owners delays a sloppy request but does not fail it (guarantee
  * 4).
+ *
+ * <p>An overwrite without a context first replaces the versions that the coordinating replica
+ * knows. If a quorum does not confirm that these were all, the coordinator reads the other versions
+ * and assigns a second version that replaces them too. If a change of owners prevents either
+ * assignment, the write starts over and also replaces what it has already sent.
+ *
+ * <p>If the owner to which a write was forwarded does not respond, the next owner receives the
+ * write together with the dot that the first may have assigned, and replaces that version too.
+ *
+ * <p>An owner and the hint for it count as one copy, because delivery deletes the hint. A sloppy
+ * request waits for a sealed owner only for {@code aitta.request.fallback-after}. The owner then
+ * stores a write as a hint for itself, which counts towards w, and serves a read from its replica
+ * and its hints.
  */
 package aitta.server.eventual.coordinator;

@@ -25,5 +25,8 @@
  *
  * <p>Unlike in the paper, replicas exchange all siblings of a key instead of single versions, since
  * only whole sets can be merged without gaps.
+ *
+ * <p>If persisting a batch takes more than a second, the node leaves the coordination of new writes
+ * in that range to the other owners.
  */
 package aitta.server.eventual.replica;

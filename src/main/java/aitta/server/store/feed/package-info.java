@@ -21,5 +21,18 @@
  *       question to each other one, however many there are.
  *   <li>What waits for one client is bounded. A slow one reads by itself, and holds up nobody.
  * </ul>
+ *
+ * <p>After a failover, the new owner may report an older state of a key until it has caught up. The
+ * client therefore receives a cursor for the new owner before any of its changes. Resuming from the
+ * previous owner's cursor would never correct that state. Because a change of owners repeats
+ * changes, every node continues a cursor at the owner that issued it for as long as that owner
+ * responds.
+ *
+ * <p>A rollback removes changes without a delete that could be reported, so it must expire the
+ * cursors that have seen them. The leader of a strong range, or the owner that issued an eventual
+ * position, checks that its history contains the position. The check is skipped in an owner's first
+ * run after it lost its replica. A copied data directory continues no earlier position, and a
+ * restored cluster signs cursors with a new secret. A cursor also expires after 128 restarts or
+ * changes of leader.
  */
 package aitta.server.store.feed;

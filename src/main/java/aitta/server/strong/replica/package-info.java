@@ -20,5 +20,10 @@
  * <p>A Raft replica has its own table and actor, separate from the range's eventual replica,
  * because merges, hints and repair must never touch its rows. All actors of a node share the
  * journal, so their concurrent writes cost one fsync.
+ *
+ * <p>When the owners of a range change, the Raft log of the old replica set ends, and a new log
+ * starts with its final objects. The first leader of the new log needs a vote from every majority
+ * of the old set. A range that permanently loses an owner therefore starts its log immediately,
+ * even if it is unused, while those votes are still available.
  */
 package aitta.server.strong.replica;

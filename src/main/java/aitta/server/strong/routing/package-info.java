@@ -6,5 +6,9 @@
  *
  * <p>Invariants: a request is sent to a second leader only if that cannot execute it twice; an
  * error says "nothing was done" only if that is certain.
+ *
+ * <p>The coordinator suspects a leader that has not responded for half a second. While the leader's
+ * node still responds to other requests, it waits longer: half of the request's timeout, and at
+ * most two seconds.
  */
 package aitta.server.strong.routing;
