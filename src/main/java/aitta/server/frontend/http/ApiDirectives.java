@@ -36,7 +36,7 @@ import org.apache.pekko.http.javadsl.server.Route;
  * which check access before the body is read.
  */
 abstract class ApiDirectives extends AllDirectives {
-  /** The request attribute in which {@link RequestHandler} passes the state of a request. */
+  /** The request attribute through which {@link RequestHandler} passes the {@link ApiCall}. */
   static final AttributeKey<ApiCall> CALL = AttributeKey.create("aitta-call", ApiCall.class);
 
   /**
@@ -52,7 +52,10 @@ abstract class ApiDirectives extends AllDirectives {
   /** Handles the requests of one endpoint. */
   interface Handler {
     /**
-     * @return fails with a {@link Refusal}, or with any other exception if there is a bug
+     * Handles one request.
+     *
+     * @return the response; the stage fails with a {@link Refusal}, or with another exception on a
+     *     bug
      * @throws Refusal if the request is refused immediately
      */
     CompletionStage<HttpResponse> handle(ApiCall call) throws Refusal;
@@ -62,7 +65,9 @@ abstract class ApiDirectives extends AllDirectives {
   private final Supplier<String> notReadyReason;
 
   /**
-   * @param notReadyReason returns null while the node is ready
+   * Creates the directives.
+   *
+   * @param notReadyReason returns why the node is not ready, or null while it is ready
    */
   ApiDirectives(AccessGuard guard, Supplier<String> notReadyReason) {
     this.guard = guard;
@@ -102,22 +107,28 @@ abstract class ApiDirectives extends AllDirectives {
     return concat(get(inner), head(inner));
   }
 
-  /** Completes a request that needs no token. */
+  /** Creates an endpoint that requires no access token. */
   final Route open(RequestKind kind, Handler handler) {
     return endpoint(kind, RequiredAccess.Plain.OPEN, null, handler);
   }
 
-  /** Completes a request that needs any valid token. */
+  /** Creates an endpoint that requires a valid access token with any role. */
   final Route withToken(RequestKind kind, Handler handler) {
     return endpoint(kind, RequiredAccess.Plain.ANY_TOKEN, null, handler);
   }
 
-  /** Completes a request that needs a role on a bucket, and a node that is ready. */
+  /**
+   * Creates an endpoint that requires a role on a bucket. It responds with 503 while the node is
+   * not ready.
+   */
   final Route withRole(Role role, String encodedBucket, RequestKind kind, Handler handler) {
     return endpoint(kind, new RequiredAccess.OnBucket(role), encodedBucket, whenReady(handler));
   }
 
-  /** Completes a request that needs the admin role on all buckets, and a node that is ready. */
+  /**
+   * Creates an endpoint that requires the admin role on all buckets. It responds with 503 while the
+   * node is not ready.
+   */
   final Route asAdmin(Handler handler) {
     return endpoint(RequestKind.CLUSTER, CLUSTER_ADMIN, null, whenReady(handler));
   }
@@ -157,7 +168,9 @@ abstract class ApiDirectives extends AllDirectives {
         });
   }
 
-  /** Handles a known path whose routes have all rejected the method: 204 for OPTIONS, else 405. */
+  /**
+   * Handles a request for a known path with an unsupported method: 204 for OPTIONS, otherwise 405.
+   */
   private Route otherMethod(List<MethodRejection> rejections) {
     List<String> methods = rejections.stream().map(one -> one.supported().value()).toList();
     return respondWith(
@@ -176,10 +189,13 @@ abstract class ApiDirectives extends AllDirectives {
     if (path.equals("*") && call.method().equals("OPTIONS")) {
       return optionsResponse(ALL_METHODS);
     }
-    throw Problems.notFound("there is nothing at " + path + hint(path));
+    throw Problems.notFound("no resource exists at " + path + hint(path));
   }
 
-  /** Explains the two common mistakes in the path of a key. */
+  /**
+   * Returns a hint for the 404 message if the path has an unescaped slash in the key or lacks the
+   * {@code /keys/} segment. Returns an empty string otherwise.
+   */
   private static String hint(String path) {
     String buckets = "/v1/buckets/";
     if (!path.startsWith(buckets)) {
@@ -187,10 +203,10 @@ abstract class ApiDirectives extends AllDirectives {
     }
     String[] segments = path.substring(buckets.length()).split("/", -1);
     if (segments.length > 3 && segments[1].equals("keys")) {
-      return "; a slash inside a key is written as %2F";
+      return "; if the key contains a slash, encode it as %2F";
     }
     return segments.length == 2 && !segments[1].isEmpty()
-        ? "; a key is at " + buckets + segments[0] + "/keys/" + segments[1]
+        ? "; to address a key, use " + buckets + segments[0] + "/keys/" + segments[1]
         : "";
   }
 

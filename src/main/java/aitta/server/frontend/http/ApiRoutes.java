@@ -212,7 +212,10 @@ final class ApiRoutes extends ApiDirectives {
         path("conflicts", () -> getOrHead(() -> withToken(OTHER, whenReady(listings::conflicts)))));
   }
 
-  /** The routes below {@code /v1/cluster}. Any client may read the topology to pick a node. */
+  /**
+   * The routes below {@code /v1/cluster}. Any valid token may read the topology, because clients
+   * use it to pick a node.
+   */
   private Route cluster() {
     return concat(
         pathEnd(() -> getOrHead(() -> withToken(CLUSTER, cluster::cluster))),

@@ -43,23 +43,27 @@ import org.apache.pekko.stream.javadsl.TLS;
 import org.apache.pekko.stream.javadsl.TLSPlacebo;
 import org.apache.pekko.util.ByteString;
 
-/** The node's HTTP server: binds it, and stops it in order. */
+/**
+ * The node's HTTP server. Assembles the request pipeline, binds the port and shuts down gracefully.
+ */
 public final class HttpServer {
   /**
-   * Characters above the limit that the parser lets through, so that our own answer can name the
-   * limit.
+   * Pekko's parser accepts header values this many characters longer than the context token limit,
+   * so that the handler can refuse an oversized token with a message that states the limit.
    */
-  private static final int ROOM_TO_REFUSE = 1024;
+  private static final int HEADER_LENGTH_SLACK = 1024;
 
-  /** Time past a request's own timeout after which an answer is not waited for any more. */
+  /** How long after a request's own timeout the server still waits for the store to respond. */
   private static final Duration GRACE = Duration.ofSeconds(5);
 
-  /** Interval for looking whether tokens were withdrawn. */
-  private static final Duration LOOK = Duration.ofMillis(500);
+  /** How often the server checks whether the access token of an open change feed was revoked. */
+  private static final Duration TOKEN_CHECK_INTERVAL = Duration.ofMillis(500);
 
   private static final Duration POLL = Duration.ofMillis(20);
 
-  /** Time for the last bytes of the last answers to reach their connections. */
+  /**
+   * How long shutdown waits for the final responses to be written before it closes the connections.
+   */
   private static final Duration FLUSH = Duration.ofMillis(100);
 
   private final ActorSystem system;
@@ -80,9 +84,10 @@ public final class HttpServer {
   }
 
   /**
-   * Starts to serve. A node may bind before it is ready: it then answers 503.
+   * Binds the port and starts serving. A node may bind before it is ready; it responds with 503
+   * until then.
    *
-   * @return fails where the address can't be listened on
+   * @return the running server; the stage fails if the address cannot be bound
    */
   public static CompletionStage<HttpServer> bind(
       ClassicActorSystemProvider provider,
@@ -98,7 +103,10 @@ public final class HttpServer {
     BodyReader bodies = BodyReader.of(materializer, inFlight, settings);
     AccessGuard guard = new AccessGuard(protection, settings.names());
     OpenFeeds feeds = new OpenFeeds(guard);
-    system.scheduler().scheduleWithFixedDelay(LOOK, LOOK, feeds::look, system.dispatcher());
+    system
+        .scheduler()
+        .scheduleWithFixedDelay(
+            TOKEN_CHECK_INTERVAL, TOKEN_CHECK_INTERVAL, feeds::look, system.dispatcher());
     Route routes =
         new ApiRoutes(store, settings, guard, bodies, storeCall, feeds, telemetry).route();
     AdmissionQueue admission =
@@ -132,7 +140,9 @@ public final class HttpServer {
                     () -> system.dispatcher().execute(() -> serve.accept(client, bytes));
                 if (protection.tls() == null) {
                   client.queueIn(admission, layer, handler);
-                } else { // requests cannot be told apart here
+                  // With TLS, the request head is encrypted at this point, so the request can be
+                  // admitted only after the HTTP layer has been built.
+                } else {
                   layer.run();
                 }
               });
@@ -143,7 +153,7 @@ public final class HttpServer {
     }
   }
 
-  @SuppressWarnings("unchecked") // bytes of a session are one kind of what TLS may hand over
+  @SuppressWarnings("unchecked") // Safe, because SessionBytes is a subtype of SslTlsInbound.
   private static BidiFlow<SslTlsOutbound, ByteString, ByteString, SslTlsInbound, NotUsed>
       encryption(Protection protection) {
     return protection.tls() == null
@@ -158,7 +168,8 @@ public final class HttpServer {
             .withFallback(system.settings().config())
             .resolve();
     ServerSettings server = ServerSettings.create(config);
-    // Pekko gathers a chunk whole; BodySink counts its bytes meanwhile.
+    // Pekko buffers each chunk of a chunked body in full. BodySink charges those bytes to the
+    // memory limit while they arrive.
     ParserSettings parser =
         server
             .getParserSettings()
@@ -167,35 +178,40 @@ public final class HttpServer {
             .withMaxHeaderValueLength(
                 Math.max(
                     server.getParserSettings().getMaxHeaderValueLength(),
-                    settings.maxContextLength() + ROOM_TO_REFUSE));
+                    settings.maxContextLength() + HEADER_LENGTH_SLACK));
     return server.withParserSettings(RawContentTypes.in(parser));
   }
 
-  /** Address and port that the server listens on. */
+  /** Returns the address and port on which the server listens. */
   public InetSocketAddress address() {
     return server.address();
   }
 
-  /** Number of unanswered requests, including those whose bodies are still arriving. */
+  /**
+   * Returns the number of requests without a response yet, including those whose bodies are still
+   * arriving.
+   */
   public int open() {
     return handler.open();
   }
 
-  /** Number of requests that the store works on. */
+  /** Returns the number of store calls in flight. */
   public int requests() {
     return inFlight.requests();
   }
 
-  /** Bytes of request bodies and large answers in memory. */
+  /**
+   * Returns the number of bytes that request bodies and large responses currently hold in memory.
+   */
   public long bodyBytes() {
     return inFlight.bodyBytes();
   }
 
   /**
-   * Takes no more connections, lets open requests be answered, then ends all connections. Further
-   * calls return the stage of the first.
+   * Stops accepting connections, waits for pending requests to complete, and then closes all
+   * connections. Repeated calls return the same stage.
    *
-   * @param within after this time connections end even if requests are open
+   * @param within how long to wait; requests that are still pending afterwards receive a 503
    */
   public CompletionStage<Done> stop(Duration within) {
     CompletableFuture<Done> mine = new CompletableFuture<>();
@@ -210,7 +226,7 @@ public final class HttpServer {
       mine.completeExceptionally(e);
       return mine;
     }
-    answered(deadline)
+    drained(deadline)
         .thenCompose(done -> flushed())
         .thenRun(
             () -> {
@@ -220,14 +236,14 @@ public final class HttpServer {
     return mine;
   }
 
-  private CompletionStage<Done> answered(long deadline) {
+  private CompletionStage<Done> drained(long deadline) {
     if (handler.open() == 0) {
       return CompletableFuture.completedFuture(Done.getInstance());
     }
     if (System.nanoTime() - deadline >= 0) {
       handler.giveUp();
     }
-    return Patterns.after(POLL, system, () -> answered(deadline));
+    return Patterns.after(POLL, system, () -> drained(deadline));
   }
 
   private CompletionStage<Done> flushed() {

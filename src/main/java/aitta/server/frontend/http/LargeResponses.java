@@ -14,12 +14,15 @@ import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
 
 /**
- * Counts the bytes of large answers until their clients have taken them, so that slow readers can't
- * fill the memory. Small answers are not counted.
+ * Charges large responses to the memory limit until they have been sent, so that slow clients
+ * cannot exhaust the heap. Small responses are not charged.
  */
 final class LargeResponses {
-  /** Bytes written to the socket at a time. */
-  static final int PART = 128 * 1024;
+  /**
+   * The number of bytes written to the socket at a time. A response of up to this size counts as
+   * small.
+   */
+  static final int CHUNK_BYTES = 128 * 1024;
 
   private final InFlightRequests inFlight;
 
@@ -28,12 +31,13 @@ final class LargeResponses {
   }
 
   /**
-   * Counts an answer's bytes until it is sent, or its connection has ended. A read without room is
-   * refused instead; the outcome of a write is always sent.
+   * Reserves memory for a response until it has been sent or its connection has closed. If the
+   * memory limit is reached, the response to a read is replaced with a 429. The response to a write
+   * is always sent.
    */
   HttpResponse counted(ApiCall call, HttpResponse answer) {
     if (!(answer.entity() instanceof HttpEntity.Strict strict)
-        || strict.getData().size() <= PART
+        || strict.getData().size() <= CHUNK_BYTES
         || call.method().equals("HEAD")) {
       return answer;
     }
@@ -48,22 +52,22 @@ final class LargeResponses {
         return Problems.answer(noRoom);
       }
     }
-    Runnable over = room::giveBack;
-    call.atEnd(over);
+    Runnable release = room::giveBack;
+    call.atEnd(release);
     Source<ByteString, NotUsed> parts =
         Source.from(parts(bytes))
             .watchTermination(
                 (nothing, sent) -> {
-                  sent.whenComplete((done, failure) -> call.over(over));
+                  sent.whenComplete((done, failure) -> call.over(release));
                   return nothing;
                 });
     return answer.withEntity(HttpEntities.create(strict.getContentType(), bytes.size(), parts));
   }
 
   private static List<ByteString> parts(ByteString bytes) {
-    List<ByteString> parts = new ArrayList<>(bytes.size() / PART + 1);
-    for (int at = 0; at < bytes.size(); at += PART) {
-      parts.add(bytes.slice(at, Math.min(bytes.size(), at + PART)));
+    List<ByteString> parts = new ArrayList<>(bytes.size() / CHUNK_BYTES + 1);
+    for (int at = 0; at < bytes.size(); at += CHUNK_BYTES) {
+      parts.add(bytes.slice(at, Math.min(bytes.size(), at + CHUNK_BYTES)));
     }
     return parts;
   }

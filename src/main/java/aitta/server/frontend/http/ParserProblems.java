@@ -17,14 +17,16 @@ import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
 
 /**
- * Answers requests that Pekko's parser refuses before any handler sees them. Named in {@code
- * aitta-http.conf} and made by reflection. The connection ends with the answer, since the start of
- * the next request is unknown.
+ * Builds problem documents for requests that Pekko's parser rejects before any handler sees them.
+ * Pekko instantiates this class by reflection, as configured in {@code aitta-http.conf}. The
+ * connection closes after the response, because the parser cannot tell where the next request
+ * starts.
  */
 public final class ParserProblems extends ParsingErrorHandler {
   /**
-   * How long the connection stays open after a complete answer. Pekko discards what still arrives
-   * meanwhile; without this, a client that is still writing would see a reset and no answer.
+   * How long the connection stays open after the response has been sent. Pekko discards incoming
+   * bytes meanwhile. Without this delay, a client that is still writing would see a TCP reset
+   * instead of the response.
    */
   private static final Duration LINGERING = Duration.ofMillis(500);
 
@@ -44,14 +46,14 @@ public final class ParserProblems extends ParsingErrorHandler {
   }
 
   /**
-   * Translates Pekko's complaint. Some complaints deserve another status than Pekko's 400, and only
-   * their text tells them apart.
+   * Translates a parser error into a problem document. Pekko reports some errors as 400 that
+   * deserve a more specific status, and only the error text distinguishes them.
    *
-   * @param status that Pekko would answer with
+   * @param status the status code that Pekko proposes
    * @param summary Pekko's description of the error
    */
   static Problem problem(int status, String summary, int maxUriLength) {
-    String detail = summary.isEmpty() ? "the request can't be read" : summary;
+    String detail = summary.isEmpty() ? "the HTTP request is malformed" : summary;
     switch (status) {
       case 414:
         return Problem.of(
@@ -62,9 +64,11 @@ public final class ParserProblems extends ParsingErrorHandler {
       case 501:
         return Problem.of(
             ProblemType.NOT_IMPLEMENTED,
-            "the method is unknown; known are GET, HEAD, PUT, POST, DELETE and OPTIONS");
+            "unsupported HTTP method; use GET, HEAD, PUT, POST, DELETE or OPTIONS");
       case 505:
-        return Problem.of(ProblemType.VERSION_NOT_SUPPORTED, "supported are HTTP/1.1 and HTTP/1.0");
+        return Problem.of(
+            ProblemType.VERSION_NOT_SUPPORTED,
+            "unsupported HTTP version; use HTTP/1.1 or HTTP/1.0");
       default:
         if (summary.startsWith("HTTP message contains more than the configured limit")) {
           return Problem.of(ProblemType.HEADERS_TOO_LARGE, detail);

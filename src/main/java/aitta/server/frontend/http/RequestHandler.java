@@ -41,14 +41,19 @@ final class RequestHandler implements ConnectionAdmission.Heads {
   private static final HttpHeader CLOSE = Connection.create("close");
   private static final String API = "/v1/";
 
-  /** A wait for admission that is shorter than this is not deducted from the request's timeout. */
-  private static final Duration SHORT = Duration.ofMillis(100);
+  /**
+   * Time spent in the admission queue is deducted from the request's timeout only if it is at least
+   * this long.
+   */
+  private static final Duration NEGLIGIBLE_WAIT = Duration.ofMillis(100);
 
-  /** Bytes that a head may have beside the longest URI and the longest context. */
+  /**
+   * The number of header bytes allowed in addition to the longest URI and the longest context
+   * token.
+   */
   private static final int OTHER_HEADERS = 48 << 10;
 
-  private static final Refusal OVERLOADED =
-      InFlightRequests.overloaded("this node is asked for more than it can do");
+  private static final Refusal OVERLOADED = InFlightRequests.overloaded("this node is overloaded");
 
   private final HttpResponse tooMany = Problems.answer(OVERLOADED);
   private final UnparsedRequest.Prepared overloadedResponse =
@@ -96,7 +101,9 @@ final class RequestHandler implements ConnectionAdmission.Heads {
       answer =
           answer.thenCompose(
               routed -> {
-                call.rests(); // the rest of its body may never come
+                // Release the admission permit first, because the rest of the body may never
+                // arrive.
+                call.rests();
                 return bodies.settle(call, routed);
               });
     }
@@ -112,8 +119,8 @@ final class RequestHandler implements ConnectionAdmission.Heads {
   }
 
   /**
-   * Waits for admission. Only requests under /v1/ do, so that health checks and metrics still
-   * respond under overload.
+   * Passes the request through the admission queue and then routes it. Only requests under /v1/ are
+   * queued, so that health checks and metrics still respond under overload.
    *
    * @param held the permit that the connection has already obtained, or null
    */
@@ -128,7 +135,7 @@ final class RequestHandler implements ConnectionAdmission.Heads {
 
   private CompletionStage<HttpResponse> run(ApiCall call, AdmissionQueue.Permit permit) {
     Duration age = Duration.ofNanos(permit.ageNanos());
-    Duration waited = age.compareTo(SHORT) < 0 ? Duration.ZERO : age;
+    Duration waited = age.compareTo(NEGLIGIBLE_WAIT) < 0 ? Duration.ZERO : age;
     if (!permit.join() || waited.compareTo(call.maxWait(defaultTimeout)) > 0) {
       permit.leave();
       return CompletableFuture.completedFuture(tooMany);
@@ -140,7 +147,7 @@ final class RequestHandler implements ConnectionAdmission.Heads {
   @Override
   public Duration maxWait(String head) {
     Duration maxWait = new UnparsedRequest(head).maxWait(defaultTimeout);
-    return maxWait.compareTo(SHORT) < 0 ? SHORT : maxWait;
+    return maxWait.compareTo(NEGLIGIBLE_WAIT) < 0 ? NEGLIGIBLE_WAIT : maxWait;
   }
 
   @Override
@@ -168,17 +175,22 @@ final class RequestHandler implements ConnectionAdmission.Heads {
     return response;
   }
 
-  /** The parser limits each header alone, and a head stays in memory as long as its request. */
+  /**
+   * Limits the total size of the URI and the headers, which stay in memory for the whole request.
+   * Pekko's parser limits only the size of each header.
+   */
   private void checkHead(ApiCall call) throws Refusal {
     if (call.headBytes() > maxHeadBytes) {
-      String detail = "URI and headers are longer than the limit of " + maxHeadBytes + " bytes";
+      String detail = "the URI and headers together exceed the limit of " + maxHeadBytes + " bytes";
       throw new Refusal(ProblemType.HEADERS_TOO_LARGE, detail);
     }
   }
 
   private HttpResponse leave(ApiCall call, HttpResponse routed, long begunNanos) {
     HttpResponse counted = large.counted(call, routed);
-    int status = counted.status().intValue(); // logs and metrics show the real outcome
+    // Logs and metrics record this status even if an event stream client receives a 200 that tells
+    // it to reconnect.
+    int status = counted.status().intValue();
     HttpResponse answer =
         EventStreams.retryIfTemporary(call, counted).addHeader(call.id().header());
     HttpHeader trace = call.id().traceHeader();
@@ -190,40 +202,43 @@ final class RequestHandler implements ConnectionAdmission.Heads {
     return closing ? answer.addHeader(CLOSE) : answer;
   }
 
-  /** Lets every answer from now on end its connection. */
+  /** Adds {@code Connection: close} to all later responses. */
   void close() {
     closing = true;
   }
 
-  /** Answers all open requests with 503. Nobody knows whether their changes are done. */
+  /**
+   * Completes all pending requests with 503. The outcome of a pending write is unknown, and its
+   * response says so.
+   */
   void giveUp() {
     Refusal ofRead = Problems.notReady("this node is stopping");
-    Refusal ofChange =
+    Refusal ofWrite =
         new Refusal(
             Problem.quorumNotMet(1, 0, "this node is stopping; the change may still take effect"));
     open.forEach(
-        (answer, call) -> answer.complete(Problems.answer(call.isRead() ? ofRead : ofChange)));
+        (answer, call) -> answer.complete(Problems.answer(call.isRead() ? ofRead : ofWrite)));
   }
 
-  /** Number of unanswered requests. */
+  /** Returns the number of requests that have no response yet. */
   int open() {
     return open.size();
   }
 
   /**
-   * Logs slow requests with their traces, a few lines a second at most, so that the log never adds
-   * to an overload.
+   * Logs slow requests with their traces. The output is rate-limited so that logging does not
+   * worsen an overload.
    */
   private static final class SlowRequests {
     private static final Logger LOG = LoggerFactory.getLogger("aitta.slow-request");
-    private static final int A_SECOND = 10;
+    private static final int MAX_LINES_PER_SECOND = 10;
     private static final int LONGEST_PATH = 256;
     private static final long SECOND = TimeUnit.SECONDS.toNanos(1);
 
     private final long fromNanos;
     private final AtomicLong second = new AtomicLong(System.nanoTime());
     private final AtomicInteger logged = new AtomicInteger();
-    private final AtomicInteger leftOut = new AtomicInteger();
+    private final AtomicInteger suppressed = new AtomicInteger();
 
     SlowRequests(Duration from) {
       fromNanos = from.toNanos();
@@ -238,17 +253,17 @@ final class RequestHandler implements ConnectionAdmission.Heads {
       if (now - begun >= SECOND && second.compareAndSet(begun, now)) {
         logged.set(0);
       }
-      if (logged.incrementAndGet() > A_SECOND) {
-        leftOut.incrementAndGet();
+      if (logged.incrementAndGet() > MAX_LINES_PER_SECOND) {
+        suppressed.incrementAndGet();
         return;
       }
-      int more = leftOut.getAndSet(0);
+      int more = suppressed.getAndSet(0);
       if (more > 0) {
         LOG.warn("{} more slow requests were not logged", more);
       }
       RequestTrace trace = call.trace();
       LOG.warn(
-          "request {} {} {} was answered {} after {} ms: {}",
+          "request {} {} {} returned {} after {} ms: {}",
           call.id(),
           call.method(),
           bounded(call.target().path()),

@@ -15,10 +15,12 @@ import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.util.ByteString;
 
 /**
- * First request of a connection that has no HTTP layer yet. Making one takes milliseconds on a
- * fresh node, so a thousand clients that come at once would wait for seconds only to be refused.
+ * The raw head of the first request on a connection, before Pekko's HTTP layer has been built for
+ * that connection. It lets an overloaded node refuse the request cheaply. Building the layer takes
+ * milliseconds on a cold JVM, so a burst of a thousand clients would otherwise wait for seconds
+ * only to be refused.
  *
- * @param head request line and headers, in ISO 8859-1
+ * @param head the request line and headers, decoded as ISO 8859-1
  */
 record UnparsedRequest(String head) {
   private static final Pattern QUERY = Pattern.compile("[^ ]* [^ ?]*\\?([^ ]*)");
@@ -31,7 +33,7 @@ record UnparsedRequest(String head) {
     return Pattern.compile("\n" + name + ":([^\r\n]*)", Pattern.CASE_INSENSITIVE);
   }
 
-  /** See {@link ApiCall#maxWait}. */
+  /** Returns how long the request may wait for admission; see {@link ApiCall#maxWait}. */
   Duration maxWait(Duration defaultTimeout) {
     Matcher query = QUERY.matcher(head);
     return ApiCall.maxWait(query.lookingAt() ? query.group(1) : null, defaultTimeout);
@@ -45,10 +47,10 @@ record UnparsedRequest(String head) {
   }
 
   /**
-   * What all answers with one refusal have in common. Made ahead, as it is first needed when there
-   * is no time to load classes.
+   * A pre-rendered response, without the per-request headers. It is built at startup, because it is
+   * first needed under overload, when class loading would be too slow.
    *
-   * @param head status line and headers, each with its line end
+   * @param head the status line and headers, each terminated by CRLF
    */
   record Prepared(int status, String head, ByteString body) {
     public static Prepared of(Refusal refusal) {
@@ -66,7 +68,9 @@ record UnparsedRequest(String head) {
     }
   }
 
-  /** Bytes of an answer that ends the connection. */
+  /**
+   * Renders the complete HTTP response to this request. The response has {@code Connection: close}.
+   */
   ByteString answer(Prepared refusal) {
     RequestId id = RequestId.of(value(ID), value(TRACEPARENT));
     StringBuilder text = new StringBuilder(refusal.head());

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Batches of which all is done, or nothing. */
+/** Tests batches with {@code atomic=true}, which apply either all operations or none. */
 class AtomicBatchTest {
   @RegisterExtension
   static final RunningEdge edge =
@@ -48,7 +48,7 @@ class AtomicBatchTest {
   }
 
   @Test
-  void allOperationsAreAnsweredInTheirOrder() throws Exception {
+  void returnsResultsInOperationOrder() throws Exception {
     JsonNode results =
         post(
                 200,
@@ -68,7 +68,7 @@ class AtomicBatchTest {
   }
 
   @Test
-  void aConditionThatFailsIsNamedAndNothingIsDone() throws Exception {
+  void failedPreconditionAbortsTheBatchAndIdentifiesTheOperation() throws Exception {
     JsonNode problem = post(412, put("{t}a", ""), put("{t}b", ",'ifMatch':'*'"));
     assertThat(problem.path("operation").asInt()).isEqualTo(1);
     assertThat(problem.path("detail").asText()).startsWith("operations[1]: the key has no live");
@@ -77,7 +77,7 @@ class AtomicBatchTest {
   }
 
   @Test
-  void anObjectOfAnotherKindRefusesAll() throws Exception {
+  void typeMismatchInOneOperationAbortsTheBatch() throws Exception {
     post(200, operation("put", "b", "{t}set", ",'set':'ann'"));
     JsonNode problem =
         post(409, put("{t}a", ""), operation("add", "b", "{t}set", ",'map':'x','number':'1'"));
@@ -85,16 +85,16 @@ class AtomicBatchTest {
   }
 
   @Test
-  void keysThatMayLieApartAreRefused() throws Exception {
+  void rejectsKeysThatMayHashToDifferentRanges() throws Exception {
     assertThat(post(400, put("a", ""), put("b", "")).path("detail").asText())
-        .startsWith("operations[1]: key b may lie elsewhere than a;");
+        .startsWith("operations[1]: keys b and a may hash to different ranges;");
     assertThat(post(400, put("a", ""), operation("get", "other", "a", "")).path("detail").asText())
         .contains("not in 'b' and 'other'");
     post(200, operation("get", "near", "a", ""), operation("get", "near", "b", ""));
   }
 
   @Test
-  void whatIsWrongWithOneOperationRefusesAllBeforeTheyAreSent() throws Exception {
+  void invalidOperationRejectsTheBatchBeforeItReachesTheStore() throws Exception {
     edge.backend.requests.clear();
     assertThat(post(400, put("{t}a", ""), put("{t}b", ",'ttl':'soon'")).path("operation").asInt())
         .isEqualTo(1);
@@ -102,7 +102,7 @@ class AtomicBatchTest {
   }
 
   @Test
-  void failuresOfTheWholeAreAnsweredAsSuch() throws Exception {
+  void quorumFailureIsNotAttributedToAnOperation() throws Exception {
     edge.backend.script =
         request ->
             CompletableFuture.completedFuture(
@@ -111,7 +111,7 @@ class AtomicBatchTest {
   }
 
   @Test
-  void aBatchOrATouchThatIsRepeatedUnderItsIdIsNotDoneAgain() throws Exception {
+  void retryWithTheSameIdempotencyKeyIsAppliedOnlyOnce() throws Exception {
     String add = operation("add", "b", "sold", ",'number':'1'");
     String body = ("{'operations':[" + add + "," + add + "]}").replace('\'', '"');
     List<String> tags = new ArrayList<>();
@@ -132,7 +132,7 @@ class AtomicBatchTest {
   }
 
   @Test
-  void anObjectWithFieldsHasItsExpiryAndMeetsConditions() throws Exception {
+  void readOfAMapReportsItsExpiryAndHonorsPreconditions() throws Exception {
     post(200, put("cart", ",'map':'rye','ttl':'1h'"));
     String get = "GET /v1/buckets/b/keys/cart";
     assertThat(edge.ask(get, "If-Match: *").header("aitta-expires")).endsWith(" GMT");
@@ -141,7 +141,7 @@ class AtomicBatchTest {
   }
 
   @Test
-  void endlessFieldsAndLineBreaksInAnEncodingAreRefused() throws Exception {
+  void rejectsTooManyJsonFieldsAndLineBreaksInContentEncoding() throws Exception {
     String fields =
         IntStream.range(0, 100).mapToObj(i -> ",'f" + i + "':''").collect(Collectors.joining());
     assertThat(post(400, put("a", fields)).path("detail").asText()).contains("more fields than");

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests of several operations in one request. */
+/** Tests non-atomic batches ({@code POST /v1/batch}). */
 class BatchTest {
   @RegisterExtension
   static final RunningEdge edge =
@@ -69,7 +69,10 @@ class BatchTest {
     return results;
   }
 
-  /** Statuses of the results; a problem inside a result has a status of its own. */
+  /**
+   * Returns the top-level status of each result, ignoring the status inside a nested problem
+   * document.
+   */
   private static List<String> statuses(JsonNode results) {
     List<String> statuses = new ArrayList<>();
     results.forEach(result -> statuses.add(result.get("status").asText()));
@@ -77,7 +80,7 @@ class BatchTest {
   }
 
   @Test
-  void resultsComeInTheOrderOfTheOperations() throws Exception {
+  void returnsResultsInOperationOrder() throws Exception {
     edge.askWithBody("PUT /v1/buckets/b/keys/gone", "x");
     edge.ask("DELETE /v1/buckets/b/keys/gone");
     edge.askWithBody("PUT /v1/buckets/b/keys/two", "1", "Aitta-Context: none");
@@ -106,16 +109,17 @@ class BatchTest {
     assertThat(one.get("value").binaryValue()).containsExactly('v');
     assertThat(one.get("contentType").asText()).isEqualTo("a/b");
     assertThat(one.get("etag")).isEqualTo(results.get(0).get("etag"));
-    assertThat(results.get(2).size()).isEqualTo(1); // never written
+    // A key that was never written has only a status, without a context.
+    assertThat(results.get(2).size()).isEqualTo(1);
     assertThat(results.get(3).get("context").asText()).isNotEmpty();
     assertThat(results.get(4).get("siblings")).hasSize(2);
     assertThat(results.get(4).get("siblings").get(0).get("value").asText()).isEqualTo("MQ==");
     assertThat(results.get(5).get("context").asText()).isNotEmpty();
   }
 
-  /** Right after a start, 1000 of them take longer than one request may. */
+  /** On a cold JVM, 1000 operations take longer than the default timeout of a single request. */
   @Test
-  void aBatchThatNamesNoTimeoutHasTimeForItsSize() throws Exception {
+  void defaultTimeoutScalesWithBatchSize() throws Exception {
     String many =
         IntStream.range(0, 1000).mapToObj(i -> put("k" + i, "")).collect(Collectors.joining(","));
     assertThat(timeoutOf("", many)).isBetween(Duration.ofSeconds(12), Duration.ofSeconds(22));
@@ -143,7 +147,7 @@ class BatchTest {
   }
 
   @Test
-  void keysArePercentEncodedTextOrBare() throws Exception {
+  void acceptsPercentEncodedAndUnencodedKeys() throws Exception {
     batch(put("%00%ff/\u00c3\u00a4 +%2F", "v"), put("..", "w"));
     byte[] name = {0, (byte) 0xff, '/', (byte) 0xc3, (byte) 0xa4, ' ', '+', '/'};
     assertThat(edge.backend.state).containsOnlyKeys(new Key("b", name), Key.of("b", ".."));
@@ -152,10 +156,10 @@ class BatchTest {
   }
 
   @Test
-  void contextsMeanWhatTheyMeanAlone() throws Exception {
+  void contextTokensBehaveAsInSingleRequests() throws Exception {
     String context = batch(put("k", "1")).get(0).get("context").asText();
-    JsonNode beside = batch(put("k", "2", "context", "none"), put("k", "3", "context", ""));
-    assertThat(statuses(beside)).containsExactly("204", "204");
+    JsonNode concurrent = batch(put("k", "2", "context", "none"), put("k", "3", "context", ""));
+    assertThat(statuses(concurrent)).containsExactly("204", "204");
     assertThat(batch(get("k")).get(0).get("siblings")).hasSize(3);
     batch(put("k", "4", "context", context));
     assertThat(batch(get("k")).get(0).get("siblings")).hasSize(3);
@@ -164,7 +168,7 @@ class BatchTest {
   }
 
   @Test
-  void preconditionsMeanWhatTheyMeanAlone() throws Exception {
+  void preconditionsBehaveAsInSingleRequests() throws Exception {
     edge.backend.makeStrong("b");
     String etag = batch(put("k", "5")).get(0).get("etag").asText();
     JsonNode failed = batch(put("k", "6", "ifNoneMatch", "*")).get(0);
@@ -182,7 +186,7 @@ class BatchTest {
   }
 
   @Test
-  void invalidOperationLeavesTheOthersAlone() throws Exception {
+  void invalidOperationDoesNotAffectTheOthers() throws Exception {
     JsonNode results =
         batch(
             put("k", "v"),
@@ -229,16 +233,17 @@ class BatchTest {
         "{\"operations\":[{\"op\":\"add\",\"bucket\":\"b\",\"key\":\"k\",\"set\":\"f\",\"number\":\"1\"}]}",
         "{\"operations\":[{\"op\":\"get\",\"bucket\":\"b\",\"key\":\"k\",\"set\":\"f\",\"map\":\"f\"}]}"
       })
-  void malformedBatchDoesNothing(String body) throws Exception {
+  void malformedBatchExecutesNoOperation(String body) throws Exception {
     String good = "[" + put("k", "v") + ",{";
-    String sent = body.replace("[{", good); // a valid operation does not save the batch
+    // The batch is refused even if it also contains a valid operation.
+    String sent = body.replace("[{", good);
     RawConnection.Answer answer = post("", sent.isEmpty() ? " " : sent);
     assertThat(answer.status()).as(answer.toString()).isEqualTo(400);
     assertThat(edge.backend.requests).isEmpty();
   }
 
   @Test
-  void fieldsAreNamedByTheirKind() throws Exception {
+  void operationsCanTargetElementsOfMapsSetsAndSortedSets() throws Exception {
     edge.backend.makeStrong("b");
     JsonNode results =
         batch(
@@ -272,9 +277,9 @@ class BatchTest {
         .containsExactlyInAnyOrder(Key.of("b", "visits"), scores.inRanking("bob"));
   }
 
-  /** An import brings back what an export has read. */
+  /** An import must accept every score that an export can contain. */
   @Test
-  void aRankingTakesASumThatIsLongerThanWhatCanBeAdded() throws Exception {
+  void sortedSetAcceptsScoresAsLongAsIncrementsCanProduce() throws Exception {
     edge.backend.makeStrong("b");
     String sum = "1" + "0".repeat(40) + "." + "1".repeat(38);
     JsonNode results =
@@ -283,7 +288,7 @@ class BatchTest {
   }
 
   @Test
-  void valuesThatDoNotFitTheirFieldAreRefusedAlone() throws Exception {
+  void invalidFieldValueFailsOnlyItsOwnOperation() throws Exception {
     edge.backend.makeStrong("b");
     JsonNode results =
         batch(
@@ -298,14 +303,14 @@ class BatchTest {
     assertThat(statuses(results))
         .containsExactly("400", "400", "400", "400", "400", "400", "400", "204");
     assertThat(results.get(1).get("problem").get("detail").asText())
-        .startsWith("the value of a member of a ranking must be a decimal number");
+        .startsWith("the score of a sorted set (ranking) member must be a decimal number");
     assertThat(edge.backend.requests)
         .extracting(Request::key)
         .containsExactly(Key.of("b", "cart").inMap("pears"));
   }
 
   @Test
-  void defectInALaterOperationLeavesNoneWithoutAnAnswer() throws Exception {
+  void everyOperationGetsAResultDespiteAnUnexpectedException() throws Exception {
     edge.backend.script =
         request -> {
           edge.backend.propertiesFail = new IllegalStateException("on purpose");
@@ -317,7 +322,7 @@ class BatchTest {
   }
 
   @Test
-  void largeBatchMayComeInOneChunk() throws Exception {
+  void acceptsALargeBatchInOneHttpChunk() throws Exception {
     String body =
         "{\"operations\":[" + put("k", "v") + "]}" + " ".repeat(5 * RunningEdge.MAX_VALUE);
     try (RawConnection connection = edge.connect()) {
@@ -355,7 +360,7 @@ class BatchTest {
   }
 
   @Test
-  void boundsAreKept() throws Exception {
+  void enforcesLimitsOnOperationCountAndBodySize() throws Exception {
     List<String> operations = new ArrayList<>();
     for (int i = 0; i < 1000; i++) {
       operations.add(get("k" + i));
@@ -377,7 +382,7 @@ class BatchTest {
   }
 
   @Test
-  void valuesThatTheAnswerHasNoRoomForAreNotSent() throws Exception {
+  void valueBeyondTheResponseSizeLimitIsReplacedWith413() throws Exception {
     byte[] large = new byte[5_000_000];
     edge.backend.script =
         request ->
@@ -392,7 +397,7 @@ class BatchTest {
   }
 
   @Test
-  void operationsRunAtOnceButThoseOfOneKeyInOrder() throws Exception {
+  void runsDifferentKeysConcurrentlyAndTheSameKeyInOrder() throws Exception {
     AtomicInteger now = new AtomicInteger();
     AtomicInteger most = new AtomicInteger();
     Queue<CompletableFuture<Outcome>> held = new ConcurrentLinkedQueue<>();
@@ -427,7 +432,7 @@ class BatchTest {
   }
 
   @Test
-  void endsByItsTimeoutWithTheFinishedOperations() throws Exception {
+  void returnsCompletedResultsWhenTheBatchTimesOut() throws Exception {
     edge.backend.script =
         request -> {
           Duration left = request.timeout();
@@ -453,7 +458,7 @@ class BatchTest {
   }
 
   @Test
-  void parametersApplyToAllOperationsAndBucketsHaveTheRest() throws Exception {
+  void queryParametersOverrideBucketDefaultsForAllOperations() throws Exception {
     edge.backend.properties.put(
         "b",
         BucketSamples.of(

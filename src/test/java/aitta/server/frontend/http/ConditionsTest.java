@@ -45,7 +45,7 @@ class ConditionsTest {
   }
 
   @Test
-  void readThatHasItAlreadyIsNotModified() throws Exception {
+  void readWithMatchingIfNoneMatchReturns304() throws Exception {
     RawConnection.Answer answer = edge.ask("GET " + KEY, "If-None-Match: \"x\", " + etag);
     assertThat(answer.status()).isEqualTo(304);
     assertThat(answer.header("etag")).isEqualTo(etag);
@@ -61,7 +61,7 @@ class ConditionsTest {
   }
 
   @Test
-  void datesOfReadsCountOnlyWithoutTags() throws Exception {
+  void etagConditionsTakePrecedenceOverDateConditions() throws Exception {
     assertThat(statusOfGet("If-Modified-Since: " + FAR_AHEAD)).isEqualTo(304);
     assertThat(statusOfGet("If-Modified-Since: " + LONG_AGO)).isEqualTo(200);
     assertThat(statusOfGet("If-Modified-Since: soon")).isEqualTo(200);
@@ -75,7 +75,7 @@ class ConditionsTest {
   }
 
   @Test
-  void readCanInsistOnAVersion() throws Exception {
+  void readWithIfMatchRequiresAMatchingStrongEtag() throws Exception {
     assertThat(statusOfGet("If-Match: " + etag)).isEqualTo(200);
     assertThat(statusOfGet("If-Match: *")).isEqualTo(200);
     assertThat(statusOfGet("If-Match: W/" + etag)).isEqualTo(412);
@@ -93,7 +93,7 @@ class ConditionsTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"PUT " + KEY, "DELETE " + KEY})
-  void onlyAStrongBucketKnowsARepeatedWrite(String request) throws Exception {
+  void idempotencyKeyRequiresAStrongBucket(String request) throws Exception {
     RawConnection.Answer refused = edge.ask(request, "Idempotency-Key: a");
     assertThat(refused.status()).isEqualTo(400);
     assertThat(refused.text()).contains("\\\"consistency\\\":\\\"strong\\\"");
@@ -124,7 +124,7 @@ class ConditionsTest {
   }
 
   @Test
-  void failedPreconditionShowsWhatIsThere() throws Exception {
+  void failedPreconditionReturnsTheCurrentEtagAndContext() throws Exception {
     useStrongBucket();
     RawConnection.Answer failed = put("If-None-Match: *");
     assertThat(failed.status()).isEqualTo(412);
@@ -164,7 +164,7 @@ class ConditionsTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"If-Match: abc", "If-None-Match: \"abc", "If-Match:"})
-  void malformedTagsAreRefused(String header) throws Exception {
+  void rejectsMalformedEtags(String header) throws Exception {
     assertThat(put(header).status()).isEqualTo(400);
     assertThat(statusOfGet(header)).isEqualTo(400);
     assertThat(edge.backend.requests).isEmpty();

@@ -18,7 +18,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests of what a connection tells about its client, and of its limits. */
+/**
+ * Tests the detection of client disconnects, the timeout for request heads, and the connection
+ * limit.
+ */
 class ConnectionTest {
   private static final String PUT = RunningEdge.request("PUT /v1/buckets/b/keys/k", "v");
   private static final String GET = RunningEdge.request("GET /v1/buckets/b/keys/k", "");
@@ -27,20 +30,21 @@ class ConnectionTest {
   @RegisterExtension static final RunningEdge edge = RunningEdge.start();
 
   @Test
-  void aClientIsKnownToHaveGoneAsSoonAsItHas() throws Exception {
+  void detectsClientDisconnectImmediately() throws Exception {
     edge.backend.script = request -> new CompletableFuture<Outcome>();
     try (RawConnection client = edge.connect()) {
       client.send(PUT);
       Awaitility.await().until(() -> edge.backend.requests.size() == 1);
       assertThat(edge.backend.caller.isWaiting().getAsBoolean()).isTrue();
-      client.send(GET); // which is behind the write, and before the end
+      // A pipelined request must neither count as a disconnect nor hide a later one.
+      client.send(GET);
       assertThat(edge.backend.caller.isWaiting().getAsBoolean()).isTrue();
     }
     assertThat(edge.backend.caller.isWaiting().getAsBoolean()).isFalse();
   }
 
   @Test
-  void requestsThatWereReadAheadAreAnsweredInTheirOrder() throws Exception {
+  void respondsToBufferedPipelinedRequestsInOrder() throws Exception {
     CompletableFuture<Outcome> late = new CompletableFuture<>();
     edge.backend.script = request -> late;
     try (RawConnection client = edge.connect()) {
@@ -59,7 +63,7 @@ class ConnectionTest {
   }
 
   @Test
-  void everyHeadHasToBecomeCompleteInTimeAndAnIdleConnectionStays() throws Exception {
+  void incompleteHeadersTimeOutButIdleConnectionsStayOpen() throws Exception {
     try (RawConnection idle = edge.connect();
         RawConnection silent = edge.connect();
         RawConnection slow = edge.connect()) {
@@ -73,7 +77,7 @@ class ConnectionTest {
   }
 
   @Test
-  void anEncryptedConnectionIsAskedInTheSameWay(@TempDir Path folder) throws Exception {
+  void detectsClientDisconnectOverTls(@TempDir Path folder) throws Exception {
     TestAuthority authority = new TestAuthority(folder, "ca");
     SSLContext context = authority.client(authority.issue("node"));
     Supplier<SSLEngine> engines =
@@ -97,7 +101,7 @@ class ConnectionTest {
   }
 
   @Test
-  void connectionsPastTheLimitWaitWhileAllAreBusy() throws Exception {
+  void connectionBeyondTheLimitWaitsWhileAllOthersAreBusy() throws Exception {
     RunningEdge small = RunningEdge.start(RunningEdge.withConnections(1));
     CompletableFuture<Outcome> first = new CompletableFuture<>();
     small.backend.script = request -> first;

@@ -28,7 +28,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Tests every endpoint of the API description with too little access and with enough. */
+/**
+ * Calls every endpoint in the OpenAPI document, both with insufficient and with sufficient
+ * permissions.
+ */
 class EveryEndpointIsGuardedTest {
   private static final Random RANDOM = new Random(5);
   private static final Set<String> HEADERS_OF_A_REFUSAL =
@@ -54,7 +57,7 @@ class EveryEndpointIsGuardedTest {
 
   private static final List<Endpoint> endpoints = new ArrayList<>();
 
-  /** One method of one path of the API description. */
+  /** One combination of HTTP method and path template from the OpenAPI document. */
   private record Endpoint(String method, String template) {
     String request() {
       return method
@@ -74,7 +77,7 @@ class EveryEndpointIsGuardedTest {
           || template.startsWith("/docs");
     }
 
-    /** Role that the contract demands; null where any token will do. */
+    /** Returns the role that the endpoint requires, or null if any valid token is sufficient. */
     Role needed() {
       boolean reads = isRead();
       if (template.startsWith("/v1/buckets/{bucket}")) {
@@ -119,7 +122,7 @@ class EveryEndpointIsGuardedTest {
   }
 
   @BeforeEach
-  void writeWhatMustNotShow() throws Exception {
+  void writeSecretValue() throws Exception {
     edge.askWithBody("PUT /v1/buckets/b/keys/k", "secret", bearer(WRITER));
     edge.backend.requests.clear();
     edge.asked.clear();
@@ -154,7 +157,7 @@ class EveryEndpointIsGuardedTest {
   }
 
   @Test
-  void answersWithoutAValidTokenAreAllTheSame() throws Exception {
+  void allProtectedEndpointsReturnTheSame401WithoutAValidToken() throws Exception {
     List<String[]> credentials =
         List.of(
             new String[0],
@@ -226,7 +229,7 @@ class EveryEndpointIsGuardedTest {
   }
 
   @Test
-  void requiredRoleIsAdmitted() throws Exception {
+  void tokenWithTheRequiredRoleIsAccepted() throws Exception {
     for (Endpoint endpoint : endpoints) {
       Role needed = endpoint.needed();
       String token =
@@ -244,7 +247,7 @@ class EveryEndpointIsGuardedTest {
   }
 
   @Test
-  void unknownPathsAndMethodsNeedATokenFirst() throws Exception {
+  void authenticationPrecedes404And405() throws Exception {
     for (String head :
         List.of(
             "GET /v1/nothing",
@@ -274,7 +277,7 @@ class EveryEndpointIsGuardedTest {
   }
 
   @Test
-  void oddlyWrittenNamesReachNoOtherBucket() throws Exception {
+  void encodingTricksInBucketNamesDoNotBypassAuthorization() throws Exception {
     String token = ADMIN_ELSEWHERE;
     for (String bucket :
         List.of("%62", "b%00other-", "other", "OTHER-", "other-/../b", "other-%2F..%2Fb")) {
@@ -287,7 +290,7 @@ class EveryEndpointIsGuardedTest {
   }
 
   @Test
-  void nodeThatIsNotReadyRevealsNoMoreThanItsHealth() throws Exception {
+  void authenticationPrecedesTheReadinessCheck() throws Exception {
     edge.backend.notReady = "waiting for n2";
     assertThat(edge.ask("GET /v1/buckets/b/keys/k").status()).isEqualTo(401);
     assertThat(edge.ask("GET /v1/buckets/b/keys/k", bearer(READER)).status()).isEqualTo(503);
@@ -295,7 +298,7 @@ class EveryEndpointIsGuardedTest {
   }
 
   @Test
-  void bodyOfARefusedRequestIsNeverRequested() throws Exception {
+  void unauthenticatedRequestGets401InsteadOf100Continue() throws Exception {
     try (RawConnection connection = edge.connect()) {
       connection.send(
           "PUT /v1/buckets/b/keys/k HTTP/1.1\r\nHost: edge\r\nContent-Length: 90000\r\n"
@@ -306,7 +309,7 @@ class EveryEndpointIsGuardedTest {
   }
 
   @Test
-  void schemeIsReadInAnyCaseAndSpacesAroundTheTokenDoNotMatter() throws Exception {
+  void bearerSchemeIgnoresCaseAndSurroundingSpaces() throws Exception {
     for (String header :
         List.of("authorization: bearer " + READER, "AUTHORIZATION: BEARER   " + READER + " ")) {
       assertThat(edge.ask("GET /v1/buckets/b/keys/k", header).status()).isEqualTo(200);

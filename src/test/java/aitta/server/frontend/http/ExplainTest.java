@@ -17,7 +17,7 @@ class ExplainTest {
   @RegisterExtension static final RunningEdge edge = RunningEdge.start();
 
   @Test
-  void reportHasTheFieldsOfTheContract() throws Exception {
+  void reportHasTheDocumentedJsonFields() throws Exception {
     RawConnection.Answer answer = edge.ask("GET " + KEY + "?explain=true&timeout=3s");
     assertThat(answer.status()).isEqualTo(200);
     assertThat(answer.header("content-type")).isEqualTo("application/json");
@@ -32,7 +32,8 @@ class ExplainTest {
     assertThat(names(replica.get("versions").get(0)))
         .containsExactly("etag", "deleted", "lastModified", "size", "dot");
     assertThat(replica.get("versions").get(0).get("size").asInt())
-        .isEqualTo(3000); // as the fake backend has them
+        // The fake store reports the request's timeout in milliseconds as the size.
+        .isEqualTo(3000);
     assertThat(Json.MAPPER.readValue(answer.body(), ExplainReport.class).replicas()).hasSize(2);
   }
 

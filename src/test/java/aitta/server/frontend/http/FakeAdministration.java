@@ -29,7 +29,10 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Function;
 import org.apache.pekko.Done;
 
-/** Fake with backups of one node that end at once. */
+/**
+ * A fake {@link Administration} for a single node, with canned reports and backups that complete
+ * immediately.
+ */
 public final class FakeAdministration implements Administration {
   public final Map<String, BackupReport> backups = new ConcurrentHashMap<>();
   public final Map<String, String> settings =

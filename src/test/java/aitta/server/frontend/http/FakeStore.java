@@ -44,8 +44,8 @@ import java.util.function.Function;
 import java.util.function.LongConsumer;
 
 /**
- * Store in memory that fails on demand. Eventual buckets are one replica with real versions, and
- * strong buckets are executed by the real {@link ObjectRequestExecutor}.
+ * An in-memory store whose responses and failures tests can script. Eventual buckets have one
+ * replica with real versioning, and strong buckets use the real {@link ObjectRequestExecutor}.
  */
 public final class FakeStore implements Store {
   static final long WRITER = Dot.FIRST_RANDOM + 7;
@@ -57,10 +57,10 @@ public final class FakeStore implements Store {
   public final Map<String, BucketProperties> properties = new ConcurrentHashMap<>();
   public final Queue<Request> requests = new ConcurrentLinkedQueue<>();
 
-  /** Told which clients wait no longer. */
+  /** Receives the client id of each call of {@link #release}. */
   public volatile LongConsumer releases = client -> {};
 
-  /** Client of the last request. */
+  /** The caller of the most recent request. */
   public volatile Caller caller;
 
   final Queue<String> repairs = new ConcurrentLinkedQueue<>();
@@ -81,7 +81,7 @@ public final class FakeStore implements Store {
   private long counter;
   private long lastTime;
 
-  /** Returns to an empty node without faults. */
+  /** Clears all data, recorded requests and injected faults. */
   public synchronized void reset() {
     state.clear();
     strongRows = new DecidedRows();
@@ -103,7 +103,7 @@ public final class FakeStore implements Store {
     lastTime = 0;
   }
 
-  /** Stores a version from a node whose clock is an hour ahead. */
+  /** Stores a version as if it had been written by a node whose clock is an hour ahead. */
   public synchronized void writeFromTheFuture(Key key) {
     long time = HybridTime.ofMillis(System.currentTimeMillis() + 3_600_000);
     Version version =
@@ -112,7 +112,7 @@ public final class FakeStore implements Store {
     state.put(key, Siblings.EMPTY.write(Context.EMPTY, version));
   }
 
-  /** Outcome of a read that found this value. */
+  /** Returns the outcome of a read that found the given value. */
   static Outcome valueOf(byte[] value) {
     Version version =
         new Version(new Dot(WRITER, 1), 1, false, false, 0, Version.DEFAULT_TYPE, "", value);
@@ -125,11 +125,13 @@ public final class FakeStore implements Store {
     caller.trace().add("answer of", new NodeId("n2"));
     this.caller = caller;
     requests.add(request);
-    Function<Request, CompletionStage<Outcome>> told = script;
-    return told != null ? told.apply(request) : CompletableFuture.completedFuture(done(request));
+    Function<Request, CompletionStage<Outcome>> scripted = script;
+    return scripted != null
+        ? scripted.apply(request)
+        : CompletableFuture.completedFuture(done(request));
   }
 
-  /** Lists what another one has. */
+  /** Delegates all listings to another fake store. */
   public void lists(FakeStore other) {
     listScript = other::list;
   }
@@ -142,8 +144,10 @@ public final class FakeStore implements Store {
   @Override
   public CompletionStage<ListOutcome> list(ListRequest request) {
     lists.add(request);
-    Function<ListRequest, CompletionStage<ListOutcome>> told = listScript;
-    return told != null ? told.apply(request) : CompletableFuture.completedFuture(listed(request));
+    Function<ListRequest, CompletionStage<ListOutcome>> scripted = listScript;
+    return scripted != null
+        ? scripted.apply(request)
+        : CompletableFuture.completedFuture(listed(request));
   }
 
   @Override
@@ -156,7 +160,7 @@ public final class FakeStore implements Store {
     return new FeedCursors(SECRET);
   }
 
-  /** Outcome of a listing. */
+  /** Executes a listing without recording it or consulting the script. */
   ListOutcome listed(ListRequest request) {
     TreeMap<String, ListEntry> found = new TreeMap<>();
     boolean hashed = request.show() == ListRequest.Show.HASHED;
@@ -207,7 +211,6 @@ public final class FakeStore implements Store {
         name, versions, versions.stream().map(version -> (long) version.value().length).toList());
   }
 
-  /** Makes a bucket strong. */
   public void makeStrong(String bucket) {
     properties.put(bucket, BucketProperties.of(Map.of("consistency", "strong")));
   }

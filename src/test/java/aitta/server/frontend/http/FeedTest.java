@@ -38,10 +38,12 @@ import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicReference;
+import org.apache.pekko.event.Logging;
+import org.apache.pekko.testkit.javadsl.TestKit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Tests of feeds: what is asked for, and what is sent. */
+/** Tests how change feed requests are parsed and how changes are streamed to the client. */
 class FeedTest {
   private static final String PATH = "/v1/buckets/b/changes";
   private static final FeedCursor CURSOR =
@@ -54,7 +56,7 @@ class FeedTest {
   @RegisterExtension
   static final RunningEdge guarded = RunningEdge.start(new Protection(tokens::get, null, e -> {}));
 
-  /** Feed that gives what the test has put in, and then waits. */
+  /** A feed that returns the given batches of changes, and then the future {@code end}. */
   private static final class ScriptedFeed implements Feed {
     private final List<News> news;
     private final CompletableFuture<News> end;
@@ -87,7 +89,7 @@ class FeedTest {
     return new Changed(key, new ListEntry("b\0" + key.encodedName(), List.of(), List.of()));
   }
 
-  /** Changes and a cursor behind them; null for none. */
+  /** Builds a batch of changes, followed by a cursor unless {@code cursor} is null. */
   private static Feed.News news(boolean isLast, FeedCursor cursor, Changed... changes) {
     List<Feed.Line> lines = new ArrayList<>();
     List.of(changes).forEach(change -> lines.add(new Feed.Change(change)));
@@ -119,7 +121,7 @@ class FeedTest {
   }
 
   @Test
-  void newsThatComeAsTheClientGoesLeaveNoMemoryTaken() throws Exception {
+  void changesArrivingDuringDisconnectDoNotLeakReservedMemory() throws Exception {
     CompletableFuture<Void> asked = new CompletableFuture<>();
     CompletableFuture<Feed.News> last = new CompletableFuture<>();
     Feed feed =
@@ -145,7 +147,7 @@ class FeedTest {
   }
 
   @Test
-  void changesAreLinesWithACursorBehindThem() throws Exception {
+  void streamsChangesAsJsonLinesFollowedByACursor() throws Exception {
     serve(edge, news(false, null, value("k/1", 3)), news(true, CURSOR, deleted(Key.of("b", "k2"))));
     HttpResponse<String> answer = get("");
     assertThat(answer.headers().firstValue("content-type")).hasValue("application/x-ndjson");
@@ -160,7 +162,7 @@ class FeedTest {
   }
 
   @Test
-  void valuesComeAsInListings() throws Exception {
+  void includesValuesAndContentTypesWhenRequested() throws Exception {
     serve(edge, news(true, CURSOR, value("k", 3)));
     JsonNode line = Json.MAPPER.readTree(get("?values=true").body().lines().findFirst().get());
     assertThat(line.get("value").asText()).isEqualTo("AAAA");
@@ -168,7 +170,7 @@ class FeedTest {
   }
 
   @Test
-  void browserReadsEventsAndGoesOnWhereItWas() throws Exception {
+  void serverSentEventsResumeFromLastEventId() throws Exception {
     List<FeedRequest> asked = new ArrayList<>();
     ScriptedFeed feed = new ScriptedFeed(null, news(true, CURSOR, deleted(Key.of("b", "k"))));
     edge.backend.feeds =
@@ -187,7 +189,7 @@ class FeedTest {
   }
 
   @Test
-  void requestThatCannotBeRightIsRefused() throws Exception {
+  void rejectsInvalidFeedRequests() throws Exception {
     String ofC = edge.backend.feedCursors().encode("c", CURSOR);
     String ofPart =
         edge.backend
@@ -220,7 +222,7 @@ class FeedTest {
   }
 
   @Test
-  void bucketWithManyRangesIsFollowedInParts() throws Exception {
+  void feedOfABucketWithManyRangesRequiresThePartParameter() throws Exception {
     edge.backend.ranges = 8192;
     assertThat(get("").body()).contains("'part' is missing", "32 to 8192 parts", "part=1/32");
     assertThat(get("?part=1/31").statusCode()).isEqualTo(400);
@@ -239,7 +241,7 @@ class FeedTest {
   }
 
   @Test
-  void feedThatCannotBeginIsATypedAnswer() throws Exception {
+  void failureToOpenAFeedReturnsTheMatchingErrorStatus() throws Exception {
     edge.backend.feeds = request -> FeedOutcome.Expired.INSTANCE;
     assertThat(get("?since=0").statusCode()).isEqualTo(410);
     assertThat(get("").body()).contains("/problems/cursor-expired", "since=0");
@@ -291,7 +293,7 @@ class FeedTest {
   }
 
   @Test
-  void feedThatCannotGoOnIsCut() throws Exception {
+  void failedFeedAbortsTheConnection() throws Exception {
     CompletableFuture<Feed.News> end = new CompletableFuture<>();
     ScriptedFeed feed = serve(edge, end, news(false, null, value("k", 1)));
     end.completeExceptionally(new Feed.CutException("for a test"));
@@ -303,7 +305,7 @@ class FeedTest {
   }
 
   @Test
-  void feedOfAClientThatHasGoneIsClosed() throws Exception {
+  void closesTheFeedWhenTheClientDisconnects() throws Exception {
     ScriptedFeed feed = serve(edge, news(false, CURSOR));
     try (RawConnection connection = edge.connect()) {
       connection.send(RunningEdge.request("GET " + PATH + "?wait=1h", ""));
@@ -314,7 +316,37 @@ class FeedTest {
   }
 
   @Test
-  void withdrawnTokenEndsItsFeeds() throws Exception {
+  void clientDisconnectIsNotLoggedAsAnError() throws Exception {
+    CompletableFuture<Void> requested = new CompletableFuture<>();
+    CompletableFuture<Feed.News> pending = new CompletableFuture<>();
+    Feed feed =
+        new Feed() {
+          @Override
+          public CompletionStage<News> next() {
+            requested.complete(null);
+            return pending;
+          }
+
+          @Override
+          public void close() {
+            pending.completeExceptionally(new Feed.CutException("closed on disconnect"));
+          }
+        };
+    edge.backend.feeds = request -> new FeedOutcome.Opened(feed);
+    TestKit errors = new TestKit(RunningEdge.SYSTEM);
+    RunningEdge.SYSTEM.getEventStream().subscribe(errors.getRef(), Logging.Error.class);
+    try (RawConnection connection = edge.connect()) {
+      connection.send(RunningEdge.request("GET " + PATH + "?wait=1h", ""));
+      assertThat(connection.read().status()).isEqualTo(200);
+      await().until(requested::isDone);
+    }
+    await().until(pending::isDone);
+    errors.expectNoMessage(Duration.ofMillis(300));
+    RunningEdge.SYSTEM.stop(errors.getRef());
+  }
+
+  @Test
+  void revokingATokenAbortsItsFeeds() throws Exception {
     String token = TokenText.fresh("reader", new Random(5));
     List<Grant> grants = List.of(new Grant(Role.READER, "b"));
     String line = TokensFile.line("reader", TokenText.hash(token), grants);
@@ -324,7 +356,7 @@ class FeedTest {
       connection.send(
           RunningEdge.request("GET " + PATH + "?wait=1h", "", "Authorization: Bearer " + token));
       assertThat(connection.read().status()).isEqualTo(200);
-      tokens.set(TokensFile.parse(line + "\n")); // another table with the same token
+      tokens.set(TokensFile.parse(line + "\n")); // a new token table that still has this token
       await().pollDelay(java.time.Duration.ZERO).until(() -> !feed.isClosed);
       String other = TokensFile.line("other", TokenText.hash(token), grants);
       tokens.set(TokensFile.parse(other));

@@ -61,7 +61,7 @@ class ListTest {
   }
 
   @Test
-  void prefixAndAfterAreBytes() throws Exception {
+  void prefixAndAfterParametersCompareRawBytes() throws Exception {
     put("a", "a%00", "a%FF", "a%FF%FF", "b", "%FF", "%FF%FF");
     assertThat(keys(list("?prefix=a"))).containsExactly("a", "a%00", "a%FF", "a%FF%FF");
     assertThat(keys(list("?prefix=a%FF"))).containsExactly("a%FF", "a%FF%FF");
@@ -75,7 +75,7 @@ class ListTest {
   }
 
   @Test
-  void cursorLeadsThroughAllPages() throws Exception {
+  void cursorPaginatesThroughAllKeys() throws Exception {
     put("p1", "p2", "p3", "p4", "p5", "q");
     List<String> all = new ArrayList<>();
     String cursor = "";
@@ -92,7 +92,7 @@ class ListTest {
   }
 
   @Test
-  void metadataAndValuesAreIncludedWhereAskedFor() throws Exception {
+  void includesMetadataAndValuesOnRequest() throws Exception {
     edge.askWithBody(
         "PUT " + KEYS + "/one?ttl=1h", "value", "Content-Type: a/b", "Content-Encoding: br");
     edge.askWithBody("PUT " + KEYS + "/two", "1", "Aitta-Context: none");
@@ -116,7 +116,7 @@ class ListTest {
   }
 
   @Test
-  void strictListingAsksAQuorumForEachPage() throws Exception {
+  void strictListingReadsEachPageFromAQuorum() throws Exception {
     put("a");
     list("");
     list("?strict=true");
@@ -141,7 +141,7 @@ class ListTest {
   }
 
   @Test
-  void bucketsAreListedWithTheirSizesWhereAskedFor() throws Exception {
+  void includesBucketSizesOnRequest() throws Exception {
     for (String key : List.of("b/keys/1", "b/keys/2", "a/keys/1", "c/keys/1")) {
       edge.askWithBody("PUT /v1/buckets/" + key, "four");
     }
@@ -230,7 +230,7 @@ class ListTest {
   }
 
   @Test
-  void pageThatCannotBeMadeIs503() throws Exception {
+  void incompletePageReturns503() throws Exception {
     edge.backend.listScript =
         request -> CompletableFuture.completedFuture(new ListOutcome.Incomplete("no owner"));
     for (String target : List.of(KEYS, "/v1/buckets")) {
@@ -275,7 +275,7 @@ class ListTest {
   }
 
   @Test
-  void streamOverHttp10WhereACutLooksLikeTheEndIsRefused() throws Exception {
+  void rejectsStreamingOverHttp10() throws Exception {
     put("a");
     String request = "GET " + KEYS + " HTTP/1.0\r\nAccept: %s\r\n\r\n";
     try (RawConnection connection = edge.connect()) {
@@ -291,7 +291,7 @@ class ListTest {
   }
 
   @Test
-  void streamGoesOnPageAfterPageAndPastAFailure() throws Exception {
+  void streamRetriesFailedPagesAndReturnsAllKeys() throws Exception {
     put("a", "b", "c", "d");
     AtomicInteger asked = new AtomicInteger();
     edge.backend.listScript =
@@ -311,7 +311,7 @@ class ListTest {
   }
 
   @Test
-  void streamThatCannotBeCompletedIsCut() throws Exception {
+  void incompleteStreamAbortsTheConnection() throws Exception {
     put("a", "b");
     AtomicInteger asked = new AtomicInteger();
     edge.backend.listScript =
@@ -330,7 +330,8 @@ class ListTest {
                             request.timeout())));
     try (RawConnection connection = edge.connect()) {
       connection.send(RunningEdge.request("GET " + KEYS, "", "Accept: application/x-ndjson"));
-      assertThat(connection.readToEnd()).doesNotEndWith("0\r\n\r\n"); // end of a complete stream
+      // Only a complete chunked response ends with this terminator.
+      assertThat(connection.readToEnd()).doesNotEndWith("0\r\n\r\n");
     }
   }
 }

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Compares the API description with the routes. */
+/** Checks that the OpenAPI document matches the implemented routes. */
 class OpenApiTest {
   private static final List<String> METHODS = List.of("get", "head", "put", "post", "delete");
 
@@ -51,11 +51,12 @@ class OpenApiTest {
   }
 
   /**
-   * A tree of routes cannot be listed, so this test explores it. It extends every prefix of a
-   * documented path by every literal segment in the source of the tree, and asks for the methods.
+   * Pekko routes cannot be enumerated, so this test probes them. It extends every prefix of a
+   * documented path with every literal segment in the source of {@code ApiRoutes}, and sends
+   * OPTIONS to learn the allowed methods.
    */
   @Test
-  void everyResourceAndMethodIsInBoth() throws Exception {
+  void documentedPathsAndMethodsMatchTheRoutes() throws Exception {
     Map<String, TreeSet<String>> documented = documented();
     Set<String> segments = literalSegmentsOfRoutes();
     assertThat(segments)
@@ -101,9 +102,12 @@ class OpenApiTest {
         .collect(Collectors.toCollection(TreeSet::new));
   }
 
-  /** Sends an unknown parameter; the refusal lists the known ones. */
+  /**
+   * Sends an unknown parameter to each endpoint, because the error message lists the supported
+   * ones.
+   */
   @Test
-  void everyParameterIsInBoth() throws Exception {
+  void documentedQueryParametersMatchTheRoutes() throws Exception {
     for (Map.Entry<String, JsonNode> path : document.get("paths").properties()) {
       for (Map.Entry<String, JsonNode> operation : path.getValue().properties()) {
         String method = operation.getKey().toUpperCase(Locale.ROOT);
@@ -122,14 +126,15 @@ class OpenApiTest {
 
   private static TreeSet<String> known(RawConnection.Answer answer) throws Exception {
     if (answer.status() != 400) {
-      return new TreeSet<>(); // takes any parameter
+      return new TreeSet<>(); // The endpoint ignores query parameters.
     }
     String detail = Json.MAPPER.readTree(answer.body()).get("detail").asText();
-    int list = detail.indexOf("known are ");
-    assertThat(list >= 0 || detail.endsWith("none are allowed")).as(detail).isTrue();
+    int list = detail.indexOf("supported parameters: ");
+    assertThat(list >= 0 || detail.endsWith("takes no parameters")).as(detail).isTrue();
     return list < 0
         ? new TreeSet<>()
-        : new TreeSet<>(List.of(detail.substring(list + "known are ".length()).split(", ")));
+        : new TreeSet<>(
+            List.of(detail.substring(list + "supported parameters: ".length()).split(", ")));
   }
 
   private static TreeSet<String> parameters(JsonNode operation) {
@@ -167,7 +172,7 @@ class OpenApiTest {
   }
 
   @Test
-  void everyReferenceLeadsSomewhereAndEveryOperationHasItsName() {
+  void referencesResolveAndOperationIdsAreUnique() {
     document
         .findValues("$ref")
         .forEach(
@@ -195,7 +200,7 @@ class OpenApiTest {
   }
 
   @Test
-  void examplesOfParametersAreTaken() throws Exception {
+  void serverAcceptsTheDocumentedParameterExamples() throws Exception {
     edge.askWithBody("PUT /v1/buckets/b/keys/k", "v");
     for (Map.Entry<String, JsonNode> path : document.get("paths").properties()) {
       JsonNode get = path.getValue().get("get");

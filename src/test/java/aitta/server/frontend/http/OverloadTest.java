@@ -14,7 +14,7 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Tests of requests past the limits. */
+/** Tests load shedding when the limits on concurrent requests and on memory are reached. */
 class OverloadTest {
   private static final String GET = RunningEdge.request("GET /v1/buckets/b/keys/k", "");
   private static final int REQUESTS = 4;
@@ -44,7 +44,7 @@ class OverloadTest {
   }
 
   @Test
-  void requestsPastTheBoundAreRefusedAtOnceAndHealthIsNot() throws Exception {
+  void requestsBeyondTheLimitGet429WhileHealthChecksSucceed() throws Exception {
     edge.backend.script = this::hold;
     List<RawConnection> waiting = new ArrayList<>();
     for (int i = 0; i < REQUESTS; i++) {
@@ -55,7 +55,7 @@ class OverloadTest {
     isOverloaded(edge.askWithBody("PUT /v1/buckets/b/keys/k", "x"));
     try (RawConnection connection = edge.connect()) {
       connection.send(RunningEdge.request("PUT /v1/buckets/b/keys/k", "", "Content-Length: 90000"));
-      isOverloaded(connection.read()); // without waiting for the body
+      isOverloaded(connection.read()); // The 429 arrives although no body was sent.
     }
     assertThat(edge.ask("GET /health/live").status()).isEqualTo(200);
     assertThat(edge.ask("GET /health/ready").status()).isEqualTo(200);
@@ -70,7 +70,7 @@ class OverloadTest {
   }
 
   @Test
-  void bodiesPastTheBoundAreRefusedAtOnce() throws Exception {
+  void bodiesBeyondTheMemoryLimitGet429Immediately() throws Exception {
     String head =
         RunningEdge.request(
             "PUT /v1/buckets/b/keys/k", "", "Content-Length: " + RunningEdge.MAX_VALUE);
@@ -92,11 +92,11 @@ class OverloadTest {
   }
 
   @Test
-  void bodiesThatWereOnlyAnnouncedTakeNoRoom() throws Exception {
+  void declaredButUnsentBodiesReserveNoMemory() throws Exception {
     String path = "PUT /v1/buckets/b/keys/k";
     String head = RunningEdge.request(path, "", "Content-Length: " + RunningEdge.MAX_VALUE);
     List<RawConnection> announced = new ArrayList<>();
-    for (int i = 0; i < 100; i++) { // more than run at a time
+    for (int i = 0; i < 100; i++) { // more than the limit on concurrent requests
       announced.add(edge.connect().send(head));
     }
     byte[] value = new byte[RunningEdge.MAX_VALUE];
@@ -109,7 +109,7 @@ class OverloadTest {
   }
 
   @Test
-  void chunkTakesRoomWhileItArrives() throws Exception {
+  void incompleteChunkCountsAgainstTheMemoryLimit() throws Exception {
     int size = 16 * 1024 * 1024;
     RunningEdge large = RunningEdge.start(RunningEdge.settings(0, size, 9, 20_000_000L, STALL));
     String put = "PUT /v1/buckets/b/keys/k";
@@ -125,7 +125,7 @@ class OverloadTest {
   }
 
   @Test
-  void answersThatNobodyReadsLeaveNoRoomForMore() throws Exception {
+  void unreadResponsesCountAgainstTheMemoryLimit() throws Exception {
     int size = 16 * 1024 * 1024;
     RunningEdge large = RunningEdge.start(RunningEdge.settings(0, size, 9, 20_000_000L, STALL));
     large.backend.script =

@@ -10,7 +10,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests of requests that never reach a handler. */
+/** Tests the responses to requests that the HTTP parser rejects before any handler sees them. */
 class ParserProblemsTest {
   private static final String PATH = "/v1/buckets/b/keys/";
 
@@ -37,9 +37,10 @@ class ParserProblemsTest {
   }
 
   @Test
-  void uriOfEightKibIsTakenAndALongerOneIs414() throws Exception {
+  void uriLongerThanEightKibReturns414() throws Exception {
     String path = PATH + "k".repeat(8192 - PATH.length());
-    assertThat(edge.ask("GET " + path).status()).isEqualTo(400); // the key itself is too long
+    // The URI is accepted, but the key is too long.
+    assertThat(edge.ask("GET " + path).status()).isEqualTo(400);
     isProblem(edge.ask("GET " + path + "k"), 414, "uri-too-long");
     isProblem(edge.ask("GET " + PATH + "k?" + "x".repeat(100_000)), 414, "uri-too-long");
   }
@@ -63,7 +64,7 @@ class ParserProblemsTest {
   }
 
   @Test
-  void longestContextGetsPastTheParser() throws Exception {
+  void parserAcceptsAContextHeaderOfMaximumLength() throws Exception {
     RawConnection.Answer answer =
         edge.askWithBody("PUT " + PATH + "k", "x", "Aitta-Context: " + "A".repeat(8192));
     isProblem(answer, 400, "invalid-request");
@@ -77,7 +78,7 @@ class ParserProblemsTest {
   }
 
   @Test
-  void connectAndStrangeTransferCodingsAre501() throws Exception {
+  void connectAndUnsupportedTransferCodingsReturn501() throws Exception {
     isProblem(edge.ask("CONNECT edge:80"), 501, "not-implemented");
     isProblem(edge.ask("PUT " + PATH + "k", "Transfer-Encoding: gzip"), 501, "not-implemented");
   }
@@ -107,7 +108,7 @@ class ParserProblemsTest {
         "\r\n\r\n GET /health/live HTTP/1.1\r\n\r\n",
         "hello there\r\n\r\n"
       })
-  void malformedRequestEndsItsConnectionWithAProblem(String text) throws Exception {
+  void malformedRequestGetsAProblemDocumentAndClosesTheConnection(String text) throws Exception {
     RawConnection.Answer answer = sent(text);
     assertThat(answer.header("content-type")).isEqualTo("application/problem+json");
     assertThat(answer.status()).isIn(400, 501);
@@ -116,13 +117,13 @@ class ParserProblemsTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"hello", "GET /v1/cluster HTTP/1.1\r\nHost: e"})
-  void headThatNeverEndsIs400(String text) throws Exception {
+  void incompleteRequestHeadersTimeOutWith400(String text) throws Exception {
     isProblem(sent(text), 400, "invalid-request");
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"hello\r\n", "GET\n"})
-  void lineThatIsNoHttpIs400AtOnce(String line) throws Exception {
+  void nonHttpRequestLineReturns400Immediately(String line) throws Exception {
     RunningEdge patient = RunningEdge.start(RunningEdge.withoutLimitOnHeads());
     try (RawConnection connection = patient.connect()) {
       isProblem(connection.send(line).read(), 400, "invalid-request");
@@ -132,7 +133,7 @@ class ParserProblemsTest {
   }
 
   @Test
-  void randomBytesEndTheirOwnConnectionAlone() throws Exception {
+  void garbageOnOneConnectionDoesNotAffectOthers() throws Exception {
     java.util.Random random = new java.util.Random(8);
     try (RawConnection other = edge.connect()) {
       for (int i = 0; i < 50; i++) {
@@ -148,7 +149,7 @@ class ParserProblemsTest {
   }
 
   @Test
-  void oldClientsAreServed() throws Exception {
+  void servesHttp10Clients() throws Exception {
     assertThat(sent("GET /health/live HTTP/1.0\r\n\r\n").status()).isEqualTo(200);
   }
 }

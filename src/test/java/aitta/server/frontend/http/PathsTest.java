@@ -11,7 +11,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests of the way from the raw request line to the resource. */
+/** Tests how raw request paths are decoded and routed. */
 class PathsTest {
 
   @RegisterExtension static final RunningEdge edge = RunningEdge.start();
@@ -24,7 +24,7 @@ class PathsTest {
   }
 
   @Test
-  void anyBytesMakeAKey() throws Exception {
+  void keysMayContainArbitraryBytes() throws Exception {
     Random random = new Random(4);
     try (RawConnection connection = edge.connect()) {
       for (int i = 0; i < 300; i++) {
@@ -55,18 +55,18 @@ class PathsTest {
     "%C3%A4,ä",
     "~!$&'()*,~!$&'()*"
   })
-  void escapesAreDecodedOnceAndNothingIsFolded(String raw, String name) throws Exception {
+  void keysAreDecodedOnceAndNeverNormalized(String raw, String name) throws Exception {
     assertThat(keyOf("/v1/buckets/b/keys/" + raw)).isEqualTo(Key.of("b", name));
     assertThat(keyOf("http://edge/v1/buckets/b/keys/" + raw)).isEqualTo(Key.of("b", name));
   }
 
   @Test
-  void bytesThatAreNoTextAreKept() throws Exception {
+  void preservesKeyBytesThatAreNotValidUtf8() throws Exception {
     assertThat(keyOf("/v1/buckets/b/keys/%00%FF%C3").name()).containsExactly(0, 0xff, 0xc3);
   }
 
   @Test
-  void longestKeyIsTakenAndALongerOneIsNot() throws Exception {
+  void keyLengthIsLimitedTo1024Bytes() throws Exception {
     assertThat(keyOf("/v1/buckets/b/keys/" + "%FF".repeat(1024)).name()).hasSize(1024);
     RawConnection.Answer answer = edge.ask("GET /v1/buckets/b/keys/" + "k".repeat(1025));
     assertThat(answer.status()).isEqualTo(400);
@@ -75,20 +75,20 @@ class PathsTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"b", "A-z_0.9", "_x", "-x", "%62"})
-  void legalBuckets(String bucket) throws Exception {
+  void acceptsValidBucketNames(String bucket) throws Exception {
     keyOf("/v1/buckets/" + bucket + "/keys/k");
     assertThat(edge.ask("GET /v1/buckets/" + bucket).status()).isEqualTo(200);
   }
 
   @Test
-  void longestBucketIsTakenAndALongerOneIsNot() throws Exception {
+  void bucketNameIsLimitedTo128Characters() throws Exception {
     keyOf("/v1/buckets/" + "b".repeat(128) + "/keys/k");
     assertThat(edge.ask("GET /v1/buckets/" + "b".repeat(129) + "/keys/k").status()).isEqualTo(400);
   }
 
   @ParameterizedTest
   @ValueSource(strings = {".b", "..", ".", "", "a%2Fb", "a+b", "%C3%A4", "a%00", "a~"})
-  void illegalBuckets(String bucket) throws Exception {
+  void rejectsInvalidBucketNames(String bucket) throws Exception {
     RawConnection.Answer key = edge.ask("GET /v1/buckets/" + bucket + "/keys/k");
     assertThat(key.status()).isEqualTo(400);
     assertThat(key.text()).contains("bucket '", "128 characters");
@@ -131,16 +131,16 @@ class PathsTest {
   }
 
   @Test
-  void slashInAKeyIsExplained() throws Exception {
+  void errorForASlashInAKeySuggestsPercentEncoding() throws Exception {
     assertThat(edge.ask("GET /v1/buckets/b/keys/a/b").text()).contains("%2F");
   }
 
   @Test
-  void forgottenKeysInThePathOfAKeyIsExplained() throws Exception {
+  void errorForAMissingKeysSegmentSuggestsTheCorrectPath() throws Exception {
     RawConnection.Answer answer = edge.askWithBody("PUT /v1/buckets/barn/rye", "twelve");
     assertThat(answer.status()).isEqualTo(404);
-    assertThat(answer.text()).contains("a key is at /v1/buckets/barn/keys/rye");
-    assertThat(edge.ask("GET /v1/buckets/barn/").text()).doesNotContain("a key is at");
+    assertThat(answer.text()).contains("to address a key, use /v1/buckets/barn/keys/rye");
+    assertThat(edge.ask("GET /v1/buckets/barn/").text()).doesNotContain("to address a key, use");
   }
 
   @ParameterizedTest
@@ -156,7 +156,8 @@ class PathsTest {
         "POST;/health/live;GET, HEAD, OPTIONS",
         "PUT;/health/ready;GET, HEAD, OPTIONS"
       })
-  void wrongMethodIsToldTheRightOnes(String method, String path, String allowed) throws Exception {
+  void unsupportedMethodReturns405WithAllowHeader(String method, String path, String allowed)
+      throws Exception {
     RawConnection.Answer wrong = edge.ask(method + " " + path);
     assertThat(wrong.status()).isEqualTo(405);
     assertThat(wrong.header("allow")).isEqualTo(allowed);
@@ -168,13 +169,13 @@ class PathsTest {
   }
 
   @Test
-  void optionsOfTheWholeServer() throws Exception {
+  void asteriskTargetIsValidOnlyForOptions() throws Exception {
     assertThat(edge.ask("OPTIONS *").status()).isEqualTo(204);
     assertThat(edge.ask("GET *").status()).isEqualTo(404);
   }
 
   @Test
-  void keysAreShownPercentEncoded() throws Exception {
+  void errorMessagesPercentEncodeKeys() throws Exception {
     String text = edge.ask("GET /v1/buckets/b/keys/a%20%FF%22").text();
     assertThat(text).contains("key a%20%FF%22 has no live version");
   }

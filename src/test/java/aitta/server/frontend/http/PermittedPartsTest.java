@@ -22,7 +22,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Tests that listings and batches contain only what the token permits. */
+/** Tests that listings and batches expose only the buckets that the access token permits. */
 class PermittedPartsTest {
   private static final Queue<AuditEvent> audit = new ConcurrentLinkedQueue<>();
   private static final String SHOP = TokenText.fresh("shop", new Random(1));
@@ -75,7 +75,7 @@ class PermittedPartsTest {
   }
 
   @Test
-  void listingsShowPermittedBucketsAlone() throws Exception {
+  void listingsShowOnlyPermittedBuckets() throws Exception {
     assertThat(names(json(ask(SHOP, "GET /v1/buckets", ""))))
         .containsExactly("c", "ca", "shop-1", "shop-2", "x");
     assertThat(names(json(ask(SHOP, "GET /v1/buckets?prefix=s", ""))))
@@ -87,7 +87,7 @@ class PermittedPartsTest {
   }
 
   @Test
-  void conflictsAndSizesShowPermittedBucketsAlone() throws Exception {
+  void conflictAndSizeListingsShowOnlyPermittedBuckets() throws Exception {
     for (String bucket : List.of("a", "ca", "x", "z")) {
       edge.askWithBody(
           "PUT /v1/buckets/" + bucket + "/keys/k",
@@ -105,7 +105,7 @@ class PermittedPartsTest {
   }
 
   @Test
-  void cursorsNameNoOtherBucket() throws Exception {
+  void cursorsDoNotRevealForbiddenBucketNames() throws Exception {
     for (int limit = 1; limit <= 6; limit++) {
       List<String> seen = new ArrayList<>();
       String cursor = "";
@@ -151,7 +151,7 @@ class PermittedPartsTest {
   }
 
   @Test
-  void auditLogHasAdminsActionsWithParameters() throws Exception {
+  void auditLogRecordsAdminActionsWithTheirParameters() throws Exception {
     ask(OPS, "POST /v1/cluster/repair?range=3&accept-loss=true", "");
     ask(OPS, "POST /v1/cluster/repair?secret=" + SHOP, "");
     assertThat(audit).hasSize(2);

@@ -11,7 +11,10 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Tests of several requests on one connection before the first answer is read. */
+/**
+ * Tests HTTP pipelining, in which a client sends several requests before it reads the first
+ * response.
+ */
 class PipeliningTest {
   private static final int ROUNDS = 30;
   private static final Executor LATER =
@@ -20,7 +23,7 @@ class PipeliningTest {
   @RegisterExtension static final RunningEdge edge = RunningEdge.start();
 
   @Test
-  void answersComeInTheOrderOfTheRequestsAndReadsSeeTheWritesBeforeThem() throws Exception {
+  void responsesKeepRequestOrderAndReadsSeeEarlierWrites() throws Exception {
     edge.backend.script = this::writesTakeAWhile;
     StringBuilder all = new StringBuilder();
     for (int i = 0; i < ROUNDS; i++) {
@@ -43,7 +46,7 @@ class PipeliningTest {
   }
 
   @Test
-  void malformedRequestIsAnsweredAfterThoseBeforeIt() throws Exception {
+  void errorForAMalformedRequestFollowsTheEarlierResponses() throws Exception {
     edge.backend.script = this::writesTakeAWhile;
     try (RawConnection connection = edge.connect()) {
       connection.send(

@@ -11,11 +11,17 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/** Socket that speaks raw HTTP, so that tests see the bytes on the wire. */
+/**
+ * A minimal HTTP client on a plain socket, which lets tests control and inspect the exact bytes on
+ * the wire.
+ */
 public final class RawConnection implements AutoCloseable {
-  /** Answer as it was received. Names of headers are lower-case. */
+  /** A response as it was received, with header names in lower case. */
   public record Answer(int status, List<Map.Entry<String, String>> headers, byte[] body) {
-    /** Value of a header; null where there is none. */
+    /**
+     * Returns the value of a header, or null if it is absent. Fails the test if the header is
+     * repeated.
+     */
     public String header(String name) {
       List<String> values = all(name);
       if (values.size() > 1) {
@@ -46,7 +52,8 @@ public final class RawConnection implements AutoCloseable {
 
   RawConnection(InetSocketAddress address) throws IOException {
     socket = new Socket();
-    socket.setReceiveBufferSize(64 * 1024); // else the window grows until it holds a large answer
+    // Without a fixed buffer size, the TCP window would grow until it holds a large response.
+    socket.setReceiveBufferSize(64 * 1024);
     socket.connect(address, 5_000);
     socket.setSoTimeout(60_000);
     in = new BufferedInputStream(socket.getInputStream());
@@ -62,12 +69,12 @@ public final class RawConnection implements AutoCloseable {
     return this;
   }
 
-  /** Reads the answer to a request that was not HEAD. */
+  /** Reads one response, including its body. Use {@link #readHead} for a HEAD request. */
   public Answer read() throws IOException {
     return read(true);
   }
 
-  /** Reads the answer to a HEAD request. */
+  /** Reads the response to a HEAD request, which has no body. */
   Answer readHead() throws IOException {
     return read(false);
   }
@@ -75,7 +82,7 @@ public final class RawConnection implements AutoCloseable {
   private Answer read(boolean mayHaveBody) throws IOException {
     String statusLine = line();
     if (statusLine == null) {
-      throw new IOException("the connection ended before an answer");
+      throw new IOException("the connection closed before a response arrived");
     }
     int status = Integer.parseInt(statusLine.substring(9, 12));
     List<Map.Entry<String, String>> headers = new ArrayList<>();
@@ -93,7 +100,7 @@ public final class RawConnection implements AutoCloseable {
     return new Answer(status, headers, body);
   }
 
-  /** Reads until the connection ends or is reset. */
+  /** Reads until the connection is closed or reset. */
   String readToEnd() {
     StringBuilder text = new StringBuilder();
     try {
@@ -117,7 +124,7 @@ public final class RawConnection implements AutoCloseable {
     return line.size() == 0 ? null : line.toString(StandardCharsets.ISO_8859_1);
   }
 
-  /** Whether the other side has ended the connection without further bytes. */
+  /** Returns whether the server closes the connection without sending more bytes. */
   public boolean isAtEnd() throws IOException {
     return in.read() < 0;
   }

@@ -14,7 +14,7 @@ class RepairRoutesTest {
   @RegisterExtension static final RunningEdge edge = RunningEdge.start();
 
   @Test
-  void repairOfOneRangeOrOfAllIsBegun() throws Exception {
+  void startsRepairOfOneRangeOrAllRanges() throws Exception {
     assertThat(edge.ask("POST /v1/cluster/repair").status()).isEqualTo(202);
     assertThat(edge.ask("POST /v1/cluster/repair?range=127").status()).isEqualTo(202);
     RawConnection.Answer loss = edge.ask("POST /v1/cluster/repair?range=0&accept-loss=true");
@@ -25,7 +25,7 @@ class RepairRoutesTest {
   }
 
   @Test
-  void dryRunShowsTheRangesThatAreLostAndBeginsNothing() throws Exception {
+  void dryRunListsLostRangesWithoutStartingARepair() throws Exception {
     String request = "POST /v1/cluster/repair?accept-loss=true&dry-run=true";
     for (String query : new String[] {"", "&range=7"}) {
       RawConnection.Answer answer = edge.ask(request + query);
@@ -71,7 +71,7 @@ class RepairRoutesTest {
   }
 
   @Test
-  void otherMethodsAreNotTakenAndNothingIsBegunWhileTheNodeIsNotReady() throws Exception {
+  void rejectsUnsupportedMethodsAndRequestsToAnUnreadyNode() throws Exception {
     RawConnection.Answer answer = edge.ask("DELETE /v1/cluster/repair");
     assertThat(answer.status()).isEqualTo(405);
     assertThat(answer.header("allow")).isEqualTo("GET, HEAD, POST, OPTIONS");

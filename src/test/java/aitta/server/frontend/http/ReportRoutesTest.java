@@ -16,7 +16,7 @@ class ReportRoutesTest {
   @RegisterExtension static final RunningEdge edge = RunningEdge.start();
 
   @Test
-  void clusterAndRing() throws Exception {
+  void servesClusterAndRingReportsAsJson() throws Exception {
     RawConnection.Answer cluster = edge.ask("GET /v1/cluster");
     assertThat(cluster.status()).isEqualTo(200);
     assertThat(cluster.header("content-type")).isEqualTo("application/json");
@@ -28,7 +28,7 @@ class ReportRoutesTest {
   }
 
   @Test
-  void keyOfAQueryIsDecodedAsFormsAre() throws Exception {
+  void locateDecodesTheKeyParameterAsFormData() throws Exception {
     Key key = new Key("b", new byte[] {'a', ' ', '+', (byte) 0xff, '/'});
     RawConnection.Answer answer = edge.ask("GET /v1/cluster/locate?key=a+%2B%FF/&bucket=b");
     LocateReport report = Json.MAPPER.readValue(answer.body(), LocateReport.class);
@@ -37,7 +37,7 @@ class ReportRoutesTest {
   }
 
   @Test
-  void locateNeedsBothParts() throws Exception {
+  void locateRequiresBucketAndKey() throws Exception {
     assertThat(edge.ask("GET /v1/cluster/locate?bucket=b").text()).contains("'key' is missing");
     assertThat(edge.ask("GET /v1/cluster/locate?key=b").text()).contains("'bucket' is missing");
     assertThat(edge.ask("GET /v1/cluster/locate?key=&bucket=b").status()).isEqualTo(400);
@@ -46,7 +46,7 @@ class ReportRoutesTest {
   }
 
   @Test
-  void healthTellsLiveFromReady() throws Exception {
+  void unreadyNodePassesLivenessButFailsReadiness() throws Exception {
     assertThat(edge.ask("GET /health/live").status()).isEqualTo(200);
     assertThat(edge.ask("HEAD /health/ready").status()).isEqualTo(200);
     edge.backend.notReady = "this node waits for 2 more members";

@@ -24,25 +24,25 @@ import org.junit.jupiter.api.Test;
 class RequestHandlerTest {
   private static final Duration HOUR = Duration.ofHours(1);
 
-  private static AdmissionQueue lineThatStandsStill() {
+  private static AdmissionQueue stalledQueue() {
     return new AdmissionQueue(task -> {}, () -> 0, HOUR.toNanos());
   }
 
-  private static long freePlaces(AdmissionQueue line) {
-    return Stream.generate(line::enter).takeWhile(AdmissionQueue.Permit::isDone).count();
+  private static long freePermits(AdmissionQueue queue) {
+    return Stream.generate(queue::enter).takeWhile(AdmissionQueue.Permit::isDone).count();
   }
 
   @Test
-  void refusedRequestLetsOthersRunWhileItsBodyIsAwaited() throws Exception {
+  void rejectedRequestReleasesItsAdmissionPermitWhileItsBodyIsDrained() throws Exception {
     HttpServerSettings settings = RunningEdge.settings(9, 1000, HOUR);
     BodyReader bodies =
         BodyReader.of(
             SystemMaterializer.get(RunningEdge.SYSTEM).materializer(),
             new InFlightRequests(9, 1000),
             settings);
-    AdmissionQueue line = lineThatStandsStill();
+    AdmissionQueue queue = stalledQueue();
     RequestHandler handler =
-        new RequestHandler(null, null, bodies, null, RunningEdge.NO_TELEMETRY, line, settings);
+        new RequestHandler(null, null, bodies, null, RunningEdge.NO_TELEMETRY, queue, settings);
     HttpRequest tooLong =
         HttpRequest.PUT("/v1/a")
             .addHeader(RawRequestURI.create("/v1/" + "a".repeat(1 << 20)))
@@ -57,7 +57,7 @@ class RequestHandlerTest {
     try {
       new RawConnection(server.address()).close();
       handler.answer(tooLong, client.get(1, TimeUnit.MINUTES));
-      assertThat(freePlaces(line)).isEqualTo(freePlaces(lineThatStandsStill()));
+      assertThat(freePermits(queue)).isEqualTo(freePermits(stalledQueue()));
     } finally {
       server.close();
     }

@@ -25,11 +25,12 @@ import org.junit.jupiter.api.extension.BeforeEachCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
 /**
- * Bound server in front of a {@link FakeStore}. In a static field it serves a class of tests, and
- * each finds the backend empty; in another it serves one test.
+ * A JUnit extension that runs a real {@link HttpServer} on a {@link FakeStore}, which is reset
+ * before each test. In a static field, one server serves the whole test class. In an instance
+ * field, use {@link #forOneTest} to stop it after each test.
  */
 public final class RunningEdge implements BeforeEachCallback, AfterEachCallback, AfterAllCallback {
-  /** Counts nothing and reports nothing. */
+  /** A {@link Telemetry} that records nothing. */
   static final Telemetry NO_TELEMETRY =
       new Telemetry() {
         @Override
@@ -49,8 +50,8 @@ public final class RunningEdge implements BeforeEachCallback, AfterEachCallback,
   public static final int MAX_VALUE = 100_000;
 
   /**
-   * Actor system shared by all tests, since it takes a second to start; its threads end with the
-   * JVM.
+   * The actor system, which all tests share because it takes a second to start. Its daemon threads
+   * do not keep the JVM alive.
    */
   public static final ActorSystem SYSTEM =
       ActorSystem.create(
@@ -62,7 +63,7 @@ public final class RunningEdge implements BeforeEachCallback, AfterEachCallback,
 
   public final FakeStore backend = new FakeStore();
 
-  /** Names of all requests to the backend. */
+  /** The names of the {@link Store} methods that the server has called, in order. */
   final Queue<String> asked = new ConcurrentLinkedQueue<>();
 
   public final HttpServer edge;
@@ -117,7 +118,7 @@ public final class RunningEdge implements BeforeEachCallback, AfterEachCallback,
     return settings(0, MAX_VALUE, maxRequests, maxBodyBytes, bodyStall);
   }
 
-  /** Usual settings, with a limit on the number of connections. */
+  /** Returns the default test settings with the given connection limit. */
   static HttpServerSettings withConnections(int max) {
     return settings(
         0, MAX_VALUE, 9, 10L * MAX_VALUE, Duration.ofSeconds(1), Duration.ofSeconds(30), max);
@@ -128,7 +129,7 @@ public final class RunningEdge implements BeforeEachCallback, AfterEachCallback,
         0, MAX_VALUE, 9, 10L * MAX_VALUE, Duration.ofHours(1), Duration.ofSeconds(30), 9);
   }
 
-  /** Settings with the usual limits on connections. */
+  /** Returns settings with the default connection limit and head timeout. */
   static HttpServerSettings settings(
       int port, int maxValueBytes, int maxRequests, long maxBodyBytes, Duration bodyStall) {
     return settings(
@@ -201,7 +202,7 @@ public final class RunningEdge implements BeforeEachCallback, AfterEachCallback,
     }
   }
 
-  /** Text of a request, one character per byte. */
+  /** Builds the raw text of an HTTP/1.1 request, with one character per byte. */
   public static String request(String head, String body, String... headers) {
     StringBuilder text = new StringBuilder(head).append(" HTTP/1.1\r\nHost: edge\r\n");
     for (String header : headers) {

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Tests of the 300 for siblings. */
+/** Tests reads of keys that have siblings, which return status 300. */
 class SiblingsTest {
   private static final String KEY = "/v1/buckets/b/keys/k";
 
@@ -19,11 +19,12 @@ class SiblingsTest {
 
   @BeforeEach
   void writeTwice() throws Exception {
-    beside("one\u00ff", "Content-Type: a/b", "Content-Encoding: gzip");
+    writeSibling("one\u00ff", "Content-Type: a/b", "Content-Encoding: gzip");
     edge.askWithBody("PUT " + KEY + "?ttl=1h", "two", "Aitta-Context: none");
   }
 
-  private static RawConnection.Answer beside(String body, String... headers) throws Exception {
+  private static RawConnection.Answer writeSibling(String body, String... headers)
+      throws Exception {
     String[] all = java.util.Arrays.copyOf(headers, headers.length + 1);
     all[headers.length] = "Aitta-Context: none";
     return edge.askWithBody("PUT " + KEY, body, all);
@@ -61,7 +62,7 @@ class SiblingsTest {
   }
 
   @Test
-  void acceptChoosesTheFormOfA300AndNothingElse() throws Exception {
+  void acceptHeaderAffectsOnlyResponsesWithSiblings() throws Exception {
     assertThat(get("Accept: text/html").status()).isEqualTo(406);
     assertThat(get("Accept: text/html").text()).contains("/problems/not-acceptable");
     assertThat(get("Accept: text/html, application/json;q=0").status()).isEqualTo(406);
@@ -86,7 +87,7 @@ class SiblingsTest {
     String boundary = "--" + type.substring(type.indexOf('=') + 1);
     String text = new String(answer.body(), java.nio.charset.StandardCharsets.ISO_8859_1);
     String[] parts = text.split(boundary);
-    assertThat(parts).hasSize(5); // nothing before the first boundary, the rest of the last one
+    assertThat(parts).hasSize(5); // three parts, an empty preamble and the closing "--"
     assertThat(parts[0]).isEmpty();
     assertThat(parts[4]).isEqualTo("--\r\n");
     assertThat(parts[1])
@@ -99,7 +100,7 @@ class SiblingsTest {
   }
 
   @Test
-  void formThatIsLikedBetterIsSent() throws Exception {
+  void returnsTheFormatWithTheHighestQualityValue() throws Exception {
     assertThat(get("Accept: multipart/mixed;q=0.4, application/json;q=0.5").header("content-type"))
         .isEqualTo("application/json");
     assertThat(get("Accept: multipart/*, application/json").header("content-type"))
@@ -108,7 +109,7 @@ class SiblingsTest {
   }
 
   @Test
-  void writeThatIsShownIsShownInSomeForm() throws Exception {
+  void writeReturningSiblingsFallsBackToJsonInsteadOf406() throws Exception {
     assertThat(write("Accept: multipart/mixed").header("content-type")).startsWith("multipart/");
     assertThat(write("Accept: text/html").header("content-type")).isEqualTo("application/json");
   }
@@ -148,7 +149,8 @@ class SiblingsTest {
     assertThat(absent.status()).isEqualTo(404);
     edge.askWithBody("PUT " + KEY, "three", "Aitta-Context: " + absent.header("aitta-context"));
     JsonNode all = Json.MAPPER.readTree(get().body()).get("siblings");
-    assertThat(all).hasSize(3); // its context covers nothing
+    // The context of the 404 covered no version, so the write added a third sibling.
+    assertThat(all).hasSize(3);
     edge.ask("DELETE " + KEY, "Aitta-Context: none");
     String tombstone =
         Json.MAPPER.readTree(get().body()).get("siblings").get(3).get("etag").asText();
@@ -162,16 +164,16 @@ class SiblingsTest {
   }
 
   @Test
-  void contextOfA300ReconcilesIt() throws Exception {
+  void writeWithTheContextOfAReadSupersedesAllSiblingsItReturned() throws Exception {
     String context = get().header("aitta-context");
-    beside("three");
+    writeSibling("three");
     edge.askWithBody("PUT " + KEY, "merged", "Aitta-Context: " + context);
     JsonNode siblings = Json.MAPPER.readTree(get().body()).get("siblings");
     assertThat(siblings).hasSize(2);
   }
 
   @Test
-  void tagOfAllSiblingsServesConditionalReads() throws Exception {
+  void combinedEtagOfSiblingsSupportsConditionalReads() throws Exception {
     String etag = get().header("etag");
     RawConnection.Answer same = get("If-None-Match: " + etag);
     assertThat(same.status()).isEqualTo(304);
@@ -180,7 +182,7 @@ class SiblingsTest {
   }
 
   @Test
-  void headOfA300HasItsHeadersAlone() throws Exception {
+  void headReturnsTheSameStatusAndHeadersAsGet() throws Exception {
     RawConnection.Answer get = get();
     RawConnection.Answer head = edge.ask("HEAD " + KEY);
     assertThat(head.status()).isEqualTo(300);
@@ -189,7 +191,7 @@ class SiblingsTest {
   }
 
   @Test
-  void onlyTombstonesAreNothing() throws Exception {
+  void keyWithOnlyTombstonesReturns404() throws Exception {
     String context = get().header("aitta-context");
     edge.ask("DELETE " + KEY, "Aitta-Context: " + context);
     edge.ask("DELETE " + KEY, "Aitta-Context: none");
@@ -197,7 +199,7 @@ class SiblingsTest {
   }
 
   @Test
-  void bucketWithTheLatestPolicyNeverAnswers300() throws Exception {
+  void lastWriteWinsBucketNeverReturnsSiblings() throws Exception {
     edge.backend.properties.put(
         "b", BucketSamples.of(ConsistencyLevel.QUORUM, ConsistencyLevel.QUORUM, false, true, null));
     RawConnection.Answer answer = get();

@@ -20,7 +20,7 @@ class StopTest {
   @RegisterExtension final RunningEdge edge = RunningEdge.start().forOneTest();
 
   @Test
-  void openRequestsAreAnsweredBeforeConnectionsEnd() throws Exception {
+  void shutdownCompletesPendingRequestsBeforeClosingConnections() throws Exception {
     CompletableFuture<Outcome> late = new CompletableFuture<>();
     edge.backend.script = request -> late;
     try (RawConnection busy = edge.connect();
@@ -46,7 +46,7 @@ class StopTest {
   }
 
   @Test
-  void stopEndsEvenIfARequestDoesNot() throws Exception {
+  void shutdownFailsRequestsThatAreStillPendingAtTheDeadline() throws Exception {
     edge.backend.script = request -> new CompletableFuture<>();
     try (RawConnection read = edge.connect();
         RawConnection write = edge.connect()) {

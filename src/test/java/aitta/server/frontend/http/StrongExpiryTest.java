@@ -15,7 +15,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Answers of a node whose clock is 45 s ahead of the log, about objects that last 30 s. */
+/**
+ * Tests objects with a 30 s TTL on a node whose wall clock is 45 s ahead of the Raft log's clock.
+ * Expiry must follow the log's clock.
+ */
 class StrongExpiryTest {
   private static final String DOOR = "/v1/buckets/b/keys/door";
 
@@ -48,7 +51,7 @@ class StrongExpiryTest {
   }
 
   @Test
-  void lockIsHeldByOneClientUntilItEndsByTheTimeOfTheLog() throws Exception {
+  void lockIsHeldUntilItExpiresByTheRaftLogClock() throws Exception {
     RawConnection.Answer taken = lock();
     assertThat(taken.status()).isEqualTo(200);
     RawConnection.Answer refused = lock();
@@ -63,7 +66,7 @@ class StrongExpiryTest {
   }
 
   @Test
-  void fieldsAreShown() throws Exception {
+  void mapFieldsStayVisibleWhenOnlyTheLocalClockIsPastTheirExpiry() throws Exception {
     assertThat(edge.ask("POST " + DOOR + "/map/rye/add?number=7&ttl=30s").status()).isEqualTo(200);
     for (String path : List.of(DOOR, DOOR + "/map")) {
       JsonNode page = Json.MAPPER.readTree(edge.ask("GET " + path).body());

@@ -55,7 +55,7 @@ class TelemetryTest {
   }
 
   @Test
-  void metricsNeedTheRoleReader() throws IOException {
+  void servesPrometheusMetricsWhileTheNodeIsNotReady() throws IOException {
     start();
     running.backend.notReady = "starting";
     RawConnection.Answer answer = running.ask("GET /metrics");
@@ -68,7 +68,7 @@ class TelemetryTest {
   }
 
   @Test
-  void idOfARequestIsGivenBack() throws IOException {
+  void echoesAValidRequestIdAndGeneratesOneOtherwise() throws IOException {
     start();
     assertThat(running.ask(KEY, "X-Request-Id: order-7/a").header("x-request-id"))
         .isEqualTo("order-7/a");
@@ -82,7 +82,7 @@ class TelemetryTest {
   }
 
   @Test
-  void traceContextIsGivenBackWhereItIsOne() throws IOException {
+  void echoesTraceparentOnlyIfItIsValid() throws IOException {
     start();
     assertThat(running.ask(KEY, "traceparent: " + TRACE).header("traceparent")).isEqualTo(TRACE);
     assertThat(running.ask(KEY, "traceparent: 00-x-y-01").header("traceparent")).isNull();
@@ -97,7 +97,7 @@ class TelemetryTest {
     assertThat(log.list).hasSize(1);
     assertThat(log.list.get(0).getFormattedMessage())
         .startsWith(
-            "request order-7 (traceparent " + TRACE + ") GET /v1/buckets/b/keys/k was answered 404")
+            "request order-7 (traceparent " + TRACE + ") GET /v1/buckets/b/keys/k returned 404")
         .containsPattern("[0-9.]+ ms asked n2, [0-9.]+ ms answer of n2$");
   }
 

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Tests of new times to live for stored values. */
+/** Tests the touch operation, which sets a new TTL on a stored value. */
 class TouchTest {
   private static final String KEY = "/v1/buckets/b/keys/k";
   private static final String TOUCH = "POST " + KEY + "/touch";

@@ -7,7 +7,10 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What web pages can have their readers' browsers send to a node without tokens. */
+/**
+ * Tests that a node without access tokens refuses cross-origin and DNS rebinding requests from
+ * browsers.
+ */
 class WebPagesTest {
   private static final String WRITE = "POST /v1/buckets/b/keys/k";
 
@@ -38,7 +41,7 @@ class WebPagesTest {
     "aitta-0.aitt, ",
     "aitta.example.org, ",
   })
-  void requestsOfOtherServersPagesAreRefusedWithTheSettingThatLetsThemIn(String host, String origin)
+  void rejectsForeignHostOrOriginAndNamesTheSettingToChange(String host, String origin)
       throws Exception {
     assertThat(status(host, origin)).isEqualTo(403);
     assertThat(edge.backend.requests).isEmpty();
@@ -63,13 +66,12 @@ class WebPagesTest {
     "127.0.0.1:8080, https://aitta.example",
     "'', ",
   })
-  void namesOfTheNodeAndOfItsProxyLetPagesAndProgramsIn(String host, String origin)
-      throws Exception {
+  void acceptsHostNamesOfTheNodeAndItsProxy(String host, String origin) throws Exception {
     assertThat(status(host, origin)).isEqualTo(204);
   }
 
   @Test
-  void aNameThatWasLetInLetsInNoOtherPageOrName() throws Exception {
+  void cachedHostDoesNotBypassTheCheckForOtherHostsOrOrigins() throws Exception {
     assertThat(status("localhost:8080", null)).isEqualTo(204);
     assertThat(status("localhost:8080", "http://evil.example")).isEqualTo(403);
     assertThat(status("evil.example", null)).isEqualTo(403);
@@ -77,7 +79,7 @@ class WebPagesTest {
   }
 
   @Test
-  void probesAndTheConsolesFilesAnswerToEveryName() throws Exception {
+  void healthChecksAndConsoleAcceptAnyHost() throws Exception {
     for (String path : new String[] {"/health/live", "/health/ready", "/"}) {
       try (RawConnection connection = edge.connect()) {
         String request = "GET " + path + " HTTP/1.1\r\nHost: some.service\r\n\r\n";

@@ -21,16 +21,18 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 
-/** {@code /v1/buckets/{bucket}}: the properties of a bucket. */
+/** Handles {@code /v1/buckets/{bucket}}: reads, updates and resets the properties of a bucket. */
 public record BucketHandlers(
     Store store, HttpServerSettings settings, BodyReader bodies, StoreCall storeCall) {
-  /** Longest accepted body, in bytes: some hundred times what is needed. */
+  /**
+   * The maximum request body size in bytes, several hundred times the size of a complete update.
+   */
   private static final int MAX_BODY = 64 * 1024;
 
   /** Time limit for a change to become durable in the cluster. */
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
-  /** Returns the properties. */
+  /** Responds with the bucket's properties as JSON. */
   public CompletionStage<HttpResponse> read(ApiCall call, String bucket) throws Refusal {
     call.query(List.of());
     return CompletableFuture.completedFuture(shown(store.properties(bucket)));
@@ -42,7 +44,7 @@ public record BucketHandlers(
     return change(call, bucket, BucketUpdate.RESET, properties -> Responses.empty(204));
   }
 
-  /** Changes the properties that the body names. */
+  /** Updates the bucket properties that appear in the JSON body and leaves the others unchanged. */
   public CompletionStage<HttpResponse> update(ApiCall call, String bucket) throws Refusal {
     call.query(List.of());
     JsonBodies.checkType(call);
@@ -58,7 +60,7 @@ public record BucketHandlers(
                     + fixed.label()
                     + "' of "
                     + bucket
-                    + " cannot be changed: it is a database of Redis clients");
+                    + " cannot be changed, because the bucket is a Redis database");
           }
           return change(call, bucket, wanted, BucketHandlers::shown);
         });
@@ -81,15 +83,15 @@ public record BucketHandlers(
     return Responses.ok(properties.json());
   }
 
-  /** Reads changes of bucket properties from JSON. */
+  /** Parses updates of bucket properties from JSON. */
   private static final class BucketJson {
     private BucketJson() {}
 
     /**
-     * Reads a change of properties.
+     * Parses and validates an update.
      *
-     * @param json an object with any subset of the properties
-     * @param replicas N
+     * @param json an object with any subset of the bucket properties
+     * @param replicas the replication factor N, which bounds the quorum sizes
      */
     static BucketUpdate parse(JsonNode json, int replicas) throws Refusal {
       BucketUpdate update = new BucketUpdate(Map.of());
@@ -97,7 +99,10 @@ public record BucketHandlers(
         Optional<BucketProperty> property = BucketProperty.find(one.getKey());
         if (property.isEmpty()) {
           throw Refusal.invalid(
-              "property '" + one.getKey() + "' is unknown; known are " + BucketProperty.labels());
+              "property '"
+                  + one.getKey()
+                  + "' is unknown; supported properties: "
+                  + BucketProperty.labels());
         }
         update = update.with(property.get(), value(property.get(), one.getValue(), replicas));
       }
@@ -123,7 +128,10 @@ public record BucketHandlers(
       return parsed.orElse(null);
     }
 
-    /** Returns the Java value of a scalar; of all else the JSON itself, which no property takes. */
+    /**
+     * Converts a JSON string, integer, boolean or null to its Java value. Any other node is
+     * returned unchanged and later fails validation.
+     */
     private static Object scalar(JsonNode json) {
       if (json.isTextual()) {
         return json.textValue();

@@ -18,22 +18,25 @@ import org.apache.pekko.http.javadsl.model.HttpHeader;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 
 /**
- * {@code DELETE /v1/buckets/{bucket}/keys?prefix=}, or {@code ?all=true}, and {@code
- * /v1/buckets/{bucket}/deletions/{id}}, where its progress is told.
+ * Handles bulk deletions. {@code DELETE /v1/buckets/{bucket}/keys} with {@code ?prefix=} or {@code
+ * ?all=true} starts one, and {@code /v1/buckets/{bucket}/deletions/{id}} reports its progress.
  */
 public record DeletionHandlers(Store store, HttpServerSettings settings, StoreCall storeCall) {
   private static final List<String> OF_START = List.of("prefix", "all");
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
-  /** Starts a deletion. */
+  /**
+   * Starts a bulk deletion in the background and responds with 202 and the URL of its progress
+   * report.
+   */
   public CompletionStage<HttpResponse> start(ApiCall call, String bucket) throws Refusal {
     Query query = call.query(OF_START);
     ListQuery keys = ListQuery.ofKeys(bucket, query, settings);
     String prefix = prefix(query);
     if (call.idempotencyKey() != null) {
       throw Refusal.invalid(
-          "a deletion of many keys takes no Idempotency-Key: repeated, it also deletes what was"
-              + " written since");
+          "a bulk deletion does not accept Idempotency-Key, because a retry also"
+              + " deletes keys written in the meantime; omit the header");
     }
     if (call.ifMatch() != null || call.ifNoneMatch() != null) {
       throw Refusal.invalid(
@@ -47,13 +50,16 @@ public record DeletionHandlers(Store store, HttpServerSettings settings, StoreCa
         reply -> Responses.of(reply, report -> begun(bucket, report)));
   }
 
-  /** Empty for all keys, which have to be asked for: a prefix may be empty by mistake. */
+  /**
+   * Returns the prefix of the keys to delete, which is empty for {@code all=true}. An empty {@code
+   * prefix} parameter is refused, because it could delete the whole bucket by mistake.
+   */
   private static String prefix(Query query) throws Refusal {
     String prefix = query.text("prefix");
     boolean all = query.flag("all", false);
     if (all == (prefix != null) || prefix != null && prefix.isEmpty()) {
       throw Refusal.invalid(
-          "say which keys: either 'prefix', which is not empty, or 'all=true' for every key");
+          "specify the keys to delete with either a non-empty 'prefix' or 'all=true'");
     }
     return all ? "" : prefix;
   }
@@ -61,7 +67,8 @@ public record DeletionHandlers(Store store, HttpServerSettings settings, StoreCa
   private static HttpResponse begun(String bucket, DeletionReport report) {
     if (report == null) {
       return Problems.answer(
-          InFlightRequests.overloaded("this node already runs as many deletions as it allows"));
+          InFlightRequests.overloaded(
+              "this node has reached its limit of concurrent bulk deletions"));
     }
     List<HttpHeader> headers =
         Responses.headersWith("Location", "/v1/buckets/" + bucket + "/deletions/" + report.id());

@@ -16,9 +16,9 @@ import org.apache.pekko.http.javadsl.model.ContentType;
 import org.apache.pekko.http.javadsl.model.ContentTypes;
 import org.apache.pekko.util.ByteString;
 
-/** Forms in which a feed can be sent. */
+/** The wire formats of a change feed. */
 enum FeedForm {
-  /** A JSON document a line; an empty line in silence. */
+  /** Newline-delimited JSON. The heartbeat is an empty line. */
   LINES(KeyStream.TYPE, "\n") {
     @Override
     ByteString change(FeedLine line) {
@@ -30,7 +30,7 @@ enum FeedForm {
       return Responses.line(FeedLine.ofCursor(cursor));
     }
   },
-  /** Server-sent events, as browsers read them. HTML, section 9.2. */
+  /** Server-sent events, for browsers (HTML standard, section 9.2). */
   EVENTS(EventStreams.TYPE, ":\n\n") {
     @Override
     ByteString change(FeedLine line) {
@@ -54,13 +54,17 @@ enum FeedForm {
     this.silence = ByteString.fromString(silence);
   }
 
-  /** Chooses the form that the client prefers. */
+  /**
+   * Returns the format that the Accept header prefers. Refuses the request with 406 if it accepts
+   * neither.
+   */
   static FeedForm of(String accept) throws Refusal {
     double lines = MediaRanges.weight(accept, LINES.type);
     double events = MediaRanges.weight(accept, EVENTS.type);
     if (lines <= 0 && events <= 0) {
       throw new Refusal(
-          ProblemType.NOT_ACCEPTABLE, "a feed can be sent as " + LINES.type + " or " + EVENTS.type);
+          ProblemType.NOT_ACCEPTABLE,
+          "the Accept header of a feed request must allow " + LINES.type + " or " + EVENTS.type);
     }
     return EventStreams.isPreferred(accept) ? EVENTS : LINES;
   }
@@ -69,7 +73,7 @@ enum FeedForm {
     return ContentTypes.parse(type);
   }
 
-  /** What is sent while there is nothing to tell. */
+  /** Returns the heartbeat that is sent while there are no changes. */
   ByteString silence() {
     return silence;
   }
@@ -79,9 +83,9 @@ enum FeedForm {
   abstract ByteString cursor(String cursor);
 
   /**
-   * Describes a change.
+   * Converts a change to its JSON document.
    *
-   * @param whole whether the client wants values
+   * @param whole whether to include values in addition to metadata
    */
   static FeedLine line(Changed change, boolean whole, long nowMillis) {
     Key key = change.key();

@@ -2,6 +2,7 @@ package aitta.server.frontend.http.bucket;
 
 import aitta.api.Problem;
 import aitta.core.feed.FeedCursors;
+import aitta.server.cluster.request.Caller;
 import aitta.server.frontend.http.limit.InFlightRequests;
 import aitta.server.frontend.http.request.ApiCall;
 import aitta.server.frontend.http.request.EventStreams;
@@ -33,11 +34,12 @@ import org.apache.pekko.util.ByteString;
 import org.apache.pekko.util.ByteStringBuilder;
 
 /**
- * {@code /v1/buckets/{bucket}/changes}: the changes of a bucket, as they happen. The next ones are
- * taken once the client has those before. If a feed cannot continue, its connection is cut; a
- * stream of server-sent events ends with a request to reconnect instead.
+ * Handles {@code /v1/buckets/{bucket}/changes}, which streams the changes of a bucket as they
+ * happen. The stream applies backpressure: it fetches more changes only after the client has
+ * consumed the previous ones. If a feed cannot continue, its connection is aborted; a stream of
+ * server-sent events ends with a request to reconnect instead.
  *
- * @param clock wall clock, ms since 1970
+ * @param clock the wall clock, in milliseconds since the epoch
  */
 public record FeedHandlers(
     Store store,
@@ -45,13 +47,16 @@ public record FeedHandlers(
     InFlightRequests inFlight,
     OpenFeeds open,
     LongSupplier clock) {
-  /** Silence after which a client, and proxies before it, are told that the feed goes on. */
+  /**
+   * The idle time after which a feed sends a heartbeat, so that clients and proxies keep the
+   * connection open.
+   */
   static final Duration SILENCE = Duration.ofSeconds(15);
 
-  /** Has nginx pass on each line as it comes. */
+  /** Disables response buffering in nginx, so that each line is forwarded immediately. */
   private static final HttpHeader UNBUFFERED = RawHeader.create("X-Accel-Buffering", "no");
 
-  /** Opens a feed. */
+  /** Opens a change feed and responds with a stream of its changes. */
   public CompletionStage<HttpResponse> open(ApiCall call, String bucket) throws Refusal {
     FeedForm form = FeedForm.of(call.accept());
     KeyStream.checkVersion(call, "");
@@ -97,20 +102,21 @@ public record FeedHandlers(
 
   private Source<ByteString, NotUsed> lines(
       Feed feed, FeedForm form, FeedRequest request, FeedCursors cursors, ApiCall call) {
-    SharedKillSwitch cut = open.begin(call, request.bucket());
+    SharedKillSwitch killSwitch = open.begin(call, request.bucket());
     InFlightRequests.Room room = inFlight.room();
-    Runnable over =
+    Runnable cleanup =
         () -> {
-          open.end(cut);
+          open.end(killSwitch);
           feed.close();
         };
-    call.atEnd(over); // also if the connection ends before the first line
+    // This also closes the feed if the connection closes before the stream starts.
+    call.atEnd(cleanup);
     call.endWithClient();
     Source<ByteString, NotUsed> text =
         Source.unfoldResourceAsync(
-                () -> CompletableFuture.completedFuture(new Taker(feed)),
-                Taker::next,
-                taker -> CompletableFuture.completedFuture(Done.getInstance()))
+                () -> CompletableFuture.completedFuture(new FeedReader(feed, call.caller())),
+                FeedReader::next,
+                reader -> CompletableFuture.completedFuture(Done.getInstance()))
             .map(news -> KeyStream.held(text(news, form, request, cursors), room));
     if (form == FeedForm.EVENTS) {
       text =
@@ -123,26 +129,30 @@ public record FeedHandlers(
                   .build());
     }
     return text.keepAlive(SILENCE, form::silence)
-        .via(cut.flow())
+        .via(killSwitch.flow())
         .backpressureTimeout(settings.streamStall())
         .watchTermination(
             (nothing, sent) -> {
               sent.whenComplete(
                   (done, failure) -> {
-                    call.over(over);
-                    room.giveBack(); // not with the connection: news may be encoded after its end
+                    call.over(cleanup);
+                    // Release the memory here rather than when the connection closes, because a
+                    // batch of changes may still be encoded after that.
+                    room.giveBack();
                   });
               return nothing;
             });
   }
 
-  /** Takes what is new until the feed has ended. */
-  private static final class Taker {
+  /** Pulls batches of changes from a feed until the feed returns its last batch. */
+  private static final class FeedReader {
     private final Feed feed;
+    private final Caller caller;
     private boolean isOver;
 
-    Taker(Feed feed) {
+    FeedReader(Feed feed, Caller caller) {
       this.feed = feed;
+      this.caller = caller;
     }
 
     CompletionStage<Optional<Feed.News>> next() {
@@ -153,7 +163,18 @@ public record FeedHandlers(
                   news -> {
                     isOver = news.isLast();
                     return Optional.of(news);
-                  });
+                  })
+              .exceptionallyCompose(this::endIfDisconnected);
+    }
+
+    /**
+     * Ends the stream normally if the client has disconnected. Closing a feed fails its pending
+     * request, and Pekko would log that failure as an error.
+     */
+    private CompletionStage<Optional<Feed.News>> endIfDisconnected(Throwable failure) {
+      return caller.isWaiting().getAsBoolean()
+          ? CompletableFuture.failedFuture(failure)
+          : CompletableFuture.completedFuture(Optional.empty());
     }
   }
 

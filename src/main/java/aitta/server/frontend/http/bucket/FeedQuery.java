@@ -20,10 +20,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Reads what a client wants to follow.
+ * Parses the query parameters of a change feed request.
  *
- * @param ranges number of ranges of the ring
- * @param timeout for the first answers of the owners
+ * @param ranges the number of ranges in the ring
+ * @param timeout how long to wait for the first responses from the ranges' owners
  */
 record FeedQuery(
     String bucket, BucketProperties properties, int ranges, FeedCursors cursors, Duration timeout) {
@@ -35,26 +35,27 @@ record FeedQuery(
   private static final String ALL = "0";
 
   /**
-   * Reads the parameters.
+   * Builds the feed request from the query parameters.
    *
-   * @param lastEventId header of a browser that goes on; null if there is none
+   * @param lastEventId the Last-Event-ID header of a reconnecting browser, which overrides {@code
+   *     since}; null if it is absent
    */
   FeedRequest read(Query query, String lastEventId) throws Refusal {
     String prefix = query.text("prefix") == null ? "" : query.text("prefix");
     if (prefix.length() > Key.MAX_NAME_BYTES) {
-      throw Refusal.invalid("parameter 'prefix' is longer than a key can be, 1024 bytes");
+      throw Refusal.invalid("parameter 'prefix' exceeds the maximum key length of 1024 bytes");
     }
     List<Integer> all = properties.spread().rangesOf(bucket, ranges);
     FeedPart part = part(query.text("part"), all.size());
     List<Integer> mine = part.among(all);
-    boolean goesOn = lastEventId != null && !lastEventId.isEmpty();
+    boolean resumes = lastEventId != null && !lastEventId.isEmpty();
     return new FeedRequest(
         bucket,
         properties.strong(),
         prefix.getBytes(StandardCharsets.ISO_8859_1),
         part,
         mine,
-        goesOn
+        resumes
             ? places("header Last-Event-ID", lastEventId, part, mine.size())
             : since(query.text("since"), part, mine.size()),
         query.flag("values", false),
@@ -72,14 +73,14 @@ record FeedQuery(
     }
     String right =
         usable == 1
-            ? "all keys of this bucket lie together, so that it has only part=1/1"
+            ? "all keys of this bucket are in one range, so only part=1/1 is valid"
             : String.format(
-                "this bucket can be followed in %d to %d parts, such as part=1/%d",
+                "the feed of this bucket must be split into %d to %d parts, such as part=1/%d",
                 least, usable, Math.max(2, least));
     throw Refusal.invalid(
         text == null
             ? "parameter 'part' is missing: " + right
-            : "parameter 'part' can't be right: " + right);
+            : "parameter 'part' is invalid: " + right);
   }
 
   private List<Place> since(String text, FeedPart part, int count) throws Refusal {
@@ -97,24 +98,36 @@ record FeedQuery(
       cursor = cursors.decode(bucket, text);
     } catch (OtherClusterException e) {
       throw expired(
-          "the cursor is from another cluster, such as the one that this was restored from");
+          "the cursor is from another cluster, such as the one whose backup was"
+              + " restored here");
     } catch (InvalidCursorException e) {
       throw Refusal.invalid(
-          what + " " + e.getMessage() + "; give a cursor of this feed, 'now', or '0' for all");
+          what
+              + " "
+              + e.getMessage()
+              + "; use a cursor from this feed, 'now' for new changes only, or '0' for all"
+              + " keys");
     }
     if (!cursor.part().equals(part)) {
-      throw Refusal.invalid(what + " is of another part; give it with part=" + cursor.part());
+      throw Refusal.invalid(
+          what
+              + " is a cursor for a different part of the feed; use it with part="
+              + cursor.part());
     }
     if (cursor.strong() != properties.strong() || cursor.places().size() != count) {
-      throw expired("the bucket has another consistency since");
+      throw expired("the bucket's consistency settings changed after the cursor was issued");
     }
     return cursor.places();
   }
 
-  /** Refuses a cursor with which something would be missed. */
+  /**
+   * Returns the 410 error for a cursor from which the feed cannot resume without missing changes.
+   */
   static Refusal expired(String why) {
     return new Refusal(
         ProblemType.CURSOR_EXPIRED,
-        why + "; start over with since=0, and drop the keys that this does not return");
+        why
+            + "; start over with since=0, and discard any local keys that the new feed"
+            + " does not return");
   }
 }

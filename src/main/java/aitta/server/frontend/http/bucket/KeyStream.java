@@ -28,23 +28,24 @@ import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
 
 /**
- * Streams a listing as lines. Fetches the next page once the client has taken the one before. A
- * page that fails is retried for a while; then the connection is cut, so that an incomplete listing
- * cannot be mistaken for a complete one.
+ * Streams a key listing as newline-delimited JSON. The next page is fetched only after the client
+ * has consumed the previous one. A failed page is retried until the stall timeout; then the
+ * connection is aborted, so that the client cannot mistake an incomplete listing for a complete
+ * one.
  */
 final class KeyStream {
   static final String TYPE = "application/x-ndjson";
 
   private static final ContentType CONTENT_TYPE = ContentTypes.parse(TYPE);
-  private static final int ROWS_AT_ONCE = 1000;
-  private static final int BYTES_AT_ONCE = 1024 * 1024;
+  private static final int PAGE_ROWS = 1000;
+  private static final int PAGE_BYTES = 1024 * 1024;
 
-  /** Bytes that a stream may always hold. */
+  /** A chunk of up to this many bytes is not charged to the memory limit. */
   private static final int SMALL = 64 * 1024;
 
   private static final Duration RETRY_AFTER = Duration.ofMillis(500);
 
-  /** Reason for cutting the connection; not shown to the client. */
+  /** Fails a response stream, which aborts its connection. The client does not see the message. */
   static final class CutException extends RuntimeException {
 
     CutException(String why) {
@@ -56,12 +57,14 @@ final class KeyStream {
   private final ListRequest whole;
   private final Duration stall;
   private final LongSupplier clock;
-  private final InFlightRequests.Room room; // for the lines that the client has not taken
+  private final InFlightRequests.Room room; // holds the memory for unsent lines
 
   /**
-   * @param whole the listing from its beginning; its limit is ignored
-   * @param stall longest time without a line
-   * @param room for what it holds
+   * Creates a stream that fetches its pages with {@code pages}.
+   *
+   * @param whole the request for the entire listing; its limit is ignored
+   * @param stall how long the stream may make no progress before it is aborted
+   * @param room the memory reservation for lines that have not been sent yet
    */
   KeyStream(
       Function<ListRequest, CompletionStage<ListOutcome>> pages,
@@ -77,12 +80,13 @@ final class KeyStream {
   }
 
   /**
-   * The first page decides whether it begins at all.
+   * Fetches the first page and starts streaming. If the first page fails, the client receives an
+   * error status instead of a stream.
    *
-   * @throws Refusal where the client could not tell a cut from the end
+   * @throws Refusal if the client uses HTTP/1.0
    */
   CompletionStage<HttpResponse> answer(ApiCall call) throws Refusal {
-    checkVersion(call, "; pages work as it is");
+    checkVersion(call, ". Paginated listings also work over HTTP/1.0");
     return pages
         .apply(from(whole.from()))
         .thenApply(
@@ -95,13 +99,19 @@ final class KeyStream {
                     : Problems.answer(ListResponses.refusal(outcome)));
   }
 
-  /** Refuses a stream to a client that could not tell a cut from the end. */
+  /**
+   * Refuses to stream over HTTP/1.0, in which a client cannot distinguish an aborted stream from a
+   * complete one.
+   *
+   * @param otherwise text to append to the error message
+   */
   static void checkVersion(ApiCall call, String otherwise) throws Refusal {
     if (call.isHttp10()) {
       throw new Refusal(
           ProblemType.UPGRADE_REQUIRED,
-          "a stream needs HTTP/1.1: over HTTP/1.0 one that was cut looks complete. A proxy has"
-              + " to be told, as nginx by proxy_http_version 1.1"
+          "streaming requires HTTP/1.1, because an aborted HTTP/1.0 response looks"
+              + " complete. If you use a proxy, enable HTTP/1.1 there (nginx:"
+              + " proxy_http_version 1.1)"
               + otherwise,
           RawHeader.create("Upgrade", "HTTP/1.1"));
     }
@@ -112,8 +122,8 @@ final class KeyStream {
         whole.show(),
         row,
         whole.to(),
-        ROWS_AT_ONCE,
-        BYTES_AT_ONCE,
+        PAGE_ROWS,
+        PAGE_BYTES,
         whole.latest(),
         whole.timeout(),
         whole.r());
@@ -146,26 +156,35 @@ final class KeyStream {
     return held(ListResponses.lines(page, whole.show(), clock.getAsLong()), room);
   }
 
-  /** Counts lines that wait for the client, in place of those before, which it has taken. */
+  /**
+   * Reserves memory for the next chunk of a stream, and releases that of the previous chunk, which
+   * the client has consumed. Aborts the stream if the memory limit is reached.
+   */
   static ByteString held(ByteString lines, InFlightRequests.Room room) {
     room.giveBack();
     if (lines.size() > SMALL) {
       try {
         room.grow(lines.size());
       } catch (Refusal noRoom) {
-        throw new CutException("a stream was cut: " + noRoom.getMessage());
+        throw new CutException("aborted a streamed response: " + noRoom.getMessage());
       }
     }
     return lines;
   }
 
-  /** Name of the next row; empty at the end, since no row has an empty name. */
+  /**
+   * Returns the row at which the next page starts, or an empty string after the last page. No row
+   * has an empty name.
+   */
   private static String next(ListOutcome.Page page) {
     return page.next() == null ? "" : page.next();
   }
 
-  /** Treats a lack of room on this node as a page to be retried. */
-  private static ListOutcome withoutRoom(Throwable failure) {
+  /**
+   * Converts a refusal by this node into an {@code Overloaded} outcome, so that the page is
+   * retried.
+   */
+  private static ListOutcome asOverloaded(Throwable failure) {
     Throwable cause = Stages.cause(failure);
     if (cause instanceof Refusal noRoom) {
       return new ListOutcome.Overloaded(noRoom.getMessage());
@@ -176,7 +195,7 @@ final class KeyStream {
   private CompletionStage<ListOutcome.Page> page(String row, long sinceNanos) {
     return pages
         .apply(from(row))
-        .exceptionally(KeyStream::withoutRoom)
+        .exceptionally(KeyStream::asOverloaded)
         .thenCompose(
             outcome -> {
               if (outcome instanceof ListOutcome.Page page) {
@@ -184,7 +203,8 @@ final class KeyStream {
               }
               if (System.nanoTime() - sinceNanos > stall.toNanos()) {
                 return CompletableFuture.failedFuture(
-                    new CutException("a listing was cut: " + outcome));
+                    new CutException(
+                        "aborted a streamed listing after a page failed repeatedly: " + outcome));
               }
               return CompletableFuture.supplyAsync(
                       () -> row,

@@ -20,10 +20,10 @@ import java.util.function.LongSupplier;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 
 /**
- * {@code /v1/buckets}, {@code /v1/buckets/{bucket}/keys} and {@code /v1/conflicts}: listings in
- * byte order.
+ * Handles {@code /v1/buckets}, {@code /v1/buckets/{bucket}/keys} and {@code /v1/conflicts}, which
+ * list buckets and keys in byte order.
  *
- * @param clock wall clock, ms since 1970
+ * @param clock the wall clock, in milliseconds since the epoch
  */
 public record ListHandlers(
     Store store, HttpServerSettings settings, StoreCall storeCall, LongSupplier clock) {
@@ -49,7 +49,10 @@ public record ListHandlers(
         sizes ? ListResponses::sizes : ListResponses::buckets);
   }
 
-  /** Lists the keys that have several versions, in one bucket or all that the token may read. */
+  /**
+   * Lists the keys that have siblings, either in one bucket or in all buckets that the access token
+   * may read.
+   */
   public CompletionStage<HttpResponse> conflicts(ApiCall call) throws Refusal {
     Query parameters = call.query(OF_CONFLICTS);
     String bucket = parameters.text("bucket");
@@ -65,7 +68,10 @@ public record ListHandlers(
         request -> new PermittedBuckets(this::unresolved, prefixes).list(request));
   }
 
-  /** Leaves out buckets whose policy resolves conflicts when they are read. */
+  /**
+   * Fetches a page of conflicts and omits last-write-wins buckets, whose conflicts are resolved on
+   * read.
+   */
   private CompletionStage<ListOutcome> unresolved(ListRequest request) {
     return store
         .list(request)
@@ -97,7 +103,7 @@ public record ListHandlers(
             : store::list);
   }
 
-  /** Answers with a page or a stream, as the client accepts. */
+  /** Responds with one JSON page or with a stream of all keys, depending on the Accept header. */
   private CompletionStage<HttpResponse> answer(
       ApiCall call,
       Query parameters,
@@ -116,7 +122,9 @@ public record ListHandlers(
           outcome -> ListResponses.keys(outcome, request.show(), clock.getAsLong()));
     }
     if (parameters.text("limit") != null) {
-      throw Refusal.invalid("parameter 'limit' is not allowed for a stream, which has every key");
+      throw Refusal.invalid(
+          "parameter 'limit' is not allowed for a streamed listing, which returns all"
+              + " keys; omit it, or request application/json");
     }
     return new KeyStream(
             page -> storeCall.run(page.timeout(), () -> pages.apply(page), Function.identity()),
@@ -136,6 +144,7 @@ public record ListHandlers(
   }
 
   private static Refusal notAcceptable(String forms) {
-    return new Refusal(ProblemType.NOT_ACCEPTABLE, "a listing can be sent as " + forms);
+    return new Refusal(
+        ProblemType.NOT_ACCEPTABLE, "the Accept header of this listing must allow " + forms);
   }
 }

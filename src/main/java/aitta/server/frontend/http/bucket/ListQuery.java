@@ -10,16 +10,18 @@ import aitta.server.frontend.http.syntax.Query;
 import java.time.Duration;
 
 /**
- * The part of a listing that a client wants: rows from {@code from} on, up to {@code to}. Rows are
- * text with one character per byte, as decoded parameters are.
+ * The row interval {@code [from, to)} that a listing request covers. A row name is the bucket name,
+ * a zero byte and the key, held in a string with one character per byte.
  *
- * @param to exclusive; empty for the end
+ * @param to the exclusive upper bound, or an empty string if there is none
  */
 record ListQuery(String from, String to, int limit, Duration timeout) {
   static final int DEFAULT_LIMIT = 1000;
   static final int MAX_LIMIT = 10_000;
 
-  /** Approximate size at which a page ends before its limit. */
+  /**
+   * A page ends at roughly this many bytes, even if it has fewer entries than the requested limit.
+   */
   static final int MAX_BYTES = 8 * 1024 * 1024;
 
   private static final String BUCKET_CHARACTERS = "[A-Za-z0-9._-]{0,128}";
@@ -32,14 +34,15 @@ record ListQuery(String from, String to, int limit, Duration timeout) {
     if (after != null) {
       key("after", after);
     }
-    // Adding a zero byte to a row gives the lowest row behind it.
+    // Appending a zero byte to a row name gives the smallest name that sorts after it.
     String from = after == null ? base : base + after + '\0';
     return of(base + prefix, from, query, settings);
   }
 
   private static String key(String name, String text) throws Refusal {
     if (text != null && text.length() > Key.MAX_NAME_BYTES) {
-      throw Refusal.invalid("parameter '" + name + "' is longer than a key can be, 1024 bytes");
+      throw Refusal.invalid(
+          "parameter '" + name + "' exceeds the maximum key length of 1024 bytes");
     }
     return text == null ? "" : text;
   }
@@ -48,7 +51,8 @@ record ListQuery(String from, String to, int limit, Duration timeout) {
   static ListQuery ofBuckets(Query query, HttpServerSettings settings) throws Refusal {
     String prefix = bucket("prefix", query.text("prefix"));
     String after = query.text("after");
-    String from = after == null ? prefix : bucket("after", after) + '\u0001'; // behind its keys
+    // The byte 1 sorts after all keys of that bucket, whose separator is the byte 0.
+    String from = after == null ? prefix : bucket("after", after) + '\u0001';
     return of(prefix, from, query, settings);
   }
 
@@ -64,7 +68,8 @@ record ListQuery(String from, String to, int limit, Duration timeout) {
       throws Refusal {
     String cursor = query.text("cursor");
     if (cursor != null && query.text("after") != null) {
-      throw Refusal.invalid("parameters 'after' and 'cursor' don't go together: give one of them");
+      throw Refusal.invalid(
+          "parameters 'after' and 'cursor' are mutually exclusive; send only one of" + " them");
     }
     String start = from.compareTo(prefix) > 0 ? from : prefix;
     String to = ListRequest.behind(prefix);
@@ -75,7 +80,7 @@ record ListQuery(String from, String to, int limit, Duration timeout) {
         query.timeout(settings.defaultTimeout()));
   }
 
-  /** Whether the part can contain no rows. */
+  /** Returns whether the interval is empty. */
   boolean isEmpty() {
     return !to.isEmpty() && from.compareTo(to) >= 0;
   }

@@ -25,7 +25,7 @@ import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.util.ByteString;
 import org.apache.pekko.util.ByteStringBuilder;
 
-/** Shapes the answers of listings. */
+/** Builds the responses to listings of buckets, keys and conflicts. */
 final class ListResponses {
   private ListResponses() {}
 
@@ -72,7 +72,7 @@ final class ListResponses {
     return Responses.ok(document);
   }
 
-  /** Entries of a page, one line each. */
+  /** Renders the entries of a page as newline-delimited JSON. */
   static ByteString lines(ListOutcome.Page page, ListRequest.Show show, long nowMillis) {
     ByteStringBuilder lines = new ByteStringBuilder();
     for (ListEntry entry : page.entries()) {

@@ -7,32 +7,41 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.apache.pekko.stream.KillSwitches;
 import org.apache.pekko.stream.SharedKillSwitch;
 
-/** Feeds that are being sent, so that a withdrawn token can end its own. Safe for many threads. */
+/**
+ * Tracks the open change feeds, so that a feed can be aborted when its access token is revoked.
+ * This class is thread-safe.
+ */
 public final class OpenFeeds {
-  private record Sent(ApiCall call, String bucket) {}
+  private record OpenFeed(ApiCall call, String bucket) {}
 
   private final AccessGuard guard;
-  private final Map<SharedKillSwitch, Sent> open = new ConcurrentHashMap<>();
-  private volatile Object tokens; // when they were last looked at
+  private final Map<SharedKillSwitch, OpenFeed> open = new ConcurrentHashMap<>();
+  private volatile Object tokens; // the token table at the last check
 
   public OpenFeeds(AccessGuard guard) {
     this.guard = guard;
   }
 
-  /** Begins a feed; {@link #end} must follow. */
+  /**
+   * Registers a feed and returns the kill switch that aborts it. The caller must call {@link #end}
+   * when the feed closes.
+   */
   SharedKillSwitch begin(ApiCall call, String bucket) {
-    SharedKillSwitch cut = KillSwitches.shared("feed");
-    Sent sent = new Sent(call, bucket);
-    open.put(cut, sent);
-    check(cut, sent); // its token may have been withdrawn while it was opened
-    return cut;
+    SharedKillSwitch killSwitch = KillSwitches.shared("feed");
+    OpenFeed feed = new OpenFeed(call, bucket);
+    open.put(killSwitch, feed);
+    check(killSwitch, feed); // The token may have been revoked while the feed was being opened.
+    return killSwitch;
   }
 
-  void end(SharedKillSwitch cut) {
-    open.remove(cut);
+  void end(SharedKillSwitch killSwitch) {
+    open.remove(killSwitch);
   }
 
-  /** Cuts feeds whose tokens are not valid any more. To be called twice a second. */
+  /**
+   * Aborts the feeds whose access tokens no longer grant read access. The server calls this method
+   * twice a second.
+   */
   public void look() {
     Object now = guard.tokens();
     if (now == tokens) {
@@ -42,9 +51,10 @@ public final class OpenFeeds {
     open.forEach(this::check);
   }
 
-  private void check(SharedKillSwitch cut, Sent sent) {
-    if (!guard.mayStillRead(sent.call(), sent.bucket())) {
-      cut.abort(new KeyStream.CutException("the token of a feed is not valid any more"));
+  private void check(SharedKillSwitch killSwitch, OpenFeed feed) {
+    if (!guard.mayStillRead(feed.call(), feed.bucket())) {
+      killSwitch.abort(
+          new KeyStream.CutException("aborted a change feed because its access token was revoked"));
     }
   }
 }

@@ -12,15 +12,18 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
 /**
- * Lists only the buckets that a token may read. Asks only for rows under the permitted prefixes,
- * one prefix after the other, so that not even a cursor reveals another bucket's name.
+ * Restricts a listing to the buckets that an access token may read. It queries each permitted
+ * bucket prefix in order and never reads other rows, so not even a cursor can reveal the name of
+ * another bucket.
  */
 final class PermittedBuckets {
   private final Function<ListRequest, CompletionStage<ListOutcome>> pages;
   private final List<String> prefixes;
 
   /**
-   * @param prefixes sorted; none begins with another
+   * Wraps a source of pages.
+   *
+   * @param prefixes the permitted bucket name prefixes, sorted; none may be a prefix of another
    */
   PermittedBuckets(
       Function<ListRequest, CompletionStage<ListOutcome>> pages, List<String> prefixes) {

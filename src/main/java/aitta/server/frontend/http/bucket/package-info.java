@@ -1,13 +1,15 @@
 /**
- * Routes for buckets: their properties, listings of buckets and keys, and deletion by prefix.
+ * Handlers for buckets: their properties, listings of buckets and keys, change feeds, and deletion
+ * by prefix.
  *
  * <p>Invariants:
  *
  * <ul>
- *   <li>A listing is complete or fails: an incomplete page is a 503, an incomplete stream ends with
- *       a cut connection.
- *   <li>A listing shows only buckets that its token may read; cursors don't reveal others either.
- *   <li>Streams use constant memory, whatever the number of keys.
+ *   <li>A listing is either complete or fails visibly: an incomplete page becomes a 503, and an
+ *       incomplete stream aborts its connection.
+ *   <li>A listing contains only buckets that the access token may read, and its cursors reveal no
+ *       others.
+ *   <li>Streams use constant memory, regardless of the number of keys.
  * </ul>
  *
  * <p>Dynamo has neither buckets nor listings.

@@ -28,8 +28,9 @@ import org.apache.pekko.http.javadsl.model.HttpHeader;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 
 /**
- * {@code /v1/cluster/backup} and {@code /v1/cluster/backup/{name}} make and report backups; {@code
- * /v1/cluster/restore} takes one back in batch by batch.
+ * Handles {@code /v1/cluster/backup} and {@code /v1/cluster/backup/{name}}, which start backups and
+ * report their progress, and {@code /v1/cluster/restore}, which restores one batch of backup data
+ * per request.
  */
 public record BackupHandlers(Administration admin, BodyReader bodies, StoreCall storeCall) {
   private static final List<String> FIELDS = List.of("name", "every", "keep", "stop");
@@ -43,7 +44,7 @@ public record BackupHandlers(Administration admin, BodyReader bodies, StoreCall 
         call,
         MAX_BODY,
         bytes -> {
-          Wanted wanted = wanted(JsonBodies.object(bytes));
+          BackupRequest wanted = wanted(JsonBodies.object(bytes));
           return storeCall.run(
               TIMEOUT,
               () ->
@@ -55,17 +56,20 @@ public record BackupHandlers(Administration admin, BodyReader bodies, StoreCall 
   }
 
   /**
-   * What a request to begin a backup asks for.
+   * The parsed body of {@code POST /v1/cluster/backup}.
    *
-   * @param schedule of a continuous one; null to end it
+   * @param schedule the schedule of a continuous backup; null to stop it, and for a one-time backup
    */
-  private record Wanted(String name, boolean isContinuous, BackupSchedule schedule) {}
+  private record BackupRequest(String name, boolean isContinuous, BackupSchedule schedule) {}
 
-  private static Wanted wanted(JsonNode body) throws Refusal {
+  private static BackupRequest wanted(JsonNode body) throws Refusal {
     for (var field : body.properties()) {
       if (!FIELDS.contains(field.getKey())) {
         throw Refusal.invalid(
-            "field '" + field.getKey() + "' is unknown; known are " + String.join(", ", FIELDS));
+            "field '"
+                + field.getKey()
+                + "' is unknown; supported fields: "
+                + String.join(", ", FIELDS));
       }
     }
     String name = nameIn(body);
@@ -74,7 +78,7 @@ public record BackupHandlers(Administration admin, BodyReader bodies, StoreCall 
       if (body.has("keep") || body.has("stop") && !stops) {
         throw Refusal.invalid("'keep' needs 'every', and 'stop' can only be true");
       }
-      return new Wanted(name, stops, null);
+      return new BackupRequest(name, stops, null);
     }
     Duration every = BackupSchedule.every(body.path("every").asText());
     Duration keep =
@@ -83,15 +87,16 @@ public record BackupHandlers(Administration admin, BodyReader bodies, StoreCall 
             : BackupSchedule.DEFAULT_KEEP;
     if (body.has("stop") || every == null || keep == null) {
       throw Refusal.invalid(
-          "'every' must be a time from 1s to 1d, 'keep' one from 1s to 3650d, without 'stop'");
+          "'every' must be a duration from 1s to 1d and cannot be combined with"
+              + " 'stop'; 'keep' must be a duration from 1s to 3650d");
     }
-    return new Wanted(name, true, new BackupSchedule(name, every, keep));
+    return new BackupRequest(name, true, new BackupSchedule(name, every, keep));
   }
 
   private static String nameIn(JsonNode body) throws Refusal {
     JsonNode name = body.get("name");
     if (name == null || !name.isTextual() || !BackupName.isLegal(name.textValue())) {
-      throw Refusal.invalid("field 'name' must be there, and " + BackupName.RULE);
+      throw Refusal.invalid("field 'name' is required and must be " + BackupName.RULE);
     }
     return name.textValue();
   }
@@ -117,7 +122,7 @@ public record BackupHandlers(Administration admin, BodyReader bodies, StoreCall 
   private static HttpResponse shown(String name, BackupReport report) {
     return report == null
         ? Problems.answer(
-            ProblemType.NOT_FOUND, "no node that can be reached knows of a backup '" + name + "'")
+            ProblemType.NOT_FOUND, "no reachable node has a backup named '" + name + "'")
         : Responses.ok(report);
   }
 
@@ -138,7 +143,7 @@ public record BackupHandlers(Administration admin, BodyReader bodies, StoreCall 
       return RestoreBatch.decode(bytes);
     } catch (MalformedException e) {
       throw Refusal.invalid(
-          "the body is not what 'aitta restore' of this version sends: "
+          "the body is not a restore batch in this version's format: "
               + e.getMessage()
               + ". To move data from a build with another format, use 'aitta export' there and"
               + " 'aitta import' here");
@@ -150,7 +155,7 @@ public record BackupHandlers(Administration admin, BodyReader bodies, StoreCall 
       return Problems.answer(ProblemType.STRONG_BUCKET_REQUIRED, refused.detail());
     }
     if (outcome instanceof RestoreIntake.Outcome.QuorumNotMet failed) {
-      String detail = failed.detail() + "; send it again";
+      String detail = failed.detail() + "; retry the request";
       return Problems.answer(
           new Refusal(Problem.quorumNotMet(failed.required(), failed.received(), detail)));
     }

@@ -20,9 +20,9 @@ import java.util.function.Supplier;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 
 /**
- * {@code /v1/cluster}, {@code /v1/cluster/ring}, {@code /v1/cluster/locate}, {@code
- * /v1/cluster/metrics}, {@code /v1/cluster/repair}: reports about the cluster, and repair on
- * demand.
+ * Handles the cluster reports ({@code /v1/cluster}, {@code /v1/cluster/ring}, {@code
+ * /v1/cluster/locate}, {@code /v1/cluster/metrics}) and on-demand repair ({@code
+ * /v1/cluster/repair}).
  */
 public record ClusterHandlers(Administration admin, IntSupplier ranges, StoreCall storeCall) {
   private static final List<String> OF_REPAIR = List.of("range", "accept-loss", "dry-run");
@@ -75,7 +75,7 @@ public record ClusterHandlers(Administration admin, IntSupplier ranges, StoreCal
     boolean acceptLoss = query.flag("accept-loss", false);
     if (query.flag("dry-run", false)) {
       if (!acceptLoss) {
-        throw Refusal.invalid("parameter 'dry-run' goes with accept-loss=true alone");
+        throw Refusal.invalid("parameter 'dry-run' requires accept-loss=true");
       }
       return report(() -> admin.lostRanges(range));
     }
@@ -89,15 +89,15 @@ public record ClusterHandlers(Administration admin, IntSupplier ranges, StoreCal
   }
 
   private <T> CompletionStage<HttpResponse> report(
-      Supplier<CompletionStage<NodeReply<T>>> question) {
-    return report(200, question);
+      Supplier<CompletionStage<NodeReply<T>>> operation) {
+    return report(200, operation);
   }
 
   private <T> CompletionStage<HttpResponse> report(
-      int status, Supplier<CompletionStage<NodeReply<T>>> question) {
+      int status, Supplier<CompletionStage<NodeReply<T>>> operation) {
     return storeCall.run(
         TIMEOUT,
-        question,
+        operation,
         reply ->
             Responses.of(reply, report -> Responses.json(status, Responses.headers(), report)));
   }

@@ -27,18 +27,21 @@ import org.apache.pekko.http.javadsl.model.headers.RawHeader;
 import org.apache.pekko.util.ByteString;
 
 /**
- * The console ({@code /} and {@code /console/}) and the documentation ({@code /docs/}). Open to
- * everybody, ready or not, since these files hold no data of the store; the page fetches data
- * through the API like any other client.
+ * Serves the web console ({@code /} and {@code /console/}) and the documentation ({@code /docs/}).
+ * These static files contain no stored data, so they need no access token and are served before the
+ * node is ready. The console fetches data through the API like any other client.
  *
- * <p>The content security policy lets the page run only these files and speak only to this node, so
- * that stored values shown in it can never run. Trusted types block accidental conversion of text
- * to markup.
+ * <p>The content security policy allows only these scripts and connections only to this node, so a
+ * stored value shown in the console can never execute. Trusted Types prevent text from accidentally
+ * being interpreted as markup.
  */
 public final class ConsoleHandlers {
   private static final String PAGE = "index.html";
 
-  /** All files beside the page; folders in a jar cannot be listed. */
+  /**
+   * The console's files other than index.html. They are enumerated here because a directory in a
+   * jar cannot be listed.
+   */
   static final List<String> FILES =
       List.of(
           "api.js",
@@ -83,7 +86,8 @@ public final class ConsoleHandlers {
 
   private static final List<HttpHeader> HEADERS =
       List.of(
-          Responses.NO_CACHE, // revalidated each time; 304 while unchanged
+          // Browsers revalidate on each use and get a 304 while the file is unchanged.
+          Responses.NO_CACHE,
           RawHeader.create("X-Content-Type-Options", "nosniff"),
           RawHeader.create("Referrer-Policy", "no-referrer"),
           RawHeader.create("Cross-Origin-Opener-Policy", "same-origin"),
@@ -95,12 +99,15 @@ public final class ConsoleHandlers {
                   + " frame-ancestors 'none'; require-trusted-types-for 'script';"
                   + " trusted-types 'none'"));
 
-  /** Files that somebody has asked for: a node starts sooner without them. */
+  /** A cache of the files that have been requested. Loading them lazily keeps startup fast. */
   private final Map<String, ConsoleFile> read = new ConcurrentHashMap<>();
 
   private final Set<String> documentation = Set.copyOf(documentationFiles());
 
-  /** Files that the build has rendered; none where classes were compiled without Maven. */
+  /**
+   * Returns the names of the documentation files that the Maven build rendered. The list is empty
+   * in a build without Maven.
+   */
   private static List<String> documentationFiles() {
     try (InputStream names = ConsoleHandlers.class.getResourceAsStream("/aitta/docs/files")) {
       return names == null
@@ -115,20 +122,22 @@ public final class ConsoleHandlers {
     return CompletableFuture.completedFuture(answer(call, read("console/" + PAGE)));
   }
 
-  /** Answers with a file of the console. */
+  /** Serves a static file of the console, or responds with 404. */
   public CompletionStage<HttpResponse> file(ApiCall call, String name) throws Refusal {
     return CompletableFuture.completedFuture(
         answer(call, FILES.contains(name) ? read("console/" + name) : null));
   }
 
-  /** Sends a browser to {@code /docs/}, below which the pages' links hold. */
+  /**
+   * Redirects {@code /docs} to {@code /docs/}, so that the pages' relative links resolve correctly.
+   */
   public CompletionStage<HttpResponse> toDocumentation(ApiCall call) {
     List<HttpHeader> headers = new ArrayList<>(HEADERS);
     headers.add(RawHeader.create("Location", "/docs/"));
     return CompletableFuture.completedFuture(Responses.empty(308, headers));
   }
 
-  /** Answers with a page of the documentation; without a name, with the first. */
+  /** Serves a documentation page. An empty name selects the index page. */
   public CompletionStage<HttpResponse> documentation(ApiCall call, String name) throws Refusal {
     String page = name.isEmpty() ? PAGE : name;
     return CompletableFuture.completedFuture(
@@ -141,7 +150,7 @@ public final class ConsoleHandlers {
 
   private static HttpResponse answer(ApiCall call, ConsoleFile file) throws Refusal {
     if (file == null) {
-      throw Problems.notFound("there is nothing at " + call.target().path());
+      throw Problems.notFound("no resource exists at " + call.target().path());
     }
     List<HttpHeader> headers = new ArrayList<>(HEADERS);
     headers.add(Responses.etag(file.etag()));
@@ -155,25 +164,28 @@ public final class ConsoleHandlers {
   /**
    * One file of the console or the documentation, read from the jar.
    *
-   * @param etag without quotes; a digest of the bytes, so it is the same on all nodes of one build
+   * @param etag an unquoted digest of the content, so all nodes of the same build return the same
+   *     ETag
    */
   private record ConsoleFile(ContentType type, ByteString bytes, String etag) {
     private static final int ETAG_BYTES = 12;
 
     /**
-     * Reads a file.
+     * Loads a file from the classpath.
      *
-     * @param name below {@code /aitta} in the jar
+     * @param name the resource path relative to {@code /aitta}
      */
     static ConsoleFile read(String name) {
       try (InputStream in = ConsoleFile.class.getResourceAsStream("/aitta/" + name)) {
         if (in == null) {
-          throw new IllegalStateException(name + " is in every build");
+          throw new IllegalStateException(
+              name + " cannot be read from the jar; the build is incomplete");
         }
         byte[] bytes = in.readAllBytes();
         return new ConsoleFile(typeOf(name), ByteString.fromArrayUnsafe(bytes), digest(bytes));
       } catch (IOException e) {
-        throw new UncheckedIOException(name + " is in every build", e);
+        throw new UncheckedIOException(
+            name + " cannot be read from the jar; the build is incomplete", e);
       }
     }
 

@@ -19,15 +19,15 @@ import org.apache.pekko.http.javadsl.model.HttpHeader;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 
 /**
- * {@code /v1/cluster/nodes/{id}/leave} and {@code /v1/cluster/nodes/{id}/remove}: membership
- * changes.
+ * Handles the membership changes {@code /v1/cluster/nodes/{id}/leave} and {@code
+ * /v1/cluster/nodes/{id}/remove}.
  */
 public record MemberHandlers(Administration admin, StoreCall storeCall) {
   private static final List<String> PARAMETERS = List.of("force", "dry-run");
 
   /**
-   * Time limit. The other nodes are told before the answer; an unreachable one is waited for
-   * briefly.
+   * The timeout of a membership request. It allows for notifying the other nodes before responding,
+   * including a short wait for unreachable ones.
    */
   private static final Duration TIMEOUT = Duration.ofSeconds(8);
 

@@ -20,9 +20,9 @@ import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.util.ByteString;
 
 /**
- * What a node tells of itself, ready or not: {@code /health/live}, {@code /health/ready}, {@code
- * /metrics} for Prometheus, and {@code /v1/openapi.json}, the description of this API for programs.
- * All but the last are answered even under overload.
+ * Handles the endpoints about this node, which respond even while it is not ready: {@code
+ * /health/live}, {@code /health/ready}, {@code /metrics} for Prometheus, and the OpenAPI document
+ * {@code /v1/openapi.json}. Health checks and metrics also respond under overload.
  */
 public record NodeHandlers(Store store, Telemetry telemetry) {
   private static final ContentType METRICS =
@@ -33,7 +33,8 @@ public record NodeHandlers(Store store, Telemetry telemetry) {
     try (InputStream in = NodeHandlers.class.getResourceAsStream(document)) {
       return ByteString.fromArrayUnsafe(in.readAllBytes());
     } catch (IOException e) {
-      throw new UncheckedIOException(document + " is in every build", e);
+      throw new UncheckedIOException(
+          document + " cannot be read from the jar; the build is incomplete", e);
     }
   }
 

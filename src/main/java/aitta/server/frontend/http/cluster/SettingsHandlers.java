@@ -18,7 +18,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 
-/** {@code /v1/cluster/settings}: runtime settings. */
+/**
+ * Handles {@code /v1/cluster/settings}, which reads and updates the cluster-wide runtime settings.
+ */
 public record SettingsHandlers(Administration admin, BodyReader bodies, StoreCall storeCall) {
   private static final int MAX_BODY = 16 * 1024;
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
@@ -51,8 +53,8 @@ public record SettingsHandlers(Administration admin, BodyReader bodies, StoreCal
   }
 
   /**
-   * Reads changes. JSON null becomes an empty text, which returns a setting to each node's own
-   * configuration.
+   * Parses and validates the requested changes. A JSON null becomes an empty string, which removes
+   * the override so that each node uses its own configuration again.
    */
   private static Map<String, String> changes(JsonNode body) throws Refusal {
     Map<String, String> changes = new LinkedHashMap<>();
@@ -63,7 +65,7 @@ public record SettingsHandlers(Administration admin, BodyReader bodies, StoreCal
         throw Refusal.invalid(
             "setting '"
                 + Refusal.shown(key)
-                + "' is unknown; known are "
+                + "' is unknown; supported settings: "
                 + String.join(", ", RuntimeSetting.keys()));
       }
       boolean isForm = RuntimeSetting.isNumber(key) ? value.isIntegralNumber() : value.isTextual();

@@ -3,19 +3,22 @@ package aitta.server.frontend.http.limit;
 import java.time.Duration;
 
 /**
- * Judges whether a body arrives fast enough. It may be silent for some time; time that passes uses
- * that up, and each byte gives a part back. So pauses do no harm, but bytes that trickle in do. For
- * one thread.
+ * Detects a request body that arrives too slowly. The upload has an idle-time budget, which drains
+ * as time passes and is partly refilled by each byte received. Occasional pauses are therefore
+ * tolerated, but a sustained trickle is not. Not thread-safe.
  */
 public final class BodyPace {
   /**
-   * @param stall longest silence
-   * @param leastRate bytes a second over longer times; at 0, each byte allows a whole silence
+   * The limits on a slow upload.
+   *
+   * @param stall the longest allowed pause, which is also the size of the idle-time budget
+   * @param leastRate the minimum sustained rate in bytes per second; if it is 0, any byte refills
+   *     the whole budget
    */
   public record Limits(Duration stall, int leastRate) {}
 
   private final Limits limits;
-  private long leftNanos; // that the body may be silent from lastNanos on
+  private long leftNanos; // the idle-time budget that remained at lastNanos
   private long lastNanos;
 
   public BodyPace(Limits limits, long nowNanos) {
@@ -24,7 +27,7 @@ public final class BodyPace {
     this.lastNanos = nowNanos;
   }
 
-  /** Records that bytes have come. */
+  /** Records received bytes, which refill the idle-time budget. */
   void arrived(int bytes, long nowNanos) {
     long most = limits.stall().toNanos();
     long back =
@@ -35,24 +38,30 @@ public final class BodyPace {
     lastNanos = nowNanos;
   }
 
-  /** Time until the body is too slow if nothing more comes; zero or negative if it is. */
+  /**
+   * Returns how long the upload may stay idle before it times out. The result is zero or negative
+   * if it has already timed out.
+   */
   Duration left(long nowNanos) {
     return Duration.ofNanos(leftNanos - (nowNanos - lastNanos));
   }
 
-  /** Time since the last byte. */
+  /** Returns the time since the last byte was received. */
   Duration quiet(long nowNanos) {
     return Duration.ofNanos(nowNanos - lastNanos);
   }
 
-  /** What was wrong with a body that is too slow. */
+  /**
+   * Returns the error detail for an upload that timed out, which says whether it stalled or was too
+   * slow.
+   */
   String complaint(long nowNanos, long size) {
     return quiet(nowNanos).compareTo(limits.stall()) >= 0
         ? String.format(
             "the body stalled for %s ms, after %s bytes", limits.stall().toMillis(), size)
         : String.format(
-            "the body came slower than %s bytes a second (aitta.http.min-body-rate), and was given"
-                + " up after %s bytes",
+            "the upload was slower than %s bytes per second (aitta.http.min-body-rate)"
+                + " and was aborted after %s bytes",
             limits.leastRate(), size);
   }
 }

@@ -19,18 +19,18 @@ import org.apache.pekko.stream.stage.TimerGraphStageLogic;
 import org.apache.pekko.util.ByteString;
 
 /**
- * Gathers the bytes of one body into an array, which grows as they come: an announced length alone
- * takes no memory from others. Fails with a {@link Refusal} on a body that is too large or too
- * slow, breaks off or finds no room.
+ * Collects one request body into an array that grows as bytes arrive, so a declared Content-Length
+ * reserves no memory by itself. The result fails with a {@link Refusal} if the body is too large,
+ * too slow or truncated, or if the memory limit is reached.
  *
- * <p>Then discards the remaining bytes for a while ({@link UnreadBody}). Closing the socket while
- * the client still writes would reset the connection before the client sees the answer, and so
- * would cancelling the stream.
+ * <p>After a failure, the sink discards the remaining bytes for a limited time ({@link
+ * UnreadBody}). Closing the socket or cancelling the stream while the client is still writing would
+ * reset the connection before the client sees the response.
  */
 public final class BodySink extends GraphStage<SinkShape<ByteString>> {
   private static final String STALLED = "stalled";
   private static final String STILL_SILENT = "still silent";
-  private static final Duration SECOND_LOOK = Duration.ofMillis(100);
+  private static final Duration RECHECK_DELAY = Duration.ofMillis(100);
   private static final int SMALL = 64 << 10;
 
   private final Inlet<ByteString> in = Inlet.create("BodySink.in");
@@ -42,10 +42,13 @@ public final class BodySink extends GraphStage<SinkShape<ByteString>> {
   private final LongSupplier nanos;
   private final UnreadBody rest;
   private final CompletableFuture<byte[]> result = new CompletableFuture<>();
-  private volatile AsyncCallback<Integer> arrivals; // null where the length is known
+  // Receives byte counts from the socket for a chunked body. Null if the Content-Length is known.
+  private volatile AsyncCallback<Integer> arrivals;
 
   /**
-   * @param nanos clock, as {@link System#nanoTime} counts
+   * Creates a sink with an explicit clock.
+   *
+   * @param nanos a monotonic clock like {@link System#nanoTime}
    */
   public BodySink(
       long announced,
@@ -62,17 +65,17 @@ public final class BodySink extends GraphStage<SinkShape<ByteString>> {
   }
 
   /**
-   * Makes a sink that gathers one body.
+   * Creates a sink that collects one body.
    *
-   * @param announced length of the body, at most {@code limit}; -1 where unknown
-   * @param room grows with the body
+   * @param announced the Content-Length, at most {@code limit}, or -1 if it is unknown
+   * @param room the memory reservation, which grows with the body
    */
   public static BodySink gathering(
       long announced, int limit, BodyPace.Limits pace, InFlightRequests.Room room) {
     return new BodySink(announced, limit, pace, room, System::nanoTime);
   }
 
-  /** Makes a sink that discards one body. */
+  /** Creates a sink that reads and discards one body. */
   public static BodySink discarding(long announced) {
     BodyPace.Limits pace = new BodyPace.Limits(UnreadBody.SILENCE, 0);
     BodySink sink = new BodySink(announced, 0, pace, null, System::nanoTime);
@@ -80,20 +83,26 @@ public final class BodySink extends GraphStage<SinkShape<ByteString>> {
     return sink;
   }
 
-  /** The gathered body; fails with a {@link Refusal}. */
+  /**
+   * Returns the future of the complete body. It fails with a {@link Refusal} if the body is
+   * rejected.
+   */
   public CompletableFuture<byte[]> result() {
     return result;
   }
 
-  /** Counts bytes that have come, but may belong to a chunk that is not complete. */
+  /**
+   * Records bytes read from the socket. They may belong to an incomplete HTTP chunk, which Pekko
+   * has not delivered yet.
+   */
   public void taken(int bytes) {
-    AsyncCallback<Integer> told = arrivals;
-    if (told != null && bytes > 0) {
-      told.invoke(bytes);
+    AsyncCallback<Integer> callback = arrivals;
+    if (callback != null && bytes > 0) {
+      callback.invoke(bytes);
     }
   }
 
-  /** Progress of the part that is discarded. */
+  /** Returns the progress of discarding the rest of a rejected body. */
   public UnreadBody rest() {
     return rest;
   }
@@ -116,7 +125,7 @@ public final class BodySink extends GraphStage<SinkShape<ByteString>> {
   private final class Gathering extends TimerGraphStageLogic {
     private byte[] gathered = new byte[0];
     private int size;
-    private long incomplete; // bytes that have come since the last chunk
+    private long incomplete; // bytes received since the last complete chunk
     private long reserved;
     private final BodyPace arrival = new BodyPace(pace, nanos.getAsLong());
 
@@ -154,7 +163,8 @@ public final class BodySink extends GraphStage<SinkShape<ByteString>> {
     }
 
     private void take(ByteString bytes) {
-      if (arrivals == null || result.isDone()) { // else counted already
+      // Otherwise, arrived() has already counted these bytes.
+      if (arrivals == null || result.isDone()) {
         arrival.arrived(bytes.size(), nanos.getAsLong());
       }
       if (!result.isDone()) {
@@ -206,7 +216,7 @@ public final class BodySink extends GraphStage<SinkShape<ByteString>> {
 
     private void end() {
       if (size < announced) {
-        giveUp(broken(null)); // unless already given up
+        giveUp(broken(null)); // has no effect if the result has already failed
       } else if (!result.isDone()) {
         result.complete(size == gathered.length ? gathered : Arrays.copyOf(gathered, size));
       }
@@ -221,10 +231,12 @@ public final class BodySink extends GraphStage<SinkShape<ByteString>> {
       }
     }
 
-    /** Switches from gathering to discarding. */
+    /** Stops collecting the body and starts discarding the rest of it. */
     private void discard() {
       rest.begin();
-      setKeepGoing(true); // a body that broke off has no more bytes, but its answer lingers too
+      // Keep the stage alive even if upstream has failed, so that the timer still delays closing
+      // the connection.
+      setKeepGoing(true);
       scheduleAtFixedRate(STALLED, UnreadBody.SILENCE, UnreadBody.SILENCE);
     }
 
@@ -234,8 +246,9 @@ public final class BodySink extends GraphStage<SinkShape<ByteString>> {
       Duration quiet = arrival.quiet(now);
       if (result.isDone()) {
         if (quiet.compareTo(UnreadBody.SILENCE) >= 0 && !key.equals(STILL_SILENT)) {
-          // After a pause of this process, bytes may be waiting to be read.
-          scheduleOnce(STILL_SILENT, SECOND_LOOK);
+          // The silence may be due to a pause of this process, with bytes waiting in the socket.
+          // Check again shortly.
+          scheduleOnce(STILL_SILENT, RECHECK_DELAY);
         } else if (!rest.wantsAfter(quiet)) {
           cancelTimer(STALLED);
           setKeepGoing(false);
@@ -254,7 +267,7 @@ public final class BodySink extends GraphStage<SinkShape<ByteString>> {
 
     @Override
     public void postStop() {
-      result.completeExceptionally(broken(null)); // no effect where the body has ended
+      result.completeExceptionally(broken(null)); // has no effect if the result is already complete
       rest.ended();
     }
 
@@ -263,9 +276,9 @@ public final class BodySink extends GraphStage<SinkShape<ByteString>> {
         String summary = e.info().summary();
         return summary.startsWith("HTTP chunk of ") // a single chunk exceeds the limit
             ? tooLarge(limit)
-            : Refusal.invalid("the body can't be read: " + summary);
+            : Refusal.invalid("the request body is malformed: " + summary);
       }
-      return Refusal.invalid("the body broke off after " + size + " bytes");
+      return Refusal.invalid("the request body ended prematurely after " + size + " bytes");
     }
   }
 }

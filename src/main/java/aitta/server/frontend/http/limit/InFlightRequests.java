@@ -7,8 +7,9 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.apache.pekko.http.javadsl.model.headers.RawHeader;
 
 /**
- * Limits the requests that the store works on and the bytes of bodies in memory, over all
- * connections. Requests past a limit are refused at once.
+ * Limits the number of concurrent store calls and the memory used by bodies, across all
+ * connections. A request that exceeds a limit is refused immediately with 429. This class is
+ * thread-safe.
  */
 public final class InFlightRequests {
   private static final RawHeader RETRY_AFTER = RawHeader.create("Retry-After", "1");
@@ -27,7 +28,7 @@ public final class InFlightRequests {
     return requests.get();
   }
 
-  /** Number of requests that would still be let in. */
+  /** Returns the number of free request slots. */
   public int free() {
     return Math.max(0, maxRequests - requests.get());
   }
@@ -36,7 +37,10 @@ public final class InFlightRequests {
     return bodyBytes.get();
   }
 
-  /** Refuses a request before its body is read where there would be no room for it afterwards. */
+  /**
+   * Refuses a request early, before its body is read, if all request slots are in use. Does not
+   * take a slot.
+   */
   public void checkRoom() throws Refusal {
     if (requests.get() >= maxRequests) {
       throw tooManyRequests();
@@ -56,7 +60,7 @@ public final class InFlightRequests {
   }
 
   private Refusal tooManyRequests() {
-    return overloaded("this node already works on " + maxRequests + " requests, its limit");
+    return overloaded("this node is already processing " + maxRequests + " requests, its limit");
   }
 
   public static Refusal overloaded(String detail) {
@@ -65,19 +69,19 @@ public final class InFlightRequests {
   }
 
   public static Refusal noRoom() {
-    return overloaded("the memory for bodies of requests and answers is full");
+    return overloaded("this node has reached its memory limit for request and response bodies");
   }
 
-  /** Whether a body of that size would fit now. */
+  /** Returns whether a body of the given size currently fits within the memory limit. */
   public boolean hasRoom(long bytes) {
     return bodyBytes.get() + bytes <= maxBodyBytes;
   }
 
-  /** Memory reserved for one body, which may grow. Safe for use by many threads. */
+  /** A growable reservation of memory for one body. This class is thread-safe. */
   public final class Room {
     private long bytes;
 
-    /** Reserves more, or refuses it where there is none. */
+    /** Reserves additional bytes, or refuses with 429 if that would exceed the memory limit. */
     public synchronized void grow(long more) throws Refusal {
       if (bodyBytes.addAndGet(more) > maxBodyBytes) {
         bodyBytes.addAndGet(-more);
@@ -86,13 +90,13 @@ public final class InFlightRequests {
       bytes += more;
     }
 
-    /** Counts bytes that are already in memory, whether they fit or not. */
+    /** Reserves bytes that are already allocated, even if that exceeds the memory limit. */
     public synchronized void hold(long more) {
       bodyBytes.addAndGet(more);
       bytes += more;
     }
 
-    /** Returns all. Idempotent. */
+    /** Releases all reserved bytes. This method is idempotent. */
     public synchronized void giveBack() {
       bodyBytes.addAndGet(-bytes);
       bytes = 0;

@@ -12,21 +12,22 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * Calls the store within the limit on concurrent requests, and enforces its deadline.
+ * Calls the store within the limit on concurrent requests, and enforces a deadline on each call.
  *
- * @param grace time past a request's own timeout after which an answer is not waited for any more
+ * @param grace how long after a request's own timeout the store's response is still awaited
  */
 public record StoreCall(InFlightRequests inFlight, Duration grace) {
   /**
-   * Runs a request.
+   * Runs one store call.
    *
-   * @param timeout by which the store has promised to answer
-   * @param question calls the store; may throw
-   * @param answer translates the store's reply
-   * @return fails with a {@link Refusal} where there is no room or no answer, or with a defect
+   * @param timeout the time within which the store is expected to respond
+   * @param operation starts the call; may throw
+   * @param toResponse translates the store's response
+   * @return the translated response; the stage fails with a {@link Refusal} if no request slot is
+   *     free or the call times out, and with another exception on a bug
    */
   public <T, A> CompletionStage<A> run(
-      Duration timeout, Supplier<CompletionStage<T>> question, Function<T, A> answer) {
+      Duration timeout, Supplier<CompletionStage<T>> operation, Function<T, A> toResponse) {
     try {
       inFlight.enter();
     } catch (Refusal noRoom) {
@@ -36,11 +37,11 @@ public record StoreCall(InFlightRequests inFlight, Duration grace) {
     CompletionStage<A> answered =
         outcome
             .exceptionallyCompose(StoreCall::failed)
-            .thenApply(answer)
+            .thenApply(toResponse)
             .whenComplete((response, failure) -> inFlight.leave());
     outcome.orTimeout(timeout.plus(grace).toNanos(), TimeUnit.NANOSECONDS);
     try {
-      question
+      operation
           .get()
           .whenComplete(
               (value, failure) -> {
@@ -56,9 +57,12 @@ public record StoreCall(InFlightRequests inFlight, Duration grace) {
     return answered;
   }
 
-  /** A missing answer need not be a defect: this process may have stood still, or be far behind. */
+  /**
+   * Converts a timeout into a 503 rather than a 500. A missing response need not be a bug, because
+   * this process may have been paused or overloaded.
+   */
   private static <T> CompletionStage<T> failed(Throwable failure) {
-    String detail = "no answer came in time; a change may still take effect";
+    String detail = "the request timed out; if it was a write, it may still take effect";
     return CompletableFuture.failedStage(
         Stages.cause(failure) instanceof TimeoutException
             ? new Refusal(Problem.quorumNotMet(1, 0, detail))

@@ -4,22 +4,25 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Limits how much of an unwanted body is still read: in bytes, in time, and by silence, since a
- * client that has stopped writing is ready to read.
+ * Decides how long to keep draining a request body that will not be used. Draining stops at a byte
+ * limit, at a time limit, or when the client goes idle, because a client that has stopped writing
+ * is ready to read the response.
  *
- * <p>Updated by the stage that reads the body; any thread may await the two futures.
+ * <p>Only the stream stage that reads the body updates this object. Any thread may await the two
+ * futures.
  */
 public final class UnreadBody {
-  /** Silence after which a client counts as having stopped writing. */
+  /** The idle time after which the client is assumed to have stopped writing. */
   static final Duration SILENCE = Duration.ofSeconds(1);
 
   /**
-   * Longest body that is read to its end before its refusal, so that the connection can be kept.
+   * An unused body of up to this many bytes is drained before the response is sent, so that the
+   * connection can be reused.
    */
   public static final int SHORT = 64 * 1024;
 
-  private static final int MOST = 64 * 1024 * 1024;
-  private static final long LONGEST_NANOS = Duration.ofSeconds(10).toNanos();
+  private static final int MAX_DRAIN_BYTES = 64 * 1024 * 1024;
+  private static final long MAX_DRAIN_NANOS = Duration.ofSeconds(10).toNanos();
 
   private final long announced;
   private final CompletableFuture<Boolean> shortly = new CompletableFuture<>();
@@ -28,57 +31,62 @@ public final class UnreadBody {
   private long read;
 
   /**
-   * @param announced length of the whole body; -1 where unknown
+   * Creates the state for one body.
+   *
+   * @param announced the Content-Length, or -1 if it is unknown
    */
   public UnreadBody(long announced) {
     this.announced = announced;
   }
 
-  /** Whether the body ended within {@link #SILENCE} and {@link #SHORT}. */
+  /**
+   * Returns a future that is true if the body ended within the time {@link #SILENCE} and the size
+   * {@link #SHORT}.
+   */
   public CompletableFuture<Boolean> endedShortly() {
     return shortly;
   }
 
-  /** Completes once no more is read. */
+  /** Returns a future that completes when draining has stopped. */
   public CompletableFuture<Void> over() {
     return over;
   }
 
-  /** Starts the time limit for the rest of the body. */
+  /** Starts the time limit for draining the rest of the body. */
   void begin() {
     startNanos = System.nanoTime();
   }
 
-  /** Counts discarded bytes; returns whether to read on. */
+  /** Records discarded bytes and returns whether to keep draining. */
   boolean wants(int bytes) {
     read += bytes;
     if (read > SHORT) {
       shortly.complete(false);
     }
-    // A request may follow the last byte of a long body. It must not be carried out, since the
-    // answer to this one ends the connection.
+    // Stop at the last byte of a long body. A pipelined request may follow it and must not be
+    // executed, because the current response closes the connection.
     boolean all = announced > SHORT && read >= announced;
-    if (all || read >= MOST) {
+    if (all || read >= MAX_DRAIN_BYTES) {
       over.complete(null);
     }
     return !over.isDone();
   }
 
   /**
-   * Checks the time limits; returns whether to read on.
+   * Checks the time limits and returns whether to keep draining.
    *
-   * @param quiet time since the last byte
+   * @param quiet the time since the last byte was received
    */
   boolean wantsAfter(Duration quiet) {
     shortly.complete(false);
-    boolean late = System.nanoTime() - startNanos >= LONGEST_NANOS;
+    boolean late = System.nanoTime() - startNanos >= MAX_DRAIN_NANOS;
     if (late || quiet.compareTo(SILENCE) >= 0) {
       over.complete(null);
     }
     return !over.isDone();
   }
 
-  /** Records the end of the body or of its connection. */
+  /** Records that the body has ended or its connection has closed. */
   void ended() {
     shortly.complete(true);
     over.complete(null);

@@ -24,8 +24,9 @@ import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.http.javadsl.model.headers.RawHeader;
 
 /**
- * Runs a batch of which all is done, or nothing: at the leader of its keys, in one entry of the
- * log. Whatever is wrong with one operation refuses the whole, and names it.
+ * Runs a batch with {@code atomic=true}. The leader of the keys' range applies all operations in
+ * one Raft log entry, or none of them. If one operation is invalid or fails, the whole batch is
+ * refused and the response gives the index of that operation.
  */
 record AtomicBatch(ApiCall call, BatchRequests requests, StoreCall storeCall) {
   CompletionStage<HttpResponse> run(List<BatchItem> operations, Duration timeout) throws Refusal {
@@ -37,7 +38,7 @@ record AtomicBatch(ApiCall call, BatchRequests requests, StoreCall storeCall) {
       try {
         Key key = BatchRequests.key(operations.get(i));
         AccessGuard.admitOperation(call, operations.get(i).requiredRole(), key.bucket());
-        checkPlace(key, all.isEmpty() ? key : all.get(0).key());
+        checkSameRange(key, all.isEmpty() ? key : all.get(0).key());
         all.add(requests.request(operations.get(i), key, timeout));
       } catch (Refusal refusal) {
         throw refusal.ofOperation(i);
@@ -50,23 +51,26 @@ record AtomicBatch(ApiCall call, BatchRequests requests, StoreCall storeCall) {
         outcome -> answer(operations, all, outcome));
   }
 
-  /** Refuses a key that need not lie in the range of the first one. */
-  private void checkPlace(Key key, Key first) throws Refusal {
+  /**
+   * Refuses a key unless it is in a strong bucket and is guaranteed to hash to the same range as
+   * the first key of the batch.
+   */
+  private void checkSameRange(Key key, Key first) throws Refusal {
     BucketProperties bucket = requests.store().properties(key.bucket());
     StrongBuckets.require(key, bucket);
     if (!key.bucket().equals(first.bucket())) {
       throw Refusal.invalid(
           String.format(
-              "with atomic=true all keys lie in one bucket, not in '%s' and '%s'",
+              "with atomic=true, all keys must be in one bucket, not in '%s' and '%s'",
               first.bucket(), key.bucket()));
     }
     if (bucket.spread() == Spread.BY_TAG
         && Spread.slotOf(key.name()) != Spread.slotOf(first.name())) {
       throw Refusal.invalid(
           String.format(
-              "key %s may lie elsewhere than %s; with atomic=true the keys have a common part in"
-                  + " braces, such as cart{anna} and orders{anna}, or the bucket has"
-                  + " \"together\":true",
+              "keys %s and %s may hash to different ranges; with atomic=true, give all"
+                  + " keys the same hash tag in braces, such as cart{anna} and orders{anna}, or"
+                  + " use a bucket with \"together\":true",
               key.encodedName(), first.encodedName()));
     }
   }

@@ -16,9 +16,10 @@ import java.util.function.LongSupplier;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 
 /**
- * {@code POST /v1/batch}: several operations in one request, each by itself or all together.
+ * Handles {@code POST /v1/batch}, which executes several operations in one request, either
+ * independently or atomically.
  *
- * @param clock wall clock, ms since 1970
+ * @param clock the wall clock, in milliseconds since the epoch
  */
 public record BatchHandlers(
     Store store,
@@ -27,14 +28,14 @@ public record BatchHandlers(
     StoreCall storeCall,
     FieldHandlers fields,
     LongSupplier clock) {
-  /** Longest body and longest answer, in bytes. */
+  /** The maximum size of a batch request body, and of its response, in bytes. */
   public static final int MAX_BYTES = 16 * 1024 * 1024;
 
   /**
-   * Operations for which a batch that names no timeout gets the default once more. The first ones
-   * after a start take some ms of processor time each.
+   * A batch without an explicit timeout gets one additional default timeout per this many
+   * operations. On a cold JVM, each operation takes several milliseconds of CPU time.
    */
-  private static final int OPERATIONS_A_TIMEOUT = 100;
+  private static final int OPERATIONS_PER_TIMEOUT = 100;
 
   public CompletionStage<HttpResponse> answer(ApiCall call) throws Refusal {
     Query query = call.query(BatchRequests.PARAMETERS);
@@ -58,7 +59,7 @@ public record BatchHandlers(
     long nanos = System.nanoTime();
     List<BatchItem> operations =
         IdempotencyKey.forEach(call.idempotencyKey(), BatchParser.parse(body));
-    Duration timeout = wanted == null ? usualTimeout(operations.size()) : wanted;
+    Duration timeout = wanted == null ? scaledDefaultTimeout(operations.size()) : wanted;
     if (isAtomic) {
       return new AtomicBatch(call, requests, storeCall).run(operations, timeout);
     }
@@ -67,8 +68,9 @@ public record BatchHandlers(
     return batch.start().thenApply(Responses::ok).whenComplete((answer, failure) -> batch.end());
   }
 
-  private Duration usualTimeout(int operations) {
-    Duration usual = settings.defaultTimeout().multipliedBy(1 + operations / OPERATIONS_A_TIMEOUT);
+  private Duration scaledDefaultTimeout(int operations) {
+    Duration usual =
+        settings.defaultTimeout().multipliedBy(1 + operations / OPERATIONS_PER_TIMEOUT);
     return usual.compareTo(HttpServerSettings.MAX_TIMEOUT) < 0
         ? usual
         : HttpServerSettings.MAX_TIMEOUT;

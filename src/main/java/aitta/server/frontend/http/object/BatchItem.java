@@ -8,17 +8,18 @@ import java.util.Locale;
 import java.util.Map;
 
 /**
- * One operation of a batch as it was sent: well-formed, but not checked yet.
+ * One parsed operation of a batch, whose values have not been validated yet.
  *
- * @param part kind of the field that it names; null for the object itself
- * @param fields its JSON, see {@link aitta.api.BatchRequest.Operation}
+ * @param part the kind of collection whose element the operation targets, or null if it targets the
+ *     whole object
+ * @param fields the operation's JSON fields; see {@link aitta.api.BatchRequest.Operation}
  */
 record BatchItem(Kind kind, PartKind part, Map<String, String> fields) {
   BatchItem {
-    fields = Collections.unmodifiableMap(fields); // some are null
+    fields = Collections.unmodifiableMap(fields); // Map.copyOf would reject the null values.
   }
 
-  /** What an operation does, and the fields of its JSON. */
+  /** The type of an operation, with the JSON fields that the type accepts. */
   enum Kind {
     GET("op bucket key map set ranking list stream"),
     PUT(
@@ -37,13 +38,13 @@ record BatchItem(Kind kind, PartKind part, Map<String, String> fields) {
       return fields;
     }
 
-    /** Name in JSON. */
+    /** Returns the value of the JSON field {@code op} for this type. */
     public String label() {
       return name().toLowerCase(Locale.ROOT);
     }
   }
 
-  /** Returns a field; null where it was not sent. */
+  /** Returns the value of a JSON field, or null if it is absent. */
   String get(String field) {
     return fields.get(field);
   }

@@ -15,13 +15,13 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Reads the JSON of a batch token by token, without building a tree of up to 16 MiB. A malformed
- * batch is refused as a whole; the fields of each operation are checked later, one operation at a
- * time.
+ * Parses a batch request with Jackson's streaming API, to avoid building a tree from up to 16 MiB
+ * of JSON. A malformed batch is refused as a whole. The values of each operation are validated
+ * later.
  *
- * <p>It does not bind to {@link aitta.api.BatchRequest}: that would read all operations before they
- * can be counted, and 16 MiB hold millions of empty ones. It would also refuse the whole batch for
- * one value that is no base64.
+ * <p>The parser does not bind to {@link aitta.api.BatchRequest}, because binding reads all
+ * operations before they can be counted, and 16 MiB can hold millions of empty ones. Binding would
+ * also reject the whole batch if one value is not valid base64.
  */
 final class BatchParser {
   private static final int MAX_FIELDS = 32;
@@ -53,7 +53,9 @@ final class BatchParser {
     while (json.nextToken() == JsonToken.FIELD_NAME) {
       if (!json.currentName().equals("operations")) {
         throw Refusal.invalid(
-            "field '" + json.currentName() + "' is unknown; a batch has operations alone");
+            "field '"
+                + json.currentName()
+                + "' is unknown; the only field of a batch is 'operations'");
       }
       operations = operations();
     }
@@ -61,7 +63,7 @@ final class BatchParser {
       throw Refusal.invalid("field 'operations' is missing");
     }
     if (json.nextToken() != null) {
-      throw Refusal.invalid("the JSON body goes on behind its object");
+      throw Refusal.invalid("the body has trailing content after the JSON object");
     }
     return operations;
   }
@@ -74,7 +76,7 @@ final class BatchParser {
     while (json.nextToken() != JsonToken.END_ARRAY) {
       if (operations.size() == MAX_OPERATIONS) {
         throw Refusal.invalid(
-            "a batch has at most " + MAX_OPERATIONS + " operations; nothing was done");
+            "a batch may have at most " + MAX_OPERATIONS + " operations; nothing was done");
       }
       operations.add(operation("operations[" + operations.size() + "]"));
     }
@@ -89,12 +91,12 @@ final class BatchParser {
     while (json.nextToken() == JsonToken.FIELD_NAME) {
       String name = json.currentName();
       if (fields.size() == MAX_FIELDS) {
-        throw Refusal.invalid(at + " has more fields than any operation takes");
+        throw Refusal.invalid(at + " has more fields than any operation accepts");
       }
       JsonToken value = json.nextToken();
       if (value == JsonToken.VALUE_STRING) {
         fields.put(name, json.getText());
-      } else if (value != JsonToken.VALUE_NULL) { // same as an absent field
+      } else if (value != JsonToken.VALUE_NULL) { // A JSON null is treated as an absent field.
         throw Refusal.invalid(at + "." + name + " must be a string");
       } else {
         fields.putIfAbsent(name, null);
@@ -108,7 +110,7 @@ final class BatchParser {
     for (String name : fields.keySet()) {
       if (!kind.fields().contains(name)) {
         throw Refusal.invalid(
-            at + "." + name + " is unknown; known are " + String.join(", ", kind.fields()));
+            at + "." + name + " is unknown; supported fields: " + String.join(", ", kind.fields()));
       }
     }
     PartKind part = part(at, fields);
@@ -124,14 +126,22 @@ final class BatchParser {
     return new BatchItem(kind, part, fields);
   }
 
-  /** Kind of the field that an operation names; null for none. */
+  /**
+   * Returns the kind of collection (map, set and so on) whose element the operation targets, or
+   * null if it targets the whole object.
+   */
   private static PartKind part(String at, Map<String, String> fields) throws Refusal {
     PartKind found = null;
     for (PartKind kind : PartKind.values()) {
       if (fields.get(kind.label()) != null) {
         if (found != null) {
           throw Refusal.invalid(
-              at + " names a field by '" + found.label() + "' and '" + kind.label() + "'");
+              at
+                  + " may name only one collection type, but has both '"
+                  + found.label()
+                  + "' and '"
+                  + kind.label()
+                  + "'");
         }
         found = kind;
       }

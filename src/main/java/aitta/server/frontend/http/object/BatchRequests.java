@@ -25,9 +25,9 @@ import java.util.function.Function;
 import java.util.function.LongSupplier;
 
 /**
- * Translates the operations of a batch to requests.
+ * Translates the operations of a batch into store requests.
  *
- * @param clock wall clock, ms since 1970
+ * @param clock the wall clock, in milliseconds since the epoch
  */
 record BatchRequests(
     Store store,
@@ -48,10 +48,9 @@ record BatchRequests(
   }
 
   /**
-   * Translates one operation.
+   * Validates one operation and returns a function that submits it to the store.
    *
-   * @param left time until the batch ends
-   * @return sends the request for a client
+   * @param left the time remaining until the batch's deadline
    */
   Function<Caller, CompletionStage<Outcome>> of(BatchItem operation, Key key, Duration left)
       throws Refusal {
@@ -66,7 +65,7 @@ record BatchRequests(
   Request request(BatchItem operation, Key key, Duration left) throws Refusal {
     if (key.part().length > settings.maxValueBytes()) {
       throw Refusal.invalid(
-          "the name of a field has at most "
+          "a field name may have at most "
               + settings.maxValueBytes()
               + " bytes (aitta.limits.max-value-size), not "
               + key.part().length);
@@ -84,7 +83,7 @@ record BatchRequests(
         left);
   }
 
-  /** What an operation writes; null for a delete. */
+  /** Returns the content that an operation writes, or null for a delete. */
   private Request.Content content(BatchItem operation, Key key) throws Refusal {
     if (operation.kind() == BatchItem.Kind.DELETE) {
       return null;
@@ -110,7 +109,7 @@ record BatchRequests(
         store.tokens());
   }
 
-  /** Adds the quotes to an entity tag that was sent without them, as JSON shows it. */
+  /** Quotes an entity tag that was sent without quotes, which is how JSON responses present it. */
   private static String tags(String sent) {
     boolean bare = sent != null && !sent.equals("*") && sent.indexOf('"') < 0;
     return bare ? '"' + sent + '"' : sent;
@@ -140,7 +139,7 @@ record BatchRequests(
         stored, key.kind() == PartKind.RANKING ? DecimalText.TYPE : type, encoding, 0);
   }
 
-  /** Refuses text that would be too long for the header in which it is sent back. */
+  /** Refuses text that is too long to be returned later in a response header. */
   private static String checkedLength(String name, String text) throws Refusal {
     if (text != null && text.length() > MAX_HEADER) {
       throw Refusal.invalid(name + " is longer than " + MAX_HEADER + " characters");
@@ -148,7 +147,10 @@ record BatchRequests(
     return text;
   }
 
-  /** Time to live that is asked for, or that of the bucket; null for none. */
+  /**
+   * Returns the operation's TTL, or the bucket's default if the operation has none. Null means no
+   * expiry.
+   */
   private Duration ttl(BatchItem operation, Key key) throws Refusal {
     if (operation.get("ttl") == null) {
       return store.properties(key.bucket()).ttl();

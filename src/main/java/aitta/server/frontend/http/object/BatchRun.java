@@ -35,28 +35,35 @@ import java.util.function.Function;
 import java.util.stream.IntStream;
 
 /**
- * Runs a batch: many operations at a time, sorted by range so that they share messages and disk
- * writes. Operations on the same key run in the order of the batch. Different fields of an object
- * run concurrently, unless the batch also has an operation on the whole object.
+ * Runs a non-atomic batch. Operations run concurrently and are started in ring order, so that those
+ * of one range share messages and disk writes. Operations on the same key run in batch order.
+ * Different fields of an object run concurrently, unless the batch also has an operation on the
+ * whole object.
  */
 final class BatchRun {
-  /** Operations run at a time on a busy node. */
-  private static final int MIN_AT_ONCE = 32;
-
-  /** Part of the free room for requests that one batch takes; the rest is for other clients. */
-  private static final int SHARE = 8;
-
-  /** Approximate size of an entry in JSON without its value. */
-  private static final int FRAME = 320;
-
-  /** Size up to which a result is always kept, such as the sum of an addition. */
-  private static final int SMALL = 1024;
+  /** The minimum number of operations that a batch runs concurrently, even on a busy node. */
+  private static final int MIN_CONCURRENCY = 32;
 
   /**
-   * A well-formed operation that can be sent to the store.
+   * A batch uses at most 1/8 of the free in-flight request slots and leaves the rest to other
+   * clients.
+   */
+  private static final int FREE_SLOTS_DIVISOR = 8;
+
+  /** The approximate size in bytes of one JSON result, excluding its value. */
+  private static final int RESULT_OVERHEAD_BYTES = 320;
+
+  /**
+   * A result of up to this many bytes, such as a counter's new value, is returned even if the
+   * memory limit is reached.
+   */
+  private static final int SMALL_RESULT_BYTES = 1024;
+
+  /**
+   * An authorized operation that is waiting to be submitted to the store.
    *
-   * @param line key whose operations are carried out in order
-   * @param token position of the key on the ring, which depends on the kind of bucket
+   * @param line the ordering key: operations that share it run serially
+   * @param token the key's position on the ring, which depends on the bucket's properties
    */
   private record Step(int index, BatchItem operation, Key key, Key line, Token token) {}
 
@@ -64,15 +71,16 @@ final class BatchRun {
   private final BatchRequests requests;
   private final StoreCall storeCall;
   private final long deadlineNanos;
-  private final long maxAnswerBytes;
+  private final long maxResponseBytes;
   private final BatchAnswer.Result[] results;
-  private final InFlightRequests.Room room; // for the results, until the answer is made
+  // Holds the memory for the results until the response has been built.
+  private final InFlightRequests.Room room;
 
-  // Guarded by this
+  // The following fields are guarded by this object's monitor.
   private final LinkedList<Step> ready = new LinkedList<>();
   private final Map<Key, Deque<Step>> waiting = new HashMap<>();
   private final CompletableFuture<BatchAnswer> answer = new CompletableFuture<>();
-  private long answerBytes;
+  private long responseBytes;
   private int left;
 
   BatchRun(
@@ -81,23 +89,23 @@ final class BatchRun {
       StoreCall storeCall,
       List<BatchItem> operations,
       long deadlineNanos,
-      long maxAnswerBytes) {
+      long maxResponseBytes) {
     this.call = call;
     this.requests = requests;
     this.storeCall = storeCall;
     this.deadlineNanos = deadlineNanos;
-    this.maxAnswerBytes = maxAnswerBytes;
+    this.maxResponseBytes = maxResponseBytes;
     this.room = storeCall.inFlight().room();
     this.results = new BatchAnswer.Result[operations.size()];
     this.left = operations.size();
-    Key[] keys = new Key[results.length]; // null where refused
+    Key[] keys = new Key[results.length]; // null for an operation that was refused
     for (int i = 0; i < results.length; i++) {
       try {
         Key key = BatchRequests.key(operations.get(i));
         AccessGuard.admitOperation(call, operations.get(i).requiredRole(), key.bucket());
         keys[i] = key;
       } catch (Refusal refusal) {
-        keep(i, BatchAnswer.Result.of(refusal.problem()));
+        recordResult(i, BatchAnswer.Result.of(refusal.problem()));
       }
     }
     Set<Key> named = new HashSet<>(Arrays.asList(keys));
@@ -125,26 +133,29 @@ final class BatchRun {
     if (results.length == 0) {
       answer.complete(new BatchAnswer(List.of()));
     }
-    int atOnce = Math.max(MIN_AT_ONCE, storeCall.inFlight().free() / SHARE);
+    int concurrency = Math.max(MIN_CONCURRENCY, storeCall.inFlight().free() / FREE_SLOTS_DIVISOR);
     ready.sort(Comparator.comparing(Step::token));
-    IntStream.range(0, atOnce).forEach(i -> goOn());
+    IntStream.range(0, concurrency).forEach(i -> runReady());
     return answer;
   }
 
-  /** Runs operations until one has to be waited for, then goes on when that one ends. */
-  private void goOn() {
+  /**
+   * Runs ready operations until one does not complete immediately, and resumes when that operation
+   * completes.
+   */
+  private void runReady() {
     for (Step step = next(); step != null; step = next()) {
-      Step asked = step;
-      CompletableFuture<BatchAnswer.Result> result = ask(asked);
+      Step submitted = step;
+      CompletableFuture<BatchAnswer.Result> result = submit(submitted);
       if (!result.isDone()) {
         result.whenComplete(
             (done, failure) -> {
-              ended(asked, done, failure);
-              goOn();
+              completed(submitted, done, failure);
+              runReady();
             });
         return;
       }
-      result.whenComplete((done, failure) -> ended(asked, done, failure));
+      result.whenComplete((done, failure) -> completed(submitted, done, failure));
     }
   }
 
@@ -152,7 +163,7 @@ final class BatchRun {
     return ready.poll();
   }
 
-  private CompletableFuture<BatchAnswer.Result> ask(Step step) {
+  private CompletableFuture<BatchAnswer.Result> submit(Step step) {
     Duration time = Duration.ofNanos(deadlineNanos - System.nanoTime());
     if (time.compareTo(HttpServerSettings.MIN_TIMEOUT) < 0) {
       return CompletableFuture.completedFuture(BatchAnswer.Result.of(tooLate()));
@@ -163,7 +174,8 @@ final class BatchRun {
       return storeCall
           .run(time, () -> request.apply(call.caller()), outcome -> result(step, outcome))
           .toCompletableFuture();
-    } catch (Refusal | RuntimeException failure) { // a defect must not hold up the others
+      // A bug in one operation must not block the others.
+    } catch (Refusal | RuntimeException failure) {
       return CompletableFuture.failedFuture(failure);
     }
   }
@@ -180,12 +192,12 @@ final class BatchRun {
         .toOperation(outcome, step.operation().kind());
   }
 
-  private synchronized void ended(Step step, BatchAnswer.Result result, Throwable failure) {
+  private synchronized void completed(Step step, BatchAnswer.Result result, Throwable failure) {
     Deque<Step> others = waiting.get(step.line());
     if (!others.isEmpty()) {
       ready.addFirst(others.poll());
     }
-    keep(step.index(), failure == null ? result : failed(step, failure));
+    recordResult(step.index(), failure == null ? result : failed(step, failure));
   }
 
   private static BatchAnswer.Result failed(Step step, Throwable failure) {
@@ -198,17 +210,17 @@ final class BatchRun {
   }
 
   /**
-   * Keeps a result. A value that does not fit into the answer is left out; the outcome of a write
-   * is always kept.
+   * Records the result of one operation. A value that would exceed the response size limit or the
+   * memory limit is replaced with an error. The status of a write is always recorded.
    */
-  private synchronized void keep(int index, BatchAnswer.Result result) {
+  private synchronized void recordResult(int index, BatchAnswer.Result result) {
     long size = size(result);
     boolean shows = result.value() != null || result.siblings() != null || result.fields() != null;
     BatchAnswer.Result kept = result;
-    if (shows && answerBytes + size > maxAnswerBytes) {
-      kept = BatchAnswer.Result.of(noRoom());
+    if (shows && responseBytes + size > maxResponseBytes) {
+      kept = BatchAnswer.Result.of(responseTooLarge());
       size = size(kept);
-    } else if (shows && size > SMALL) {
+    } else if (shows && size > SMALL_RESULT_BYTES) {
       try {
         room.grow(size);
       } catch (Refusal noMemory) {
@@ -218,34 +230,34 @@ final class BatchRun {
     } else {
       room.hold(size);
     }
-    answerBytes += size;
+    responseBytes += size;
     results[index] = kept;
     if (--left == 0) {
       answer.complete(new BatchAnswer(Arrays.asList(results)));
     }
   }
 
-  /** Returns the memory of the results, once the answer is made. */
+  /** Releases the memory reserved for the results. Called after the response has been built. */
   void end() {
     room.giveBack();
   }
 
-  private Problem noRoom() {
+  private Problem responseTooLarge() {
     return Problem.valueTooLarge(
-        maxAnswerBytes,
-        "with this value the answer would exceed "
-            + maxAnswerBytes
-            + " bytes; get it in another batch, or alone");
+        maxResponseBytes,
+        "this value would make the batch response exceed "
+            + maxResponseBytes
+            + " bytes; read it in a separate request");
   }
 
-  /** Approximate size in JSON; never too small for large results. */
+  /** Estimates the JSON size of a result in bytes. Large results are never underestimated. */
   static long size(BatchAnswer.Result result) {
-    long size = FRAME + base64(result.value()) + length(result.context());
+    long size = RESULT_OVERHEAD_BYTES + base64(result.value()) + length(result.context());
     size += length(result.contentType()) + length(result.contentEncoding());
     size += size(result.siblings());
     if (result.fields() != null) {
       for (FieldPage.Field field : result.fields()) {
-        size += FRAME + length(field.field()) + base64(field.value());
+        size += RESULT_OVERHEAD_BYTES + length(field.field()) + base64(field.value());
         size += length(field.contentType()) + length(field.contentEncoding());
       }
     }
@@ -256,7 +268,7 @@ final class BatchRun {
     long size = 0;
     if (siblings != null) {
       for (SiblingList.Sibling sibling : siblings) {
-        size += FRAME + base64(sibling.value());
+        size += RESULT_OVERHEAD_BYTES + base64(sibling.value());
         size += length(sibling.contentType()) + length(sibling.contentEncoding());
       }
     }

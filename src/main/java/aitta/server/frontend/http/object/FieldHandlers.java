@@ -28,8 +28,8 @@ import java.util.function.DoubleFunction;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 
 /**
- * {@code /v1/buckets/{bucket}/keys/{key}/map}, and {@code set} and {@code ranking}: reads pages of
- * an object's fields in a strong bucket.
+ * Handles {@code /v1/buckets/{bucket}/keys/{key}/map} and the corresponding paths of the other
+ * collection types, which return pages of an object's fields in a strong bucket.
  */
 public record FieldHandlers(Store store, HttpServerSettings settings, StoreCall storeCall) {
   private static final List<String> PARAMETERS =
@@ -63,7 +63,8 @@ public record FieldHandlers(Store store, HttpServerSettings settings, StoreCall 
     String cursor = query.text("cursor");
     String word = query.choice("order", List.of("name", "lowest", "highest"));
     if (after != null && cursor != null) {
-      throw Refusal.invalid("parameters 'after' and 'cursor' don't go together: give one of them");
+      throw Refusal.invalid(
+          "parameters 'after' and 'cursor' are mutually exclusive; send only one of" + " them");
     }
     PartOrder order =
         word == null ? PartOrder.NAME : PartOrder.valueOf(word.toUpperCase(Locale.ROOT));
@@ -71,7 +72,7 @@ public record FieldHandlers(Store store, HttpServerSettings settings, StoreCall 
       throw Refusal.invalid("parameters 'min' and 'max' need order=lowest or order=highest");
     }
     if (order != PartOrder.NAME && after != null) {
-      throw Refusal.invalid("parameter 'after' is for the order of names; use cursor");
+      throw Refusal.invalid("parameter 'after' requires order=name; use 'cursor' to page by score");
     }
     byte[] from;
     byte[] to;
@@ -110,9 +111,9 @@ public record FieldHandlers(Store store, HttpServerSettings settings, StoreCall 
   }
 
   /**
-   * Reads the value of a key or, if the object has fields, the first page of them. That page is
-   * never empty: if the object was deleted or replaced between the two requests, the read starts
-   * again.
+   * Reads the value of a key or, if the object is a collection, the first page of its fields. That
+   * page is never empty: if the object is deleted or replaced between the two store requests, the
+   * read is retried.
    */
   CompletionStage<Outcome> readObject(Request.Read read, Caller caller) {
     long deadlineNanos = System.nanoTime() + read.timeout().toNanos();

@@ -25,10 +25,10 @@ final class FieldResponses {
   private FieldResponses() {}
 
   /**
-   * Answers a read of an object that has fields.
+   * Builds the response to a read of a whole collection object.
    *
-   * @param read the first page, which is not empty
-   * @param context token for the object's last change
+   * @param read the first page of fields, which is not empty
+   * @param context the context token of the object's last change
    */
   static HttpResponse ofObject(Outcome.PartsRead read, String context, ReadConditions conditions) {
     HttpResponse answer =
@@ -37,7 +37,8 @@ final class FieldResponses {
           case NOT_MODIFIED -> Responses.empty(304);
           case FAILED ->
               Problems.answer(
-                  ProblemType.PRECONDITION_FAILED, "the key has fields, and so no ETag");
+                  ProblemType.PRECONDITION_FAILED,
+                  "the object is a collection and has no ETag; only If-Match: * can match it");
         };
     return answer.addHeader(RawHeader.create("Aitta-Context", context));
   }
@@ -47,7 +48,7 @@ final class FieldResponses {
     return BatchAnswer.Result.of(document(read.page(), kindOf(read.page())), context);
   }
 
-  /** Answers 200 with a page, which may be empty. */
+  /** Builds a 200 response with a page of fields. The page may be empty. */
   static HttpResponse page(Outcome.PartsRead read, PartKind kind) {
     List<HttpHeader> headers =
         Responses.headersWith("Aitta-Quorum", read.answered() + "/" + read.n());
@@ -74,7 +75,10 @@ final class FieldResponses {
     return page.parts().get(0).key().kind();
   }
 
-  /** Returns the object's expiry, which every field carries; 0 for none or for an empty page. */
+  /**
+   * Returns the object's expiry time, which every field carries, or 0 if the object does not expire
+   * or the page is empty.
+   */
   private static long expiresAtMillis(PartPage page) {
     return page.parts().isEmpty() ? 0 : versionOf(page.parts().get(0)).expiresAtMillis();
   }

@@ -8,12 +8,15 @@ import aitta.server.frontend.http.response.Refusal;
 import java.nio.charset.StandardCharsets;
 import java.util.regex.Pattern;
 
-/** Rules for the values of fields, and for numbers that are added. */
+/** Validates the values of collection fields and the amounts of increments. */
 final class FieldValues {
-  /** Scores beyond decimal numbers, as sorted sets of Redis have them. */
+  /** Matches the infinite and exponent-notation scores that a Redis sorted set can hold. */
   private static final Pattern EXTREME = Pattern.compile("-?(inf|\\d\\.\\d{1,17}E-?\\d{1,3})");
 
-  /** Scores that increments can produce: a sum may be longer than each of its terms. */
+  /**
+   * Matches the scores that increments can produce, which may have more digits than a client may
+   * send.
+   */
   private static final Pattern SUM = Pattern.compile("-?\\d{1,60}(\\.\\d{1,38})?");
 
   private FieldValues() {}
@@ -27,20 +30,23 @@ final class FieldValues {
     return EXTREME.matcher(text).matches() || SUM.matcher(text).matches();
   }
 
-  /** Refuses a value that does not fit its kind of field. */
+  /**
+   * Refuses a value that the collection type does not allow: a set member has no value, and a
+   * sorted set member needs a numeric score.
+   */
   static void check(Key key, byte[] value) throws Refusal {
     if (key.kind() == PartKind.SET && value.length > 0) {
-      throw Refusal.invalid("a member of a set has no value: send an empty one, or use a map");
+      throw Refusal.invalid("a set member cannot have a value; send an empty value, or use a map");
     }
     if (key.kind() == PartKind.RANKING) {
-      checkNumber("the value of a member of a ranking", value);
+      checkNumber("the score of a sorted set (ranking) member", value);
     }
   }
 
   /**
-   * Makes the content of an addition.
+   * Validates the amount of an increment and returns it as the content of a write.
    *
-   * @param what names the number in a refusal
+   * @param what describes the amount in the error message
    */
   static Request.Content addition(String what, byte[] number) throws Refusal {
     checkNumber(what, number);

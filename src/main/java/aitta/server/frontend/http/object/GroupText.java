@@ -127,8 +127,8 @@ final class GroupText {
 
   private static Refusal invalid() {
     return Refusal.invalid(
-        "this is not an item of a consumer group; use the name and value that a page of the stream"
-            + " shows, such as group:mail with delivered=7-0&read=3");
+        "invalid consumer group record; use a name and value as returned by a read"
+            + " of the stream, such as group:mail with delivered=7-0&read=3");
   }
 
   private static String text(byte[] bytes) {

@@ -10,15 +10,18 @@ import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 
-/** Header {@code Idempotency-Key} of a write, by which a strong bucket knows a repeated one. */
+/**
+ * Handles the {@code Idempotency-Key} header, with which a strong bucket deduplicates retried
+ * writes.
+ */
 final class IdempotencyKey {
   private IdempotencyKey() {}
 
   /**
-   * Reads the header.
+   * Validates the header for a write to the given bucket.
    *
-   * @param sent null where there is none
-   * @return empty for none
+   * @param sent the header value, or null if it is absent
+   * @return the idempotency key, or an empty string if there is none
    */
   static String of(String sent, BucketProperties bucket) throws Refusal {
     if (sent == null) {
@@ -26,16 +29,17 @@ final class IdempotencyKey {
     }
     if (!bucket.strong()) {
       throw Refusal.invalid(
-          "header Idempotency-Key is for buckets with \"consistency\":\"strong\"; in this one a"
-              + " repeated write is done again, so send it without");
+          "header Idempotency-Key requires a bucket with \"consistency\":\"strong\";"
+              + " an eventual bucket cannot deduplicate retries, so omit the header");
     }
     return checked(sent);
   }
 
   /**
-   * Gives each write of a batch that has none an id that follows from the header.
+   * Derives an idempotency key for each batch operation that lacks its own, from the header value
+   * and the operation's index.
    *
-   * @param sent null where there is none
+   * @param sent the header value, or null if it is absent
    */
   static List<BatchItem> forEach(String sent, List<BatchItem> operations) throws Refusal {
     if (sent == null) {
@@ -58,7 +62,7 @@ final class IdempotencyKey {
       throw Refusal.invalid(
           "header Idempotency-Key must have 1 to "
               + Request.Write.MAX_ID
-              + " visible characters of ASCII, such as a random UUID");
+              + " visible ASCII characters, such as a random UUID");
     }
     return sent;
   }

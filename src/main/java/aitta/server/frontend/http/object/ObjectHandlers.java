@@ -25,11 +25,11 @@ import java.util.function.LongSupplier;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 
 /**
- * {@code /v1/buckets/{bucket}/keys/{key}}: reads, writes and deletes one key. In a strong bucket,
- * {@code map/{field}}, {@code set/{field}} and {@code ranking/{field}} below the key do the same
- * with one field, {@code add} increments a counter, and {@code touch} sets a new time to live.
+ * Handles {@code /v1/buckets/{bucket}/keys/{key}}: reads, writes and deletes one key. In a strong
+ * bucket, {@code map/{field}}, {@code set/{field}} and {@code ranking/{field}} below the key do the
+ * same with one field, {@code add} increments a counter, and {@code touch} sets a new time to live.
  *
- * @param clock wall clock, ms since 1970
+ * @param clock the wall clock, in milliseconds since the epoch
  */
 public record ObjectHandlers(
     Store store,
@@ -47,7 +47,10 @@ public record ObjectHandlers(
   private static final List<String> OF_TOUCH = List.of("ttl", "timeout");
   private static final List<String> OF_DELETE = List.of("w", "timeout", "strict");
 
-  /** Names a field that is the last segment of a URL, where only short names are allowed. */
+  /**
+   * Returns the key of a field that is named in a URL. URLs accept only short field names; longer
+   * ones require a batch.
+   */
   public static Key fieldInUrl(Key object, PartKind kind, byte[] name) throws Refusal {
     if (FieldNames.isLong(name)) {
       throw Refusal.invalid(
@@ -60,7 +63,7 @@ public record ObjectHandlers(
     return field(object, kind, name);
   }
 
-  /** Names a field, or refuses it with the rule that it breaks. */
+  /** Returns the key of a field of {@code object}. Refuses an invalid field name with 400. */
   static Key field(Key object, PartKind kind, byte[] name) throws Refusal {
     try {
       return object.part(kind, name);
@@ -75,7 +78,9 @@ public record ObjectHandlers(
     BucketProperties bucket = store.properties(key.bucket());
     byte[] number = PercentText.bytes(query.required("number"));
     if (call.context() != null || call.ifMatch() != null || call.ifNoneMatch() != null) {
-      throw Refusal.invalid("an addition takes neither a context nor a precondition");
+      throw Refusal.invalid(
+          "an increment does not accept Aitta-Context, If-Match or If-None-Match;"
+              + " remove these headers");
     }
     BodyReader.expectNone(call);
     Duration ttl =
@@ -105,10 +110,12 @@ public record ObjectHandlers(
     Duration ttl =
         query.duration("ttl", BucketProperty.MIN_TTL, BucketProperty.MAX_TTL, bucket.ttl());
     if (ttl == null) {
-      query.required("ttl"); // reports it missing: the bucket has no default either
+      query.required("ttl"); // Throws, because neither the request nor the bucket has a TTL.
     }
     if (call.context() != null || call.ifMatch() != null || call.ifNoneMatch() != null) {
-      throw Refusal.invalid("a touch takes neither a context nor a precondition");
+      throw Refusal.invalid(
+          "a touch does not accept Aitta-Context, If-Match or If-None-Match; remove"
+              + " these headers");
     }
     BodyReader.expectNone(call);
     Duration timeout = query.timeout(settings.defaultTimeout());
@@ -164,9 +171,10 @@ public record ObjectHandlers(
 
   public CompletionStage<HttpResponse> write(ApiCall call, Key key) throws Refusal {
     Query query = call.query(OF_WRITE);
-    if (call.contentRange() != null) { // RFC 9110, section 14.5
+    // RFC 9110, section 14.5, requires a 400 for an unsupported partial PUT.
+    if (call.contentRange() != null) {
       throw Refusal.invalid(
-          "header Content-Range says that the body is a part; a value is only written as a whole");
+          "header Content-Range is not supported; send the whole value in one request");
     }
     BucketProperties bucket = store.properties(key.bucket());
     boolean wantsBody = query.word("return", "body");

@@ -26,15 +26,16 @@ import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.http.javadsl.model.headers.RawHeader;
 
 /**
- * Shapes the answers about one key.
+ * Builds the HTTP responses and batch results for operations on one key.
  *
- * @param clock wall clock, ms since 1970
+ * @param clock the wall clock, in milliseconds since the epoch
  */
 record ObjectResponses(Key key, BucketProperties bucket, ContextTokens tokens, LongSupplier clock) {
   /**
-   * Answers a read.
+   * Builds the response to a read.
    *
-   * @param sibling ETag, without quotes, of the one version that is wanted; null for all
+   * @param sibling the unquoted ETag of the single version to return, or null to return all
+   *     versions
    */
   HttpResponse toRead(Outcome outcome, String sibling, ReadConditions conditions, String accept) {
     if (!(outcome instanceof Outcome.ReadDone done)) {
@@ -57,7 +58,10 @@ record ObjectResponses(Key key, BucketProperties bucket, ContextTokens tokens, L
       }
       seen = new ClientContext(Context.ofDot(version.dot()), version.timestamp());
       if (version.deleted()) {
-        return absent(seen, quorum, "the version with the ETag \"" + sibling + "\" is a delete");
+        return absent(
+            seen,
+            quorum,
+            "the version with the ETag \"" + sibling + "\" is a tombstone (a deletion)");
       }
       view = new ClientView.One(version);
     }
@@ -82,10 +86,10 @@ record ObjectResponses(Key key, BucketProperties bucket, ContextTokens tokens, L
   }
 
   /**
-   * Answers a write.
+   * Builds the response to a write.
    *
-   * @param accept preferred form for siblings; ignored where neither form fits, since a successful
-   *     write must not look refused
+   * @param accept the Accept header, which selects the format of siblings. If it allows neither
+   *     format, JSON is used, because a successful write must not be reported as a 406.
    */
   HttpResponse toWrite(Outcome outcome, boolean wantsBody, String accept) {
     if (!(outcome instanceof Outcome.WriteDone done)) {
@@ -95,7 +99,8 @@ record ObjectResponses(Key key, BucketProperties bucket, ContextTokens tokens, L
     if (wantsBody) {
       long now = clock.getAsLong();
       ClientView view = view(done.siblings());
-      if (view != ClientView.Nothing.INSTANCE) { // otherwise it is superseded or expired
+      // The view is empty if the written version has already been superseded or has expired.
+      if (view != ClientView.Nothing.INSTANCE) {
         return shown(view, done.siblings().seen(), quorum, () -> SiblingsForm.orJson(accept), now);
       }
     }
@@ -104,7 +109,10 @@ record ObjectResponses(Key key, BucketProperties bucket, ContextTokens tokens, L
     return Responses.empty(204, headers);
   }
 
-  /** Answers a touch. Its precondition fails only if the key does not exist. */
+  /**
+   * Builds the response to a touch (a TTL update). A failed precondition means that the key does
+   * not exist, so it becomes a 404.
+   */
   HttpResponse toTouch(Outcome outcome) {
     return outcome instanceof Outcome.PreconditionFailed failed
         ? nothing(failed.current(), null)
@@ -120,9 +128,7 @@ record ObjectResponses(Key key, BucketProperties bucket, ContextTokens tokens, L
   }
 
   /**
-   * Answers one operation of a batch.
-   *
-   * @param kind of the operation: an addition is answered with the new number
+   * Builds the result of one batch operation. The result of an increment contains the new value.
    */
   BatchAnswer.Result toOperation(Outcome outcome, BatchItem.Kind kind) {
     if (outcome instanceof Outcome.ReadDone done) {
@@ -175,8 +181,8 @@ record ObjectResponses(Key key, BucketProperties bucket, ContextTokens tokens, L
       default ->
           Problems.answer(
               ProblemType.NOT_ACCEPTABLE,
-              "the key has several versions, which can be sent as application/json or"
-                  + " multipart/mixed");
+              "the key has siblings (concurrent versions); the Accept header must allow"
+                  + " application/json or multipart/mixed");
     };
   }
 
@@ -185,9 +191,9 @@ record ObjectResponses(Key key, BucketProperties bucket, ContextTokens tokens, L
   }
 
   /**
-   * Answers 404.
+   * Builds a 404 response that carries a context token.
    *
-   * @param quorum null where unknown
+   * @param quorum the value of the Aitta-Quorum header, or null to omit it
    */
   private HttpResponse absent(ClientContext seen, String quorum, String detail) {
     List<HttpHeader> headers = new ArrayList<>(2);
@@ -221,7 +227,7 @@ record ObjectResponses(Key key, BucketProperties bucket, ContextTokens tokens, L
         ProblemType.PRECONDITION_FAILED,
         etag == null
             ? "the key has no live version; nothing was done"
-            : "the key's present ETag is \"" + etag + "\"; nothing was done");
+            : "the key's current ETag is \"" + etag + "\"; nothing was done");
   }
 
   String token(ClientContext seen) {
@@ -232,16 +238,16 @@ record ObjectResponses(Key key, BucketProperties bucket, ContextTokens tokens, L
     return answered + "/" + n;
   }
 
-  /** Form in which siblings are sent. */
+  /** The format in which siblings are returned. */
   private enum SiblingsForm {
     JSON,
     MULTIPART,
-    /** The client accepts neither form. */
+    /** The client accepts neither JSON nor multipart. */
     NONE;
 
     private static final String MIXED = "multipart/mixed";
 
-    /** Form that {@code Accept} prefers; JSON where both weigh the same. */
+    /** Returns the format that the Accept header prefers. JSON wins a tie. */
     static SiblingsForm of(String accept) {
       double json = MediaRanges.weight(accept, MediaRanges.JSON);
       double multipart = MediaRanges.weight(accept, MIXED);
@@ -251,7 +257,7 @@ record ObjectResponses(Key key, BucketProperties bucket, ContextTokens tokens, L
       return multipart > json ? MULTIPART : JSON;
     }
 
-    /** Form that {@code Accept} prefers; JSON where it accepts neither. */
+    /** Returns the format that the Accept header prefers, or JSON if it accepts neither format. */
     static SiblingsForm orJson(String accept) {
       SiblingsForm form = of(accept);
       return form == NONE ? JSON : form;

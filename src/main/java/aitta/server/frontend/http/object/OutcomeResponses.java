@@ -7,15 +7,15 @@ import aitta.server.frontend.http.limit.InFlightRequests;
 import aitta.server.frontend.http.response.Problems;
 import aitta.server.frontend.http.response.Refusal;
 
-/** Translates unsuccessful outcomes to refusals. */
+/** Translates the store's failure outcomes into HTTP errors. */
 final class OutcomeResponses {
   private OutcomeResponses() {}
 
   /**
-   * Refusal for an outcome.
+   * Returns the HTTP error for a failure outcome.
    *
-   * @param outcome one of those that say that something was not done, but for {@code
-   *     PreconditionFailed}
+   * @throws IllegalArgumentException for a successful outcome, and for {@code PreconditionFailed},
+   *     whose response depends on the key's state
    */
   static Refusal refusal(Outcome outcome) {
     if (outcome instanceof Outcome.QuorumNotMet few) {
@@ -25,9 +25,9 @@ final class OutcomeResponses {
       return new Refusal(
           ProblemType.TOO_MANY_SIBLINGS,
           String.format(
-              "with this write the key would have %s siblings of %s bytes together; nothing was"
-                  + " done. Read them, and write with the context of that answer to reconcile"
-                  + " them",
+              "this write would leave the key with %s siblings totaling %s bytes, which"
+                  + " exceeds the limit; nothing was done. Read the key, merge the siblings, and"
+                  + " write the result with the context from that read",
               many.count(), many.bytes()));
     }
     if (outcome instanceof Outcome.WrongKind wrong) {
@@ -37,7 +37,7 @@ final class OutcomeResponses {
               + wrong.detail()
               + "; nothing was done. "
               + (wrong.isOfRedis()
-                  ? "Programs made for Redis read and change it"
+                  ? "Use a Redis client to read or change it"
                   : "Delete it first, or use another key"));
     }
     if (outcome instanceof Outcome.StrongBucketRequired required) {
@@ -47,9 +47,9 @@ final class OutcomeResponses {
       return new Refusal(
           Problem.valueTooLarge(
               large.maxBytes(),
-              "with this value the answer would have more than "
+              "this value would make the response exceed "
                   + large.maxBytes()
-                  + " bytes of values; nothing was done. Read it alone"));
+                  + " bytes of values; nothing was done. Read it in a separate request"));
     }
     if (outcome instanceof Outcome.InvalidContext invalid) {
       return WriteConditions.invalidContext(invalid.detail());
@@ -63,6 +63,6 @@ final class OutcomeResponses {
     if (outcome instanceof Outcome.NotReady notReady) {
       return Problems.notReady(notReady.detail());
     }
-    throw new IllegalArgumentException("no refusal: " + outcome);
+    throw new IllegalArgumentException("not a failure outcome: " + outcome);
   }
 }

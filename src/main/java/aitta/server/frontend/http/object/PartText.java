@@ -16,11 +16,13 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /**
- * How clients of the API see parts of lists and streams. An element of a list is named by its
- * place, from 0 on, an entry of a stream by its id. The value of an entry has its fields as a form
- * does: {@code sacks=12&kind=rye}. What a stream knows beside its entries has an empty name, and
- * the fields {@code last}, {@code deleted} and {@code added}. {@link GroupText} describes the parts
- * of consumer groups.
+ * Converts the elements (parts) of lists and streams between their stored form and their text form
+ * in the API.
+ *
+ * <p>A list element is named by its zero-based index, and a stream entry by its id. The fields of
+ * an entry are form-encoded: {@code sacks=12&kind=rye}. A stream's metadata is a part with an empty
+ * name and the fields {@code last}, {@code deleted} and {@code added}. {@link GroupText} describes
+ * the parts of consumer groups.
  */
 final class PartText {
   private static final String FORM = "application/x-www-form-urlencoded";
@@ -35,7 +37,7 @@ final class PartText {
     return isOfStream(part) && GroupRecord.isNamedBy(part.part());
   }
 
-  /** Shows the name of a part, percent-encoded. */
+  /** Returns the percent-encoded name under which clients see a collection element. */
   static String name(Key part) {
     if (part.kind() == PartKind.LIST) {
       return Long.toString(ByteBuffer.wrap(part.part()).getLong());
@@ -48,7 +50,7 @@ final class PartText {
         : part.encodedPart();
   }
 
-  /** Names a part of an object, as a client does. */
+  /** Returns the key of the collection element that a client refers to by {@code name}. */
   static Key part(Key object, PartKind kind, byte[] name) throws Refusal {
     boolean isNamed = kind == PartKind.LIST || kind == PartKind.STREAM && name.length > 0;
     return ObjectHandlers.field(object, kind, isNamed ? binary(kind, name) : name);
@@ -66,13 +68,16 @@ final class PartText {
     if (id == null) {
       throw Refusal.invalid(
           kind == PartKind.LIST
-              ? "an element of a list is named by its place, such as 0"
-              : "an entry of a stream is named by its id, such as 1700000000000-0");
+              ? "a list element must be identified by its index, such as 0"
+              : "a stream entry must be identified by its id, such as 1700000000000-0");
     }
     return id.bytes();
   }
 
-  /** Reads an id; null if it is none. */
+  /**
+   * Parses a stream entry id such as {@code 1700000000000-0}. Returns null if the text is
+   * malformed.
+   */
   static StreamId id(String text) {
     int dash = text.indexOf('-');
     try {
@@ -86,7 +91,10 @@ final class PartText {
     }
   }
 
-  /** Converts a version of a stream's part to its text form. Other versions stay as they are. */
+  /**
+   * Converts the stored value of a stream element to its form-encoded text. Values of other
+   * collection types are returned unchanged.
+   */
   static Version shown(Key part, Version stored) {
     if (!isOfStream(part)) {
       return stored;
@@ -120,7 +128,9 @@ final class PartText {
     return form.getBytes(StandardCharsets.US_ASCII);
   }
 
-  /** Reads a value as it is stored. */
+  /**
+   * Converts a value that a client sent to its stored form. This is the inverse of {@link #shown}.
+   */
   static byte[] stored(Key part, byte[] shown) throws Refusal {
     if (!isOfStream(part)) {
       return shown;
@@ -159,7 +169,8 @@ final class PartText {
 
   private static Refusal invalid() {
     return Refusal.invalid(
-        "an entry of a stream has a value such as sacks=12&kind=rye, percent-encoded; that with an"
-            + " empty name last=1700000000000-0&deleted=0-0&added=7");
+        "the value of a stream entry must be form-encoded, such as"
+            + " sacks=12&kind=rye; the stream's metadata (the entry with an empty name)"
+            + " must have the form last=1700000000000-0&deleted=0-0&added=7");
   }
 }

@@ -7,8 +7,8 @@ import aitta.server.frontend.http.response.Refusal;
 import aitta.server.frontend.http.syntax.EntityTags;
 
 /**
- * Preconditions of a read. RFC 9110, sections 13.1 and 13.2.2. Malformed dates are ignored, and so
- * are dates where there are siblings.
+ * The conditional request headers of a read (RFC 9110, sections 13.1 and 13.2.2). A date condition
+ * is ignored if it is malformed or if the key has siblings.
  */
 record ReadConditions(
     EntityTags ifMatch, EntityTags ifNoneMatch, Long ifModifiedSince, Long ifUnmodifiedSince) {
@@ -47,7 +47,10 @@ record ReadConditions(
     return judge(view.currentEtag(), modified);
   }
 
-  /** Evaluates them for an object with fields, which has neither an entity tag nor a date. */
+  /**
+   * Evaluates the preconditions for a collection object, which has neither an ETag nor a
+   * modification time.
+   */
   Verdict judgeFields() {
     return judge("", -1);
   }
@@ -67,7 +70,10 @@ record ReadConditions(
     return unchanged ? Verdict.NOT_MODIFIED : Verdict.SEND;
   }
 
-  /** Time as the header shows it: in whole seconds, and never in the future. */
+  /**
+   * Returns the modification time as the Last-Modified header reports it: truncated to seconds and
+   * never in the future.
+   */
   private static long lastModified(ClientView.One one, long nowMillis) {
     return Math.min(one.version().lastModifiedMillis(), nowMillis) / 1000 * 1000;
   }

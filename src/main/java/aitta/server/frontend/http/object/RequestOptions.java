@@ -8,7 +8,10 @@ import aitta.server.frontend.http.response.Refusal;
 import aitta.server.frontend.http.syntax.Query;
 import java.time.Duration;
 
-/** Quorum parameters of a request or of a whole batch; null for the bucket's own. */
+/**
+ * The quorum parameters of a request or a whole batch. A null component means that the bucket's
+ * default applies.
+ */
 record RequestOptions(ConsistencyLevel r, ConsistencyLevel w, Boolean strict) {
   static RequestOptions of(Query query, int replicas) throws Refusal {
     return new RequestOptions(
@@ -28,8 +31,8 @@ record RequestOptions(ConsistencyLevel r, ConsistencyLevel w, Boolean strict) {
   /**
    * Builds a write request, or refuses one that the bucket does not support.
    *
-   * @param content null for a delete
-   * @param idempotencyKey as the client sent it; null for none
+   * @param content the content to write, or null for a delete
+   * @param idempotencyKey the client's idempotency key, or null
    */
   Request.Write write(
       Key key,

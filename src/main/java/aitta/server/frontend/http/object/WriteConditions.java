@@ -10,15 +10,15 @@ import aitta.server.frontend.http.response.Refusal;
 import aitta.server.frontend.http.syntax.EntityTags;
 
 /**
- * Versions that a write supersedes, and its precondition.
+ * Specifies which versions a write supersedes and under which precondition it is applied.
  *
- * @param precondition null for none
+ * @param precondition null for an unconditional write
  */
 record WriteConditions(Supersedes supersedes, Precondition precondition) {
   /** Conditions of an increment, which takes neither a context nor a precondition. */
   static final WriteConditions ADDITION = new WriteConditions(Supersedes.Increment.INSTANCE, null);
 
-  /** Conditions of a touch: the object must exist. */
+  /** The conditions of a touch (a TTL update), which requires the object to exist. */
   static final WriteConditions TOUCH =
       new WriteConditions(Supersedes.AllKnown.INSTANCE, Precondition.SomethingLive.INSTANCE);
 
@@ -28,16 +28,15 @@ record WriteConditions(Supersedes supersedes, Precondition precondition) {
   static WriteConditions of(ApiCall call, Key key, ContextTokens tokens) throws Refusal {
     if (call.ifUnmodifiedSince() != null) {
       throw Refusal.invalid(
-          "header If-Unmodified-Since is not supported on writes, since clocks don't order them;"
-              + " use If-Match with the ETag");
+          "header If-Unmodified-Since is not supported on writes, because writes are"
+              + " not ordered by wall-clock time; use If-Match with the ETag");
     }
     return of(call.context(), call.ifMatch(), call.ifNoneMatch(), key, tokens);
   }
 
   /**
-   * Reads the conditions of a write.
-   *
-   * @param context value of {@code Aitta-Context}; null where not given, as are the others
+   * Parses the conditions of a write from the values of {@code Aitta-Context}, {@code If-Match} and
+   * {@code If-None-Match}. Each value is null if the header is absent.
    */
   static WriteConditions of(
       String context, String ifMatch, String ifNoneMatch, Key key, ContextTokens tokens)
@@ -50,8 +49,8 @@ record WriteConditions(Supersedes supersedes, Precondition precondition) {
     }
     if (precondition != null) {
       throw Refusal.invalid(
-          "header Aitta-Context doesn't go together with If-Match or If-None-Match: send one of"
-              + " them");
+          "header Aitta-Context cannot be combined with If-Match or If-None-Match;"
+              + " send only one of them");
     }
     return new WriteConditions(supersedes(context, key, tokens), null);
   }
@@ -69,21 +68,22 @@ record WriteConditions(Supersedes supersedes, Precondition precondition) {
   }
 
   /**
-   * Refusal of a context token.
+   * Returns the 400 error for an invalid context token.
    *
-   * @param what completes "the context …"
+   * @param what the rest of a sentence that starts with "the context", such as "is truncated"
    */
   static Refusal invalidContext(String what) {
     return Refusal.invalid(
         "header Aitta-Context: the context "
             + what
-            + "; send the context of an answer about this key, or none");
+            + "; send the Aitta-Context from an earlier response for this key, or omit the"
+            + " header");
   }
 
   private static Precondition precondition(String ifMatch, String ifNoneMatch) throws Refusal {
     if (ifMatch != null && ifNoneMatch != null) {
       throw Refusal.invalid(
-          "headers If-Match and If-None-Match don't go together: send one of them");
+          "headers If-Match and If-None-Match are mutually exclusive; send only one of" + " them");
     }
     if (ifMatch != null) {
       EntityTags tags = EntityTags.parse("If-Match", ifMatch);

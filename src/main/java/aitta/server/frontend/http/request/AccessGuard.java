@@ -19,21 +19,22 @@ import org.apache.pekko.http.javadsl.model.HttpHeader;
 import org.apache.pekko.http.javadsl.model.headers.RawHeader;
 
 /**
- * Checks access before anything of a request's body is read, by the rules of {@link
- * aitta.server.support.security}. While access control is off everybody is {@link
- * Principal#ANYONE}, but for web pages of other servers.
+ * Authenticates and authorizes a request before its body is read, using the rules in {@link
+ * aitta.server.support.security}. While access control is off, every client is {@link
+ * Principal#ANYONE}, but cross-origin browser requests are still refused.
  */
 public final class AccessGuard {
   private static final String SCHEME = "bearer ";
-  private static final HttpHeader ASK =
+  private static final HttpHeader CHALLENGE =
       RawHeader.create("WWW-Authenticate", "Bearer realm=\"aitta\"");
-  private static final HttpHeader ASK_AGAIN =
+  private static final HttpHeader INVALID_TOKEN_CHALLENGE =
       RawHeader.create("WWW-Authenticate", "Bearer realm=\"aitta\", error=\"invalid_token\"");
 
   private final Supplier<TokenTable> tokens; // null while access control is off
   private final AuditSink audit;
   private final ServerNames names;
-  private volatile String knownHost; // last one that was admitted; nearly all requests have it
+  // The last Host header that passed the check. Nearly all requests repeat it.
+  private volatile String knownHost;
 
   public AccessGuard(Protection protection, ServerNames names) {
     this.tokens = protection.tokens();
@@ -47,9 +48,10 @@ public final class AccessGuard {
   }
 
   /**
-   * Admits a client whose token allows the request.
+   * Admits the request if the client's access token grants the required access.
    *
-   * @param encodedBucket of the path; null where it names none
+   * @param encodedBucket the percent-encoded bucket name from the path, or null if the path has
+   *     none
    */
   public void admit(ApiCall call, RequiredAccess need, String encodedBucket) throws Refusal {
     call.isAdministration(need.isAdministration());
@@ -75,12 +77,17 @@ public final class AccessGuard {
     }
   }
 
-  /** Tokens that are valid now: the same object as long as they do not change. */
+  /**
+   * Returns the currently valid access tokens, or null while access control is off. The same
+   * instance is returned until the tokens change.
+   */
   public TokenTable tokens() {
     return tokens == null ? null : tokens.get();
   }
 
-  /** Whether a client that was admitted may still read a bucket. */
+  /**
+   * Returns whether the access token of an admitted request still grants read access to the bucket.
+   */
   public boolean mayStillRead(ApiCall call, String bucket) {
     Principal principal = tokens == null ? Principal.ANYONE : principal(call);
     return principal != null && principal.may(Role.READER, bucket);
@@ -104,13 +111,13 @@ public final class AccessGuard {
     return call.authorization() == null
         ? new Refusal(
             ProblemType.UNAUTHENTICATED,
-            "access control is on: send a token as Authorization: Bearer <token>; nothing was"
-                + " done",
-            ASK)
+            "authentication is required: send an access token as Authorization: Bearer"
+                + " <token>; nothing was done",
+            CHALLENGE)
         : new Refusal(
             ProblemType.UNAUTHENTICATED,
-            "the header Authorization has no valid token; nothing was done",
-            ASK_AGAIN);
+            "the Authorization header does not contain a valid bearer token; nothing was" + " done",
+            INVALID_TOKEN_CHALLENGE);
   }
 
   private static Refusal forbidden(Principal principal, RequiredAccess need, String bucket) {
@@ -130,9 +137,9 @@ public final class AccessGuard {
   }
 
   /**
-   * Judges one operation of a batch whose request was admitted.
+   * Authorizes one operation of a batch that has already been authenticated.
    *
-   * @throws Refusal for this operation alone; the others go on
+   * @throws Refusal if the token lacks the role that this operation requires
    */
   public static void admitOperation(ApiCall call, Role role, String bucket) throws Refusal {
 
@@ -142,7 +149,9 @@ public final class AccessGuard {
     }
   }
 
-  /** Writes an answered request to the audit log where it belongs there. */
+  /**
+   * Writes a completed request to the audit log if it was denied or was an administrative write.
+   */
   public void answered(ApiCall call, int status) {
     List<String> refused = call.refusedBuckets();
     boolean isRefused = status == 401 || status == 403 || !refused.isEmpty();

@@ -26,8 +26,9 @@ import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.headers.RawRequestURI;
 
 /**
- * A request being answered: its target and the headers that Aitta uses. A header is null where it
- * was not sent; lists sent in several lines are joined.
+ * The state of one HTTP request while it is being handled, including its target and the headers
+ * that Aitta uses. Header accessors return null for an absent header. A list-valued header that was
+ * sent on several lines is joined with commas.
  */
 public final class ApiCall {
   private static final int MAX_REFUSED_BUCKETS = 10;
@@ -54,17 +55,18 @@ public final class ApiCall {
   private final ClientConnection client;
   private final String method;
   private RawTarget target;
-  private final Map<String, String> headers = new HashMap<>(); // by name in lower case
-  private final Set<String> repeated = new HashSet<>(); // of those that are no lists
+  private final Map<String, String> headers = new HashMap<>(); // keyed by lower-case header name
+  private final Set<String> repeated = new HashSet<>(); // single-valued headers sent twice
   private RequestId id;
   private RequestKind kind = RequestKind.OTHER;
   private RequestTrace trace = RequestTrace.NONE;
-  private final AtomicReference<Runnable> leave = new AtomicReference<>(); // null while it rests
+  // Releases the admission permit. Null while the request holds no permit.
+  private final AtomicReference<Runnable> permitRelease = new AtomicReference<>();
   private Duration waited = Duration.ZERO;
   private BodySink bodySink;
   private Principal principal;
   private boolean administration;
-  private Set<String> refusedBuckets; // null until asked for
+  private Set<String> refusedBuckets; // null until a batch operation is denied
 
   public ApiCall(HttpRequest request, ClientConnection client) {
     this.request = request;
@@ -78,7 +80,7 @@ public final class ApiCall {
       }
     }
     if (target == null) {
-      throw new IllegalStateException("raw-request-uri-header is not switched on");
+      throw new IllegalStateException("pekko.http.server.raw-request-uri-header must be enabled");
     }
   }
 
@@ -90,7 +92,7 @@ public final class ApiCall {
     }
   }
 
-  /** Id of the request in logs; made at the first call. */
+  /** Returns the id that identifies this request in logs. The id is created lazily. */
   public RequestId id() {
     if (id == null) {
       id = RequestId.of(headers.get("x-request-id"), headers.get("traceparent"));
@@ -107,17 +109,20 @@ public final class ApiCall {
     return kind;
   }
 
-  /** Authorization header; null where there is none, empty where two were sent. */
+  /**
+   * Returns the Authorization header: null if it is absent, and empty if it was sent more than
+   * once.
+   */
   String authorization() {
     return repeated.contains("authorization") ? "" : headers.get("authorization");
   }
 
-  /** Name and port by which the client reached this node. */
+  /** Returns the Host header. */
   String host() {
     return headers.get("host");
   }
 
-  /** Server of the web page that the client shows. */
+  /** Returns the Origin header, which a browser sets to the origin of the requesting web page. */
   String origin() {
     return headers.get("origin");
   }
@@ -127,7 +132,7 @@ public final class ApiCall {
     principal = known;
   }
 
-  /** The authenticated client; null where unknown. */
+  /** Returns the authenticated client, or null if the request has not been authenticated. */
   public Principal principal() {
     return principal;
   }
@@ -141,7 +146,7 @@ public final class ApiCall {
     return administration;
   }
 
-  /** Records a bucket for which an operation of the batch was refused. */
+  /** Records, for the audit log, a bucket in which a batch operation was denied. */
   void refusedIn(String bucket) {
     if (refusedBuckets == null) {
       refusedBuckets = new TreeSet<>();
@@ -151,43 +156,49 @@ public final class ApiCall {
     }
   }
 
-  /** Buckets of refused operations; incomplete where they are many. */
+  /** Returns the buckets in which batch operations were denied, at most ten. */
   List<String> refusedBuckets() {
     return refusedBuckets == null ? List.of() : List.copyOf(refusedBuckets);
   }
 
-  /** Starts the trace of this request. */
+  /** Starts tracing this request and returns the {@link Caller} to pass to the store. */
   public Caller beginTrace() {
     trace = RequestTrace.begin();
     return caller();
   }
 
   /**
-   * Refuses a change whose client has given up: it may have waited for long, and undo what was done
-   * since.
+   * Refuses a write whose client has already disconnected. Such a request may have been delayed for
+   * a long time and could overwrite newer changes.
    */
   public void checkWaiting() throws Refusal {
     if (!client.isWaiting()) {
-      throw Problems.notReady("the client ended the connection; nothing was done");
+      throw Problems.notReady("the client closed the connection; nothing was done");
     }
   }
 
-  /** Runs an action when the connection ends, or {@link #over} before. */
+  /**
+   * Registers a cleanup action that runs when the connection closes, unless {@link #over} runs it
+   * earlier.
+   */
   public void atEnd(Runnable action) {
     client.atEnd(action);
   }
 
-  /** Runs an action that was to wait for the end of the connection. */
+  /** Runs a cleanup action registered with {@link #atEnd} now, and unregisters it. */
   public void over(Runnable action) {
     client.over(action);
   }
 
-  /** Ends the connection as soon as the client has ended its side. */
+  /** Makes the server close the connection as soon as the client closes its side. */
   public void endWithClient() {
     client.endWithClient();
   }
 
-  /** Client that waits for the answer. */
+  /**
+   * Returns the handle through which the store adds trace steps and checks that the client is still
+   * connected.
+   */
   public Caller caller() {
     return new Caller(trace, client::isWaiting);
   }
@@ -200,12 +211,12 @@ public final class ApiCall {
     return request;
   }
 
-  /** Address of the client, or of a proxy before it. */
+  /** Returns the remote address of the connection, which may be that of a proxy. */
   InetSocketAddress address() {
     return client.address();
   }
 
-  /** Method in upper case. */
+  /** Returns the HTTP method in upper case. */
   public String method() {
     return method;
   }
@@ -214,7 +225,10 @@ public final class ApiCall {
     return method.equals("GET") || method.equals("HEAD");
   }
 
-  /** Whether the client, or a proxy before it, speaks HTTP/1.0, where a cut looks like an end. */
+  /**
+   * Returns whether the request uses HTTP/1.0, in which a client cannot distinguish an aborted
+   * stream from a complete one.
+   */
   public boolean isHttp10() {
     return request.protocol().equals(HttpProtocols.HTTP_1_0);
   }
@@ -223,46 +237,60 @@ public final class ApiCall {
     return target;
   }
 
-  /** Reads the query parameters, and refuses all but {@code known}. */
+  /** Parses the query parameters and refuses any that is not in {@code known}. */
   public Query query(List<String> known) throws Refusal {
     Query query = Query.parse(target.query(), known);
     return waited.isZero() ? query : query.after(waited);
   }
 
   /**
-   * Records that the request may run, after it has waited for so long.
+   * Records that the request has left the admission queue and may run.
    *
-   * @param then run when the request does not need the processor any more
+   * @param queueTime the time spent in the queue, which is deducted from the request's timeout
+   * @param release releases the admission permit once the request no longer needs the CPU
    */
-  public void runs(Duration after, Runnable then) {
-    leave.set(then);
-    waited = after;
+  public void runs(Duration queueTime, Runnable release) {
+    permitRelease.set(release);
+    waited = queueTime;
   }
 
-  /** Lets others run: the request is answered, or waits for its body. */
+  /**
+   * Releases the admission permit, if the request holds one. Called when the response is ready or
+   * the request starts waiting for its body.
+   */
   public void rests() {
-    Runnable then = leave.getAndSet(null);
-    if (then != null) {
-      then.run();
+    Runnable release = permitRelease.getAndSet(null);
+    if (release != null) {
+      release.run();
     }
   }
 
-  /** Time that the request may wait, so that some of its timeout is left. */
+  /**
+   * Returns how long the request may wait for admission: three quarters of its timeout, which
+   * leaves the rest for execution.
+   */
   public Duration maxWait(Duration defaultTimeout) {
     return maxWait(target.query(), defaultTimeout);
   }
 
   public static Duration maxWait(String query, Duration defaultTimeout) {
     long nanos = TimeUnit.NANOSECONDS.convert(Query.timeoutIn(query, defaultTimeout));
-    return Duration.ofNanos(nanos / 4 * 3); // Duration itself would count in BigDecimal
+    // Duration.dividedBy would use BigDecimal, which is slower.
+    return Duration.ofNanos(nanos / 4 * 3);
   }
 
-  /** Id of an addition that may be repeated; null where it was not sent. */
+  /**
+   * Returns the Idempotency-Key header, which identifies retries of a write, or null if it is
+   * absent.
+   */
   public String idempotencyKey() throws Refusal {
     return once("Idempotency-Key", "idempotency-key");
   }
 
-  /** Context token as sent; empty or {@code none} says that the client has seen nothing. */
+  /**
+   * Returns the causal context token from the Aitta-Context header. An empty value or {@code none}
+   * means that the client has seen no version of the key.
+   */
   public String context() throws Refusal {
     return once("Aitta-Context", "aitta-context");
   }
@@ -290,7 +318,9 @@ public final class ApiCall {
     return headers.get("if-unmodified-since");
   }
 
-  /** Cursor with which a browser goes on reading events. */
+  /**
+   * Returns the Last-Event-ID header: the feed cursor from which a reconnecting browser resumes.
+   */
   public String lastEventId() {
     return headers.get("last-event-id");
   }
@@ -303,12 +333,12 @@ public final class ApiCall {
     return headers.get("content-encoding");
   }
 
-  /** Content-Type as sent; null where there is none, and for multipart types. */
+  /** Returns the raw Content-Type header, or null if it is absent or names a multipart type. */
   String contentType() throws Refusal {
     return once("Content-Type", "content-type");
   }
 
-  /** Which part of a value the body is; null where it is all of it. */
+  /** Returns the Content-Range header, or null if it is absent. */
   public String contentRange() {
     return headers.get("content-range");
   }
@@ -318,18 +348,21 @@ public final class ApiCall {
     return "100-continue".equalsIgnoreCase(headers.get("expect"));
   }
 
-  /** Records the reader of the body's stream, which can be read only once. */
+  /** Records the sink that consumes the request body. The body stream can be consumed only once. */
   void readBy(BodySink sink) {
     bodySink = sink;
     client.watch(sink::taken);
   }
 
-  /** Reader of the body's stream; null while there is none. */
+  /** Returns the sink that consumes the request body, or null if reading has not started. */
   BodySink bodySink() {
     return bodySink;
   }
 
-  /** Length of all headers; the raw URI is one of them. */
+  /**
+   * Returns the total length of all header names and values. This includes the URI, which Pekko
+   * adds as a header.
+   */
   public int headBytes() {
     int bytes = 0;
     for (HttpHeader header : request.getHeaders()) {

@@ -19,18 +19,18 @@ import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
 
 /**
- * Reads request bodies, and deals with those that no handler reads.
+ * Reads request bodies, and discards those that no handler reads.
  *
- * @param pace how slow a body may be
+ * @param pace the limits on how slowly a body may arrive
  */
 public record BodyReader(
     Materializer materializer, InFlightRequests inFlight, BodyPace.Limits pace) {
-  /** Answers a request once its body has come. */
+  /** Handles a request once its whole body has arrived. */
   public interface Use {
     CompletionStage<HttpResponse> answer(byte[] body) throws Refusal;
   }
 
-  /** Reads bodies as slow as the settings allow. */
+  /** Creates a reader with the stall timeout and the minimum upload rate from the settings. */
   public static BodyReader of(
       Materializer materializer, InFlightRequests inFlight, HttpServerSettings settings) {
     BodyPace.Limits pace = new BodyPace.Limits(settings.bodyStall(), settings.minBodyRate());
@@ -38,12 +38,13 @@ public record BodyReader(
   }
 
   /**
-   * Reads the body of a request, and reserves its memory as it comes until the request is answered.
+   * Reads the request body and passes it to {@code use}. Memory is reserved as the body arrives and
+   * released when the response is ready.
    *
-   * @param limit in bytes
-   * @param use handles the body
-   * @return fails with a {@link Refusal} on a body that is too large, stalls or breaks off
-   * @throws Refusal at once where the announced length is too large, or has no room now
+   * @param limit the maximum body size in bytes
+   * @return the response; the stage fails with a {@link Refusal} if the body is too large, too slow
+   *     or truncated
+   * @throws Refusal if the Content-Length exceeds the limit or the available memory
    */
   public CompletionStage<HttpResponse> with(ApiCall call, int limit, Use use) throws Refusal {
     RequestEntity entity = call.request().entity();
@@ -75,7 +76,7 @@ public record BodyReader(
     if (entity instanceof HttpEntity.Strict strict) {
       return CompletableFuture.completedFuture(strict.getData().toArray());
     }
-    call.rests(); // its client may take long
+    call.rests(); // A slow upload must not hold an admission permit.
     return run(call, BodySink.gathering(announced(entity), limit, pace, room)).result();
   }
 
@@ -89,7 +90,10 @@ public record BodyReader(
     return sink;
   }
 
-  /** Refuses a request with a long body where none is wanted; short ones are ignored. */
+  /**
+   * For endpoints that take no body: refuses a request that declares a long one. A short body is
+   * ignored.
+   */
   public static void expectNone(ApiCall call) throws Refusal {
     if (announced(call.request().entity()) > UnreadBody.SHORT) {
       throw BodySink.tooLarge(UnreadBody.SHORT);
@@ -97,9 +101,9 @@ public record BodyReader(
   }
 
   /**
-   * Sends an answer so that its client can read it, even if the client is still writing its body. A
-   * short unread body is read first; after a longer one the connection ends, once the client has
-   * had time to finish.
+   * Ensures that the client can read the response even if it is still sending the request body. A
+   * short unread body is drained first, which keeps the connection usable. After a longer one, the
+   * connection closes once the client has had time to finish sending.
    */
   public CompletionStage<HttpResponse> settle(ApiCall call, HttpResponse answer) {
     BodySink sink = call.bodySink();
@@ -119,8 +123,8 @@ public record BodyReader(
   }
 
   /**
-   * Answer that is complete for its reader at once, but keeps the connection open until the rest of
-   * the body is read.
+   * Returns a response whose bytes are all sent immediately, but which keeps the connection open
+   * until the rest of the request body has been drained.
    */
   private static HttpResponse lingering(HttpResponse answer, UnreadBody rest) {
     if (!(answer.entity() instanceof HttpEntity.Strict strict) || strict.getData().isEmpty()) {

@@ -5,19 +5,28 @@ import aitta.server.frontend.http.response.Refusal;
 import java.util.regex.Pattern;
 import org.apache.pekko.http.javadsl.model.ContentType;
 
-/** Checks content types and encodings against the grammar, and keeps them as text. */
+/**
+ * Validates Content-Type and Content-Encoding values against the HTTP grammar without normalizing
+ * them.
+ */
 public final class ContentTypeText {
   private static final String TOKEN = "[!#$%&'*+\\-.^_`|~0-9A-Za-z]++";
   private static final String QUOTED = "\"(?:[ -!#-\\[\\]-~]++|\\\\[ -~])*+\"";
 
-  /** Nothing in it goes back, so that no text takes long. The RFC allows empty parameters. */
+  /**
+   * All quantifiers are possessive, so no input can cause catastrophic backtracking. RFC 9110
+   * allows empty parameters.
+   */
   private static final Pattern MEDIA_TYPE =
       Pattern.compile(
           "T/T(?: *+; *+(?:T=(?:T|Q))?+)*+ *+".replace("T", TOKEN).replace("Q", QUOTED));
 
   private ContentTypeText() {}
 
-  /** Content type of the request's body; {@code application/octet-stream} where none is given. */
+  /**
+   * Returns the content type of the request body, or {@code application/octet-stream} if none was
+   * sent.
+   */
   public static String of(ApiCall call) throws Refusal {
     String sent = call.contentType();
     if (sent == null) {
@@ -28,9 +37,9 @@ public final class ContentTypeText {
   }
 
   /**
-   * Checks a content type.
+   * Returns {@code type} if it is a valid media type.
    *
-   * @param name of the header or field, for the refusal
+   * @param name the name of the header or JSON field, for the error message
    */
   public static String checked(String name, String type) throws Refusal {
     if (!isMediaType(type)) {
@@ -43,16 +52,15 @@ public final class ContentTypeText {
     return type;
   }
 
-  /** Content encoding of the request's body; empty where none is given. */
+  /** Returns the content encoding of the request body, or an empty string if none was sent. */
   public static String encoding(ApiCall call) throws Refusal {
     return checkedEncoding("header Content-Encoding", call.contentEncoding());
   }
 
   /**
-   * Checks a content encoding.
+   * Returns {@code encoding} if it is valid, or an empty string if it is null or blank.
    *
-   * @param name of the header or field, for the refusal
-   * @param encoding null for none
+   * @param name the name of the header or JSON field, for the error message
    */
   public static String checkedEncoding(String name, String encoding) throws Refusal {
     if (encoding == null || encoding.isBlank()) {
@@ -60,7 +68,8 @@ public final class ContentTypeText {
     }
     for (String coding : encoding.split(",", -1)) {
       if (!coding.matches("[ \t]*" + TOKEN + "[ \t]*")) {
-        throw Refusal.invalid(name + " must be names of codings separated by commas, such as gzip");
+        throw Refusal.invalid(
+            name + " must be a comma-separated list of content codings, such as gzip");
       }
     }
     return encoding;

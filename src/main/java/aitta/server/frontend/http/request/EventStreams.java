@@ -35,12 +35,15 @@ public final class EventStreams {
     return method.equals("GET") && FEED.matcher(path).matches() && isPreferred(accept);
   }
 
-  /** Whether an Accept header prefers events to lines of JSON. */
+  /** Returns whether an Accept header prefers server-sent events to newline-delimited JSON. */
   public static boolean isPreferred(String accept) {
     return MediaRanges.weight(accept, TYPE) > MediaRanges.weight(accept, LINES);
   }
 
-  /** Replaces a 429 or 503 for such a client with {@link #retry}; returns other responses as is. */
+  /**
+   * Replaces a 429 or 503 with {@link #retry} if the request asks for server-sent events. Returns
+   * other responses unchanged.
+   */
   public static HttpResponse retryIfTemporary(ApiCall call, HttpResponse response) {
     int status = response.status().intValue();
     boolean isTemporary = status == 429 || status == 503;

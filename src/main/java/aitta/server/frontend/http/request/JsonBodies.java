@@ -11,7 +11,7 @@ import com.fasterxml.jackson.databind.ObjectReader;
 import java.io.IOException;
 import java.util.Locale;
 
-/** Reads clients' JSON strictly: no duplicate fields, nothing behind the document. */
+/** Parses JSON request bodies strictly: duplicate fields and trailing content are errors. */
 public final class JsonBodies {
   private static final ObjectReader READER =
       Json.MAPPER
@@ -21,13 +21,13 @@ public final class JsonBodies {
 
   private JsonBodies() {}
 
-  /** Refuses a body that is not sent as JSON, or is packed. */
+  /** Refuses, with 415, a body that is compressed or is not declared as JSON in UTF-8. */
   public static void checkType(ApiCall call) throws Refusal {
     String encoding = ContentTypeText.encoding(call);
     if (!encoding.isEmpty() && !encoding.equalsIgnoreCase("identity")) {
       throw new Refusal(
           ProblemType.UNSUPPORTED_MEDIA_TYPE,
-          "the body is sent with Content-Encoding " + encoding + "; JSON must come without");
+          "the body is sent with Content-Encoding " + encoding + "; send the JSON uncompressed");
     }
     String type = ContentTypeText.of(call).toLowerCase(Locale.ROOT);
     int semicolon = type.indexOf(';');
@@ -41,7 +41,7 @@ public final class JsonBodies {
     }
   }
 
-  /** Parses an object; the refusal says where it is malformed. */
+  /** Parses a JSON object. For malformed JSON, the error message gives the line and column. */
   public static JsonNode object(byte[] bytes) throws Refusal {
     JsonNode node;
     try {
@@ -63,7 +63,7 @@ public final class JsonBodies {
     return Refusal.invalid("the JSON body is malformed" + where + ": " + message(e));
   }
 
-  /** Parser's message without details of the parser itself. */
+  /** Returns Jackson's error message without the parts that describe Jackson's internals. */
   private static String message(JsonProcessingException e) {
     String message = e.getOriginalMessage();
     return message.replaceAll(" \\(start marker at .*| for `ObjectNode`: not allowed when .*", "");

@@ -2,7 +2,7 @@ package aitta.server.frontend.http.request;
 
 import java.util.Locale;
 
-/** Kinds of requests that metrics tell apart; each has a series of its own. */
+/** The request categories by which HTTP metrics are labeled. */
 public enum RequestKind {
   READ,
   WRITE,
@@ -15,7 +15,7 @@ public enum RequestKind {
   CLUSTER,
   HEALTH,
   METRICS,
-  /** All other resources, and paths that name none. */
+  /** All other endpoints, and unknown paths. */
   OTHER;
 
   private final String label = name().toLowerCase(Locale.ROOT);

@@ -3,19 +3,23 @@ package aitta.server.frontend.http.request;
 import java.time.Duration;
 import java.util.concurrent.CompletionStage;
 
-/** Counts requests and reports the node's metrics. Called from many threads. */
+/** Records request metrics and exports the node's metrics. Implementations must be thread-safe. */
 public interface Telemetry {
 
   /**
-   * Counts an answered request. Runs for every request, so it must be cheap and not block.
+   * Records a completed request. This method runs for every request, so it must be cheap and must
+   * not block.
    *
-   * @param nanos from when the request's head was read to when its answer was made
+   * @param nanos the time from reading the request head until the response was ready
    */
   void answered(RequestKind kind, int status, long nanos);
 
-  /** All metrics in Prometheus' text format, version 0.0.4; takes some milliseconds. */
+  /**
+   * Renders all metrics in the Prometheus text format, version 0.0.4. Rendering takes a few
+   * milliseconds.
+   */
   CompletionStage<String> text();
 
-  /** Requests that take at least this long are logged with their trace. */
+  /** Returns the latency at or above which a request is logged with its trace. */
   Duration slowRequest();
 }

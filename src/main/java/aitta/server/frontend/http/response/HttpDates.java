@@ -28,10 +28,10 @@ public final class HttpDates {
   private HttpDates() {}
 
   /**
-   * Reads any of the three forms of an HTTP date.
+   * Parses any of the three HTTP date formats.
    *
-   * @return ms since 1970, a whole second; null where {@code text} is no HTTP date, and the header
-   *     is to be ignored
+   * @return milliseconds since the epoch, or null if {@code text} is not an HTTP date, in which
+   *     case the caller should ignore the header
    */
   public static Long parse(String text) {
     int comma = text.indexOf(',');
@@ -43,7 +43,7 @@ public final class HttpDates {
     }
   }
 
-  /** Writes a time as {@code Sun, 06 Nov 1994 08:49:37 GMT}; fractions of a second are cut. */
+  /** Formats a time like {@code Sun, 06 Nov 1994 08:49:37 GMT}, truncated to seconds. */
   public static String header(long millis) {
     return DateTime.create(millis).toRfc1123DateTimeString();
   }

@@ -13,7 +13,7 @@ import org.apache.pekko.http.javadsl.model.headers.RawHeader;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Turns failures into answers. */
+/** Builds error responses, whose bodies are problem documents (RFC 9457). */
 public final class Problems {
   private static final Logger LOG = LoggerFactory.getLogger(Problems.class);
   private static final ContentType TYPE = ContentTypes.parse("application/problem+json");
@@ -35,12 +35,16 @@ public final class Problems {
     return answer(refusal.problem(), refusal.headers());
   }
 
-  /** Logs a defect with its stack under a new id, and tells the client only that id. */
+  /**
+   * Logs an unexpected exception with its stack trace under a random id, and returns a 500 error
+   * that reveals only this id to the client.
+   */
   public static Refusal internal(String what, Throwable defect) {
     String id = String.format("%012x", ThreadLocalRandom.current().nextLong() >>> 16);
-    LOG.error("request {} failed, id {}", what, id, defect);
+    LOG.error("request {} failed with an internal error (error id {})", what, id, defect);
     return new Refusal(
-        Problem.internalError(id, "this node failed; its log has the reason under id " + id));
+        Problem.internalError(
+            id, "internal error; for the cause, search this node's log for error id " + id));
   }
 
   public static Refusal notReady(String detail) {
@@ -62,7 +66,7 @@ public final class Problems {
   public static Refusal methodNotAllowed(String method, String allowed) {
     return new Refusal(
         ProblemType.METHOD_NOT_ALLOWED,
-        method + " is not allowed here; allowed are " + allowed,
+        method + " is not allowed on this resource; allowed methods: " + allowed,
         RawHeader.create("Allow", allowed));
   }
 }

@@ -5,7 +5,10 @@ import aitta.api.ProblemType;
 import java.util.List;
 import org.apache.pekko.http.javadsl.model.HttpHeader;
 
-/** Refuses a request with a problem document. Carries no stack, since it is no defect. */
+/**
+ * Thrown to reject a request with a problem document. It has no stack trace, because it signals an
+ * expected error rather than a bug.
+ */
 public final class Refusal extends Exception {
   private static final int SHOWN = 64;
 
@@ -22,7 +25,7 @@ public final class Refusal extends Exception {
     this(Problem.of(type, detail), headers);
   }
 
-  /** Cuts what a client has sent to a length that a refusal can quote. */
+  /** Truncates client input so that it can be quoted in an error message. */
   public static String shown(String sent) {
     return sent.length() <= SHOWN ? sent : sent.substring(0, SHOWN) + "…";
   }
@@ -31,7 +34,7 @@ public final class Refusal extends Exception {
     return new Refusal(ProblemType.INVALID_REQUEST, detail);
   }
 
-  /** Copies this for the whole of an atomic batch, given the operation that is refused. */
+  /** Returns a copy of this error that names the operation of an atomic batch that caused it. */
   public Refusal ofOperation(int index) {
     return new Refusal(problem.ofOperation(index), headers.toArray(HttpHeader[]::new));
   }
@@ -40,7 +43,7 @@ public final class Refusal extends Exception {
     return problem;
   }
 
-  /** Headers for this problem only, such as {@code Allow}. */
+  /** Returns additional response headers, such as {@code Allow}. */
   public List<HttpHeader> headers() {
     return headers;
   }

@@ -22,7 +22,7 @@ import org.apache.pekko.http.scaladsl.model.headers.CustomHeader;
 import org.apache.pekko.util.ByteString;
 import org.apache.pekko.util.ByteStringBuilder;
 
-/** Shapes answers with their headers. Headers that never change are made once. */
+/** Builds HTTP responses and their common headers. */
 public final class Responses {
   public static final HttpHeader NO_CACHE = RawHeader.create("Cache-Control", "no-cache");
   static final HttpHeader VARY_ACCEPT = RawHeader.create("Vary", "Accept");
@@ -33,7 +33,7 @@ public final class Responses {
 
   private Responses() {}
 
-  /** Headers of every answer under {@code /v1}. */
+  /** Returns a new mutable list of the headers that every response under {@code /v1} has. */
   public static List<HttpHeader> headers() {
     List<HttpHeader> headers = new ArrayList<>(HEADERS);
     headers.add(NO_CACHE);
@@ -41,14 +41,17 @@ public final class Responses {
     return headers;
   }
 
-  /** Headers of every answer under {@code /v1}, and one more. */
+  /** Returns the common {@link #headers()} plus the given header. */
   public static List<HttpHeader> headersWith(String name, String value) {
     List<HttpHeader> headers = headers();
     headers.add(RawHeader.create(name, value));
     return headers;
   }
 
-  /** Headers of every answer about a key. */
+  /**
+   * Returns the headers of a response about a key: the common headers, Aitta-Context and
+   * Aitta-Quorum.
+   */
   public static List<HttpHeader> headers(String context, String quorum) {
     List<HttpHeader> headers = headersWith("Aitta-Context", context);
     headers.add(RawHeader.create("Aitta-Quorum", quorum));
@@ -60,10 +63,10 @@ public final class Responses {
   }
 
   /**
-   * 200 with a value as it was stored.
+   * Builds a 200 response with the stored value of one version.
    *
-   * @param headers of this answer; added to
-   * @param nowMillis wall clock; a version with a later timestamp is reported as modified now
+   * @param headers the response headers; this method adds to the list
+   * @param nowMillis the wall-clock time; Last-Modified is capped at this time
    */
   public static HttpResponse value(Version version, List<HttpHeader> headers, long nowMillis) {
     addLastModified(version, headers, nowMillis);
@@ -77,24 +80,25 @@ public final class Responses {
     }
     headers.add(NO_SNIFF);
     headers.add(SANDBOX);
-    ByteString bytes = ByteString.fromArrayUnsafe(version.value()); // values are never written to
+    // Skipping the copy is safe, because stored values are never modified.
+    ByteString bytes = ByteString.fromArrayUnsafe(version.value());
     return answer(200, headers, HttpEntities.create(ContentTypes.NO_CONTENT_TYPE, bytes));
   }
 
-  /** 304 for an unchanged representation. */
+  /** Builds a 304 (Not Modified) response with the given ETag. */
   public static HttpResponse notModified(String etag, List<HttpHeader> headers) {
     headers.add(etag(etag));
     return empty(304, headers);
   }
 
-  /** 300 with all versions as JSON. */
+  /** Builds a 300 response that lists all siblings as JSON. */
   public static HttpResponse siblings(
       ClientView.Several several, List<HttpHeader> headers, long nowMillis) {
     headers.add(etag(several.etag()));
     return json(300, headers, SiblingsJson.of(several, nowMillis));
   }
 
-  /** 300 with all versions as {@code multipart/mixed}, one part each. */
+  /** Builds a 300 response with a {@code multipart/mixed} body that has one part per sibling. */
   public static HttpResponse parts(
       ClientView.Several several, List<HttpHeader> headers, long nowMillis) {
     headers.add(etag(several.etag()));
@@ -103,14 +107,17 @@ public final class Responses {
     return answer(300, headers, HttpEntities.create(ContentTypes.NO_CONTENT_TYPE, parts.bytes()));
   }
 
-  /** Adds Last-Modified, and a Date that is never earlier than it: Pekko's own may lag a second. */
+  /**
+   * Adds Last-Modified together with a Date header that is not earlier. The Date that Pekko would
+   * add is cached and may lag by a second.
+   */
   private static void addLastModified(Version version, List<HttpHeader> headers, long nowMillis) {
     headers.add(Date.create(DateTime.create(nowMillis)));
     long modified = Math.min(version.lastModifiedMillis(), nowMillis);
     headers.add(RawHeader.create("Last-Modified", HttpDates.header(modified)));
   }
 
-  /** 200 with a document as JSON. */
+  /** Builds a 200 response with a JSON body. */
   public static HttpResponse ok(Object document) {
     return json(200, headers(), document);
   }
@@ -120,7 +127,7 @@ public final class Responses {
         status, headers, HttpEntities.create(ContentTypes.APPLICATION_JSON, line(document)));
   }
 
-  /** A document as JSON, on a line of its own. */
+  /** Serializes a document as one line of JSON, terminated by a newline. */
   public static ByteString line(Object document) {
     return ByteString.fromArrayUnsafe(Json.bytes(document)).concat(LINE_END);
   }
@@ -148,10 +155,10 @@ public final class Responses {
   }
 
   /**
-   * Several versions in one body, each a part with its own headers, byte for byte as it was stored.
-   * RFC 2046, section 5.1.
+   * A {@code multipart/mixed} body (RFC 2046, section 5.1) in which each sibling is one part, with
+   * its own headers and its exact stored bytes.
    *
-   * <p>The boundary is 122 random bits, so no value can contain it on purpose.
+   * <p>The boundary has 122 random bits, so a client cannot craft a value that contains it.
    */
   private record Multipart(String contentType, ByteString bytes) {
 
@@ -161,7 +168,8 @@ public final class Responses {
       for (Version version : several.versions()) {
         append(body, "--" + boundary + "\r\n" + head(version, nowMillis) + "\r\n");
         if (!version.deleted()) {
-          body.append(ByteString.fromArrayUnsafe(version.value())); // values are never written to
+          // Skipping the copy is safe, because stored values are never modified.
+          body.append(ByteString.fromArrayUnsafe(version.value()));
         }
         append(body, "\r\n");
       }
@@ -197,8 +205,8 @@ public final class Responses {
   }
 
   /**
-   * Content-Type of a value, exactly as it was stored. Pekko renders its own headers from its model
-   * of types; only custom headers pass unchanged.
+   * A Content-Type header that is sent exactly as it was stored. Pekko normalizes the headers that
+   * it models; only custom headers pass through unchanged.
    */
   private static final class StoredType extends CustomHeader {
     private final String type;

@@ -6,7 +6,7 @@ import aitta.core.version.Version;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Shows concurrent versions as JSON. */
+/** Converts siblings (concurrent versions of a key) to their JSON documents. */
 public final class SiblingsJson {
   private SiblingsJson() {}
 
@@ -18,7 +18,9 @@ public final class SiblingsJson {
     return new SiblingList(siblings);
   }
 
-  /** Shows one version of a {@link ClientView}, which has judged its expiry. */
+  /**
+   * Converts one version. It must come from a {@link ClientView}, which has already applied expiry.
+   */
   public static SiblingList.Sibling of(Version version, long nowMillis) {
     boolean live = !version.deleted();
     long expires = version.expiresAtMillis();

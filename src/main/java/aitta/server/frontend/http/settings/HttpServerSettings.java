@@ -3,27 +3,30 @@ package aitta.server.frontend.http.settings;
 import java.time.Duration;
 
 /**
- * Settings of the HTTP edge, already checked.
+ * The validated settings of the HTTP server.
  *
- * @param host address to listen on
- * @param port 0 for any free one
- * @param replicas N, 1 to 16: the largest {@code r} and {@code w} that a client may ask for
- * @param maxValueBytes longest value, 1 B to 16 MiB
- * @param defaultTimeout of a request that names none, 1 ms to 60 s
- * @param maxRequests requests that the store works on at the same time. Too small: 429 before the
- *     node is busy; too large: answers come late instead of never.
- * @param maxBodyBytes bytes of request bodies in memory at the same time, at least one largest
- *     value
- * @param headTimeout time for the head of a request, from its first byte
- * @param bodyStall longest time without a byte of a body
- * @param minBodyRate bytes a second that a body brings over longer times; 0 for any
- * @param maxConnections a further one takes the place of the one that has been idle longest
- * @param idleTimeout of a connection without a byte either way; must exceed {@code bodyStall} and
- *     60 s, the longest request timeout
- * @param maxUriLength in bytes, as sent
- * @param maxContextLength of a context token, in characters
- * @param streamStall longest time without a line of a streamed listing
- * @param names under which the node is reached while it asks for no tokens
+ * @param host the address to listen on
+ * @param port the port to listen on, or 0 for any free port
+ * @param replicas the replication factor N, 1 to 16, which is the largest {@code r} or {@code w}
+ *     that a client may request
+ * @param maxValueBytes the maximum value size, 1 B to 16 MiB
+ * @param defaultTimeout the timeout of a request that specifies none, 1 ms to 60 s
+ * @param maxRequests the maximum number of concurrent store calls. If it is too low, clients get
+ *     429 before the node is busy; if it is too high, an overloaded node responds late instead of
+ *     refusing quickly.
+ * @param maxBodyBytes the total memory for bodies, at least {@code maxValueBytes}
+ * @param headTimeout the time allowed for receiving the request line and headers, from their first
+ *     byte
+ * @param bodyStall the longest allowed pause while a request body is received
+ * @param minBodyRate the minimum sustained upload rate in bytes per second, or 0 for no minimum
+ * @param maxConnections the connection limit; beyond it, a new connection replaces the one that has
+ *     been idle longest
+ * @param idleTimeout how long a connection may have no traffic; must exceed {@code bodyStall} and
+ *     the longest request timeout, 60 s
+ * @param maxUriLength the maximum length of the raw URI in bytes
+ * @param maxContextLength the maximum length of a context token in characters
+ * @param streamStall how long a streamed listing may make no progress before it is aborted
+ * @param names the host names that the node accepts while access control is off
  */
 public record HttpServerSettings(
     String host,

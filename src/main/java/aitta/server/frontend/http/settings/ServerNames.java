@@ -10,14 +10,14 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Names under which programs reach a node that asks for no tokens. Refuses the requests that a web
- * page has its reader's browser send there: a page of another server says so in {@code Origin}, and
- * one whose server has had its own name lead to this node ("DNS rebinding") in {@code Host}.
+ * The host names that a node accepts while access control is off. They protect the node from
+ * requests that a malicious web page sends through a user's browser: a cross-site request is
+ * detected by its {@code Origin} header, and DNS rebinding by its {@code Host} header.
  *
- * @param own this node's names; what they begin with, up to a dot, is one too, as resolvers
- *     complete names
- * @param added names that the setting has; pages there may use the node also if a proxy puts
- *     another {@code Host} in place of theirs
+ * @param own this node's host names. Their leading labels are accepted too ({@code a} for {@code
+ *     a.example}), because resolvers append search domains.
+ * @param added the names in {@code aitta.http.server-names}. Pages from these origins are accepted
+ *     even if a proxy rewrites the {@code Host} header.
  */
 public record ServerNames(Set<String> own, Set<String> added) {
   private static final String SETTING = "aitta.http.server-names (AITTA_SERVER_NAMES)";
@@ -37,11 +37,12 @@ public record ServerNames(Set<String> own, Set<String> added) {
     return Set.copyOf(all);
   }
 
-  /** Server of a URL, or what {@code Host} names. */
+  /** The host name and port from an Origin or Host header. */
   private record Server(String name, String port) {
     /**
-     * @param text null for none, as is the result where it names no server
-     * @param scheme of the text, where it has none itself
+     * Parses a header value. Returns null if {@code text} is null or names no host.
+     *
+     * @param scheme determines the default port if {@code text} has no scheme of its own
      */
     static Server of(String text, String scheme) {
       Matcher parts = AUTHORITY.matcher(text == null ? "" : text.strip().toLowerCase(Locale.ROOT));
@@ -58,17 +59,16 @@ public record ServerNames(Set<String> own, Set<String> added) {
   }
 
   /**
-   * Checks where a request comes from.
+   * Checks the Host and Origin headers of a request. Each is null if it is absent.
    *
-   * @param host header as sent; null where there is none, as for {@code origin}
-   * @throws Refusal if a web page of another server may have sent it
+   * @throws Refusal if a web page from another origin may have sent the request
    */
   public void check(String host, String origin) throws Refusal {
     String scheme = origin != null && origin.startsWith("https:") ? "https" : "http";
     Server here = Server.of(host, scheme);
     if (host != null && !host.isBlank() && (here == null || !isKnown(here.name()))) {
       throw refusal(
-          "header Host has '" + host + "', which is not known as a name of this node",
+          "the Host header is '" + host + "', which is not known as a name of this node",
           "add the name to " + SETTING);
     }
     if (origin == null) {
@@ -77,8 +77,8 @@ public record ServerNames(Set<String> own, Set<String> added) {
     Server page = Server.of(origin, scheme);
     if (page == null || !page.equals(here) && !added.contains(page.name())) {
       throw refusal(
-          "header Origin has '" + origin + "': a web page of another server sent this request",
-          "add the name of its server to " + SETTING + " if it may");
+          "the Origin header is '" + origin + "', and cross-origin requests are not allowed",
+          "add the page's host name to " + SETTING + " if you trust it");
     }
   }
 
@@ -98,6 +98,6 @@ public record ServerNames(Set<String> own, Set<String> added) {
             List.of(
                 what,
                 "nothing was done",
-                remedy + ", or let clients have tokens (AITTA_TOKENS_FILE)")));
+                remedy + ", or enable access tokens (AITTA_TOKENS_FILE)")));
   }
 }

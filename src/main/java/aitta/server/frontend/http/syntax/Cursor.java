@@ -8,19 +8,19 @@ import java.util.Arrays;
 import java.util.Base64;
 
 /**
- * Encodes the first row of a listing's next page as an opaque token. A checksum detects damaged
- * tokens.
+ * Encodes the row at which a listing's next page starts as an opaque pagination cursor. A checksum
+ * detects corrupted cursors.
  */
 public final class Cursor {
   private static final int FORMAT = 1;
-  private static final int HEAD = 5; // format, checksum
+  private static final int HEAD = 5; // one format byte and a four-byte CRC32C
 
   private Cursor() {}
 
   /**
-   * Makes a token.
+   * Encodes a row name as a cursor.
    *
-   * @param row one character per byte
+   * @param row the row name, with one character per byte
    */
   public static String encode(String row) {
     byte[] name = row.getBytes(StandardCharsets.ISO_8859_1);
@@ -30,10 +30,11 @@ public final class Cursor {
   }
 
   /**
-   * Reads the row of a token.
+   * Decodes a cursor to its row name, and refuses one that is corrupted or outside the listing's
+   * bounds.
    *
-   * @param from first row of the listing
-   * @param to first row behind the listing
+   * @param from the inclusive lower bound of the listing
+   * @param to the upper bound of the listing, or an empty string if there is none
    */
   public static String decode(String text, String from, String to) throws Refusal {
     byte[] bytes;
@@ -52,13 +53,15 @@ public final class Cursor {
     String row = new String(name, StandardCharsets.ISO_8859_1);
     if (row.compareTo(from) < 0 || !to.isEmpty() && row.compareTo(to) > 0) {
       throw Refusal.invalid(
-          "parameter 'cursor' is of another listing; give it with the prefix that it came from");
+          "parameter 'cursor' belongs to a different listing; use it with the bucket"
+              + " and prefix of the request that returned it");
     }
     return row;
   }
 
   private static Refusal damaged() {
     return Refusal.invalid(
-        "parameter 'cursor' is damaged; give it as the field next of a page had it");
+        "parameter 'cursor' is malformed; pass the 'next' field of the previous page"
+            + " unchanged");
   }
 }

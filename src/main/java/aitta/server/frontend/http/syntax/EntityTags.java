@@ -9,12 +9,12 @@ import java.util.regex.Pattern;
 /**
  * The value of {@code If-Match} or {@code If-None-Match}. RFC 9110, sections 8.8.3 and 13.1.
  *
- * @param any whether it is {@code *}
- * @param strong the strong tags, without quotes
- * @param weak the weak ones, likewise
+ * @param any whether the value is {@code *}
+ * @param strong the strong entity tags, without quotes
+ * @param weak the weak entity tags, without quotes or the {@code W/} prefix
  */
 public record EntityTags(boolean any, Set<String> strong, Set<String> weak) {
-  /** The next tag, and behind it a comma or the end. */
+  /** Matches the next entity tag, which must be followed by a comma or the end of the input. */
   private static final Pattern TAG = Pattern.compile("\\G[ ,]*+(W/)?\"([^\" ]*+)\"(?= *+(?:,|$))");
 
   public EntityTags {
@@ -22,12 +22,14 @@ public record EntityTags(boolean any, Set<String> strong, Set<String> weak) {
     weak = Set.copyOf(weak);
   }
 
-  /** Whether {@code etag} is among the tags, weak or strong, as {@code If-None-Match} compares. */
+  /**
+   * Returns whether {@code etag} matches under weak comparison, which {@code If-None-Match} uses.
+   */
   public boolean hasWeakly(String etag) {
     return any || strong.contains(etag) || weak.contains(etag);
   }
 
-  /** Whether {@code etag} is among the strong tags, as {@code If-Match} compares. */
+  /** Returns whether {@code etag} matches under strong comparison, which {@code If-Match} uses. */
   public boolean hasStrongly(String etag) {
     return any || strong.contains(etag);
   }
@@ -40,9 +42,9 @@ public record EntityTags(boolean any, Set<String> strong, Set<String> weak) {
   }
 
   /**
-   * Reads a header's value.
+   * Parses a header value.
    *
-   * @param header its name, for the refusal
+   * @param header the header's name, for the error message
    */
   public static EntityTags parse(String header, String value) throws Refusal {
     if (value.equals("*")) {

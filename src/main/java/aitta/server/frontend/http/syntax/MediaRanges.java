@@ -3,11 +3,16 @@ package aitta.server.frontend.http.syntax;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Weighs media types by an {@code Accept} header. RFC 9110, section 12.5.1. */
+/**
+ * Content negotiation: computes the quality value that an {@code Accept} header gives a media type.
+ * RFC 9110, section 12.5.1.
+ */
 public final class MediaRanges {
   public static final String JSON = "application/json";
 
-  /** What stands between commas outside of quotes. */
+  /**
+   * Matches one element of a comma-separated list. Commas inside quoted strings are not separators.
+   */
   private static final Pattern ELEMENT =
       Pattern.compile("(?:[^,\"]++|\"(?:[^\"\\\\]++|\\\\.)*+\"?)++");
 
@@ -16,19 +21,20 @@ public final class MediaRanges {
   private MediaRanges() {}
 
   /**
-   * Whether the client accepts JSON.
+   * Returns whether the client accepts JSON.
    *
-   * @param accept null where the header was not sent
+   * @param accept the Accept header, or null if it is absent
    */
   public static boolean takeJson(String accept) {
     return weight(accept, JSON) > 0;
   }
 
   /**
-   * Weight of a type, 0 to 1; 0 where it is not acceptable.
+   * Returns the quality value of a media type, from 0 (not acceptable) to 1. The most specific
+   * matching range decides.
    *
-   * @param accept null where the header was not sent
-   * @param type such as {@code application/json}, in lower case
+   * @param accept the Accept header, or null if it is absent
+   * @param type a lower-case media type such as {@code application/json}
    */
   public static double weight(String accept, String type) {
     if (accept == null) {
@@ -65,7 +71,7 @@ public final class MediaRanges {
     try {
       return weight.find() ? Double.parseDouble(weight.group(1)) : 1;
     } catch (NumberFormatException e) {
-      return 1; // a malformed weight excludes nothing
+      return 1; // A malformed quality value is treated as the default, q=1.
     }
   }
 }

@@ -9,7 +9,7 @@ import java.nio.charset.StandardCharsets;
 public final class PercentText {
   private PercentText() {}
 
-  /** Decodes part of a path, where {@code +} is a plus. */
+  /** Percent-decodes a path segment. Unlike in a query, {@code +} is a literal plus sign. */
   public static byte[] decodePath(String text) throws Refusal {
     return decodeJson(checked(text));
   }
@@ -26,7 +26,7 @@ public final class PercentText {
     return bucket;
   }
 
-  /** Makes a key, or refuses it with the rule that it breaks. */
+  /** Creates a key. Refuses an invalid bucket or key name with 400. */
   public static Key key(String bucket, byte[] name) throws Refusal {
     try {
       return new Key(bucket, name);
@@ -36,9 +36,9 @@ public final class PercentText {
   }
 
   /**
-   * Decodes a name or value of a query, where {@code +} is a space.
+   * Percent-decodes the name or value of a query parameter, in which {@code +} stands for a space.
    *
-   * @return one character per byte; {@link #bytes} gives the bytes back
+   * @return a string with one character per byte; {@link #bytes} converts it to bytes
    */
   static String decodeForm(String text) throws Refusal {
     if (text.indexOf('%') < 0 && text.indexOf('+') < 0) {
@@ -51,7 +51,10 @@ public final class PercentText {
     return decoded.getBytes(StandardCharsets.ISO_8859_1);
   }
 
-  /** Decodes a key in JSON: {@code %XX} is a byte, other characters are UTF-8. */
+  /**
+   * Decodes a key from a JSON string: {@code %XX} is one byte, and all other characters are encoded
+   * as UTF-8.
+   */
   public static byte[] decodeJson(String text) throws Refusal {
     try {
       return KeyText.decode(text);
@@ -64,7 +67,8 @@ public final class PercentText {
     for (int i = 0; i < text.length(); i++) {
       if (text.charAt(i) <= ' ' || text.charAt(i) > '~') {
         throw Refusal.invalid(
-            "the request target has a bare byte that must be written as %XX, at '"
+            "the request target has an unescaped character that must be written as %XX,"
+                + " at '"
                 + text.substring(i, Math.min(text.length(), i + 12))
                 + "'");
       }

@@ -12,8 +12,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Query parameters. Unknown, repeated or malformed ones are refused by name, since ignoring one
- * would do something other than its sender meant.
+ * The parsed query parameters of a request. An unknown, repeated or malformed parameter is refused
+ * with an error that names it, because ignoring it could silently change what the client asked for.
  */
 public final class Query {
   private static final Query NONE = new Query(List.of(), List.of(), Duration.ZERO);
@@ -29,12 +29,18 @@ public final class Query {
     this.waited = waited;
   }
 
-  /** Copies the query of a request that has used up some of its timeout. */
+  /**
+   * Returns a copy whose {@link #timeout} is reduced by the time that the request has already
+   * waited.
+   */
   public Query after(Duration waiting) {
     return new Query(names, values, waiting);
   }
 
-  /** Finds the timeout in a query of which the rest may be wrong. */
+  /**
+   * Extracts the {@code timeout} parameter from a raw query string without validating the rest.
+   * Returns {@code otherwise} if it is absent or malformed.
+   */
   public static Duration timeoutIn(String raw, Duration otherwise) {
     Matcher asked = TIMEOUT.matcher(raw == null ? "" : raw);
     Duration timeout = asked.find() ? DurationText.parse(asked.group(1)) : null;
@@ -42,10 +48,10 @@ public final class Query {
   }
 
   /**
-   * Parses a query.
+   * Parses a query string.
    *
-   * @param raw null for none
-   * @param known parameters allowed here
+   * @param raw the undecoded query, or null if there is none
+   * @param known the parameter names that the endpoint accepts
    */
   public static Query parse(String raw, List<String> known) throws Refusal {
     if (raw == null || raw.isEmpty()) {
@@ -72,7 +78,9 @@ public final class Query {
           "parameter '"
               + shown(name)
               + "' is unknown here; "
-              + (known.isEmpty() ? "none are allowed" : "known are " + String.join(", ", known)));
+              + (known.isEmpty()
+                  ? "this endpoint takes no parameters"
+                  : "supported parameters: " + String.join(", ", known)));
     }
     if (names.contains(name)) {
       throw Refusal.invalid("parameter '" + name + "' is given twice; give it once");
@@ -81,13 +89,13 @@ public final class Query {
     values.add(equals < 0 ? "" : PercentText.decodeForm(pair.substring(equals + 1)));
   }
 
-  /** Value of a parameter, one character per byte; null where it is not given. */
+  /** Returns the value of a parameter with one character per byte, or null if it is absent. */
   public String text(String name) {
     int at = names.indexOf(name);
     return at < 0 ? null : values.get(at);
   }
 
-  /** Value of a mandatory parameter. */
+  /** Returns the value of a required parameter, or refuses the request if it is absent. */
   public String required(String name) throws Refusal {
     String text = text(name);
     if (text == null) {
@@ -129,12 +137,12 @@ public final class Query {
         return number;
       }
     } catch (NumberFormatException e) {
-      // refused below
+      // Fall through to the error below.
     }
     throw illFormed(name, text, "a number from " + least + " to " + most);
   }
 
-  /** Whether the parameter is given; {@code word} is its only legal value. */
+  /** Returns whether the parameter is present. Any value other than {@code word} is refused. */
   public boolean word(String name, String word) throws Refusal {
     String text = text(name);
     if (text != null && !text.equals(word)) {
@@ -143,7 +151,9 @@ public final class Query {
     return text != null;
   }
 
-  /** Value of a parameter that must be one of {@code words}; null where it is not given. */
+  /**
+   * Returns the value of a parameter that must be one of {@code words}, or null if it is absent.
+   */
   public String choice(String name, List<String> words) throws Refusal {
     String text = text(name);
     if (text != null && !words.contains(text)) {
@@ -152,7 +162,10 @@ public final class Query {
     return text;
   }
 
-  /** Entity tag, given with or without its quotes; null where the parameter is not given. */
+  /**
+   * Returns the unquoted entity tag in a parameter, or null if it is absent. The client may omit
+   * the quotes.
+   */
   public String etag(String name) throws Refusal {
     String text = text(name);
     if (text == null) {
@@ -181,7 +194,12 @@ public final class Query {
     return duration;
   }
 
-  /** Time that is left for the request, 1 ms or more; {@code otherwise} may be null. */
+  /**
+   * Returns the {@code timeout} parameter minus the time already spent waiting for admission, but
+   * at least 1 ms.
+   *
+   * @param otherwise the default timeout, which may be null
+   */
   public Duration timeout(Duration otherwise) throws Refusal {
     Duration least = HttpServerSettings.MIN_TIMEOUT;
     Duration timeout = duration("timeout", least, HttpServerSettings.MAX_TIMEOUT, otherwise);

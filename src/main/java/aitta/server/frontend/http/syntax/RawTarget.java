@@ -1,10 +1,10 @@
 package aitta.server.frontend.http.syntax;
 
 /**
- * Raw request target, split into path and query. Nothing is decoded or normalized: a key may be
- * {@code ..}, and {@code %2F} is not a slash.
+ * The raw request target, split into path and query. Nothing is decoded or normalized, because
+ * {@code ..} is a valid key and {@code %2F} is not a path separator.
  *
- * @param query without the question mark; null where there is none
+ * @param query the text after the question mark, or null if there is none
  */
 public record RawTarget(String path, String query) {
 

@@ -7,8 +7,8 @@ import org.apache.pekko.http.javadsl.model.HttpHeader;
 import org.apache.pekko.http.javadsl.model.headers.RawHeader;
 
 /**
- * Identifies a request in logs: by the client's own {@code X-Request-Id} where it is printable and
- * short, else by a new one. Includes the client's W3C trace context.
+ * Identifies a request in logs. The id is the client's {@code X-Request-Id} if that is short and
+ * printable, and a random id otherwise. The record also holds the client's W3C trace context.
  */
 public record RequestId(String id, String traceparent) {
   private static final int LONGEST = 128;
@@ -16,10 +16,8 @@ public record RequestId(String id, String traceparent) {
       Pattern.compile("[0-9a-f]{2}-[0-9a-f]{32}-[0-9a-f]{16}-[0-9a-f]{2}(-[!-~]{0,64})?");
 
   /**
-   * Takes or makes an id.
-   *
-   * @param id as sent; null for none
-   * @param traceparent as sent; null for none
+   * Creates the id from the X-Request-Id and traceparent headers, each of which may be null. An
+   * invalid value is treated as absent.
    */
   public static RequestId of(String id, String traceparent) {
     return new RequestId(
@@ -41,12 +39,11 @@ public record RequestId(String id, String traceparent) {
     return RawHeader.create("X-Request-Id", id);
   }
 
-  /** Trace context to return; null where the client sent none. */
+  /** Returns the traceparent header to echo in the response, or null if the client sent none. */
   public HttpHeader traceHeader() {
     return traceparent == null ? null : RawHeader.create("traceparent", traceparent);
   }
 
-  /** Text for log lines. */
   @Override
   public String toString() {
     return traceparent == null ? id : id + " (traceparent " + traceparent + ")";

@@ -38,7 +38,7 @@ class BucketRoutesTest {
   }
 
   @Test
-  void anySubsetIsChangedAndAllPropertiesAreReturned() throws Exception {
+  void partialUpdateReturnsAllProperties() throws Exception {
     RawConnection.Answer answer = put("{\"r\":\"one\",\"w\":3,\"ttl\":\"48h\"}");
     assertThat(answer.status()).isEqualTo(200);
     assertThat(answer.text())
@@ -57,7 +57,7 @@ class BucketRoutesTest {
   }
 
   @Test
-  void deletePutsTheDefaultsBack() throws Exception {
+  void deleteRestoresDefaultProperties() throws Exception {
     put("{\"r\":1}");
     assertThat(edge.ask("DELETE " + BUCKET).status()).isEqualTo(204);
     assertThat(edge.ask("GET " + BUCKET).text()).isEqualTo(DEFAULTS);
@@ -86,7 +86,7 @@ class BucketRoutesTest {
         "[];must be an object",
         "null;must be an object"
       })
-  void wrongJsonIsExplainedAndChangesNothing(String json, String explanation) throws Exception {
+  void invalidUpdateIsRejectedWithAnExplanation(String json, String explanation) throws Exception {
     RawConnection.Answer answer = put(json);
     assertThat(answer.status()).isEqualTo(400);
     assertThat(answer.text().replace("\\\"", "'")).contains(explanation);
@@ -94,7 +94,7 @@ class BucketRoutesTest {
   }
 
   @Test
-  void bodyThatIsNoUtf8OrTooDeepIsMalformed() throws Exception {
+  void rejectsInvalidUtf8AndDeeplyNestedJson() throws Exception {
     assertThat(put("{\"r\u00ff\":1}").status()).isEqualTo(400);
     assertThat(put("[".repeat(5_000)).status()).isEqualTo(400);
     assertThat(edge.askWithBody("PUT " + BUCKET, "", "Content-Type: application/json").status())
@@ -110,7 +110,7 @@ class BucketRoutesTest {
         "Content-Type: application/json; charset=utf-16",
         "Content-Type: application/jsonx"
       })
-  void otherContentTypesThanJsonAre415(String header) throws Exception {
+  void nonJsonContentTypeReturns415(String header) throws Exception {
     RawConnection.Answer answer = edge.askWithBody("PUT " + BUCKET, "{\"r\":1}", header);
     assertThat(answer.status()).isEqualTo(415);
     assertThat(answer.text()).contains("/problems/unsupported-media-type");
@@ -118,7 +118,7 @@ class BucketRoutesTest {
   }
 
   @Test
-  void packedJsonIs415() throws Exception {
+  void compressedJsonReturns415() throws Exception {
     RawConnection.Answer answer =
         edge.askWithBody(
             "PUT " + BUCKET, "\u001f", "Content-Type: application/json", "Content-Encoding: gzip");
@@ -133,7 +133,7 @@ class BucketRoutesTest {
         "Application/JSON;charset=\"UTF-8\"",
         "application/json;"
       })
-  void jsonMaySayItsCharset(String type) throws Exception {
+  void acceptsJsonWithAUtf8CharsetParameter(String type) throws Exception {
     assertThat(edge.askWithBody("PUT " + BUCKET, "{\"r\":1}", "Content-Type: " + type).status())
         .isEqualTo(200);
   }
@@ -146,7 +146,7 @@ class BucketRoutesTest {
   }
 
   @Test
-  void bucketPastTheLimitIsRefusedWithTheLimit() throws Exception {
+  void errorForTooManyBucketsStatesTheLimit() throws Exception {
     edge.backend.changesFail = TooManySettingsException.ofBuckets(77);
     RawConnection.Answer answer = put("{\"r\":1}");
     assertThat(answer.status()).isEqualTo(400);
@@ -154,7 +154,7 @@ class BucketRoutesTest {
   }
 
   @Test
-  void nodeThatIsNotReadySaysSo() throws Exception {
+  void unreadyNodeReturns503() throws Exception {
     edge.backend.notReady = "starting";
     assertThat(edge.ask("GET " + BUCKET).status()).isEqualTo(503);
     assertThat(put("{}").text()).contains("/problems/not-ready");

@@ -19,7 +19,7 @@ class DeletionRoutesTest {
   @RegisterExtension static final RunningEdge edge = RunningEdge.start();
 
   @Test
-  void startsAndPointsToItsProgress() throws Exception {
+  void deletionReturns202WithTheUrlOfItsProgressReport() throws Exception {
     RawConnection.Answer begun = edge.ask("DELETE " + KEYS + "?prefix=a%FF");
     assertThat(begun.status()).isEqualTo(202);
     assertThat(begun.header("location")).isEqualTo("/v1/buckets/b/deletions/n1.0");
@@ -33,7 +33,7 @@ class DeletionRoutesTest {
   }
 
   @Test
-  void isOfTheWholeBucketOnlyWhereThatIsSaid() throws Exception {
+  void deletingTheWholeBucketRequiresAllTrue() throws Exception {
     for (String query : List.of("", "?prefix=", "?all=false", "?all=true&prefix=a", "?all=")) {
       RawConnection.Answer answer = edge.ask("DELETE " + KEYS + query);
       assertThat(answer.status()).as(query).isEqualTo(400);
@@ -45,7 +45,7 @@ class DeletionRoutesTest {
   }
 
   @Test
-  void nodeAfterAPauseStartsNone() throws Exception {
+  void recentlyPausedNodeRefusesToStartADeletion() throws Exception {
     edge.backend.stoodStill = "it may be old";
     RawConnection.Answer answer = edge.ask(ALL);
     assertThat(answer.status()).isEqualTo(503);

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 class OpenFeedsTest {
-  private static final Duration PATIENCE = Duration.ofSeconds(10);
+  private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
   private final ActorSystem system = ActorSystem.create();
   private final String token = TokenText.fresh("reader", new Random(5));
@@ -56,22 +56,24 @@ class OpenFeedsTest {
     return Source.maybe().via(cut.flow()).runWith(Sink.ignore(), system);
   }
 
-  private static void assertCut(CompletionStage<Done> feed) {
-    assertThat(feed) // a feed that goes on would fail, too, but with a TimeoutException
-        .failsWithin(PATIENCE)
+  private static void assertAborted(CompletionStage<Done> feed) {
+    // Check the cause, because a feed that stays open also fails this assertion's future, with a
+    // TimeoutException.
+    assertThat(feed)
+        .failsWithin(TIMEOUT)
         .withThrowableOfType(ExecutionException.class)
         .withCauseInstanceOf(KeyStream.CutException.class);
   }
 
   @Test
-  void tokenThatIsWithdrawnWhileAFeedOpensEndsItToo() throws TokensFile.MalformedException {
+  void revokingATokenAbortsBothOpenAndOpeningFeeds() throws TokensFile.MalformedException {
     tokens.set(tableOf(token));
     CompletionStage<Done> before = open();
     feeds.look();
     assertThat(before.toCompletableFuture()).isNotDone();
     tokens.set(tableOf(TokenText.fresh("other", new Random(6))));
     feeds.look();
-    assertCut(before);
-    assertCut(open());
+    assertAborted(before);
+    assertAborted(open());
   }
 }

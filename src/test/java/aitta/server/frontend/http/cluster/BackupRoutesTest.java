@@ -43,7 +43,7 @@ class BackupRoutesTest {
   }
 
   @Test
-  void continuousBackupIsASettingOfTheCluster() throws Exception {
+  void continuousBackupScheduleIsStoredAsAClusterSetting() throws Exception {
     assertThat(begin("{\"name\":\"shop\",\"every\":\"1m\"}").status()).isEqualTo(202);
     assertThat(edge.backend.administration.settings)
         .containsEntry("backup.schedule", "shop every 1m keep 7d");
@@ -55,7 +55,7 @@ class BackupRoutesTest {
   }
 
   @Test
-  void nameOfABackupMustBeNew() throws Exception {
+  void duplicateBackupNameReturns409() throws Exception {
     begin("{\"name\":\"monday\"}");
     RawConnection.Answer again = begin("{\"name\":\"monday\"}");
     assertThat(again.status()).isEqualTo(409);
@@ -90,7 +90,7 @@ class BackupRoutesTest {
   }
 
   @Test
-  void otherTypesNamesAndMethodsAreRefused() throws Exception {
+  void rejectsInvalidContentTypesNamesAndMethods() throws Exception {
     assertThat(edge.askWithBody("POST /v1/cluster/backup", "{\"name\":\"a\"}").status())
         .isEqualTo(415);
     assertThat(edge.ask("GET /v1/cluster/backup/a%2Fb").status()).isEqualTo(400);
@@ -101,7 +101,7 @@ class BackupRoutesTest {
   }
 
   @Test
-  void batchIsRestoredAsAWholeOrNotAtAll() throws Exception {
+  void malformedRestoreBatchRestoresNothing() throws Exception {
     byte[] secret = "sixteen bytes !!".getBytes(StandardCharsets.US_ASCII);
     String piece =
         new String(new RestoreBatch(List.of(secret), List.of()).encode(), StandardCharsets.UTF_8);

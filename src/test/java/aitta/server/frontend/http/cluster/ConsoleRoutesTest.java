@@ -23,7 +23,7 @@ class ConsoleRoutesTest {
   @RegisterExtension static final RunningEdge edge = RunningEdge.start();
 
   @Test
-  void pageMayRunNothingButItsOwnFilesAndSpeakWithThisNodeAlone() throws IOException {
+  void contentSecurityPolicyAllowsOnlySameOriginScriptsAndConnections() throws IOException {
     RawConnection.Answer page = edge.ask("GET /");
     assertThat(page.status()).isEqualTo(200);
     assertThat(page.header("content-type")).isEqualToIgnoringCase("text/html; charset=utf-8");
@@ -39,7 +39,7 @@ class ConsoleRoutesTest {
   }
 
   @Test
-  void everyFileOfTheFolderIsServedAndAnnouncedRightly() throws IOException {
+  void servesEveryConsoleFileWithTheCorrectHeaders() throws IOException {
     try (Stream<Path> files = Files.list(FOLDER)) {
       List<String> names = files.map(file -> file.getFileName().toString()).sorted().toList();
       assertThat(names).contains("index.html");
@@ -59,7 +59,7 @@ class ConsoleRoutesTest {
   }
 
   @Test
-  void everyFileIsAskedForBySomeOtherAndNoneIsMissing() throws IOException {
+  void everyFileIsReferencedAndEveryReferenceResolves() throws IOException {
     StringBuilder all = new StringBuilder(Files.readString(FOLDER.resolve("index.html")));
     for (String name : ConsoleHandlers.FILES) {
       all.append(Files.readString(FOLDER.resolve(name)));
@@ -88,14 +88,14 @@ class ConsoleRoutesTest {
   }
 
   @Test
-  void documentationIsFoundWithoutTheSlashAtItsEnd() throws IOException {
+  void redirectsDocsPathWithoutTrailingSlash() throws IOException {
     RawConnection.Answer answer = edge.ask("GET /docs");
     assertThat(answer.status()).isEqualTo(308);
     assertThat(answer.header("location")).isEqualTo("/docs/");
   }
 
   @Test
-  void isServedBeforeTheNodeIsReady() throws IOException {
+  void servesTheConsoleBeforeTheNodeIsReady() throws IOException {
     edge.backend.notReady = "this node waits for 2 more members";
     assertThat(edge.ask("GET /").status()).isEqualTo(200);
     assertThat(edge.ask("GET /console/main.js").status()).isEqualTo(200);
@@ -103,7 +103,7 @@ class ConsoleRoutesTest {
   }
 
   @Test
-  void nothingElseIsServed() throws IOException {
+  void unlistedFilesAndPathTraversalReturn404() throws IOException {
     for (String path :
         List.of(
             "/console",

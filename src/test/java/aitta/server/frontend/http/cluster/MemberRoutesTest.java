@@ -14,7 +14,7 @@ class MemberRoutesTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"leave", "remove"})
-  void changeStartsAndPointsToTheClusterReport(String what) throws Exception {
+  void membershipChangeReturns202WithTheUrlOfTheClusterReport(String what) throws Exception {
     RawConnection.Answer answer = edge.ask("POST /v1/cluster/nodes/n%31/" + what);
     assertThat(answer.status()).isEqualTo(202);
     assertThat(answer.header("location")).isEqualTo("/v1/cluster");
@@ -48,7 +48,7 @@ class MemberRoutesTest {
   }
 
   @Test
-  void onlyAPostWithKnownParametersIsTakenWhileTheNodeIsReady() throws Exception {
+  void membershipChangeRequiresPostValidParametersAndAReadyNode() throws Exception {
     assertThat(edge.ask("GET /v1/cluster/nodes/n1/leave").status()).isEqualTo(405);
     assertThat(edge.ask("DELETE /v1/cluster/nodes/n1/remove").status()).isEqualTo(405);
     assertThat(edge.ask("POST /v1/cluster/nodes/n1/stay").status()).isEqualTo(404);

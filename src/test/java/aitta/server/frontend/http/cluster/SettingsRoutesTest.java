@@ -29,14 +29,14 @@ class SettingsRoutesTest {
   }
 
   @Test
-  void allSettingsInForceAreShown() throws Exception {
+  void returnsAllEffectiveSettings() throws Exception {
     RawConnection.Answer answer = edge.ask("GET /v1/cluster/settings");
     assertThat(answer.status()).isEqualTo(200);
     assertThat(answer.text()).isEqualTo("{\"repair.concurrency\":2,\"repair.rate\":\"16MiB\"}\n");
   }
 
   @Test
-  void someSettingsAreChangedAndAllAreReturned() throws Exception {
+  void partialUpdateReturnsAllSettings() throws Exception {
     RawConnection.Answer answer =
         put(
             "{\"repair.concurrency\":4,\"log.level\":\"debug\",\"log.level.aitta.hint\":\"trace\"}");
@@ -82,7 +82,7 @@ class SettingsRoutesTest {
   }
 
   @Test
-  void settingPastTheLimitIsRefusedWithTheLimit() throws Exception {
+  void errorForTooManySettingsStatesTheLimit() throws Exception {
     edge.backend.administration.changesFail = TooManySettingsException.ofNodes(77);
     RawConnection.Answer answer = put("{\"log.level.aitta.hint\":\"trace\"}");
     assertThat(answer.status()).isEqualTo(400);
@@ -90,7 +90,7 @@ class SettingsRoutesTest {
   }
 
   @Test
-  void refusalOfAnUnknownSettingListsTheKnownOnes() throws Exception {
+  void errorForAnUnknownSettingListsTheSupportedOnes() throws Exception {
     assertThat(put("{\"repair.speed\":1}").text())
         .contains("repair.speed", "hint.batch-count, hint.rate", "log.level.<logger>");
     assertThat(put("{\"repair.rate\":\"1KiB\"}").text()).contains("64KiB to 10GiB");

@@ -10,8 +10,11 @@ import org.junit.jupiter.params.provider.CsvSource;
 class BodyPaceTest {
   private static final BodyPace.Limits LIMITS = new BodyPace.Limits(Duration.ofSeconds(30), 1024);
 
-  /** Seconds until a body is given up that brings so many bytes at such intervals; at most 1000. */
-  private static int givenUpAfter(int bytes, int everySeconds) {
+  /**
+   * Simulates an upload that delivers {@code bytes} every {@code everySeconds}, and returns the
+   * second at which it times out, or 1000 if it does not.
+   */
+  private static int secondsUntilTimeout(int bytes, int everySeconds) {
     BodyPace pace = new BodyPace(LIMITS, 0);
     for (int second = 1; second < 1000; second++) {
       long now = Duration.ofSeconds(second).toNanos();
@@ -27,16 +30,16 @@ class BodyPaceTest {
 
   @ParameterizedTest
   @CsvSource({"1, 1, 31", "512, 1, 60", "1024, 1, 1000", "40000, 29, 1000", "1, 1000, 30"})
-  void whatTricklesInIsGivenUpAndSlowLinksWithPausesAreNot(int bytes, int every, int expected) {
-    assertThat(givenUpAfter(bytes, every)).isBetween(expected - 1, expected + 1);
+  void uploadTimesOutOnlyIfItStallsOrStaysBelowTheMinimumRate(int bytes, int every, int expected) {
+    assertThat(secondsUntilTimeout(bytes, every)).isBetween(expected - 1, expected + 1);
   }
 
   @Test
-  void theComplaintTellsSilenceFromSlowness() {
+  void errorDetailDistinguishesAStallFromALowRate() {
     BodyPace pace = new BodyPace(LIMITS, 0);
     long half = Duration.ofSeconds(15).toNanos();
     pace.arrived(1, half);
-    assertThat(pace.complaint(2 * half, 1)).contains("1024 bytes a second", "min-body-rate");
+    assertThat(pace.complaint(2 * half, 1)).contains("1024 bytes per second", "min-body-rate");
     assertThat(pace.complaint(3 * half, 1)).contains("stalled for 30000 ms, after 1 bytes");
   }
 }

@@ -32,7 +32,7 @@ class BodySinkTest {
   }
 
   @Test
-  void bodyIsGatheredWhetherItsLengthIsKnownOrNot() throws Exception {
+  void collectsBodiesOfKnownAndUnknownLength() throws Exception {
     Source<ByteString, ?> body = Source.from(List.of(FIVE, FIVE));
     assertThat(got(run(10, 10, body).result())).asString().isEqualTo("hellohello");
     assertThat(got(run(-1, 10, body).result())).asString().isEqualTo("hellohello");
@@ -40,18 +40,19 @@ class BodySinkTest {
   }
 
   @Test
-  void bodyShorterThanAnnouncedHasBrokenOff() {
+  void rejectsABodyShorterThanItsContentLength() {
     BodySink sink = run(10, 10, Source.single(FIVE));
-    assertThatThrownBy(() -> got(sink.result())).hasMessageContaining("broke off after 5 bytes");
+    assertThatThrownBy(() -> got(sink.result()))
+        .hasMessageContaining("ended prematurely after 5 bytes");
   }
 
   /**
-   * The fake clock advances only when bytes arrive. Pekko passes a chunk on only when all of it has
-   * come.
+   * The fake clock advances only when bytes arrive. With {@code inOneChunk}, the sink receives no
+   * data until the end, because Pekko delivers only complete chunks.
    */
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void bodyThatKeepsArrivingHasNotStalled(boolean inOneChunk) throws Exception {
+  void steadilyArrivingBodyDoesNotTimeOut(boolean inOneChunk) throws Exception {
     Duration stall = Duration.ofMillis(20);
     AtomicLong nanos = new AtomicLong();
     BodySink sink =
@@ -71,7 +72,7 @@ class BodySinkTest {
   }
 
   @Test
-  void excessIsRefusedAtOnceAndTheRestIsDiscarded() throws Exception {
+  void rejectsAnOversizedBodyImmediatelyAndDiscardsTheRest() throws Exception {
     List<ByteString> excess = List.of(FIVE, FIVE);
     BodySink endless = run(-1, 9, Source.from(excess).concat(Source.maybe()));
     assertThatThrownBy(() -> got(endless.result())).hasMessageContaining("9 bytes");
@@ -82,7 +83,7 @@ class BodySinkTest {
   }
 
   @Test
-  void restThatIsLongOrSilentIsNotAwaited() throws Exception {
+  void stopsDrainingAnIdleOrEndlessBody() throws Exception {
     BodySink silent = BodySink.discarding(-1);
     Source.<ByteString>maybe().runWith(Sink.fromGraph(silent), RunningEdge.SYSTEM);
     assertThat(silent.rest().endedShortly().get(5, TimeUnit.SECONDS)).isFalse();

@@ -10,7 +10,7 @@ class InFlightRequestsTest {
   private final InFlightRequests inFlight = new InFlightRequests(2, 100);
 
   @Test
-  void placesAreBoundedAndComeBack() throws Exception {
+  void requestSlotsAreLimitedAndReusableAfterRelease() throws Exception {
     inFlight.enter();
     inFlight.checkRoom();
     inFlight.enter();
@@ -22,7 +22,7 @@ class InFlightRequestsTest {
   }
 
   @Test
-  void refusedGrowthReservesNothing() throws Exception {
+  void failedReservationHoldsNoAdditionalMemory() throws Exception {
     InFlightRequests.Room one = inFlight.room();
     InFlightRequests.Room two = inFlight.room();
     one.grow(60);

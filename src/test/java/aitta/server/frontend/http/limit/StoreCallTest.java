@@ -16,30 +16,30 @@ class StoreCallTest {
   private final InFlightRequests inFlight = new InFlightRequests(1, 1);
   private final StoreCall backendCall = new StoreCall(inFlight, Duration.ofMillis(1));
 
-  private CompletableFuture<HttpResponse> run(Supplier<CompletionStage<Integer>> question) {
-    return run(Duration.ofMinutes(1), question);
+  private CompletableFuture<HttpResponse> run(Supplier<CompletionStage<Integer>> operation) {
+    return run(Duration.ofMinutes(1), operation);
   }
 
   private CompletableFuture<HttpResponse> run(
-      Duration timeout, Supplier<CompletionStage<Integer>> question) {
+      Duration timeout, Supplier<CompletionStage<Integer>> operation) {
     return backendCall
-        .run(timeout, question, status -> HttpResponse.create().withStatus(status))
+        .run(timeout, operation, status -> HttpResponse.create().withStatus(status))
         .toCompletableFuture();
   }
 
   @Test
-  void placeIsTakenUntilTheAnswerIsMade() {
-    CompletableFuture<Integer> question = new CompletableFuture<>();
-    CompletableFuture<HttpResponse> answer = run(() -> question);
+  void holdsARequestSlotUntilTheResponseIsBuilt() {
+    CompletableFuture<Integer> operation = new CompletableFuture<>();
+    CompletableFuture<HttpResponse> answer = run(() -> operation);
     assertThat(inFlight.requests()).isEqualTo(1);
-    assertThat(run(() -> question)).isCompletedExceptionally();
-    question.complete(200);
+    assertThat(run(() -> operation)).isCompletedExceptionally();
+    operation.complete(200);
     assertThat(answer.join().status().intValue()).isEqualTo(200);
     assertThat(inFlight.requests()).isZero();
   }
 
   @Test
-  void placeComesBackHoweverTheQuestionFails() {
+  void releasesTheRequestSlotOnEveryKindOfFailure() {
     assertThat(run(() -> CompletableFuture.failedFuture(new RuntimeException())))
         .isCompletedExceptionally();
     assertThat(
@@ -54,7 +54,7 @@ class StoreCallTest {
   }
 
   @Test
-  void backendThatNeverAnswersIsGivenUpSomeTimeAfterItsPromise() {
+  void callFailsAfterTimeoutAndGracePeriodIfTheStoreNeverResponds() {
     assertThat(run(Duration.ofMillis(1), CompletableFuture::new))
         .failsWithin(Duration.ofMinutes(1))
         .withThrowableOfType(ExecutionException.class)

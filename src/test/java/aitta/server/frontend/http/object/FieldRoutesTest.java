@@ -47,7 +47,10 @@ class FieldRoutesTest {
         Duration.ofSeconds(1));
   }
 
-  /** Reads the object while another client's writes land between the requests, one per gap. */
+  /**
+   * Reads the object, and applies one concurrent write after each store request that the read
+   * makes.
+   */
   private static RawConnection.Answer readDuring(Request.Write... writes) throws Exception {
     Queue<Request.Write> pending = new ArrayDeque<>(List.of(writes));
     edge.backend.script =

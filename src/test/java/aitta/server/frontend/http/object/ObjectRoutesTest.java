@@ -34,7 +34,7 @@ class ObjectRoutesTest {
   }
 
   @Test
-  void valueComesBackWithEverythingThatBelongsToIt() throws Exception {
+  void readReturnsTheStoredValueWithAllMetadataHeaders() throws Exception {
     RawConnection.Answer written =
         put("\u00ff\u0000hello", "Content-Type: Text/Plain; charset=\"latin1\"; b=2; a=1");
     assertThat(written.status()).isEqualTo(204);
@@ -81,13 +81,13 @@ class ObjectRoutesTest {
         "multipart/mixed; boundary=\"a b\"",
         "none/none"
       })
-  void contentTypeIsGivenBackAsItWasSent(String type) throws Exception {
+  void returnsContentTypeExactlyAsItWasSent(String type) throws Exception {
     assertThat(put("x", "Content-Type: " + type).status()).isEqualTo(204);
     assertThat(get().header("content-type")).isEqualTo(type);
   }
 
   @Test
-  void partOfAValueIsRefused() throws Exception {
+  void rejectsPartialWriteWithContentRange() throws Exception {
     RawConnection.Answer answer = put("x", "Content-Range: bytes 0-0/5");
     assertThat(answer.status()).isEqualTo(400);
     assertThat(answer.text()).contains("Content-Range");
@@ -95,7 +95,7 @@ class ObjectRoutesTest {
   }
 
   @Test
-  void contentTypeThatWasNotSentIsOctetStream() throws Exception {
+  void contentTypeDefaultsToOctetStream() throws Exception {
     put("x");
     assertThat(get().header("content-type")).isEqualTo("application/octet-stream");
     edge.ask("PUT " + KEY);
@@ -112,7 +112,7 @@ class ObjectRoutesTest {
         "Content-Encoding: gz ip",
         "Content-Encoding: gzip,,br"
       })
-  void malformedDescriptionOfTheValueIsRefused(String header) throws Exception {
+  void rejectsMalformedContentTypeOrEncoding(String header) throws Exception {
     RawConnection.Answer answer = put("x", header);
     assertThat(answer.status()).isEqualTo(400);
     assertThat(answer.text()).contains("header Content-");
@@ -126,7 +126,7 @@ class ObjectRoutesTest {
   }
 
   @Test
-  void postWritesAsPutDoes() throws Exception {
+  void postWritesAValueLikePut() throws Exception {
     RawConnection.Answer answer = edge.askWithBody("POST " + KEY, "x");
     assertThat(answer.status()).isEqualTo(204);
     assertThat(answer.header("etag")).isNotNull();
@@ -134,7 +134,7 @@ class ObjectRoutesTest {
   }
 
   @Test
-  void missingKeyIsAProblemWithContextAndQuorum() throws Exception {
+  void missingKeyReturns404WithContextAndQuorumHeaders() throws Exception {
     RawConnection.Answer answer = get();
     assertThat(answer.status()).isEqualTo(404);
     assertThat(answer.header("content-type")).isEqualTo("application/problem+json");
@@ -145,7 +145,7 @@ class ObjectRoutesTest {
   }
 
   @Test
-  void deleteAnswersContextButNoEtag() throws Exception {
+  void deleteReturnsAContextButNoEtag() throws Exception {
     put("x");
     RawConnection.Answer answer = edge.ask("DELETE " + KEY);
     assertThat(answer.status()).isEqualTo(204);
@@ -177,7 +177,7 @@ class ObjectRoutesTest {
   }
 
   @Test
-  void contextOfAnotherKeyDamagedOrTooLongIsRefused() throws Exception {
+  void rejectsForeignCorruptedOrOversizedContextTokens() throws Exception {
     String context = put("1").header("aitta-context");
     String other = edge.ask("GET /v1/buckets/b/keys/other").header("aitta-context");
     edge.backend.requests.clear();
@@ -195,7 +195,7 @@ class ObjectRoutesTest {
   }
 
   @Test
-  void parametersReachTheRequest() throws Exception {
+  void passesQueryParametersToTheStore() throws Exception {
     edge.ask("GET " + KEY + "?r=2&strict=true&timeout=1500ms");
     edge.ask("DELETE " + KEY + "?w=all&strict=false&timeout=1ms");
     edge.ask("GET " + KEY);
@@ -220,7 +220,7 @@ class ObjectRoutesTest {
   }
 
   @Test
-  void bucketFillsInWhatTheRequestLeavesOut() throws Exception {
+  void bucketPropertiesSupplyDefaultsForOmittedParameters() throws Exception {
     Duration hour = Duration.ofHours(1);
     edge.backend.properties.put(
         "b", BucketSamples.of(ConsistencyLevel.ALL, ConsistencyLevel.ONE, true, true, hour));
@@ -269,8 +269,8 @@ class ObjectRoutesTest {
     "DELETE,ttl=1s,ttl",
     "DELETE,return=body,return"
   })
-  void wrongParameterIsNamedAndNothingIsDone(String method, String query, String name)
-      throws Exception {
+  void invalidParameterIsRejectedByNameWithoutCallingTheStore(
+      String method, String query, String name) throws Exception {
     RawConnection.Answer answer = edge.ask(method + " " + KEY + "?" + query);
     assertThat(answer.status()).isEqualTo(400);
     if (!method.equals("HEAD")) {
@@ -282,21 +282,21 @@ class ObjectRoutesTest {
   }
 
   @Test
-  void returnBodyAnswersAsAReadWould() throws Exception {
-    RawConnection.Answer alone =
+  void writeWithReturnBodyRespondsLikeARead() throws Exception {
+    RawConnection.Answer single =
         edge.askWithBody("PUT " + KEY + "?return=body", "one", "Content-Type: a/b");
-    assertThat(alone.status()).isEqualTo(200);
-    assertThat(alone.text()).isEqualTo("one");
-    assertThat(alone.header("content-type")).isEqualTo("a/b");
-    RawConnection.Answer beside =
+    assertThat(single.status()).isEqualTo(200);
+    assertThat(single.text()).isEqualTo("one");
+    assertThat(single.header("content-type")).isEqualTo("a/b");
+    RawConnection.Answer withSibling =
         edge.askWithBody(
             "PUT " + KEY + "?return=body", "two", "Aitta-Context: none", "Accept: text/html");
-    assertThat(beside.status()).isEqualTo(300);
-    assertThat(beside.header("aitta-context")).isEqualTo(get().header("aitta-context"));
+    assertThat(withSibling.status()).isEqualTo(300);
+    assertThat(withSibling.header("aitta-context")).isEqualTo(get().header("aitta-context"));
   }
 
   @Test
-  void expiryIsShownAndHonoured() throws Exception {
+  void readReportsTheExpiryTime() throws Exception {
     edge.askWithBody("PUT " + KEY + "?ttl=1h", "x");
     long expires = HttpDates.parse(get().header("aitta-expires"));
     long hour = Duration.ofHours(1).toMillis();
@@ -319,7 +319,7 @@ class ObjectRoutesTest {
 
   @ParameterizedTest
   @CsvSource({"503,quorum-not-met", "503,not-ready", "429,overloaded", "409,too-many-siblings"})
-  void outcomesThatAreNotDoneAreProblems(int status, String name) throws Exception {
+  void storeFailuresBecomeProblemDocuments(int status, String name) throws Exception {
     edge.backend.script =
         request ->
             CompletableFuture.completedFuture(
@@ -340,7 +340,7 @@ class ObjectRoutesTest {
   }
 
   @Test
-  void defectOfTheBackendIsAnInternalErrorWithAnIdAndTheConnectionGoesOn() throws Exception {
+  void storeExceptionReturns500WithAnErrorIdAndKeepsTheConnectionOpen() throws Exception {
     try (RawConnection connection = edge.connect()) {
       edge.backend.script = request -> CompletableFuture.failedFuture(new RuntimeException("boom"));
       connection.send(RunningEdge.request("GET " + KEY, ""));
@@ -360,7 +360,7 @@ class ObjectRoutesTest {
   }
 
   @Test
-  void notReadyNodeDoesNothing() throws Exception {
+  void unreadyNodeReturns503WithoutCallingTheStore() throws Exception {
     edge.backend.notReady = "this node waits for its ring";
     RawConnection.Answer answer = put("x");
     assertThat(answer.status()).isEqualTo(503);
@@ -370,7 +370,7 @@ class ObjectRoutesTest {
   }
 
   @Test
-  void writeThatIsSupersededAtOnceHasSucceeded() throws Exception {
+  void immediatelySupersededWriteStillReportsSuccess() throws Exception {
     edge.backend.script =
         request -> {
           Outcome.WriteDone done = (Outcome.WriteDone) edge.backend.done(request);

@@ -29,13 +29,13 @@ class OutcomeResponsesTest {
           Outcome.PartsRead.class,
           Outcome.WriteDone.class,
           Outcome.CommandsDone.class,
-          Outcome.NothingYet.class, // to clients of Redis alone, who wait
+          Outcome.NothingYet.class, // only for blocking Redis commands
           Outcome.AllDone.class,
           Outcome.OneRefused.class,
           Outcome.PreconditionFailed.class);
 
   @Test
-  void everyKindOfOutcomeIsAnswered() {
+  void everyOutcomeTypeIsHandled() {
     Set<Class<?>> answered =
         Stream.concat(FAILED.stream().map(Object::getClass), SHOWN_ELSEWHERE.stream())
             .collect(Collectors.toSet());
@@ -43,20 +43,20 @@ class OutcomeResponsesTest {
   }
 
   @Test
-  void eachRefusalHasItsStatus() {
+  void mapsEachFailureToItsHttpStatus() {
     assertThat(FAILED.stream().map(outcome -> OutcomeResponses.refusal(outcome).problem().status()))
         .containsExactly(503, 409, 409, 409, 413, 400, 429, 503, 503);
   }
 
   @Test
-  void refusalsKeepTheirOwnFields() {
+  void quorumFailureReportsRequiredAndReceivedCounts() {
     Problem few = OutcomeResponses.refusal(FAILED.get(0)).problem();
     assertThat(few.required()).isEqualTo(2);
     assertThat(few.received()).isEqualTo(1);
   }
 
   @Test
-  void outcomesWithTheKeysStateAreNoRefusals() {
+  void throwsForPreconditionFailedOutcome() {
     org.assertj.core.api.Assertions.assertThatIllegalArgumentException()
         .isThrownBy(() -> OutcomeResponses.refusal(new Outcome.PreconditionFailed(Siblings.EMPTY)));
   }

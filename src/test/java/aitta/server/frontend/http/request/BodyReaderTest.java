@@ -22,7 +22,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests of bodies that arrive, stall or break off. */
+/** Tests the handling of request bodies that are complete, oversized, stalled or truncated. */
 class BodyReaderTest {
   private static final String PUT = "PUT /v1/buckets/b/keys/k";
   private static final int MAX = RunningEdge.MAX_VALUE;
@@ -30,7 +30,7 @@ class BodyReaderTest {
   @RegisterExtension static final RunningEdge edge = RunningEdge.start();
 
   @RegisterExtension
-  static final RunningEdge impatient =
+  static final RunningEdge shortStallServer =
       RunningEdge.start(RunningEdge.settings(64, 10L * MAX, Duration.ofMillis(300)));
 
   private static String head(String... headers) {
@@ -63,7 +63,7 @@ class BodyReaderTest {
   }
 
   @Test
-  void largestValueIsTakenHoweverItIsCut() throws Exception {
+  void acceptsTheLargestValueRegardlessOfSocketWriteSizes() throws Exception {
     byte[] value = random(MAX);
     for (int cut : new int[] {MAX, 70_000, 1_000, 777}) {
       edge.backend.reset();
@@ -79,7 +79,7 @@ class BodyReaderTest {
   }
 
   @Test
-  void chunkedValueIsPutTogether() throws Exception {
+  void reassemblesAChunkedBody() throws Exception {
     byte[] value = random(MAX);
     try (RawConnection connection = edge.connect()) {
       connection.send(head("Transfer-Encoding: chunked"));
@@ -96,7 +96,7 @@ class BodyReaderTest {
   }
 
   @Test
-  void announcedExcessIsRefusedBeforeAnyOfItComes() throws Exception {
+  void rejectsOversizedContentLengthBeforeTheBodyArrives() throws Exception {
     try (RawConnection connection = edge.connect()) {
       isTooLarge(connection.send(head("Content-Length: " + (MAX + 1))).read());
     }
@@ -106,9 +106,9 @@ class BodyReaderTest {
   }
 
   @Test
-  void clientThatWritesAllBeforeItReadsStillGetsTheRefusal() throws Exception {
+  void clientThatSendsAnOversizedBodyBeforeReadingStillGets413() throws Exception {
     byte[] part = new byte[100_000];
-    int parts = 300; // more than both ends' socket buffers hold
+    int parts = 300; // enough to overflow the socket buffers on both sides
     try (RawConnection connection = edge.connect()) {
       connection.send(head("Content-Length: " + parts * part.length));
       for (int i = 0; i < parts; i++) {
@@ -128,7 +128,7 @@ class BodyReaderTest {
   }
 
   @Test
-  void unannouncedExcessIsRefusedOnceItHasCome() throws Exception {
+  void rejectsAChunkedBodyOnceItExceedsTheLimit() throws Exception {
     try (RawConnection connection = edge.connect()) {
       connection.send(head("Transfer-Encoding: chunked"));
       connection.send(chunk(new byte[MAX])).send(chunk(new byte[1]));
@@ -146,7 +146,7 @@ class BodyReaderTest {
   }
 
   @Test
-  void clientThatAsksFirstIsToldToGoOnOrNot() throws Exception {
+  void sends100ContinueOnlyForAcceptableRequests() throws Exception {
     try (RawConnection connection = edge.connect()) {
       connection.send(head("Content-Length: 5", "Expect: 100-continue"));
       assertThat(connection.read().status()).isEqualTo(100);
@@ -170,7 +170,7 @@ class BodyReaderTest {
   @ParameterizedTest
   @ValueSource(strings = {"Content-Length: 10", "Transfer-Encoding: chunked"})
   void bodyThatStopsArrivingIsTimedOut(String framing) throws Exception {
-    try (RawConnection connection = impatient.connect()) {
+    try (RawConnection connection = shortStallServer.connect()) {
       connection.send(head(framing) + (framing.startsWith("T") ? chunk(new byte[5]) : "hello"));
       RawConnection.Answer answer = connection.read();
       assertThat(answer.status()).isEqualTo(408);
@@ -178,12 +178,12 @@ class BodyReaderTest {
       assertThat(answer.header("connection")).isEqualTo("close");
       assertThat(connection.isAtEnd()).isTrue();
     }
-    assertThat(impatient.backend.requests).isEmpty();
-    assertThat(impatient.edge.bodyBytes()).isZero();
+    assertThat(shortStallServer.backend.requests).isEmpty();
+    assertThat(shortStallServer.edge.bodyBytes()).isZero();
   }
 
   @Test
-  void clientThatGoesAwayLeavesNothingBehind() throws Exception {
+  void disconnectDuringUploadReleasesAllResources() throws Exception {
     for (int i = 0; i < 20; i++) {
       RawConnection connection = edge.connect();
       connection.send(head("Content-Length: 50000")).send(new byte[1_000]);
@@ -208,7 +208,7 @@ class BodyReaderTest {
   }
 
   @Test
-  void smallBodyOfARefusedRequestDoesNotEndItsConnection() throws Exception {
+  void rejectedRequestWithASmallBodyKeepsTheConnectionOpen() throws Exception {
     try (RawConnection connection = edge.connect()) {
       for (String framing : new String[] {"Content-Length: 5", "Transfer-Encoding: chunked"}) {
         connection.send(RunningEdge.request(PUT + "?bad=1", "", framing));
@@ -223,7 +223,7 @@ class BodyReaderTest {
   }
 
   @Test
-  void refusalDoesNotWaitForeverForTheBody() throws Exception {
+  void errorResponseIsSentEvenIfTheBodyNeverArrives() throws Exception {
     try (RawConnection connection = edge.connect()) {
       connection.send(RunningEdge.request(PUT + "?bad=1", "", "Content-Length: 5"));
       assertThat(connection.read().status()).isEqualTo(400);
@@ -232,7 +232,7 @@ class BodyReaderTest {
   }
 
   @Test
-  void bodyThatNobodyAskedForIsPassedOver() throws Exception {
+  void ignoresAShortBodyOnGetAndDelete() throws Exception {
     try (RawConnection connection = edge.connect()) {
       for (String method : new String[] {"GET", "DELETE"}) {
         connection.send(
@@ -243,7 +243,7 @@ class BodyReaderTest {
   }
 
   @Test
-  void longBodyThatNobodyAskedForIsRefused() throws Exception {
+  void rejectsALongBodyOnDelete() throws Exception {
     RawConnection.Answer answer = edge.ask("DELETE /v1/buckets/b/keys/k", "Content-Length: 70000");
     assertThat(answer.status()).isEqualTo(413);
     assertThat(answer.text()).contains("\"limit\":65536");
@@ -251,7 +251,7 @@ class BodyReaderTest {
   }
 
   @Test
-  void javasOwnClientGetsAlongWithAllOfIt() throws Exception {
+  void jdkHttpClientHandlesUploadsContinueAnd413() throws Exception {
     HttpClient client = HttpClient.newHttpClient();
     URI uri =
         URI.create("http://127.0.0.1:" + edge.edge.address().getPort() + "/v1/buckets/b/keys/k");

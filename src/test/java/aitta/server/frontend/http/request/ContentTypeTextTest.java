@@ -22,7 +22,7 @@ class ContentTypeTextTest {
         "a/b;x=\"\\\"\\\\;\"",
         "application/vnd.x+json"
       })
-  void mediaTypes(String text) {
+  void acceptsValidMediaTypes(String text) {
     assertThat(ContentTypeText.isMediaType(text)).isTrue();
   }
 
@@ -46,12 +46,12 @@ class ContentTypeTextTest {
         "a/b;x=\"\u00e4\"",
         "a/b/c"
       })
-  void malformed(String text) {
+  void rejectsMalformedMediaTypes(String text) {
     assertThat(ContentTypeText.isMediaType(text)).isFalse();
   }
 
   @Test
-  void randomTextIsJudgedAsByTheGrammar() {
+  void agreesWithTheReferenceGrammarOnRandomInput() {
     String token = "[!#$%&'*+\\-.^_`|~0-9A-Za-z]+";
     String quoted = "\"([ -!#-\\[\\]-~]|\\\\[ -~])*\"";
     String grammar =

@@ -17,7 +17,7 @@ class JsonBodiesTest {
         "{ | in line 1, column 2: Unexpected end-of-input: expected close marker for Object",
         "{\"r\":1,\"r\":2} | in line 1, column 12: Duplicate field 'r'"
       })
-  void refusalLocatesTheErrorWithoutParserInternals(String body, String message) {
+  void errorGivesLineAndColumnWithoutParserInternals(String body, String message) {
     Refusal refusal =
         catchThrowableOfType(
             Refusal.class, () -> JsonBodies.object(body.getBytes(StandardCharsets.UTF_8)));

@@ -17,7 +17,7 @@ class HttpDatesTest {
         "Sunday, 06-Nov-94 08:49:37 GMT",
         "Sun Nov  6 08:49:37 1994"
       })
-  void allThreeFormsAreRead(String text) {
+  void parsesAllThreeHttpDateFormats(String text) {
     assertThat(HttpDates.parse(text)).isEqualTo(RFC_EXAMPLE);
   }
 
@@ -31,12 +31,12 @@ class HttpDatesTest {
         "1994-11-06T08:49:37Z",
         "Sun, 06 Nov 1994 08:49:37 GMTSun Nov  6 08:49:37 1994"
       })
-  void anythingElseIsNoDate(String text) {
+  void returnsNullForMalformedDates(String text) {
     assertThat(HttpDates.parse(text)).isNull();
   }
 
   @Test
-  void writtenDatesAreReadBackToTheSecond() {
+  void formattedDatesRoundTripWithSecondPrecision() {
     Random random = new Random(11);
     for (int i = 0; i < 1_000; i++) {
       long millis = random.nextLong(4_000_000_000_000L);

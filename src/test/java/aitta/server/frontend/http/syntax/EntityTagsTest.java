@@ -13,7 +13,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class EntityTagsTest {
 
   @Test
-  void listKeepsWeakTagsApart() throws Exception {
+  void distinguishesWeakFromStrongTags() throws Exception {
     EntityTags tags = EntityTags.parse("If-Match", "\"a\" ,, W/\"b\",\"c,d\"");
     assertThat(tags).isEqualTo(new EntityTags(false, Set.of("a", "c,d"), Set.of("b")));
     assertThat(tags.hasStrongly("a")).isTrue();
@@ -23,7 +23,7 @@ class EntityTagsTest {
   }
 
   @Test
-  void asteriskIsAnything() throws Exception {
+  void asteriskMatchesAnyTag() throws Exception {
     EntityTags tags = EntityTags.parse("If-Match", "*");
     assertThat(tags.hasStrongly("x")).isTrue();
     assertThat(tags.hasWeakly("x")).isTrue();
@@ -47,7 +47,7 @@ class EntityTagsTest {
         "\"a\", *",
         "\"a b\""
       })
-  void anythingElseIsRefusedByName(String value) {
+  void errorForAMalformedValueNamesTheHeader(String value) {
     assertThatThrownBy(() -> EntityTags.parse("If-Match", value))
         .isInstanceOf(Refusal.class)
         .hasMessageContaining("If-Match")
@@ -55,7 +55,7 @@ class EntityTagsTest {
   }
 
   @Test
-  void randomTextNeverDoesAnythingElse() {
+  void randomInputIsEitherParsedOrRejectedWith400() {
     Random random = new Random(5);
     for (int i = 0; i < 10_000; i++) {
       StringBuilder value = new StringBuilder();

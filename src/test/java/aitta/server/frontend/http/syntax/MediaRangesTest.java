@@ -21,7 +21,7 @@ class MediaRangesTest {
         "text/plain;x=\",\", application/json",
         "application/json;q=high"
       })
-  void jsonIsTaken(String accept) {
+  void acceptsJsonWhenTheBestMatchingRangeAllowsIt(String accept) {
     assertThat(MediaRanges.takeJson(accept)).isTrue();
   }
 
@@ -35,12 +35,12 @@ class MediaRangesTest {
         "multipart/mixed",
         "text/plain;x=\"application/json,application/json\""
       })
-  void jsonIsNotTaken(String accept) {
+  void rejectsJsonWhenNoRangeMatchesOrItsQualityIsZero(String accept) {
     assertThat(MediaRanges.takeJson(accept)).isFalse();
   }
 
   @Test
-  void withoutTheHeaderAnythingIsTaken() {
+  void acceptsJsonWithoutAnAcceptHeader() {
     assertThat(MediaRanges.takeJson(null)).isTrue();
   }
 }

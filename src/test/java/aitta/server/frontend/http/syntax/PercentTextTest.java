@@ -28,7 +28,7 @@ class PercentTextTest {
   }
 
   @Test
-  void randomTextIsDecodedOrRefusedAndNothingElse() {
+  void agreesWithTheReferenceDecoderOnRandomInput() {
     Random random = new Random(SEED);
     String alphabet = "%%%09afAFgz+ \u00e4\uff11/?&";
     for (int i = 0; i < 5_000; i++) {
@@ -38,15 +38,15 @@ class PercentTextTest {
       }
       String given = text.toString();
       try {
-        assertThat(PercentText.decodePath(given)).isEqualTo(slowly(given));
+        assertThat(PercentText.decodePath(given)).isEqualTo(referenceDecode(given));
       } catch (Refusal refusal) {
-        assertThat(slowly(given)).as(given).isNull();
+        assertThat(referenceDecode(given)).as(given).isNull();
       }
     }
   }
 
-  /** Slow reference implementation by regular expressions; null where the text can't be decoded. */
-  private static byte[] slowly(String text) {
+  /** A reference decoder based on regular expressions. Returns null for malformed input. */
+  private static byte[] referenceDecode(String text) {
     if (!text.matches("(%[0-9A-Fa-f]{2}|[\\x21-\\x24\\x26-\\x7e])*")) {
       return null;
     }
@@ -70,14 +70,14 @@ class PercentTextTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"%", "a%2", "%zz", "%1g", "%-1", "%%41"})
-  void badEscapeIsRefusedWithWhereItIs(String text) {
+  void rejectsMalformedEscapeAndExplainsHowToEncodePercent(String text) {
     assertThatThrownBy(() -> PercentText.decodePath(text))
         .isInstanceOf(Refusal.class)
         .hasMessageContaining("%25");
   }
 
   @Test
-  void bareBytesAreRefused() {
+  void rejectsUnescapedSpacesAndNonAsciiCharacters() {
     for (String text : List.of("a b", "%\uff11\uff11", "\u00e4")) {
       assertThatThrownBy(() -> PercentText.decodePath(text))
           .isInstanceOf(Refusal.class)

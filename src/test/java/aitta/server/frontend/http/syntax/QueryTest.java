@@ -41,23 +41,24 @@ class QueryTest {
   }
 
   @Test
-  void unknownParameterIsNamedTogetherWithTheKnownOnes() {
+  void errorForAnUnknownParameterListsTheSupportedOnes() {
     assertThatThrownBy(() -> parse("r=1&sibling=x"))
         .hasMessage(
-            "parameter 'sibling' is unknown here; known are r, timeout, strict, return, key");
+            "parameter 'sibling' is unknown here; supported parameters: r, timeout,"
+                + " strict, return, key");
     assertThatThrownBy(() -> Query.parse("%C3%A4=1", List.of()))
-        .hasMessage("parameter 'ä' is unknown here; none are allowed");
+        .hasMessage("parameter 'ä' is unknown here; this endpoint takes no parameters");
   }
 
   @Test
-  void doubledParameterIsRefusedEvenIfEqual() {
+  void rejectsARepeatedParameterEvenWithEqualValues() {
     assertThatThrownBy(() -> parse("r=1&r=1")).hasMessageContaining("'r' is given twice");
     assertThatThrownBy(() -> parse("r=1&%72=1")).hasMessageContaining("'r' is given twice");
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"0", "4", "-1", "two", "", "ONE", "1.0", "01"})
-  void levelIsAWordOrANumberOfReplicas(String text) {
+  void rejectsInvalidConsistencyLevels(String text) {
     assertThatThrownBy(() -> parse("r=" + text).level("r", 3, ConsistencyLevel.ONE))
         .hasMessageContaining("'r' is '" + text + "'")
         .hasMessageContaining("1 to 3, one, quorum or all");
@@ -65,7 +66,7 @@ class QueryTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"0ms", "60001ms", "2", "", "61s", "2m", "1h", "-1s", "1e3ms"})
-  void timeoutIsOneMillisecondToOneMinute(String text) {
+  void timeoutMustBeBetweenOneMillisecondAndOneMinute(String text) {
     assertThatThrownBy(() -> parse("timeout=" + text).timeout(null))
         .isInstanceOf(Refusal.class)
         .hasMessageContaining("'timeout'");
@@ -79,7 +80,7 @@ class QueryTest {
   }
 
   @Test
-  void endlessValueIsShownInPart() {
+  void errorMessageTruncatesLongValues() {
     assertThatThrownBy(() -> parse("strict=" + "x".repeat(5_000)).flag("strict", false))
         .satisfies(e -> assertThat(e.getMessage()).hasSizeLessThan(200));
   }
