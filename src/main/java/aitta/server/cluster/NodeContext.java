@@ -13,15 +13,16 @@ import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorRef;
 
 /**
- * Shared context of all parts of a running node. Safe for use by many threads.
+ * Gives the components of a running node access to its configuration and cluster state. This class
+ * is thread-safe.
  *
- * @param view newest view of the cluster; cheap to read
- * @param readiness whether the node serves requests, and if not, why
- * @param runtimeSettings settings that may change while the node runs
- * @param settingsKeeper accepts changes of bucket properties and runtime settings
- * @param membership accepts {@link Membership.Watch} to get each new view, and {@link
- *     Membership.End} if the node cannot go on
- * @param keeper accepts changes of the ring
+ * @param view supplies the latest view of the cluster; cheap to call
+ * @param readiness supplies whether the node serves requests and, if not, why
+ * @param runtimeSettings the settings that may change while the node runs
+ * @param settingsKeeper the actor that changes bucket properties and runtime settings
+ * @param membership the actor that accepts {@link Membership.Watch} to subscribe to views, and
+ *     {@link Membership.End} if the node cannot continue
+ * @param keeper the actor that changes the ring
  */
 public record NodeContext(
     Settings settings,

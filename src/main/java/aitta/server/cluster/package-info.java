@@ -1,7 +1,8 @@
 /**
- * What both engines stand on: membership, the ring and its handoff, messages between nodes, and
- * replicated settings. Dynamo, SOSP 2007, sections 4.2, 4.8 and 4.9.
+ * The foundation of both storage engines: membership, the ring, range handoff, messages between
+ * nodes, and replicated settings. Dynamo, SOSP 2007, sections 4.2, 4.8 and 4.9.
  *
- * <p>{@code NodeContext} gives the layers above access to these. Nothing here knows either engine.
+ * <p>The layers above reach these services through {@code NodeContext}. Nothing in this package
+ * depends on either engine.
  */
 package aitta.server.cluster;

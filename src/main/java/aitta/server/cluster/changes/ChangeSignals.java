@@ -3,32 +3,33 @@ package aitta.server.cluster.changes;
 import aitta.core.model.Key;
 
 /**
- * Tells who follows buckets that something has changed on this node's disk. Costs next to nothing
- * while nobody does. Safe for use by many threads.
+ * Notifies the change feed service that a key has changed on this node's disk. The cost is
+ * negligible while no listener is registered. This class is thread-safe.
  */
 public final class ChangeSignals {
-  /** Told of each change on the thread that has written it. Must neither wait nor throw. */
+  /**
+   * Receives each change on the thread that wrote it. Implementations must neither block nor throw.
+   */
   public interface Listener {
     void changed(int range, Key key);
   }
 
-  private volatile Listener listener; // null for none
+  private volatile Listener listener; // null if no listener is registered
 
   /**
-   * Sets who is told.
+   * Replaces the listener.
    *
-   * @param next null for nobody
+   * @param next the new listener, or null to stop notifications
    */
   public void listen(Listener next) {
     listener = next;
   }
 
-  /** Whether somebody wants to be told. */
   public boolean isListenedTo() {
     return listener != null;
   }
 
-  /** Reports that a change of a key can be read. */
+  /** Notifies the listener, if any, that a change of {@code key} is now readable. */
   public void changed(int range, Key key) {
     Listener told = listener;
     if (told != null) {

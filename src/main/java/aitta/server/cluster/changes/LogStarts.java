@@ -7,30 +7,36 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Gives an id to each start of a replica or of a range's log, for cursors of the feed of changes.
- * Ids are the same for all ranges that were started equally often since the node's process began,
- * so that cursors are short: they have a place for each range. Safe for use by many threads.
+ * Assigns an id to each start of a replica or Raft log, for use in change feed cursors. A cursor
+ * holds one position per range. To keep cursors short, ranges that have been started equally often
+ * in this process get the same id. This class is thread-safe.
  */
 public final class LogStarts {
   private final long first;
-  private final long firstWriter; // keeps all random bits, unlike a start id
-  private final Map<Integer, Long> last = new ConcurrentHashMap<>(); // by range
+  private final long firstWriter; // unlike a start id, this keeps all random bits
+  // The last start id of each range.
+  private final Map<Integer, Long> last = new ConcurrentHashMap<>();
   private final AtomicLong writers = new AtomicLong();
 
   /**
-   * @param random a writer id that is drawn for each process
+   * Creates the id generator for this process.
+   *
+   * @param random a random writer id, chosen once per process
    */
   public LogStarts(NodeId self, long random) {
     this.first = Place.startOf(self, random);
     this.firstWriter = random;
   }
 
-  /** Returns a name that no earlier start of the range has had, at any node. */
+  /** Returns a start id that no earlier start of the range has had on any node. */
   public long next(int range) {
     return last.merge(range, first, (before, any) -> before + 1);
   }
 
-  /** Returns a writer id for a leader's term, which no other term of any range or node has had. */
+  /**
+   * Returns a writer id for a Raft leader's term. The id is unique across all terms, ranges and
+   * nodes.
+   */
   public long nextWriter() {
     return firstWriter + (writers.incrementAndGet() << Integer.SIZE);
   }

@@ -15,8 +15,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Sends operators' requests between nodes, as JSON documents with a topic. Handlers must not block:
- * what takes long goes to threads of its own, so that one topic never waits for another.
+ * Sends administrative requests between nodes, as JSON documents with a topic. Handlers must not
+ * block. They run slow work on their own threads, so that one topic never delays another.
  */
 public final class ControlPlane implements ControlRequests {
   private static final Logger LOG = LoggerFactory.getLogger(ControlPlane.class);
@@ -28,7 +28,10 @@ public final class ControlPlane implements ControlRequests {
     this.shared = shared;
   }
 
-  /** Registers the handler of a topic. To be called before the first question. */
+  /**
+   * Registers the handler for a topic. All handlers must be registered before the first request
+   * arrives.
+   */
   public void on(String topic, Function<String, CompletionStage<String>> answer) {
     topics.put(topic, answer);
   }
@@ -36,7 +39,7 @@ public final class ControlPlane implements ControlRequests {
   public void answer(ControlMessage.Ask ask, ActorRef<PeerMessage.Reply> replyTo) {
     Function<String, CompletionStage<String>> topic = topics.get(ask.topic());
     if (topic == null) {
-      String why = "topic '" + ask.topic() + "' is unknown here";
+      String why = "this node has no handler for the topic '" + ask.topic() + "'";
       replyTo.tell(new PeerMessage.Refused(ask.id(), PeerMessage.Reason.NOT_UNDERSTOOD, why));
       return;
     }
@@ -45,7 +48,8 @@ public final class ControlPlane implements ControlRequests {
         .thenAccept(document -> replyTo.tell(new ControlMessage.Told(ask.id(), document)))
         .exceptionally(
             failure -> {
-              LOG.error("Cannot answer '{}'", ask.topic(), failure);
+              LOG.error(
+                  "The handler for the administrative request '{}' failed", ask.topic(), failure);
               return null;
             });
   }

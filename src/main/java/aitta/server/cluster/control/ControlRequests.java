@@ -4,7 +4,10 @@ import aitta.core.model.NodeId;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 
-/** Lists the nodes of the cluster and sends requests to them. Safe for use by many threads. */
+/**
+ * Lists the nodes of the cluster and sends administrative requests to them. Implementations are
+ * thread-safe.
+ */
 public interface ControlRequests {
   Set<NodeId> members();
 
@@ -13,8 +16,9 @@ public interface ControlRequests {
   /**
    * Sends a request to a node.
    *
-   * @param document JSON
-   * @return answer; null if there is none within {@code millis}
+   * @param document the request body, as JSON
+   * @return the JSON response, or null if the node refuses or does not respond within {@code
+   *     millis}
    */
   CompletionStage<String> ask(NodeId node, String topic, String document, int millis);
 }

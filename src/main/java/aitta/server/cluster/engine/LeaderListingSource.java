@@ -5,26 +5,26 @@ import java.util.Map;
 import java.util.concurrent.CompletionStage;
 
 /**
- * The rows of an engine whose ranges have leaders. Only a leader can list them linearizably.
- * Thread-safe.
+ * The source of key listings for an engine whose ranges have leaders. Only the leader can list a
+ * range linearizably. Implementations are thread-safe.
  */
 public interface LeaderListingSource {
   /** Whether this node owns the range and knows that it has never acknowledged a write to it. */
   boolean isUnused(int range);
 
   /**
-   * Confirms which of the ranges this node leads, with all acknowledged writes applied.
+   * Confirms which of the ranges this node leads and has applied all acknowledged writes for.
    *
-   * @return the time of the Raft log, in ms since 1970, of each range that it leads; the stage may
+   * @return for each such range, the time of its Raft log in milliseconds since 1970; the stage may
    *     never complete if the deadline passes first
    */
   CompletionStage<Map<Integer, Long>> confirmLeadership(List<Integer> ranges, long deadlineNanos);
 
   /**
-   * Returns the rows, with expiry evaluated at the given times.
+   * Returns a source of rows that evaluates expiry at the given Raft log times.
    *
    * @param logMillis the result of {@link #confirmLeadership}; other ranges use the time of their
-   *     last entry
+   *     last log entry
    */
   ListingSource rowsAt(Map<Integer, Long> logMillis);
 }

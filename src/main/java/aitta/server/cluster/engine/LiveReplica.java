@@ -10,28 +10,28 @@ import java.util.List;
  * implements this interface. Not thread-safe.
  */
 public interface LiveReplica extends AutoCloseable {
-  /** Receives keys in the order of their rows. */
+  /** Receives the keys of the snapshot in row order. */
   interface Visitor {
     void visit(byte[] row, Siblings siblings) throws IOException;
   }
 
-  /** Place behind all that it has. */
+  /** Returns the position just after the last change that this snapshot contains. */
   SavedPlace place();
 
-  /** Keys that its last tombstone garbage collection has deleted. */
+  /** Returns the keys that the replica's last tombstone garbage collection deleted. */
   List<DeadKey> forgotten();
 
   /**
-   * Names of the rows of all keys that have changed since a place, in their order.
+   * Returns the sorted row names of all keys that have changed since the given position.
    *
-   * @return null if there are too many for a list, or it can't be told any more
+   * @return null if there are too many changes, or if the replica no longer has that history
    */
   List<byte[]> changedSince(SavedPlace place);
 
   /**
-   * Visits keys.
+   * Passes keys and their versions to the visitor.
    *
-   * @param names null for all
+   * @param names the rows to visit, or null to visit all rows
    */
   void visit(List<byte[]> names, Visitor visitor) throws IOException;
 

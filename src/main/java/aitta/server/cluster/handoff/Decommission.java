@@ -19,43 +19,49 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Last steps of a node that leaves the ring. Once the ring needs nothing from it any more, it marks
- * itself as removed, tells the others, and ends the process. After a restart it continues, as the
- * ring records the leave. A node that was asked to remove itself by force joins again as a new one,
- * like any removed node.
+ * Performs the final steps of a node that leaves the ring. Once the node has handed off all data,
+ * it marks itself as removed, notifies the other nodes, and exits. The ring records the departure,
+ * so the process resumes after a restart. A node that was asked to forcibly remove itself rejoins
+ * as a new node, like any removed node.
  */
 public final class Decommission {
   private static final Logger LOG = LoggerFactory.getLogger(Decommission.class);
-  private static final Duration KEPT_WITHIN = Duration.ofSeconds(6);
+  private static final Duration RING_CHANGE_TIMEOUT = Duration.ofSeconds(6);
 
   /**
-   * Limit for spreading the ring; more than twice the time to find out that a node does not answer.
+   * The timeout for replicating the ring to the other nodes. It is more than twice the time needed
+   * to detect an unresponsive node.
    */
-  private static final Duration HEARD_WITHIN = Duration.ofSeconds(10);
+  private static final Duration SPREAD_TIMEOUT = Duration.ofSeconds(10);
 
   private static final ExitReason LEFT =
       new ExitReason.Exit(0, "left the ring after handing off all its data");
 
-  /** Delay before the end, in which the others store the ring and late requests are answered. */
-  private static final Duration PAUSE = Duration.ofSeconds(1);
+  /**
+   * The delay before the process exits. It lets the other nodes store the ring, and lets late
+   * requests complete.
+   */
+  private static final Duration EXIT_DELAY = Duration.ofSeconds(1);
 
   /**
-   * Consecutive checks that must find nothing left, as the counters are updated only every second
-   * or two.
+   * The number of consecutive checks that must find no data left on this node. Several are needed,
+   * because the counters are updated only every one or two seconds.
    */
-  private static final int CONVINCED = 4;
+  private static final int REQUIRED_EMPTY_CHECKS = 4;
 
   private final NodeContext context;
   private final ActorSystem<?> system;
   private final BooleanSupplier emptied;
-  private volatile int looksEmptied;
-  private volatile boolean going;
-  private volatile boolean hasBegunToGo;
-  private boolean saidItIsHeldBack;
+  private volatile int emptyChecks;
+  private volatile boolean departing;
+  private volatile boolean hasStartedDeparture;
+  private boolean warnedAboutDelay;
 
   /**
-   * @param emptied whether this node has no replica and no hint left, and the new owners have its
-   *     strong objects
+   * Creates the decommissioning task of this node.
+   *
+   * @param emptied returns whether this node has no replicas or hints left, and the new owners have
+   *     the objects of its strong buckets
    */
   public Decommission(NodeContext context, ActorSystem<?> system, BooleanSupplier emptied) {
     this.context = context;
@@ -64,93 +70,100 @@ public final class Decommission {
   }
 
   /**
-   * Checks whether the node can go, and takes the next step. To be called every second, never by
-   * two threads at once.
+   * Checks whether the node can leave, and takes the next step. Call this method once per second,
+   * and never concurrently.
    */
   public void look() {
     ClusterView view = context.view().get();
     Ring ring = view.ring().orElse(null);
-    if (going || ring == null) {
+    if (departing || ring == null) {
       return;
     }
-    tellIfHeldBack(ring, view.self());
+    warnIfHeldBack(ring, view.self());
     boolean isHeard = isHeard(ring, view.self(), view::isDirect);
     if (isHeard && ring.isRemoved(view.self())) {
-      going = true;
-      end(hasBegunToGo ? LEFT : ExitReason.removed("this node itself"));
+      departing = true;
+      end(hasStartedDeparture ? LEFT : ExitReason.removed("this node itself"));
       return;
     }
     if (!isHeard || !DeparturePlan.mayGo(ring, view.self())) {
-      looksEmptied = 0;
+      emptyChecks = 0;
       return;
     }
-    looksEmptied = emptied.getAsBoolean() ? looksEmptied + 1 : 0;
-    if (looksEmptied >= CONVINCED) {
-      looksEmptied = 0;
-      going = true;
-      hasBegunToGo = true;
-      tellTheOthers(view.self());
+    emptyChecks = emptied.getAsBoolean() ? emptyChecks + 1 : 0;
+    if (emptyChecks >= REQUIRED_EMPTY_CHECKS) {
+      emptyChecks = 0;
+      departing = true;
+      hasStartedDeparture = true;
+      spreadRing(view.self());
     }
   }
 
   /**
-   * Spreads the ring before leaving, as this node may be the last one that knows the newest replica
-   * sets. All other nodes must confirm it, except those known to be unreachable, which get it from
-   * the others later. A node that does not confirm may have crashed before it stored the ring.
+   * Replicates the ring before leaving, because this may be the only node that knows the newest
+   * replica sets. All reachable nodes must acknowledge the ring, since a node that does not may
+   * have crashed before storing it. Unreachable nodes get the ring from the others later.
    */
-  private void tellTheOthers(NodeId self) {
+  private void spreadRing(NodeId self) {
     AskPattern.<RingKeeper.Command, RingKeeper.SpreadResult>ask(
-            context.keeper(), RingKeeper.Spread::new, HEARD_WITHIN, system.scheduler())
+            context.keeper(), RingKeeper.Spread::new, SPREAD_TIMEOUT, system.scheduler())
         .whenComplete(
             (heard, failure) -> {
               if (heard == RingKeeper.SpreadResult.ALL
-                  || heard == RingKeeper.SpreadResult.SOME && isOneAway()) {
-                go(self);
+                  || heard == RingKeeper.SpreadResult.SOME && isAnyPeerUnreachable()) {
+                leaveRing(self);
               } else {
-                LOG.info("Cannot leave yet: not all members have the newest ring");
-                going = false;
+                LOG.info(
+                    "Cannot leave yet: not all members have acknowledged the latest ring; retrying");
+                departing = false;
               }
             });
   }
 
   /**
-   * Whether a node is unreachable. A node outside the ring counts, too: it cannot confirm the ring,
-   * and need not.
+   * Returns whether any peer is not directly reachable. Peers outside the ring count too, because
+   * they also prevent an acknowledgement from all nodes.
    */
-  private boolean isOneAway() {
+  private boolean isAnyPeerUnreachable() {
     ClusterView view = context.view().get();
     return view.peers().keySet().stream().anyMatch(peer -> !view.isDirect(peer));
   }
 
-  private void tellIfHeldBack(Ring ring, NodeId self) {
+  private void warnIfHeldBack(Ring ring, NodeId self) {
     boolean heldBack = ring.isHeldBack(self);
-    if (heldBack && !saidItIsHeldBack) {
+    if (heldBack && !warnedAboutDelay) {
       LOG.warn(
-          "This node was asked to leave and stays for now: without it fewer than {} nodes would be"
-              + " left. It goes once another node has come, or is asked again with force=true",
+          "This node was asked to leave and stays for now, because fewer than {} nodes would remain."
+              + " Add a node, or repeat the request with force=true",
           ring.replicas());
     }
-    saidItIsHeldBack = heldBack;
+    warnedAboutDelay = heldBack;
   }
 
-  /** Whether a member that stays can be told that this node leaves. */
+  /**
+   * Returns whether at least one remaining ring member is reachable, so that it can learn of this
+   * node's departure.
+   */
   public static boolean isHeard(Ring ring, NodeId self, Predicate<NodeId> reachable) {
     return ring.placed().stream()
         .map(RingMember::id)
         .anyMatch(member -> !member.equals(self) && reachable.test(member));
   }
 
-  /** Whether a node may leave at any moment or has left, so that it must not accept new data. */
+  /**
+   * Returns whether the node has left the ring or may leave at any moment. Such a node must not
+   * accept new data.
+   */
   public static boolean isOver(Ring ring, NodeId self) {
     return DeparturePlan.mayGo(ring, self) || ring.isRemoved(self);
   }
 
-  private void go(NodeId self) {
+  private void leaveRing(NodeId self) {
     LOG.info("All data is handed off; leaving the ring");
     AskPattern.<RingKeeper.Command, RingKeeper.Kept>ask(
             context.keeper(),
             replyTo -> new RingKeeper.Change(new RingChange.FinishLeaving(self), replyTo),
-            KEPT_WITHIN,
+            RING_CHANGE_TIMEOUT,
             system.scheduler())
         .whenComplete((kept, failure) -> onKept(self, kept, failure));
   }
@@ -158,7 +171,7 @@ public final class Decommission {
   private void onKept(NodeId self, RingKeeper.Kept kept, Throwable failure) {
     if (failure != null || !kept.ring().isRemoved(self)) {
       LOG.warn("Cannot leave yet: {}", failure != null ? failure : kept.problem());
-      going = false;
+      departing = false;
       return;
     }
     end(LEFT);
@@ -168,7 +181,7 @@ public final class Decommission {
     system
         .scheduler()
         .scheduleOnce(
-            PAUSE,
+            EXIT_DELAY,
             () -> context.membership().tell(new Membership.End(reason)),
             system.executionContext());
   }

@@ -14,8 +14,8 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
- * Decides whether the next replica set of a range may be proposed now, and tells what is missing.
- * Used by one thread.
+ * Decides whether the next replica set of a range can be proposed now, and otherwise reports what
+ * is blocking it. Not thread-safe.
  */
 final class HandoffReadiness {
   private final ReplicaSet replicaSet;
@@ -23,12 +23,14 @@ final class HandoffReadiness {
   private final Set<NodeId> gone;
   private final Map<NodeId, Stands> stands = new HashMap<>();
   private boolean filled;
-  private boolean taking = true; // of the new owner
+  private boolean taking = true; // whether the new owner is accepting data
 
   /**
-   * @param replicaSet the newest decided one
-   * @param wanted its successor; empty where the range is where it should be
-   * @param gone owners that are no members of the ring any more
+   * Starts tracking one change of a replica set.
+   *
+   * @param replicaSet the newest decided replica set
+   * @param wanted its successor, or empty if the range already has its target owners
+   * @param gone the owners that are no longer members of the ring
    */
   HandoffReadiness(ReplicaSet replicaSet, Optional<ReplicaSet> wanted, Set<NodeId> gone) {
     this.replicaSet = replicaSet;
@@ -44,21 +46,22 @@ final class HandoffReadiness {
     return replicaSet.equals(otherSet) && wanted.equals(otherWanted) && gone.equals(otherGone);
   }
 
-  /** Node that is to become an owner. */
+  /** Returns the node that the change adds to the replica set, if any. */
   Optional<NodeId> newOwner() {
     return wanted.flatMap(
         next -> next.owners().stream().filter(node -> !replicaSet.isOwner(node)).findFirst());
   }
 
-  /** Owner that is to go; empty where the replica set grows. */
+  /** Returns the owner that the change removes, or empty if it removes none. */
   Optional<NodeId> formerOwner() {
     return wanted.flatMap(
         next -> replicaSet.owners().stream().filter(node -> !next.isOwner(node)).findFirst());
   }
 
   /**
-   * Owners that have to answer. Of two both, as both have to vote: after {A,B,C} has become {A,B},
-   * B may be the only one with what it acknowledged together with C.
+   * Returns the owners that must respond before the change can proceed. With two owners, both must
+   * respond even if one has left the ring, because both must vote: after {A,B,C} has become {A,B},
+   * only B may have the writes that B and C acknowledged.
    */
   List<NodeId> owners() {
     return replicaSet.owners().stream()
@@ -66,7 +69,7 @@ final class HandoffReadiness {
         .toList();
   }
 
-  /** Nodes without which the change cannot go on. */
+  /** Returns the nodes that the change needs: the required owners and the new owner. */
   List<NodeId> needed() {
     return Stream.concat(owners().stream(), newOwner().stream()).toList();
   }
@@ -75,7 +78,7 @@ final class HandoffReadiness {
     stands.put(owner, answer);
   }
 
-  /** Notes that an owner did not answer. */
+  /** Records that an owner did not respond. */
   void silent(NodeId owner) {
     stands.remove(owner);
   }
@@ -85,24 +88,30 @@ final class HandoffReadiness {
     taking = true;
   }
 
-  /** Notes that the new owner did not answer, or has no room. */
+  /** Records that the new owner did not respond or has no free disk space. */
   void takesNothing() {
     filled = false;
     taking = false;
   }
 
-  /** Size of the range, as the owner with the most says. */
+  /** Returns the largest size of the range that any owner has reported. */
   long bytes() {
     return stands.values().stream().mapToLong(Stands::bytes).max().orElse(0);
   }
 
-  /** Whether an owner has accepted a successor: then a decision is under way, or was abandoned. */
+  /**
+   * Returns whether an owner has accepted a proposal for the next replica set. If so, a Paxos round
+   * is in progress or was abandoned.
+   */
   boolean isSealed() {
     return stands.values().stream()
         .anyMatch(one -> one.sealed() && one.replicaSet().epoch() == replicaSet.epoch());
   }
 
-  /** Owners that have to begin an exchange, since a pair has not compared under this epoch. */
+  /**
+   * Returns the owners that must start anti-entropy: the first of each pair of owners that has not
+   * yet synchronized in this epoch.
+   */
   Set<NodeId> toCompare() {
     Set<NodeId> first = new TreeSet<>();
     List<NodeId> owners = owners();
@@ -129,7 +138,7 @@ final class HandoffReadiness {
     return answer.replicaSet().epoch() == replicaSet.epoch();
   }
 
-  /** What keeps the next replica set from being proposed; empty where nothing does. */
+  /** Returns what prevents the next replica set from being proposed, or empty if nothing does. */
   Optional<String> missing() {
     Set<NodeId> silent = new TreeSet<>(owners());
     silent.removeAll(stands.keySet());
@@ -137,32 +146,39 @@ final class HandoffReadiness {
     Set<NodeId> catchingUp = nodes(one -> !one.caughtUp());
     Set<NodeId> split = toCompare();
     if (wanted.isEmpty()) {
-      return Optional.of("it is where it should be");
+      return Optional.of("the range already has its target owners");
     } else if (!silent.isEmpty()) {
       return Optional.of("no answer from " + silent);
     } else if (!unaware.isEmpty()) {
-      return Optional.of(unaware + " know another epoch");
+      return Optional.of(unaware + " are in another epoch of the replica set");
     } else if (!catchingUp.isEmpty()) {
       return Optional.of(catchingUp + " have not caught up");
     } else if (newOwner().isPresent() && !filled) {
-      return Optional.of(newOwner().get() + " is being filled");
+      return Optional.of(newOwner().get() + " is still copying the range");
     }
     return split.isEmpty()
         ? Optional.empty()
-        : Optional.of(split + " have not compared with all others in this epoch");
+        : Optional.of(
+            split + " have not completed anti-entropy with all other owners in this epoch");
   }
 
-  /** Whether all owners that have to answer have done so. */
+  /** Returns whether all required owners have responded. */
   boolean isHeardOfAll() {
     return stands.keySet().containsAll(owners());
   }
 
-  /** Whether an owner does not answer, or the new owner takes nothing. */
+  /**
+   * Returns whether the change is stalled, because an owner does not respond or the new owner does
+   * not accept data.
+   */
   boolean isHeldUp() {
     return !isHeardOfAll() || newOwner().isPresent() && !taking;
   }
 
-  /** Whether nothing is missing but a filled new owner, as far as the owners have answered. */
+  /**
+   * Returns whether, according to the latest responses, the change is waiting only for the new
+   * owner to finish copying.
+   */
   boolean isOnlyBeingFilled() {
     boolean owners =
         isHeardOfAll()
@@ -183,8 +199,9 @@ final class HandoffReadiness {
   }
 
   /**
-   * Replica set to propose now: the next step towards the target, or the same owners again where a
-   * seal has to be ended; empty where nothing may be proposed yet.
+   * Returns the replica set to propose now, or empty if the change must wait. This is normally the
+   * next step towards the target. If an unfinished proposal has sealed an owner, the current owners
+   * are proposed again to unseal it.
    */
   Optional<ReplicaSet> proposal() {
     if (missing().isEmpty()) {

@@ -8,23 +8,27 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 
-/** Change of one range's owners under way, and its open questions. For the {@link Rebalancer}. */
+/**
+ * The {@link Rebalancer}'s state for one ongoing change of a range's owners, including its
+ * outstanding requests.
+ */
 final class RangeChange {
-  /** Time without progress after which a change makes way for another. */
+  /** After this long without progress, a change gives up its slot to another change. */
   private static final long HELD_UP_NANOS = Duration.ofSeconds(5).toNanos();
 
   final HandoffReadiness readiness;
-  final Map<Long, NodeId> open = new HashMap<>(); // questions by id
+  // The target node of each outstanding request, keyed by request id.
+  final Map<Long, NodeId> open = new HashMap<>();
   final long startNanos;
-  boolean sealed; // this node's replica, by a proposal that was never finished
-  boolean filling; // the new owner has been asked
-  long goingNanos; // when it last was not held up
-  ReconfigurationRound round; // null where nothing is proposed
-  long untilNanos; // end of the wait for answers
+  boolean sealed; // whether an unfinished proposal has sealed this node's replica
+  boolean filling; // whether the new owner has been asked to copy the range
+  long goingNanos; // when the change was last seen making progress
+  ReconfigurationRound round; // null unless a Paxos round is in progress
+  long untilNanos; // the deadline for the outstanding requests
   long notBeforeNanos;
   long ownersAskedNanos;
-  boolean ownersAsked; // with the questions that were sent last
-  ProposalNumber highest; // proposal heard of under this epoch
+  boolean ownersAsked; // whether the last round of requests included the current owners
+  ProposalNumber highest; // the highest proposal number seen in this epoch
   boolean reported;
 
   RangeChange(HandoffReadiness readiness, long nowNanos) {
@@ -37,13 +41,13 @@ final class RangeChange {
     return !sealed && round == null && nowNanos - goingNanos >= HELD_UP_NANOS;
   }
 
-  /** Waits for no more answers. */
+  /** Cancels all outstanding requests. */
   void close(Peers peers) {
     open.keySet().forEach(peers::close);
     open.clear();
   }
 
-  /** Takes note that a node does not answer, or cannot do what was asked. */
+  /** Records that a node did not respond or refused the request. */
   void failed(NodeId node) {
     if (round != null) {
       round.failed(node);

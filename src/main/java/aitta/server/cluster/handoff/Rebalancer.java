@@ -30,11 +30,12 @@ import org.apache.pekko.actor.typed.javadsl.Receive;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 
 /**
- * Moves ranges to where the ring wants them, those whose first reachable owner is this node: asks
- * the owners and the new owner for their state, and has the next replica set decided when {@link
- * HandoffReadiness} allows it. Works on a bounded number at a time; one that is held up makes way
- * for others. Each node has one. Keeps nothing on disk: the next owner takes over from where the
- * range stands.
+ * Moves ranges to their target owners in the ring. Each node runs one rebalancer, which handles the
+ * ranges for which that node is the first reachable owner. It polls the current owners and the new
+ * owner, and starts a Paxos round for the next replica set when {@link HandoffReadiness} allows it.
+ *
+ * <p>The number of concurrent changes is bounded, and a stalled change gives up its slot. The actor
+ * stores nothing on disk, so another owner can take over at any point.
  */
 public final class Rebalancer extends AbstractBehavior<Rebalancer.Command> {
   public sealed interface Command {}
@@ -47,26 +48,32 @@ public final class Rebalancer extends AbstractBehavior<Rebalancer.Command> {
 
   private static final Duration INTERVAL = Duration.ofMillis(100);
   private static final Duration SCAN_INTERVAL = Duration.ofMillis(500);
-  private static final int PATIENCE_MILLIS = 2_000;
-  private static final long PATIENCE_NANOS = Duration.ofMillis(PATIENCE_MILLIS).toNanos();
+  private static final int REQUEST_TIMEOUT_MILLIS = 2_000;
+  private static final long REQUEST_TIMEOUT_NANOS =
+      Duration.ofMillis(REQUEST_TIMEOUT_MILLIS).toNanos();
   private static final long PAUSE_NANOS = Duration.ofMillis(100).toNanos();
 
   /**
-   * Pause while only a pending replica is not filled yet. Most ranges of a joining node wait for
-   * that, and for long; asked more often, they took several times the processor time of a moderate
-   * load.
+   * The polling interval while a change waits only for the new owner to copy the range. Most ranges
+   * of a joining node wait in this state for a long time. Polling them faster used several times
+   * the CPU time of a moderate client load.
    */
   private static final long FILLING_PAUSE_NANOS = Duration.ofMillis(250).toNanos();
 
-  /** Interval at which the owners are asked meanwhile. */
+  /** The interval at which the current owners are polled while the new owner copies the range. */
   private static final long REFRESH_NANOS = Duration.ofSeconds(2).toNanos();
 
-  private static final long LONG_NANOS = Duration.ofSeconds(60).toNanos();
+  private static final long SLOW_CHANGE_NANOS = Duration.ofSeconds(60).toNanos();
 
-  /** Age of a seal whose proposal is taken for abandoned. */
+  /**
+   * If a replica stays sealed for this long, the proposal that sealed it is considered abandoned.
+   */
   private static final long SEAL_NANOS = Duration.ofSeconds(1).toNanos();
 
-  /** Changes that one node drives at a time, without those that end a seal. */
+  /**
+   * The maximum number of changes that one node drives concurrently. Changes that unseal a replica
+   * do not count.
+   */
   private static final int MAX_RUNNING = 32;
 
   private final TimerScheduler<Command> timers;
@@ -74,11 +81,12 @@ public final class Rebalancer extends AbstractBehavior<Rebalancer.Command> {
   private final Owners owners;
   private final IntPredicate isSealed;
   private final Map<Integer, RangeChange> running = new HashMap<>();
-  private final Map<Integer, RangeChange> resting = new HashMap<>(); // made way for others
+  // Stalled changes that gave up their slot to other changes.
+  private final Map<Integer, RangeChange> suspended = new HashMap<>();
   private final Map<Integer, Long> sealedSince = new HashMap<>();
   private Ring targetRing;
   private List<List<NodeId>> target = List.of();
-  private int firstRange; // of the next scan, so that all get their turn
+  private int firstRange; // where the next scan starts, so that no range starves
 
   private Rebalancer(
       ActorContext<Command> context,
@@ -122,12 +130,12 @@ public final class Rebalancer extends AbstractBehavior<Rebalancer.Command> {
   private Behavior<Command> onTick() {
     long now = shared.clock().nanos();
     scan(now);
-    List.copyOf(running.keySet()).forEach(range -> goOn(range, now));
+    List.copyOf(running.keySet()).forEach(range -> advance(range, now));
     timers.startSingleTimer(Tick.INSTANCE, running.isEmpty() ? SCAN_INTERVAL : INTERVAL);
     return this;
   }
 
-  // Which ranges
+  // Selecting the ranges to move
 
   private void scan(long now) {
     Ring ring = owners.ring();
@@ -138,15 +146,15 @@ public final class Rebalancer extends AbstractBehavior<Rebalancer.Command> {
     int ranges = owners.ranges();
     int first = firstRange;
     for (int i = 0; i < ranges; i++) {
-      look(owners.replicaSet((first + i) % ranges), now);
+      checkRange(owners.replicaSet((first + i) % ranges), now);
     }
   }
 
-  private void look(ReplicaSet replicaSet, long now) {
+  private void checkRange(ReplicaSet replicaSet, long now) {
     int range = replicaSet.range();
     boolean sealed = isLeftSealed(replicaSet, now);
     if (!sealed && !isFirst(replicaSet)) {
-      forget(range); // most ranges are another node's
+      forget(range); // another node drives this range, which is the common case
       return;
     }
     Set<NodeId> gone = targetRing.goneFrom(replicaSet);
@@ -155,20 +163,20 @@ public final class Rebalancer extends AbstractBehavior<Rebalancer.Command> {
             ? Optional.empty()
             : NextReplicaSet.towards(replicaSet, target.get(range), gone);
     boolean mine = sealed || next.isPresent();
-    RangeChange known = running.getOrDefault(range, resting.get(range));
+    RangeChange known = running.getOrDefault(range, suspended.get(range));
     if (known != null && (!mine || !known.readiness.isSame(replicaSet, next, gone))) {
       forget(range);
       known = null;
     }
     if (mine && !running.containsKey(range)) {
-      RangeChange one =
+      RangeChange change =
           known == null
               ? new RangeChange(new HandoffReadiness(replicaSet, next, gone), now)
               : known;
-      if (sealed || hasPlace(one.readiness, now)) {
-        one.goingNanos = now;
-        resting.remove(range);
-        running.put(range, one);
+      if (sealed || acquireSlot(change.readiness, now)) {
+        change.goingNanos = now;
+        suspended.remove(range);
+        running.put(range, change);
         firstRange = range + 1;
       }
     }
@@ -177,9 +185,12 @@ public final class Rebalancer extends AbstractBehavior<Rebalancer.Command> {
     }
   }
 
-  /** Whether the change may run now. One that needs an unreachable node takes no other's place. */
-  private boolean hasPlace(HandoffReadiness readiness, long now) {
-    if (running.values().stream().filter(one -> !one.sealed).count() < MAX_RUNNING) {
+  /**
+   * Returns whether a slot is available for the change, evicting a stalled change if necessary. A
+   * change that needs an unreachable node never evicts another.
+   */
+  private boolean acquireSlot(HandoffReadiness readiness, long now) {
+    if (running.values().stream().filter(change -> !change.sealed).count() < MAX_RUNNING) {
       return true;
     }
     Optional<Integer> heldUp =
@@ -187,11 +198,11 @@ public final class Rebalancer extends AbstractBehavior<Rebalancer.Command> {
     if (heldUp.isEmpty() || !areReachable(readiness.needed())) {
       return false;
     }
-    RangeChange one = running.remove(heldUp.get());
-    one.close(shared.peers());
-    one.filling = false;
-    one.readiness.filled(false); // it may be dropped meanwhile
-    resting.put(heldUp.get(), one);
+    RangeChange change = running.remove(heldUp.get());
+    change.close(shared.peers());
+    change.filling = false;
+    change.readiness.filled(false); // the pending replica may be dropped during the pause
+    suspended.put(heldUp.get(), change);
     return true;
   }
 
@@ -208,7 +219,10 @@ public final class Rebalancer extends AbstractBehavior<Rebalancer.Command> {
     return false;
   }
 
-  /** Whether this node's replica has been sealed for so long that this node may end the seal. */
+  /**
+   * Returns whether this node's replica has been sealed for so long that this node should start a
+   * Paxos round to unseal it.
+   */
   private boolean isLeftSealed(ReplicaSet replicaSet, long now) {
     int range = replicaSet.range();
     if (!isSealed.test(range)) {
@@ -219,177 +233,186 @@ public final class Rebalancer extends AbstractBehavior<Rebalancer.Command> {
   }
 
   private void forget(int range) {
-    RangeChange one = running.remove(range);
-    if (one != null) {
-      one.close(shared.peers());
+    RangeChange change = running.remove(range);
+    if (change != null) {
+      change.close(shared.peers());
     }
-    resting.remove(range);
+    suspended.remove(range);
   }
 
-  // One range
+  // Driving the change of one range
 
-  private void goOn(int range, long now) {
-    RangeChange one = running.get(range);
-    if (!one.open.isEmpty()) {
-      if (now - one.untilNanos >= 0) {
-        Set<NodeId> silent = Set.copyOf(one.open.values());
-        one.close(shared.peers());
-        silent.forEach(one::failed);
-        decideNext(range, one);
+  private void advance(int range, long now) {
+    RangeChange change = running.get(range);
+    if (!change.open.isEmpty()) {
+      if (now - change.untilNanos >= 0) {
+        Set<NodeId> silent = Set.copyOf(change.open.values());
+        change.close(shared.peers());
+        silent.forEach(change::failed);
+        decideNext(range, change);
       }
       return;
     }
-    if (now - one.notBeforeNanos >= 0) {
-      askForState(range, one);
+    if (now - change.notBeforeNanos >= 0) {
+      askForState(range, change);
     }
   }
 
-  private void askForState(int range, RangeChange one) {
+  private void askForState(int range, RangeChange change) {
     long now = shared.clock().nanos();
-    one.ownersAsked =
-        !one.readiness.isOnlyBeingFilled() || now - one.ownersAskedNanos >= REFRESH_NANOS;
-    if (one.ownersAsked) {
-      one.ownersAskedNanos = now;
-      for (NodeId owner : one.readiness.owners()) {
-        ask(range, one, owner, id -> new OwnerMessage.AskStands(id, range));
+    change.ownersAsked =
+        !change.readiness.isOnlyBeingFilled() || now - change.ownersAskedNanos >= REFRESH_NANOS;
+    if (change.ownersAsked) {
+      change.ownersAskedNanos = now;
+      for (NodeId owner : change.readiness.owners()) {
+        ask(range, change, owner, id -> new OwnerMessage.AskStands(id, range));
       }
     }
-    one.filling |= one.readiness.isHeardOfAll() || areReachable(one.readiness.owners());
-    NodeId source = one.readiness.formerOwner().orElse(owners.self());
-    one.readiness
+    change.filling |= change.readiness.isHeardOfAll() || areReachable(change.readiness.owners());
+    NodeId source = change.readiness.formerOwner().orElse(owners.self());
+    change
+        .readiness
         .newOwner()
-        .filter(node -> one.filling) // else it would take room from what can be decided
+        // Do not start a copy while owners are unreachable: it would take resources from changes
+        // that can complete.
+        .filter(node -> change.filling)
         .ifPresent(
             node ->
                 ask(
                     range,
-                    one,
+                    change,
                     node,
                     id ->
                         new OwnerMessage.Fill(
-                            id, one.readiness.replicaSet(), source, one.readiness.bytes())));
-    if (one.open.isEmpty()) {
-      decideNext(range, one);
+                            id, change.readiness.replicaSet(), source, change.readiness.bytes())));
+    if (change.open.isEmpty()) {
+      decideNext(range, change);
     }
   }
 
   private void ask(
-      int range, RangeChange one, NodeId node, LongFunction<PeerMessage.Question> what) {
+      int range, RangeChange change, NodeId node, LongFunction<PeerMessage.Question> what) {
     ActorRef<Command> self = getContext().getSelf();
     long id = shared.peers().open(self, (from, reply) -> new Replied(range, from, reply));
-    one.open.put(id, node);
-    one.untilNanos = shared.clock().nanos() + PATIENCE_NANOS;
-    shared.peers().ask(node, what.apply(id), PATIENCE_MILLIS);
+    change.open.put(id, node);
+    change.untilNanos = shared.clock().nanos() + REQUEST_TIMEOUT_NANOS;
+    shared.peers().ask(node, what.apply(id), REQUEST_TIMEOUT_MILLIS);
   }
 
   private Behavior<Command> onReplied(Replied message) {
-    RangeChange one = running.get(message.range());
+    RangeChange change = running.get(message.range());
     shared.peers().close(message.reply().id());
-    if (one == null || one.open.remove(message.reply().id()) == null) {
+    if (change == null || change.open.remove(message.reply().id()) == null) {
       return this;
     }
     NodeId from = message.from();
-    if (message.reply() instanceof OwnerMessage.Voted voted && one.round != null) {
-      one.round.replied(from, voted.reply());
-      followRound(message.range(), one);
+    if (message.reply() instanceof OwnerMessage.Voted voted && change.round != null) {
+      change.round.replied(from, voted.reply());
+      followRound(message.range(), change);
       return this;
     }
     if (message.reply() instanceof OwnerMessage.Stands stands) {
       owners.learn(stands.replicaSet());
-      one.readiness.stands(from, stands);
+      change.readiness.stands(from, stands);
     } else if (message.reply() instanceof OwnerMessage.FillIs fill) {
-      one.readiness.filled(fill.filled());
+      change.readiness.filled(fill.filled());
     } else {
-      one.failed(from);
+      change.failed(from);
     }
-    if (one.open.isEmpty()) {
-      decideNext(message.range(), one);
+    if (change.open.isEmpty()) {
+      decideNext(message.range(), change);
     }
     return this;
   }
 
-  private void decideNext(int range, RangeChange one) {
-    if (one.round != null) {
-      followRound(range, one);
+  private void decideNext(int range, RangeChange change) {
+    if (change.round != null) {
+      followRound(range, change);
       return;
     }
     long now = shared.clock().nanos();
-    one.goingNanos = one.readiness.isHeldUp() ? one.goingNanos : now;
-    one.notBeforeNanos =
-        now + (one.readiness.isOnlyBeingFilled() ? FILLING_PAUSE_NANOS : PAUSE_NANOS);
-    Optional<ReplicaSet> proposal = one.readiness.proposal();
-    if (proposal.isPresent() && one.ownersAsked) {
-      propose(range, one, proposal.get());
+    change.goingNanos = change.readiness.isHeldUp() ? change.goingNanos : now;
+    change.notBeforeNanos =
+        now + (change.readiness.isOnlyBeingFilled() ? FILLING_PAUSE_NANOS : PAUSE_NANOS);
+    Optional<ReplicaSet> proposal = change.readiness.proposal();
+    if (proposal.isPresent() && change.ownersAsked) {
+      propose(range, change, proposal.get());
       return;
     } else if (proposal.isPresent()) {
-      askForState(range, one); // now that it counts
+      askForState(range, change); // poll the owners again, so that the proposal uses fresh state
       return;
     }
-    for (NodeId owner : one.readiness.toCompare()) {
+    for (NodeId owner : change.readiness.toCompare()) {
       shared.peers().ask(owner, new RangeMessage.StartRepair(0, range), 0);
     }
-    report(range, one, now);
+    report(range, change, now);
   }
 
-  private void report(int range, RangeChange one, long now) {
-    if (!one.reported && now - one.startNanos > LONG_NANOS) {
-      one.reported = true;
+  private void report(int range, RangeChange change, long now) {
+    if (!change.reported && now - change.startNanos > SLOW_CHANGE_NANOS) {
+      change.reported = true;
       getContext()
           .getLog()
           .warn(
               "range {}: has been moving from {} to {} for {} s: {}",
               range,
-              one.readiness.replicaSet(),
+              change.readiness.replicaSet(),
               target.get(range),
-              LONG_NANOS / 1_000_000_000,
-              one.readiness.missing().orElse(""));
+              SLOW_CHANGE_NANOS / 1_000_000_000,
+              change.readiness.missing().orElse(""));
     }
   }
 
   // Deciding the next replica set
 
-  private void propose(int range, RangeChange one, ReplicaSet wanted) {
-    one.close(shared.peers());
+  private void propose(int range, RangeChange change, ReplicaSet wanted) {
+    change.close(shared.peers());
     // Random, so that no two proposals of this node share a number, not even after a restart.
-    long above = one.highest == null ? 0 : one.highest.round();
+    long above = change.highest == null ? 0 : change.highest.round();
     long number = above + 1 + shared.random().nextInt(1 << 30);
-    one.round =
+    change.round =
         new ReconfigurationRound(
-            one.readiness.replicaSet(), wanted, new ProposalNumber(number, owners.self()));
-    followRound(range, one);
+            change.readiness.replicaSet(), wanted, new ProposalNumber(number, owners.self()));
+    followRound(range, change);
   }
 
-  private void followRound(int range, RangeChange one) {
-    ReconfigurationRound.Step step = one.round.step();
+  private void followRound(int range, RangeChange change) {
+    ReconfigurationRound.Step step = change.round.step();
     if (step instanceof ReconfigurationRound.Prepare prepare) {
       for (NodeId owner : prepare.to()) {
         ask(
             range,
-            one,
+            change,
             owner,
             id -> new OwnerMessage.Prepare(id, range, prepare.epoch(), prepare.proposal()));
       }
     } else if (step instanceof ReconfigurationRound.Accept accept) {
-      one.close(
-          shared.peers()); // owners that have not promised yet are asked to accept all the same
+      change.close(
+          shared.peers()); // The accept phase also includes owners that have not promised yet.
       for (NodeId owner : accept.to()) {
-        ask(range, one, owner, id -> new OwnerMessage.Accept(id, accept.proposal(), accept.next()));
+        ask(
+            range,
+            change,
+            owner,
+            id -> new OwnerMessage.Accept(id, accept.proposal(), accept.next()));
       }
     } else if (step instanceof ReconfigurationRound.Done done) {
       decided(done.replicaSet());
     } else if (step instanceof ReconfigurationRound.GiveUp gaveUp) {
-      one.close(shared.peers());
-      one.highest = gaveUp.highest();
-      one.round = null;
-      one.notBeforeNanos = shared.clock().nanos() + shared.random().nextLong(5 * PAUSE_NANOS);
-    } else if (one.open.isEmpty()) { // all have answered, and they are too few
-      one.round = null;
-      one.notBeforeNanos = shared.clock().nanos() + PAUSE_NANOS;
+      change.close(shared.peers());
+      change.highest = gaveUp.highest();
+      change.round = null;
+      change.notBeforeNanos = shared.clock().nanos() + shared.random().nextLong(5 * PAUSE_NANOS);
+    } else if (change.open.isEmpty()) { // All owners have responded, but too few of them agreed.
+      change.round = null;
+      change.notBeforeNanos = shared.clock().nanos() + PAUSE_NANOS;
     }
   }
 
   private void decided(ReplicaSet replicaSet) {
-    getContext().getLog().info("range {}: decided {}", replicaSet.range(), replicaSet);
+    getContext()
+        .getLog()
+        .info("range {}: the new replica set is {}", replicaSet.range(), replicaSet);
     forget(replicaSet.range());
     owners.learn(replicaSet);
     for (NodeId node : owners.members()) {
@@ -400,7 +423,7 @@ public final class Rebalancer extends AbstractBehavior<Rebalancer.Command> {
   }
 
   private Behavior<Command> closeAll() {
-    running.values().forEach(one -> one.close(shared.peers()));
+    running.values().forEach(change -> change.close(shared.peers()));
     return this;
   }
 }

@@ -17,22 +17,25 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finds out whether the owners have the strong objects of the ranges that this node has handed off.
- * Its own logs cannot tell: when {A,B,C} has become {A,B,D}, C gives up its table as soon as A and
- * B have everything, and D may copy for long after that.
+ * Checks whether the current owners have the strong objects of the ranges that this node has handed
+ * off. This node's own Raft replicas cannot determine that: after {A,B,C} has become {A,B,D}, C
+ * drops its table as soon as A and B have everything, while D may need much longer to copy it.
  */
 public final class StrongHandoff {
   private static final Logger LOG = LoggerFactory.getLogger(StrongHandoff.class);
-  private static final int MAX_ASKED = 500; // in one look
-  private static final int ANSWER_MILLIS = 5_000;
+  private static final int MAX_REQUESTS = 500; // requests per call of isDone
+  private static final int TIMEOUT_MILLIS = 5_000;
 
-  /** Look at which it says whom it waits for. At the first ones nobody has answered yet. */
-  private static final int TELLING_LOOK = 5;
+  /**
+   * The number of unsuccessful checks after which the pending owners are logged. During the first
+   * checks, their responses are still in flight.
+   */
+  private static final int WARN_AFTER_CHECKS = 5;
 
-  /** Asks one question, as {@link Peers#request} does. */
+  /** Sends a request that has a single response, like {@link Peers#request}. */
   public interface Requests {
     CompletionStage<PeerMessage.Reply> request(
-        NodeId to, LongFunction<PeerMessage.Question> question, int millis);
+        NodeId to, LongFunction<PeerMessage.Question> request, int millis);
   }
 
   private record Replica(int range, int epoch, NodeId owner) {}
@@ -40,7 +43,7 @@ public final class StrongHandoff {
   private final Owners owners;
   private final Requests peers;
   private final Set<Replica> caughtUp = ConcurrentHashMap.newKeySet();
-  private int looksWaited;
+  private int failedChecks;
 
   public StrongHandoff(Owners owners, Requests peers) {
     this.owners = owners;
@@ -48,10 +51,11 @@ public final class StrongHandoff {
   }
 
   /**
-   * Whether all reachable owners, a majority at least, have said that they have caught up. Asks
-   * those that have not, and logs them once. Never to be called by two threads at once.
+   * Returns whether all reachable owners, and at least a majority, have reported that they have
+   * caught up. The method polls the remaining owners and logs them once. It must not be called
+   * concurrently.
    *
-   * @param ranges whose logs this node has
+   * @param ranges the ranges for which this node has a Raft log
    */
   public boolean isDone(Collection<Integer> ranges) {
     Set<NodeId> awaited = new TreeSet<>();
@@ -60,7 +64,7 @@ public final class StrongHandoff {
     for (int range : ranges) {
       ReplicaSet set = owners.replicaSet(range);
       if (!set.before().contains(owners.self())) {
-        continue; // it has changed again, for which its owners had to have everything
+        continue; // The replica set has changed again, which required its owners to have all data.
       }
       List<NodeId> there = set.owners().stream().filter(owners::isReachable).toList();
       if (there.size() <= set.n() / 2) {
@@ -72,17 +76,17 @@ public final class StrongHandoff {
         if (!caughtUp.contains(replica)) {
           isDone = false;
           awaited.add(owner);
-          if (asked++ < MAX_ASKED) {
+          if (asked++ < MAX_REQUESTS) {
             ask(replica);
           }
         }
       }
     }
-    looksWaited = isDone ? 0 : looksWaited + 1;
-    if (looksWaited == TELLING_LOOK) {
+    failedChecks = isDone ? 0 : failedChecks + 1;
+    if (failedChecks == WARN_AFTER_CHECKS) {
       LOG.warn(
           "This node was asked to leave and stays for now: the owners {} have not confirmed that they"
-              + " have its strong objects. It goes once they can be reached and have copied them",
+              + " have its strong objects. It will leave once they are reachable and have caught up",
           awaited);
     }
     return isDone;
@@ -91,7 +95,7 @@ public final class StrongHandoff {
   private void ask(Replica replica) {
     peers
         .request(
-            replica.owner(), id -> new OwnerMessage.AskStands(id, replica.range()), ANSWER_MILLIS)
+            replica.owner(), id -> new OwnerMessage.AskStands(id, replica.range()), TIMEOUT_MILLIS)
         .thenAccept(
             reply -> {
               if (reply instanceof OwnerMessage.Stands stands && stands.caughtUp()) {

@@ -8,33 +8,33 @@ import java.util.Set;
 import java.util.SortedSet;
 
 /**
- * Rules of the vote that makes a cluster's first ring. All its members must agree, and each is
- * bound to one proposer at a time, on disk. So two rings never share a founding member, whatever
- * crashes in between.
+ * The rules of the vote that creates a cluster's first ring. All members of the proposed ring must
+ * agree, and each node durably commits its vote to one proposer at a time. Two rings therefore
+ * never share a founding member, even if nodes crash during the vote.
  */
 public final class BootstrapVote {
   private BootstrapVote() {}
 
-  /** Answer of a node to a proposal. */
+  /** A node's vote on a proposed ring. */
   public enum Answer {
     GRANTED,
-    /** The voter is bound to another proposer, which may still succeed. */
+    /** The voter has already voted for another proposer, whose proposal may still succeed. */
     BOUND,
     /** The voter has a ring already. */
     HAS_RING,
-    /** The voter is not among the members proposed. */
+    /** The voter is not a member of the proposed ring. */
     NOT_MEANT
   }
 
   /**
-   * Answers for {@code self} to a ring that {@code proposer} proposes.
+   * Decides how {@code self} votes on a ring that {@code proposer} proposes.
    *
-   * <p>A vote binds until its proposer has given up, which is known in two cases: the same proposer
-   * makes a new proposal, or it has itself agreed to the new one. A node that voted for itself
-   * gives up by agreeing to a lower id.
+   * <p>An earlier vote is binding until its proposal is known to be abandoned. That is the case if
+   * the same proposer makes a new proposal, or has itself voted for the new one. A node that voted
+   * for itself abandons its proposal in favor of a proposer with a lower id.
    *
-   * @param members of the ring proposed
-   * @param granted nodes that have agreed to this proposal so far
+   * @param members the members of the proposed ring
+   * @param granted the nodes that have voted for this proposal so far
    */
   public static Answer judge(
       NodeId self,
@@ -58,18 +58,18 @@ public final class BootstrapVote {
   }
 
   /**
-   * Whether {@code self} is to propose a ring: enough nodes are present, none has a ring, and
-   * {@code self} has the lowest id.
+   * Returns whether {@code self} should propose the first ring: enough nodes are present, none has
+   * a ring, and {@code self} has the lowest id.
    *
-   * @param present ids of all reachable members that are up, {@code self} included
-   * @param anyHasRing whether one of them is known to have a ring
+   * @param present the ids of all reachable members that are up, including {@code self}
+   * @param anyHasRing whether any of these members is known to have a ring
    */
   public static boolean shouldPropose(
       NodeId self, SortedSet<NodeId> present, boolean anyHasRing, int initialNodes) {
     return !anyHasRing && present.size() >= initialNodes && present.first().equals(self);
   }
 
-  /** Whether the ring is decided: all its members have agreed. */
+  /** Returns whether all members have voted for the ring, which makes the decision final. */
   public static boolean isDecided(Collection<NodeId> members, Set<NodeId> granted) {
     return granted.containsAll(members);
   }

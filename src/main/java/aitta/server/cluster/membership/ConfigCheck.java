@@ -12,8 +12,9 @@ import scala.collection.immutable.Seq;
 import scala.jdk.javaapi.CollectionConverters;
 
 /**
- * Refuses a joining node whose {@link ConfigCompatibility} differs. Pekko calls it during a join.
- * Probes usually find the difference earlier; this check holds when a probe was lost.
+ * Rejects a joining node whose {@link ConfigCompatibility} differs from the cluster's. Pekko calls
+ * this check during a join. Membership probes usually detect the mismatch earlier; this check
+ * covers the case that a probe was lost.
  */
 public final class ConfigCheck extends JoinConfigCompatChecker {
   @Override
@@ -29,7 +30,10 @@ public final class ConfigCheck extends JoinConfigCompatChecker {
       return refusals.isEmpty() ? Valid.getInstance() : new Invalid(toScala(refusals));
     } catch (ConfigException e) {
       return new Invalid(
-          toScala(List.of("its configuration lacks the values to compare: " + e.getMessage())));
+          toScala(
+              List.of(
+                  "the joining node did not send Aitta's compatibility settings: "
+                      + e.getMessage())));
     }
   }
 

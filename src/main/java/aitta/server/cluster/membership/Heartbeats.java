@@ -10,18 +10,18 @@ import java.util.stream.Collectors;
 /**
  * Decides which members this node reaches directly. Not thread-safe.
  *
- * <p>Pekko counts a member as unreachable as long as any observer reports it. Such a report says
+ * <p>Pekko considers a member unreachable as long as any observer reports it. Such a report says
  * little about this node's own link: if the link between A and C fails, A reports C and C reports
- * A, although B reaches both. The observer may also be overloaded or dead. So a member that answers
- * this node's heartbeats is reachable, whatever the gossip says. Gossip decides for all other
- * members, and includes this node's own reports.
+ * A, although B reaches both. The observer may also be overloaded or dead. A member that responds
+ * to this node's heartbeats is therefore reachable, regardless of gossip. For all other members,
+ * gossip decides; it includes this node's own reports.
  *
  * @param <A> identifies one incarnation of a member
  */
 public final class Heartbeats<A> {
   /**
-   * Pekko's failure detector assumes a first response when it begins to monitor a member, so even a
-   * dead member seems to answer for up to four seconds.
+   * How long a member must be monitored before its heartbeats are trusted. Pekko's failure detector
+   * assumes an initial response, so even a dead member appears alive for up to four seconds.
    */
   private static final Duration TRUSTED_AFTER = Duration.ofSeconds(5);
 

@@ -19,7 +19,10 @@ import org.apache.pekko.remote.FailureDetectorRegistry;
 
 /** Reads {@link ObservedMember}s from Pekko's cluster state. Not thread-safe. */
 final class MemberReader {
-  /** Other members are removed, or in a full shutdown, which Aitta never requests. */
+  /**
+   * Maps Pekko's member statuses to ours. Members with any other status are removed or in a full
+   * cluster shutdown, which Aitta never requests.
+   */
   private static final Map<MemberStatus, MemberStage> STAGES =
       Map.of(
           MemberStatus.joining(),

@@ -10,10 +10,15 @@ import java.util.stream.Collectors;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.cluster.typed.Cluster;
 
-/** Tracks the members of this node's cluster. Confined to one actor. */
+/**
+ * Tracks the members of this node's cluster. Not thread-safe; only the membership actor uses it.
+ */
 final class MemberWatch {
-  /** Consecutive observations after which this node accepts that another one holds its id. */
-  private static final int CONVINCED = 3;
+  /**
+   * The number of consecutive observations required before this node accepts that another member
+   * holds its node id.
+   */
+  private static final int REQUIRED_OBSERVATIONS = 3;
 
   private final Cluster cluster;
   private final MemberReader reader;
@@ -23,7 +28,7 @@ final class MemberWatch {
   private MemberDirectory directory = MemberDirectory.of(List.of());
   private boolean hasBeenMember;
   private boolean isMember;
-  private int looksOvertaken;
+  private int conflictObservations;
 
   MemberWatch(ActorSystem<?> system, ProcessWatch processes, LocalNode self) {
     this.processes = processes;
@@ -32,21 +37,26 @@ final class MemberWatch {
     this.self = self;
   }
 
-  /** Reads the members again. Returns whether anything has changed. */
+  /**
+   * Reads the members from Pekko's cluster state again, and returns whether anything has changed.
+   */
   boolean look() {
-    List<ObservedMember> now = withoutEnded(reader.read(cluster.state()));
+    List<ObservedMember> now = markExitedUnreachable(reader.read(cluster.state()));
     isMember = now.stream().anyMatch(member -> isSelf(member) && !member.status().isOver());
     hasBeenMember |= isMember;
     boolean changed = !now.equals(observedMembers);
     observedMembers = now;
     directory = MemberDirectory.of(now);
     ObservedMember holder = directory.current().get(self.node());
-    looksOvertaken = holder != null && !isSelf(holder) ? looksOvertaken + 1 : 0;
+    conflictObservations = holder != null && !isSelf(holder) ? conflictObservations + 1 : 0;
     return changed;
   }
 
-  /** Members of which some can be reached no more, though the failure detector still waits. */
-  private List<ObservedMember> withoutEnded(List<ObservedMember> members) {
+  /**
+   * Marks members whose process has exited as unreachable, without waiting for the failure
+   * detector.
+   */
+  private List<ObservedMember> markExitedUnreachable(List<ObservedMember> members) {
     processes.watch(
         members.stream()
             .filter(member -> member.reachable() && !isSelf(member))
@@ -73,7 +83,7 @@ final class MemberWatch {
     return hasBeenMember;
   }
 
-  /** Whether this node's membership is over for good. */
+  /** Returns whether this actor system has permanently lost its cluster membership. */
   boolean isGone() {
     return hasBeenMember && !isMember || cluster.isTerminated();
   }
@@ -86,9 +96,12 @@ final class MemberWatch {
     return ownStatus().filter(MemberStage::isUp).isPresent();
   }
 
-  /** Member that holds this node's id instead of this node, once that is certain. */
+  /**
+   * Returns the other member that holds this node's id, once enough consecutive observations have
+   * confirmed the conflict.
+   */
   Optional<ObservedMember> rival() {
-    return looksOvertaken < CONVINCED
+    return conflictObservations < REQUIRED_OBSERVATIONS
         ? Optional.empty()
         : Optional.of(directory.current().get(self.node()));
   }

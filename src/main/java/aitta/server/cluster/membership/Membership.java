@@ -44,15 +44,16 @@ import org.apache.pekko.cluster.typed.Subscribe;
 import org.apache.pekko.remote.artery.ThisActorSystemQuarantinedEvent;
 
 /**
- * Brings this node into its cluster, keeps it there, and publishes the {@link ClusterView}. The
- * decisions are made by {@link JoinPlan}, {@link MemberDirectory} and {@link SplitDetector}.
+ * Joins this node to its cluster, maintains its membership, and publishes the {@link ClusterView}.
+ * The actor gathers the facts; {@link JoinPlan}, {@link MemberDirectory} and {@link SplitDetector}
+ * make the decisions.
  */
 public final class Membership extends AbstractBehavior<Membership.Command> {
   public static final String NAME = "membership";
 
   public sealed interface Command {}
 
-  /** Asks a node for its status. Answered by an {@link Answer} with the same nonce. */
+  /** Requests the status of a node. The response is an {@link Answer} with the same nonce. */
   public record Probe(long nonce, NodeStatus from) implements Command, RemoteMessage {}
 
   public record Answer(long nonce, NodeStatus from) implements Command, RemoteMessage {}
@@ -60,17 +61,19 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
   /** Reports this node's ring, when it is first known and after each change. */
   public record RingIs(RingState state, List<byte[]> secrets) implements Command {}
 
-  /** Reports that all members of the ring have it on disk. */
+  /** Reports that all members of the ring have stored the ring on disk. */
   public enum Settled implements Command {
     INSTANCE
   }
 
-  /** Registers the actors that work on the ring. */
+  /** Registers the actors that bootstrap and persist the ring. */
   public record Inform(
       ActorRef<RingBootstrap.Command> bootstrap, ActorRef<RingKeeper.Command> keeper)
       implements Command {}
 
-  /** Ends the actor system. Only the first one has an effect. */
+  /**
+   * Terminates the actor system. If several of these commands arrive, only the first has an effect.
+   */
   public record End(ExitReason reason) implements Command {}
 
   /** Subscribes to the cluster view: the watcher gets the current one and each new one. */
@@ -82,8 +85,8 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
   public record RelayedChanged(Set<NodeId> nodes) implements Command {}
 
   /**
-   * Announces to the peers that this actor system ends, so that they need not detect it. Answered
-   * once the reachable ones know.
+   * Announces to the peers that this actor system is shutting down, so that they need not wait for
+   * the failure detector. The response is sent once the reachable peers know.
    */
   public record SayGoodbye(ActorRef<Done> replyTo) implements Command {}
 
@@ -93,7 +96,7 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
     INSTANCE
   }
 
-  /** Reports that the process of a member has ended, or lives after all. */
+  /** Reports that a member's process has exited, or has turned out to be alive after all. */
   private enum ProcessChanged implements Command {
     INSTANCE
   }
@@ -117,10 +120,10 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
   private Optional<ActorRef<Done>> goodbye = Optional.empty();
 
   /**
-   * What the actor works with.
+   * The dependencies of the membership actor.
    *
-   * @param readiness told whether this node has a ring and is in its cluster
-   * @param end ends the actor system; called at most once
+   * @param readiness is notified whether this node has a ring and has joined its cluster
+   * @param end terminates the actor system; called at most once
    */
   public record Setup(
       LocalNode self,
@@ -204,12 +207,12 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
   }
 
   private Behavior<Command> onTick() {
-    look();
+    refreshMembers();
     if (goodbye.isPresent()) {
       return this;
     }
     if (watch.isUp()) {
-      stayTogether();
+      maintainMembership();
     } else if (watch.ownStatus().isEmpty() && !watch.hasBeenMember()) {
       join();
     }
@@ -268,9 +271,9 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
     }
   }
 
-  // As a member
+  // Maintaining membership after the join
 
-  private void stayTogether() {
+  private void maintainMembership() {
     watch.directory().superseded().forEach(this::down);
     state.ifPresent(known -> watch.directory().removedFrom(known.ring()).forEach(this::down));
     watch.rival().ifPresent(rival -> end(ExitReason.idInUse(self.node(), rival.at())));
@@ -290,7 +293,9 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
 
   private void down(ObservedMember over) {
     if (!over.status().isOver() && !watch.isSelf(over)) {
-      getContext().getLog().info("Node {} is no longer at {}", over.node(), over.at());
+      getContext()
+          .getLog()
+          .info("Node {} no longer runs at {}; downing that member", over.node(), over.at());
       cluster.manager().tell(new Down(Addresses.toPekko(over.at())));
     }
   }
@@ -298,7 +303,7 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
   // Views and readiness
 
   private Behavior<Command> onChanged() {
-    look();
+    refreshMembers();
     tellReadiness();
     return this;
   }
@@ -309,11 +314,11 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
     return this;
   }
 
-  private void look() {
+  private void refreshMembers() {
     boolean changed = watch.look();
     if (watch.isGone()) {
       goodbye.ifPresent(waiting -> waiting.tell(Done.getInstance()));
-      end(ExitReason.restart("this member was removed from the cluster by its peers"));
+      end(ExitReason.restart("the other nodes removed this node's actor system from the cluster"));
     } else if (changed) {
       views.keepAddresses(watch.directory());
       publish();
@@ -377,7 +382,7 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
     return this;
   }
 
-  // Ending
+  // Shutdown
 
   private Behavior<Command> onEnd(End message) {
     end(message.reason());

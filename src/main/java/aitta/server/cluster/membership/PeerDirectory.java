@@ -24,7 +24,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 
-/** Remembers names and addresses of all peers, reachable or not. Confined to one actor. */
+/** Remembers the ids and addresses of all peers, including unreachable ones. Not thread-safe. */
 final class PeerDirectory {
   private final NodeId self;
   private final Map<NodeId, KnownPeer> known = new TreeMap<>();
@@ -35,7 +35,7 @@ final class PeerDirectory {
     remembered.forEach(peer -> known.put(peer.id(), peer));
   }
 
-  /** Takes note of these members. Returns whether anything has changed. */
+  /** Records the addresses and roles of these members, and returns whether anything has changed. */
   boolean note(Collection<ObservedMember> observedMembers) {
     boolean changed = false;
     for (ObservedMember member : observedMembers) {
@@ -61,7 +61,9 @@ final class PeerDirectory {
     return List.copyOf(known.values());
   }
 
-  /** Known addresses of all peers, the newest address of each first. */
+  /**
+   * Returns all known peer addresses: first the newest address of every peer, then the older ones.
+   */
   Set<HostPort> addresses() {
     Set<HostPort> addresses = new LinkedHashSet<>();
     for (int age = 0; age < KnownPeer.MAX_ADDRESSES; age++) {
@@ -74,7 +76,9 @@ final class PeerDirectory {
     return addresses;
   }
 
-  /** Builds the view of the cluster from its members, its ring and what is remembered. */
+  /**
+   * Builds the cluster view from the current members, the ring and the remembered peer addresses.
+   */
   ClusterView view(
       LocalNode here,
       MemberDirectory directory,

@@ -18,25 +18,25 @@ import java.util.Optional;
 import java.util.Set;
 import org.apache.pekko.actor.typed.ActorSystem;
 
-/** Sends probes to peers and keeps their recent answers. Confined to one actor. */
+/** Sends status probes to peers and keeps their recent responses. Not thread-safe. */
 final class PeerProbes {
-  /** Upper limit of addresses probed in one round. */
+  /** The maximum number of addresses probed in one round. */
   private static final int MAX_PROBES = 64;
 
-  /** Upper limit of addresses remembered only because a probe came from them. */
-  private static final int MAX_STRANGERS = 64;
+  /** The maximum number of addresses that are remembered only because a probe came from them. */
+  private static final int MAX_DISCOVERED = 64;
 
   private final ActorSystem<?> system;
   private final HostPort self;
   private final JoinTimeouts times;
   private final List<HostPort> seeds;
   private final PeerDirectory knownPeers;
-  private final Set<HostPort> strangers = new LinkedHashSet<>();
+  private final Set<HostPort> discovered = new LinkedHashSet<>();
   private final Map<HostPort, ReceivedAnswer> answers = new HashMap<>();
 
   private long absentAskedAtMillis = Long.MIN_VALUE / 2;
 
-  /** Newest answer from one address, and when it came. */
+  /** The latest response from one address, and when it arrived. */
   private record ReceivedAnswer(NodeStatus status, long atMillis) {}
 
   PeerProbes(
@@ -52,33 +52,39 @@ final class PeerProbes {
     this.knownPeers = knownPeers;
   }
 
-  /** Addresses to probe: seeds, known peers, and nodes that sent a probe; never this node. */
+  /**
+   * Returns the addresses to probe: seeds, known peers, and nodes that probed this node. This
+   * node's own address is excluded.
+   */
   Set<HostPort> candidates() {
     Set<HostPort> all = new LinkedHashSet<>(seeds);
     all.addAll(knownPeers.addresses());
-    all.addAll(strangers);
+    all.addAll(discovered);
     all.remove(self);
     if (all.size() <= MAX_PROBES) {
       return all;
     }
     List<HostPort> order = new ArrayList<>(all);
-    Collections.shuffle(order); // so that each gets its turn
+    Collections.shuffle(order); // so that every address is probed eventually
     return new LinkedHashSet<>(order.subList(0, MAX_PROBES));
   }
 
   /** Remembers the address of a node that may belong to this cluster. */
   void meet(HostPort stranger) {
-    if (strangers.size() < MAX_STRANGERS) {
-      strangers.add(stranger);
+    if (discovered.size() < MAX_DISCOVERED) {
+      discovered.add(stranger);
     }
   }
 
-  void ask(Collection<HostPort> whom, NodeStatus own, long nowMillis) {
-    Membership.Probe question = new Membership.Probe(nowMillis, own);
-    whom.forEach(at -> send(at, question));
+  void ask(Collection<HostPort> addresses, NodeStatus own, long nowMillis) {
+    Membership.Probe probe = new Membership.Probe(nowMillis, own);
+    addresses.forEach(at -> send(at, probe));
   }
 
-  /** Asks those who are not in this cluster, or out of reach, now and then. */
+  /**
+   * Periodically probes the known addresses that are not reachable members of this cluster, in
+   * order to detect split clusters.
+   */
   void askAbsent(MemberDirectory members, NodeStatus own, long nowMillis) {
     if (nowMillis >= absentAskedAtMillis + times.splitCheckEvery()) {
       absentAskedAtMillis = nowMillis;
@@ -91,15 +97,18 @@ final class PeerProbes {
     }
   }
 
-  void answer(Membership.Probe question, NodeStatus own) {
-    send(question.from().at(), new Membership.Answer(question.nonce(), own));
+  void answer(Membership.Probe probe, NodeStatus own) {
+    send(probe.from().at(), new Membership.Answer(probe.nonce(), own));
   }
 
   private void send(HostPort at, RemoteMessage message) {
     Addresses.tell(system, at, Membership.NAME, message);
   }
 
-  /** Takes in an answer. Returns its content, or nothing if it is too old, as after a partition. */
+  /**
+   * Records a probe response and returns the peer's status. Returns empty if the response is stale,
+   * as can happen after a partition.
+   */
   Optional<NodeStatus> accept(Membership.Answer answer, long nowMillis) {
     long age = nowMillis - answer.nonce();
     if (age < 0 || age > Math.max(times.splitCheckEvery(), times.answerLifetime())) {
@@ -110,7 +119,7 @@ final class PeerProbes {
     return Optional.of(answer.from());
   }
 
-  /** Newest answer of each peer that answered lately. */
+  /** Returns the latest status of each peer that has responded recently. */
   List<NodeStatus> recent(long nowMillis) {
     forgetOld(nowMillis);
     return answers.values().stream().map(ReceivedAnswer::status).toList();

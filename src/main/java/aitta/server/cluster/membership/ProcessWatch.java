@@ -21,34 +21,35 @@ import org.apache.pekko.stream.javadsl.Tcp.OutgoingConnection;
 import org.apache.pekko.util.ByteString;
 
 /**
- * Notices at once that the process of another node has ended: an idle connection to its port
- * closes, and nobody takes a new one. The failure detector needs seconds for that. It alone judges
- * nodes that stand still or are cut off, and those whose port this node has never reached.
+ * Detects immediately that another node's process has exited: an idle connection to its port
+ * closes, and reconnecting fails. The failure detector would need seconds. Nodes that are paused or
+ * partitioned, and nodes whose port this node has never reached, are left to the failure detector.
  *
- * <p>Safe for use by many threads.
+ * <p>This class is thread-safe.
  */
 final class ProcessWatch {
   private static final class Port {
     final HostPort at;
     volatile boolean wasOpen;
     volatile boolean isClosed;
-    volatile CompletableFuture<Optional<ByteString>> connection; // completing it closes it
+    // Completing this future closes the connection.
+    volatile CompletableFuture<Optional<ByteString>> connection;
 
     Port(HostPort at) {
       this.at = at;
     }
   }
 
-  private static final Duration AT_ONCE = Duration.ofMillis(5);
-  private static final Duration PAUSE = Duration.ofMillis(300);
+  private static final Duration IMMEDIATE_RECONNECT = Duration.ofMillis(5);
+  private static final Duration RECONNECT_BACKOFF = Duration.ofMillis(300);
 
   /**
-   * Time after which somebody who listens again counts as the node of before. If it is a new start,
-   * the failure detector has missed the old one by then.
+   * How long a closed port must be open again before the member counts as alive. If the listener is
+   * a new process, the failure detector has noticed the death of the old one by then.
    */
-  private static final Duration DOUBT = Duration.ofSeconds(5);
+  private static final Duration REOPEN_GRACE_PERIOD = Duration.ofSeconds(5);
 
-  /** Sends nothing, and ends when the other side does. */
+  /** A TCP flow that sends nothing and completes when the peer closes the connection. */
   private static final Flow<
           ByteString,
           ByteString,
@@ -60,7 +61,9 @@ final class ProcessWatch {
   private final Map<HostPort, Port> ports = new ConcurrentHashMap<>();
 
   /**
-   * @param changed run after a process has ended or proved to live
+   * Creates a watch without any ports.
+   *
+   * @param changed runs when a process has exited or has turned out to be alive
    */
   ProcessWatch(ActorSystem<?> system, Runnable changed) {
     this.system = system;
@@ -68,9 +71,10 @@ final class ProcessWatch {
   }
 
   /**
-   * Watches these nodes, and no others any more.
+   * Replaces the set of watched nodes.
    *
-   * @param reachable ports of the nodes that the failure detector takes for reachable now
+   * @param reachable the addresses of the nodes that the failure detector currently considers
+   *     reachable
    */
   void watch(Collection<HostPort> reachable) {
     for (Port port : ports.values()) {
@@ -87,7 +91,9 @@ final class ProcessWatch {
     }
   }
 
-  /** Whether nobody listens on a port where a watched node did. */
+  /**
+   * Returns whether a watched node's port, which was open earlier, no longer accepts connections.
+   */
   boolean hasEnded(HostPort at) {
     Port port = ports.get(at);
     return port != null && port.isClosed;
@@ -111,7 +117,9 @@ final class ProcessWatch {
               if (refusal == null) {
                 port.wasOpen = true;
                 if (port.isClosed) {
-                  after(DOUBT, () -> believe(port, connection.second().first()));
+                  after(
+                      REOPEN_GRACE_PERIOD,
+                      () -> markAliveIfStillConnected(port, connection.second().first()));
                 }
               } else if (port.wasOpen && !port.isClosed) {
                 port.isClosed = true;
@@ -124,11 +132,13 @@ final class ProcessWatch {
         .whenComplete(
             (done, failure) -> {
               long millis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - begunNanos);
-              after(millis < PAUSE.toMillis() ? PAUSE : AT_ONCE, () -> connectAgain(port));
+              after(
+                  millis < RECONNECT_BACKOFF.toMillis() ? RECONNECT_BACKOFF : IMMEDIATE_RECONNECT,
+                  () -> connectAgain(port));
             });
   }
 
-  private void believe(Port port, CompletionStage<Done> end) {
+  private void markAliveIfStillConnected(Port port, CompletionStage<Done> end) {
     if (port.isClosed && !end.toCompletableFuture().isDone()) {
       port.isClosed = false;
       changed.run();

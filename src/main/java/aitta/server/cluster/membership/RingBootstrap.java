@@ -31,25 +31,29 @@ import org.apache.pekko.actor.typed.javadsl.Receive;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 
 /**
- * Gives this node its ring. In a fresh cluster the nodes vote for the first ring, by the rules of
- * {@link BootstrapVote}. Otherwise the node joins an existing ring, or takes its old place again if
- * its disk was lost. Later this actor keeps the node's zone and weight in the ring up to date.
+ * Obtains a ring for this node. In a new cluster, the nodes vote on the first ring by the rules of
+ * {@link BootstrapVote}. Otherwise the node joins an existing ring, or resumes its previous
+ * membership if it lost its disk. Afterwards, this actor keeps the node's zone and weight in the
+ * ring up to date.
  *
- * <p>Writes votes to disk on its own thread, so it needs a dispatcher that may block.
+ * <p>The actor writes votes to disk synchronously, so it needs a dispatcher that may block.
  */
 public final class RingBootstrap extends AbstractBehavior<RingBootstrap.Command> {
   public static final String NAME = "founding";
   private static final Duration TICK = Duration.ofMillis(500);
 
-  /** Ticks after which a ring counts as settled without the proposer's word. */
+  /**
+   * The number of ticks after which this node assumes that all members have stored the ring, even
+   * without confirmation from the proposer.
+   */
   private static final int SETTLED_AFTER_TICKS = 20;
 
   public sealed interface Command {}
 
   /**
-   * Asks a node to vote for a ring.
+   * Asks a node to vote for a proposed ring.
    *
-   * @param granted nodes that have agreed already
+   * @param granted the nodes that have already voted for it
    */
   public record Propose(NodeId proposer, HostPort at, Ring ring, Set<NodeId> granted)
       implements Command, RemoteMessage {
@@ -62,10 +66,10 @@ public final class RingBootstrap extends AbstractBehavior<RingBootstrap.Command>
       implements Command, RemoteMessage {}
 
   /**
-   * Hands out a decided ring.
+   * Delivers a decided ring to a node.
    *
-   * @param at address to which {@link Kept} is sent
-   * @param settled whether all its members have it on disk
+   * @param at the address to which the receiver sends {@link Kept}
+   * @param settled whether all members have stored the ring on disk
    */
   public record HandOut(HostPort at, RingState given, List<byte[]> secrets, boolean settled)
       implements Command, RemoteMessage {
@@ -74,16 +78,19 @@ public final class RingBootstrap extends AbstractBehavior<RingBootstrap.Command>
     }
   }
 
-  /** Confirms that the ring is on this node's disk. */
+  /** Confirms that the sender has stored the ring on disk. */
   public record Kept(NodeId node, String ring) implements Command, RemoteMessage {}
 
-  /** Asks for a ring to join. Answered by a {@link HandOut}, or not at all. */
+  /**
+   * Requests a ring to join. A node that has a ring responds with a {@link HandOut}; other nodes do
+   * not respond.
+   */
   public record Wanted(NodeId node, HostPort at) implements Command, RemoteMessage {}
 
   /**
-   * Current state of membership.
+   * Notifies this actor of the current members and ring.
    *
-   * @param ringExists whether a node of this cluster has ever reported a ring
+   * @param ringExists whether any node of this cluster has ever reported a ring
    */
   public record Surroundings(
       MemberDirectory members, Optional<RingState> ring, List<byte[]> secrets, boolean ringExists)
@@ -169,7 +176,8 @@ public final class RingBootstrap extends AbstractBehavior<RingBootstrap.Command>
   private Behavior<Command> onSurroundings(Surroundings message) {
     members = message.members();
     ringExists = message.ringExists();
-    if (message.ring().isPresent()) { // this actor may know of its ring before membership does
+    // An empty ring is ignored: this actor may have its ring before Membership does.
+    if (message.ring().isPresent()) {
       ring = message.ring();
       secrets = message.secrets();
     }
@@ -189,7 +197,7 @@ public final class RingBootstrap extends AbstractBehavior<RingBootstrap.Command>
       }
       keepOwnEntry();
     } else if (proposal != null && proposal.decided()) {
-      adopt(); // again: the last attempt to store it may have failed
+      adopt(); // retry, because the last attempt to store the ring may have failed
     } else {
       lookForRing();
     }
@@ -204,8 +212,9 @@ public final class RingBootstrap extends AbstractBehavior<RingBootstrap.Command>
   }
 
   /**
-   * Updates this node's zone and weight in the ring if they were configured anew. Waits until most
-   * members are present, so that a removed node learns of its removal first.
+   * Updates this node's zone and weight in the ring if their configuration has changed. The update
+   * waits until a majority of members is present, so that a removed node learns of its removal
+   * first.
    */
   private void keepOwnEntry() {
     Ring now = ring.orElseThrow().ring();
@@ -247,8 +256,8 @@ public final class RingBootstrap extends AbstractBehavior<RingBootstrap.Command>
     }
     for (ObservedMember peer : present) {
       if (!proposal.granted().contains(peer.node())) {
-        Propose question = new Propose(self.node(), self.at(), proposal.ring(), proposal.granted());
-        send(peer.at(), question);
+        Propose request = new Propose(self.node(), self.at(), proposal.ring(), proposal.granted());
+        send(peer.at(), request);
       }
     }
   }
@@ -265,13 +274,15 @@ public final class RingBootstrap extends AbstractBehavior<RingBootstrap.Command>
         try {
           directory.keepVote(next);
         } catch (IOException e) {
-          getContext().getLog().error("Cannot store a vote, so it is not given", e);
+          getContext()
+              .getLog()
+              .error("Cannot store the vote for the first ring; check the disk", e);
           return this;
         }
         vote = Optional.of(next);
       }
       if (!message.proposer().equals(self.node())) {
-        proposal = null; // agreeing to another proposer gives up the own proposal
+        proposal = null; // voting for another proposer abandons this node's proposal
       }
     }
     send(message.at(), new Voted(self.node(), message.ring().id(), answer));
@@ -291,12 +302,12 @@ public final class RingBootstrap extends AbstractBehavior<RingBootstrap.Command>
     } else {
       getContext()
           .getLog()
-          .info("Node {} answers {} to the proposed ring", message.voter(), message.answer());
+          .info("Node {} rejected the proposed ring: {}", message.voter(), message.answer());
     }
     return this;
   }
 
-  /** Adopts the ring that was proposed here and decided. */
+  /** Adopts the ring that this node proposed, now that all members have voted for it. */
   private void adopt() {
     adopt(new RingState(proposal.ring(), DirectoryClaims.NONE), proposal.secrets(), false);
   }
@@ -333,7 +344,9 @@ public final class RingBootstrap extends AbstractBehavior<RingBootstrap.Command>
 
   private Behavior<Command> onAdopted(Adopted message) {
     if (!message.result().problem().isEmpty()) {
-      getContext().getLog().error("No ring yet: {}", message.result().problem());
+      getContext()
+          .getLog()
+          .error("Cannot adopt the ring; retrying: {}", message.result().problem());
       return this;
     }
     String id = message.result().state().ring().id();
@@ -341,7 +354,7 @@ public final class RingBootstrap extends AbstractBehavior<RingBootstrap.Command>
       directory.forgetVote();
       vote = Optional.empty();
     } catch (IOException e) {
-      getContext().getLog().warn("Cannot delete an old vote, which does no harm", e);
+      getContext().getLog().info("Cannot delete the obsolete vote file; no action is needed", e);
     }
     waitingForKept.forEach(at -> send(at, new Kept(self.node(), id)));
     waitingForKept.clear();

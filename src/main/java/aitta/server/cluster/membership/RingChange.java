@@ -7,8 +7,8 @@ import aitta.core.ring.RingMember;
 import java.util.Set;
 
 /**
- * A change that {@link RingKeeper} applies to its newest ring. Each change checks its precondition
- * again on that ring, which may be newer than the one its sender saw.
+ * A change that {@link RingKeeper} applies to its latest ring. Each change checks its precondition
+ * again, because that ring may be newer than the one the sender saw.
  */
 public sealed interface RingChange {
   /** Returns the changed ring, or the same ring if the change is not allowed or not needed. */
@@ -63,7 +63,8 @@ public sealed interface RingChange {
   }
 
   /**
-   * Reverts a departure if it leaves too few members together with a concurrent one.
+   * Reverts a node's departure if, combined with a concurrent departure, it would leave the ring
+   * with too few members.
    *
    * @param before the ring before the departure
    */

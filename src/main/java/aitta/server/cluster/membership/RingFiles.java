@@ -12,11 +12,14 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * How a ring and its secrets get into the data directory. What a method stores is on disk when it
- * returns. For one thread.
+ * Stores the ring and its signing secrets in the data directory. All writes are durable when the
+ * method returns. Not thread-safe.
  */
 final class RingFiles {
-  /** Upper limit of secrets; a damaged context is checked against each. */
+  /**
+   * The maximum number of signing secrets. It is bounded because an invalid context token is
+   * checked against every secret.
+   */
   private static final int MAX_SECRETS = 32;
 
   private final NodeId self;
@@ -33,7 +36,7 @@ final class RingFiles {
     return secrets;
   }
 
-  /** The ring that this node had when it stopped; empty if it has none yet. */
+  /** Returns the ring that this node had when it last stopped, or empty if it has never had one. */
   Optional<RingState> read() throws IOException {
     Optional<Ring> kept = directory.ring();
     return kept.isEmpty()
@@ -41,7 +44,10 @@ final class RingFiles {
         : Optional.of(new RingState(kept.get(), claimed(directory.claims()), directory.level()));
   }
 
-  /** Adds the claim of this data directory. Each directory makes its claim once. */
+  /**
+   * Adds this data directory's claim to the node id to the known claims. Each directory makes its
+   * claim only once.
+   */
   private DirectoryClaims claimed(DirectoryClaims known) throws IOException {
     if (directory.hasClaimed()) {
       return directory.claims().join(known);
@@ -52,14 +58,15 @@ final class RingFiles {
   }
 
   /**
-   * Stores the first ring of this node.
+   * Stores this node's first ring.
    *
-   * @param taken whether the node's place in the ring is older than its data directory
-   * @return the ring with the claim of this directory
+   * @param taken whether the node takes over data that is older than its data directory, so that
+   *     its replicas must catch up
+   * @return the ring, including this directory's claim
    */
   RingState adopt(RingState given, List<byte[]> itsSecrets, boolean taken) throws IOException {
-    // Each is on disk before the next. After a crash there must be no ring without secrets, and
-    // no empty directory that counts as complete.
+    // The order of these writes matters. After a crash, there must be no ring without secrets, and
+    // no empty directory that is considered complete.
     directory.keepSecrets(itsSecrets);
     secrets = itsSecrets;
     if (taken) {
@@ -72,9 +79,9 @@ final class RingFiles {
   }
 
   /**
-   * Adds secrets to those of the ring.
+   * Adds signing secrets to the ring's secrets.
    *
-   * @return false if they would be too many
+   * @return false if the total would exceed {@link #MAX_SECRETS}; nothing is stored then
    */
   boolean add(List<byte[]> more) throws IOException {
     List<byte[]> all = new ArrayList<>(secrets);

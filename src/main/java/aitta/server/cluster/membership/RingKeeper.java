@@ -30,49 +30,54 @@ import org.apache.pekko.cluster.ddata.typed.javadsl.ReplicatorMessageAdapter;
 import org.slf4j.Logger;
 
 /**
- * Keeps this node's ring on disk and merges it with those of other nodes. Also stores the addresses
- * of peers. Writes to disk on its own thread, so it needs a dispatcher that may block. Several
- * changes within a moment are one write.
+ * Persists this node's ring and merges it with the rings of other nodes. The actor also stores the
+ * addresses of peers. It coalesces merges that arrive close together into one write. It writes
+ * synchronously, so it needs a dispatcher that may block.
  */
 public final class RingKeeper extends AbstractBehavior<RingKeeper.Command> {
   private static final Duration COALESCE = Duration.ofMillis(100);
   private static final Duration RETRY = Duration.ofSeconds(2);
 
-  /** Limit for other nodes to confirm a ring. Those that miss it get the ring by gossip. */
+  /**
+   * How long to wait for other nodes to acknowledge a ring. Nodes that miss the update receive it
+   * later by gossip.
+   */
   private static final Duration CONFIRM_TIMEOUT = Duration.ofSeconds(2);
 
   /**
-   * Limit for the local replicator. The actor fails after it, so it allows for a very slow machine.
+   * The timeout for requests to the local Distributed Data replicator. It is generous, because the
+   * actor fails when it expires.
    */
   private static final Duration REPLICATOR_TIMEOUT = Duration.ofMinutes(10);
 
   public sealed interface Command {}
 
   /**
-   * Gives a ring to a node without one. It is on disk before {@code replyTo} is answered.
+   * Gives a ring to a node that has none. The ring is stored on disk before the response is sent.
    *
-   * @param taken whether the node's place in the ring is older than its data directory
+   * @param taken whether the node takes over data that is older than its data directory, so that
+   *     its replicas must catch up
    */
   record Adopt(RingState given, List<byte[]> secrets, boolean taken, ActorRef<Adopted> replyTo)
       implements Command {}
 
   /**
-   * Answer to {@link Adopt}.
+   * The response to {@link Adopt}.
    *
-   * @param problem why the ring could not be stored; empty if it was
+   * @param problem why the ring could not be stored; empty on success
    */
   record Adopted(RingState state, String problem) {}
 
   /**
-   * Enters a decided replica set into the ring. It reaches all nodes within a moment, together with
-   * others. The replicas themselves learn of it by messages of their own.
+   * Records a decided replica set in the ring. Decisions are batched briefly and then gossiped to
+   * all nodes. The affected replicas are notified separately.
    */
   public record Decided(ReplicaSet replicaSet) implements Command {}
 
   /**
-   * Changes the ring. The response comes after the change is on this node's disk and all reachable
-   * nodes know it; a node without a ring does not respond. If two nodes that reach each other make
-   * concurrent changes, at least one of the responses has a ring with both.
+   * Changes the ring. The response is sent after the change is on this node's disk and all
+   * reachable nodes know it; a node without a ring does not respond. If two connected nodes make
+   * concurrent changes, at least one of the two responses contains both changes.
    */
   public record Change(RingChange change, ActorRef<Kept> replyTo) implements Command {}
 
@@ -80,15 +85,15 @@ public final class RingKeeper extends AbstractBehavior<RingKeeper.Command> {
    * The response to {@link Change}.
    *
    * @param before the ring to which the change was applied
-   * @param ring the newest ring
-   * @param problem why the change is not on this node's disk; empty if it is
+   * @param ring the latest ring
+   * @param problem why the change could not be stored on this node's disk; empty on success
    */
   public record Kept(Ring before, Ring ring, String problem) {}
 
-  /** Sends this node's ring to all other nodes. A node without a ring never answers. */
+  /** Sends this node's ring to all other nodes. A node without a ring does not respond. */
   public record Spread(ActorRef<SpreadResult> replyTo) implements Command {}
 
-  /** Answer to {@link Spread}: how many of the other nodes have confirmed the ring. */
+  /** The response to {@link Spread}: how many of the other nodes have acknowledged the ring. */
   public enum SpreadResult {
     ALL,
     SOME,
@@ -96,16 +101,20 @@ public final class RingKeeper extends AbstractBehavior<RingKeeper.Command> {
   }
 
   /**
-   * Adds secrets, so that context tokens signed with them are valid here.
+   * Adds signing secrets, so that this node accepts context tokens signed with them.
    *
-   * @param replyTo told why they could not be stored; empty once they are on disk
+   * @param replyTo receives an empty string once the secrets are on disk, or otherwise the reason
+   *     for the failure
    */
   public record AddSecrets(List<byte[]> more, ActorRef<String> replyTo) implements Command {}
 
-  /** Raises the feature level: all members of the ring know this one. */
+  /**
+   * Raises the cluster's feature level. It is sent once all members of the ring support {@code
+   * level}.
+   */
   public record Raise(FeatureLevel level) implements Command {}
 
-  /** Stores what is known of the peers, for the next start. */
+  /** Stores the known peer addresses for the next start of this node. */
   public record KeepPeers(List<KnownPeer> peers) implements Command {
     public KeepPeers {
       peers = List.copyOf(peers);
@@ -134,7 +143,12 @@ public final class RingKeeper extends AbstractBehavior<RingKeeper.Command> {
       Replicator.GetResponse<RingRegistry> response, Ring before, ActorRef<Kept> replyTo)
       implements Command {}
 
-  /** Reports whether as many nodes as {@code attempted} have confirmed the ring. */
+  /**
+   * Reports the result of one attempt to replicate the ring.
+   *
+   * @param attempted how many nodes the attempt required to acknowledge
+   * @param confirmed whether that many nodes did
+   */
   private record SpreadEnded(
       SpreadResult attempted, boolean confirmed, ActorRef<SpreadResult> replyTo)
       implements Command {}
@@ -145,8 +159,9 @@ public final class RingKeeper extends AbstractBehavior<RingKeeper.Command> {
   private final TimerScheduler<Command> timers;
   private final ReplicatorMessageAdapter<Command, RingRegistry> replicator;
   private final NodeId self;
-  private RingState state; // null without a ring
-  private final Map<Integer, ReplicaSet> decided = new HashMap<>(); // not in the ring yet; by range
+  private RingState state; // null until this node has a ring
+  // Replica sets that are decided but not yet merged into the ring, keyed by range.
+  private final Map<Integer, ReplicaSet> decided = new HashMap<>();
   private boolean unsaved;
   private RingRegistry heard = RingRegistry.EMPTY;
 
@@ -208,7 +223,7 @@ public final class RingKeeper extends AbstractBehavior<RingKeeper.Command> {
     Ring given = message.given().ring();
     if (state != null) {
       String id = state.ring().id();
-      String problem = id.equals(given.id()) ? "" : "has ring " + id + " already";
+      String problem = id.equals(given.id()) ? "" : "this node already has ring " + id;
       message.replyTo().tell(new Adopted(state, problem));
       return this;
     }
@@ -225,13 +240,16 @@ public final class RingKeeper extends AbstractBehavior<RingKeeper.Command> {
       return this;
     }
     tellMembership();
-    heard.ring(given.id()).ifPresent(this::take);
+    heard.ring(given.id()).ifPresent(this::merge);
     gossip();
     message.replyTo().tell(new Adopted(state, ""));
     return this;
   }
 
-  /** Collects decisions for a moment, as each new ring costs time in proportion to its ranges. */
+  /**
+   * Batches decisions briefly, because building a new ring takes time proportional to the number of
+   * ranges.
+   */
   private Behavior<Command> onDecided(Decided message) {
     ReplicaSet replicaSet = message.replicaSet();
     decided.merge(replicaSet.range(), replicaSet, (a, b) -> a.epoch() >= b.epoch() ? a : b);
@@ -242,7 +260,7 @@ public final class RingKeeper extends AbstractBehavior<RingKeeper.Command> {
   }
 
   private Behavior<Command> onTakeDecided() {
-    if (state != null && take(state.with(withDecided()))) {
+    if (state != null && merge(state.with(withDecided()))) {
       gossip();
     }
     return this;
@@ -298,7 +316,7 @@ public final class RingKeeper extends AbstractBehavior<RingKeeper.Command> {
 
   private Behavior<Command> onChangeReread(ChangeReread message) {
     if (message.response() instanceof Replicator.GetSuccess<RingRegistry> known) {
-      hear(known.get(RingRegistry.KEY));
+      mergeRegistry(known.get(RingRegistry.KEY));
     }
     message.replyTo().tell(new Kept(message.before(), state.ring(), ""));
     return this;
@@ -316,7 +334,7 @@ public final class RingKeeper extends AbstractBehavior<RingKeeper.Command> {
     if (message.confirmed()) {
       message.replyTo().tell(message.attempted());
     } else if (message.attempted() == SpreadResult.ALL) {
-      // This node counts as one of the two.
+      // Settle for one other node. WriteTo counts the local node, hence 2.
       spread(new Replicator.WriteTo(2, CONFIRM_TIMEOUT), SpreadResult.SOME, message.replyTo());
     } else {
       message.replyTo().tell(SpreadResult.NONE);
@@ -355,9 +373,10 @@ public final class RingKeeper extends AbstractBehavior<RingKeeper.Command> {
                 registry -> registry.with(ring)),
         response -> {
           if (response instanceof Replicator.UpdateTimeout<RingRegistry>) {
-            log.info("Some nodes do not have the newest ring yet");
+            log.info(
+                "Some nodes have not acknowledged the latest ring; they will get it by gossip");
           } else if (!(response instanceof Replicator.UpdateSuccess<RingRegistry>)) {
-            log.warn("Cannot spread the ring: {}", response);
+            log.warn("Cannot replicate the ring to the other nodes: {}", response);
           }
           return adapt.apply(response);
         });
@@ -370,10 +389,13 @@ public final class RingKeeper extends AbstractBehavior<RingKeeper.Command> {
     }
     String problem;
     try {
-      problem = files.add(message.more()) ? "" : "has as many secrets as it keeps";
+      problem =
+          files.add(message.more()) ? "" : "already has the maximum number of signing secrets";
       tellMembership();
     } catch (IOException e) {
-      getContext().getLog().error("Cannot store the secrets of another ring", e);
+      getContext()
+          .getLog()
+          .error("Cannot store the signing secrets from a backup; check the disk", e);
       problem = e.toString();
     }
     message.replyTo().tell(problem);
@@ -382,7 +404,8 @@ public final class RingKeeper extends AbstractBehavior<RingKeeper.Command> {
 
   private Behavior<Command> onRaise(Raise message) {
     if (state != null
-        && take(new RingState(state.ring(), state.claims(), state.level().join(message.level())))) {
+        && merge(
+            new RingState(state.ring(), state.claims(), state.level().join(message.level())))) {
       gossip();
     }
     return this;
@@ -392,7 +415,7 @@ public final class RingKeeper extends AbstractBehavior<RingKeeper.Command> {
     try {
       directory.keepPeers(message.peers());
     } catch (IOException e) {
-      // The next change writes them again; until then the older addresses serve.
+      // The next change writes the addresses again. Until then, the older ones remain on disk.
       getContext().getLog().error("Cannot store the addresses of the peers", e);
     }
     return this;
@@ -400,20 +423,20 @@ public final class RingKeeper extends AbstractBehavior<RingKeeper.Command> {
 
   private Behavior<Command> onGossiped(Gossiped message) {
     if (message.response() instanceof Replicator.Changed<RingRegistry> changed) {
-      hear(changed.get(RingRegistry.KEY));
+      mergeRegistry(changed.get(RingRegistry.KEY));
     }
     return this;
   }
 
-  private void hear(RingRegistry news) {
+  private void mergeRegistry(RingRegistry news) {
     heard = news;
     if (state != null) {
-      heard.ring(state.ring().id()).ifPresent(this::take);
+      heard.ring(state.ring().id()).ifPresent(this::merge);
     }
   }
 
   /** Merges another node's ring into this one. Returns whether anything has changed. */
-  private boolean take(RingState other) {
+  private boolean merge(RingState other) {
     if (!state.ring().isSameRing(other.ring())) {
       return false;
     }
@@ -422,7 +445,7 @@ public final class RingKeeper extends AbstractBehavior<RingKeeper.Command> {
       return false;
     }
     RingState joined = state.join(other);
-    if (joined.equals(state) || !rise(joined.level())) {
+    if (joined.equals(state) || !storeLevel(joined.level())) {
       return false;
     }
     boolean removed = joined.ring().isRemoved(self) && !state.ring().isRemoved(self);
@@ -431,7 +454,7 @@ public final class RingKeeper extends AbstractBehavior<RingKeeper.Command> {
     unsaved = true;
     if (removed) {
       onSave();
-      membership.tell(new Membership.End(ExitReason.removed("one of its members")));
+      membership.tell(new Membership.End(ExitReason.removed("another member")));
       return true;
     }
     if (!timers.isTimerActive(Save.INSTANCE)) {
@@ -441,24 +464,26 @@ public final class RingKeeper extends AbstractBehavior<RingKeeper.Command> {
   }
 
   /**
-   * Keeps a higher feature level before anything of it is written here.
+   * Stores a higher feature level on disk, before this node writes any data that needs it.
    *
-   * @return false if this node cannot go on with that level, or not now
+   * @return false if this version does not support the level, or if the write failed
    */
-  private boolean rise(FeatureLevel level) {
+  private boolean storeLevel(FeatureLevel level) {
     if (level.equals(state.level())) {
       return true;
     }
     if (!level.isKnown()) {
       membership.tell(
-          new Membership.End(ExitReason.failure("the cluster has risen to " + level.needed())));
+          new Membership.End(
+              ExitReason.failure(
+                  "this version of Aitta is too old: the cluster now needs " + level.needed())));
       return false;
     }
     try {
       directory.keepLevel(level);
     } catch (IOException e) {
       getContext().getLog().error("Cannot store the feature level; trying again", e);
-      return false; // gossip brings it again
+      return false; // the next gossip round triggers a retry
     }
     getContext()
         .getLog()

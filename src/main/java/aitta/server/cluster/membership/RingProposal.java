@@ -13,8 +13,8 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /**
- * Ring proposed by this node, with the members that agreed to it and those that have stored it.
- * Confined to one actor.
+ * A ring that this node has proposed, together with the members that have voted for it and those
+ * that have stored it. Not thread-safe.
  */
 final class RingProposal {
   private static final int SECRET_BYTES = 32;
@@ -35,12 +35,13 @@ final class RingProposal {
             .collect(Collectors.toCollection(TreeSet::new));
   }
 
-  /** Proposes a ring of these members. */
+  /** Creates a proposal for a ring of these members, with a new ring id and signing secret. */
   static RingProposal of(List<ObservedMember> present, ConfigCompatibility compat) {
     SecureRandom random = new SecureRandom();
     byte[] suffix = new byte[8];
     random.nextBytes(suffix);
-    // The time in front makes ids sort by age; only their being distinct is relied on elsewhere.
+    // The timestamp prefix makes ring ids sort by age. Correctness depends only on their
+    // uniqueness.
     String id =
         HexFormat.of().toHexDigits(System.currentTimeMillis(), 12)
             + HexFormat.of().formatHex(suffix);
@@ -74,7 +75,7 @@ final class RingProposal {
     return kept;
   }
 
-  /** Whether all members have agreed. A decided proposal is never given up. */
+  /** Returns whether all members have voted for the ring. A decided proposal is never abandoned. */
   boolean decided() {
     return decided;
   }

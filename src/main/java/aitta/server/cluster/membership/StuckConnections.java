@@ -15,29 +15,30 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Closes connections to members that do not answer, so that new ones are tried all the time.
+ * Periodically closes the connections to unresponsive members, so that Artery keeps trying new
+ * ones.
  *
- * <p>TCP sends lost data again after a time that doubles with each attempt, up to two minutes (RFC
- * 6298, section 5.5). So after a partition of a minute, an old connection may stay silent for
- * another minute, while a new one works within seconds.
+ * <p>TCP retransmits with an exponential backoff of up to two minutes (RFC 6298, section 5.5).
+ * After a one-minute partition, an old connection may therefore stay silent for another minute,
+ * whereas a new one works within seconds.
  *
- * <p>Heartbeats keep Artery from regarding such a connection as idle, so this class marks it as
+ * <p>Heartbeats prevent Artery from considering such a connection idle, so this class marks it as
  * idle every ten seconds.
  */
 public final class StuckConnections {
   private static final Logger LOG = LoggerFactory.getLogger(StuckConnections.class);
-  private static final Duration LOOK_INTERVAL = Duration.ofMillis(200);
+  private static final Duration CHECK_INTERVAL = Duration.ofMillis(200);
 
   /**
-   * Time between two closings of the connections to one member. An attempt to connect takes three
-   * seconds at most.
+   * The interval at which the connections to an unresponsive member are closed. It leaves time for
+   * a connection attempt, which takes at most three seconds.
    */
   private static final long ROUND_NANOS = TimeUnit.SECONDS.toNanos(10);
 
   private final Cluster cluster;
   private final OutboundConnections outbound;
   private final long idleNanos;
-  private final Map<Address, Long> silentSince = new HashMap<>(); // ns
+  private final Map<Address, Long> silentSince = new HashMap<>(); // System.nanoTime() values
 
   private StuckConnections(ActorSystem<?> system) {
     this.cluster = Cluster.get(system);
@@ -51,7 +52,7 @@ public final class StuckConnections {
     system
         .scheduler()
         .scheduleWithFixedDelay(
-            LOOK_INTERVAL, LOOK_INTERVAL, connections::look, system.executionContext());
+            CHECK_INTERVAL, CHECK_INTERVAL, connections::look, system.executionContext());
   }
 
   private void look() {
@@ -64,14 +65,15 @@ public final class StuckConnections {
       }
       silentSince.keySet().retainAll(silent);
       silent.forEach(address -> giveUp(address, System.nanoTime()));
-    } catch (RuntimeException e) { // an exception would end the schedule
-      LOG.warn("Cannot close connections to members that do not answer", e);
+    } catch (RuntimeException e) { // An uncaught exception would cancel the periodic task.
+      LOG.warn("Cannot close the connections to unresponsive members", e);
     }
   }
 
   private void giveUp(Address address, long nowNanos) {
     long since = silentSince.computeIfAbsent(address, first -> nowNanos);
-    if ((nowNanos - since) % ROUND_NANOS < idleNanos) { // Pekko checks twice in that time
+    // Pekko checks for idle connections twice within the idle timeout.
+    if ((nowNanos - since) % ROUND_NANOS < idleNanos) {
       outbound.markIdle(address);
     }
   }

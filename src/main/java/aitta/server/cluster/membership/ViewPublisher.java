@@ -13,8 +13,8 @@ import java.util.Optional;
 import org.apache.pekko.actor.typed.ActorRef;
 
 /**
- * Tells all parts of this node who is in the cluster, and what of that belongs into the ring. For
- * one actor.
+ * Publishes the cluster view to the components of this node, and forwards membership changes to the
+ * actors that maintain the ring. Not thread-safe.
  */
 final class ViewPublisher {
   private final LocalNode self;
@@ -32,13 +32,13 @@ final class ViewPublisher {
     this.knownPeers = knownPeers;
   }
 
-  /** Takes the actors that work on the ring. */
+  /** Registers the actors that bootstrap and persist the ring. */
   void inform(Membership.Inform actors) {
     bootstrap = Optional.of(actors.bootstrap());
     keeper = Optional.of(actors.keeper());
   }
 
-  /** Sends the current view and each new one. */
+  /** Subscribes a watcher, which receives the current view and every later one. */
   void add(ActorRef<ClusterView> watcher) {
     watchers.add(watcher);
     watcher.tell(board.get());
@@ -48,7 +48,7 @@ final class ViewPublisher {
     watchers.remove(watcher);
   }
 
-  /** Has the addresses of members kept for the next start. */
+  /** Asks the {@link RingKeeper} to persist the members' addresses if they have changed. */
   void keepAddresses(MemberDirectory members) {
     if (knownPeers.note(members.current().values())) {
       keeper.ifPresent(to -> to.tell(new RingKeeper.KeepPeers(knownPeers.peers())));
@@ -56,8 +56,10 @@ final class ViewPublisher {
   }
 
   /**
-   * @param state of the ring; empty without one
-   * @param ringExists whether a node of this cluster has ever reported a ring
+   * Builds a new view and sends it to all subscribers.
+   *
+   * @param state the ring, or empty if this node has none
+   * @param ringExists whether any node of this cluster has ever reported a ring
    */
   void publish(
       MemberDirectory members,
@@ -72,7 +74,9 @@ final class ViewPublisher {
         to -> to.tell(new RingBootstrap.Surroundings(members, state, secrets, ringExists)));
   }
 
-  /** Raises the feature level once every member of the ring has told that it knows the next one. */
+  /**
+   * Raises the feature level once every member of the ring has announced support for a higher one.
+   */
   private void raiseLevel(MemberDirectory members, RingState known) {
     FeatureLevel all =
         FeatureLevel.ofAll(

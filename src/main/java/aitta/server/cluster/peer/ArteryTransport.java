@@ -19,8 +19,8 @@ import org.apache.pekko.actor.typed.ActorSystem;
  */
 public final class ArteryTransport implements PeerTransport {
   /**
-   * Largest message sent whole; larger ones go as {@link Chunk}s. A frame of the ordinary channel
-   * holds 256 KiB.
+   * The size limit for a message that is sent whole; larger messages are split into {@link Chunk}s.
+   * A frame on Artery's ordinary channel holds 256 KiB.
    */
   private static final int MAX_WHOLE_BYTES = 128 * 1024;
 
@@ -33,13 +33,15 @@ public final class ArteryTransport implements PeerTransport {
   private final Map<NodeId, Route> routes = new ConcurrentHashMap<>();
 
   /**
-   * Number of the last chunked message. Begins at random, so that chunks sent before a restart are
-   * not mixed in.
+   * The id of the last chunked message. It starts at a random value, so that receivers do not mix
+   * in chunks that were sent before a restart.
    */
   private final AtomicLong transfers = new AtomicLong(new SecureRandom().nextLong(1L << 48));
 
   /**
-   * @param addresses current address of each node; empty if it is unknown
+   * Creates a transport for the node {@code self}.
+   *
+   * @param addresses returns the current address of a node, or empty if it is unknown
    */
   public ArteryTransport(
       NodeId self, ActorSystem<?> system, Function<NodeId, Optional<Address>> addresses) {

@@ -7,17 +7,17 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Several messages to one node, sent together. The receiver decodes each on its own, so a damaged
- * one does not affect the others.
+ * A batch of messages for one node. The receiver decodes each message separately, so a corrupt
+ * message does not affect the others.
  *
- * <p>Format 1: version byte, number of messages, each message with its length.
+ * <p>Format 1: a version byte, the number of messages, and each message prefixed with its length.
  *
- * @param messages encoded messages, see {@link PeerFormat}
+ * @param messages the messages, encoded by {@link PeerFormat}
  */
 public record Bundle(List<byte[]> messages) {
   private static final int FORMAT = 1;
 
-  /** Added to each message, at most. */
+  /** An upper bound on the framing bytes that a bundle adds to each message. */
   static final int OVERHEAD_BYTES = 16;
 
   public byte[] encode() {
@@ -28,7 +28,9 @@ public record Bundle(List<byte[]> messages) {
   }
 
   /**
-   * @throws MalformedException if the bytes do not begin with a bundle
+   * Decodes the result of {@link #encode}.
+   *
+   * @throws MalformedException if the bytes do not start with a valid bundle
    */
   public static Bundle decode(byte[] bytes) {
     Input in = new Input(bytes).expectFormat(FORMAT, "a bundle of messages");

@@ -6,21 +6,27 @@ import aitta.core.codec.Output;
 import aitta.core.model.NodeId;
 
 /**
- * Piece of an {@link Envelope} that is too large to be sent whole.
+ * A fragment of an {@link Envelope} that is too large to be sent whole.
  *
- * <p>Format 1: version byte, then the components in their order.
+ * <p>Format 1: a version byte, followed by the record components in order.
  *
- * @param transfer number of the envelope, assigned by the sender
- * @param index position of this piece, from 0
- * @param count number of pieces
+ * @param transfer the id that the sender assigned to the envelope
+ * @param index the position of this chunk, starting at 0
+ * @param count the total number of chunks
  */
 public record Chunk(NodeId from, long transfer, int index, int count, byte[] bytes) {
   private static final int FORMAT = 1;
 
-  /** Size of each piece but the last, well below the frame size of the large channel. */
+  /**
+   * The size of every chunk except the last. It is well below the frame size of Artery's
+   * large-message channel.
+   */
   public static final int BYTES = 256 * 1024;
 
-  /** Limit of pieces; enough for the siblings that three owners took while they were apart. */
+  /**
+   * The maximum number of chunks per message. It is enough for all siblings that three owners can
+   * accept for a key during a partition.
+   */
   public static final int MAX_COUNT = 1024;
 
   byte[] encode() {
@@ -35,10 +41,12 @@ public record Chunk(NodeId from, long transfer, int index, int count, byte[] byt
   }
 
   /**
-   * @throws MalformedException if the bytes do not begin with a piece
+   * Decodes the result of {@link #encode}.
+   *
+   * @throws MalformedException if the bytes do not start with a valid chunk
    */
   static Chunk decode(byte[] encoded) {
-    Input in = new Input(encoded).expectFormat(FORMAT, "a piece of a message");
+    Input in = new Input(encoded).expectFormat(FORMAT, "a message chunk");
     String from = in.getString();
     long transfer = in.getVarint();
     long index = in.getVarint();
@@ -46,7 +54,8 @@ public record Chunk(NodeId from, long transfer, int index, int count, byte[] byt
     byte[] bytes = in.getBytes();
     boolean possible = index >= 0 && index < count && count <= MAX_COUNT;
     if (!possible || !NodeId.isLegal(from)) {
-      throw new MalformedException("piece " + index + " of " + count + " from '" + from + "'");
+      throw new MalformedException(
+          "invalid chunk " + index + " of " + count + " from '" + from + "'");
     }
     return new Chunk(new NodeId(from), transfer, (int) index, (int) count, bytes);
   }

@@ -9,8 +9,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Cuts messages into pieces and reassembles them. Incomplete messages are dropped after some time
- * or when memory runs short; their askers have deadlines. Used by one thread.
+ * Splits large messages into chunks and reassembles them. Incomplete messages are dropped when they
+ * get too old or use too much memory; the affected requests then time out. Not thread-safe.
  */
 public final class Chunks {
   private record TransferId(String from, long transfer) {}
@@ -33,15 +33,18 @@ public final class Chunks {
   private long held;
 
   /**
-   * @param maxBytes limit for all incomplete messages together; the oldest are dropped first
-   * @param maxAgeNanos age at which an incomplete message is dropped
+   * Creates an empty reassembly buffer.
+   *
+   * @param maxBytes the size limit for all incomplete messages together; the oldest are dropped
+   *     first
+   * @param maxAgeNanos the age at which an incomplete message is dropped
    */
   public Chunks(long maxBytes, long maxAgeNanos) {
     this.maxBytes = maxBytes;
     this.maxAgeNanos = maxAgeNanos;
   }
 
-  /** Cuts an encoded message into pieces. */
+  /** Splits an encoded message into chunks of at most {@link Chunk#BYTES} bytes. */
   public static List<Chunk> cut(NodeId from, long transfer, byte[] message) {
     int count = (message.length + Chunk.BYTES - 1) / Chunk.BYTES;
     List<Chunk> chunks = new ArrayList<>(count);
@@ -54,9 +57,9 @@ public final class Chunks {
   }
 
   /**
-   * Takes in a piece. Impossible and repeated ones are ignored.
+   * Adds a received chunk. Invalid and duplicate chunks are ignored.
    *
-   * @return the whole message once it is complete, else null
+   * @return the reassembled message if this chunk completes it, otherwise null
    */
   public byte[] add(Chunk chunk, long nowNanos) {
     dropOld(nowNanos);

@@ -29,9 +29,9 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Encodes rare messages, and small rows on disk, as {@link Cbor}: those about ranges, replica sets
- * and listings, forwarded writes, and those of operators. Their names are fixed, whatever the
- * classes are called.
+ * Encodes infrequent messages, and small rows on disk, as {@link Cbor}. This covers messages about
+ * ranges, replica sets and listings, forwarded writes, and administrative requests. Each type has a
+ * fixed wire name that does not depend on its class name.
  */
 public final class ColdFormat {
   private static final Map<String, Class<?>> MESSAGES =
@@ -143,7 +143,7 @@ public final class ColdFormat {
 
   private static final Set<Class<?>> TYPES = Set.copyOf(MESSAGES.values());
 
-  /** Format of all records that have keys, siblings, digests and replica sets in them. */
+  /** The CBOR codec for all records that contain keys, siblings, digests or replica sets. */
   public static final Cbor RECORDS =
       new Cbor()
           .compact(Key.class, PeerFormat::writeKey, PeerFormat::readKey)

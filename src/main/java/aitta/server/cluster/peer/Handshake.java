@@ -6,36 +6,44 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Finds out how late the first messages of a restarted peer are, and what it can read. The messages
- * may all have waited for the same broken link, so their relative delays say nothing.
+ * Measures the clock offset to a restarted peer, so that the delay of its first messages can be
+ * estimated. Comparing those messages with each other is not enough, because a broken link may have
+ * delayed all of them equally. The handshake messages also carry each node's feature level.
  *
- * <p>This node asks the peer a question and holds back the peer's own questions until the reply.
- * The reply was sent after the question, which bounds the difference of the clocks: messages may
- * seem later than they are, never less late. Questions are repeated until a reply is quick, which
- * makes the bound tight. Used by one thread.
+ * <p>This node sends a handshake request and buffers the peer's own requests until the response
+ * arrives. The response was sent after the request, which bounds the clock offset: a delay may be
+ * overestimated, but never underestimated. The request is repeated until a round trip is fast,
+ * which makes the bound tight.
  *
- * <p>It is renewed when messages seem late: the peer's clock may have stood still, in a virtual
- * machine that was paused.
+ * <p>The handshake is repeated when messages appear late, because the peer's clock may have stopped
+ * while its virtual machine was paused. Not thread-safe.
  */
 final class Handshake {
   private static final int INTERVAL_MILLIS = 100;
 
-  /** Round trip at which the bound counts as tight. */
+  /**
+   * A round trip at most this long bounds the clock offset tightly enough to complete the
+   * handshake.
+   */
   private static final int QUICK_MILLIS = 5;
 
-  /** Replies after which the peer counts as simply far away. */
-  private static final int MOST_REPLIES = 50;
+  /**
+   * After this many slow responses, the handshake completes anyway and assumes that the link has a
+   * high latency.
+   */
+  private static final int MAX_RESPONSES = 50;
 
-  /** Limit of unanswered questions; older ones are forgotten. */
-  private static final int MOST_OPEN = 50;
+  /** The maximum number of outstanding handshake requests. Older ones are forgotten. */
+  private static final int MAX_OUTSTANDING = 50;
 
-  private static final long MOST_BYTES = 4L << 20;
+  private static final long MAX_BUFFERED_BYTES = 4L << 20;
 
-  /** Time that the peer has for an answer. */
+  /** How long the peer has to respond to a handshake request. */
   static final int ANSWER_MILLIS = 5_000;
 
   private final List<Envelope> waiting = new ArrayList<>();
-  private final Map<Long, Long> askedMillis = new LinkedHashMap<>(); // by id of the question
+  // The send time of each outstanding handshake request, keyed by request id.
+  private final Map<Long, Long> askedMillis = new LinkedHashMap<>();
   private long waitingBytes;
   private long nextMillis = Long.MIN_VALUE;
   private long answeredMillis;
@@ -45,30 +53,35 @@ final class Handshake {
   private long least = Long.MIN_VALUE;
   private long newest = Long.MIN_VALUE;
 
-  /** Whether no more questions are needed. */
+  /** Returns whether the handshake is complete, so that no more requests need to be sent. */
   boolean isOver() {
     return isOver;
   }
 
-  /** Whether a reply has come, so that delays can be judged. */
+  /**
+   * Returns whether the peer has responded at least once, so that message delays can be estimated.
+   */
   boolean isAnswered() {
     return isAnswered;
   }
 
   /**
-   * Lower bound of how far this node's clock is ahead of the peer's, in ms. Valid once {@link
-   * #isAnswered}.
+   * Returns a lower bound on how far this node's clock is ahead of the peer's, in milliseconds. The
+   * value is valid once {@link #isAnswered} is true.
    */
   long least() {
     return least;
   }
 
-  /** The same bound as the last reply alone gives it; the lowest number if that was to another. */
+  /**
+   * Returns the clock offset bound computed from only the last response, or {@link Long#MIN_VALUE}
+   * if that response did not belong to this handshake.
+   */
   long newest() {
     return newest;
   }
 
-  /** Begins to ask again, without holding back anything. */
+  /** Restarts a completed handshake. The peer's requests are not buffered during the repetition. */
   void renew() {
     if (isOver) {
       isOver = false;
@@ -76,12 +89,12 @@ final class Handshake {
     }
   }
 
-  /** Whether to ask now. If so, the question {@code id} counts as asked. */
+  /** Returns whether a handshake request is due. If so, request {@code id} is recorded as sent. */
   boolean ask(long id, long nowMillis) {
     if (isOver || nowMillis < nextMillis) {
       return false;
     }
-    if (askedMillis.size() == MOST_OPEN) {
+    if (askedMillis.size() == MAX_OUTSTANDING) {
       askedMillis.remove(askedMillis.keySet().iterator().next());
     }
     nextMillis = nowMillis + INTERVAL_MILLIS;
@@ -89,20 +102,23 @@ final class Handshake {
     return true;
   }
 
-  /** Holds back a message until a reply has come. Drops it if too much is waiting. */
+  /**
+   * Buffers a message until the peer has responded to the handshake. The message is dropped if the
+   * buffer is full.
+   */
   void keep(Envelope envelope) {
     int bytes = PeerFormat.sizeOf(envelope.message());
-    if (waitingBytes + bytes <= MOST_BYTES) {
+    if (waitingBytes + bytes <= MAX_BUFFERED_BYTES) {
       waiting.add(envelope);
       waitingBytes += bytes;
     }
   }
 
   /**
-   * Takes in a reply; ignores one that is not to a handshake question.
+   * Processes a response from the peer. Responses to requests outside the handshake are ignored.
    *
-   * @param peerMillis peer's time when it sent the reply
-   * @return messages that were held back
+   * @param peerMillis the peer's clock when it sent the response
+   * @return the buffered messages, which can now be processed
    */
   List<Envelope> replied(long id, long peerMillis, long nowMillis) {
     Long asked = askedMillis.remove(id);
@@ -114,10 +130,11 @@ final class Handshake {
     if (!isAnswered) {
       isAnswered = true;
       answeredMillis = nowMillis;
-    } else if (asked >= answeredMillis) { // earlier questions may have waited for the link
+      // Earlier requests do not count, because a broken link may have delayed them.
+    } else if (asked >= answeredMillis) {
       replies++;
     }
-    isOver = nowMillis - asked <= QUICK_MILLIS || replies == MOST_REPLIES;
+    isOver = nowMillis - asked <= QUICK_MILLIS || replies == MAX_RESPONSES;
     List<Envelope> released = List.copyOf(waiting);
     waiting.clear();
     return released;

@@ -4,17 +4,18 @@ import aitta.core.model.NodeId;
 import aitta.server.cluster.peer.message.PeerMessage;
 import org.apache.pekko.actor.typed.ActorRef;
 
-/** Answers questions of peers and of this node itself. */
+/** Handles the requests that this node receives from its peers and from itself. */
 public interface LocalHandlers {
   /**
-   * Responds to {@code replyTo}, or not at all if {@code deadlineNanos} passes first.
+   * Handles a request and sends the response to {@code replyTo}. No response is sent if the
+   * deadline passes first.
    *
-   * @param from node that asks
-   * @param deadlineNanos on this node's monotonic clock
+   * @param from the requesting node
+   * @param deadlineNanos the deadline on this node's monotonic clock
    */
   void answer(
       NodeId from,
-      PeerMessage.Question question,
+      PeerMessage.Question request,
       long deadlineNanos,
       ActorRef<PeerMessage.Reply> replyTo);
 

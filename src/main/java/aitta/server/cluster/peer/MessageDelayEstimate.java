@@ -5,20 +5,27 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Estimates how late a peer's messages are, without relying on synchronized clocks. The quickest
- * recent message counts as not late at all; others are late by the difference. So a message that
- * lay in a paused process or a full queue is recognized. For a peer that has just started, the
- * {@link Handshake} gives the baseline. Used by one thread.
+ * Estimates the delay of a peer's messages without synchronized clocks. The fastest recent message
+ * is the baseline with zero delay, and other messages are measured against it. This detects
+ * messages that were stuck in a paused process or a full queue. For a peer that has just started,
+ * the {@link Handshake} provides the baseline. Not thread-safe.
  *
- * <p>Each start of a peer has a history of its own, as its clock may have been set in between.
+ * <p>Each incarnation of a peer has its own history, because its clock may have been adjusted
+ * between restarts.
  */
 public final class MessageDelayEstimate {
-  /** Length of a window; only two are kept, so that the estimate follows a clock that was set. */
+  /**
+   * The length of a measurement window. Only two windows are kept, so that the estimate adapts
+   * after a clock is adjusted.
+   */
   private static final long WINDOW_MILLIS = 60_000;
 
   private static final int MAX_STARTS = 4;
 
-  /** Delay from which on a peer is asked whether its clock has stood still. */
+  /**
+   * A delay of at least this much repeats the handshake, to check whether the peer's clock was
+   * paused.
+   */
   private static final long SUSPICIOUS_MILLIS = 100;
 
   private static final class History {
@@ -26,9 +33,12 @@ public final class MessageDelayEstimate {
     private final long firstMillis;
     private long windowStart;
     private long
-        quickest; // smallest difference between receiver's and sender's clock in this window
-    private long quickestBefore; // the same for the previous window
-    private long resumedMillis = Long.MIN_VALUE; // sending time of the first message since a pause
+        // The smallest difference between receive time and send time in the current window.
+        quickest;
+    // The smallest difference between receive time and send time in the previous window.
+    private long quickestBefore;
+    // The send time of the first message after the peer's clock was paused.
+    private long resumedMillis = Long.MIN_VALUE;
     private long quickestUntilThen = Long.MAX_VALUE;
 
     private History(long difference, long receivedMillis) {
@@ -39,9 +49,9 @@ public final class MessageDelayEstimate {
     }
 
     /**
-     * Takes in a lower bound of the difference. If messages were quicker than that, the peer's
-     * clock has stood still since: then those that it sends from now on are no later than the bound
-     * says.
+     * Applies a lower bound on the clock offset from the handshake. If earlier messages showed a
+     * smaller offset, the peer's clock has been paused since. The bound then becomes the baseline
+     * for messages sent from now on.
      */
     private void atLeast(long bound, long sentMillis, long receivedMillis) {
       long none = Math.min(quickest, quickestBefore);
@@ -56,7 +66,8 @@ public final class MessageDelayEstimate {
 
     private long of(long difference, long sentMillis, long receivedMillis) {
       if (sentMillis < resumedMillis) {
-        return Math.max(0, difference - quickestUntilThen); // this clock may have stood still, too
+        // Clamped to 0, because this node's clock may also have been paused.
+        return Math.max(0, difference - quickestUntilThen);
       }
       if (receivedMillis - windowStart > WINDOW_MILLIS || receivedMillis < windowStart) {
         windowStart = receivedMillis;
@@ -66,19 +77,25 @@ public final class MessageDelayEstimate {
       quickest = Math.min(quickest, difference);
       boolean isNew = handshake.isAnswered() && receivedMillis - firstMillis <= 2 * WINDOW_MILLIS;
       long none = Math.min(quickest, quickestBefore);
-      // A clock may have jumped since the handshake; then newer messages show it.
+      // If a clock has jumped since the handshake, newer messages give a lower baseline.
       return difference - (isNew ? Math.min(handshake.least(), none) : none);
     }
   }
 
   private final Map<Long, History> starts = BoundedMap.ofLastUsed(MAX_STARTS);
 
-  /** Handshake of a start from which a message has come. */
+  /**
+   * Returns the handshake with the peer incarnation that started at {@code startMillis}. A message
+   * from that incarnation must have been received.
+   */
   Handshake handshake(long startMillis) {
     return starts.get(startMillis).handshake;
   }
 
-  /** Takes in a reply of the peer, see {@link Handshake#replied}. */
+  /**
+   * Passes a response to {@link Handshake#replied}, and returns the buffered messages that can now
+   * be processed.
+   */
   List<Envelope> replied(Envelope reply, long receivedMillis) {
     History history = starts.get(reply.startMillis());
     long peerMillis = reply.startMillis() + reply.sentMillis();
@@ -91,9 +108,9 @@ public final class MessageDelayEstimate {
   /**
    * Estimates the delay of a message.
    *
-   * @param startMillis sender's clock at its start
-   * @param sentMillis time of sending, since that start
-   * @return delay in ms, 0 or more
+   * @param startMillis the sender's wall clock time at its startup
+   * @param sentMillis the send time, relative to that startup
+   * @return the delay in milliseconds, never negative
    */
   public long of(long startMillis, long sentMillis, long receivedMillis) {
     long difference = receivedMillis - startMillis - sentMillis;

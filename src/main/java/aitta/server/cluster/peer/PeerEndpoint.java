@@ -9,8 +9,8 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.slf4j.Logger;
 
 /**
- * The two actors that receive messages from peers: {@link #NAME} for ordinary ones, {@link
- * #BULK_NAME} for the pieces of large ones, which travel on a channel of their own.
+ * The two actors that receive messages from peers. {@link #NAME} receives ordinary messages. {@link
+ * #BULK_NAME} receives the chunks of large messages, which use a separate Artery channel.
  */
 public final class PeerEndpoint {
   public static final String NAME = "gate";
@@ -21,7 +21,10 @@ public final class PeerEndpoint {
 
   private PeerEndpoint() {}
 
-  /** Actor for ordinary messages. */
+  /**
+   * Creates the actor that decodes bundles of ordinary messages and passes them to {@code
+   * receiver}.
+   */
   public static Behavior<Bundle> create(Consumer<Envelope> receiver) {
     return Behaviors.receive(
         (context, bundle) -> {
@@ -34,11 +37,11 @@ public final class PeerEndpoint {
     try {
       receiver.accept(PeerFormat.decode(message));
     } catch (MalformedException e) {
-      log.error("Cannot read a message of a bundle: {}", e.getMessage());
+      log.error("Dropped a malformed message from a peer: {}", e.getMessage());
     }
   }
 
-  /** Actor for the pieces of large messages. */
+  /** Creates the actor that reassembles chunked messages and passes them to {@code receiver}. */
   public static Behavior<Chunk> createBulk(Consumer<Envelope> receiver, NodeClock clock) {
     Chunks chunks = new Chunks(MAX_UNFINISHED_BYTES, MAX_UNFINISHED_AGE.toNanos());
     return Behaviors.receive(
@@ -50,7 +53,10 @@ public final class PeerEndpoint {
             } catch (MalformedException e) {
               context
                   .getLog()
-                  .error("Cannot read a large message from {}: {}", chunk.from(), e.getMessage());
+                  .error(
+                      "Dropped a malformed chunked message from {}: {}",
+                      chunk.from(),
+                      e.getMessage());
             }
           }
           return Behaviors.same();

@@ -19,33 +19,36 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Encodes {@link Envelope}s. Messages for reads and writes of objects have a compact format; all
- * others use {@link ColdFormat}.
+ * Encodes and decodes {@link Envelope}s. Messages that read and write objects have a compact
+ * format; all others use {@link ColdFormat}.
  *
- * <p>Format 2: version byte, sender, start, sent time and budget as varints, kind byte, id,
- * components. Kinds from 64 on are replies. The components that a message cannot do without come
- * first; the others may be missing at the end, see {@link aitta.core.codec}.
+ * <p>Format 2: a version byte; the sender; start time, send time and timeout as varints; a kind
+ * byte; the request id; and the message's fields. Kinds from 64 upwards are responses. Required
+ * fields come first, and optional fields may be missing at the end; see {@link aitta.core.codec}.
  *
- * <p>So the id can be read of kinds that this node does not know: a question then gets a typed
- * refusal, and a reply becomes one.
+ * <p>The id is therefore readable even if this node does not know the kind. An unknown request is
+ * refused with a typed response, and an unknown response is treated as a refusal.
  */
 public final class PeerFormat {
   private static final int FORMAT = 2;
-  private static final int COLD_QUESTION = 0;
+  private static final int COLD_REQUEST = 0;
   private static final int FIRST_REPLY = 64;
   private static final int COLD_REPLY = FIRST_REPLY;
 
-  /** Kinds that came after the first feature level, with theirs. */
+  /**
+   * Maps each message type that was added after the first feature level to the level that
+   * introduced it.
+   */
   private static final Map<Class<?>, Integer> NEWER = Map.of();
 
   private PeerFormat() {}
 
-  /** Feature level from which on nodes know this kind of message. */
+  /** Returns the lowest feature level at which nodes understand this type of message. */
   static int levelOf(PeerMessage message) {
     return NEWER.getOrDefault(message.getClass(), FeatureLevel.FIRST.number());
   }
 
-  /** Encoded size of a message without its envelope. */
+  /** Returns the encoded size of a message in bytes, excluding its envelope. */
   public static int sizeOf(PeerMessage message) {
     Output out = new Output(256);
     write(message, out);
@@ -65,15 +68,15 @@ public final class PeerFormat {
   private static void write(PeerMessage message, Output out) {
     if (ColdFormat.has(message)) {
       boolean isReply = message instanceof PeerMessage.Reply;
-      start(out, isReply ? COLD_REPLY : COLD_QUESTION, message).putRaw(ColdFormat.encode(message));
-    } else if (message instanceof PeerMessage.Question question) {
-      writeQuestion(question, out);
+      start(out, isReply ? COLD_REPLY : COLD_REQUEST, message).putRaw(ColdFormat.encode(message));
+    } else if (message instanceof PeerMessage.Question request) {
+      writeRequest(request, out);
     } else {
       writeReply((PeerMessage.Reply) message, out);
     }
   }
 
-  private static void writeQuestion(PeerMessage.Question message, Output out) {
+  private static void writeRequest(PeerMessage.Question message, Output out) {
     if (message instanceof PeerMessage.Fetch fetch) {
       writeKey(fetch.key(), start(out, 1, fetch)).putVarint(fetch.maxBytes());
       out.putVarint(fetch.epoch());
@@ -120,7 +123,7 @@ public final class PeerFormat {
     } else if (message instanceof PeerMessage.Underway underway) {
       writeContext(underway.made(), start(out, 72, underway).putVarint(underway.back()));
     } else {
-      start(out, 71, message); // GoOn
+      start(out, 71, message); // PeerMessage.Proceed, which has only an id
     }
   }
 
@@ -139,10 +142,11 @@ public final class PeerFormat {
   }
 
   /**
-   * Decodes an envelope. Its message is a refusal if only that cannot be read: a {@link
-   * PeerMessage.Refused}, or for a question what is answered with one.
+   * Decodes an envelope. If the header is valid but the message is not, the envelope contains a
+   * {@link PeerMessage.Unreadable} in place of a request, or a {@link PeerMessage.Refused} in place
+   * of a response.
    *
-   * @throws MalformedException if the bytes do not begin with an envelope
+   * @throws MalformedException if the bytes do not start with a valid envelope header
    */
   public static Envelope decode(byte[] bytes) {
     Input in = new Input(bytes).expectFormat(FORMAT, "a message");
@@ -159,10 +163,10 @@ public final class PeerFormat {
 
   private static PeerMessage read(int kind, long id, Input in) {
     try {
-      if (kind == COLD_QUESTION || kind == COLD_REPLY) {
+      if (kind == COLD_REQUEST || kind == COLD_REPLY) {
         return ColdFormat.decode(in.getRaw(in.remaining()));
       }
-      return kind < FIRST_REPLY ? readQuestion(kind, id, in) : readReply(kind, id, in);
+      return kind < FIRST_REPLY ? readRequest(kind, id, in) : readReply(kind, id, in);
     } catch (MalformedException | IllegalArgumentException e) {
       String why = "a message that this node cannot read: " + e.getMessage();
       return kind < FIRST_REPLY
@@ -171,7 +175,7 @@ public final class PeerFormat {
     }
   }
 
-  private static PeerMessage readQuestion(int kind, long id, Input in) {
+  private static PeerMessage readRequest(int kind, long id, Input in) {
     switch (kind) {
       case 1:
         return new PeerMessage.Fetch(id, readKey(in), intOf(in.optional()), intOf(in));
@@ -196,7 +200,7 @@ public final class PeerFormat {
       case 9:
         return new PeerMessage.OfRaft(id, intOf(in), in.getBytes());
       default:
-        throw new MalformedException("a question of kind " + kind);
+        throw new MalformedException("unknown request kind " + kind);
     }
   }
 
@@ -226,7 +230,7 @@ public final class PeerFormat {
       case 74:
         return new PeerMessage.Forwarded(id, new Outcome.CommandsDone(in.getBytes()));
       default:
-        throw new MalformedException("a reply of kind " + kind);
+        throw new MalformedException("unknown response kind " + kind);
     }
   }
 

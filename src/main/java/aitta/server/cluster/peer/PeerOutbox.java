@@ -11,14 +11,14 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 
 /**
- * Queue of messages to one node. A message never waits for others, but all that have gathered when
- * the sending thread runs leave as one {@link Bundle}. Most of the cost of a message does not
- * depend on its length, so this makes messages cheaper the busier a node is.
+ * The queue of outgoing messages for one node. It never delays a message to fill a batch, but all
+ * messages that are queued when the sending task runs are sent as one {@link Bundle}. Most of the
+ * cost of sending is per bundle, so messages become cheaper as the load grows.
  *
- * <p>Keeps the order of messages added by one thread. Safe for use by many threads.
+ * <p>Messages added by one thread stay in order. This class is thread-safe.
  */
 final class PeerOutbox implements Runnable {
-  /** Limit of queued messages; further ones are refused. */
+  /** The maximum number of queued messages. Further messages are rejected. */
   private static final int MAX_WAITING = 8192;
 
   private static final int MAX_TOGETHER = 256;
@@ -31,9 +31,11 @@ final class PeerOutbox implements Runnable {
   private final AtomicBoolean scheduled = new AtomicBoolean();
 
   /**
-   * @param executor runs the sending; must not run it within {@code execute}, or no messages would
-   *     gather
-   * @param maxBytes limit for one bundle
+   * Creates an empty outbox.
+   *
+   * @param executor runs the sending task; it must run tasks asynchronously, or messages would
+   *     never be batched
+   * @param maxBytes the size limit for one bundle
    */
   PeerOutbox(Executor executor, Consumer<Bundle> target, int maxBytes) {
     this.executor = executor;
@@ -44,7 +46,7 @@ final class PeerOutbox implements Runnable {
   /**
    * Queues an encoded message.
    *
-   * @return false if there is no room
+   * @return false if the queue is full
    */
   boolean add(byte[] message) {
     if (count.incrementAndGet() > MAX_WAITING) {

@@ -3,7 +3,10 @@ package aitta.server.cluster.peer;
 import aitta.server.support.serialization.ManifestSerializer;
 import java.util.List;
 
-/** Serializes what nodes send to each other's {@link PeerEndpoint}. */
+/**
+ * The Pekko serializer for the bundles and chunks that nodes send to each other's {@link
+ * PeerEndpoint}.
+ */
 public final class PeerSerializer extends ManifestSerializer {
   public PeerSerializer() {
     super(

@@ -5,10 +5,9 @@ import aitta.core.model.NodeId;
 /** Sends messages to other nodes. */
 public interface PeerTransport {
   /**
-   * Sends without waiting. A message that cannot be delivered is lost.
+   * Sends a message without blocking. Delivery is best effort.
    *
-   * @return false if nothing was sent, as the node's address is unknown or too many messages are
-   *     queued
+   * @return false if nothing was sent, because the node's address is unknown or its queue is full
    */
   boolean send(NodeId to, Envelope envelope);
 }

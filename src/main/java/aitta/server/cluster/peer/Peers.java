@@ -21,12 +21,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Sends requests to nodes, this one included, and correlates their responses by id. A request that
- * arrives goes to {@link LocalHandlers}, with the sender's {@link Responders responder} as its
- * {@code replyTo}. Thread-safe.
+ * Sends requests to nodes, including the local node, and correlates their responses by id. Incoming
+ * requests are passed to {@link LocalHandlers}, with the sender's {@link Responders responder} as
+ * {@code replyTo}. This class is thread-safe.
  */
 public final class Peers {
-  /** Receives the responses with its id, on the thread that delivers them. Must not block. */
+  /**
+   * Receives the responses for one request id. It runs on the delivering thread and must not block.
+   */
   @FunctionalInterface
   public interface Handler {
     void replied(NodeId from, PeerMessage.Reply reply);
@@ -34,10 +36,10 @@ public final class Peers {
 
   private static final Logger LOG = LoggerFactory.getLogger(Peers.class);
 
-  /** Budget of questions whose sender wants no reply. */
+  /** The timeout that applies to requests whose sender expects no response. */
   private static final int NO_DEADLINE_MILLIS = 10_000;
 
-  /** Limit of the first id, which keeps ids within seven bytes. */
+  /** The upper bound of the random first request id. It keeps encoded ids within seven bytes. */
   private static final long MAX_FIRST_ID = 1L << 48;
 
   private final NodeId self;
@@ -56,7 +58,8 @@ public final class Peers {
   private final Map<Long, Handler> open = new ConcurrentHashMap<>();
   private final Map<NodeId, MessageDelayEstimate> delay = new ConcurrentHashMap<>();
   private final ToIntFunction<PeerMessage> levelOf;
-  private final Map<NodeId, Integer> levels = new ConcurrentHashMap<>(); // as the handshake told
+  // The feature level of each peer, as reported in the handshake.
+  private final Map<NodeId, Integer> levels = new ConcurrentHashMap<>();
 
   public Peers(
       NodeId self,
@@ -68,8 +71,10 @@ public final class Peers {
   }
 
   /**
-   * @param random chooses the first id, so that a late reply to a question from before a restart
-   *     matches none of this start
+   * Creates an instance with a given source of randomness.
+   *
+   * @param random chooses the first request id, so that a late response from before a restart
+   *     matches no new request
    */
   public Peers(
       NodeId self,
@@ -82,7 +87,9 @@ public final class Peers {
   }
 
   /**
-   * @param levelOf feature level from which on nodes know a message
+   * Creates an instance with custom feature levels for messages, for tests.
+   *
+   * @param levelOf returns the lowest feature level at which nodes understand a message
    */
   Peers(
       NodeId self,
@@ -108,8 +115,8 @@ public final class Peers {
   }
 
   /**
-   * Returns an id for requests whose responses go to a handler, until {@link #close}. This is for
-   * callers that are not actors, and that need more than {@link #request}.
+   * Allocates a request id whose responses go to {@code handler} until {@link #close} is called.
+   * Use this in callers that are not actors and for which {@link #request} is not enough.
    */
   public long open(Handler handler) {
     long id = lastId.incrementAndGet();
@@ -118,10 +125,10 @@ public final class Peers {
   }
 
   /**
-   * Returns an id for requests whose responses go to an actor, until {@link #close}.
+   * Allocates a request id whose responses go to an actor until {@link #close} is called.
    *
    * @param adapt wraps a response and its sender in a message of the actor, as in {@code
-   *     ActorContext.ask}; must not touch the state of the actor
+   *     ActorContext.ask}; must not access the actor's state
    */
   public <M> long open(ActorRef<M> replyTo, BiFunction<NodeId, PeerMessage.Reply, M> adapt) {
     return open((from, reply) -> replyTo.tell(adapt.apply(from, reply)));
@@ -131,46 +138,51 @@ public final class Peers {
     open.remove(id);
   }
 
-  /** Number of registered handlers. */
+  /** Returns the number of request ids that are open. */
   public int openCount() {
     return open.size();
   }
 
   /**
-   * Sends a question. There is no reply if the node cannot be reached. One that the node does not
-   * know yet is not sent: then the reply is {@link PeerMessage.Reason#NOT_UNDERSTOOD} at once.
+   * Sends a request. No response arrives if the node is unreachable. If the node's version does not
+   * support the request, it is not sent and is refused immediately with {@link
+   * PeerMessage.Reason#NOT_UNDERSTOOD}.
    *
-   * @param budgetMillis time in ms to wait for the reply; 0 if none is wanted
+   * @param budgetMillis how long the caller waits for the response; 0 if it expects none
    */
-  public void ask(NodeId to, PeerMessage.Question question, int budgetMillis) {
+  public void ask(NodeId to, PeerMessage.Question peerRequest, int budgetMillis) {
     if (to.equals(self)) {
-      askSelf(question, budgetMillis, responderFor(self));
-    } else if (!knows(to, question)) {
-      deliver(to, notUnderstood(question.id(), "node " + to + " does not know this question yet"));
+      askSelf(peerRequest, budgetMillis, responderFor(self));
+    } else if (!knows(to, peerRequest)) {
+      deliver(
+          to,
+          notUnderstood(
+              peerRequest.id(),
+              "node " + to + " runs an older version that does not support this request"));
     } else {
-      send(to, new Envelope(self, startMillis, upMillis(), budgetMillis, question));
+      send(to, new Envelope(self, startMillis, upMillis(), budgetMillis, peerRequest));
     }
   }
 
   /**
-   * Sends one question for one reply.
+   * Sends a request that has a single response.
    *
-   * @param question makes the question with this id
-   * @return the reply; null if there is none within {@code millis}
+   * @param peerRequest builds the request from the allocated id
+   * @return the response, or null if none arrives within {@code millis}
    */
   public CompletableFuture<PeerMessage.Reply> request(
-      NodeId to, LongFunction<PeerMessage.Question> question, int millis) {
+      NodeId to, LongFunction<PeerMessage.Question> peerRequest, int millis) {
     CompletableFuture<PeerMessage.Reply> answer = new CompletableFuture<>();
     long id = open((from, reply) -> answer.complete(reply));
-    ask(to, question.apply(id), millis);
+    ask(to, peerRequest.apply(id), millis);
     return answer
         .completeOnTimeout(null, millis, TimeUnit.MILLISECONDS)
         .whenComplete((reply, failure) -> close(id));
   }
 
   /**
-   * Sends a reply, or a message to any other handler on that node; a refusal in its place if the
-   * node does not know it yet.
+   * Sends a response to the handler that is registered for its id on node {@code to}. If that
+   * node's version does not support the response, a refusal is sent instead.
    */
   public void tell(NodeId to, PeerMessage.Reply reply) {
     if (to.equals(self)) {
@@ -178,7 +190,10 @@ public final class Peers {
       return;
     }
     PeerMessage.Reply known =
-        knows(to, reply) ? reply : notUnderstood(reply.id(), "the answer is of a newer version");
+        knows(to, reply)
+            ? reply
+            : notUnderstood(
+                reply.id(), "the response needs a newer version of Aitta on the requesting node");
     send(to, new Envelope(self, startMillis, upMillis(), 0, known));
   }
 
@@ -192,7 +207,7 @@ public final class Peers {
     return new PeerMessage.Refused(id, PeerMessage.Reason.NOT_UNDERSTOOD, why);
   }
 
-  /** Takes in a message from another node. */
+  /** Processes a message that was received from another node. */
   public void received(Envelope envelope) {
     received.increment();
     arrived(envelope);
@@ -202,7 +217,7 @@ public final class Peers {
     NodeId from = envelope.from();
     MessageDelayEstimate estimate = delay.computeIfAbsent(from, node -> new MessageDelayEstimate());
     boolean waits = false;
-    long question = 0;
+    long peerRequest = 0;
     List<Envelope> released = List.of();
     long late;
     synchronized (estimate) {
@@ -217,12 +232,12 @@ public final class Peers {
           waits = true;
         }
         long id = lastId.incrementAndGet();
-        question = handshake.ask(id, now) ? id : 0;
+        peerRequest = handshake.ask(id, now) ? id : 0;
       }
     }
-    if (question != 0) {
+    if (peerRequest != 0) {
       int level = FeatureLevel.NEWEST.number();
-      ask(from, new PeerMessage.Greet(question, level), Handshake.ANSWER_MILLIS);
+      ask(from, new PeerMessage.Greet(peerRequest, level), Handshake.ANSWER_MILLIS);
     }
     if (!waits) {
       take(envelope, late);
@@ -240,24 +255,25 @@ public final class Peers {
       deliver(from, reply);
       return;
     }
-    PeerMessage.Question question = (PeerMessage.Question) envelope.message();
-    if (question instanceof PeerMessage.Greet greet) {
+    PeerMessage.Question peerRequest = (PeerMessage.Question) envelope.message();
+    if (peerRequest instanceof PeerMessage.Greet greet) {
       levels.put(from, greet.level());
       tell(from, new PeerMessage.Greeted(greet.id(), FeatureLevel.NEWEST.number()));
       return;
     }
-    if (question instanceof PeerMessage.Unreadable unreadable) {
-      LOG.warn("Refused {} from {}", unreadable.why(), from);
-      tell(from, notUnderstood(question.id(), "node " + self + " got " + unreadable.why()));
+    if (peerRequest instanceof PeerMessage.Unreadable unreadable) {
+      LOG.warn("Node {} sent {}", from, unreadable.why());
+      tell(from, notUnderstood(peerRequest.id(), "node " + self + " got " + unreadable.why()));
       return;
     }
-    local.answer(from, question, deadline(envelope.budgetMillis(), lateMillis), responderFor(from));
+    local.answer(
+        from, peerRequest, deadline(envelope.budgetMillis(), lateMillis), responderFor(from));
   }
 
   /** Sends a request to this node. The response goes straight to {@code replyTo}. */
   public void askSelf(
-      PeerMessage.Question question, int budgetMillis, ActorRef<PeerMessage.Reply> replyTo) {
-    local.answer(self, question, deadline(budgetMillis, 0), replyTo);
+      PeerMessage.Question peerRequest, int budgetMillis, ActorRef<PeerMessage.Reply> replyTo) {
+    local.answer(self, peerRequest, deadline(budgetMillis, 0), replyTo);
   }
 
   private ActorRef<PeerMessage.Reply> responderFor(NodeId node) {
@@ -281,29 +297,32 @@ public final class Peers {
     (transport.send(to, envelope) ? sent : unsent).increment();
   }
 
-  /** Number of messages given to the network since the start. */
+  /** Returns the number of messages passed to the transport since startup. */
   public long sentCount() {
     return sent.sum();
   }
 
-  /** Number of messages that could not be sent, see {@link PeerTransport#send}. */
+  /** Returns the number of messages that {@link PeerTransport#send} could not send. */
   public long unsentCount() {
     return unsent.sum();
   }
 
-  /** Number of messages from other nodes. */
+  /** Returns the number of messages received from other nodes. */
   public long receivedCount() {
     return received.sum();
   }
 
-  /** Time since the start by a monotonic clock, as the wall clock may be set. */
+  /**
+   * Returns the time since startup. It uses the monotonic clock, because the wall clock may be
+   * adjusted.
+   */
   private long upMillis() {
     return TimeUnit.NANOSECONDS.toMillis(clock.nanos() - startNanos);
   }
 
   /**
-   * A question from before this node's start is too late whatever its budget: it says nothing of
-   * what happened while the node was down.
+   * Returns the local deadline of a received request. A request that was sent before this node
+   * started has always expired, because it cannot reflect what happened while the node was down.
    */
   private long deadline(int budgetMillis, long lateMillis) {
     if (lateMillis > upMillis()) {

@@ -17,32 +17,34 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Routes messages around a failed link. Safe for use by many threads.
+ * Routes messages around a failed network link. This class is thread-safe.
  *
- * <p>Say the link between A and C fails, and B reaches both. A keeps probing C through other nodes,
- * like the indirect ping of SWIM (Das et al., 2002). While C responds through B, A counts C as
- * reachable and sends all messages for C to B, which forwards them. C does the same for A. So the
- * layers above never see the partial partition (Alfatafta et al., OSDI 2020).
+ * <p>Suppose that the link between A and C fails, and B reaches both. A keeps probing C through
+ * other nodes, like the indirect ping of SWIM (Das et al., 2002). While C responds through B, A
+ * considers C reachable and sends all messages for C to B, which forwards them. C does the same for
+ * A. The layers above therefore never see the partial partition (Alfatafta et al., OSDI 2020).
  *
- * <p>A message takes at most one relay. That is enough for a node that reaches a majority of a
- * range's owners, because the leader reaches a majority too, and the two majorities share an owner.
- * The relay passes the envelope on unchanged, so the receiver recognizes a message that was delayed
- * in the relay like any other late message.
+ * <p>A message passes through at most one relay. That is enough for a node that reaches a majority
+ * of a range's owners, because the leader also reaches a majority, and the two majorities share an
+ * owner. The relay forwards the envelope unchanged, so the receiver detects a delay in the relay
+ * like any other delay.
  */
 public final class Relays implements PeerTransport {
-  /** What the failure detector says about the other nodes. Must be safe for use by many threads. */
+  /**
+   * The failure detector's view of the links to other nodes. Implementations must be thread-safe.
+   */
   public interface Links {
-    /** All known nodes; may include this one. */
+    /** Returns all known nodes, possibly including the local node. */
     Collection<NodeId> nodes();
 
-    /** Whether this node reaches another one without a relay. */
+    /** Returns whether the local node reaches {@code node} without a relay. */
     boolean isDirect(NodeId node);
   }
 
   /**
-   * The relay in use for a node.
+   * The relay through which a node is currently reached.
    *
-   * @param probedNanos when the latest successful probe through it was sent
+   * @param probedNanos when the latest successful probe through the relay was sent
    */
   private record Path(NodeId relay, long probedNanos) {}
 
@@ -52,13 +54,19 @@ public final class Relays implements PeerTransport {
 
   static final Duration PROBE_INTERVAL = Duration.ofMillis(500);
 
-  /** Time without a successful probe after which another relay that works is preferred. */
+  /**
+   * If the current relay has had no successful probe for this long, another working relay replaces
+   * it.
+   */
   private static final long REPLACE_NANOS = Duration.ofMillis(1_500).toNanos();
 
-  /** Time without a successful probe after which a path is given up, as in the failure detector. */
+  /**
+   * A relayed path is dropped after this long without a successful probe, in line with the failure
+   * detector.
+   */
   private static final long EXPIRE_NANOS = Duration.ofSeconds(3).toNanos();
 
-  /** Number of relays that are tried in each round, in addition to the one in use. */
+  /** The number of relays that each round probes in addition to the current one. */
   private static final int CANDIDATES = 3;
 
   private static final Logger LOG = LoggerFactory.getLogger(Relays.class);
@@ -68,11 +76,14 @@ public final class Relays implements PeerTransport {
   private final PeerTransport direct;
   private final Links links;
   private final Consumer<Set<NodeId>> onChange;
-  private final Map<NodeId, Path> paths = new ConcurrentHashMap<>(); // changed under the lock
+  // Modified only while holding this object's lock.
+  private final Map<NodeId, Path> paths = new ConcurrentHashMap<>();
   private long round;
 
   /**
-   * @param onChange receives the nodes that are reachable through a relay whenever that set
+   * Creates a transport that adds relaying to {@code direct}.
+   *
+   * @param onChange receives the set of nodes that are reachable through a relay whenever it
    *     changes; must not block
    */
   public Relays(
@@ -99,8 +110,8 @@ public final class Relays implements PeerTransport {
   /**
    * Handles an envelope from the network.
    *
-   * @param local receives the messages that are for the rest of this node
-   * @throws aitta.core.codec.MalformedException if a carried envelope cannot be decoded
+   * @param local receives the messages that are addressed to this node, except relay probes
+   * @throws aitta.core.codec.MalformedException if a relayed envelope cannot be decoded
    */
   public void received(Envelope envelope, Consumer<Envelope> local) {
     if (!(envelope.message() instanceof RelayMessage message)) {
@@ -120,7 +131,7 @@ public final class Relays implements PeerTransport {
     }
   }
 
-  /** Returns the actor that probes for as long as it runs. */
+  /** Returns the behavior of an actor that periodically probes for relayed paths. */
   public Behavior<?> prober() {
     return Behaviors.<Tick>withTimers(
         timers -> {
@@ -133,7 +144,10 @@ public final class Relays implements PeerTransport {
         });
   }
 
-  /** Drops the paths that are broken or no longer needed, and probes each missing node. */
+  /**
+   * Drops the paths that are broken or no longer needed, and probes each node that is not directly
+   * reachable.
+   */
   synchronized void probe() {
     long now = clock.nanos();
     if (paths.entrySet().removeIf(entry -> !isUsable(entry.getKey(), entry.getValue(), now))) {
@@ -171,14 +185,19 @@ public final class Relays implements PeerTransport {
         && !links.isDirect(target);
   }
 
-  /** Records a successful probe. A relay that works is kept, so that messages stay in order. */
+  /**
+   * Records a successful probe. A working relay is not replaced, so that messages stay in order.
+   */
   private synchronized void confirm(NodeId target, Path path) {
     if (!isUsable(target, path, clock.nanos())) {
       return;
     }
     Path inUse = paths.get(target);
     if (inUse == null) {
-      LOG.warn("Node {} does not answer directly; sending through {}", target, path.relay());
+      LOG.warn(
+          "Node {} is not directly reachable; relaying through {}. Check the network link",
+          target,
+          path.relay());
       paths.put(target, path);
       onChange.accept(Set.copyOf(paths.keySet()));
     } else {
@@ -189,7 +208,10 @@ public final class Relays implements PeerTransport {
     }
   }
 
-  /** The outer envelope needs no times, because it never reaches {@link Peers}. */
+  /**
+   * Sends a relay message over a direct link. Its envelope needs no timestamps, because it never
+   * reaches {@link Peers}.
+   */
   private boolean sendTo(NodeId neighbour, RelayMessage message) {
     return direct.send(neighbour, new Envelope(self, 0, 0, 0, message));
   }

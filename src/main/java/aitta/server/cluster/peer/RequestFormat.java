@@ -10,8 +10,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Encodes requests for the leader of a range: a byte for the kind, then the request in the form of
- * {@link ColdFormat}; of commands, which are many, and of several requests their components.
+ * Encodes the requests that are forwarded to the leader of a range. The encoding is a kind byte
+ * followed by the request in {@link ColdFormat}. Redis commands, which are frequent, and batches of
+ * requests use a compact field-by-field encoding instead.
  */
 final class RequestFormat {
   private static final List<Class<? extends Request>> KINDS =
@@ -19,8 +20,8 @@ final class RequestFormat {
 
   private static final int COMMANDS = 16;
   private static final int SEVERAL = 17;
-  private static final int WAITING = 18; // commands of a client that may wait
-  private static final int PLACED = 19; // commands that may come again
+  private static final int WAITING = 18; // Redis commands of a client that may block
+  private static final int PLACED = 19; // Redis commands that may be retried
 
   // Whether the commands write, only read, or are a retry of a write.
   private static final int CHANGE = 0;
@@ -75,12 +76,12 @@ final class RequestFormat {
         requests.add(read(in));
       }
       if (requests.isEmpty()) {
-        throw new MalformedException("several requests without one");
+        throw new MalformedException("a batch must contain at least one request");
       }
       return new Request.Several(requests, timeout);
     }
     if (kind >= KINDS.size()) {
-      throw new MalformedException("a request of kind " + kind);
+      throw new MalformedException("unknown kind of forwarded request: " + kind);
     }
     return ColdFormat.RECORDS.decode(in.getBytes(), KINDS.get(kind));
   }

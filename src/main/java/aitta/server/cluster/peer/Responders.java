@@ -11,15 +11,19 @@ import org.apache.pekko.actor.typed.Props;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 
 /**
- * Starts the actors that stand for other nodes as the {@code replyTo} of their requests.
+ * Starts responders: local actors that represent another node as the {@code replyTo} of that node's
+ * requests.
  *
- * <p>A request between nodes carries an id instead of an actor path, which is shorter and stays
- * valid when a relay is used. The receiving node has one long-lived responder for each peer, which
- * sends whatever it is told to that peer.
+ * <p>A request between nodes carries an id instead of an actor path. The id is shorter and stays
+ * valid when a relay is used. The receiving node has one long-lived responder per peer, which
+ * forwards every message it receives to that peer.
  */
 @FunctionalInterface
 public interface Responders {
-  /** Starts a responder that passes each response to {@code send}. Called by any thread. */
+  /**
+   * Starts a responder that passes each response to {@code send}. This method may be called on any
+   * thread.
+   */
   ActorRef<PeerMessage.Reply> start(Consumer<PeerMessage.Reply> send);
 
   /** Returns responders that live as long as the actor system. */

@@ -6,8 +6,9 @@ import aitta.server.support.clock.NodeClock;
 import java.util.random.RandomGenerator;
 
 /**
- * Clock, randomness, peers and owners, shared by all parts of a node. Safe for use by many threads.
- * Parts take time and randomness only from here, so that a simulation can replay them.
+ * The clock, random generator, peer messaging and range ownership that all components of a node
+ * share. Components get time and randomness only from here, so that a simulation is reproducible.
+ * This class is thread-safe.
  */
 public record SharedContext(NodeClock clock, RandomGenerator random, Peers peers, Owners owners) {
   public NodeId self() {

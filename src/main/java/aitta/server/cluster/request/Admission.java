@@ -19,7 +19,10 @@ public final class Admission {
     return running.get();
   }
 
-  /** Admits one request unless the limit is reached. If it does, {@link #leave} must follow. */
+  /**
+   * Tries to admit one request. If this method returns true, the caller must call {@link #leave}
+   * when the request completes.
+   */
   boolean enter() {
     if (running.incrementAndGet() <= max) {
       return true;

@@ -5,19 +5,19 @@ import java.util.Arrays;
 import java.util.function.BooleanSupplier;
 
 /**
- * Client of a request.
+ * The client that sent a request.
  *
- * @param isWaiting whether it still waits for the outcome. A write that its client has given up
- *     must not replace what was written since: so this is asked after the versions to be replaced
- *     are known. Called by any thread; must not block
+ * @param isWaiting whether the client is still waiting for the outcome. A coordinator checks this
+ *     after it has determined which versions a write replaces, so that an abandoned write never
+ *     replaces newer data. It may be called on any thread and must not block.
  */
 public record Caller(RequestTrace trace, BooleanSupplier isWaiting) {
-  /** This node itself, which waits for every request that it makes. */
+  /** The caller of internal requests, which this node never abandons. */
   public static final Caller THIS_NODE = new Caller(RequestTrace.NONE, () -> true);
 
   /**
-   * Trace of one request: its steps with their times, for the log of slow requests. Keeps the first
-   * {@value #MAX_STEPS} steps. Safe for use by many threads.
+   * Records the steps of one request with timestamps, for the slow request log. Only the first
+   * {@value #MAX_STEPS} steps are kept. This class is thread-safe.
    */
   public static final class RequestTrace {
     private static final int MAX_STEPS = 48;
@@ -46,10 +46,11 @@ public record Caller(RequestTrace trace, BooleanSupplier isWaiting) {
     }
 
     /**
-     * Records a step.
+     * Records a step of the request.
      *
-     * @param what a constant, so that no text is built unless the trace is read
-     * @param who the node concerned; null for none
+     * @param what a description of the step; pass a constant, so that no string is built unless the
+     *     trace is printed
+     * @param who the node that the step concerns, or null
      */
     public void add(String what, NodeId who) {
       if (this != NONE) {

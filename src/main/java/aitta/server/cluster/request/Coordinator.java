@@ -8,7 +8,7 @@ import aitta.server.cluster.peer.message.PeerMessage;
  * handler returns the coordinator that continues the request: this one, another, or {@link #ENDED}.
  */
 public interface Coordinator {
-  /** Coordinator of a finished request, which ignores everything. */
+  /** The coordinator of a completed request. It ignores all events. */
   Coordinator ENDED =
       new Coordinator() {
         @Override
@@ -25,17 +25,20 @@ public interface Coordinator {
         public void close() {}
       };
 
-  /** Handles the response of a node, which may be this one. Its id is still open. */
+  /**
+   * Handles a response from a node, which may be the local node. It is called only for request ids
+   * that have not been closed.
+   */
   Coordinator onResponse(NodeId from, PeerMessage.Reply reply);
 
-  /** Handles the response to a request that only actors of this node exchange. */
+  /** Handles a response from an actor on the local node. */
   default Coordinator onLocalResponse(LocalResponse response) {
     return this;
   }
 
-  /** Called when the time of {@link RunningRequest#wakeAt} has come. */
+  /** Handles the timer that was set with {@link RunningRequest#wakeAt}. */
   Coordinator onWake();
 
-  /** Closes its ids and releases what it holds. Idempotent. */
+  /** Closes the coordinator's request ids and releases its resources. This method is idempotent. */
   void close();
 }

@@ -5,7 +5,7 @@ import aitta.server.support.clock.NodeClock;
 import java.util.Optional;
 import java.util.concurrent.atomic.LongAdder;
 
-/** Statistics of the coordinators of a node. Safe for use by many threads. */
+/** Collects the metrics of all request coordinators on a node. This class is thread-safe. */
 public final class CoordinatorStatistics {
   private final LongAdder hedges = new LongAdder();
   private final LongAdder fallbacks = new LongAdder();
@@ -39,29 +39,29 @@ public final class CoordinatorStatistics {
     forwards.increment();
   }
 
-  /** Reads that asked more nodes because owners were slow. */
+  /** Returns the number of reads that contacted additional nodes because owners were slow. */
   public long hedges() {
     return hedges.sum();
   }
 
-  /** Requests to fallback nodes. */
+  /** Returns the number of requests sent to fallback nodes. */
   public long fallbacks() {
     return fallbacks.sum();
   }
 
-  /** Stale replicas that reads have repaired. */
+  /** Returns the number of stale replicas that read repair has updated. */
   public long readRepairs() {
     return readRepairs.sum();
   }
 
-  /** Writes forwarded to an owner. */
+  /** Returns the number of writes forwarded to an owner. */
   public long forwards() {
     return forwards.sum();
   }
 
   /**
-   * Share of the hottest key in the node's requests of the last half minute, 0 to 1; 0 if none
-   * stands out.
+   * Returns the fraction of this node's recent requests that went to its hottest key, or 0 if no
+   * key was hot in the last 30 seconds.
    */
   public double hottestKeyShare() {
     return hotKeys.share(clock.nanos());

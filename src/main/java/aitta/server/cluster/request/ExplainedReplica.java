@@ -4,10 +4,10 @@ import aitta.core.model.NodeId;
 import aitta.core.version.Siblings;
 
 /**
- * What one node holds of a key, for explaining the result of a read.
+ * The versions of a key that one node stores, used to explain the result of a read.
  *
- * @param owner false for hints that the node holds for owners
- * @param siblings null if the node did not respond
- * @param caughtUp whether a strict read may count the node
+ * @param owner true if the data comes from an owner's replica, false if it comes from hints
+ * @param siblings the stored versions, or null if the node did not respond
+ * @param caughtUp whether the node counts towards a strict read quorum
  */
 public record ExplainedReplica(NodeId node, boolean owner, Siblings siblings, boolean caughtUp) {}

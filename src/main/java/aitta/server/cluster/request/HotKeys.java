@@ -8,27 +8,28 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Finds the key with most requests on a node: counts a sample in bounded memory, window by window,
- * with the Space-Saving algorithm (Metwally, Agrawal and El Abbadi, ICDT 2005). Never misses a key
- * with more than a {@link #COUNTERS}th of the sample. Safe for use by many threads.
+ * Detects the most requested key on a node. It counts a sample of requests per time window in
+ * bounded memory, using the Space-Saving algorithm (Metwally, Agrawal and El Abbadi, ICDT 2005).
+ * The algorithm never misses a key that makes up more than 1/{@link #COUNTERS} of the sample. This
+ * class is thread-safe.
  */
 public final class HotKeys {
   /**
-   * Key with an unusual number of requests.
+   * A key that receives an unusually large share of the requests.
    *
-   * @param share of the node's requests in the last window, 0 to 1; at most 1/{@link #COUNTERS} too
-   *     high
-   * @param perSecond requests per second
+   * @param share the key's fraction of the node's requests in the last window; overestimated by at
+   *     most 1/{@link #COUNTERS}
+   * @param perSecond the estimated number of requests per second for the key
    */
   public record Hot(Key key, double share, long perSecond) {}
 
   static final int COUNTERS = 64;
   static final long WINDOW_NANOS = TimeUnit.SECONDS.toNanos(10);
 
-  /** Sampling interval, to keep the cost low: every 16th request is counted. */
+  /** Only every 16th request is counted, to keep the overhead low. */
   static final int SAMPLE = 16;
 
-  /** Minimum rate to report a key, whatever its share. */
+  /** A key with a lower request rate is never reported as hot, whatever its share. */
   private static final long MIN_PER_SECOND = 200;
 
   private static final double MIN_SHARE = 0.2;
@@ -37,7 +38,7 @@ public final class HotKeys {
   private final Map<Key, long[]> counts = new HashMap<>(2 * COUNTERS);
   private long windowStart;
   private long total;
-  private double share; // of the last window
+  private double share; // the hot key's fraction of requests in the last window
 
   HotKeys(long nowNanos) {
     this.windowStart = nowNanos;
@@ -46,7 +47,7 @@ public final class HotKeys {
   /**
    * Counts a request for {@code key}.
    *
-   * @return once per window, the hot key of the last one
+   * @return the hot key of the previous window if this call closed that window; otherwise empty
    */
   Optional<Hot> asked(Key key, long nowNanos) {
     if (asked.incrementAndGet() % SAMPLE != 0) {
@@ -95,7 +96,10 @@ public final class HotKeys {
     return isHot ? Optional.of(most) : Optional.empty();
   }
 
-  /** Share of the hot key in the last window; 0 if there was none, or no request since. */
+  /**
+   * Returns the hot key's fraction of requests in the last window, or 0 if no key was hot or the
+   * measurement is stale.
+   */
   synchronized double share(long nowNanos) {
     return nowNanos - windowStart < 3 * WINDOW_NANOS ? share : 0;
   }

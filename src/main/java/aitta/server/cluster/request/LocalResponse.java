@@ -1,7 +1,10 @@
 package aitta.server.cluster.request;
 
-/** Response to a coordinator that never leaves this node, and so needs no wire format. */
+/**
+ * A response from a local actor to a coordinator. It never leaves the node, so it needs no wire
+ * format.
+ */
 public interface LocalResponse {
-  /** The id of the request, from {@link RunningRequest#open}. */
+  /** Returns the request id that {@link RunningRequest#open} assigned. */
   long id();
 }

@@ -1,9 +1,12 @@
 package aitta.server.cluster.request;
 
-/** Reply of a node, or the reason why it cannot give one while it starts or leaves. */
+/**
+ * Either the result of an operation, or the reason why a starting or leaving node cannot execute
+ * it.
+ */
 public sealed interface NodeReply<T> {
   record Given<T>(T value) implements NodeReply<T> {}
 
-  /** The node is starting or leaving; nothing was done. */
+  /** The node is starting or leaving, and did not execute the operation. */
   record NotReady<T>(String detail) implements NodeReply<T> {}
 }

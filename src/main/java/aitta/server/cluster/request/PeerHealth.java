@@ -12,22 +12,22 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.random.RandomGenerator;
 
 /**
- * Recent response times of other nodes. A node that left a request unanswered is asked last until
- * it answers again; one request a second still tries it. Reacts within one request, where the
- * failure detector needs seconds. Safe for use by many threads.
+ * Tracks the recent response times of other nodes. A node that missed a response is contacted last
+ * until it responds again, except that one request per second still probes it. This reacts within
+ * one request, whereas the failure detector needs seconds. This class is thread-safe.
  */
 public final class PeerHealth {
   private static final class Peer {
     final UsualLatency latency = new UsualLatency(10_000);
     volatile boolean silent;
-    volatile Long ledNanos; // time of its last answer as a leader; null for none
-    final AtomicLong triedNanos = new AtomicLong(); // time of the last timeout or trial
+    volatile Long ledNanos; // when the peer last responded as a Raft leader, or null
+    final AtomicLong triedNanos = new AtomicLong(); // when the peer last timed out or was probed
   }
 
   /**
-   * Range with too few owners that have caught up.
+   * Records since when a range has had too few caught-up owners.
    *
-   * @param epoch of its replica set then
+   * @param epoch the epoch of the range's replica set at that time
    */
   private record CatchingUp(int epoch, long sinceNanos) {}
 
@@ -35,7 +35,7 @@ public final class PeerHealth {
   private static final long SOON_NANOS = TimeUnit.SECONDS.toNanos(2);
 
   private final Map<NodeId, Peer> peers = new ConcurrentHashMap<>();
-  private final Map<Integer, CatchingUp> catchingUp = new ConcurrentHashMap<>(); // by range
+  private final Map<Integer, CatchingUp> catchingUp = new ConcurrentHashMap<>(); // keyed by range
   private final RandomGenerator random;
 
   public PeerHealth(RandomGenerator random) {
@@ -50,7 +50,7 @@ public final class PeerHealth {
     answered(node);
   }
 
-  /** Records an answer without a meaningful time. */
+  /** Marks a node as responsive without recording a latency sample. */
   public void answered(NodeId node) {
     Peer peer = peers.get(node);
     if (peer != null) {
@@ -58,32 +58,35 @@ public final class PeerHealth {
     }
   }
 
-  /** Records an answer of a node that was asked as the leader of a range. */
+  /** Records that a node responded to a request sent to it as the leader of a range. */
   public void answeredAsLeader(NodeId node, long nowNanos) {
     peer(node).ledNanos = nowNanos;
     answered(node);
   }
 
-  /** Whether a node has given such an answer after a time. */
+  /** Returns whether the node has responded as the leader of a range after {@code sinceNanos}. */
   public boolean hasAnsweredAsLeader(NodeId node, long sinceNanos) {
     Long last = peer(node).ledNanos;
     return last != null && last - sinceNanos > 0;
   }
 
-  /** Records that a node has not answered in its usual time. */
+  /** Records that a node has not responded within its usual response time. */
   public void silent(NodeId node, long nowNanos) {
     Peer peer = peer(node);
     peer.triedNanos.set(nowNanos);
     peer.silent = true;
   }
 
-  /** Whether a node has left its last request unanswered. */
+  /** Returns whether the node failed to respond to the last request. */
   public boolean isSilent(NodeId node) {
     Peer peer = peers.get(node);
     return peer != null && peer.silent;
   }
 
-  /** Whether to prefer other nodes now. */
+  /**
+   * Returns whether to prefer other nodes to an unresponsive peer. Once per second it returns
+   * false, so that one request probes the peer.
+   */
   private static boolean isAvoided(Peer peer, long nowNanos) {
     if (peer == null || !peer.silent) {
       return false;
@@ -92,7 +95,10 @@ public final class PeerHealth {
     return nowNanos - tried < RETRY_NANOS || !peer.triedNanos.compareAndSet(tried, nowNanos);
   }
 
-  /** Usual response time of the slowest of {@code nodes}, in µs; an answer is overdue after it. */
+  /**
+   * Returns the highest estimated p99 latency among {@code nodes}, in microseconds. A response that
+   * takes longer is considered overdue.
+   */
   public long usualMicros(Collection<NodeId> nodes) {
     long most = 0;
     for (NodeId node : nodes) {
@@ -107,8 +113,8 @@ public final class PeerHealth {
   }
 
   /**
-   * Orders nodes for a request: {@code first}, then the others at random to spread the load,
-   * unresponsive ones last.
+   * Returns the order in which to contact nodes: {@code first}, then the others in random order to
+   * spread the load. Unresponsive nodes come last.
    */
   public List<NodeId> order(Collection<NodeId> nodes, NodeId first, long nowNanos) {
     record Ranked(NodeId node, long rank) {}
@@ -123,9 +129,9 @@ public final class PeerHealth {
   }
 
   /**
-   * Whether owners of the range that are catching up may finish within moments. A new owner lacks
-   * little and needs less than a second, but one that lost its data may need hours. So this is true
-   * only for two seconds after the first call for an epoch.
+   * Returns whether it is worth waiting for the owners of a range to catch up. A new owner lacks
+   * little data and needs less than a second, but an owner that lost its disk may need hours. The
+   * result is therefore true only for two seconds after the first call for an epoch.
    */
   public boolean mayCatchUpSoon(int range, int epoch, long nowNanos) {
     CatchingUp first =
@@ -141,9 +147,9 @@ public final class PeerHealth {
   }
 
   /**
-   * Estimate of the 99th percentile of a latency, in µs, that follows change. A sample above it
-   * raises it by a step, one below lowers it by a ninety-ninth of a step; steps are a quarter of
-   * the estimate. For one thread.
+   * A moving estimate of the 99th percentile of a latency, in microseconds. A higher sample raises
+   * the estimate by 99 % of a step, and a lower sample reduces it by 1 % of a step. A step is a
+   * quarter of the estimate. Not thread-safe.
    */
   private static final class UsualLatency {
     private static final double STEP = 0.25;

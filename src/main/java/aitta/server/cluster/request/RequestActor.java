@@ -29,25 +29,30 @@ import org.apache.pekko.actor.typed.javadsl.ReceiveBuilder;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 
 /**
- * Actor that runs many requests at once, each as a {@link Coordinator} state machine. It admits a
- * request, passes it the responses that carry one of its ids, and wakes it when its alarm is due.
- * Each engine has a subclass, which says how a request begins.
+ * Runs many client requests concurrently, each as a {@link Coordinator} state machine. The actor
+ * admits a request, routes responses to it by request id, and fires its timer. Each engine has a
+ * subclass that defines how a request starts.
  *
- * <p>An actor per request took a sixth of the CPU time of a read, and a timer per request would
- * cost about as much as the periodic sweep over all alarms that is used instead.
+ * <p>Spawning one actor per request took a sixth of the CPU time of a read. A Pekko timer per
+ * request would also be costly, so a periodic sweep checks the timers of all requests.
  */
 public abstract class RequestActor extends AbstractBehavior<RequestActor.Command> {
-  /** Not sealed, because an engine may add commands. */
+  /**
+   * The messages of this actor. The interface is not sealed, because an engine may add commands.
+   */
   public interface Command {}
 
-  /** Runs a client's request. Exactly one outcome follows, by the timeout of the request. */
+  /**
+   * Executes a client's request. {@code replyTo} receives exactly one outcome, no later than the
+   * request's timeout.
+   */
   public record Submit(Request request, Caller caller, ActorRef<Outcome> replyTo)
       implements Command {}
 
-  /** Responds once all requests that are running now have their outcome. */
+  /** Asks the actor to respond once all currently running requests have an outcome. */
   public record Settle(ActorRef<Done> replyTo) implements Command {}
 
-  /** Response of a node, which may be this one, to a request that a coordinator has sent. */
+  /** A node's response to a request that a coordinator sent. The node may be the local one. */
   public record FromNode(NodeId from, PeerMessage.Reply reply) implements Command {}
 
   private record FromLocalActor(LocalResponse response) implements Command {}
@@ -57,10 +62,10 @@ public abstract class RequestActor extends AbstractBehavior<RequestActor.Command
   }
 
   /**
-   * What the actors of one engine share.
+   * The dependencies that all request actors of one engine share.
    *
-   * @param serves whether requests on a bucket may begin in this engine now; false while the bucket
-   *     moves from one engine to the other
+   * @param serves whether this engine currently accepts requests for a bucket; false while the
+   *     bucket is migrating between engines
    */
   public record Setup(
       Peers peers,
@@ -72,15 +77,19 @@ public abstract class RequestActor extends AbstractBehavior<RequestActor.Command
   private static final Outcome BUCKET_IS_MOVING =
       new Outcome.NotReady("the bucket's consistency is being changed; nothing was done");
 
-  /** Shortest time between two sweeps, and so the accuracy of all alarms. */
+  /** The minimum interval between two sweeps for due timers, and therefore the timer resolution. */
   private static final long SWEEP_NANOS = Duration.ofMillis(10).toNanos();
 
-  /** Longest time between two sweeps, as when all requests wait for a silent node. */
+  /**
+   * The maximum interval between two sweeps for due timers. It applies when, for example, all
+   * requests are waiting for an unresponsive node.
+   */
   private static final long MAX_SWEEP_NANOS = Duration.ofSeconds(1).toNanos();
 
   /**
-   * Limit of answered writes that still wait for an owner, which may hang without being
-   * unreachable. Further ones end at once, and that owner gets the version by anti-entropy.
+   * The maximum number of acknowledged writes that may keep waiting for a slow owner. Beyond it, a
+   * write stops waiting as soon as it is acknowledged, and anti-entropy delivers the version to
+   * that owner.
    */
   private static final int MAX_LINGERING = 512;
 
@@ -92,7 +101,7 @@ public abstract class RequestActor extends AbstractBehavior<RequestActor.Command
   private final Map<Long, RunningRequest> byOpenId = new HashMap<>();
   private final Map<Settle, List<RunningRequest>> settling = new HashMap<>();
   private int lingering;
-  private long sweepAtNanos; // valid while the timer is active
+  private long sweepAtNanos; // when the next sweep is due; valid while the timer is active
 
   protected RequestActor(
       ActorContext<Command> context, TimerScheduler<Command> timers, Setup setup) {
@@ -139,7 +148,7 @@ public abstract class RequestActor extends AbstractBehavior<RequestActor.Command
           new Outcome.Overloaded(
               "this node has "
                   + setup.admission().max()
-                  + " requests in progress already; try again, or another node"));
+                  + " requests in progress, which is its limit; retry later or use another node"));
     }
     return this;
   }
@@ -153,9 +162,9 @@ public abstract class RequestActor extends AbstractBehavior<RequestActor.Command
   }
 
   /**
-   * Starts a request, unless the node has too many in progress.
+   * Starts a request, unless the node has too many requests in progress.
    *
-   * @param respond sends the outcome; called once
+   * @param respond sends the outcome to the client; called once
    * @return false if the request was not admitted
    */
   protected final boolean start(
@@ -194,16 +203,19 @@ public abstract class RequestActor extends AbstractBehavior<RequestActor.Command
     return this;
   }
 
-  /** Runs one step of a request. An exception ends only this request. */
+  /** Runs one step of a request. If the step throws, only this request is aborted. */
   private void advance(RunningRequest request, UnaryOperator<Coordinator> event) {
     boolean wasAnswered = request.isAnswered();
     try {
       request.advance(event);
     } catch (RuntimeException e) {
-      getContext().getLog().error("A request was aborted by a bug", e);
+      getContext()
+          .getLog()
+          .error("Aborted a request after an unexpected exception; please report this bug", e);
       abort(request);
     }
-    if (request.isAnswered() && !wasAnswered) { // its client may send the next one
+    // Release the admission slot now, because the client may send its next request.
+    if (request.isAnswered() && !wasAnswered) {
       setup.admission().leave();
       if (++lingering > MAX_LINGERING) {
         request.end();
@@ -231,15 +243,15 @@ public abstract class RequestActor extends AbstractBehavior<RequestActor.Command
         .forEach(this::close);
   }
 
-  /** Returns the outcome of a request that ended because of a bug, or together with its actor. */
+  /** Returns the outcome for a request that was aborted by a bug or because its actor stopped. */
   public static Outcome aborted(NodeId self) {
     return new Outcome.QuorumNotMet(
         1,
         0,
         "node "
             + self
-            + " has given the request up, and its log says why; a write may still take effect:"
-            + " repeat it with the same context");
+            + " aborted the request; see its log for the cause. A write may still take effect,"
+            + " so retry it with the same context");
   }
 
   private Behavior<Command> abortAll() {
@@ -255,7 +267,7 @@ public abstract class RequestActor extends AbstractBehavior<RequestActor.Command
     return this;
   }
 
-  // Alarms
+  // Request timers
 
   private void sweepAfter(long delayNanos) {
     sweepAtNanos = nanos() + delayNanos;
@@ -302,7 +314,7 @@ public abstract class RequestActor extends AbstractBehavior<RequestActor.Command
     }
   }
 
-  // For RunningRequest
+  // Methods that RunningRequest delegates to
 
   long open(RunningRequest request) {
     long id = setup.peers().open(getContext().getSelf(), FromNode::new);
@@ -316,11 +328,11 @@ public abstract class RequestActor extends AbstractBehavior<RequestActor.Command
     }
   }
 
-  void send(NodeId to, PeerMessage.Question question, int budgetMillis) {
+  void send(NodeId to, PeerMessage.Question peerRequest, int budgetMillis) {
     if (to.equals(setup.peers().self())) {
-      setup.peers().askSelf(question, budgetMillis, ownNodeResponses);
+      setup.peers().askSelf(peerRequest, budgetMillis, ownNodeResponses);
     } else {
-      setup.peers().ask(to, question, budgetMillis);
+      setup.peers().ask(to, peerRequest, budgetMillis);
     }
   }
 

@@ -9,8 +9,9 @@ import java.util.function.UnaryOperator;
 import org.apache.pekko.actor.typed.ActorRef;
 
 /**
- * A request in progress, as its {@link Coordinator} sees it: the client, the deadline, an alarm,
- * and the way to other nodes. Confined to the {@link RequestActor} that runs it.
+ * A request in progress. It gives its {@link Coordinator} access to the client, the deadline, a
+ * timer and messaging to other nodes. Only the {@link RequestActor} that runs the request may use
+ * it.
  */
 public final class RunningRequest {
   static final long NEVER = Long.MAX_VALUE;
@@ -38,12 +39,12 @@ public final class RunningRequest {
     return deadlineNanos;
   }
 
-  /** Whether the client still waits. */
+  /** Returns whether the client is still waiting for the outcome. */
   public boolean isWanted() {
     return caller.isWaiting().getAsBoolean();
   }
 
-  /** Returns a new id for requests whose responses go to the coordinator. */
+  /** Allocates a request id. Responses with that id are delivered to this request's coordinator. */
   public long open() {
     return actor.open(this);
   }
@@ -53,34 +54,45 @@ public final class RunningRequest {
     actor.close(id);
   }
 
-  /** Sends a request to a node, which may be this one. It expires with this request's deadline. */
-  public void send(NodeId to, PeerMessage.Question question) {
-    send(to, question, millisUntil(deadlineNanos));
+  /**
+   * Sends a request to a node, which may be the local one. The receiver drops it after the deadline
+   * of the client's request.
+   */
+  public void send(NodeId to, PeerMessage.Question request) {
+    send(to, request, millisUntil(deadlineNanos));
   }
 
   /** Sends a request that the receiver drops once {@code budgetMillis} have passed. */
-  public void send(NodeId to, PeerMessage.Question question, int budgetMillis) {
-    actor.send(to, question, budgetMillis);
+  public void send(NodeId to, PeerMessage.Question request, int budgetMillis) {
+    actor.send(to, request, budgetMillis);
   }
 
-  /** The {@code replyTo} for requests to actors of this node that have their own response types. */
+  /**
+   * Returns the {@code replyTo} for requests to local actors that have their own response types.
+   */
   public ActorRef<LocalResponse> localReplyTo() {
     return actor.localResponses();
   }
 
-  /** Returns the milliseconds until a time on the monotonic clock; at least 1. */
+  /**
+   * Returns the number of milliseconds until {@code nanos} on the monotonic clock, but at least 1.
+   */
   public int millisUntil(long nanos) {
     long left = TimeUnit.NANOSECONDS.toMillis(nanos - actor.nanos());
     return (int) Math.max(1, Math.min(left, Integer.MAX_VALUE));
   }
 
-  /** Sets the only alarm of this request, on the monotonic clock. It may be 10 ms late. */
+  /**
+   * Sets this request's timer to a time on the monotonic clock, replacing any earlier setting. The
+   * timer may fire up to 10 ms late.
+   */
   public void wakeAt(long nanos) {
     wakeAtNanos = nanos;
   }
 
   /**
-   * Responds to the client, unless that has happened. Remaining work may be dropped from now on.
+   * Sends the outcome to the client, unless one was sent already. After this call, the actor may
+   * abandon the request's remaining work.
    */
   public void answer(Outcome outcome) {
     if (!answered) {
@@ -97,7 +109,7 @@ public final class RunningRequest {
     return wakeAtNanos;
   }
 
-  /** Whether the alarm is due. Returns true once for each alarm. */
+  /** Returns whether the timer is due, and clears it if so. */
   boolean isDue(long nowNanos) {
     if (wakeAtNanos == NEVER || nowNanos - wakeAtNanos < 0) {
       return false;
@@ -106,7 +118,10 @@ public final class RunningRequest {
     return true;
   }
 
-  /** Passes an event to the coordinator, and continues with the one that it returns. */
+  /**
+   * Passes an event to the current coordinator. If the handler returns another coordinator, that
+   * one takes over the request.
+   */
   void advance(UnaryOperator<Coordinator> event) {
     Coordinator next = event.apply(coordinator);
     if (next != coordinator) {
@@ -115,7 +130,7 @@ public final class RunningRequest {
     }
   }
 
-  /** Ends the request, finished or not. */
+  /** Stops the request and closes its coordinator, whether or not the request has completed. */
   void end() {
     advance(any -> Coordinator.ENDED);
   }

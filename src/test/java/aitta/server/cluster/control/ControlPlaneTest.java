@@ -27,7 +27,7 @@ class ControlPlaneTest {
   }
 
   @Test
-  void noQuestionWaitsForSecretsThatAreBeingKept() {
+  void slowHandlerDoesNotDelayRequestsOnOtherTopics() {
     TestProbe<RingKeeper.Command> keeper = KIT.createTestProbe();
     ControlPlane control = new ControlPlane(null);
     control.on(
@@ -45,7 +45,7 @@ class ControlPlaneTest {
   }
 
   @Test
-  void aQuestionOfALaterVersionIsRefused() {
+  void requestWithAnUnknownTopicIsRefused() {
     List<PeerMessage.Reply> replies = new CopyOnWriteArrayList<>();
     new ControlPlane(null)
         .answer(new ControlMessage.Ask(3, "songs", "{}"), DirectRef.of(replies::add));

@@ -26,13 +26,13 @@ class DecommissionTest {
               .toList());
 
   @Test
-  void aMemberThatIsNotLeavingMayNotGo() {
+  void memberWithoutRangesStaysUnlessAskedToLeave() {
     assertThat(DeparturePlan.mayGo(ALL_WITH_A, B)).isFalse();
     assertThat(Decommission.isOver(ALL_WITH_A, B)).isFalse();
   }
 
   @Test
-  void aLeavingNodeMayGoOnceItOwnsNothing() {
+  void leavingNodeMayExitOnceItOwnsNoRanges() {
     Ring leaving = ALL_WITH_A.withLeavingByForce(A);
     assertThat(DeparturePlan.mayGo(leaving, A)).isFalse();
     assertThat(Decommission.isOver(leaving, A)).isFalse();
@@ -41,7 +41,7 @@ class DecommissionTest {
   }
 
   @Test
-  void aRemovedNodeIsOver() {
+  void removedNodeCountsAsDecommissioned() {
     Ring without = ALL_WITH_A.withoutMember(B);
     assertThat(DeparturePlan.mayGo(without, B)).isFalse();
     assertThat(Decommission.isOver(without, B)).isTrue();

@@ -33,13 +33,13 @@ class HandoffReadinessTest {
   }
 
   @Test
-  void nextReplicaSetIsProposedWhenTheNewOwnerIsFilledAndTheOwnersAreCompared() {
+  void proposesOnceTheNewOwnerHasItsCopyAndOwnersAreInSync() {
     assertThat(readiness.newOwner()).contains(D);
     assertThat(readiness.formerOwner()).contains(C);
     assertThat(readiness.proposal()).isEmpty();
     allAreCompared();
     assertThat(readiness.missing())
-        .hasValueSatisfying(why -> assertThat(why).contains("d is being"));
+        .hasValueSatisfying(why -> assertThat(why).contains("d is still copying"));
     readiness.filled(true);
     assertThat(readiness.missing()).isEmpty();
     assertThat(readiness.proposal()).contains(NEXT);
@@ -47,18 +47,18 @@ class HandoffReadinessTest {
   }
 
   @Test
-  void pairThatHasNotComparedInThisEpochHoldsItBack() {
+  void unsynchronizedPairOfOwnersBlocksTheProposal() {
     readiness.filled(true);
     allAreCompared();
     readiness.stands(B, stands(CURRENT, false, true));
     assertThat(readiness.toCompare()).containsExactly(B);
     assertThat(readiness.proposal()).isEmpty();
-    readiness.stands(C, stands(CURRENT, false, true, B)); // whoever of the two has begun
+    readiness.stands(C, stands(CURRENT, false, true, B)); // either owner of the pair may report it
     assertThat(readiness.proposal()).contains(NEXT);
   }
 
   @Test
-  void ownerThatIsSilentOrCatchingUpOrInAnotherEpochHoldsItBack() {
+  void unresponsiveOrLaggingOwnerBlocksTheProposal() {
     readiness.filled(true);
     allAreCompared();
     readiness.silent(C);
@@ -84,7 +84,7 @@ class HandoffReadinessTest {
   }
 
   @Test
-  void sealIsEndedByProposingTheSameOwnersAgain() {
+  void abandonedProposalIsResolvedByProposingTheCurrentOwners() {
     readiness.stands(A, stands(CURRENT, true, true));
     assertThat(readiness.proposal()).contains(NextReplicaSet.unchanged(CURRENT));
     readiness = new HandoffReadiness(CURRENT, Optional.empty(), Set.of());
@@ -109,8 +109,8 @@ class HandoffReadinessTest {
   }
 
   @Test
-  void onlyAFilledNewOwnerMayBeMissing() {
-    assertThat(readiness.isOnlyBeingFilled()).isFalse(); // nobody has said anything
+  void detectsWhenOnlyTheCopyToTheNewOwnerIsPending() {
+    assertThat(readiness.isOnlyBeingFilled()).isFalse(); // no owner has responded yet
     readiness.stands(A, stands(CURRENT, false, true, B, C));
     readiness.stands(B, stands(CURRENT, false, true, C));
     assertThat(readiness.isOnlyBeingFilled()).isFalse();

@@ -34,8 +34,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 /**
- * Tests a ring in which one node has all ranges, and each is to get one of two new nodes as its
- * second owner.
+ * Tests the rebalancer on a ring in which one node owns all ranges, and each range must gain one of
+ * two new nodes as its second owner.
  */
 class RebalancerTest {
   private static final NodeId SELF = new NodeId("a");
@@ -88,7 +88,7 @@ class RebalancerTest {
   }
 
   @Test
-  void abandonedSealIsEndedHoweverManyChangesWait() {
+  void abandonedProposalIsResolvedEvenAtTheConcurrencyLimit() {
     full.addAll(List.of(B, C));
     start();
     pass(Duration.ofMillis(500));
@@ -99,7 +99,7 @@ class RebalancerTest {
     assertThat(Duration.ofNanos(time.nanos() - before)).isLessThan(Duration.ofSeconds(5));
   }
 
-  /** Ranges where that node is the next new owner. */
+  /** Returns the ranges whose next replica set adds {@code newcomer}. */
   private List<Integer> rangesFor(NodeId newcomer) {
     return IntStream.range(0, RANGES)
         .filter(
@@ -136,7 +136,7 @@ class RebalancerTest {
           new Peers(
               node,
               clock,
-              (from, question, deadline, reply) -> answer(node, question, reply),
+              (from, request, deadline, reply) -> answer(node, request, reply),
               (to, envelope) -> {
                 peers.get(to).received(envelope);
                 return true;
@@ -150,23 +150,23 @@ class RebalancerTest {
   }
 
   private void answer(
-      NodeId node, PeerMessage.Question question, ActorRef<PeerMessage.Reply> reply) {
+      NodeId node, PeerMessage.Question request, ActorRef<PeerMessage.Reply> reply) {
     if (silent.contains(node)) {
       return;
     }
-    if (question instanceof OwnerMessage.AskStands ask) {
+    if (request instanceof OwnerMessage.AskStands ask) {
       ReplicaSet list = owners.replicaSet(ask.range());
       boolean sealed =
           statistics.of(ask.range()).filter(ReplicaStatistics.ReplicaSummary::sealed).isPresent();
       reply.tell(new OwnerMessage.Stands(ask.id(), list, sealed, true, 1, 1, List.of(SELF, B, C)));
-    } else if (question instanceof OwnerMessage.Fill fill) {
+    } else if (request instanceof OwnerMessage.Fill fill) {
       reply.tell(
           full.contains(node)
               ? new PeerMessage.Refused(fill.id(), PeerMessage.Reason.DISK, "full")
               : new OwnerMessage.FillIs(fill.id(), true));
-    } else if (question instanceof OwnerMessage.Prepare prepare) {
+    } else if (request instanceof OwnerMessage.Prepare prepare) {
       reply.tell(new OwnerMessage.Voted(prepare.id(), new Acceptor.Promised(null)));
-    } else if (question instanceof OwnerMessage.Accept accept) {
+    } else if (request instanceof OwnerMessage.Accept accept) {
       reply.tell(new OwnerMessage.Voted(accept.id(), new Acceptor.Sealed()));
     }
   }

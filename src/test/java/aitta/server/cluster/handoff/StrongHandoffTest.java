@@ -23,7 +23,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 
-/** C leaves; {A,B,C} has become {A,B,D}. */
+/** Tests the case that node C leaves, and the replica set has changed from {A,B,C} to {A,B,D}. */
 class StrongHandoffTest {
   private static final NodeId A = new NodeId("a");
   private static final NodeId B = new NodeId("b");
@@ -57,7 +57,7 @@ class StrongHandoffTest {
   }
 
   private boolean isDone() {
-    handoff.isDone(List.of(0)); // asks
+    handoff.isDone(List.of(0)); // the first call only sends the requests
     return handoff.isDone(List.of(0));
   }
 
@@ -68,21 +68,24 @@ class StrongHandoffTest {
     assertThat(isDone()).isTrue();
   }
 
-  /** What this thread logs in so many looks. */
-  private List<String> saidIn(int looks) {
+  /**
+   * Calls {@code isDone} the given number of times, and returns the messages that this thread
+   * logged.
+   */
+  private List<String> logMessagesAfter(int checks) {
     Logger logger = (Logger) LoggerFactory.getLogger(StrongHandoff.class);
     ListAppender<ILoggingEvent> log = new ListAppender<>();
     String thread = Thread.currentThread().getName();
     log.start();
     logger.addAppender(log);
     try {
-      for (int look = 0; look < looks; look++) {
+      for (int check = 0; check < checks; check++) {
         handoff.isDone(List.of(0));
       }
     } finally {
       logger.detachAppender(log);
     }
-    synchronized (log) { // nodes of other tests may still be writing to it
+    synchronized (log) { // Nodes of other tests may still be logging to this appender.
       return log.list.stream()
           .filter(event -> event.getThreadName().equals(thread))
           .map(ILoggingEvent::getFormattedMessage)
@@ -91,16 +94,16 @@ class StrongHandoffTest {
   }
 
   @Test
-  void saysOnceForWhomItWaits() {
-    assertThat(saidIn(30)).singleElement().asString().contains("[d]", "strong objects");
+  void logsThePendingOwnersOnce() {
+    assertThat(logMessagesAfter(30)).singleElement().asString().contains("[d]", "strong objects");
     caughtUp.add(D);
-    assertThat(saidIn(30)).isEmpty();
+    assertThat(logMessagesAfter(30)).isEmpty();
     reachable.removeAll(Set.of(B, D));
-    assertThat(saidIn(30)).singleElement().asString().contains("[b, d]");
+    assertThat(logMessagesAfter(30)).singleElement().asString().contains("[b, d]");
   }
 
   @Test
-  void doesNotWaitForAnOwnerThatIsAwayUnlessMostAre() {
+  void ignoresUnreachableOwnersWhileAMajorityIsReachable() {
     reachable.remove(D);
     assertThat(isDone()).isTrue();
     reachable.remove(B);

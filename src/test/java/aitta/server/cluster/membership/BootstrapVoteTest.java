@@ -23,37 +23,37 @@ class BootstrapVoteTest {
   }
 
   @Test
-  void aNodeWithoutAVoteAgreesToARingThatItIsPartOf() {
+  void nodeGrantsItsFirstVoteOnlyToARingThatIncludesIt() {
     assertThat(judge(3, null, 1, Set.of())).isEqualTo(Answer.GRANTED);
     assertThat(judge(4, null, 1, Set.of())).isEqualTo(Answer.NOT_MEANT);
   }
 
   @Test
-  void aNodeWithARingAgreesToNoOther() {
+  void nodeWithARingRejectsProposals() {
     assertThat(BootstrapVote.judge(id(3), true, Optional.empty(), id(1), ids(1, 2, 3), Set.of()))
         .isEqualTo(Answer.HAS_RING);
   }
 
   @Test
-  void aVoteBindsToItsProposerWhateverItProposesLater() {
+  void nodeThatHasVotedAcceptsProposalsOnlyFromTheSameProposer() {
     RingVote vote = new RingVote(id(2), "a");
     assertThat(judge(3, vote, 1, ids(1))).isEqualTo(Answer.BOUND);
     assertThat(judge(3, vote, 2, Set.of())).isEqualTo(Answer.GRANTED);
   }
 
   @Test
-  void aVoteEndsOnceItsProposerHasAgreedToAnotherRing() {
+  void voteIsReleasedOnceItsProposerVotesForAnotherRing() {
     assertThat(judge(3, new RingVote(id(2), "a"), 1, ids(1, 2))).isEqualTo(Answer.GRANTED);
   }
 
   @Test
-  void aProposerGivesWayToALowerOneOnly() {
+  void proposerYieldsOnlyToALowerNodeId() {
     assertThat(judge(2, new RingVote(id(2), "a"), 1, Set.of())).isEqualTo(Answer.GRANTED);
     assertThat(judge(2, new RingVote(id(2), "a"), 3, Set.of())).isEqualTo(Answer.BOUND);
   }
 
   @Test
-  void theLowestNodeProposesOnceEnoughArePresentAndNoneHasARing() {
+  void lowestNodeIdProposesOnceEnoughNodesWithoutARingArePresent() {
     assertThat(BootstrapVote.shouldPropose(id(1), ids(1, 2, 3), false, 3)).isTrue();
     assertThat(BootstrapVote.shouldPropose(id(2), ids(1, 2, 3), false, 3)).isFalse();
     assertThat(BootstrapVote.shouldPropose(id(1), ids(1, 2), false, 3)).isFalse();
@@ -61,8 +61,8 @@ class BootstrapVoteTest {
   }
 
   /**
-   * Runs proposers that see different members, ask in random order, and forget their proposals in
-   * crashes.
+   * Simulates proposers that see different members, request votes in random order, and lose their
+   * proposals in crashes.
    */
   @Test
   void decidedRingsNeverShareAMember() {
@@ -70,7 +70,8 @@ class BootstrapVoteTest {
     for (int seed = 0; seed < 300; seed++) {
       Random random = new Random(seed);
       Map<NodeId, RingVote> votes = new HashMap<>();
-      Map<NodeId, Set<NodeId>> rings = new HashMap<>(); // members of the ring, by each of them
+      // For each node, the members of the ring that it has joined.
+      Map<NodeId, Set<NodeId>> rings = new HashMap<>();
       Map<NodeId, Pending> pending = new HashMap<>();
       for (int step = 0; step < 400; step++) {
         NodeId proposer = id(1 + random.nextInt(5));
@@ -113,7 +114,7 @@ class BootstrapVoteTest {
       }
       bootstrapped += rings.isEmpty() ? 0 : 1;
     }
-    // Proposers may block each other for ever. That must stay rare, or this tests nothing.
+    // Proposers may deadlock. That must stay rare, or the test would check nothing.
     assertThat(bootstrapped).isGreaterThan(270);
   }
 

@@ -21,7 +21,7 @@ class ConfigCheckTest {
   }
 
   @Test
-  void equalNodesMayJoin() {
+  void nodeWithMatchingSettingsMayJoin() {
     assertThat(check.check(ConfigCompatibility.of("test", 128, 3).toConfig(), here))
         .isEqualTo(Valid.getInstance());
     assertThat(CollectionConverters.asJava(check.requiredKeys()))
@@ -30,7 +30,7 @@ class ConfigCheckTest {
   }
 
   @Test
-  void everyDifferenceIsNamedWithBothValues() {
+  void errorNamesEachMismatchedSettingWithBothValues() {
     ConfigValidation verdict =
         check.check(ConfigCompatibility.of("other", 256, 2).toConfig(), here);
     assertThat(CollectionConverters.asJava(((Invalid) verdict).errorMessages()))
@@ -41,7 +41,7 @@ class ConfigCheckTest {
   }
 
   @Test
-  void aNodeWithAnotherHashIsRefused() {
+  void nodeWithAnotherHashFunctionIsRejected() {
     ConfigValidation verdict = check.check(with("aitta-compat.hash = sha1-160"), here);
     assertThat(CollectionConverters.asJava(((Invalid) verdict).errorMessages()))
         .singleElement()
@@ -50,7 +50,7 @@ class ConfigCheckTest {
   }
 
   @Test
-  void anotherMessageFormatIsRefusedOnEitherSide() {
+  void olderAndNewerWireFormatsAreBothRejected() {
     Config old = with("aitta-compat.wire = 2");
     assertThat(check.check(old, here))
         .isInstanceOf(Invalid.class)
@@ -63,7 +63,7 @@ class ConfigCheckTest {
   }
 
   @Test
-  void aNodeWithoutTheValuesToCompareIsRefused() {
+  void nodeWithoutCompatibilitySettingsIsRejected() {
     assertThat(check.check(ConfigFactory.empty(), here)).isInstanceOf(Invalid.class);
   }
 }

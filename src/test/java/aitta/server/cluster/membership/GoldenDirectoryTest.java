@@ -28,8 +28,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Sample files of a data directory. Later versions must read the files of format 2, which {@link
- * #main} wrote once. One file of format 1 is kept to test that this format is refused.
+ * Tests compatibility with sample files of a data directory. Later versions must read the format 2
+ * files, which {@link #main} generated. One format 1 file is kept to test that this format is
+ * rejected.
  */
 class GoldenDirectoryTest {
   private static final List<String> FILES =
@@ -69,7 +70,8 @@ class GoldenDirectoryTest {
   @Test
   void orphanedDataInFormat1IsRefused() throws IOException {
     copy("directory-1", "identity");
-    Files.move(home.resolve("identity"), home.resolve("ring")); // the format is checked first
+    // The wrong file name does not matter, because the format is checked first.
+    Files.move(home.resolve("identity"), home.resolve("ring"));
     assertThatThrownBy(() -> OrphanedFolders.ring(home))
         .isInstanceOf(DataDirectoryException.class)
         .hasMessageContainingAll("format 1", "aitta export");
@@ -88,7 +90,7 @@ class GoldenDirectoryTest {
     }
     try (DataDirectory directory = DataDirectory.open(home, id(1), "test")) {
       assertThat(directory.hasMadeRanges()).isTrue();
-      assertThat(directory.isCopied()).isTrue(); // as the samples were copied here
+      assertThat(directory.isCopied()).isTrue(); // because the test copied the sample files
       assertThat(directory.start()).isEqualTo(1);
       assertThat(directory.ring()).contains(RING);
       assertThat(directory.claims().isHeldBy(id(1), "dir1")).isTrue();

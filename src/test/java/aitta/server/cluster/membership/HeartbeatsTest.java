@@ -18,27 +18,27 @@ class HeartbeatsTest {
   }
 
   @Test
-  void membersThatAnswerAreReachableAlthoughTheyReportEachOther() {
+  void respondingMembersStayReachableEvenIfGossipReportsThemUnreachable() {
     reachableAt(0, ALL, ALL, Set.of());
 
     assertThat(reachableAt(10, ALL, ALL, Set.of("a", "c"))).isEqualTo(ALL);
   }
 
   @Test
-  void aSilentMemberIsUnreachableOnceItIsReported() {
+  void unresponsiveMemberBecomesUnreachableOnceGossipReportsIt() {
     assertThat(reachableAt(0, ALL, Set.of("a", "b"), Set.of())).isEqualTo(ALL);
     assertThat(reachableAt(10, ALL, Set.of("a", "b"), Set.of("a", "c"))).containsOnly("a", "b");
   }
 
   @Test
-  void gossipDecidesForAMemberThatIsNotMonitored() {
+  void reachabilityOfAnUnmonitoredMemberFollowsGossip() {
     reachableAt(0, Set.of("c"), ALL, Set.of());
 
     assertThat(reachableAt(10, Set.of("c"), ALL, Set.of("a", "c"))).containsOnly("b", "c");
   }
 
   @Test
-  void gossipDecidesWhileTheDetectorOnlyAssumesThatAMemberAnswers() {
+  void reachabilityFollowsGossipDuringTheFirstSecondsOfMonitoring() {
     assertThat(reachableAt(0, ALL, ALL, Set.of("c"))).containsOnly("a", "b");
     assertThat(reachableAt(4, ALL, ALL, Set.of("c"))).containsOnly("a", "b");
     assertThat(reachableAt(5, ALL, ALL, Set.of("c"))).isEqualTo(ALL);

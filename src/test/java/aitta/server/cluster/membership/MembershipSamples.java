@@ -15,7 +15,10 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 
-/** Sample nodes for tests: {@code n1} at port 7601, and so on. */
+/**
+ * Creates sample nodes for membership tests. Node {@code n1} listens on port 7601, {@code n2} on
+ * 7602, and so on.
+ */
 public final class MembershipSamples {
   public static final ConfigCompatibility COMPAT = ConfigCompatibility.of("test", 128, 3);
 
@@ -53,7 +56,7 @@ public final class MembershipSamples {
         roles.level());
   }
 
-  /** Node {@code number} after its first start, up and reachable. */
+  /** Returns node {@code number} as a member that is up and reachable after its first start. */
   public static ObservedMember up(int number) {
     return new ObservedMember(
         roles(number, 1, ""), at(number), number, MemberStage.UP, number, true);
@@ -64,12 +67,12 @@ public final class MembershipSamples {
         roles(number, 1, ""), at(number), number, MemberStage.UP, number, false);
   }
 
-  /** Status of node {@code number}, which is in a cluster with {@code members}. */
+  /** Returns the status of node {@code number} in a cluster with {@code members}. */
   public static NodeStatus joined(int number, String ring, ObservedMember... members) {
     return status(number, ring, true, List.of(members));
   }
 
-  /** Status of node {@code number} before it has joined. */
+  /** Returns the status of node {@code number} before it has joined a cluster. */
   public static NodeStatus alone(int number, String ring) {
     return status(number, ring, false, List.of());
   }

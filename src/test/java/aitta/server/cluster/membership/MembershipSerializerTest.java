@@ -82,7 +82,7 @@ class MembershipSerializerTest {
   }
 
   @Test
-  void aRingIsHandedOutWithItsSecrets() throws IOException {
+  void ringDeliveryMessageIncludesTheSigningSecrets() throws IOException {
     RingBootstrap.HandOut message =
         new RingBootstrap.HandOut(at(1), STATE, List.of(new byte[] {1, 2, 3}), true);
     String sample = sample(3, serializer.manifest(message));

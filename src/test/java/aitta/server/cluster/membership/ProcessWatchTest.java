@@ -33,11 +33,11 @@ class ProcessWatchTest {
 
   private static void expectEnd(Socket peer) throws IOException {
     peer.setSoTimeout(30_000);
-    assertThat(peer.getInputStream().read()).as("what the other end sends").isEqualTo(-1);
+    assertThat(peer.getInputStream().read()).as("end of stream, without any data").isEqualTo(-1);
   }
 
   @Test
-  void processHasEndedWhenNobodyTakesAnotherConnection() throws IOException {
+  void reportsProcessExitWhenReconnectingIsRefused() throws IOException {
     HostPort at;
     try (ServerSocket server = listen(0)) {
       at = new HostPort("127.0.0.1", server.getLocalPort());
@@ -46,7 +46,7 @@ class ProcessWatchTest {
         peer.shutdownOutput();
         expectEnd(peer);
       }
-      server.accept().close(); // it may end one, and go on
+      server.accept().close(); // a live process may close a connection
       assertThat(watch.hasEnded(at)).isFalse();
     }
     await().until(() -> watch.hasEnded(at));
@@ -61,7 +61,7 @@ class ProcessWatchTest {
   }
 
   @Test
-  void nothingIsKnownOfAPortThatWasNeverReached() throws Exception {
+  void doesNotReportAnExitForAPortThatWasNeverOpen() throws Exception {
     HostPort at;
     try (ServerSocket server = listen(0)) {
       at = new HostPort("127.0.0.1", server.getLocalPort());

@@ -31,20 +31,20 @@ class ChunksTest {
   }
 
   @Test
-  void piecesOfDifferentSendersAreKeptApart() {
+  void chunksFromDifferentSendersAreNotMixed() {
     byte[] one = message(2 * Chunk.BYTES, 1);
     byte[] two = message(2 * Chunk.BYTES, 2);
     List<Chunk> ofA = Chunks.cut(A, 7, one);
     List<Chunk> ofB = Chunks.cut(B, 7, two);
     assertThat(chunks.add(ofA.get(0), 0)).isNull();
     assertThat(chunks.add(ofB.get(0), 0)).isNull();
-    assertThat(chunks.add(ofA.get(0), 0)).as("twice").isNull();
+    assertThat(chunks.add(ofA.get(0), 0)).as("duplicate chunk").isNull();
     assertThat(chunks.add(ofB.get(1), 0)).isEqualTo(two);
     assertThat(chunks.add(ofA.get(1), 0)).isEqualTo(one);
   }
 
   @Test
-  void incompleteMessagesMakeRoomForNewerOnes() {
+  void incompleteMessagesAreEvictedByAgeAndTotalSize() {
     List<Chunk> old = Chunks.cut(A, 1, message(2 * Chunk.BYTES, 1));
     chunks.add(old.get(0), 0);
     assertThat(chunks.add(old.get(1), 1000)).as("too old").isNull();
@@ -54,17 +54,19 @@ class ChunksTest {
     byte[] newest = message(2 * Chunk.BYTES, 14);
     assertThat(chunks.add(Chunks.cut(A, 14, newest).get(1), 3000)).isEqualTo(newest);
     byte[] oldest = message(2 * Chunk.BYTES, 10);
-    assertThat(chunks.add(Chunks.cut(A, 10, oldest).get(1), 3000)).as("made room").isNull();
+    assertThat(chunks.add(Chunks.cut(A, 10, oldest).get(1), 3000))
+        .as("evicted by newer messages")
+        .isNull();
   }
 
   @Test
-  void impossiblePiecesAreIgnored() {
+  void chunksWithInvalidIndexOrCountAreIgnored() {
     byte[] bytes = new byte[1];
     assertThat(chunks.add(new Chunk(A, 1, -1, 2, bytes), 0)).isNull();
     assertThat(chunks.add(new Chunk(A, 1, 2, 2, bytes), 0)).isNull();
     assertThat(chunks.add(new Chunk(A, 1, 0, 0, bytes), 0)).isNull();
     assertThat(chunks.add(new Chunk(A, 1, 0, Chunk.MAX_COUNT + 1, bytes), 0)).isNull();
     chunks.add(new Chunk(A, 2, 0, 2, bytes), 0);
-    assertThat(chunks.add(new Chunk(A, 2, 2, 3, bytes), 0)).as("another count").isNull();
+    assertThat(chunks.add(new Chunk(A, 2, 2, 3, bytes), 0)).as("inconsistent chunk count").isNull();
   }
 }

@@ -20,14 +20,14 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 /**
- * Every kind of message can get new components: an older node passes over them, and a newer one
- * does without them. {@code PeerFormatTest} sees to it that every kind has a sample.
+ * Tests that every message type can gain new fields: an older node skips them, and a newer node
+ * uses defaults if they are missing. {@code PeerFormatTest} ensures that every type has a sample.
  */
 class GrowingMessagesTest {
   private final Map<String, Envelope> samples = MessageSamples.envelopes();
 
   @Test
-  void whatLaterVersionsAddAtTheEndIsPassedOver() {
+  void unknownTrailingBytesAreIgnored() {
     samples.forEach(
         (name, sent) -> {
           byte[] bytes = PeerFormat.encode(sent);
@@ -36,9 +36,9 @@ class GrowingMessagesTest {
         });
   }
 
-  /** Wherever a record is: a member of a list has a component more, too. */
+  /** Adds fields to every record in the message, including nested records and list elements. */
   @Test
-  void whatLaterVersionsAddToAnyRecordInAMessageIsPassedOver() throws IOException {
+  void unknownFieldsInNestedRecordsAreIgnored() throws IOException {
     for (Map.Entry<String, Envelope> sample : samples.entrySet()) {
       PeerMessage message = sample.getValue().message();
       if (ColdFormat.has(message)) {
@@ -56,7 +56,7 @@ class GrowingMessagesTest {
     }
   }
 
-  /** Adds two components to each record that is written. */
+  /** Simulates a newer version by appending two fields to each record that it writes. */
   private static final class GrowingRecords extends JsonGeneratorDelegate {
     private final Deque<Boolean> arrays = new ArrayDeque<>();
 
@@ -93,9 +93,9 @@ class GrowingMessagesTest {
     }
   }
 
-  /** Components added last are missing in what older nodes send. */
+  /** Simulates an older sender, whose messages lack the most recently added field. */
   @Test
-  void aMissingLastComponentIsEmptyOrTheMessageIsRefused() throws IOException {
+  void missingLastFieldGetsItsDefaultOrTheMessageIsRejected() throws IOException {
     for (Map.Entry<String, Envelope> sample : samples.entrySet()) {
       PeerMessage message = sample.getValue().message();
       RecordComponent[] components = message.getClass().getRecordComponents();
@@ -115,9 +115,9 @@ class GrowingMessagesTest {
     }
   }
 
-  /** Wherever compact messages end: no component is anything else than sent, or empty. */
+  /** Truncates each message at every byte. Each decoded field must be either unchanged or empty. */
   @Test
-  void aMessageThatEndsEarlyIsRefusedOrLacksItsLastComponents() {
+  void truncatedMessageIsRejectedOrHasEmptyTrailingFields() {
     samples.forEach(
         (name, sent) -> {
           byte[] bytes = PeerFormat.encode(sent);
@@ -148,7 +148,8 @@ class GrowingMessagesTest {
   }
 
   private static void assertSameButMissing(String name, PeerMessage sent, PeerMessage read) {
-    boolean isRefusal = read instanceof PeerMessage.Refused; // may say that it cannot be read
+    // A refusal may be the decoder's report of an unreadable message.
+    boolean isRefusal = read instanceof PeerMessage.Refused;
     for (RecordComponent component : sent.getClass().getRecordComponents()) {
       Object value = valueOf(component, read);
       if (!isRefusal && !isEmpty(value)) {

@@ -42,7 +42,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** Sample messages of every kind. The file {@code messages-2.txt} has their bytes. */
+/** Sample messages of every type. The file {@code messages-2.txt} contains their encoded bytes. */
 final class MessageSamples {
   private static final NodeId NODE = new NodeId("node-2");
   private static final Key KEY = new Key("bucket", new byte[] {0, -1, '/'});
@@ -337,7 +337,8 @@ final class MessageSamples {
   }
 
   /**
-   * Forwarded write with content. Kept apart, as its content is an array, which has no equality.
+   * Returns a write with a value. It is separate from the other samples, because its byte array has
+   * no value equality.
    */
   static Request.Write writeWithContent() {
     Request.Content content = new Request.Content(bytes("value"), "a/b", "br", 17);

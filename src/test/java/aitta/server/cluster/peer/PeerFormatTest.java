@@ -62,7 +62,7 @@ class PeerFormatTest {
     Set<Class<?>> all = new HashSet<>();
     leaves(PeerMessage.class, all);
     leaves(Outcome.class, all);
-    all.remove(PeerMessage.Unreadable.class); // stands for what could not be read
+    all.remove(PeerMessage.Unreadable.class); // a local placeholder that is never sent
     assertThat(seen).isEqualTo(all);
   }
 
@@ -75,14 +75,15 @@ class PeerFormatTest {
   }
 
   @Test
-  void kindsThatThisNodeDoesNotKnowAreRefusals() {
+  void unknownMessageTypesDecodeToRefusalsWithTheSameId() {
     byte[] question = PeerFormat.encode(samples.get("fetch"));
     byte[] reply = PeerFormat.encode(samples.get("full"));
     byte[] cold = PeerFormat.encode(samples.get("ask"));
-    int kindAt = PeerFormat.encode(samples.get("go-on")).length - 2; // kind and id
+    // This message ends with one byte each for kind and id.
+    int kindAt = PeerFormat.encode(samples.get("go-on")).length - 2;
     question[kindAt] = 63;
     reply[kindAt] = 127;
-    cold[kindAt + 6] = 'x'; // in its name
+    cold[kindAt + 6] = 'x'; // corrupts the type name
     PeerMessage asked = PeerFormat.decode(question).message();
     PeerMessage told = PeerFormat.decode(reply).message();
     assertThat(asked).isInstanceOf(PeerMessage.Unreadable.class);
@@ -95,9 +96,12 @@ class PeerFormatTest {
     assertThat(PeerFormat.decode(cold).message()).isInstanceOf(PeerMessage.Unreadable.class);
   }
 
-  /** Damaged bytes lead to no other exception, and a message that is read can be written again. */
+  /**
+   * Decoding corrupt bytes may throw only MalformedException, and any message that decodes can be
+   * encoded again.
+   */
   @Test
-  void damagedMessagesAreMalformedOrOtherMessages() {
+  void corruptBytesEitherDecodeOrThrowMalformedException() {
     Random random = new Random(20261122);
     samples.forEach(
         (name, envelope) -> {
@@ -117,9 +121,9 @@ class PeerFormatTest {
         });
   }
 
-  /** The samples are messages of format 2. A change of their bytes needs a new format number. */
+  /** The samples are messages in format 2. Changing their bytes requires a new format version. */
   @Test
-  void theSamplesAreRead() throws IOException {
+  void goldenFileDecodesToTheSampleMessages() throws IOException {
     Map<String, Envelope> read = new LinkedHashMap<>();
     golden().forEach((name, bytes) -> read.put(name, PeerFormat.decode(bytes)));
     assertThat(read).usingRecursiveComparison().isEqualTo(samples);

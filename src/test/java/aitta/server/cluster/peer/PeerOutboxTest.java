@@ -34,7 +34,7 @@ class PeerOutboxTest {
   }
 
   @Test
-  void onlyOneTaskRunsAtATime() {
+  void onlyOneSendTaskIsScheduledAtATime() {
     add(small(1));
     add(small(2));
     assertThat(tasks).hasSize(1);
@@ -46,7 +46,7 @@ class PeerOutboxTest {
   }
 
   @Test
-  void noBundleIsLargerThanTheTransportTakes() {
+  void bundlesNeverExceedTheSizeLimit() {
     List<Envelope> messages = new ArrayList<>();
     for (int i = 1; i <= 300; i++) {
       messages.add(i % 7 == 0 ? large(i) : small(i));

@@ -26,7 +26,7 @@ class PeerSerializerTest {
     }
   }
 
-  /** Messages of other nodes in format 1, which never changes. */
+  /** The hex strings are a chunk and a bundle in format 1, whose encoding must never change. */
   @Test
   void formatOneIsRead() {
     HexFormat hex = HexFormat.of();
@@ -39,7 +39,7 @@ class PeerSerializerTest {
   }
 
   @Test
-  void damagedBytesAreMalformedOrAnotherMessage() {
+  void corruptBytesEitherDecodeOrThrowMalformedException() {
     Random random = new Random(7);
     for (Object object : List.of(bundle, chunk)) {
       byte[] bytes = serializer.toBinary(object);

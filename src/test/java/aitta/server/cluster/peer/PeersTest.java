@@ -30,22 +30,22 @@ class PeersTest {
       new Peers(
           A,
           clock,
-          (from, question, deadline, reply) -> {
+          (from, request, deadline, reply) -> {
             deadlines.add(deadline);
-            reply.tell(new PeerMessage.GoOn(question.id()));
+            reply.tell(new PeerMessage.GoOn(request.id()));
           },
           (to, envelope) -> sent.add(envelope),
           DirectRef::of);
 
-  private static PeerMessage.Fetch question(long id) {
+  private static PeerMessage.Fetch request(long id) {
     return new PeerMessage.Fetch(id, Key.of("b", "k"), true);
   }
 
   @Test
-  void aQuestionToThisNodeIsAnsweredHere() {
+  void requestToTheLocalNodeBypassesTheTransport() {
     List<NodeId> replied = new ArrayList<>();
     long id = peers.open((from, reply) -> replied.add(from));
-    peers.ask(A, question(id), 100);
+    peers.ask(A, request(id), 100);
     assertThat(replied).containsExactly(A);
     assertThat(sent).isEmpty();
     assertThat(deadlines).containsExactly(5_000 + TimeUnit.MILLISECONDS.toNanos(100));
@@ -57,7 +57,7 @@ class PeersTest {
     List<PeerMessage.Reply> second = new ArrayList<>();
     long one = peers.open((from, reply) -> first.add(reply));
     long two = peers.open((from, reply) -> second.add(reply));
-    peers.ask(B, question(two), 100);
+    peers.ask(B, request(two), 100);
     assertThat(sent).hasSize(1);
     peers.received(new Envelope(B, 0, 0, 0, new PeerMessage.GoOn(two)));
     peers.close(two);
@@ -69,12 +69,11 @@ class PeersTest {
     assertThat(peers.openCount()).isZero();
   }
 
-  /** A write from before a crash may be acknowledged after it. */
+  /** The acknowledgement of a write that was sent before a crash may arrive after the restart. */
   @Test
-  void aReplyToAQuestionFromBeforeARestartIsDropped() {
+  void responseToARequestFromBeforeARestartIsDropped() {
     Peers again =
-        new Peers(
-            A, clock, (from, question, deadline, reply) -> {}, (to, e) -> true, DirectRef::of);
+        new Peers(A, clock, (from, request, deadline, reply) -> {}, (to, e) -> true, DirectRef::of);
     List<PeerMessage.Reply> taken = new ArrayList<>();
     long earlier = peers.open((from, reply) -> {});
     again.open((from, reply) -> taken.add(reply));
@@ -82,36 +81,39 @@ class PeersTest {
     assertThat(taken).isEmpty();
   }
 
-  /** Lets the delays of B's messages be known. */
+  /** Completes the handshake with B, so that the delay of its messages can be estimated. */
   private void completeHandshake() {
     peers.received(new Envelope(B, 0, 0, 0, new PeerMessage.GoOn(0)));
     peers.received(new Envelope(B, 0, 0, 0, new PeerMessage.GoOn(sent.get(0).message().id())));
   }
 
   @Test
-  void aQuestionOfAPeerIsAnsweredWithItsId() {
+  void responseCarriesTheIdOfItsRequest() {
     completeHandshake();
-    peers.received(new Envelope(B, 0, 77, 100, question(9)));
+    peers.received(new Envelope(B, 0, 77, 100, request(9)));
     assertThat(sent.get(1).message().id()).isEqualTo(9);
   }
 
   @Test
-  void aDelayedQuestionHasADeadlineInThePast() {
+  void delayedRequestArrivesWithAnExpiredDeadline() {
     completeHandshake();
-    peers.received(new Envelope(B, 0, 0, 100, question(1)));
+    peers.received(new Envelope(B, 0, 0, 100, request(1)));
     nanos += TimeUnit.SECONDS.toNanos(3);
-    peers.received(new Envelope(B, 0, 1, 100, question(2)));
+    peers.received(new Envelope(B, 0, 1, 100, request(2)));
     assertThat(deadlines.get(0)).isGreaterThan(5_000);
     assertThat(deadlines.get(1)).isLessThan(nanos);
   }
 
-  /** Says that peers know {@link PeerMessage.Fetch}, and its answer, from level 2 on. */
+  /**
+   * Returns an instance for which {@link PeerMessage.Fetch} and its response require feature level
+   * 2.
+   */
   private Peers withNewerKinds() {
     return new Peers(
         A,
         clock,
-        (from, question, deadline, reply) ->
-            reply.tell(new PeerMessage.DataReply(question.id(), Siblings.EMPTY, true)),
+        (from, request, deadline, reply) ->
+            reply.tell(new PeerMessage.DataReply(request.id(), Siblings.EMPTY, true)),
         (to, envelope) -> sent.add(envelope),
         DirectRef::of,
         new Random(1),
@@ -122,42 +124,43 @@ class PeersTest {
   }
 
   @Test
-  void aQuestionThatAPeerDoesNotKnowIsRefusedAtOnceAndNotSent() {
+  void requestThatThePeerDoesNotSupportIsRefusedLocally() {
     Peers newer = withNewerKinds();
     List<PeerMessage.Reply> replies = new ArrayList<>();
     long id = newer.open((from, reply) -> replies.add(reply));
-    newer.ask(B, question(id), 100);
+    newer.ask(B, request(id), 100);
     assertThat(sent).isEmpty();
     assertThat(replies).singleElement().satisfies(PeersTest::assertNotUnderstood);
 
     newer.received(new Envelope(B, 0, 0, 100, new PeerMessage.Greet(5, 2)));
     sent.clear();
-    newer.ask(B, question(id), 100);
+    newer.ask(B, request(id), 100);
     assertThat(sent).singleElement().matches(one -> one.message() instanceof PeerMessage.Fetch);
 
-    newer.received(new Envelope(B, 1, 0, 100, new PeerMessage.Greet(6, 1))); // an older build
+    // B restarts with an older version.
+    newer.received(new Envelope(B, 1, 0, 100, new PeerMessage.Greet(6, 1)));
     sent.clear();
-    newer.ask(B, question(id), 100);
+    newer.ask(B, request(id), 100);
     assertThat(sent).isEmpty();
     assertThat(replies).hasSize(2);
   }
 
   @Test
-  void inPlaceOfAnAnswerThatAPeerDoesNotKnowItGetsARefusal() {
+  void responseThatThePeerDoesNotSupportIsReplacedByARefusal() {
     Peers newer = withNewerKinds();
     newer.received(new Envelope(B, 0, 0, 0, new PeerMessage.GoOn(0)));
     long asked = sent.get(0).message().id();
     newer.received(new Envelope(B, 0, 0, 0, new PeerMessage.Greeted(asked, 1)));
     sent.clear();
-    newer.received(new Envelope(B, 0, 0, 100, question(9)));
+    newer.received(new Envelope(B, 0, 0, 100, request(9)));
     assertThat(sent).singleElement().satisfies(one -> assertNotUnderstood(one.message()));
     newer.received(new Envelope(B, 0, 0, 0, new PeerMessage.Greeted(asked, 2)));
-    newer.received(new Envelope(B, 0, 0, 100, question(10)));
+    newer.received(new Envelope(B, 0, 0, 100, request(10)));
     assertThat(sent.get(1).message()).isInstanceOf(PeerMessage.DataReply.class);
   }
 
   @Test
-  void aQuestionThatCannotBeReadIsRefused() {
+  void unreadableRequestIsRefused() {
     completeHandshake();
     sent.clear();
     peers.received(new Envelope(B, 0, 0, 100, new PeerMessage.Unreadable(9, "something new")));
@@ -177,9 +180,12 @@ class PeersTest {
         id, Writes.add(Key.of("b", "k"), "value"), 0, ClientContext.NOTHING);
   }
 
-  /** All messages since the start of a peer may have waited for the same broken link. */
+  /**
+   * A broken link may have delayed all messages of a restarted peer equally, so only a handshake
+   * reveals their delay.
+   */
   @Test
-  void aWriteOfARestartedPeerWaitsUntilItsDelayIsKnown() {
+  void writeFromARestartedPeerIsBufferedUntilTheHandshakeResponse() {
     peers.received(new Envelope(B, 7, 0, 100, forward(1)));
     assertThat(deadlines).isEmpty();
     long asked = sent.get(0).message().id();
@@ -188,12 +194,12 @@ class PeersTest {
     assertThat(deadlines).singleElement().satisfies(one -> assertThat(one).isLessThan(nanos));
     peers.received(new Envelope(B, 7, 5_002, 100, forward(2)));
     assertThat(deadlines.get(1)).isGreaterThan(nanos);
-    assertThat(sent).as("asked once, and two answers").hasSize(3);
+    assertThat(sent).as("one handshake request and two responses").hasSize(3);
   }
 
-  /** Until a reply is quick, messages may seem later than they are, never less late. */
+  /** Until a handshake round trip is fast, delays may be overestimated but never underestimated. */
   @Test
-  void afterASlowReplyThePeerIsAskedAgainAndLateMessagesStayLate() {
+  void slowHandshakeIsRepeatedAndNeverUnderestimatesDelay() {
     peers.received(new Envelope(B, 7, 0, 100, forward(1)));
     nanos += TimeUnit.MILLISECONDS.toNanos(400);
     long asked = sent.get(0).message().id();
@@ -208,58 +214,61 @@ class PeersTest {
   }
 
   @Test
-  void aQuestionFromBeforeTheStartIsLateWhateverItsBudget() {
+  void requestSentBeforeThisNodeStartedIsAlwaysExpired() {
     nanos += TimeUnit.SECONDS.toNanos(1);
-    peers.received(new Envelope(B, 7, 0, 60_000, question(1)));
-    peers.received(new Envelope(B, 7, 4_500, 60_000, question(2)));
+    peers.received(new Envelope(B, 7, 0, 60_000, request(1)));
+    peers.received(new Envelope(B, 7, 4_500, 60_000, request(2)));
     peers.received(new Envelope(B, 7, 5_000, 0, new PeerMessage.GoOn(sent.get(0).message().id())));
     assertThat(deadlines.get(0)).as("sent 5 s ago").isLessThan(nanos);
     assertThat(deadlines.get(1)).as("sent 0.5 s ago").isGreaterThan(nanos);
   }
 
-  /** B was a virtual machine that its host had paused. */
+  /** Simulates a peer B whose virtual machine was paused for 30 seconds. */
   @Test
-  void aPeerWhoseClockStoodStillIsJudgedLateForOneRoundTripOnly() {
+  void requestsFromAPausedPeerAreAcceptedAgainAfterOneRoundTrip() {
     completeHandshake();
     nanos += TimeUnit.SECONDS.toNanos(30);
-    peers.received(new Envelope(B, 0, 1, 100, question(1)));
+    peers.received(new Envelope(B, 0, 1, 100, request(1)));
     assertThat(deadlines.get(0)).isLessThan(nanos);
     long asked = sent.get(sent.size() - 2).message().id();
     peers.received(new Envelope(B, 0, 3, 0, new PeerMessage.GoOn(asked)));
-    peers.received(new Envelope(B, 0, 4, 100, question(2)));
+    peers.received(new Envelope(B, 0, 4, 100, request(2)));
     assertThat(deadlines.get(1)).isGreaterThan(nanos);
-    peers.received(new Envelope(B, 0, 2, 100, question(3)));
-    assertThat(deadlines.get(2)).as("sent before the pause, perhaps").isLessThan(nanos);
+    peers.received(new Envelope(B, 0, 2, 100, request(3)));
+    assertThat(deadlines.get(2)).as("possibly sent before the pause").isLessThan(nanos);
     nanos -= TimeUnit.SECONDS.toNanos(30);
-    peers.received(new Envelope(B, 0, 2, 100, question(4)));
+    peers.received(new Envelope(B, 0, 2, 100, request(4)));
     assertThat(deadlines.get(3)).isEqualTo(nanos + TimeUnit.MILLISECONDS.toNanos(100));
   }
 
-  /** Messages of B arrive while none reach it; then the link works again, and all arrive. */
+  /**
+   * During a one-way partition, B's messages arrive but none reach B. When the link recovers, B
+   * responds to all queued handshake requests at once.
+   */
   @Test
-  void aPeerThatCouldNotAnswerForLongIsNotJudgedLateAfterwards() {
-    int questions = 50;
-    for (int i = 0; i < questions; i++) {
+  void newRequestsAreNotExpiredAfterAOneWayPartitionHeals() {
+    int requests = 50;
+    for (int i = 0; i < requests; i++) {
       peers.received(new Envelope(B, 7, i * 100, 0, new PeerMessage.GoOn(0)));
       nanos += TimeUnit.MILLISECONDS.toNanos(100);
     }
-    assertThat(sent).hasSize(questions);
-    long now = questions * 100;
+    assertThat(sent).hasSize(requests);
+    long now = requests * 100;
     for (Envelope asked : List.copyOf(sent)) {
       peers.received(new Envelope(B, 7, now, 0, new PeerMessage.GoOn(asked.message().id())));
     }
-    long again = sent.get(questions).message().id();
+    long again = sent.get(requests).message().id();
     peers.received(new Envelope(B, 7, now, 0, new PeerMessage.GoOn(again)));
     peers.received(new Envelope(B, 7, now, 50, forward(1)));
     assertThat(deadlines).singleElement().satisfies(one -> assertThat(one).isGreaterThan(nanos));
   }
 
   @Test
-  void settingAWallClockMakesNoMessageLate() {
+  void wallClockJumpDoesNotExpireRequests() {
     completeHandshake();
-    peers.received(new Envelope(B, 0, 0, 100, question(1)));
+    peers.received(new Envelope(B, 0, 0, 100, request(1)));
     wallMillis += 3_600_000;
-    peers.received(new Envelope(B, 0, 0, 100, question(2)));
+    peers.received(new Envelope(B, 0, 0, 100, request(2)));
     assertThat(deadlines.get(1)).isGreaterThan(nanos);
   }
 }

@@ -89,7 +89,7 @@ class RelaysTest {
   }
 
   @Test
-  void aMessageGoesAroundAFailedLinkOnceAndUnchanged() {
+  void messageIsRelayedAroundAFailedLinkOnceAndUnchanged() {
     cut(A, C);
     probe(1);
 
@@ -124,7 +124,7 @@ class RelaysTest {
   }
 
   @Test
-  void aDeadNodeIsNotRelayedAlthoughOthersHaveNotDetectedItYet() {
+  void relayedPathToADeadNodeExpiresBeforeRelaysDetectTheFailure() {
     cut(A, C);
     probe(1);
     NODES.stream().filter(node -> !node.equals(C)).forEach(node -> failed.add(Set.of(node, C)));
@@ -159,7 +159,7 @@ class RelaysTest {
   }
 
   @Test
-  void sendsNothingWhileAllLinksWork() {
+  void sendsNoProbesWhileAllLinksWork() {
     NODES.forEach(node -> relays.get(node).probe());
 
     assertThat(inFlight).isEmpty();

@@ -15,7 +15,8 @@ class HotKeysTest {
   private final List<HotKeys.Hot> found = new ArrayList<>();
 
   /**
-   * Sends {@code count} requests within {@code windows} windows, {@code share} of them for one key.
+   * Sends {@code count} requests, spread over {@code windows} time windows. The fraction {@code
+   * share} goes to the hot key.
    */
   private void ask(int count, double share, int windows) {
     Random random = new Random(3);
@@ -26,7 +27,7 @@ class HotKeysTest {
   }
 
   @Test
-  void aKeyWithAThirdOfAllRequestsIsFoundAmongAHundredThousand() {
+  void detectsAKeyThatReceivesAThirdOfAllRequests() {
     ask(60_000, 0.33, 3);
     assertThat(found).hasSize(2).allMatch(hot -> hot.key().equals(HOT));
     assertThat(found.get(0).share()).isBetween(0.28, 0.38);
@@ -35,7 +36,7 @@ class HotKeysTest {
   }
 
   @Test
-  void noKeyIsHotIfRequestsAreEven() {
+  void noKeyIsHotUnderUniformLoad() {
     ask(60_000, 0, 3);
     assertThat(found).isEmpty();
     assertThat(keys.share(3 * HotKeys.WINDOW_NANOS)).isZero();

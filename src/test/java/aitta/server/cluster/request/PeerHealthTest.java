@@ -20,22 +20,24 @@ class PeerHealthTest {
     return health.order(List.of(A, B, C), A, nowNanos);
   }
 
-  /** Number of times out of a hundred that the node is asked first. */
+  /** Returns how many of 100 requests contact {@code node} first. */
   private long firstOf100(NodeId node, long nowNanos) {
     return IntStream.range(0, 100).filter(i -> order(nowNanos).get(0).equals(node)).count();
   }
 
   @Test
-  void anUnresponsiveNodeIsAskedLastUntilItAnswers() {
+  void unresponsiveNodeIsContactedLastUntilItResponds() {
     health.silent(B, 0);
     assertThat(IntStream.range(0, 100).mapToObj(i -> order(1).get(2))).containsOnly(B);
     health.answered(B, 100);
     assertThat(IntStream.range(0, 100).mapToObj(i -> order(1).get(2))).contains(B, C);
   }
 
-  /** A node prefers its own replica, and one slow read of it must not end that. */
+  /**
+   * A node prefers its own replica, and one slow read must not disable that preference permanently.
+   */
   @Test
-  void oneRequestASecondTriesAnUnresponsiveNode() {
+  void unresponsiveNodeIsRetriedOncePerSecond() {
     health.silent(A, 0);
     assertThat(firstOf100(A, SECOND - 1)).isZero();
     assertThat(firstOf100(A, SECOND)).isEqualTo(1);

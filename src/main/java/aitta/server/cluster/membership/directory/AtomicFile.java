@@ -25,14 +25,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Small file that is replaced as a whole. After a crash at any moment it has either the old content
- * or the new one: the new one is written beside it, forced to disk and renamed, and the folder is
- * forced, too.
+ * A small file that is replaced atomically. After a crash, it has either the old or the new
+ * content: the new content is written to a temporary file, fsynced and renamed, and then the
+ * directory is fsynced.
  *
  * <p>Format 2: {@code AITTA}, a format byte, the file's name, the content's length as a varint, the
- * content, and a CRC-32C over all of it. The format byte is the version of the whole data
- * directory, including the content of these files, the event journal and the tables. The name
- * reveals a file that was renamed by mistake. Writers hold this object's monitor.
+ * content, and a CRC-32C of all preceding bytes. The format byte versions the whole data directory,
+ * including these files, the event journal and the tables. The embedded name detects a file that
+ * was renamed by mistake. Writes are synchronized on this object.
  */
 final class AtomicFile {
   private static final byte[] MAGIC = "AITTA".getBytes(StandardCharsets.US_ASCII);
@@ -40,7 +40,7 @@ final class AtomicFile {
   private static final Logger LOG = LoggerFactory.getLogger(AtomicFile.class);
   private static final String UNFINISHED = ".new";
   private static final Set<PosixFilePermission> OWNER =
-      PosixFilePermissions.fromString("rw-------"); // some hold secrets
+      PosixFilePermissions.fromString("rw-------"); // owner-only, because some files hold secrets
   private static final Cbor CBOR =
       new Cbor()
           .compact(
@@ -48,7 +48,9 @@ final class AtomicFile {
               (ring, out) -> out.putRaw(RingFormat.encode(ring)),
               in -> RingFormat.decode(in.getRaw(in.remaining())));
 
-  /** Content that may depend on the file to which it is written. */
+  /**
+   * Produces content that may depend on attributes of the temporary file, such as its inode number.
+   */
   interface Content {
     byte[] of(Path unfinished) throws IOException;
   }
@@ -66,9 +68,9 @@ final class AtomicFile {
   }
 
   /**
-   * Reads the content; empty if the file was never written.
+   * Reads the content, or returns empty if the file was never written.
    *
-   * @throws DataDirectoryException if it is damaged, or in another format
+   * @throws DataDirectoryException if the file is damaged or has another format version
    */
   Optional<byte[]> read() throws IOException {
     if (!Files.exists(path())) {
@@ -82,9 +84,9 @@ final class AtomicFile {
   }
 
   /**
-   * Reads what {@link #writeValue} wrote; empty if the file was never written.
+   * Reads a value that {@link #writeValue} wrote, or returns empty if the file was never written.
    *
-   * @throws DataDirectoryException if it is damaged, or in another format
+   * @throws DataDirectoryException if the file is damaged or has another format version
    */
   <T> Optional<T> read(Class<T> type) throws IOException {
     Optional<byte[]> content = read();
@@ -95,7 +97,7 @@ final class AtomicFile {
     }
   }
 
-  /** Writes a record, or an array of them, as {@link Cbor}. */
+  /** Writes a record, or an array of records, encoded as {@link Cbor}. */
   void writeValue(Object value) throws IOException {
     write(CBOR.encode(value, value.getClass()));
   }
@@ -103,19 +105,21 @@ final class AtomicFile {
   private byte[] bytes() throws IOException {
     try {
       return Files.readAllBytes(path());
-    } catch (IOException e) { // its message may not name the file
+    } catch (IOException e) { // The original message may not contain the path.
       throw new IOException(path() + " cannot be read: " + e.getMessage(), e);
     }
   }
 
-  /** Exception for content that makes no sense although its checksum is right. */
+  /**
+   * Returns the exception that reports this file as damaged and tells the operator how to recover.
+   */
   DataDirectoryException damaged(RuntimeException cause) {
     return new DataDirectoryException(
         path()
             + " is damaged ("
             + cause.getMessage()
             + "); restore the data directory from a backup, or move it away as a whole and start"
-            + " the node with an empty one, which its peers then fill",
+            + " the node with an empty one to copy the data from its peers",
         cause);
   }
 
@@ -123,7 +127,10 @@ final class AtomicFile {
     write(unfinished -> content);
   }
 
-  /** Writes content that is made once the new file exists, before it is renamed. */
+  /**
+   * Replaces the file. {@code content} is called after the temporary file is created and before it
+   * is renamed.
+   */
   synchronized void write(Content content) throws IOException {
     Path unfinished = folder.resolve(name + UNFINISHED);
     try (FileChannel file =
@@ -145,10 +152,13 @@ final class AtomicFile {
     Folders.force(folder);
   }
 
-  /** Renames a damaged file, so that the node goes on as if it had never been written. */
+  /** Renames a damaged file, so that the node continues as if the file had never been written. */
   synchronized void orphan(DataDirectoryException why) throws IOException {
     Path orphaned = folder.resolve(name + ".damaged");
-    LOG.error("{}; going on without it, it is kept as {}", why.getMessage(), orphaned);
+    LOG.error(
+        "{}. The node continues without this file, which was renamed to {}",
+        why.getMessage(),
+        orphaned);
     Files.move(path(), orphaned, StandardCopyOption.REPLACE_EXISTING);
     Folders.force(folder);
   }
@@ -172,7 +182,7 @@ final class AtomicFile {
     }
     Input in = new Input(bytes, 0, bytes.length - Long.BYTES);
     if (!new String(in.getRaw(MAGIC.length), StandardCharsets.US_ASCII).equals("AITTA")) {
-      throw new MalformedException("not a file of Aitta");
+      throw new MalformedException("it does not start with Aitta's file header");
     }
     int format = in.getByte();
     if (format > FORMAT) {
@@ -188,7 +198,8 @@ final class AtomicFile {
     if (new Input(bytes, checked.length, Long.BYTES).getLong() != checksum(checked)) {
       throw new MalformedException("its checksum is wrong");
     }
-    if (format < FORMAT) { // after the checksum, so that damage is not mistaken for an old format
+    // Checked after the checksum, so that corruption is not mistaken for an old format.
+    if (format < FORMAT) {
       throw new DataDirectoryException(
           String.format(
               "the data in %s has format %d, but this version reads only format %d. Start the build"

@@ -8,14 +8,16 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Settings that must be equal on all nodes of a cluster.
+ * The settings that must be equal on all nodes of a cluster.
  *
- * @param hash name of the hash that places keys on the ring
- * @param wire version of the messages between nodes. It changes only when a rolling upgrade is
- *     impossible; compatible changes use a {@link aitta.core.codec.FeatureLevel} instead
+ * @param hash the name of the hash function that maps keys to the ring
+ * @param wire the version of the protocol between nodes. It changes only when a rolling upgrade is
+ *     impossible; compatible changes use a {@link aitta.core.codec.FeatureLevel} instead.
  */
 public record ConfigCompatibility(String cluster, int ranges, int replicas, String hash, int wire) {
-  /** Hash by which {@code aitta.core.model.Key} places a key. */
+  /**
+   * The name of the hash function with which {@code aitta.core.model.Key} maps a key to the ring.
+   */
   public static final String HASH = "md5-128";
 
   private static final int WIRE = 3;
@@ -44,7 +46,9 @@ public record ConfigCompatibility(String cluster, int ranges, int replicas, Stri
   }
 
   /**
-   * @throws com.typesafe.config.ConfigException if a value is missing or of another type
+   * Reads the values that {@link #toConfig} wrote.
+   *
+   * @throws com.typesafe.config.ConfigException if a value is missing or has the wrong type
    */
   public static ConfigCompatibility of(Config config) {
     return new ConfigCompatibility(
@@ -56,14 +60,15 @@ public record ConfigCompatibility(String cluster, int ranges, int replicas, Stri
   }
 
   /**
-   * Explains each difference that keeps {@code joining} out of this cluster; empty if it may join.
+   * Returns one message for each mismatch that prevents {@code joining} from joining this cluster.
+   * The list is empty if the settings are compatible.
    */
   public List<String> refusals(ConfigCompatibility joining) {
     List<String> reasons = new ArrayList<>();
-    refuse(reasons, "the cluster is named (AITTA_CLUSTER)", cluster, joining.cluster);
+    refuse(reasons, "the cluster name (AITTA_CLUSTER) is", cluster, joining.cluster);
     refuse(reasons, "the number of ranges (AITTA_RANGES) is", ranges, joining.ranges);
     refuse(reasons, "the number of replicas (AITTA_REPLICAS) is", replicas, joining.replicas);
-    refuse(reasons, "the hash of keys is", hash, joining.hash);
+    refuse(reasons, "the key hash function is", hash, joining.hash);
     if (wire != joining.wire) {
       reasons.add(
           String.format(
@@ -77,7 +82,7 @@ public record ConfigCompatibility(String cluster, int ranges, int replicas, Stri
 
   private static void refuse(List<String> reasons, String what, Object here, Object there) {
     if (!here.equals(there)) {
-      reasons.add(what + " " + here + " in the cluster and " + there + " at the joining node");
+      reasons.add(what + " " + here + " in the cluster but " + there + " on the joining node");
     }
   }
 }

@@ -17,23 +17,23 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Folder with everything that a node must remember, locked until {@link #close} or the end of the
- * process. Journal and tables have folders of their own in it. Safe for use by many threads. Every
- * write is on disk when its method returns.
+ * The directory that holds all persistent state of a node. It is locked until {@link #close} is
+ * called or the process exits. The event journal and the tables are stored in subdirectories. Every
+ * write is durable when its method returns. This class is thread-safe.
  */
 public final class DataDirectory implements Closeable {
   /**
-   * Claims with the directory that wrote them.
+   * The content of the claims file.
    *
-   * @param directory id of that directory
+   * @param directory the id of the data directory that wrote the file
    */
   private record KeptClaims(String directory, DirectoryClaims claims) {}
 
   /**
-   * Ranges whose logs may be lost.
+   * The ranges whose Raft logs may have been lost.
    *
-   * @param directory id of the directory that has lost them
-   * @param loss number of the newest loss, which the tables of logs note
+   * @param directory the id of the data directory that lost them
+   * @param loss the number of the latest loss, which the Raft tables also record
    */
   public record KeptLostLogs(String directory, Set<Integer> ranges, long loss) {}
 
@@ -78,26 +78,29 @@ public final class DataDirectory implements Closeable {
   }
 
   /**
-   * Locks the folder for this process. Creates it if it does not exist.
+   * Opens and locks the directory for this process, creating it if necessary.
    *
-   * @throws DataDirectoryException if another process uses it, it belongs to another node or
-   *     cluster, is in the format of another version of Aitta, or a file in it is damaged
+   * @throws DataDirectoryException if another process uses the directory, if it belongs to another
+   *     node or cluster, if it has the format of another Aitta version, or if a file in it is
+   *     damaged
    */
   public static DataDirectory open(Path folder, NodeId node, String cluster) throws IOException {
     Path path = folder.toAbsolutePath().normalize();
-    // Refuses another format before the permissions or the lock file are changed.
+    // Reading the identity rejects an unsupported format before permissions or the lock file
+    // change.
     new AtomicFile(path, IDENTITY).read();
     Folders.create(path);
     if (!Folders.close(path)) {
       LOG.warn(
-          "Other users of this machine may read {}, which is not this user's alone: chmod it to"
-              + " 700, or set AITTA_DATA_DIR to a folder inside it",
+          "Other users of this machine may be able to read the data directory {}. Run chmod 700"
+              + " on it, or set AITTA_DATA_DIR to a subdirectory of it",
           path);
     }
     DirectoryLock lock = DirectoryLock.take(path.resolve("lock"), new DirectoryCheck(path)::inUse);
     try {
       DataDirectory directory = new DataDirectory(path, lock);
-      if (!directory.level().isKnown()) { // before any file that may be of that level
+      // Checked before reading any file that may need a newer feature level.
+      if (!directory.level().isKnown()) {
         throw new DataDirectoryException(
             "the data directory " + path + " needs " + directory.level().needed());
       }
@@ -118,7 +121,7 @@ public final class DataDirectory implements Closeable {
       if (!interrupted) {
         check.isUnused(identityFile, List.of(ringFile, secretsFile, voteFile, startFile));
       }
-      beginAnew(node, cluster);
+      createIdentity(node, cluster);
       return;
     }
     orphaned.end();
@@ -129,7 +132,8 @@ public final class DataDirectory implements Closeable {
       check.isComplete(List.of(ringFile, claimsFile, secretsFile, startFile));
     }
     if (!fingerprint.isTrue()) {
-      // The new id comes first: two directories with one id must not both be trusted.
+      // Write the new id before the fingerprint, so that two directories with the same id are never
+      // both trusted.
       keepIdentity(
           identity.with(
               newId(),
@@ -140,22 +144,22 @@ public final class DataDirectory implements Closeable {
     }
   }
 
-  private void beginAnew(NodeId node, String cluster) throws IOException {
+  private void createIdentity(NodeId node, String cluster) throws IOException {
     new DirectoryFingerprint(path).make();
     keepIdentity(new DirectoryIdentity(node, cluster, newId(), DirectoryIdentity.Trust.OWN, false));
     orphaned.end();
   }
 
   /**
-   * Resets the directory to that of a new node, and moves its data into a folder inside it. Nothing
-   * else may use the directory meanwhile.
+   * Moves all data into a subdirectory and resets this directory to the state of a new node.
+   * Nothing else may use the directory during the call.
    *
-   * @return the folder with the orphaned data
+   * @return the subdirectory with the orphaned data
    */
   public synchronized Path orphan(Instant now) throws IOException {
     DirectoryIdentity old = identity;
     Path folder = orphaned.begin(now);
-    beginAnew(old.node(), old.cluster());
+    createIdentity(old.node(), old.cluster());
     return folder;
   }
 
@@ -176,66 +180,75 @@ public final class DataDirectory implements Closeable {
     return identity.node();
   }
 
-  /** Random id of this directory. A wiped or copied directory gets a new one. */
+  /** Returns the random id of this directory. A wiped or copied directory gets a new id. */
   public String id() {
     return identity.id();
   }
 
-  /** Whether this directory is a copy of another one, which may have been used since. */
+  /**
+   * Returns whether this directory is a copy of another one, which may have accepted writes since
+   * it was copied.
+   */
   public boolean isCopied() {
     return identity.trust() == DirectoryIdentity.Trust.COPIED;
   }
 
-  /** Whether acknowledged writes were lost from this directory. */
+  /** Returns whether this directory may have lost acknowledged writes. */
   public boolean isIncomplete() {
     return identity.trust() == DirectoryIdentity.Trust.INCOMPLETE;
   }
 
-  /** Whether the directory holds everything that its node ever acknowledged. */
+  /** Returns whether this directory holds every write that its node ever acknowledged. */
   public boolean isTrusted() {
     return identity.trust() == DirectoryIdentity.Trust.OWN;
   }
 
-  /** Whether the node's place in the ring is older than this directory. */
+  /**
+   * Returns whether this directory was empty when its node entered an existing ring, and has not
+   * caught up since.
+   */
   public boolean isNew() {
     return identity.trust() == DirectoryIdentity.Trust.NEW;
   }
 
-  /** Records that the directory was empty when its node took its place in the ring. */
+  /** Records that this directory was empty when its node entered an existing ring. */
   public synchronized void markNew() throws IOException {
     keepIdentity(identity.with(identity.id(), DirectoryIdentity.Trust.NEW));
   }
 
   /**
-   * Records that all replicas have caught up: the directory {@link #isTrusted} again. The first
-   * replicas count as made, too: a replica that is missing from now on was lost.
+   * Records that all replicas have caught up, so that {@link #isTrusted} is true again. It also
+   * marks the initial replicas as created: any replica that is missing from now on was lost.
    */
   public synchronized void markTrusted() throws IOException {
     keepIdentity(identity.with(identity.id(), DirectoryIdentity.Trust.OWN).withRangesMade());
   }
 
   /**
-   * Whether the first replicas of all ranges were made in this directory. One that is missing after
-   * that was lost.
+   * Returns whether the initial replicas of all ranges have been created in this directory. A
+   * replica that is missing after that point was lost.
    */
   public boolean hasMadeRanges() {
     return identity.rangesMade();
   }
 
-  /** Records that the first replicas of all ranges were made. */
+  /** Records that the initial replicas of all ranges have been created. */
   public synchronized void markRangesMade() throws IOException {
     keepIdentity(identity.withRangesMade());
   }
 
   /**
-   * Records that acknowledged writes may have been lost from this directory. It gets a new id, so
-   * that nothing said under its old id is trusted.
+   * Records that this directory may have lost acknowledged writes. The directory gets a new id,
+   * which invalidates everything recorded under the old id.
    */
   public synchronized void distrust() throws IOException {
     keepIdentity(identity.with(newId(), DirectoryIdentity.Trust.INCOMPLETE));
   }
 
-  /** Names of damaged tables to drop before the next use; an empty list means all tables. */
+  /**
+   * Returns the names of damaged tables that must be dropped before the next use. An empty list
+   * means all tables, and an empty optional means none.
+   */
   public Optional<List<String>> damagedTables() throws IOException {
     return damagedTablesFile.read(String[].class).map(List::of);
   }
@@ -248,12 +261,14 @@ public final class DataDirectory implements Closeable {
     damagedTablesFile.delete();
   }
 
-  /** Number of actor systems started on this directory, the current one included. */
+  /**
+   * Returns how many actor systems have been started on this directory, including the current one.
+   */
   public long start() {
     return start;
   }
 
-  /** Counts one more start, and returns its number. */
+  /** Durably increments the start counter and returns the new value. */
   public synchronized long nextStart() throws IOException {
     startFile.writeValue(start + 1);
     return ++start;
@@ -267,12 +282,12 @@ public final class DataDirectory implements Closeable {
     ringFile.writeValue(ring);
   }
 
-  /** Data directories that hold the places in the ring, as far as this node knows. */
+  /** Returns which data directory currently holds each node id, as far as this node knows. */
   public DirectoryClaims claims() throws IOException {
     return claimsFile.read(KeptClaims.class).map(KeptClaims::claims).orElse(DirectoryClaims.NONE);
   }
 
-  /** Whether this directory has made its own claim. */
+  /** Returns whether this directory has recorded its own claim to the node id. */
   public boolean hasClaimed() throws IOException {
     return claimsFile
         .read(KeptClaims.class)
@@ -284,7 +299,10 @@ public final class DataDirectory implements Closeable {
     claimsFile.writeValue(new KeptClaims(id(), claims));
   }
 
-  /** Secrets that sign context tokens, newest first. Written before the ring. */
+  /**
+   * Returns the secrets that sign context tokens, newest first. They are always stored before the
+   * ring.
+   */
   public List<byte[]> secrets() throws IOException {
     return secretsFile.read(byte[][].class).map(List::of).orElse(List.of());
   }
@@ -294,7 +312,8 @@ public final class DataDirectory implements Closeable {
   }
 
   /**
-   * Last known addresses of the peers; empty if the file is damaged, as the seeds know them too.
+   * Returns the last known addresses of the peers. A damaged file yields an empty list, because the
+   * peers can be rediscovered through the seeds.
    */
   public List<KnownPeer> peers() throws IOException {
     try {
@@ -310,10 +329,10 @@ public final class DataDirectory implements Closeable {
   }
 
   /**
-   * Vote of this node for the first ring.
+   * Returns this node's vote for the first ring.
    *
-   * @throws DataDirectoryException if the file is damaged and there is no ring yet: a forgotten
-   *     vote could be given twice
+   * @throws DataDirectoryException if the file is damaged and there is no ring yet, because a node
+   *     that forgets its vote could vote twice
    */
   public Optional<RingVote> vote() throws IOException {
     try {
@@ -336,9 +355,9 @@ public final class DataDirectory implements Closeable {
   }
 
   /**
-   * Properties of buckets and runtime settings, in the format of {@code
-   * aitta.server.cluster.settings}; empty if the file is damaged and other members of the ring have
-   * them, too.
+   * Returns the bucket properties and runtime settings, encoded by {@code
+   * aitta.server.cluster.settings}. A damaged file yields an empty result if the ring has other
+   * members that can supply the settings.
    */
   public Optional<byte[]> settings() throws IOException {
     try {
@@ -356,14 +375,15 @@ public final class DataDirectory implements Closeable {
     settingsFile.write(content);
   }
 
-  /** Exception for {@link #settings} that make no sense. */
+  /** Returns the exception to throw when the content of {@link #settings} cannot be decoded. */
   public DataDirectoryException settingsDamaged(RuntimeException cause) {
     return settingsFile.damaged(cause);
   }
 
   /**
-   * Positions of other owners' replicas, in the format of {@code aitta.server.eventual.replica};
-   * empty if the file is damaged, as the replicas hold most of them, too.
+   * Returns the last seen positions of other owners' replicas, encoded by {@code
+   * aitta.server.eventual.replica}. A damaged file yields an empty result, because the replicas
+   * also store most of these positions.
    */
   public Optional<byte[]> peerPositions() throws IOException {
     try {
@@ -378,7 +398,10 @@ public final class DataDirectory implements Closeable {
     peerPositionsFile.write(content);
   }
 
-  /** Ranges whose logs may be lost; empty if this directory has not noted any. */
+  /**
+   * Returns the ranges whose Raft logs may have been lost, or empty if this directory has recorded
+   * no loss.
+   */
   public Optional<KeptLostLogs> lostLogs() throws IOException {
     return lostLogsFile.read(KeptLostLogs.class).filter(kept -> kept.directory().equals(id()));
   }
@@ -387,7 +410,10 @@ public final class DataDirectory implements Closeable {
     lostLogsFile.writeValue(new KeptLostLogs(id(), ranges, loss));
   }
 
-  /** Feature level of the cluster when it last told: what files in this directory may need. */
+  /**
+   * Returns the last known feature level of the cluster. Files in this directory may need that
+   * level to be read.
+   */
   public FeatureLevel level() throws IOException {
     return levelFile.read(FeatureLevel.class).orElse(FeatureLevel.FIRST);
   }
@@ -396,7 +422,7 @@ public final class DataDirectory implements Closeable {
     levelFile.writeValue(level);
   }
 
-  /** Unlocks the folder. */
+  /** Releases the lock on the directory. */
   @Override
   public void close() throws IOException {
     lock.close();

@@ -5,17 +5,20 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
-/** Refuses data directories that a node must not use, and says what to do about them. */
+/**
+ * Rejects data directories that a node must not use, with messages that tell the operator what to
+ * do.
+ */
 record DirectoryCheck(Path path) {
   DataDirectoryException inUse(String holder) {
     return new DataDirectoryException(
         String.format(
-            "the data directory %s is in use by %s; stop that one, or set AITTA_DATA_DIR to another"
+            "the data directory %s is in use by %s; stop that process, or set AITTA_DATA_DIR to another"
                 + " folder",
             path, holder));
   }
 
-  /** Refuses a directory of another node or cluster. */
+  /** Throws if the directory belongs to another node or cluster. */
   void belongsTo(NodeId node, String cluster, DirectoryIdentity identity)
       throws DataDirectoryException {
     if (!identity.node().equals(node)) {
@@ -36,9 +39,10 @@ record DirectoryCheck(Path path) {
   }
 
   /**
-   * Refuses a directory that has lost only its identity file. Aitta never deletes that one alone.
+   * Throws if a directory without an identity file has been used before. Aitta never deletes only
+   * the identity file, so such a directory is damaged.
    *
-   * @param others files that only a used directory has
+   * @param others files that exist only in a used directory
    */
   void isUnused(AtomicFile identity, List<AtomicFile> others) throws DataDirectoryException {
     for (AtomicFile file : others) {
@@ -47,20 +51,20 @@ record DirectoryCheck(Path path) {
             identity.path()
                 + " is missing although "
                 + file.path().getFileName()
-                + " is there; restore it, or move the data directory away as a whole");
+                + " exists; restore the missing file, or move the whole data directory away");
       }
     }
   }
 
-  /** Refuses a directory with replicas in which a file is missing that cannot be recreated. */
+  /** Throws if a directory that holds replicas lacks a file that cannot be recreated. */
   void isComplete(List<AtomicFile> files) throws DataDirectoryException {
     for (AtomicFile file : files) {
       if (!Files.exists(file.path())) {
         throw new DataDirectoryException(
             file.path()
                 + " is missing although this directory holds data; restore it, or move the data"
-                + " directory away as a whole and start the node with an empty one, which its peers"
-                + " then fill");
+                + " directory away and start the node with an empty one to copy the data from"
+                + " its peers");
       }
     }
   }

@@ -6,25 +6,26 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Records which data directory holds the place of which node in the ring. A node that lost its disk
- * takes its place again with a new directory. If the old disk turns up later, it must not act as
- * that node, as it misses what was acknowledged since.
+ * Records which data directory holds each node id in the ring. A node that lost its disk rejoins
+ * with a new directory. If the old disk reappears later, it must not act as that node, because it
+ * lacks the writes acknowledged in the meantime.
  *
- * <p>Each directory makes one claim, with a number above all known ones; the highest number holds.
- * Claims are merged, spread and stored together with the ring.
+ * <p>Each directory makes one claim, with a number higher than all known claims to that node id.
+ * The highest number wins. Claims are merged, gossiped and stored together with the ring.
  */
 public record DirectoryClaims(SortedMap<NodeId, Claim> byNode) {
   public static final DirectoryClaims NONE = new DirectoryClaims(new TreeMap<>());
 
   /**
-   * Claim of one data directory to a node's place.
+   * One data directory's claim to a node id.
    *
-   * @param number from 1
-   * @param directory id of the data directory
+   * @param number the sequence number of the claim, starting at 1
+   * @param directory the id of the data directory
    */
   public record Claim(long number, String directory) {
     /**
-     * Picks the higher claim. Between equal numbers the directory id decides, everywhere the same.
+     * Returns the claim with the higher number. Ties are broken by directory id, so that all nodes
+     * choose the same claim.
      */
     Claim join(Claim other) {
       if (number != other.number) {
@@ -38,7 +39,10 @@ public record DirectoryClaims(SortedMap<NodeId, Claim> byNode) {
     byNode = Collections.unmodifiableSortedMap(new TreeMap<>(byNode));
   }
 
-  /** Adds a claim of {@code directory}, above all known ones to the place of {@code node}. */
+  /**
+   * Returns these claims with a new claim of {@code directory} to the id {@code node}. The new
+   * claim outranks all known claims to that id.
+   */
   public DirectoryClaims claimedBy(NodeId node, String directory) {
     Claim held = byNode.get(node);
     SortedMap<NodeId, Claim> more = new TreeMap<>(byNode);
@@ -46,26 +50,28 @@ public record DirectoryClaims(SortedMap<NodeId, Claim> byNode) {
     return new DirectoryClaims(more);
   }
 
-  /** Whether {@code directory} holds the place of {@code node}, by the claims known here. */
+  /**
+   * Returns whether, according to these claims, {@code directory} holds the node id {@code node}.
+   */
   public boolean isHeldBy(NodeId node, String directory) {
     Claim held = byNode.get(node);
     return held != null && held.directory().equals(directory);
   }
 
   /**
-   * Whether {@code directory} holds the place of {@code node} here, while {@code newer} has a
-   * higher claim of another directory.
+   * Returns whether {@code directory} holds the node id according to these claims, but {@code
+   * newer} contains a higher claim by another directory.
    */
   public boolean isOvertakenIn(DirectoryClaims newer, NodeId node, String directory) {
     return isHeldBy(node, directory) && !join(newer).isHeldBy(node, directory);
   }
 
-  /** Explains to the operator why an overtaken directory cannot be used. */
+  /** Returns the error message for a data directory that another directory has replaced. */
   public static String overtaken(NodeId node, String ring) {
     return String.format(
-        "the place of node %s in ring %s was taken by another data directory after this one was"
-            + " last in use; its data is kept as it is. Start the node on that other directory, or"
-            + " on an empty one",
+        "this data directory is outdated: another directory has taken the place of node %s in ring"
+            + " %s. This directory was not used and its data is kept. Start the node on the newer"
+            + " directory, or on an empty one",
         node, ring);
   }
 

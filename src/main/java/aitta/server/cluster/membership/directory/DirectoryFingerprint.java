@@ -9,14 +9,17 @@ import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.FileTime;
 
 /**
- * File that contains its own inode number and time of birth. A copy of it has others, which reveals
- * a copied data directory.
+ * A file that contains its own inode number and creation time. A copy of the file has different
+ * ones, which reveals that the data directory was copied.
  *
- * <p>Where Java cannot read the time of birth it reports the last change, so that is set to the
- * same time. Without inode numbers only the times are compared.
+ * <p>Where Java cannot read the creation time, it reports the modification time, so that is set to
+ * the same value. On file systems without inode numbers, only the times are compared.
  */
 final class DirectoryFingerprint {
-  /** Tolerance in ms, as Java versions differ in the precision of the time of birth. */
+  /**
+   * The allowed difference between creation times. Java versions report them with different
+   * precision.
+   */
   private static final long TOLERANCE_MILLIS = 2000;
 
   private final AtomicFile file;
@@ -25,7 +28,10 @@ final class DirectoryFingerprint {
     this.file = new AtomicFile(folder, "birthmark");
   }
 
-  /** Whether the file exists and its content matches itself. */
+  /**
+   * Returns whether the file exists and its content matches its actual inode number and creation
+   * time.
+   */
   boolean isTrue() throws IOException {
     byte[] content = file.read().orElse(null);
     if (content == null) {
@@ -38,7 +44,7 @@ final class DirectoryFingerprint {
         && Math.abs(born - bornMillis(file.path())) <= TOLERANCE_MILLIS;
   }
 
-  /** Writes the file for the current folder. The inode survives its renaming. */
+  /** Writes the fingerprint. The temporary file keeps its inode number when it is renamed. */
   void make() throws IOException {
     long[] born = new long[1];
     file.write(

@@ -3,23 +3,26 @@ package aitta.server.cluster.membership.directory;
 import aitta.core.model.NodeId;
 
 /**
- * Identity of a data directory: whose data it holds, and how far that can be trusted.
+ * The identity of a data directory: which node it belongs to, and whether its data is complete.
  *
- * @param id random id of this directory; a wiped or copied one gets a new one
- * @param trust whether the directory holds everything that its node ever acknowledged
- * @param rangesMade whether the first replicas of all ranges were made here. Kept in this file, as
- *     the loss of a separate one would make lost replicas look new.
+ * @param id the random id of this directory; a wiped or copied directory gets a new one
+ * @param trust whether the directory holds every write that its node ever acknowledged
+ * @param rangesMade whether the initial replicas of all ranges have been created. The flag is
+ *     stored with the identity, because losing a separate file would make lost replicas look new.
  */
 record DirectoryIdentity(NodeId node, String cluster, String id, Trust trust, boolean rangesMade) {
-  /** Trust in a directory to hold everything that its node ever acknowledged. */
+  /** Whether a directory can be trusted to hold every write that its node ever acknowledged. */
   enum Trust {
-    /** Complete: used since the ring was made, or its replicas have caught up since. */
+    /**
+     * The directory is complete: it has been in use since the ring was created, or its replicas
+     * have caught up.
+     */
     OWN,
-    /** Empty when its node took its place in the ring. */
+    /** The directory was empty when its node entered an existing ring. */
     NEW,
-    /** Copied from another directory, which may have been used since. */
+    /** The directory is a copy of another one, which may have accepted writes since. */
     COPIED,
-    /** Has lost acknowledged writes. */
+    /** The directory may have lost acknowledged writes. */
     INCOMPLETE
   }
 

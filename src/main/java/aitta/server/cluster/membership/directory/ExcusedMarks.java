@@ -5,9 +5,11 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Numbers of the last events in a directory's tables when it began to serve after a loss. The
- * journal need not have these events. Say it has lost event 9 of a table that holds its rows
- * already: until that table is written again, each start would take it for another loss.
+ * Stores the sequence number of the last event in each table at the time when the node resumed
+ * service after a data loss. The event journal is allowed to lack these events.
+ *
+ * <p>For example, suppose that the journal lost event 9 of a table that already contains its rows.
+ * Without this file, every start would report another loss until the table is written again.
  */
 public final class ExcusedMarks {
   private record Kept(Map<String, Long> marks) {}
@@ -19,15 +21,18 @@ public final class ExcusedMarks {
   }
 
   /**
-   * Replaces what is excused; on disk when it returns.
+   * Durably replaces the stored sequence numbers.
    *
-   * @param marks by persistence id
+   * @param marks the sequence number of each table's last event, keyed by persistence id
    */
   public void keep(Map<String, Long> marks) throws IOException {
     file.writeValue(new Kept(marks));
   }
 
-  /** Returns those of the marks that are not excused; all, if the file is damaged. */
+  /**
+   * Returns the entries of {@code marks} that were not stored with {@link #keep}. If the file is
+   * damaged, all entries are returned.
+   */
   public Map<String, Long> others(Map<String, Long> marks) throws IOException {
     Map<String, Long> others = new HashMap<>(marks);
     try {

@@ -6,10 +6,11 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * Node as remembered while it cannot be reached, and over restarts.
+ * The information about a peer that is remembered while the peer is unreachable and across
+ * restarts.
  *
- * @param addresses addresses for its peers, newest first, at most {@value #MAX_ADDRESSES}
- * @param http address of its HTTP API
+ * @param addresses the peer's cluster addresses, newest first, at most {@value #MAX_ADDRESSES}
+ * @param http the address of the peer's HTTP API
  */
 public record KnownPeer(
     NodeId id, List<HostPort> addresses, HostPort http, String zone, double weight) {
@@ -19,7 +20,7 @@ public record KnownPeer(
     addresses = List.copyOf(addresses);
   }
 
-  /** Updates what is known after the peer was seen at {@code address}. */
+  /** Returns a copy with these roles and with {@code address} as the newest address. */
   public KnownPeer seen(MemberRoles roles, HostPort address) {
     List<HostPort> newest =
         Stream.concat(Stream.of(address), addresses.stream())

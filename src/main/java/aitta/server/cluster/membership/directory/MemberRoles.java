@@ -9,13 +9,15 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Description of a node that does not change while its actor system runs. It travels as roles of
- * the Pekko member, {@code name=value}, so every node that sees the member knows it.
+ * The attributes of a node that stay constant while its actor system runs. They are encoded as
+ * Pekko member roles of the form {@code name=value}, so every node that sees the member knows them.
  *
- * @param start number of actor systems started on its data directory; the highest one is current
- * @param ring id of the node's ring when it started, or empty
- * @param directory id of its data directory
- * @param level number of the newest {@link aitta.core.codec.FeatureLevel} that it knows
+ * @param start the number of actor systems started on the node's data directory; the member with
+ *     the highest number is the current one
+ * @param ring the id of the node's ring at startup, or empty
+ * @param directory the id of the node's data directory
+ * @param level the number of the newest {@link aitta.core.codec.FeatureLevel} that the node
+ *     supports
  */
 public record MemberRoles(
     NodeId node,
@@ -44,7 +46,7 @@ public record MemberRoles(
     return roles;
   }
 
-  /** Parses the roles of a member; empty if it is not an Aitta node. */
+  /** Parses the roles of a Pekko member. Returns empty if the member is not an Aitta node. */
   public static Optional<MemberRoles> of(Iterable<String> roles) {
     Map<String, String> named = new HashMap<>();
     for (String role : roles) {

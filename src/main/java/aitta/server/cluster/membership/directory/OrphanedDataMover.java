@@ -15,9 +15,9 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * Moves the data of a removed node into a folder inside its data directory, so that it can join as
- * a new node and its old data can be re-imported. After a crash the next start completes the move.
- * The identity file moves last, so it shows whether everything has moved.
+ * Moves the data of a removed node into a subdirectory of its data directory, so that the node can
+ * join as a new node and re-import its old data. After a crash, the next start completes the move.
+ * The identity file is moved last, so its location shows whether the move is complete.
  */
 final class OrphanedDataMover {
   static final String PREFIX = "set-aside-";
@@ -25,11 +25,11 @@ final class OrphanedDataMover {
   private static final String BEGUN = "setting-aside";
 
   /**
-   * Names that move, also with a suffix, as damaged and unfinished files have. The addresses of
-   * peers and the number of starts stay, as do backups, the audit log and files that are not
-   * Aitta's.
+   * The names of the files to move. They also match with a suffix, as damaged and temporary files
+   * have. Peer addresses, the start counter, backups, the audit log and unknown files are not
+   * moved.
    */
-  private static final Set<String> GOES =
+  private static final Set<String> MOVED_NAMES =
       Set.of(
           "birthmark",
           "claims",
@@ -55,11 +55,7 @@ final class OrphanedDataMover {
     this.begun = new AtomicFile(directory, BEGUN);
   }
 
-  /**
-   * Moves the data.
-   *
-   * @return the folder with it
-   */
+  /** Moves the data into a new subdirectory, and returns that subdirectory. */
   Path begin(Instant now) throws IOException {
     String name = PREFIX + TIME.format(now);
     begun.write(name.getBytes(StandardCharsets.US_ASCII));
@@ -67,7 +63,8 @@ final class OrphanedDataMover {
   }
 
   /**
-   * Completes an interrupted move. Returns whether there was one that had not {@link #end ended}.
+   * Completes a move that a crash interrupted. Returns whether there was a move for which {@link
+   * #end} had not been called.
    */
   boolean resume() throws IOException {
     Optional<byte[]> name = begun.read();
@@ -78,7 +75,7 @@ final class OrphanedDataMover {
     return true;
   }
 
-  /** Ends the move, once the directory has a new identity. */
+  /** Marks the move as complete. Call this after the directory has received its new identity. */
   void end() throws IOException {
     begun.delete();
   }
@@ -91,7 +88,7 @@ final class OrphanedDataMover {
     List<Path> leaving;
     try (Stream<Path> all = Files.list(directory)) {
       leaving =
-          all.filter(path -> goes(path.getFileName().toString()))
+          all.filter(path -> isMoved(path.getFileName().toString()))
               .sorted(Comparator.comparing(path -> path.endsWith(IDENTITY)))
               .toList();
     }
@@ -103,8 +100,8 @@ final class OrphanedDataMover {
     return target;
   }
 
-  private static boolean goes(String name) {
+  private static boolean isMoved(String name) {
     int end = name.indexOf('.');
-    return GOES.contains(end < 0 ? name : name.substring(0, end));
+    return MOVED_NAMES.contains(end < 0 ? name : name.substring(0, end));
   }
 }

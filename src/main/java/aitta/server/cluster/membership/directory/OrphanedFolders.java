@@ -10,22 +10,25 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Folders with orphaned data inside a data directory, and how far each was re-imported. */
+/**
+ * Lists the subdirectories that hold a removed node's orphaned data, and tracks which ones have
+ * been re-imported.
+ */
 public final class OrphanedFolders {
   private static final String OFFERED = "offered";
   private static final String LIST = "not-offered";
 
   /**
-   * Number of folders by state.
+   * The number of orphaned folders in each state.
    *
-   * @param waiting folders not completely re-imported yet
+   * @param waiting folders whose re-import has not finished
    * @param left folders with data that could not be re-imported and may exist nowhere else
-   * @param done folders completely re-imported, which an operator may delete
+   * @param done folders that were re-imported completely, which an operator may delete
    */
   public record Count(int waiting, int left, int done) {
     public static final Count NONE = new Count(0, 0, 0);
 
-    /** Number of folders with data that may exist nowhere else. */
+    /** Returns the number of folders with data that may exist nowhere else. */
     public int kept() {
       return waiting + left;
     }
@@ -33,12 +36,12 @@ public final class OrphanedFolders {
 
   private OrphanedFolders() {}
 
-  /** Folders still to be re-imported, oldest first. */
+  /** Returns the folders that still have to be re-imported, oldest first. */
   public static List<Path> open(Path directory) throws IOException {
     return all(directory).stream().filter(path -> !Files.exists(path.resolve(OFFERED))).toList();
   }
 
-  /** Counts the folders that exist now. */
+  /** Counts the orphaned folders in a data directory by their re-import state. */
   public static Count count(Path directory) throws IOException {
     int left = 0;
     int done = 0;
@@ -53,7 +56,10 @@ public final class OrphanedFolders {
     return new Count(all.size() - left - done, left, done);
   }
 
-  /** Subfolder for data that could not be re-imported; exists only if there is such data. */
+  /**
+   * Returns the subfolder for data that could not be re-imported. It exists only if there is such
+   * data.
+   */
   public static Path list(Path folder) {
     return folder.resolve(LIST);
   }
@@ -77,9 +83,9 @@ public final class OrphanedFolders {
   }
 
   /**
-   * Marks a folder as re-imported. {@link #open} no longer lists it.
+   * Marks a folder as re-imported, so that {@link #open} no longer lists it.
    *
-   * @param how note for the operator, kept in the folder
+   * @param how a note for the operator, which is stored in the folder
    */
   public static void close(Path folder, String how) throws IOException {
     if (Files.isDirectory(list(folder))) {

@@ -3,7 +3,7 @@ package aitta.server.cluster.membership.directory;
 import aitta.core.model.NodeId;
 
 /**
- * Vote of this node for the first ring. It stays on disk until the ring is there, and keeps the
- * node from joining a ring of another proposer.
+ * This node's vote for the first ring. The vote stays on disk until the node has a ring, and
+ * prevents the node from voting for another proposer.
  */
 public record RingVote(NodeId proposer, String ring) {}

@@ -6,21 +6,21 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /**
- * File that shows whether the machine stopped while the data directory was in use. Writes that were
- * acknowledged but not yet forced to disk are then lost: up to the last second of them under {@code
- * periodic} durability. The end of the process alone loses nothing.
+ * A marker file that detects whether the machine crashed while the data directory was in use. Such
+ * a crash loses writes that were acknowledged but not yet fsynced: up to the last second of writes
+ * with {@code periodic} durability. A crash of only the process loses nothing.
  *
- * <p>Safe for use by many threads.
+ * <p>This class is thread-safe.
  */
 public final class RunMark {
   private static final Path BOOT = Path.of("/proc/sys/kernel/random/boot_id");
 
-  /** State in which the directory was left. */
+  /** The state in which the previous process left the directory. */
   private enum Left {
     CLOSED,
-    /** In use; every acknowledged write had been forced to disk. */
+    /** The directory was in use, and writes were fsynced before they were acknowledged. */
     FORCED,
-    /** In use; the last acknowledged writes may not have been forced to disk. */
+    /** The directory was in use, and the last acknowledged writes may not have been fsynced. */
     UNFORCED
   }
 
@@ -31,9 +31,6 @@ public final class RunMark {
   private final boolean periodic;
   private boolean suspect;
 
-  /**
-   * @param boot id of the current boot of the machine; empty if unknown
-   */
   private RunMark(AtomicFile file, String boot, boolean periodic) {
     this.file = file;
     this.boot = boot;
@@ -41,9 +38,9 @@ public final class RunMark {
   }
 
   /**
-   * Reads how the directory was left, and marks it as in use.
+   * Reads how the previous process left the directory, and marks the directory as in use.
    *
-   * @param periodic whether writes are acknowledged from now on before they are forced
+   * @param periodic whether this process acknowledges writes before they are fsynced
    */
   public static RunMark begin(DataDirectory directory, boolean periodic) throws IOException {
     return begin(directory.path(), directory.hasMadeRanges(), boot(), periodic);
@@ -57,7 +54,9 @@ public final class RunMark {
     return mark;
   }
 
-  /** Id of the current boot; empty on systems other than Linux. */
+  /**
+   * Returns the kernel's id of the current boot, or an empty string on systems other than Linux.
+   */
   private static String boot() {
     try {
       return Files.readString(BOOT, StandardCharsets.US_ASCII).strip();
@@ -66,7 +65,10 @@ public final class RunMark {
     }
   }
 
-  /** Whether writes may have been lost. A missing or damaged mark counts as yes. */
+  /**
+   * Returns whether acknowledged writes may have been lost. A missing or damaged marker file counts
+   * as a possible loss.
+   */
   private boolean mayHaveLost() throws IOException {
     try {
       Mark left = file.read(Mark.class).orElse(null);
@@ -79,14 +81,17 @@ public final class RunMark {
   }
 
   /**
-   * Whether acknowledged writes may have been lost when the machine stopped, and this is not yet
-   * settled.
+   * Returns whether a machine crash may have lost acknowledged writes and {@link #clear} has not
+   * been called since.
    */
   public synchronized boolean isSuspect() {
     return suspect;
   }
 
-  /** Ends the suspicion: the replicas have everything that others know of. */
+  /**
+   * Clears the suspicion of lost writes. Call this once the replicas are known to have every write
+   * that their peers know of.
+   */
   public synchronized void clear() throws IOException {
     if (suspect) {
       suspect = false;
@@ -94,12 +99,15 @@ public final class RunMark {
     }
   }
 
-  /** Marks the directory as closed, with everything on disk. */
+  /** Records a clean shutdown, with all writes on disk. */
   public synchronized void close() throws IOException {
     write(Left.CLOSED);
   }
 
-  /** Writes the mark. A suspicion outlasts any number of starts. */
+  /**
+   * Writes the marker file. A suspicion of lost writes is preserved across restarts until it is
+   * cleared.
+   */
   private void write(Left left) throws IOException {
     file.writeValue(suspect ? new Mark(Left.UNFORCED, "") : new Mark(left, boot));
   }

@@ -1,11 +1,11 @@
 /**
- * The data directory of a node: who it belongs to, and the small files that must survive a restart.
- * The journal and the tables lie in the same directory, but belong to other packages.
+ * The data directory of a node: its identity, and the small files that must survive a restart. The
+ * event journal and the tables are stored in the same directory, but belong to other packages.
  *
- * <p>Invariants: one process uses a directory at a time ({@code DataDirectory}); each file is
- * either the old one or the new one after a crash ({@code AtomicFile}); a directory that was wiped,
- * copied or replaced never counts as one that holds everything its node acknowledged ({@code
- * DirectoryIdentity}, {@code DirectoryFingerprint}, {@code DirectoryClaims}); what a removed node
- * held is moved, not deleted ({@code OrphanedDataMover}).
+ * <p>Invariants: only one process uses a directory at a time ({@code DataDirectory}). After a
+ * crash, each file has either its old or its new content ({@code AtomicFile}). A directory that was
+ * wiped, copied or replaced is never assumed to hold all writes that its node acknowledged ({@code
+ * DirectoryIdentity}, {@code DirectoryFingerprint}, {@code DirectoryClaims}). The data of a removed
+ * node is moved aside, not deleted ({@code OrphanedDataMover}).
  */
 package aitta.server.cluster.membership.directory;

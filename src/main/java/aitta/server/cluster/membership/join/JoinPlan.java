@@ -20,18 +20,18 @@ import java.util.SortedSet;
 import java.util.stream.Collectors;
 
 /**
- * Decides how a node that has just started gets into its cluster: whom it joins, when it forms a
- * cluster alone, when it changes its port, and when it gives up. Pure: depends on the answers to
- * its probes and the time that has passed.
+ * Decides how a starting node enters its cluster: which peers it joins through, when it forms a
+ * single-node cluster, when it changes its port, and when it gives up. The decision is a pure
+ * function of the probe responses and the elapsed time.
  *
- * @param directory id of the own data directory
- * @param at own address now
- * @param configuredAt own address on the configured port
- * @param seeds as configured
- * @param ring id of the own ring, or empty
- * @param ringMembers ids of its members
- * @param entry version of the own entry in the ring
- * @param claims which data directory holds which place in the ring
+ * @param directory the id of this node's data directory
+ * @param at this node's current address
+ * @param configuredAt this node's address on the configured port
+ * @param seeds the configured seed addresses
+ * @param ring the id of this node's ring, or empty
+ * @param ringMembers the ids of the ring's members
+ * @param entry the version of this node's entry in the ring
+ * @param claims which data directory holds each node id
  */
 public record JoinPlan(
     NodeId self,
@@ -68,44 +68,48 @@ public record JoinPlan(
         times);
   }
 
-  /** Next step of the join. */
+  /** The action that the joining node should take next. */
   public sealed interface Step {}
 
-  /** Keep probing. */
+  /** The node should keep probing its peers. */
   public enum Wait implements Step {
     INSTANCE
   }
 
-  /** Join through these nodes, all of one cluster. */
+  /** The node should join through these addresses, which all belong to one cluster. */
   public record Join(List<HostPort> through) implements Step {
     public Join {
       through = List.copyOf(through);
     }
   }
 
-  /** Form a cluster of one, which others then find. */
+  /** The node should form a single-node cluster, which other nodes can then join. */
   public enum FormAlone implements Step {
     INSTANCE
   }
 
-  /** Restart on another port: peers are there but do not admit this address. */
+  /**
+   * The node should restart on another port, because its peers respond but do not admit its current
+   * address.
+   */
   public record ChangePort(String reason) implements Step {}
 
-  /** Join as a new node, with the old data orphaned: this node was removed from its ring. */
+  /** The node was removed from its ring. It should move its data aside and join as a new node. */
   public record StartOver(String reason) implements Step {}
 
-  /** Stop: this node can never be part of that cluster. */
+  /** The node should exit, because it can never join the cluster that it found. */
   public record End(String reason) implements Step {}
 
   /**
-   * Progress of the join so far.
+   * What the node has observed so far while trying to join. All durations are in milliseconds.
    *
-   * @param quietFor ms since this actor system started, or since a peer was last there to join
-   *     through
-   * @param unservingFor ms since the process started, or since this node was last in a cluster
-   * @param joiningFor ms since the current join attempt began, or -1
-   * @param answers newest answer of each peer that answered lately
-   * @param candidates all addresses being probed
+   * @param quietFor the time since this actor system started, or since a peer was last available to
+   *     join through
+   * @param unservingFor the time since the process started, or since this node was last in a
+   *     cluster
+   * @param joiningFor the time since the current join attempt began, or -1 if there is none
+   * @param answers the latest status of each peer that has responded recently
+   * @param candidates all addresses that are being probed
    */
   public record Progress(
       long quietFor,
@@ -118,7 +122,7 @@ public record JoinPlan(
     return !ring.isEmpty();
   }
 
-  /** Decides the next step. */
+  /** Decides what the joining node should do next. */
   public Step next(Progress progress) {
     List<NodeStatus> joined = progress.answers().stream().filter(NodeStatus::joined).toList();
     for (NodeStatus peer : joined) {
@@ -126,7 +130,7 @@ public record JoinPlan(
         return new End(
             String.format(
                 "node id %s is in use at %s by a process with another data directory; stop that"
-                    + " one, or give this one another AITTA_NODE_ID",
+                    + " process, or give this node another AITTA_NODE_ID",
                 self, peer.at()));
       }
     }
@@ -152,12 +156,17 @@ public record JoinPlan(
     return mayFormAlone(progress) ? FormAlone.INSTANCE : Wait.INSTANCE;
   }
 
-  /** Reason why this node cannot join the cluster of {@code peer}; empty if it can. */
+  /**
+   * Returns why this node cannot join the cluster of {@code peer}, or an empty string if it can.
+   */
   private String refusal(NodeStatus peer) {
     return refusal(self, FeatureLevel.NEWEST.number(), compat, ring, peer);
   }
 
-  /** Reason why {@code joining} cannot join the cluster of {@code peer}; empty if it can. */
+  /**
+   * Returns why {@code joining} cannot join the cluster of {@code peer}, or an empty string if it
+   * can.
+   */
   public static String refusal(NodeStatus joining, NodeStatus peer) {
     return refusal(joining.node(), joining.roles().level(), joining.compat(), joining.ring(), peer);
   }
@@ -176,14 +185,16 @@ public record JoinPlan(
     }
     if (!ring.isEmpty() && peer.hasRing() && !ring.equals(peer.ring())) {
       return String.format(
-          "node %s has data of ring %s, and the cluster of node %s at %s has ring %s; correct"
+          "node %s belongs to ring %s, but the cluster of node %s at %s has ring %s; correct"
               + " AITTA_SEEDS, or start with an empty AITTA_DATA_DIR",
           joining, ring, peer.node(), peer.at(), peer.ring());
     }
     return "";
   }
 
-  /** Picks a peer of the cluster that would remain if all these clusters merged. */
+  /**
+   * Returns a peer from the cluster that would survive if the clusters of all these peers merged.
+   */
   private static NodeStatus best(List<NodeStatus> suitable) {
     NodeStatus best = suitable.get(0);
     for (NodeStatus peer : suitable) {
@@ -199,13 +210,15 @@ public record JoinPlan(
       return FormAlone.INSTANCE;
     }
     if (suitable.stream().anyMatch(peer -> namesake(self, directory, at, peer).isPresent())) {
-      return Wait.INSTANCE; // until the other holder of the id answers or becomes unreachable
+      // Wait until the other member with this node id responds or becomes unreachable.
+      return Wait.INSTANCE;
     }
-    long patience = isBlocked(best) ? times.blockedPatience() : times.joinTimeout();
-    if (progress.joiningFor() >= patience) {
+    long timeoutMillis = isBlocked(best) ? times.blockedPatience() : times.joinTimeout();
+    if (progress.joiningFor() >= timeoutMillis) {
       return new ChangePort(
           String.format(
-              "not admitted at %s within %s ms, although %s is there", at, patience, best.at()));
+              "the cluster did not admit the address %s within %s ms, although %s responds",
+              at, timeoutMillis, best.at()));
     }
     List<HostPort> through = new ArrayList<>();
     through.add(best.at());
@@ -218,11 +231,11 @@ public record JoinPlan(
   }
 
   /**
-   * Finds a live member with this node's id and another data directory, as far as {@code peer}
-   * knows. That member is probed before its place is taken; otherwise a node started by mistake
-   * would end the one whose id it uses.
+   * Finds a live member, known to {@code peer}, that has this node's id but another data directory.
+   * That member is probed before this node takes over the id. Otherwise, a node that was started by
+   * mistake would evict the legitimate one.
    *
-   * @param at own address; a member there is an earlier actor system of this node
+   * @param at this node's address; a member at that address is an earlier actor system of this node
    */
   public static Optional<ObservedMember> namesake(
       NodeId self, String directory, HostPort at, NodeStatus peer) {
@@ -235,8 +248,9 @@ public record JoinPlan(
   }
 
   /**
-   * Whether this address stays taken: an earlier actor system at it is still a member, and Pekko
-   * cannot remove it while another member is unreachable and not downed.
+   * Returns whether this node's address is blocked. That is the case if an earlier actor system at
+   * the address is still a member, and Pekko cannot remove it because another member is unreachable
+   * and not downed.
    */
   private boolean isBlocked(NodeStatus peer) {
     boolean taken = peer.members().stream().anyMatch(member -> member.at().equals(at));

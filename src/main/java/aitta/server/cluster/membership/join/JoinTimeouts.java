@@ -3,18 +3,20 @@ package aitta.server.cluster.membership.join;
 import java.time.Duration;
 
 /**
- * Waiting times of a node that looks for its cluster, in milliseconds.
+ * The timeouts of a node that is looking for its cluster, in milliseconds. A node's rank is its
+ * position among the ring members, sorted by id.
  *
- * @param probeEvery interval between probes before the node has joined
- * @param answerLifetime how long an answer shows that a peer is there
- * @param seedWait how long a fresh first seed looks for a cluster before it forms one
- * @param rankBase how long the member with the lowest id looks for the others of its ring
- * @param rankStep added for each rank above the lowest
- * @param rankCap longest wait for any rank
- * @param joinTimeout limit for a join that peers should accept
- * @param blockedPatience limit for a join that is known to be blocked
- * @param aloneAfter time without a cluster after which a node with a ring serves alone
- * @param splitCheckEvery interval between checks for split clusters
+ * @param probeEvery the interval between probes before the node has joined
+ * @param answerLifetime how long a probe response counts as evidence that a peer is alive
+ * @param seedWait how long a first seed without data looks for a cluster before it forms one
+ * @param rankBase how long the node with rank 0 looks for the other members of its ring
+ * @param rankStep the additional wait per rank
+ * @param rankCap the maximum wait for any rank
+ * @param joinTimeout the timeout for a join that the peers are expected to accept
+ * @param blockedPatience the timeout for a join that is known to be blocked
+ * @param aloneAfter the time without a cluster after which a node with a ring serves requests by
+ *     itself
+ * @param splitCheckEvery the interval between checks for split clusters
  */
 public record JoinTimeouts(
     long probeEvery,
@@ -29,15 +31,19 @@ public record JoinTimeouts(
     long splitCheckEvery) {
 
   /**
-   * Timeouts with which a node is ready within 30 s without any peer, even if the process starts
-   * slowly.
+   * Returns timeouts with which a node becomes ready within 30 seconds without any peer, even if
+   * the process starts slowly.
    */
   public static JoinTimeouts of(Duration joinTimeout) {
     return new JoinTimeouts(
         200, 2500, 2500, 4000, 2000, 16_000, joinTimeout.toMillis(), 4000, 22_000, 5000);
   }
 
-  /** Time for which a node of this rank looks for others before it forms a cluster alone. */
+  /**
+   * Returns how long a node looks for peers before it forms a single-node cluster, in milliseconds.
+   *
+   * @param rank the node's position among the ring members, sorted by id
+   */
   public long waitOfRank(int rank) {
     return Math.min(rankBase + rank * rankStep, rankCap);
   }

@@ -10,7 +10,10 @@ import org.apache.pekko.cluster.typed.Join;
 import org.apache.pekko.cluster.typed.JoinSeedNodes;
 import org.slf4j.Logger;
 
-/** Tells Pekko Cluster what a {@link JoinPlan} decided. Confined to one actor. */
+/**
+ * Executes the decisions of a {@link JoinPlan} by sending commands to Pekko Cluster. Not
+ * thread-safe.
+ */
 public final class Joiner {
   private final Cluster cluster;
   private final HostPort self;
@@ -26,12 +29,18 @@ public final class Joiner {
     this.quietSinceMillis = nowMillis;
   }
 
-  /** Time in ms since the plan last chose somebody to join through, or since the start. */
+  /**
+   * Returns the milliseconds since the plan last found a peer to join through, or since startup if
+   * it never has.
+   */
   public long quietFor(long nowMillis) {
     return nowMillis - quietSinceMillis;
   }
 
-  /** Does what the plan says. Returns why the actor system has to end for it; empty if not. */
+  /**
+   * Executes a step of the plan. Returns an exit reason if the step requires the actor system to
+   * terminate.
+   */
   public Optional<ExitReason> follow(JoinPlan.Step step, long nowMillis) {
     if (step instanceof JoinPlan.Join join) {
       quietSinceMillis = nowMillis;
@@ -39,7 +48,7 @@ public final class Joiner {
     } else if (step == JoinPlan.FormAlone.INSTANCE) {
       formAlone();
     } else if (step == JoinPlan.Wait.INSTANCE) {
-      rest();
+      abandonAttempt();
     } else if (step instanceof JoinPlan.ChangePort change) {
       return Optional.of(new ExitReason.Restart(ExitReason.Port.OTHER, false, change.reason()));
     } else if (step instanceof JoinPlan.StartOver over) {
@@ -50,12 +59,12 @@ public final class Joiner {
     return Optional.empty();
   }
 
-  /** Age of the current join attempt in ms; -1 if there is none. */
+  /** Returns the age of the current join attempt in milliseconds, or -1 if there is none. */
   public long joiningFor(long nowMillis) {
     return sinceMillis < 0 ? -1 : nowMillis - sinceMillis;
   }
 
-  /** Joins through {@code seeds}, unless a join through one of them is under way. */
+  /** Joins through {@code seeds}, unless a join through one of them is already in progress. */
   private void join(List<HostPort> seeds, long nowMillis) {
     if (!through.isEmpty() && seeds.contains(through.get(0))) {
       return;
@@ -66,17 +75,19 @@ public final class Joiner {
     sinceMillis = nowMillis;
   }
 
-  /** Forms a cluster of one. May be repeated. */
+  /** Forms a single-node cluster. This method is idempotent. */
   private void formAlone() {
     if (!through.equals(List.of(self))) {
-      log.info("Forming a new cluster at {}", self);
+      log.info(
+          "No running cluster to join; starting membership at {} so that other nodes can join",
+          self);
       through = List.of(self);
     }
     cluster.manager().tell(Join.create(cluster.selfMember().address()));
   }
 
-  /** Forgets the current join attempt, as no peer is left to join through. */
-  private void rest() {
+  /** Abandons the current join attempt, because no peer is left to join through. */
+  private void abandonAttempt() {
     through = List.of();
     sinceMillis = -1;
   }

@@ -8,28 +8,29 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Detects split clusters. A single answer may be out of date, as when a node has just joined, so
- * two in a row from one address have to agree. Confined to one actor.
+ * Detects that the nodes have formed separate clusters. A single probe response may be stale, for
+ * example when a node has just joined, so two consecutive responses from one address must show the
+ * split. Not thread-safe.
  */
 public final class SplitDetector {
-  /** Consecutive answers that have to agree. */
-  private static final int CONVINCED = 2;
+  /** The number of consecutive probe responses that must show a split before this node acts. */
+  private static final int REQUIRED_CONFIRMATIONS = 2;
 
-  /** Conclusion from an answer of a node outside this cluster. */
+  /** The conclusion drawn from the probe response of a node outside this cluster. */
   public sealed interface Finding {}
 
-  /** No action needed yet. */
+  /** No action is needed yet. */
   enum Nothing implements Finding {
     INSTANCE
   }
 
-  /** This node is to join the other cluster now. */
+  /** This node should leave its cluster now and join the other one. */
   public record GiveUp(String reason) implements Finding {}
 
   /**
    * The other cluster can never merge with this one.
    *
-   * @param ends whether this node has the wrong settings or data, and has to stop
+   * @param ends whether this node has the wrong settings or data and must exit
    */
   public record Foreign(String reason, boolean ends) implements Finding {}
 
@@ -48,7 +49,7 @@ public final class SplitDetector {
       inARow.remove(there.at());
       return Nothing.INSTANCE;
     }
-    if (inARow.merge(there.at(), 1, Integer::sum) < CONVINCED) {
+    if (inARow.merge(there.at(), 1, Integer::sum) < REQUIRED_CONFIRMATIONS) {
       return Nothing.INSTANCE;
     }
     inARow.remove(there.at());
@@ -57,7 +58,7 @@ public final class SplitDetector {
     List<String> differences = there.compat().refusals(here.compat());
     if (!differences.isEmpty()) {
       return new Foreign(
-          "there is another cluster at " + there.at() + ": " + String.join("; ", differences),
+          "found an incompatible cluster at " + there.at() + ": " + String.join("; ", differences),
           false);
     }
     if (here.hasRing() && there.hasRing() && !here.ring().equals(there.ring())) {
@@ -66,17 +67,17 @@ public final class SplitDetector {
     if (SplitMergeRule.loses(ours, theirs) && SplitMergeRule.isTurnOf(self, ours)) {
       return new GiveUp(
           String.format(
-              "split clusters: the cluster of %s joins that of %s through %s",
+              "merging split clusters: nodes %s are joining the cluster of nodes %s through %s",
               ours.nodes(), theirs.nodes(), there.at()));
     }
     return Nothing.INSTANCE;
   }
 
   /**
-   * Judges two clusters with different rings. A node whose own seeds lead to another ring has the
-   * wrong settings or the wrong data. It stops if its cluster is the smaller one, or, at equal
-   * size, has the younger ring. It stays if most of its ring is present, as a seed's old address
-   * may belong to another cluster by now.
+   * Handles two clusters that have different rings. A node whose own seeds lead to another ring has
+   * the wrong settings or the wrong data. The node exits if its cluster is smaller or, at equal
+   * size, has the younger ring. It keeps running if a majority of its ring is present, because a
+   * seed's old address may have been reassigned to another cluster.
    */
   private Finding foreignRing(
       NodeStatus here, NodeStatus there, SplitMergeRule.Side ours, SplitMergeRule.Side theirs) {
@@ -87,7 +88,7 @@ public final class SplitDetector {
     boolean serves = hadOthers && 2 * ours.nodes().size() > here.ringMembers().size();
     return new Foreign(
         String.format(
-            "this node has data of ring %s, and node %s at %s of ring %s; correct AITTA_SEEDS, or"
+            "this node belongs to ring %s, but node %s at %s belongs to ring %s; correct AITTA_SEEDS, or"
                 + " start with an empty AITTA_DATA_DIR",
             here.ring(), there.node(), there.at(), there.ring()),
         weaker && !serves && seeds.contains(there.at()));

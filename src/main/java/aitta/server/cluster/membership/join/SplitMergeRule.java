@@ -14,9 +14,9 @@ public final class SplitMergeRule {
   private SplitMergeRule() {}
 
   /**
-   * One of the two clusters.
+   * One of the two split clusters.
    *
-   * @param nodes ids of the reachable members that are up, in order; not empty
+   * @param nodes the sorted ids of the reachable members that are up; never empty
    */
   public record Side(boolean hasRing, List<NodeId> nodes) {
     public static Side of(NodeStatus status) {
@@ -32,14 +32,15 @@ public final class SplitMergeRule {
     }
   }
 
-  /** Whether these two nodes belong to split clusters. */
+  /** Returns whether the two nodes have joined separate clusters. */
   public static boolean isSplit(NodeStatus here, NodeStatus there) {
     return here.joined() && there.joined() && !(here.isMemberOf(there) && there.isMemberOf(here));
   }
 
   /**
-   * Whether {@code here} dissolves. The side without a ring loses to one with a ring, then the side
-   * with fewer nodes, then the one whose first differing id is higher. Equal sides both stay.
+   * Returns whether the cluster {@code here} must dissolve and join {@code there}. A side without a
+   * ring loses to a side with one. Otherwise the smaller side loses, and then the side whose first
+   * differing node id is higher. If the sides are equal, neither loses.
    */
   public static boolean loses(Side here, Side there) {
     if (here.hasRing() != there.hasRing()) {
@@ -58,8 +59,8 @@ public final class SplitMergeRule {
   }
 
   /**
-   * Whether {@code self} moves to the other cluster next. Nodes of the losing side move one by one,
-   * lowest id first, so that the others go on serving.
+   * Returns whether {@code self} is the next node to move to the other cluster. The nodes of the
+   * losing side move one at a time, lowest id first, so that the others keep serving requests.
    */
   public static boolean isTurnOf(NodeId self, Side here) {
     return here.lowest().equals(self);

@@ -4,6 +4,6 @@
  * and executes the decisions.
  *
  * <p>Invariants: a node joins only a cluster with a compatible configuration. Clusters merge only
- * if they belong to the same ring, and both sides choose the same one to give way.
+ * if they have the same ring, and both sides agree on which of them dissolves.
  */
 package aitta.server.cluster.membership.join;

@@ -7,10 +7,14 @@ import org.apache.pekko.actor.Address;
 import org.apache.pekko.actor.typed.ActorSystem;
 
 /**
- * Converts between {@link HostPort} and Pekko's {@code Address}, which keeps the brackets of IPv6.
+ * Converts between {@link HostPort} and Pekko's {@code Address}, whose IPv6 hosts are enclosed in
+ * brackets.
  */
 public final class Addresses {
-  /** Name of every actor system. {@link ConfigCompatibility} tells clusters apart. */
+  /**
+   * The name of every actor system. Clusters are distinguished by {@link ConfigCompatibility}
+   * instead.
+   */
   public static final String SYSTEM = "aitta";
 
   private Addresses() {}
@@ -20,6 +24,8 @@ public final class Addresses {
   }
 
   /**
+   * Returns the host and port of a remote address.
+   *
    * @throws java.util.NoSuchElementException if the address is local
    */
   public static HostPort of(Address address) {

@@ -8,14 +8,17 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Snapshot of the cluster as this node sees it. Read it once per request, so that all decisions of
- * the request agree.
+ * An immutable snapshot of the cluster as this node sees it. Read it once per request, so that all
+ * decisions of the request are consistent.
  *
- * @param start number of this node's actor system, counted on its data directory
- * @param secrets keys that sign context tokens, newest first; empty without a ring; never modified
- * @param peers every member of the cluster or of the ring, this node included
- * @param directoryNew whether this node's place in the ring is older than its data directory
- * @param level what all nodes can read, and may therefore be written
+ * @param start the number of actor systems started on this node's data directory, including the
+ *     current one
+ * @param secrets the keys that sign context tokens, newest first; empty without a ring; must not be
+ *     modified
+ * @param peers every member of the cluster or of the ring, including this node
+ * @param directoryNew whether this node entered an existing ring with an empty data directory
+ * @param level the feature level that all nodes support, which limits the formats that may be
+ *     written
  */
 public record ClusterView(
     NodeId self,
@@ -31,18 +34,27 @@ public record ClusterView(
     peers = Map.copyOf(peers);
   }
 
-  /** The ring, for parts that only run once there is one. */
+  /**
+   * Returns the ring, for components that run only after the node has one.
+   *
+   * @throws IllegalStateException if the node has no ring yet
+   */
   public Ring knownRing() {
     return ring.orElseThrow(() -> new IllegalStateException("no ring yet"));
   }
 
-  /** Whether messages reach a node, directly or through a relay. They always reach this node. */
+  /**
+   * Returns whether messages can reach a node, directly or through a relay. The local node is
+   * always reachable.
+   */
   public boolean isReachable(NodeId id) {
     Peer peer = peers.get(id);
     return id.equals(self) || peer != null && peer.reachable();
   }
 
-  /** Whether a node is reachable without a relay. Pekko's own messages are never relayed. */
+  /**
+   * Returns whether a node is reachable without a relay. Pekko's own messages are never relayed.
+   */
   public boolean isDirect(NodeId id) {
     return id.equals(self)
         || isReachable(id) && peers.get(id).status() != Peer.PeerStatus.UNREACHABLE;

@@ -4,27 +4,27 @@ import aitta.core.model.NodeId;
 import aitta.server.support.config.HostPort;
 
 /**
- * Reason why an actor system ends, and what follows: the process exits or a new actor system
- * starts.
+ * The reason why an actor system terminates. It also determines whether the process exits or starts
+ * a new actor system.
  */
 public sealed interface ExitReason {
-  /** Explanation for the log and for the operator. */
+  /** Returns the explanation that is logged for the operator. */
   String reason();
 
   /**
-   * End of the process.
+   * The process exits.
    *
-   * @param code exit code; 0 if the end was requested
+   * @param code the exit code; 0 if the exit was requested
    */
   record Exit(int code, String reason) implements ExitReason {}
 
   /**
-   * Start of another actor system in the same process.
+   * The process starts a new actor system.
    *
-   * @param port port on which the next actor system listens for its peers
-   * @param merging whether the restart is to merge split clusters
-   * @param asNew whether the node was removed from its ring: its data is moved aside as orphaned
-   *     data, and it joins as a new node
+   * @param port the port on which the new actor system listens for its peers
+   * @param merging whether the purpose of the restart is to merge split clusters
+   * @param asNew whether the node was removed from its ring; if so, its data is moved aside and it
+   *     joins as a new node
    */
   record Restart(Port port, boolean merging, boolean asNew, String reason) implements ExitReason {
     public Restart(Port port, boolean merging, String reason) {
@@ -36,33 +36,35 @@ public sealed interface ExitReason {
     }
   }
 
-  /** Port of the next actor system. */
+  /** Selects the port on which the restarted actor system listens. */
   enum Port {
-    /** Same port as now. */
+    /** The port stays the same. */
     SAME,
-    /** A fallback port, as the cluster did not admit this address. */
+    /** A fallback port is used, because the cluster did not admit the current address. */
     OTHER
   }
 
   /**
-   * Restart as a new node after a removal from the ring.
+   * Returns the reason for restarting as a new node after a removal from the ring.
    *
-   * @param knownBy who reported the removal
+   * @param knownBy the node that reported the removal, for the log message
    */
   static ExitReason removed(String knownBy) {
     return Restart.asNew(
-        "this node was removed from the ring, as " + knownBy + " knows; it joins as a new one");
+        "this node was removed from the ring, according to "
+            + knownBy
+            + "; it rejoins as a new node");
   }
 
   static ExitReason idInUse(NodeId node, HostPort elsewhere) {
     return failure(
         String.format(
-            "node id %s is in use at %s too, by a process with another data directory; stop that"
-                + " one, or give this one another AITTA_NODE_ID",
+            "node id %s is in use at %s by a process with another data directory; stop that"
+                + " process, or give this node another AITTA_NODE_ID",
             node, elsewhere));
   }
 
-  /** Restart on the same port, as the same node. */
+  /** Returns a reason to restart on the same port with the same identity and data. */
   static ExitReason restart(String reason) {
     return new Restart(Port.SAME, false, reason);
   }

@@ -7,17 +7,17 @@ import aitta.server.cluster.membership.directory.MemberRoles;
 import aitta.server.support.config.HostPort;
 
 /**
- * Identity and address of this node while its actor system runs.
+ * The identity and address of this node while its actor system runs.
  *
- * @param at address on which its actor system listens
- * @param uid of its actor system
+ * @param at the address on which the actor system listens
+ * @param uid Pekko's unique id of the actor system
  */
 public record LocalNode(MemberRoles roles, ConfigCompatibility compat, HostPort at, long uid) {
   public NodeId node() {
     return roles.node();
   }
 
-  /** This node as the ring has it. */
+  /** Returns this node's id, zone and weight as an entry for the ring. */
   public RingMember asRingMember() {
     return new RingMember(node(), roles.zone(), roles.weight());
   }

@@ -11,22 +11,26 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
- * Maps node ids to Pekko members. Pekko knows members by address, so a node that restarted on
- * another port is two members for a while.
+ * Maps node ids to Pekko members. Pekko identifies members by address, so a node that restarted on
+ * another port temporarily appears as two members.
  *
- * <p>Of two starts on one data directory the older one is over, as only one process can lock it. Of
- * two directories with one node id, neither is known to be over while both are reachable: the one
- * that came up first stays, and the other stops itself. An unreachable one gives way.
+ * <p>If two members use the same data directory, the older one is dead, because only one process
+ * can lock the directory. If two reachable members with different directories have the same node
+ * id, the member that came up first keeps the id and the other stops itself. An unreachable member
+ * loses the id to a reachable one.
  *
- * @param current current member of each node id
- * @param superseded members that are over, to be downed
+ * @param current the current member for each node id
+ * @param superseded the members that have been replaced and should be downed
  */
 public record MemberDirectory(
     Map<NodeId, ObservedMember> current, List<ObservedMember> superseded) {
   private static final Comparator<ObservedMember> NEWEST_START =
       Comparator.comparingLong(member -> member.roles().start());
 
-  /** Prefers reachable members, then older ones; the directory id only breaks ties. */
+  /**
+   * Decides which member keeps a contested node id. It prefers reachable members, then older ones;
+   * the directory id breaks ties.
+   */
   private static final Comparator<ObservedMember> RIGHT_TO_THE_ID =
       Comparator.comparing(ObservedMember::reachable)
           .thenComparing(ObservedMember::age, Comparator.reverseOrder())
@@ -67,8 +71,8 @@ public record MemberDirectory(
   }
 
   /**
-   * Members of this cluster that are over, as the other cluster has a newer start on the same
-   * directory.
+   * Returns the members of this cluster that must be dead, because another cluster contains a newer
+   * incarnation on the same data directory.
    */
   public List<ObservedMember> provenOver(NodeStatus elsewhere) {
     return current.values().stream()
@@ -83,14 +87,17 @@ public record MemberDirectory(
         .toList();
   }
 
-  /** Unreachable members that were removed from the ring: they would keep others from joining. */
+  /**
+   * Returns the unreachable members that were removed from the ring. Until they are downed, they
+   * prevent other nodes from joining.
+   */
   public List<ObservedMember> removedFrom(Ring ring) {
     return current().values().stream()
         .filter(member -> !member.reachable() && ring.isRemoved(member.node()))
         .toList();
   }
 
-  /** Reachable members that are up, in the order of their ids. */
+  /** Returns the reachable members that are up, sorted by node id. */
   public List<ObservedMember> present() {
     return current.values().stream()
         .filter(member -> member.status().isUp() && member.reachable())

@@ -1,6 +1,6 @@
 package aitta.server.cluster.membership.view;
 
-/** Status of a Pekko member, in the order in which it changes. */
+/** The lifecycle stages of a Pekko member, in chronological order. */
 public enum MemberStage {
   JOINING,
   WEAKLY_UP,
@@ -9,17 +9,20 @@ public enum MemberStage {
   EXITING,
   DOWN;
 
-  /** Whether the member takes part in the cluster. */
+  /** Returns whether the member participates in the cluster. */
   public boolean isUp() {
     return this == WEAKLY_UP || this == UP;
   }
 
-  /** Whether Pekko can neither admit nor remove members while this one is unreachable. */
+  /**
+   * Returns whether an unreachable member in this stage prevents Pekko from admitting or removing
+   * members.
+   */
   public boolean blocksConvergence() {
     return this == UP || this == LEAVING;
   }
 
-  /** Whether the member is leaving for good. */
+  /** Returns whether the member is leaving the cluster irreversibly. */
   public boolean isOver() {
     return this == EXITING || this == DOWN;
   }

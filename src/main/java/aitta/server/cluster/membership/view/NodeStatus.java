@@ -15,16 +15,16 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Status of one node, as exchanged in probes and their answers.
+ * The status of one node, as exchanged in membership probes and their responses.
  *
- * @param uid of its actor system
- * @param joined whether it is up in a cluster, possibly one of its own
- * @param ring id of its ring, or empty
- * @param ringMembers ids of the ring's members
- * @param removed nodes removed from the ring, each with the version of its entry
- * @param claims which data directory holds which place in the ring
- * @param members members of its cluster as it sees them; empty before it has joined
- * @param level what all members of its ring can read
+ * @param uid Pekko's unique id of the node's actor system
+ * @param joined whether the node is up in a cluster, possibly a single-node cluster
+ * @param ring the id of the node's ring, or empty
+ * @param ringMembers the ids of the ring's members
+ * @param removed the nodes removed from the ring, each with the version of its ring entry
+ * @param claims which data directory holds each node id
+ * @param members the cluster members that the node sees; empty before it has joined
+ * @param level the feature level that all members of the ring support
  */
 public record NodeStatus(
     ConfigCompatibility compat,

@@ -5,10 +5,11 @@ import aitta.server.cluster.membership.directory.MemberRoles;
 import aitta.server.support.config.HostPort;
 
 /**
- * Pekko member as one node sees it.
+ * A Pekko member as one node sees it.
  *
- * @param uid distinguishes successive actor systems at one address
- * @param age order in which members came up, lower is older; {@link Integer#MAX_VALUE} before that
+ * @param uid distinguishes successive actor systems at the same address
+ * @param age the member's rank in the order of coming up, where lower is older; {@link
+ *     Integer#MAX_VALUE} if it is not up yet
  */
 public record ObservedMember(
     MemberRoles roles, HostPort at, long uid, MemberStage status, int age, boolean reachable) {
@@ -17,12 +18,12 @@ public record ObservedMember(
     return roles.node();
   }
 
-  /** The same member, whose process has ended. */
+  /** Returns a copy that is marked unreachable, for a member whose process has exited. */
   public ObservedMember ended() {
     return new ObservedMember(roles, at, uid, status, age, false);
   }
 
-  /** Whether this member is the given actor system. */
+  /** Returns whether this member is the actor system with the given address and unique id. */
   public boolean isSameSystem(HostPort address, long otherUid) {
     return uid == otherUid && at.equals(address);
   }

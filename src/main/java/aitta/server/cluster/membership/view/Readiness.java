@@ -8,18 +8,18 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * Whether the node serves requests, and why not.
+ * Whether the node is ready to serve requests and, if not, why.
  *
- * @param reason explanation for the operator; empty when ready
+ * @param reason the explanation for the operator; empty when the node is ready
  */
 public record Readiness(boolean ready, String reason) {
   public static final Readiness READY = new Readiness(true, "");
 
   /**
-   * Judges readiness by membership alone.
+   * Determines readiness from the membership state only.
    *
-   * @param status status of this node as a member, if it is one
-   * @param asked addresses that the node asks to let it in
+   * @param status this node's member status, or empty if it has not joined
+   * @param asked the addresses through which the node is trying to join
    */
   public static Readiness ofMembership(
       Optional<MemberStage> status,
@@ -29,7 +29,9 @@ public record Readiness(boolean ready, String reason) {
       int initialNodes,
       Collection<HostPort> asked) {
     if (status.isEmpty()) {
-      return not("joining the cluster; asking " + (asked.isEmpty() ? "nobody" : words(asked)));
+      return not(
+          "joining the cluster; asking "
+              + (asked.isEmpty() ? "no peers, because none are known" : words(asked)));
     }
     if (!status.get().isUp()) {
       return not("joining the cluster; admitted, but not up yet");
@@ -41,7 +43,7 @@ public record Readiness(boolean ready, String reason) {
               String.format(
                   "waiting for the initial nodes: %s of %s are present: %s",
                   present.size(), initialNodes, words(present)))
-          : not("making the first ring with " + words(present));
+          : not("creating the first ring with " + words(present));
     }
     return settled ? READY : not("waiting until every initial node has the ring on disk");
   }

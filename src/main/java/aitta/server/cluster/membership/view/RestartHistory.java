@@ -1,12 +1,13 @@
 package aitta.server.cluster.membership.view;
 
 /**
- * History of the actor systems that ran earlier in the same process.
+ * The restart history of the actor systems in this process. All times are {@link System#nanoTime}
+ * values in milliseconds.
  *
- * @param unservingSinceMillis when the process started, or when the last one that was a member
- *     ended; by {@link System#nanoTime}, in ms
- * @param merges how many of them ended to merge split clusters
- * @param lastMergeMillis when the last one ended to merge, by the same clock
+ * @param unservingSinceMillis when the process started, or when the last actor system that had
+ *     joined a cluster terminated
+ * @param merges the number of restarts to merge split clusters
+ * @param lastMergeMillis when the last of these restarts happened
  */
 public record RestartHistory(long unservingSinceMillis, int merges, long lastMergeMillis) {
   private static final long FIRST_PAUSE_MILLIS = 15_000;
@@ -16,7 +17,7 @@ public record RestartHistory(long unservingSinceMillis, int merges, long lastMer
     return new RestartHistory(System.nanoTime() / 1_000_000, 0, 0);
   }
 
-  /** History for the next actor system after this restart. */
+  /** Returns the history that the next actor system starts with after this restart. */
   public RestartHistory after(ExitReason.Restart restart) {
     long now = System.nanoTime() / 1_000_000;
     return new RestartHistory(
@@ -26,8 +27,8 @@ public record RestartHistory(long unservingSinceMillis, int merges, long lastMer
   }
 
   /**
-   * Whether another attempt to merge is due. The wait doubles with each attempt, from 15 s to 5
-   * min.
+   * Returns whether the node may restart again to merge split clusters. The backoff doubles with
+   * each attempt, from 15 seconds to 5 minutes.
    */
   public boolean mayMerge(long nowMillis) {
     if (merges == 0) {

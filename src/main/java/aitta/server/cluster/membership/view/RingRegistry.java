@@ -9,15 +9,15 @@ import org.apache.pekko.cluster.ddata.Key;
 import org.apache.pekko.cluster.ddata.ReplicatedDataSerialization;
 
 /**
- * Rings by id, as Pekko Distributed Data spreads them. Two versions of one ring are merged; a ring
- * of another cluster that strays in does no harm. Contains no Pekko node ids, so nothing has to be
- * pruned.
+ * The CRDT through which Pekko Distributed Data gossips rings, keyed by ring id. Two versions of
+ * the same ring are merged, and a stray ring from another cluster is harmless. The value contains
+ * no Pekko node ids, so it needs no pruning.
  */
 public final class RingRegistry extends AbstractReplicatedData<RingRegistry>
     implements ReplicatedDataSerialization {
   private static final long serialVersionUID = 1L;
 
-  /** Upper limit of rings; more of them in one cluster are a defect. */
+  /** The maximum number of rings in the registry. Only a bug can produce more in one cluster. */
   private static final int MAX_RINGS = 16;
 
   public static final RingRegistry EMPTY = new RingRegistry(Map.of());
@@ -49,7 +49,7 @@ public final class RingRegistry extends AbstractReplicatedData<RingRegistry>
     return new RingRegistry(all);
   }
 
-  /** All rings, as they are sent. */
+  /** Returns all rings, for serialization. */
   public RingState[] states() {
     return rings.values().toArray(RingState[]::new);
   }

@@ -12,9 +12,10 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Ring together with the data directories that hold the places in it.
+ * A ring together with the cluster state that is gossiped with it.
  *
- * @param level what all its members can read
+ * @param claims which data directory holds each node id
+ * @param level the feature level that all members of the ring support
  */
 public record RingState(Ring ring, DirectoryClaims claims, FeatureLevel level) {
   public RingState {
@@ -30,8 +31,8 @@ public record RingState(Ring ring, DirectoryClaims claims, FeatureLevel level) {
   }
 
   /**
-   * Merges both states. A ring with the same id but other Q or N is ignored; the check of joining
-   * nodes keeps it out.
+   * Merges two states of the same ring. A ring with the same id but a different number of ranges or
+   * replicas is ignored; the compatibility check prevents such nodes from joining.
    */
   public RingState join(RingState other) {
     return ring.isSameRing(other.ring)
@@ -39,7 +40,7 @@ public record RingState(Ring ring, DirectoryClaims claims, FeatureLevel level) {
         : this;
   }
 
-  /** Id of the ring; empty without one. */
+  /** Returns the id of the ring, or an empty string if there is no ring. */
   public static String idOf(Optional<RingState> state) {
     return state.map(known -> known.ring.id()).orElse("");
   }
@@ -48,7 +49,7 @@ public record RingState(Ring ring, DirectoryClaims claims, FeatureLevel level) {
     return state.map(known -> new TreeSet<>(known.ring.members().keySet())).orElseGet(TreeSet::new);
   }
 
-  /** Nodes removed from the ring, each with the version of its entry. */
+  /** Returns the nodes that were removed from the ring, each with the version of its ring entry. */
   static SortedMap<NodeId, Integer> removedFrom(Optional<RingState> state) {
     SortedMap<NodeId, Integer> removed = new TreeMap<>();
     state.ifPresent(

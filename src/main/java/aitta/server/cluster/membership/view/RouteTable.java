@@ -16,8 +16,8 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * Routes of all ranges. Each is computed once per view of the cluster and epoch. Safe for use by
- * many threads.
+ * Caches the route of each range. A route is computed once per cluster view and replica set epoch.
+ * This class is thread-safe.
  */
 public final class RouteTable implements Route.Routes {
   private record Table(
@@ -29,7 +29,9 @@ public final class RouteTable implements Route.Routes {
   private volatile Table table;
 
   /**
-   * @param spreads how the keys of a bucket are spread over the ring
+   * Creates a route table that follows the current view.
+   *
+   * @param spreads returns, for a bucket name, how the bucket's keys are distributed over the ring
    */
   public RouteTable(Supplier<ClusterView> views, Owners owners, Function<String, Spread> spreads) {
     this.views = views;
@@ -70,7 +72,7 @@ public final class RouteTable implements Route.Routes {
     return routeOf(current(), range);
   }
 
-  /** Routes of all ranges, in their order. */
+  /** Returns the routes of all ranges, ordered by range number. */
   public List<Route> all() {
     Table now = current();
     List<Route> all = new ArrayList<>(now.ring().ranges());
@@ -84,7 +86,7 @@ public final class RouteTable implements Route.Routes {
     ClusterView view = views.get();
     Table now = table;
     if (now.view() != view) {
-      now = tableOf(view); // racing threads make equal tables
+      now = tableOf(view); // a race is harmless: both threads build equal tables
       table = now;
     }
     return now;

@@ -2,7 +2,7 @@ package aitta.server.cluster.membership.view;
 
 import java.util.function.Supplier;
 
-/** Holder of the newest {@link ClusterView}. Safe for use by many threads. */
+/** Holds the latest {@link ClusterView}. This class is thread-safe. */
 public final class ViewBoard implements Supplier<ClusterView> {
   private volatile ClusterView view;
 

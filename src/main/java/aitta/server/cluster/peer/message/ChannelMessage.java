@@ -3,14 +3,16 @@ package aitta.server.cluster.peer.message;
 import aitta.core.strong.row.Notice;
 import java.util.List;
 
-/** Messages between nodes for clients of Redis that publish and listen to channels. */
+/** Messages between nodes that implement Redis pub/sub and replicate the Lua script cache. */
 public final class ChannelMessage {
   private ChannelMessage() {}
 
-  /** Question to those who listen at a node. */
+  /** A request that the receiving node's pub/sub service handles. */
   public sealed interface OfListeners extends PeerMessage.Question {}
 
-  /** Gives messages to those who listen. Answered by {@link Delivered}. */
+  /**
+   * Delivers published messages to the receiver's subscribers. The response is {@link Delivered}.
+   */
   public record Deliver(long id, List<Notice.Published> messages) implements OfListeners {
     public Deliver {
       messages = List.copyOf(messages);
@@ -18,20 +20,22 @@ public final class ChannelMessage {
   }
 
   /**
-   * Tells which messages a node wants from now on. Answered by an empty {@link Delivered}.
+   * Announces which published messages the sender wants to receive from now on. The response is an
+   * empty {@link Delivered}.
    *
-   * @param start number of the actor system of that node, counted on its data directory
-   * @param version higher for what it has wanted later since then
-   * @param slots bits of the slots in which its listeners have channels
+   * @param start the number of actor systems started on the sender's data directory
+   * @param version orders the announcements within one start; the highest is current
+   * @param slots a bit set of the hash slots in which the sender has subscribed channels
    */
   public record Want(long id, long start, long version, long[] slots) implements OfListeners {}
 
   /**
-   * Asks which channels or patterns have listeners.
+   * Asks which channels or patterns have subscribers on the receiving node.
    *
-   * @param kind as the channels number them
-   * @param names the ones that are meant, one character per byte; empty for all that match
-   * @param pattern as Redis has them, one character per byte
+   * @param kind the kind of subscription, as the pub/sub service numbers it
+   * @param names the names to count, one character per byte; empty to count all that match {@code
+   *     pattern}
+   * @param pattern a Redis glob pattern, one character per byte
    */
   public record AskListeners(long id, String bucket, int kind, List<String> names, String pattern)
       implements OfListeners {
@@ -41,13 +45,16 @@ public final class ChannelMessage {
   }
 
   /**
-   * Answer to {@link Deliver} and {@link Want}.
+   * The response to {@link Deliver} and {@link Want}.
    *
-   * @param listeners number of those who get each message
+   * @param listeners for each message, the number of subscribers that receive it
    */
   public record Delivered(long id, long[] listeners) implements PeerMessage.Reply {}
 
-  /** A change of the script cache. The response is an empty {@link Delivered}. */
+  /**
+   * A request that changes the receiver's Lua script cache. The response is an empty {@link
+   * Delivered}.
+   */
   public sealed interface OfScripts extends OfListeners {}
 
   /** Adds a Lua script to the cache of the receiver. */
@@ -56,10 +63,10 @@ public final class ChannelMessage {
   /** Empties the script cache of the receiver. */
   public record FlushScripts(long id) implements OfScripts {}
 
-  /** A channel or pattern with the number of its listeners. */
+  /** The name of a channel or pattern and its number of subscribers. */
   public record Heard(String name, long listeners) {}
 
-  /** Answer to {@link AskListeners}. */
+  /** The response to {@link AskListeners}. */
   public record Listeners(long id, List<Heard> heard) implements PeerMessage.Reply {
     public Listeners {
       heard = List.copyOf(heard);

@@ -1,16 +1,16 @@
 package aitta.server.cluster.peer.message;
 
-/** Messages for operators' requests, which are rare: JSON documents with a topic. */
+/** Messages for infrequent administrative requests, which carry JSON documents with a topic. */
 public final class ControlMessage {
   private ControlMessage() {}
 
   /**
-   * Question with a JSON document.
+   * An administrative request with a JSON body.
    *
-   * @param topic names the handler on the receiving node
+   * @param topic selects the handler on the receiving node
    */
   public record Ask(long id, String topic, String document) implements PeerMessage.Question {}
 
-  /** Answer with a JSON document. */
+  /** The response to {@link Ask}, with a JSON body. */
   public record Told(long id, String document) implements PeerMessage.Reply {}
 }

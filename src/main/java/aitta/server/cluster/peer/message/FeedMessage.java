@@ -1,28 +1,29 @@
 package aitta.server.cluster.peer.message;
 
-/** Messages between nodes for clients that follow buckets. */
+/** Messages between nodes that notify change feeds of new changes. */
 public final class FeedMessage {
   private FeedMessage() {}
 
-  /** Question to a node about all that changes there. */
+  /** A change feed request that concerns all replicas of the receiving node. */
   public sealed interface OfFeeds extends PeerMessage.Question {}
 
   /**
-   * Asks a node to tell when something has changed in its replicas. Takes the place of the earlier
-   * question of the same node. Answered by {@link Noticed}, as soon as there is something to tell,
-   * and at least every other second.
+   * A long poll for changes in the receiver's replicas. It replaces the sender's previous poll. The
+   * receiver responds with {@link Noticed} as soon as something changes, and at least every two
+   * seconds.
    *
-   * @param heard number of the last answer that has come; 0 for none
-   * @param slots bits of the slots with buckets that are followed
+   * @param heard the sequence number of the last response that the sender received, or 0
+   * @param slots a bit set of the hash slots of the buckets that the sender's clients follow
    */
   public record Watch(long id, long heard, long[] slots) implements OfFeeds {}
 
   /**
-   * Tells in which ranges something has changed since the answer before this one.
+   * Reports the ranges that have changed since the previous response to {@link Watch}.
    *
-   * @param number of this answer
-   * @param lost whether there may have been more than is told here
-   * @param changes for each the slot of the bucket in the upper half, and the range in the lower
+   * @param number the sequence number of this response
+   * @param lost whether {@code changes} may be incomplete
+   * @param changes one element per change: the bucket's hash slot in the upper 32 bits, and the
+   *     range in the lower 32 bits
    */
   public record Noticed(long id, long number, boolean lost, long[] changes)
       implements PeerMessage.Reply {}

@@ -5,19 +5,19 @@ import aitta.core.quorum.ListRequest;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Messages between nodes about listings. */
+/** Messages between nodes for listing the keys of a bucket. */
 public final class ListingMessage {
   private ListingMessage() {}
 
   /**
-   * Asks for the entries of several ranges, merged in byte order.
+   * Requests the entries of several ranges, merged in byte order.
    *
-   * @param from first row, included; one character per byte, as in {@code to}
-   * @param to last row, excluded; empty for the end
-   * @param limit maximum number of entries in the answer
-   * @param maxBytes approximate limit of the answer's size; one entry is always allowed
-   * @param ledOnly whether the node answers only for ranges whose logs it leads, and then with all
-   *     that was acknowledged before
+   * @param from the first row, inclusive; one character per byte
+   * @param to the last row, exclusive; one character per byte; empty for no upper bound
+   * @param limit the maximum number of entries in the response
+   * @param maxBytes the approximate size limit of the response; one entry is always allowed
+   * @param ledOnly whether the receiver lists only the ranges for which it is the Raft leader,
+   *     including all previously acknowledged writes
    */
   public record ListRows(
       long id,
@@ -34,18 +34,19 @@ public final class ListingMessage {
       ranges = List.copyOf(ranges);
     }
 
-    /** Copies the question for other ranges. */
+    /** Returns the same request for other ranges. */
     public ListRows of(List<Integer> others) {
       return new ListRows(id, others, from, to, limit, maxBytes, show, latest, ledOnly);
     }
   }
 
   /**
-   * Entries of all ranges but {@code missing}, up to {@code reached}.
+   * The response to {@link ListRows}.
    *
-   * @param reached first row that was not read; empty if all were
-   * @param missing ranges that this node cannot answer for
-   * @param withoutLog those of them that have never had a log here, if leaders were asked for
+   * @param reached the first row that was not read; empty if all rows were read
+   * @param missing the requested ranges that the responding node cannot list
+   * @param withoutLog if {@code ledOnly} was set, the missing ranges that have never had a Raft log
+   *     on the responding node
    */
   public record Rows(
       long id,
@@ -60,7 +61,10 @@ public final class ListingMessage {
       withoutLog = List.copyOf(withoutLog);
     }
 
-    /** Copies the answer, with more ranges missing. */
+    /**
+     * Returns a copy in which {@code more} is added to the missing ranges and {@code unused}
+     * replaces {@code withoutLog}.
+     */
     public Rows without(List<Integer> more, List<Integer> unused) {
       List<Integer> all = new ArrayList<>(missing);
       all.addAll(more);

@@ -5,18 +5,18 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Status that each node sends to all others every few seconds. Not answered.
+ * The status that each node sends to all other nodes every few seconds. There is no response.
  *
- * @param keys number of keys in all its replicas, and of its strong objects
- * @param bytes size of their values
- * @param hintsFor number of hints that it holds, by target
- * @param toCompare number of ranges that it has yet to compare with each owner since one of the two
- *     was away
- * @param catchingUp number of its replicas that strict reads may not count yet
- * @param diskFull whether it refuses new data
- * @param orphanedFolders folders with orphaned data that may exist nowhere else
- * @param transfers ranges on their way to it, at most {@value #MAX_TRANSFERS}
- * @param logs number of ranges whose log it has
+ * @param keys the number of keys in the node's replicas, including objects of strong buckets
+ * @param bytes the total size of their values
+ * @param hintsFor the number of hints that the node holds, by target node
+ * @param toCompare for each other owner, the number of ranges that still need anti-entropy since
+ *     one of the two nodes was unreachable
+ * @param catchingUp the number of replicas that do not yet count towards strict reads
+ * @param diskFull whether the node rejects new data
+ * @param orphanedFolders the number of folders with orphaned data that may exist nowhere else
+ * @param transfers the ranges being transferred to the node, at most {@value #MAX_TRANSFERS}
+ * @param logs the number of ranges for which the node has a Raft log
  */
 public record NodeReport(
     long id,

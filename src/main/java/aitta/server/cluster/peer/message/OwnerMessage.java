@@ -6,20 +6,25 @@ import aitta.core.ring.ProposalNumber;
 import aitta.core.ring.ReplicaSet;
 import java.util.List;
 
-/** Messages about the replica set of a range and its changes, see {@link aitta.core.ring}. */
+/** Messages that query and change the replica set of a range. See {@link aitta.core.ring}. */
 public final class OwnerMessage {
   private OwnerMessage() {}
 
-  /** Question about the replica set of one range. */
+  /** A request that concerns the replica set of one range. */
   public sealed interface OfOwners extends PeerMessage.Question {
     int range();
   }
 
-  /** Paxos phase 1, for the successor of the replica set with this epoch. */
+  /**
+   * The Paxos prepare request (phase 1) for choosing the replica set that follows {@code epoch}.
+   */
   public record Prepare(long id, int range, int epoch, ProposalNumber proposal)
       implements OfOwners {}
 
-  /** Paxos phase 2. */
+  /**
+   * The Paxos accept request (phase 2), which proposes {@code next} as the range's next replica
+   * set.
+   */
   public record Accept(long id, ProposalNumber proposal, ReplicaSet next) implements OfOwners {
     @Override
     public int range() {
@@ -27,10 +32,12 @@ public final class OwnerMessage {
     }
   }
 
-  /** Answer to {@link Prepare} and {@link Accept}, sent once it is on disk. */
+  /**
+   * The response to {@link Prepare} and {@link Accept}. It is sent only after the vote is on disk.
+   */
   public record Voted(long id, Acceptor.Reply reply) implements PeerMessage.Reply {}
 
-  /** Announces a decided replica set. Not answered. */
+  /** Announces a decided replica set. There is no response. */
   public record Decided(long id, ReplicaSet replicaSet) implements OfOwners {
     @Override
     public int range() {
@@ -38,17 +45,17 @@ public final class OwnerMessage {
     }
   }
 
-  /** Asks an owner for the state of its replica. Answered by {@link Stands}. */
+  /** Requests the state of an owner's replica. The response is {@link Stands}. */
   public record AskStands(long id, int range) implements OfOwners {}
 
   /**
-   * State of an owner's replica.
+   * The state of an owner's replica.
    *
-   * @param replicaSet newest one that this owner knows
-   * @param sealed whether it has accepted a successor
-   * @param caughtUp whether strict reads may count it
-   * @param bytes size of its replica
-   * @param comparedWith owners with which it has completed an exchange in this epoch
+   * @param replicaSet the newest replica set that the owner knows
+   * @param sealed whether the owner has accepted a proposal for the next replica set
+   * @param caughtUp whether the replica counts towards strict reads
+   * @param bytes the size of the replica
+   * @param comparedWith the owners with which the replica has completed anti-entropy in this epoch
    */
   public record Stands(
       long id,
@@ -65,12 +72,12 @@ public final class OwnerMessage {
   }
 
   /**
-   * Asks a future owner to build its replica. Answered at once by {@link FillIs}, and repeated
-   * until the replica is filled.
+   * Asks a future owner to copy the range into a pending replica. The receiver responds immediately
+   * with {@link FillIs}, and the sender repeats the request until the copy is complete.
    *
-   * @param replicaSet current one, without the future owner
-   * @param giver owner that it replaces; the asking node if the replica set grows
-   * @param bytes size of the range
+   * @param replicaSet the current replica set, which does not include the future owner
+   * @param giver the owner that is being replaced, or the sender if the replica set grows
+   * @param bytes the size of the range
    */
   public record Fill(long id, ReplicaSet replicaSet, NodeId giver, long bytes) implements OfOwners {
     @Override
@@ -80,12 +87,16 @@ public final class OwnerMessage {
   }
 
   /**
-   * Answer to {@link Fill}.
+   * The response to {@link Fill}.
    *
-   * @param filled whether the replica has everything that the owners had when it asked them
+   * @param filled whether the pending replica has all data that the owners had when it contacted
+   *     them
    */
   public record FillIs(long id, boolean filled) implements PeerMessage.Reply {}
 
-  /** Refusal, as the range has a newer replica set than the one in the question. */
+  /**
+   * Rejects a request because the range has a newer replica set than the request assumed, and
+   * returns that replica set.
+   */
   public record ReplicaSetIs(long id, ReplicaSet replicaSet) implements PeerMessage.Reply {}
 }

@@ -11,13 +11,13 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Message between nodes: a question, or the reply to one. The asking node assigns the {@code id}; 0
- * means that it wants no reply.
+ * A request or response between nodes. The requesting node assigns the {@code id}; an id of 0 means
+ * that it expects no response.
  */
 public sealed interface PeerMessage {
   long id();
 
-  /** Question or request of one node to another. */
+  /** A request from one node to another. */
   sealed interface Question extends PeerMessage
       permits OfReplica,
           OfHints,
@@ -37,7 +37,7 @@ public sealed interface PeerMessage {
           RelayMessage,
           ControlMessage.Ask {}
 
-  /** Reply to the question with the same id. */
+  /** The response to the request with the same id. */
   sealed interface Reply extends PeerMessage
       permits DataReply,
           DigestReply,
@@ -74,32 +74,38 @@ public sealed interface PeerMessage {
           ControlMessage.Told {}
 
   /**
-   * Question to the replica of the key's range. It is answered only if the replica is in the same
-   * epoch of its replica set, see {@link aitta.core.ring}.
+   * A request to the replica of the key's range. The replica executes it only if both nodes are in
+   * the same replica set epoch; see {@link aitta.core.ring}.
    */
   sealed interface OfReplica extends Question {
-    /** Epoch of questions that need no quorum, and are answered in any epoch. */
+    /**
+     * The epoch value for requests that are not part of a quorum. A replica executes them in any
+     * epoch.
+     */
     int ANY_EPOCH = 0;
 
     Key key();
 
-    /** Epoch of the replica set; {@link #ANY_EPOCH} if it does not matter. */
+    /** Returns the replica set epoch that the sender assumes, or {@link #ANY_EPOCH}. */
     int epoch();
   }
 
-  /** Question to the hint store of the node. */
+  /** A request to the receiving node's hint store. */
   sealed interface OfHints extends Question {
     Key key();
   }
 
   /**
-   * Asks an owner for what it has of a key.
+   * Requests the versions of a key from an owner.
    *
-   * @param maxBytes values to send at most; where there are more, and at 0, the reply is a digest
+   * @param maxBytes the size limit for the values; if they are larger, or if the limit is 0, the
+   *     response contains only a digest
    */
   record Fetch(long id, Key key, int maxBytes, int epoch) implements OfReplica {
     /**
-     * @param full whether to send the values, however many, or only a digest
+     * Creates a request for either all values or only a digest.
+     *
+     * @param full true to request the values regardless of their size
      */
     public Fetch(long id, Key key, boolean full, int epoch) {
       this(id, key, full ? Integer.MAX_VALUE : 0, epoch);
@@ -110,9 +116,9 @@ public sealed interface PeerMessage {
     }
 
     /**
-     * Makes the reply from what is stored.
+     * Builds the response from the stored versions.
      *
-     * @param caughtUp whether the replica has caught up
+     * @param caughtUp whether the replica counts towards strict reads
      */
     public Reply answer(Siblings stored, boolean caughtUp) {
       return maxBytes > 0 && stored.valueBytes() <= maxBytes
@@ -121,9 +127,12 @@ public sealed interface PeerMessage {
     }
   }
 
-  /** Asks an owner what a plain overwrite of a key has to replace. */
+  /**
+   * Requests a key's causal context from an owner, so that a write without a context can replace
+   * all existing versions.
+   */
   record FetchContext(long id, Key key, int epoch) implements OfReplica {
-    /** Makes the reply from what is stored. */
+    /** Builds the response from the stored versions. */
     public ContextReply answer(Siblings stored, boolean caughtUp) {
       return new ContextReply(
           id, new ClientContext(stored.context(), stored.highestTimestamp()), caughtUp);
@@ -133,9 +142,9 @@ public sealed interface PeerMessage {
   /**
    * Asks an owner to merge these siblings into its replica.
    *
-   * @param incarnation incarnation of the sender's own replica of the range; 0 if it has none or
-   *     does not tell
-   * @param seqNr last event of that replica that is on disk
+   * @param incarnation the incarnation of the sender's own replica of the range; 0 if the sender
+   *     has no replica or does not report it
+   * @param seqNr the sequence number of the last durable event of the sender's replica
    */
   record Store(long id, Key key, Siblings siblings, long incarnation, long seqNr, int epoch)
       implements OfReplica {
@@ -148,7 +157,7 @@ public sealed interface PeerMessage {
     }
   }
 
-  /** Asks for hints about a key that are held for these owners. */
+  /** Requests the hints for a key that the receiver holds on behalf of these owners. */
   record FetchHint(long id, Key key, List<NodeId> owners, boolean full) implements OfHints {
     public FetchHint {
       owners = List.copyOf(owners);
@@ -163,53 +172,64 @@ public sealed interface PeerMessage {
   }
 
   /**
-   * Asks an owner to coordinate a write that came to a node that is not an owner. The timeout of
-   * the write is how long the client still waits.
+   * Asks an owner to coordinate a write that a client sent to a non-owner. The write's timeout is
+   * the client's remaining time.
    *
-   * @param patienceMillis time that the asking node waits in addition once it knows that the write
-   *     is under way; then it asks another owner
-   * @param replaced versions of the same write that owners asked before may have made
+   * @param patienceMillis how much longer the sender waits after it learns that the write is in
+   *     progress, before it tries another owner
+   * @param replaced the versions that previously contacted owners may have created for the same
+   *     write
    */
   record Forward(long id, Request.Write write, int patienceMillis, ClientContext replaced)
       implements Question {}
 
   /**
-   * Tells what this node can read, and asks the same. Part of the {@link
-   * aitta.server.cluster.peer.Handshake}.
+   * The request of the {@link aitta.server.cluster.peer.Handshake}, in which two nodes exchange
+   * their feature levels.
    *
-   * @param level number of the newest {@link aitta.core.codec.FeatureLevel} that it knows
+   * @param level the number of the newest {@link aitta.core.codec.FeatureLevel} that the sender
+   *     supports
    */
   record Greet(long id, int level) implements Question {}
 
   /**
-   * Question that this node cannot read, of a newer version or damaged. Never sent.
+   * A placeholder for a received request that is corrupt or comes from a newer version. It is never
+   * sent.
    *
-   * @param why for the refusal
+   * @param why the reason to include in the refusal
    */
   record Unreadable(long id, String why) implements Question {}
 
   /**
-   * Siblings that a node has of a key.
+   * The versions of a key that a node stores.
    *
-   * @param caughtUp whether strict reads may count the reply
+   * @param caughtUp whether this response counts towards a strict read quorum
    */
   record DataReply(long id, Siblings siblings, boolean caughtUp) implements Reply {}
 
-  /** Digest of the siblings that a node has of a key; otherwise as {@link DataReply}. */
+  /**
+   * The digest of the versions of a key that a node stores.
+   *
+   * @param caughtUp whether this response counts towards a strict read quorum
+   */
   record DigestReply(long id, Digest digest, boolean caughtUp) implements Reply {}
 
-  /** Context and highest timestamp that an owner has of a key; otherwise as {@link DataReply}. */
+  /**
+   * The causal context and highest timestamp of a key on one owner.
+   *
+   * @param caughtUp whether this response counts towards a strict read quorum
+   */
   record ContextReply(long id, ClientContext context, boolean caughtUp) implements Reply {}
 
   /**
    * Confirms that the siblings are on disk.
    *
-   * @param newestTimestamp timestamp of the newest version in this replica, for buckets with the
-   *     policy {@code latest}; 0 for none
-   * @param caughtUp whether the replica had caught up; otherwise it may miss a newer version
-   * @param concurrent whether the replica has several versions of the key now
-   * @param incarnation replica incarnation; 0 in replies of hint stores
-   * @param seqNr number of the event that made the write durable, or of a later one
+   * @param newestTimestamp the timestamp of the newest version in the replica, for buckets with the
+   *     conflict policy {@code latest}; otherwise 0
+   * @param caughtUp whether the replica had caught up; if not, it may lack a newer version
+   * @param concurrent whether the replica now has several versions of the key
+   * @param incarnation the replica's incarnation; 0 in responses from hint stores
+   * @param seqNr the sequence number of the event that made the write durable, or of a later event
    */
   record Stored(
       long id,
@@ -232,98 +252,107 @@ public sealed interface PeerMessage {
   }
 
   /**
-   * Tells that the forwarded write is being coordinated, or that a request takes its leader long;
-   * {@link Forwarded} follows.
+   * An interim response: the owner is coordinating a forwarded write, or the leader needs more time
+   * for a request. The final response is {@link Forwarded}.
    *
-   * @param back id for a {@link GoOn}, without which the write is not done; 0 if it needs none
-   * @param made the version that is stored then, if there is one already
+   * @param back the id to which the requester must send {@link GoOn} before the write is executed;
+   *     0 if no confirmation is needed
+   * @param made the version that the write will store, if it has been created already
    */
   record Underway(long id, long back, ClientContext made) implements Reply {}
 
   /**
-   * Lets an owner go on with a forwarded write: the client still waits, and no other owner has got
-   * the write. Asked for once it is known what the write replaces.
+   * Allows an owner to execute a forwarded write: the client is still waiting, and the write has
+   * not been sent to another owner. The owner requests this confirmation once it knows which
+   * versions the write replaces.
    */
   record GoOn(long id) implements Reply {}
 
-  /** Answer to {@link Greet}, with the same about the answering node. */
+  /** The response to {@link Greet}, with the feature level of the responding node. */
   record Greeted(long id, int level) implements Reply {}
 
-  /** Outcome of a forwarded write. */
+  /** The outcome of a request that was forwarded to an owner or a leader. */
   record Forwarded(long id, Outcome outcome) implements Reply {}
 
   /**
-   * Message between the logs of a range. Wants no reply.
+   * Carries a Raft message between two replicas of a range. There is no response.
    *
-   * @param message as the logs encode it
+   * @param message the encoded Raft message
    */
   record OfRaft(long id, int range, byte[] message) implements Question {}
 
-  /** Asks the leader of a range for the outcome of a request, which is {@link Forwarded}. */
+  /** Forwards a client's request to the leader of a range. The response is {@link Forwarded}. */
   record AskLeader(long id, int range, Request request) implements Question {}
 
-  /** Tells that somebody waits in vain for the leader of a range. Wants no reply. */
+  /**
+   * Reports that the leader of a range did not respond to the sender's request in time. There is no
+   * response.
+   */
   record LeaderSuspected(long id, int range, NodeId leader) implements Question {}
 
   /**
-   * Asks the leader of a range for a part of its objects.
+   * Requests one page of a range's objects from its Raft leader.
    *
-   * @param from row with which the part begins; empty for the first one
+   * @param from the first row of the page; empty for the first page
    */
   record FetchObjects(long id, int range, byte[] from) implements Question {}
 
   /**
-   * Reply with objects.
+   * The response to {@link FetchObjects}.
    *
-   * @param part as the logs encode it
+   * @param part one page of objects, as encoded by the Raft replica
    */
   record Objects(long id, byte[] part) implements Reply {}
 
   /**
-   * Reply of an owner that does not lead; nothing was done.
+   * Reports that the receiver is not the leader and did not execute the request.
    *
-   * @param leader empty if none is known
+   * @param leader the current leader, or an empty list if it is unknown
    */
   record LeaderIs(long id, List<NodeId> leader) implements Reply {}
 
-  /** Refusal of a question, with its reason. */
+  /** Reports that a node refused a request, and why. */
   record Refused(long id, Reason reason, String detail) implements Reply {}
 
-  /** Reason of a refusal. The order is part of the message format: add new ones at the end. */
+  /**
+   * The reason why a node refused a request. The ordinals are part of the wire format, so add new
+   * constants at the end.
+   */
   enum Reason {
     /** The node has no replica of the range. */
     NOT_OWNER,
-    /** The replica is reading its data back after a start. */
+    /** The replica is still recovering its state after a start. */
     STARTING,
-    /** Too many writes wait for the disk. */
+    /** Too many writes are waiting for the disk. */
     OVERLOADED,
-    /** The disk is full, or failed. */
+    /** The disk is full or has failed. */
     DISK,
     /** The stored data is damaged. */
     DAMAGED,
-    /** The deadline of the question has passed. */
+    /** The deadline of the request has passed. */
     LATE,
-    /** The replica has not caught up, and the question needs one that has. */
+    /** The request needs a replica that has caught up, and this replica has not. */
     NOT_CAUGHT_UP,
-    /** The replica has applied fewer or more tombstone collections than the asking one. */
+    /** The two replicas have applied different numbers of tombstone collections. */
     OTHER_COLLECTIONS,
-    /** The next replica set of the range is being decided; ask again in a moment. */
+    /** The next replica set of the range is being decided. The sender should retry shortly. */
     SEALED,
-    /** The replica does not know the epoch of the question yet. */
+    /** The replica does not know the replica set epoch of the request yet. */
     UNAWARE,
-    /** The node is leaving, and takes no new hints. */
+    /** The node is leaving the cluster and accepts no new hints. */
     LEAVING,
-    /**
-     * The key has more than the question has room for, or would have more than fits into an event.
-     */
+    /** The key's data exceeds the request's size limit, or would not fit into one journal event. */
     TOO_LARGE,
     /**
-     * The node does not know this kind of message, or one of the nodes does not know the other's
-     * reason or answer. Who has an older way to ask uses that; for all others it is one node less
-     * that answers.
+     * The receiver does not know this type of request, or the requester does not know the response
+     * type or refusal reason. The requester falls back to an older request type if there is one,
+     * and otherwise treats the node as failed.
      */
     NOT_UNDERSTOOD,
-    /** A reader of changes has missed deletes that are forgotten: it has to begin anew. */
+    /**
+     * A change feed reader has missed deletes whose tombstones were collected, so it must restart
+     * from scratch.
+     */
     FORGOTTEN,
     /** A feed's position is from a history that was rolled back. No other owner may continue it. */
     ROLLED_BACK

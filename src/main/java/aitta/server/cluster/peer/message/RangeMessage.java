@@ -14,30 +14,39 @@ import java.util.List;
  */
 public final class RangeMessage {
   /**
-   * Limit of keys in one {@link KeyList}. Reading more would delay other requests to the same
-   * replica.
+   * The maximum number of keys in one {@link KeyList}. Reading more would delay other requests to
+   * the same replica.
    */
   public static final int MAX_KEYS = 128;
 
-  /** Limit of bytes read for one {@link KeyList}; the siblings of a single key may be larger. */
+  /**
+   * The maximum number of bytes read for one {@link KeyList}. The siblings of a single key may
+   * exceed it.
+   */
   public static final int MAX_LISTED_BYTES = 1 << 20;
 
-  /** Limit of bytes in one {@link SiblingsPage}; larger siblings of a key are sent alone. */
+  /**
+   * The maximum size of one {@link SiblingsPage}. A key whose siblings exceed it is sent in a page
+   * of its own.
+   */
   public static final int MAX_PAGE_BYTES = 128 * 1024;
 
   private RangeMessage() {}
 
-  /** Question about a range, or about all ranges of the node: then {@link #range} is -1. */
+  /**
+   * A request that concerns one range, or all ranges of the receiving node if {@link #range} is -1.
+   */
   public sealed interface OfRange extends PeerMessage.Question {
     int range();
   }
 
   /**
-   * Compares two replicas of a range by the roots of their Merkle trees. Answered by {@link
-   * Compared}.
+   * Compares two replicas of a range by their Merkle tree roots. The response is {@link Compared}.
    *
-   * @param at place behind all that the asking replica has; of no start if it does not tell
-   * @param had place of the asked replica: what it had there, the asking one has at {@code at}
+   * @param at the change feed position just after the sender's latest change; {@link
+   *     Place#BEGINNING} if the sender does not report it
+   * @param had a position of the receiver's replica: at {@code at}, the sender has all changes that
+   *     the receiver had at this position
    */
   public record Compare(long id, int range, ReplicaStatus mine, long root, Place at, Place had)
       implements OfRange {
@@ -47,41 +56,41 @@ public final class RangeMessage {
   }
 
   /**
-   * Answer to {@link Compare}.
+   * The response to {@link Compare}.
    *
-   * @param keys number of keys in the range
-   * @param branches hashes of the tree's branches; empty if the roots are equal
-   * @param at place behind all that is in the tree
+   * @param keys the number of keys in the range
+   * @param branches the hashes of the Merkle tree's branches; empty if the roots are equal
+   * @param at the change feed position just after the last change that the tree includes
    */
   public record Compared(long id, ReplicaStatus theirs, long keys, long[] branches, Place at)
       implements PeerMessage.Reply {}
 
-  /** Asks for the leaves below these branches. */
+  /** Requests the leaf hashes under these branches of the Merkle tree. */
   public record FetchLeaves(long id, int range, int[] branches) implements OfRange {}
 
   /**
-   * Answer to {@link FetchLeaves}.
+   * The response to {@link FetchLeaves}.
    *
-   * @param hashes hashes of the leaves, in the order of the branches
+   * @param hashes the leaf hashes, in the order of the requested branches
    */
   public record Leaves(long id, long[] hashes) implements PeerMessage.Reply {}
 
   /**
-   * Asks for the keys in some leaves.
+   * Requests the keys in some leaves of the Merkle tree.
    *
-   * @param leaves leaves in ascending order
-   * @param after row of the last key known in the first leaf; empty to begin with its first key
+   * @param leaves the leaves, in ascending order
+   * @param after the row after which to resume in the first leaf; empty to start at its first key
    */
   public record ListKeys(long id, int range, int[] leaves, byte[] after) implements OfRange {}
 
-  /** Key with the hash of its siblings. */
+  /** A key, its Merkle tree leaf, and the hash of its siblings. */
   public record KeyHash(int leaf, Key key, long hash) {}
 
   /**
-   * Answer to {@link ListKeys}.
+   * The response to {@link ListKeys}.
    *
-   * @param keys keys by leaf, then in the order of their rows, at most {@link #MAX_KEYS}
-   * @param more whether the leaves may have more keys
+   * @param keys at most {@link #MAX_KEYS} keys, sorted by leaf and then by row
+   * @param more whether the leaves may contain more keys
    */
   public record KeyList(long id, List<KeyHash> keys, boolean more) implements PeerMessage.Reply {
     public KeyList {
@@ -89,7 +98,7 @@ public final class RangeMessage {
     }
   }
 
-  /** Asks for the siblings of these keys. */
+  /** Requests the siblings of these keys. The response is {@link SiblingsPage}. */
   public record FetchSiblings(long id, int range, List<Key> keys) implements OfRange {
     public FetchSiblings {
       keys = List.copyOf(keys);
@@ -99,10 +108,10 @@ public final class RangeMessage {
   public record KeySiblings(Key key, Siblings siblings) {}
 
   /**
-   * Answer to {@link FetchSiblings}.
+   * The response to {@link FetchSiblings}.
    *
-   * @param siblings siblings of the first keys of the question: at least one, and as many as fit
-   *     into {@link #MAX_PAGE_BYTES}
+   * @param siblings the siblings of a prefix of the requested keys: at least one key, and as many
+   *     as fit into {@link #MAX_PAGE_BYTES}
    */
   public record SiblingsPage(long id, List<KeySiblings> siblings) implements PeerMessage.Reply {
     public SiblingsPage {
@@ -111,8 +120,8 @@ public final class RangeMessage {
   }
 
   /**
-   * Asks to merge the siblings of several keys. Answered by {@link PeerMessage.Stored} once all are
-   * on disk.
+   * Asks a replica to merge the siblings of several keys. It responds with {@link
+   * PeerMessage.Stored} once all are on disk.
    */
   public record StoreSiblings(long id, int range, ReplicaStatus mine, List<KeySiblings> siblings)
       implements OfRange {
@@ -121,16 +130,19 @@ public final class RangeMessage {
     }
   }
 
-  /** Asks for the last tombstone collection that the replica has applied. */
+  /** Requests the last tombstone garbage collection that the replica has applied. */
   public record FetchCollection(long id, int range) implements OfRange {}
 
-  /** Key that has only tombstones and expired versions, with their digest. */
+  /**
+   * A key that has only tombstones and expired versions, together with the digest of those
+   * versions.
+   */
   public record DeadKey(Key key, Digest digest) {}
 
   /**
-   * Answer to {@link FetchCollection}.
+   * The response to {@link FetchCollection}.
    *
-   * @param number number of the collection; 0 for none
+   * @param number the sequence number of the tombstone collection, or 0 if there has been none
    */
   public record LastCollection(long id, long number, long proposal, List<DeadKey> keys)
       implements PeerMessage.Reply {
@@ -140,11 +152,11 @@ public final class RangeMessage {
   }
 
   /**
-   * Asks which of these keys have the same digest in the other replica, and are dead by its clock,
-   * too.
+   * Asks a replica which of these keys may be garbage collected. It approves a key if its own
+   * digest matches and all versions are deleted or expired by its own clock.
    *
-   * @param number number of the proposed collection, one more than the last
-   * @param proposal random id of the proposal
+   * @param number the sequence number of the proposed collection, one more than the last
+   * @param proposal the random id of the proposal
    */
   public record ApproveCollection(
       long id, int range, long number, long proposal, List<DeadKey> keys) implements OfRange {
@@ -154,15 +166,15 @@ public final class RangeMessage {
   }
 
   /**
-   * Answer to {@link ApproveCollection}.
+   * The response to {@link ApproveCollection}.
    *
-   * @param held indexes of the approved keys in the question
+   * @param held the indexes of the approved keys in the request
    */
   public record Approved(long id, int[] held) implements PeerMessage.Reply {}
 
   /**
-   * Asks to drop these keys, except those with newer versions. Answered by {@link
-   * PeerMessage.Stored}.
+   * Asks a replica to garbage collect these keys, except keys that have received newer versions.
+   * The response is {@link PeerMessage.Stored}.
    */
   public record ApplyCollection(long id, int range, long number, long proposal, List<DeadKey> keys)
       implements OfRange {
@@ -172,13 +184,16 @@ public final class RangeMessage {
   }
 
   /**
-   * Position of a replica.
+   * Identifies the state from which a replica restarted.
    *
-   * @param seqNr last event of the replica when it was started
+   * @param seqNr the sequence number of the replica's last event at startup
    */
   public record RangeIncarnation(int range, long incarnation, long seqNr) {}
 
-  /** Asks whether the node has ever seen these replicas at a later position. */
+  /**
+   * Asks whether the receiver has ever seen the sender's replicas at a later sequence number, which
+   * would mean that they lost events.
+   */
   public record Confirm(long id, List<RangeIncarnation> incarnations) implements OfRange {
     public Confirm {
       incarnations = List.copyOf(incarnations);
@@ -191,14 +206,16 @@ public final class RangeMessage {
   }
 
   /**
-   * Answer to {@link Confirm}. Nothing is known about ranges in neither array.
+   * The response to {@link Confirm}. The responder knows nothing about ranges that are in neither
+   * array.
    *
-   * @param confirmed ranges never seen at a later position
-   * @param denied ranges seen at a later position, whose replicas have lost events
+   * @param confirmed the ranges whose replicas were never seen at a later sequence number
+   * @param denied the ranges whose replicas were seen at a later sequence number and have therefore
+   *     lost events
    */
   public record Confirmed(long id, int[] confirmed, int[] denied) implements PeerMessage.Reply {}
 
-  /** Asks for which of these keys the node holds any hint. */
+  /** Asks the receiver for which of these keys it holds any hint. */
   public record HintsAbout(long id, int range, List<Key> keys) implements OfRange {
     public HintsAbout {
       keys = List.copyOf(keys);
@@ -206,13 +223,13 @@ public final class RangeMessage {
   }
 
   /**
-   * Answer to {@link HintsAbout}.
+   * The response to {@link HintsAbout}.
    *
-   * @param held indexes of the keys with hints in the question
+   * @param held the indexes of the requested keys that have hints
    */
   public record HeldHints(long id, int[] held) implements PeerMessage.Reply {}
 
-  /** Asks the node to compare its replica with the other owners now. */
+  /** Asks the receiver to run anti-entropy with the other owners of the range now. */
   public record StartRepair(long id, int range) implements OfRange {}
 
   /** Asks the first owner of a range to collect its tombstones now. There is no response. */
@@ -220,7 +237,7 @@ public final class RangeMessage {
 
   public record Started(long id) implements PeerMessage.Reply {}
 
-  /** Asks for the results of the latest comparisons. */
+  /** Requests the results of the latest anti-entropy runs. */
   public record RepairProgress(long id) implements OfRange {
     @Override
     public int range() {
@@ -229,9 +246,10 @@ public final class RangeMessage {
   }
 
   /**
-   * Result of the latest comparison of a range.
+   * The result of the latest anti-entropy run for a range.
    *
-   * @param lastRunMillis wall clock, ms since 1970; 0 for never
+   * @param lastRunMillis the time of the run in milliseconds since 1970, or 0 if there has been
+   *     none
    */
   public record RangeRepair(
       int range, long lastRunMillis, long keysCompared, long keysRepaired, boolean inSync) {}
@@ -242,7 +260,7 @@ public final class RangeMessage {
     }
   }
 
-  /** Asks for the ranges whose replicas have caught up. */
+  /** Asks the receiver which of its replicas have caught up. */
   public record FetchCaughtUp(long id) implements OfRange {
     @Override
     public int range() {
@@ -251,35 +269,43 @@ public final class RangeMessage {
   }
 
   /**
-   * Ranges whose replicas have caught up.
+   * The response to {@link FetchCaughtUp}.
    *
-   * @param logs ranges whose logs wait to be told what they have forgotten
+   * @param ranges the ranges whose replicas have caught up
+   * @param logs the ranges whose Raft replicas may have lost entries and are waiting to recover
+   *     them
    */
   public record CaughtUp(long id, int[] ranges, int[] logs) implements PeerMessage.Reply {}
 
   /**
-   * Tells the node that an operator accepts the loss: its replica counts as caught up with what it
-   * has, and its log goes on with the newest that can be reached.
+   * Notifies the receiver that an operator has accepted data loss in a range. The receiver's
+   * replica then counts as caught up, and its Raft replica continues from the most up-to-date
+   * reachable log.
    */
   public record AcceptLoss(long id, int range) implements OfRange {}
 
-  /** Most bytes of values in {@link Changes}; those of a single key may be larger. */
+  /**
+   * The maximum total size of the values in one {@link Changes} response. The values of a single
+   * key may exceed it.
+   */
   public static final int MAX_CHANGES_BYTES = 512 * 1024;
 
   /**
-   * Asks an owner for the changes of a bucket behind a place. Refused with {@link
-   * PeerMessage.Reason#NOT_CAUGHT_UP} where another owner has to be asked, and with {@link
-   * PeerMessage.Reason#FORGOTTEN} where the reader may have missed what this owner cannot tell any
-   * more; another owner may know its place better. {@link PeerMessage.Reason#ROLLED_BACK} is final.
-   * Only the leader serves a strong bucket.
+   * Requests the changes of a bucket after a change feed position from an owner. Only the leader
+   * serves a strong bucket.
    *
-   * @param epoch of the replica set, as in {@link PeerMessage.OfReplica}
-   * @param strong whether it is a strong bucket
-   * @param prefix of the names of the objects; empty for all
-   * @param after place that this owner or another one gave, or a constant of {@link Place}
-   * @param max most changes in the answer
+   * <p>{@link PeerMessage.Reason#NOT_CAUGHT_UP} means that the reader must try another owner.
+   * {@link PeerMessage.Reason#FORGOTTEN} means that the reader may have missed changes that this
+   * owner no longer has, although another owner may still be able to resume. {@link
+   * PeerMessage.Reason#ROLLED_BACK} is final.
+   *
+   * @param epoch the replica set epoch, as in {@link PeerMessage.OfReplica}
+   * @param strong whether the bucket is strong
+   * @param prefix selects the keys with this prefix; empty for all keys
+   * @param after a position that any owner returned, or a constant of {@link Place}
+   * @param max the maximum number of changes in the response
    * @param latest whether the bucket's conflict policy is {@code latest}
-   * @param values whether to send values
+   * @param values whether to include values
    */
   public record FetchChanges(
       long id,
@@ -295,10 +321,10 @@ public final class RangeMessage {
       implements OfRange {}
 
   /**
-   * A key that has changed, in its present state.
+   * The current state of a key that has changed.
    *
-   * @param entry what a listing with metadata shows of it. A deleted key has neither versions nor a
-   *     kind, and an object with fields has only its kind
+   * @param entry the key as a listing with metadata shows it. A deleted key has neither versions
+   *     nor a kind, and an object with fields has only its kind.
    */
   public record Changed(Key key, ListEntry entry) {
     public boolean isDeleted() {
@@ -307,11 +333,11 @@ public final class RangeMessage {
   }
 
   /**
-   * Answer to {@link FetchChanges}: all changes up to a place, only the newest of each key, in
-   * their order. A change may be told again.
+   * The response to {@link FetchChanges}: the newest change of each key up to position {@code at},
+   * in order. A change may be delivered more than once.
    *
-   * @param at where to go on. Also moves where nothing of the bucket has changed
-   * @param more whether there may be more already
+   * @param at the position from which to resume; it advances even if the bucket has not changed
+   * @param more whether more changes may already be available
    */
   public record Changes(long id, List<Changed> changes, Place at, boolean more)
       implements PeerMessage.Reply {

@@ -5,10 +5,10 @@ import com.fasterxml.jackson.annotation.JsonSetter;
 import com.fasterxml.jackson.annotation.Nulls;
 
 /**
- * Transfer of a range to the node that reports it.
+ * The progress of a range transfer to the reporting node.
  *
- * @param from sending node; null if several owners send parts
- * @param etaSeconds estimated time left; -1 if unknown
+ * @param from the sending node, or null if several owners send parts
+ * @param etaSeconds the estimated time remaining, or -1 if unknown
  */
 public record RangeTransfer(
     int range,

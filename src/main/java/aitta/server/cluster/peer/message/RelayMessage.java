@@ -3,7 +3,7 @@ package aitta.server.cluster.peer.message;
 import aitta.core.model.NodeId;
 
 /**
- * Message that travels from one node to another through a third, see {@link
+ * A message that travels from one node to another through a third; see {@link
  * aitta.server.cluster.peer.Relays}. Its id is always 0.
  */
 public sealed interface RelayMessage extends PeerMessage.Question {
@@ -11,9 +11,9 @@ public sealed interface RelayMessage extends PeerMessage.Question {
   NodeId target();
 
   /**
-   * Tests the path from {@code origin} to {@code target} and back.
+   * Tests the relayed path from {@code origin} to {@code target} and back.
    *
-   * @param sentNanos monotonic clock of the origin
+   * @param sentNanos the send time on the origin's monotonic clock
    */
   record Probe(long id, NodeId origin, NodeId target, long sentNanos) implements RelayMessage {}
 
@@ -26,10 +26,10 @@ public sealed interface RelayMessage extends PeerMessage.Question {
       implements RelayMessage {}
 
   /**
-   * Carries any other message.
+   * Carries any other message through a relay.
    *
-   * @param envelope as {@link aitta.server.cluster.peer.PeerFormat} encodes it; the relay does not
-   *     read it
+   * @param envelope the message, encoded by {@link aitta.server.cluster.peer.PeerFormat}; the relay
+   *     does not decode it
    */
   record Carried(long id, NodeId target, byte[] envelope) implements RelayMessage {}
 }

@@ -47,7 +47,7 @@ class DataDirectoryTest {
   }
 
   @Test
-  void lostLogsAreKeptWithTheNumberOfTheirLoss() throws IOException {
+  void storesRangesWithLostRaftLogsAndTheLossNumber() throws IOException {
     try (DataDirectory directory = open()) {
       directory.keepLostLogs(Set.of(3), -7);
       assertThat(directory.lostLogs())
@@ -56,7 +56,7 @@ class DataDirectoryTest {
   }
 
   @Test
-  void otherUsersAreKeptOutOfADirectoryThatIsNewOrWasWider() throws IOException {
+  void openRestrictsPermissionsToTheOwner() throws IOException {
     try (DataDirectory directory = open()) {
       directory.keepSecrets(List.of(new byte[32]));
       assertThat(mode(directory.path())).isEqualTo("rwx------");
@@ -72,9 +72,9 @@ class DataDirectoryTest {
     return PosixFilePermissions.toString(Files.getPosixFilePermissions(path));
   }
 
-  /** As {@code /tmp} is. */
+  /** A directory with the sticky bit, such as {@code /tmp}, must keep its permissions. */
   @Test
-  void folderThatAllUsersShareStaysOpenToThem() throws IOException {
+  void sharedStickyDirectoryKeepsItsPermissions() throws IOException {
     Path shared = Files.createDirectory(home.resolve("shared"));
     Files.setAttribute(shared, "unix:mode", 01777);
     open(shared).close();
@@ -82,7 +82,7 @@ class DataDirectoryTest {
   }
 
   @Test
-  void orphanedDataIsKeptAndTheDirectoryBeginsAnew() throws IOException {
+  void orphaningMovesDataAsideAndResetsTheDirectory() throws IOException {
     String old;
     Path kept;
     try (DataDirectory directory = open()) {
@@ -101,7 +101,7 @@ class DataDirectoryTest {
       old = directory.id();
       kept = directory.orphan(Instant.parse("2026-11-27T04:00:00Z"));
       assertThat(kept).isEqualTo(directory.path().resolve("set-aside-20261127-040000-000"));
-      assertBeginsAnew(directory, old);
+      assertIsReset(directory, old);
     }
     assertThat(kept.resolve("state").resolve("file")).hasContent("rows");
     assertThat(kept.resolve("state.damaged-1").resolve("file")).exists();
@@ -111,13 +111,13 @@ class DataDirectoryTest {
     assertThat(path.resolve("lost+found").resolve("file")).exists();
     assertThat(path.resolve("audit.log")).exists();
     try (DataDirectory directory = open()) {
-      assertBeginsAnew(directory, old);
+      assertIsReset(directory, old);
       assertThat(directory.orphan(Instant.parse("2026-11-27T05:00:00Z"))).exists();
       assertThat(kept.resolve("ring")).exists();
     }
   }
 
-  private static void assertBeginsAnew(DataDirectory directory, String old) throws IOException {
+  private static void assertIsReset(DataDirectory directory, String old) throws IOException {
     assertThat(directory.id()).isNotEqualTo(old);
     assertThat(directory.ring()).isEmpty();
     assertThat(directory.secrets()).isEmpty();
@@ -128,7 +128,9 @@ class DataDirectoryTest {
   }
 
   /**
-   * @param moved number of files moved before the crash
+   * Simulates a crash at each step of the move.
+   *
+   * @param moved the number of files that were moved before the crash
    */
   @ParameterizedTest
   @ValueSource(ints = {0, 1, 2, 3, 4, 5})
@@ -190,7 +192,7 @@ class DataDirectoryTest {
   }
 
   @Test
-  void anEmptyDirectoryKnowsNothing() throws IOException {
+  void newDirectoryHasNoRingSecretsOrPeers() throws IOException {
     try (DataDirectory directory = open()) {
       assertThat(directory.ring()).isEmpty();
       assertThat(directory.secrets()).isEmpty();
@@ -202,7 +204,7 @@ class DataDirectoryTest {
   }
 
   @Test
-  void startsAreCountedOverRestarts() throws IOException {
+  void startCounterSurvivesRestarts() throws IOException {
     try (DataDirectory directory = open()) {
       assertThat(directory.nextStart()).isEqualTo(1);
       assertThat(directory.nextStart()).isEqualTo(2);
@@ -274,7 +276,7 @@ class DataDirectoryTest {
   }
 
   @Test
-  void aCopyOfAnIncompleteDirectoryIsIncomplete() throws IOException {
+  void copyOfADirectoryThatLostWritesStaysMarkedIncomplete() throws IOException {
     try (DataDirectory directory = open()) {
       directory.distrust();
       assertThat(directory.isIncomplete()).isTrue();
@@ -296,7 +298,7 @@ class DataDirectoryTest {
   }
 
   @Test
-  void everyDamagedByteIsNoticedAndTheFileNamed() throws IOException {
+  void anyCorruptByteIsDetectedAndTheErrorNamesTheFile() throws IOException {
     try (DataDirectory directory = open()) {
       directory.keepRing(ring());
       Path file = directory.path().resolve("ring");
@@ -321,7 +323,7 @@ class DataDirectoryTest {
   }
 
   @Test
-  void aDirectoryWithADamagedIdentityOrStartIsRefusedAndUnlocked() throws IOException {
+  void damagedMetadataFileFailsOpenAndReleasesTheLock() throws IOException {
     try (DataDirectory directory = open()) {
       directory.nextStart();
     }
@@ -339,7 +341,7 @@ class DataDirectoryTest {
   }
 
   @Test
-  void aFileLeftUnfinishedByACrashDoesNotCount() throws IOException {
+  void temporaryFileLeftByACrashIsIgnored() throws IOException {
     try (DataDirectory directory = open()) {
       directory.keepRing(ring());
       Files.write(directory.path().resolve("ring.new"), new byte[] {1});
@@ -394,7 +396,7 @@ class DataDirectoryTest {
   }
 
   @Test
-  void damagedFilesThatNobodyCanReplaceEndTheStart() throws IOException {
+  void damagedFilesThatPeersCannotReplaceCauseAnError() throws IOException {
     try (DataDirectory directory = open()) {
       Files.write(directory.path().resolve("vote"), new byte[] {1, 2, 3});
       assertThatThrownBy(directory::vote).hasMessageContaining("vote is damaged");
@@ -405,7 +407,7 @@ class DataDirectoryTest {
   }
 
   @Test
-  void aFileThatCannotBeReadIsNamed() throws IOException {
+  void readErrorNamesTheFile() throws IOException {
     try (DataDirectory directory = open()) {
       Path ring = Files.createDirectory(directory.path().resolve("ring"));
       assertThatThrownBy(directory::ring).hasMessageContaining(ring + " cannot be read");
@@ -413,7 +415,7 @@ class DataDirectoryTest {
   }
 
   @Test
-  void aFileUnderAWrongNameIsRefused() throws IOException {
+  void fileCopiedToAnotherNameIsRejected() throws IOException {
     try (DataDirectory directory = open()) {
       directory.keepVote(new RingVote(id(1), "r"));
       Files.copy(directory.path().resolve("vote"), directory.path().resolve("ring"));
@@ -442,7 +444,7 @@ class DataDirectoryTest {
   }
 
   @Test
-  void anOlderVersionIsNotStartedOnDataThatItCannotRead() throws IOException {
+  void directoryWithAnUnsupportedFeatureLevelIsRejected() throws IOException {
     try (DataDirectory directory = open()) {
       assertThat(directory.level()).isEqualTo(FeatureLevel.FIRST);
       directory.keepLevel(new FeatureLevel(99, "9.1.0", "objects with songs"));

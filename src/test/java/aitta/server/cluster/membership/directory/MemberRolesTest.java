@@ -29,13 +29,13 @@ class MemberRolesTest {
   }
 
   @Test
-  void aNodeWithoutARingSaysSo() {
+  void missingRingIsEncodedAsNone() {
     assertThat(roles(1, 1, "").toRoles()).contains("ring=none");
     assertThat(MemberRoles.of(roles(1, 1, "").toRoles())).contains(roles(1, 1, ""));
   }
 
   @Test
-  void aMemberWithOtherRolesIsNotANode() {
+  void missingOrInvalidRolesAreRejected() {
     assertThat(MemberRoles.of(List.of("dc-default", "node=n1"))).isEmpty();
     for (String invalid : List.of("node=n 1", "weight=x")) {
       List<String> roles = new ArrayList<>(roles(1, 1, "").toRoles());

@@ -16,30 +16,30 @@ class RunMarkTest {
   }
 
   @Test
-  void newDirectoryHasNothingToLose() throws IOException {
+  void newDirectoryIsNotSuspectedOfDataLoss() throws IOException {
     assertThat(RunMark.begin(folder, false, "boot-1", true).isSuspect()).isFalse();
   }
 
   @Test
-  void processThatEndsLosesNothing() throws IOException {
+  void processCrashWithoutRebootIsNotSuspectedOfDataLoss() throws IOException {
     RunMark.begin(folder, false, "boot-1", true);
     assertThat(begin("boot-1", true).isSuspect()).isFalse();
   }
 
   @Test
-  void machineThatStopsMayLoseWhatWasNotForced() throws IOException {
+  void machineCrashWithPeriodicFsyncIsSuspectedOfDataLoss() throws IOException {
     RunMark.begin(folder, false, "boot-1", true);
     assertThat(begin("boot-2", true).isSuspect()).isTrue();
   }
 
   @Test
-  void aStopOfTheMachineIsDetectedAlsoWhenTheNextStartForcesAll() throws IOException {
+  void machineCrashIsDetectedEvenAfterSwitchingToSyncDurability() throws IOException {
     RunMark.begin(folder, false, "boot-1", true);
     assertThat(begin("boot-2", false).isSuspect()).isTrue();
   }
 
   @Test
-  void machineThatStopsLosesNothingThatWasForced() throws IOException {
+  void rebootAfterAllWritesWereFsyncedIsNotSuspectedOfDataLoss() throws IOException {
     RunMark.begin(folder, false, "boot-1", false);
     assertThat(begin("boot-2", true).isSuspect()).isFalse();
     begin("boot-2", true).close();
@@ -47,7 +47,7 @@ class RunMarkTest {
   }
 
   @Test
-  void suspicionLastsUntilItIsCleared() throws IOException {
+  void suspectedDataLossSurvivesRestartsUntilCleared() throws IOException {
     RunMark.begin(folder, false, "boot-1", true);
     begin("boot-2", true).close();
     RunMark again = begin("boot-2", false);
@@ -58,13 +58,13 @@ class RunMarkTest {
   }
 
   @Test
-  void withoutABootIdAnyStopMayHaveBeenTheMachine() throws IOException {
+  void withoutABootIdEveryCrashCountsAsAMachineCrash() throws IOException {
     RunMark.begin(folder, false, "", true);
     assertThat(begin("", true).isSuspect()).isTrue();
   }
 
   @Test
-  void missingOrDamagedMarkIsSuspect() throws IOException {
+  void missingOrDamagedMarkerFileIsSuspectedOfDataLoss() throws IOException {
     assertThat(begin("boot-1", false).isSuspect()).isTrue();
     Files.writeString(folder.resolve("running"), "no mark");
     assertThat(begin("boot-1", false).isSuspect()).isTrue();

@@ -77,7 +77,7 @@ class JoinPlanTest {
   }
 
   @Test
-  void aFreshFirstSeedFormsAClusterWhenNobodyHasOne() {
+  void firstSeedFormsAClusterIfNoneExists() {
     assertThat(fresh(1).next(after(0))).isEqualTo(JoinPlan.Wait.INSTANCE);
     assertThat(fresh(1).next(after(0, alone(2, ""), alone(3, ""))))
         .isEqualTo(JoinPlan.FormAlone.INSTANCE);
@@ -85,14 +85,14 @@ class JoinPlanTest {
   }
 
   @Test
-  void otherFreshNodesWaitForTheFirstSeedHoweverLongItTakes() {
+  void otherNewNodesWaitIndefinitelyForTheFirstSeed() {
     assertThat(fresh(2).next(after(3_600_000, alone(3, "")))).isEqualTo(JoinPlan.Wait.INSTANCE);
     assertThat(fresh(2).next(after(0, joined(1, "", up(1)))))
         .isEqualTo(new JoinPlan.Join(addresses(1)));
   }
 
   @Test
-  void aNodeWithARingServesAloneAfterAWaitThatGrowsWithItsRank() {
+  void isolatedRingMembersWithHigherIdsWaitLongerBeforeFormingACluster() {
     for (int number = 1; number <= 3; number++) {
       long wait = TIMES.waitOfRank(number - 1);
       assertThat(withRing(number).next(after(wait - 1))).isEqualTo(JoinPlan.Wait.INSTANCE);
@@ -103,7 +103,7 @@ class JoinPlanTest {
   }
 
   @Test
-  void theLowestNodeFormsAClusterAtOnceWhenItsWholeRingIsPresent() {
+  void lowestNodeIdFormsAClusterImmediatelyIfAllRingMembersRespond() {
     assertThat(withRing(1).next(after(0, alone(2, "r"), alone(3, "r"))))
         .isEqualTo(JoinPlan.FormAlone.INSTANCE);
     assertThat(withRing(2).next(after(0, alone(1, "r"), alone(3, "r"))))
@@ -117,7 +117,7 @@ class JoinPlanTest {
   }
 
   @Test
-  void ofTwoClustersTheOneThatWouldRemainIsJoined() {
+  void joinsTheClusterThatWouldSurviveAMerge() {
     JoinPlan.Step step =
         withRing(3).next(after(0, joined(4, "r", up(4)), joined(1, "r", up(1), up(2))));
     assertThat(step).isEqualTo(new JoinPlan.Join(addresses(1)));
@@ -133,7 +133,7 @@ class JoinPlanTest {
   }
 
   @Test
-  void aJoinThatIsKnownToBeBlockedChangesThePortSooner() {
+  void joinBlockedByAnOldIncarnationChangesPortEarly() {
     NodeStatus peer = joined(1, "r", up(1), gone(2), gone(3));
     assertThat(withRing(3).next(joining(TIMES.blockedPatience(), peer)))
         .isInstanceOf(JoinPlan.ChangePort.class);
@@ -152,7 +152,7 @@ class JoinPlanTest {
   }
 
   @Test
-  void aNodeWithARingServesAloneRatherThanNotAtAll() {
+  void ringMemberFormsItsOwnClusterIfJoiningTakesTooLong() {
     NodeStatus peer = joined(1, "r", up(1));
     assertThat(withRing(3).next(joining(TIMES.aloneAfter(), peer)))
         .isEqualTo(JoinPlan.FormAlone.INSTANCE);
@@ -160,7 +160,7 @@ class JoinPlanTest {
   }
 
   @Test
-  void aNewNodeJoinsTheClusterOfARing() {
+  void newNodeJoinsAClusterThatAlreadyHasARing() {
     assertThat(fresh(4).next(after(0, joined(1, "r", up(1)))))
         .isEqualTo(new JoinPlan.Join(addresses(1)));
   }
@@ -171,7 +171,7 @@ class JoinPlanTest {
   }
 
   @Test
-  void aNodeOfAnotherRingIsRefusedWithBothNamed() {
+  void ringMismatchErrorNamesBothRings() {
     assertThat(withRing(3).next(after(0, joined(1, "q", up(1)))))
         .asInstanceOf(InstanceOfAssertFactories.type(JoinPlan.End.class))
         .extracting(JoinPlan.End::reason)
@@ -180,7 +180,7 @@ class JoinPlanTest {
   }
 
   @Test
-  void aForeignNodeAtAKnownAddressDoesNotKeepANodeFromItsCluster() {
+  void nodeOfAnotherRingAtAKnownAddressDoesNotPreventJoining() {
     NodeStatus stranger = joined(9, "q", up(9));
     assertThat(withRing(3).next(after(TIMES.rankCap(), stranger)))
         .isEqualTo(JoinPlan.FormAlone.INSTANCE);
@@ -189,7 +189,7 @@ class JoinPlanTest {
   }
 
   @Test
-  void anIdThatIsInUseIsNotTakenASecondTime() {
+  void nodeExitsIfItsIdIsAlreadyInUse() {
     NodeStatus other =
         new NodeStatus(
             COMPAT,
@@ -239,13 +239,13 @@ class JoinPlanTest {
   }
 
   @Test
-  void aRemovalBeforeTheLatestJoinDoesNotCount() {
+  void removalOlderThanTheLatestJoinIsIgnored() {
     assertThat(withRing(3).next(after(0, knowingRemoved("r", 3, 1))))
         .isEqualTo(JoinPlan.Wait.INSTANCE);
   }
 
   @Test
-  void anOldDirectoryWhosePlaceWasTakenIsRefused() {
+  void nodeExitsIfANewerDataDirectoryHasReplacedItsOwn() {
     DirectoryClaims known = DirectoryClaims.NONE.claimedBy(id(1), "dir1");
     NodeStatus peer = joined(2, "r", up(2));
     DirectoryClaims newer = known.claimedBy(id(1), "elsewhere");
@@ -271,7 +271,7 @@ class JoinPlanTest {
   }
 
   @Test
-  void aPlaceIsNotTakenWhileItsHolderIsAliveAsFarAsOthersKnow() {
+  void nodeWaitsWhileAReachableMemberHasTheSameId() {
     ObservedMember holder =
         new ObservedMember(
             onDirectory(roles(4, 7, ""), "other"), at(8), 8, MemberStage.UP, 2, true);
@@ -287,7 +287,7 @@ class JoinPlanTest {
   }
 
   @Test
-  void aNodeThatDoesNotKnowTheFeatureLevelOfTheClusterIsToldWhichVersionDoes() {
+  void unsupportedFeatureLevelErrorNamesTheRequiredVersion() {
     NodeStatus peer = joined(1, "r", up(1));
     NodeStatus newer =
         new NodeStatus(

@@ -23,14 +23,14 @@ class SplitDetectorTest {
   }
 
   @Test
-  void theSmallerSideMovesOnceTwoAnswersAgree() {
+  void smallerClusterDissolvesAfterTwoProbesConfirmTheSplit() {
     SplitDetector detector = detector(3);
     assertThat(detector.hear(small, large)).isEqualTo(SplitDetector.Nothing.INSTANCE);
     assertThat(detector.hear(small, large)).isInstanceOf(SplitDetector.GiveUp.class);
   }
 
   @Test
-  void aSingleOutdatedAnswerHasNoEffect() {
+  void singleStaleProbeResponseIsIgnored() {
     SplitDetector detector = detector(3);
     NodeStatus together = joined(3, "r", up(1), up(2), up(3));
     NodeStatus knowsAll = joined(1, "r", up(1), up(2), up(3));
@@ -40,14 +40,14 @@ class SplitDetectorTest {
   }
 
   @Test
-  void theLargerSideStays() {
+  void largerClusterDoesNotDissolve() {
     SplitDetector detector = detector(1);
     detector.hear(large, small);
     assertThat(detector.hear(large, small)).isEqualTo(SplitDetector.Nothing.INSTANCE);
   }
 
   @Test
-  void ofTwoRingsTheSmallerClusterStopsIfItsSeedsLeadToTheOther() {
+  void nodeExitsIfItsSeedBelongsToALargerClusterWithAnotherRing() {
     NodeStatus other = joined(1, "q", up(1), up(2));
     SplitDetector detector = detector(3);
     detector.hear(small, other);
@@ -61,10 +61,11 @@ class SplitDetectorTest {
   }
 
   @Test
-  void aForeignRingAtASeedDoesNotStopAClusterThatServes() {
+  void nodeWithARingMajorityKeepsRunningIfASeedHasAnotherRing() {
     NodeStatus other = joined(9, "q", up(7), up(8), up(9));
     SplitDetector detector =
-        new SplitDetector(id(1), addresses(1, 9)); // at 9 was once another node
+        // The seed address 9 has been reassigned to a node of another cluster.
+        new SplitDetector(id(1), addresses(1, 9));
     detector.hear(large, other);
     assertThat(detector.hear(large, other))
         .asInstanceOf(InstanceOfAssertFactories.type(SplitDetector.Foreign.class))
@@ -73,7 +74,7 @@ class SplitDetectorTest {
   }
 
   @Test
-  void aNodeWithARingMadeByMistakeStopsIfItsSeedsLeadToAnother() {
+  void nodeWithASingleMemberRingExitsIfItsSeedHasAnotherRing() {
     NodeStatus all = joined(1, "r", up(1));
     NodeStatus alone =
         new NodeStatus(
@@ -98,7 +99,7 @@ class SplitDetectorTest {
   }
 
   @Test
-  void aForeignRingThatIsAtNoSeedDoesNotStopANode() {
+  void nodeKeepsRunningIfOnlyANonSeedHasAnotherRing() {
     NodeStatus stranger = joined(9, "q", up(8), up(9));
     SplitDetector detector = detector(3);
     detector.hear(small, stranger);

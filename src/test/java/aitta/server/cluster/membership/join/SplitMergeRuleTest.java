@@ -26,25 +26,25 @@ class SplitMergeRuleTest {
   }
 
   @Test
-  void theSmallerSideDissolves() {
+  void smallerClusterDissolves() {
     assertThat(SplitMergeRule.loses(side(true, 1), side(true, 2, 3))).isTrue();
     assertThat(SplitMergeRule.loses(side(true, 2, 3), side(true, 1))).isFalse();
   }
 
   @Test
-  void ofEqualSidesTheOneWithTheLowestIdStays() {
+  void lowestNodeIdBreaksTiesBetweenClustersOfEqualSize() {
     assertThat(SplitMergeRule.loses(side(true, 2), side(true, 1))).isTrue();
     assertThat(SplitMergeRule.loses(side(true, 1, 4), side(true, 2, 3))).isFalse();
   }
 
   @Test
-  void aSideWithoutARingDissolvesWhateverItsSize() {
+  void clusterWithoutARingDissolvesRegardlessOfSize() {
     assertThat(SplitMergeRule.loses(side(false, 1, 2, 3), side(true, 4))).isTrue();
     assertThat(SplitMergeRule.loses(side(true, 4), side(false, 1, 2, 3))).isFalse();
   }
 
   @Test
-  void onlyReachableNodesCount() {
+  void clusterSizeCountsOnlyReachableNodes() {
     assertThat(Side.of(joined(2, "r", gone(1), up(2), up(3))).nodes())
         .containsExactly(id(2), id(3));
   }
@@ -69,14 +69,14 @@ class SplitMergeRuleTest {
   }
 
   @Test
-  void aPartitionWithinOneClusterIsNotTwoClusters() {
+  void networkPartitionWithinOneClusterIsNotASplit() {
     NodeStatus here = joined(1, "r", up(1), gone(2));
     NodeStatus there = joined(2, "r", gone(1), up(2));
     assertThat(SplitMergeRule.isSplit(here, there)).isFalse();
   }
 
   @Test
-  void aNodeThatOnlyOneSideKnowsMeansSplitClusters() {
+  void restartedNodeInItsOwnClusterCountsAsASplit() {
     NodeStatus here = joined(1, "r", up(1), gone(2));
     NodeStatus restarted =
         new NodeStatus(
@@ -96,7 +96,7 @@ class SplitMergeRuleTest {
   }
 
   @Test
-  void nodesOfTheLosingSideMoveLowestFirst() {
+  void nodesLeaveTheDissolvingClusterInIdOrder() {
     assertThat(SplitMergeRule.isTurnOf(id(2), side(true, 2, 3))).isTrue();
     assertThat(SplitMergeRule.isTurnOf(id(3), side(true, 2, 3))).isFalse();
   }

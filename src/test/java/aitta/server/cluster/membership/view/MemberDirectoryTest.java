@@ -13,30 +13,30 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class MemberDirectoryTest {
-  /** Node 2 after its second start, on another port. */
+  /** Node 2 after it has restarted on another port. */
   private static final ObservedMember RESTARTED =
       new ObservedMember(
           roles(2, 2, ""), at(9), 22, MemberStage.WEAKLY_UP, Integer.MAX_VALUE, true);
 
   @Test
-  void theNewerStartOnADirectoryStandsForTheNodeAndTheOlderOneIsOver() {
+  void restartedMemberSupersedesItsOlderIncarnation() {
     MemberDirectory directory = MemberDirectory.of(List.of(up(1), gone(2), RESTARTED));
     assertThat(directory.current()).containsEntry(id(2), RESTARTED).containsEntry(id(1), up(1));
     assertThat(directory.superseded()).containsExactly(gone(2));
   }
 
   @Test
-  void anOlderStartIsOverEvenWhileItIsReachable() {
+  void olderIncarnationIsSupersededEvenWhileReachable() {
     assertThat(MemberDirectory.of(List.of(up(2), RESTARTED)).superseded()).containsExactly(up(2));
   }
 
   @Test
-  void anUnreachableMemberAloneIsNotOver() {
+  void unreachableMemberWithoutASuccessorIsNotSuperseded() {
     assertThat(MemberDirectory.of(List.of(up(1), gone(2), gone(3))).superseded()).isEmpty();
   }
 
   @Test
-  void ofTwoReachableDirectoriesTheOneThatCameUpFirstStaysAndNoneIsDowned() {
+  void olderOfTwoReachableMembersKeepsADuplicateNodeId() {
     ObservedMember intruder = onAnotherDirectory(7, true);
     MemberDirectory directory = MemberDirectory.of(List.of(intruder, up(2)));
     assertThat(directory.current()).containsEntry(id(2), up(2));
@@ -44,7 +44,7 @@ class MemberDirectoryTest {
   }
 
   @Test
-  void anUnreachableDirectoryGivesWayToAReachableOne() {
+  void reachableMemberSupersedesAnUnreachableOneWithTheSameId() {
     ObservedMember wiped = onAnotherDirectory(7, true);
     MemberDirectory directory = MemberDirectory.of(List.of(gone(2), wiped));
     assertThat(directory.current()).containsEntry(id(2), wiped);
@@ -52,19 +52,19 @@ class MemberDirectoryTest {
   }
 
   @Test
-  void nothingIsDecidedBetweenTwoUnreachableDirectories() {
+  void neitherOfTwoUnreachableMembersWithTheSameIdIsSuperseded() {
     ObservedMember wiped = onAnotherDirectory(7, false);
     assertThat(MemberDirectory.of(List.of(gone(2), wiped)).superseded()).isEmpty();
   }
 
   @Test
-  void leavingMembersStandForNoNode() {
+  void downedMembersAreIgnored() {
     ObservedMember down = new ObservedMember(roles(2, 3, ""), at(8), 23, MemberStage.DOWN, 5, true);
     assertThat(MemberDirectory.of(List.of(up(2), down)).current()).containsEntry(id(2), up(2));
   }
 
   @Test
-  void anotherClusterProvesAnOlderStartToBeOver() {
+  void newerIncarnationInAnotherClusterSupersedesTheOlderOne() {
     MemberDirectory here = MemberDirectory.of(List.of(up(1), gone(2)));
     assertThat(here.provenOver(joined(2, "", RESTARTED))).containsExactly(gone(2));
     assertThat(here.provenOver(joined(2, "", up(2)))).isEmpty();
