@@ -2,6 +2,7 @@ package aitta.server.frontend.redis.datatype;
 
 import aitta.core.model.Key;
 import aitta.server.frontend.redis.command.Call;
+import aitta.server.frontend.redis.command.CommandTable;
 import aitta.server.frontend.redis.command.Keys;
 import aitta.server.frontend.redis.protocol.RedisError;
 import aitta.server.frontend.redis.protocol.Reply;
@@ -102,7 +103,7 @@ final class BitFieldCommands {
 
   private BitFieldCommands() {}
 
-  static void addTo(DataCommands table) {
+  static void addTo(CommandTable table) {
     table.write("BITFIELD", -2, call -> run(call, false));
     table.read("BITFIELD_RO", -2, call -> run(call, true));
     table.write("BITOP", -4, new Keys(2, -1, 1), BitFieldCommands::combine);

@@ -8,9 +8,11 @@ import aitta.core.strong.StoredObject;
 import aitta.core.strong.StoredSortedSet;
 import aitta.server.frontend.redis.command.Arguments;
 import aitta.server.frontend.redis.command.Call;
+import aitta.server.frontend.redis.command.CommandTable;
 import aitta.server.frontend.redis.command.Keys;
 import aitta.server.frontend.redis.command.Options;
 import aitta.server.frontend.redis.command.Score;
+import aitta.server.frontend.redis.datatype.dump.Dump;
 import aitta.server.frontend.redis.protocol.RedisError;
 import aitta.server.frontend.redis.protocol.Reply;
 import java.util.ArrayList;
@@ -54,7 +56,7 @@ final class CombiningCommands {
 
   private CombiningCommands() {}
 
-  static void addTo(DataCommands table) {
+  static void addTo(CommandTable table) {
     for (Operation operation : Operation.values()) {
       table.read(
           "S" + operation,

@@ -3,6 +3,7 @@ package aitta.server.frontend.redis.datatype;
 import aitta.core.model.Key;
 import aitta.core.strong.ObjectStore;
 import aitta.server.frontend.redis.command.Call;
+import aitta.server.frontend.redis.command.CommandTable;
 import aitta.server.frontend.redis.command.Keys;
 import aitta.server.frontend.redis.command.Options;
 import aitta.server.frontend.redis.protocol.RedisError;
@@ -12,7 +13,7 @@ import aitta.server.frontend.redis.protocol.Reply;
 final class CopyCommands {
   private CopyCommands() {}
 
-  static void addTo(DataCommands table) {
+  static void addTo(CommandTable table) {
     table.write("RENAME", 3, Keys.TWO, call -> rename(call, false));
     table.write("RENAMENX", 3, Keys.TWO, call -> rename(call, true));
     table.write("COPY", -3, Keys.TWO, CopyCommands::copy);

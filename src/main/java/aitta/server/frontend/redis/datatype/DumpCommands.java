@@ -14,9 +14,13 @@ import aitta.core.strong.StreamEntries.Entry;
 import aitta.core.strong.StreamHead;
 import aitta.core.strong.StreamId;
 import aitta.server.frontend.redis.command.Call;
+import aitta.server.frontend.redis.command.CommandTable;
 import aitta.server.frontend.redis.command.Options;
 import aitta.server.frontend.redis.command.Score;
-import aitta.server.frontend.redis.datatype.StreamDump.SavedGroup;
+import aitta.server.frontend.redis.datatype.dump.Dump;
+import aitta.server.frontend.redis.datatype.dump.StreamDump;
+import aitta.server.frontend.redis.datatype.dump.StreamDump.SavedGroup;
+import aitta.server.frontend.redis.datatype.stream.GroupCommands;
 import aitta.server.frontend.redis.protocol.RedisError;
 import aitta.server.frontend.redis.protocol.Reply;
 import java.util.ArrayList;
@@ -31,7 +35,7 @@ import java.util.function.ToLongFunction;
 final class DumpCommands {
   private DumpCommands() {}
 
-  static void addTo(DataCommands table) {
+  static void addTo(CommandTable table) {
     table.read("DUMP", 2, DumpCommands::dump);
     table.write("RESTORE", -4, DumpCommands::restore);
     table.write("RESTORE-ASKING", -4, DumpCommands::restore);

@@ -6,6 +6,7 @@ import aitta.core.strong.Fields.Field;
 import aitta.core.strong.ObjectType;
 import aitta.server.frontend.redis.command.Arguments;
 import aitta.server.frontend.redis.command.Call;
+import aitta.server.frontend.redis.command.CommandTable;
 import aitta.server.frontend.redis.command.Options;
 import aitta.server.frontend.redis.command.ScanOptions;
 import aitta.server.frontend.redis.command.Score;
@@ -30,7 +31,7 @@ final class FieldCommands {
 
   private FieldCommands() {}
 
-  static void addTo(DataCommands table) {
+  static void addTo(CommandTable table) {
     Function<Field, Reply> value = field -> Reply.of(field.value().bytes());
     Function<Field, Reply> score = member -> Score.reply(Score.of(member));
     drawing(table, "SRANDMEMBER", ObjectType.SET, "", null);
@@ -44,7 +45,7 @@ final class FieldCommands {
   }
 
   private static void drawing(
-      DataCommands table,
+      CommandTable table,
       String name,
       ObjectType kind,
       String option,

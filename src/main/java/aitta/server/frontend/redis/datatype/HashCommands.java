@@ -4,6 +4,7 @@ import aitta.core.strong.Fields;
 import aitta.core.strong.Fields.Field;
 import aitta.core.strong.ObjectType;
 import aitta.server.frontend.redis.command.Call;
+import aitta.server.frontend.redis.command.CommandTable;
 import aitta.server.frontend.redis.protocol.Reply;
 import java.util.List;
 
@@ -11,7 +12,7 @@ import java.util.List;
 final class HashCommands {
   private HashCommands() {}
 
-  static void addTo(DataCommands table) {
+  static void addTo(CommandTable table) {
     table.write("HSET", -4, call -> Reply.of(set(call)));
     table.write(
         "HMSET",

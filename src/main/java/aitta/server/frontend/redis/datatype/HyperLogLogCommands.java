@@ -2,6 +2,7 @@ package aitta.server.frontend.redis.datatype;
 
 import aitta.core.model.Key;
 import aitta.server.frontend.redis.command.Call;
+import aitta.server.frontend.redis.command.CommandTable;
 import aitta.server.frontend.redis.command.Keys;
 import aitta.server.frontend.redis.protocol.Reply;
 
@@ -9,7 +10,7 @@ import aitta.server.frontend.redis.protocol.Reply;
 final class HyperLogLogCommands {
   private HyperLogLogCommands() {}
 
-  static void addTo(DataCommands table) {
+  static void addTo(CommandTable table) {
     table.write("PFADD", -2, HyperLogLogCommands::add);
     table.read("PFCOUNT", -2, Keys.ALL, call -> Reply.of(union(call).estimate()));
     table.write("PFMERGE", -2, Keys.ALL, HyperLogLogCommands::merge);

@@ -3,6 +3,7 @@ package aitta.server.frontend.redis.datatype;
 import aitta.core.strong.ObjectStore;
 import aitta.core.strong.StoredObject;
 import aitta.server.frontend.redis.command.Call;
+import aitta.server.frontend.redis.command.CommandTable;
 import aitta.server.frontend.redis.command.Keys;
 import aitta.server.frontend.redis.command.Options;
 import aitta.server.frontend.redis.protocol.RedisError;
@@ -27,7 +28,7 @@ final class KeyCommands {
 
   private KeyCommands() {}
 
-  static void addTo(DataCommands table) {
+  static void addTo(CommandTable table) {
     for (String name : List.of("DEL", "UNLINK")) {
       table.write(
           name,

@@ -4,6 +4,7 @@ import aitta.core.strong.Bucket;
 import aitta.core.strong.BucketSize;
 import aitta.core.strong.StoredObject;
 import aitta.server.frontend.redis.command.Call;
+import aitta.server.frontend.redis.command.CommandTable;
 import aitta.server.frontend.redis.command.Glob;
 import aitta.server.frontend.redis.command.Keys;
 import aitta.server.frontend.redis.command.ScanOptions;
@@ -21,7 +22,7 @@ final class KeyspaceCommands {
 
   private KeyspaceCommands() {}
 
-  static void addTo(DataCommands table) {
+  static void addTo(CommandTable table) {
     table.read("DBSIZE", 1, Keys.NONE, KeyspaceCommands::size);
     table.read("KEYS", 2, Keys.NONE, KeyspaceCommands::keys);
     table.read("SCAN", -2, Keys.NONE, KeyspaceCommands::scan);

@@ -2,6 +2,7 @@ package aitta.server.frontend.redis.datatype;
 
 import aitta.core.strong.StoredList;
 import aitta.server.frontend.redis.command.Call;
+import aitta.server.frontend.redis.command.CommandTable;
 import aitta.server.frontend.redis.command.Options;
 import aitta.server.frontend.redis.protocol.RedisError;
 import aitta.server.frontend.redis.protocol.Reply;
@@ -14,7 +15,7 @@ import java.util.TreeSet;
 final class ListCommands {
   private ListCommands() {}
 
-  static void addTo(DataCommands table) {
+  static void addTo(CommandTable table) {
     table.read("LLEN", 2, call -> Reply.of(call.list().count()));
     table.read("LINDEX", 3, ListCommands::get);
     table.read("LRANGE", 4, ListCommands::range);

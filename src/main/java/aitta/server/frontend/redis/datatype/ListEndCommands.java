@@ -4,6 +4,7 @@ import aitta.core.model.Key;
 import aitta.core.strong.ObjectType;
 import aitta.core.strong.StoredList;
 import aitta.server.frontend.redis.command.Call;
+import aitta.server.frontend.redis.command.CommandTable;
 import aitta.server.frontend.redis.command.Keys;
 import aitta.server.frontend.redis.command.Options;
 import aitta.server.frontend.redis.command.Patience;
@@ -16,7 +17,7 @@ import java.util.List;
 final class ListEndCommands {
   private ListEndCommands() {}
 
-  static void addTo(DataCommands table) {
+  static void addTo(CommandTable table) {
     table.write("LPUSH", -3, call -> push(call, true));
     table.write("RPUSH", -3, call -> push(call, false));
     table.write("LPUSHX", -3, call -> pushToList(call, true));

@@ -3,6 +3,7 @@ package aitta.server.frontend.redis.datatype;
 import aitta.core.strong.row.Notice;
 import aitta.server.frontend.redis.channel.Topic;
 import aitta.server.frontend.redis.command.Call;
+import aitta.server.frontend.redis.command.CommandTable;
 import aitta.server.frontend.redis.command.Keys;
 import aitta.server.frontend.redis.protocol.Reply;
 
@@ -12,7 +13,7 @@ import aitta.server.frontend.redis.protocol.Reply;
 final class PublishCommands {
   private PublishCommands() {}
 
-  static void addTo(DataCommands table) {
+  static void addTo(CommandTable table) {
     table.write("PUBLISH", 3, Keys.NONE, call -> publish(call, false));
     table.write("SPUBLISH", 3, call -> publish(call, true));
   }

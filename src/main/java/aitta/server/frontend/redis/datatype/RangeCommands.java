@@ -3,6 +3,7 @@ package aitta.server.frontend.redis.datatype;
 import aitta.core.strong.Fields.Field;
 import aitta.core.strong.StoredSortedSet;
 import aitta.server.frontend.redis.command.Call;
+import aitta.server.frontend.redis.command.CommandTable;
 import aitta.server.frontend.redis.command.Keys;
 import aitta.server.frontend.redis.command.Options;
 import aitta.server.frontend.redis.command.Score;
@@ -14,7 +15,7 @@ import java.util.List;
 final class RangeCommands {
   private RangeCommands() {}
 
-  static void addTo(DataCommands table) {
+  static void addTo(CommandTable table) {
     reading(table, "ZRANGE", "BYSCORE BYLEX REV LIMIT:2 WITHSCORES");
     reading(table, "ZREVRANGE", "WITHSCORES", "REV");
     reading(table, "ZRANGEBYSCORE", "LIMIT:2 WITHSCORES", "BYSCORE");
@@ -38,7 +39,7 @@ final class RangeCommands {
    *
    * @param implied options that it has by its name
    */
-  private static void reading(DataCommands table, String name, String known, String... implied) {
+  private static void reading(CommandTable table, String name, String known, String... implied) {
     table.read(
         name,
         -4,

@@ -2,6 +2,7 @@ package aitta.server.frontend.redis.datatype;
 
 import aitta.core.strong.StoredSortedSet;
 import aitta.server.frontend.redis.command.Call;
+import aitta.server.frontend.redis.command.CommandTable;
 import aitta.server.frontend.redis.command.Score;
 import aitta.server.frontend.redis.protocol.RedisError;
 import aitta.server.frontend.redis.protocol.Reply;
@@ -13,7 +14,7 @@ import java.util.Set;
 final class ScoreCommands {
   private ScoreCommands() {}
 
-  static void addTo(DataCommands table) {
+  static void addTo(CommandTable table) {
     table.write("ZADD", -4, ScoreCommands::add);
     table.write("ZINCRBY", 4, call -> increment(call, Set.of(), 2));
   }

@@ -3,6 +3,7 @@ package aitta.server.frontend.redis.datatype;
 import aitta.core.model.Spread;
 import aitta.server.frontend.redis.command.Arguments;
 import aitta.server.frontend.redis.command.Call;
+import aitta.server.frontend.redis.command.CommandTable;
 import aitta.server.frontend.redis.command.DataCommand;
 import aitta.server.frontend.redis.command.Keys;
 import aitta.server.frontend.redis.protocol.RedisError;
@@ -24,7 +25,7 @@ final class ScriptCommands {
 
   private ScriptCommands() {}
 
-  static void addTo(DataCommands table) {
+  static void addTo(CommandTable table) {
     Keys keys = Keys.NONE.andCounted(2);
     table.write("EVAL", -3, keys, call -> run(call, false));
     table.read("EVAL_RO", -3, keys, call -> run(call, true));

@@ -4,6 +4,7 @@ import aitta.core.strong.Fields;
 import aitta.core.strong.Fields.Field;
 import aitta.core.strong.ObjectType;
 import aitta.server.frontend.redis.command.Call;
+import aitta.server.frontend.redis.command.CommandTable;
 import aitta.server.frontend.redis.command.Keys;
 import aitta.server.frontend.redis.protocol.Reply;
 import java.util.Collection;
@@ -13,7 +14,7 @@ import java.util.List;
 final class SetCommands {
   private SetCommands() {}
 
-  static void addTo(DataCommands table) {
+  static void addTo(CommandTable table) {
     table.write("SADD", -3, SetCommands::add);
     table.write("SREM", -3, call -> HashCommands.remove(call, ObjectType.SET));
     table.write("SMOVE", 4, Keys.TWO, SetCommands::move);

@@ -6,6 +6,7 @@ import aitta.core.strong.ObjectType;
 import aitta.core.strong.StoredObject;
 import aitta.server.frontend.redis.command.Arguments;
 import aitta.server.frontend.redis.command.Call;
+import aitta.server.frontend.redis.command.CommandTable;
 import aitta.server.frontend.redis.command.Keys;
 import aitta.server.frontend.redis.command.Options;
 import aitta.server.frontend.redis.command.Score;
@@ -31,7 +32,7 @@ final class SortCommands {
   /** An element with what it is sorted by; null where there is no such value. */
   private record Weighed(byte[] element, byte[] weight) {}
 
-  static void addTo(DataCommands table) {
+  static void addTo(CommandTable table) {
     table.write("SORT", -2, Keys.ONE.andBehind("STORE"), call -> sort(call, KNOWN + " STORE:1"));
     table.read("SORT_RO", -2, call -> sort(call, KNOWN));
   }

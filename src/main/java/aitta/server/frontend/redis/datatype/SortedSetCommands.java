@@ -5,6 +5,7 @@ import aitta.core.strong.Fields.Field;
 import aitta.core.strong.ObjectType;
 import aitta.core.strong.StoredSortedSet;
 import aitta.server.frontend.redis.command.Call;
+import aitta.server.frontend.redis.command.CommandTable;
 import aitta.server.frontend.redis.command.Keys;
 import aitta.server.frontend.redis.command.Options;
 import aitta.server.frontend.redis.command.Patience;
@@ -20,7 +21,7 @@ import java.util.List;
 final class SortedSetCommands {
   private SortedSetCommands() {}
 
-  static void addTo(DataCommands table) {
+  static void addTo(CommandTable table) {
     table.read("ZSCORE", 3, call -> Score.reply(call.sortedSet().score(call.bytes(2))));
     table.read("ZMSCORE", -3, SortedSetCommands::scores);
     table.read("ZCARD", 2, call -> Reply.of(call.sortedSet().count()));

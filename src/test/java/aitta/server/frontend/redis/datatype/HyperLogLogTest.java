@@ -3,6 +3,7 @@ package aitta.server.frontend.redis.datatype;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import aitta.server.frontend.redis.datatype.dump.Dump;
 import aitta.server.frontend.redis.protocol.RedisError;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;

@@ -1,4 +1,4 @@
-package aitta.server.frontend.redis.datatype;
+package aitta.server.frontend.redis.datatype.dump;
 
 import aitta.core.strong.ObjectType;
 import aitta.server.frontend.redis.command.Score;
@@ -21,8 +21,8 @@ import java.util.function.LongConsumer;
  *     are named by their places, 4 bytes; a stream has none
  * @param stream null for other types
  */
-record Dump(ObjectType kind, Map<byte[], byte[]> fields, StreamDump stream) {
-  static final byte[] VALUE = {};
+public record Dump(ObjectType kind, Map<byte[], byte[]> fields, StreamDump stream) {
+  public static final byte[] VALUE = {};
   static final int STRING = 0;
   static final int LIST = 1;
   static final int SET = 2;
@@ -46,11 +46,11 @@ record Dump(ObjectType kind, Map<byte[], byte[]> fields, StreamDump stream) {
     }
   }
 
-  Dump(ObjectType kind, Map<byte[], byte[]> fields) {
+  public Dump(ObjectType kind, Map<byte[], byte[]> fields) {
     this(kind, fields, null);
   }
 
-  static Dump ofStream(StreamDump stream) {
+  public static Dump ofStream(StreamDump stream) {
     return new Dump(ObjectType.STREAM, Map.of(), stream);
   }
 
@@ -59,7 +59,7 @@ record Dump(ObjectType kind, Map<byte[], byte[]> fields, StreamDump stream) {
     return fields.isEmpty() && stream == null;
   }
 
-  static Dump of(byte[] value) {
+  public static Dump of(byte[] value) {
     return new Dump(ObjectType.VALUE, fields(List.of(VALUE, value), true));
   }
 
@@ -68,7 +68,7 @@ record Dump(ObjectType kind, Map<byte[], byte[]> fields, StreamDump stream) {
    *
    * @param room told of the memory that objects will take, before they are made; may fail
    */
-  static Dump parse(byte[] bytes, LongConsumer room) {
+  public static Dump parse(byte[] bytes, LongConsumer room) {
     int end = bytes.length - Long.BYTES;
     if (bytes.length <= FOOTER
         || ByteBuffer.wrap(bytes).order(ByteOrder.LITTLE_ENDIAN).getLong(end)
@@ -78,7 +78,7 @@ record Dump(ObjectType kind, Map<byte[], byte[]> fields, StreamDump stream) {
     return new DumpReader(ByteBuffer.wrap(bytes, 0, bytes.length - FOOTER).slice(), room).read();
   }
 
-  static Dump ofList(List<byte[]> elements) {
+  public static Dump ofList(List<byte[]> elements) {
     Map<byte[], byte[]> fields = byName();
     for (byte[] element : elements) {
       fields.put(ByteBuffer.allocate(Integer.BYTES).putInt(fields.size()).array(), element);
@@ -86,7 +86,7 @@ record Dump(ObjectType kind, Map<byte[], byte[]> fields, StreamDump stream) {
     return new Dump(ObjectType.LIST, fields);
   }
 
-  byte[] bytes() {
+  public byte[] bytes() {
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     if (kind == ObjectType.VALUE) {
       out.write(STRING);
@@ -148,7 +148,7 @@ record Dump(ObjectType kind, Map<byte[], byte[]> fields, StreamDump stream) {
     return sum;
   }
 
-  static <T> Map<byte[], T> byName() {
+  public static <T> Map<byte[], T> byName() {
     return new TreeMap<>(Arrays::compareUnsigned);
   }
 

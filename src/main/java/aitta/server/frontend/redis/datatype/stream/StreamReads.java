@@ -1,4 +1,4 @@
-package aitta.server.frontend.redis.datatype;
+package aitta.server.frontend.redis.datatype.stream;
 
 import aitta.core.model.Key;
 import aitta.core.quorum.Request.Waiter;
@@ -12,6 +12,7 @@ import aitta.core.strong.StreamEntries.Entry;
 import aitta.core.strong.StreamId;
 import aitta.server.frontend.redis.command.Arguments;
 import aitta.server.frontend.redis.command.Call;
+import aitta.server.frontend.redis.command.CommandTable;
 import aitta.server.frontend.redis.command.Keys;
 import aitta.server.frontend.redis.command.Options;
 import aitta.server.frontend.redis.command.Patience;
@@ -23,7 +24,7 @@ import java.util.Iterator;
 import java.util.List;
 
 /** Commands that read streams. */
-final class StreamReads {
+public final class StreamReads {
   /**
    * The arguments of {@code XREAD} or {@code XREADGROUP}.
    *
@@ -104,7 +105,7 @@ final class StreamReads {
 
   private StreamReads() {}
 
-  static void addTo(DataCommands table) {
+  public static void addTo(CommandTable table) {
     table.read("XLEN", 2, call -> Reply.of(call.stream().count()));
     table.read("XRANGE", -4, call -> range(call, 2, 3, false));
     table.read("XREVRANGE", -4, call -> range(call, 3, 2, true));

@@ -1,4 +1,4 @@
-package aitta.server.frontend.redis.datatype;
+package aitta.server.frontend.redis.datatype.stream;
 
 import aitta.core.strong.StreamId;
 import aitta.server.frontend.redis.command.Call;

@@ -1,4 +1,4 @@
-package aitta.server.frontend.redis.datatype;
+package aitta.server.frontend.redis.datatype.stream;
 
 import aitta.core.strong.StreamEntries.Entry;
 import aitta.core.strong.row.Transaction;

@@ -1,4 +1,4 @@
-package aitta.server.frontend.redis.datatype;
+package aitta.server.frontend.redis.datatype.dump;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,4 +1,4 @@
-package aitta.server.frontend.redis.datatype;
+package aitta.server.frontend.redis.datatype.stream;
 
 import aitta.core.strong.ConsumerGroup;
 import aitta.core.strong.GroupRecord.Backlog;
@@ -9,6 +9,7 @@ import aitta.core.strong.StreamEntries.Entry;
 import aitta.core.strong.StreamId;
 import aitta.server.frontend.redis.command.Arguments;
 import aitta.server.frontend.redis.command.Call;
+import aitta.server.frontend.redis.command.CommandTable;
 import aitta.server.frontend.redis.protocol.RedisError;
 import aitta.server.frontend.redis.protocol.Reply;
 import java.util.ArrayList;
@@ -16,7 +17,7 @@ import java.util.Iterator;
 import java.util.List;
 
 /** Commands that list, acknowledge and claim the pending entries of a consumer group. */
-final class PendingCommands {
+public final class PendingCommands {
   private static final int DEFAULT_AUTOCLAIM_COUNT = 100;
 
   /** Pending entries that {@code XAUTOCLAIM} examines for each one that it may claim. */
@@ -44,7 +45,7 @@ final class PendingCommands {
 
   private PendingCommands() {}
 
-  static void addTo(DataCommands table) {
+  public static void addTo(CommandTable table) {
     table.write("XACK", -4, PendingCommands::acknowledge);
     table.read("XPENDING", -3, call -> call.size() == 3 ? summary(call) : list(call));
     table.write("XCLAIM", -6, PendingCommands::claim);

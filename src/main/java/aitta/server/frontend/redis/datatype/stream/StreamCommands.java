@@ -1,9 +1,10 @@
-package aitta.server.frontend.redis.datatype;
+package aitta.server.frontend.redis.datatype.stream;
 
 import aitta.core.strong.StreamEntries;
 import aitta.core.strong.StreamHead;
 import aitta.core.strong.StreamId;
 import aitta.server.frontend.redis.command.Call;
+import aitta.server.frontend.redis.command.CommandTable;
 import aitta.server.frontend.redis.command.Options;
 import aitta.server.frontend.redis.protocol.RedisError;
 import aitta.server.frontend.redis.protocol.Reply;
@@ -11,10 +12,10 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 
 /** Commands that change streams; {@link StreamReads} has the others. */
-final class StreamCommands {
+public final class StreamCommands {
   private StreamCommands() {}
 
-  static void addTo(DataCommands table) {
+  public static void addTo(CommandTable table) {
     table.write("XADD", -5, StreamCommands::add);
     table.write("XTRIM", -4, call -> Reply.of(StreamTrim.of(call, false).run(call)));
     table.write("XDEL", -3, StreamCommands::delete);

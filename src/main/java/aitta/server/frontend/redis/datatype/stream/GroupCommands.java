@@ -1,4 +1,4 @@
-package aitta.server.frontend.redis.datatype;
+package aitta.server.frontend.redis.datatype.stream;
 
 import aitta.core.model.Key;
 import aitta.core.strong.ConsumerGroup;
@@ -8,13 +8,14 @@ import aitta.core.strong.GroupRecord.Group;
 import aitta.core.strong.StreamEntries;
 import aitta.core.strong.StreamId;
 import aitta.server.frontend.redis.command.Call;
+import aitta.server.frontend.redis.command.CommandTable;
 import aitta.server.frontend.redis.command.Keys;
 import aitta.server.frontend.redis.protocol.RedisError;
 import aitta.server.frontend.redis.protocol.Reply;
 import java.util.List;
 
 /** {@code XGROUP}, which creates and deletes consumer groups and their consumers. */
-final class GroupCommands {
+public final class GroupCommands {
   private static final List<String> HELP =
       List.of(
           "XGROUP <subcommand> [<arg> [value] [opt] ...]. Subcommands are:",
@@ -54,7 +55,7 @@ final class GroupCommands {
 
   private GroupCommands() {}
 
-  static void addTo(DataCommands table) {
+  public static void addTo(CommandTable table) {
     table.write("XGROUP", -2, Keys.NONE.andCounted(-2), GroupCommands::run);
   }
 
@@ -153,7 +154,7 @@ final class GroupCommands {
     }
   }
 
-  static byte[] checkName(byte[] name) {
+  public static byte[] checkName(byte[] name) {
     if (name.length > GroupRecord.MAX_NAME_BYTES) {
       throw new RedisError(
           String.format(

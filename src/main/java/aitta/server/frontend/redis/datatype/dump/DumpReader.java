@@ -1,4 +1,4 @@
-package aitta.server.frontend.redis.datatype;
+package aitta.server.frontend.redis.datatype.dump;
 
 import aitta.core.strong.GroupRecord.Consumer;
 import aitta.core.strong.GroupRecord.Group;
@@ -8,7 +8,7 @@ import aitta.core.strong.StreamEntries.Entry;
 import aitta.core.strong.StreamHead;
 import aitta.core.strong.StreamId;
 import aitta.server.frontend.redis.command.Arguments;
-import aitta.server.frontend.redis.datatype.StreamDump.SavedGroup;
+import aitta.server.frontend.redis.datatype.dump.StreamDump.SavedGroup;
 import aitta.server.frontend.redis.protocol.RedisError;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;

@@ -1,4 +1,4 @@
-package aitta.server.frontend.redis.datatype;
+package aitta.server.frontend.redis.datatype.dump;
 
 import aitta.core.strong.GroupRecord.Consumer;
 import aitta.core.strong.GroupRecord.Group;
@@ -19,7 +19,7 @@ import java.util.Map;
  * pieces. A piece has an id, and a listpack: numbers of its entries and of deleted ones, names that
  * most entries share with a zero behind them, then the entries, with their ids relative to its own.
  */
-record StreamDump(List<Entry> entries, StreamHead head, List<StreamDump.SavedGroup> groups) {
+public record StreamDump(List<Entry> entries, StreamHead head, List<StreamDump.SavedGroup> groups) {
   /** Entries in a piece. */
   private static final int PIECE = 100;
 
@@ -29,7 +29,7 @@ record StreamDump(List<Entry> entries, StreamHead head, List<StreamDump.SavedGro
   private static final int SAME_NAMES = 2;
 
   /** A consumer group with all its rows. */
-  record SavedGroup(Group state, List<Consumer> consumers, List<Pending> pending) {}
+  public record SavedGroup(Group state, List<Consumer> consumers, List<Pending> pending) {}
 
   /** Writes the entries, then the head, then the consumer groups. */
   void writeTo(ByteArrayOutputStream out) {

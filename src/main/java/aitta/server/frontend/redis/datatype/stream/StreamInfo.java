@@ -1,4 +1,4 @@
-package aitta.server.frontend.redis.datatype;
+package aitta.server.frontend.redis.datatype.stream;
 
 import aitta.core.strong.ConsumerGroup;
 import aitta.core.strong.GroupRecord.Consumer;
@@ -9,6 +9,7 @@ import aitta.core.strong.StreamEntries.Entry;
 import aitta.core.strong.StreamHead;
 import aitta.core.strong.StreamId;
 import aitta.server.frontend.redis.command.Call;
+import aitta.server.frontend.redis.command.CommandTable;
 import aitta.server.frontend.redis.command.Keys;
 import aitta.server.frontend.redis.protocol.RedisError;
 import aitta.server.frontend.redis.protocol.Reply;
@@ -21,7 +22,7 @@ import java.util.OptionalLong;
 import java.util.function.Function;
 
 /** {@code XINFO}, which describes a stream, its consumer groups and their consumers. */
-final class StreamInfo {
+public final class StreamInfo {
   /** Entries that Redis keeps in one node of its radix tree by default. */
   private static final int NODE_ENTRIES = 100;
 
@@ -44,7 +45,7 @@ final class StreamInfo {
 
   private StreamInfo() {}
 
-  static void addTo(DataCommands table) {
+  public static void addTo(CommandTable table) {
     table.read("XINFO", -2, Keys.NONE.andCounted(-2), StreamInfo::run);
   }
 
