@@ -1,14 +1,14 @@
-# From the root of the source tree: docker build -f docker/Dockerfile -t aitta .
+# Build the image from the root of the source tree: docker build -f docker/Dockerfile -t aitta .
 
 FROM maven:3.9-eclipse-temurin-17 AS build
 WORKDIR /build
-# The documentation in the jar has the last two.
+# The build includes README.md and LICENSE in the documentation that it packages into the jar.
 COPY pom.xml README.md LICENSE ./
 COPY conf conf
 COPY src src
 RUN mvn -B -DskipTests package
 
-# The newest Java: it can keep what its compiler learns, so that a fresh node is warm sooner.
+# Java 25 can store JIT profiles in the class archive, so a new node reaches full speed sooner.
 FROM eclipse-temurin:25-jre
 RUN apt-get update \
     && apt-get install -y --no-install-recommends curl \
@@ -22,15 +22,16 @@ USER aitta
 WORKDIR /var/lib/aitta
 ENV AITTA_DATA_DIR=/var/lib/aitta/data
 VOLUME /var/lib/aitta
-# Peers, clients. Nothing is reached from outside until AITTA_HOST and AITTA_BIND say so.
+# Port 7600 is for peers and 8080 for HTTP clients. The node listens only on loopback unless AITTA_HOST or AITTA_BIND is
+# set.
 EXPOSE 7600 8080
-# With TLS the node is asked by the name that its certificate has; health needs no token.
+# With TLS, the health check connects to AITTA_HOST, because that is the name in the certificate. It needs no token.
 HEALTHCHECK --interval=5s --timeout=3s --start-period=60s --retries=3 \
     CMD if [ -n "$AITTA_TLS_CERT" ]; \
     then curl -fsS --cacert "$AITTA_TLS_CA" "https://${AITTA_HOST:-127.0.0.1}:${AITTA_HTTP_PORT:-8080}/health/ready"; \
     else curl -fsS "http://${AITTA_BIND:-${AITTA_HOST:-127.0.0.1}}:${AITTA_HTTP_PORT:-8080}/health/ready"; \
     fi || exit 1
-# Half of the container's memory for the heap; the storage needs the other half.
+# Use half of the container's memory for the Java heap. RocksDB needs the other half.
 ENV JAVA_OPTS="-XX:InitialRAMPercentage=50 -XX:MaxRAMPercentage=50"
 ENTRYPOINT ["aitta"]
 CMD ["node"]

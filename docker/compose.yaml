@@ -1,5 +1,6 @@
-# Five nodes on one machine: docker compose -f docker/compose.yaml up --build
-# Clients reach them at 127.0.0.1:8081 to 8085. With --profile monitoring also Prometheus (9090) and Grafana (3000).
+# Runs a five-node cluster on one machine: docker compose -f docker/compose.yaml up --build
+# The nodes serve HTTP at 127.0.0.1:8081 to 8085. Add --profile monitoring to also run Prometheus (port 9090) and
+# Grafana (port 3000).
 name: aitta
 
 x-node: &node
@@ -8,19 +9,19 @@ x-node: &node
     context: ..
     dockerfile: docker/Dockerfile
   deploy: { resources: { limits: { memory: 1536m } } }
-  # A node that has left the ring ends with code 0 and stays down; any other end is no leave.
+  # Restart a node that crashes. A node that has left the cluster exits with code 0 and is not restarted.
   restart: on-failure
-  # A node stops in order within 10 s.
+  # A node needs up to 10 seconds to shut down gracefully.
   stop_grace_period: 15s
 
 x-environment: &environment
   AITTA_BIND: "0.0.0.0"
   AITTA_SEEDS: "n1:7600,n2:7600,n3:7600"
-  # To try it on one machine: this network is for these nodes alone, and their ports are published on loopback alone. On
-  # any other network set AITTA_SECRET_FILE and AITTA_TOKENS_FILE instead.
+  # This demo needs no credentials, because the Compose network is private and ports are published only on loopback. On
+  # any other network, set AITTA_SECRET_FILE and AITTA_TOKENS_FILE instead.
   AITTA_INSECURE: "true"
 
-# The three seeds make the ring together; the other two join it once it serves.
+# The three seed nodes form the cluster. The other two nodes join once the seeds are ready.
 x-joins-later: &joins-later
   n1: { condition: service_healthy }
   n2: { condition: service_healthy }
@@ -71,7 +72,7 @@ services:
     image: grafana/grafana:12.1.0
     profiles: [monitoring]
     depends_on: [prometheus]
-    # On loopback alone, so whoever gets there may look without a password.
+    # Allow viewing without a password, because the port is published only on loopback.
     environment:
       GF_AUTH_ANONYMOUS_ENABLED: "true"
       GF_AUTH_ANONYMOUS_ORG_ROLE: "Viewer"

@@ -1,4 +1,4 @@
-# Whoever drains machines takes one node at a time: two of three owners are a quorum, one is not.
+# Allows only one pod to be evicted at a time, so that two of a key's three replicas remain available as a quorum.
 apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata:

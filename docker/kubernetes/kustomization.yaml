@@ -1,11 +1,12 @@
-# Three nodes: kubectl apply -k docker/kubernetes
+# Deploys a three-node cluster.
 #
-# Before that, the image, where the cluster can get it; its name and tag stand below:
+# 1. Build the image, push it to a registry that Kubernetes can pull from, and set its name and tag under `images`
+# below:
 #
 #   docker build -f docker/Dockerfile -t REGISTRY/aitta:1 . && docker push REGISTRY/aitta:1
 #
-# And in the same namespace what the nodes mount: the secret by which they know each other, the tokens of clients, and the
-# certificate that clients see. Nodes take changed ones in without a restart, within about a minute.
+# 2. In the target namespace, create Kubernetes secrets for the cluster secret, the client tokens and the TLS
+# certificate:
 #
 #   aitta secret --file secret
 #   kubectl create secret generic aitta-secret --from-file=secret
@@ -13,12 +14,20 @@
 #   kubectl create secret generic aitta-tokens --from-file=tokens
 #   kubectl create secret generic aitta-tls --from-file=tls.crt --from-file=tls.key --from-file=ca.crt
 #
-# The last has the form of cert-manager's. The certificate must name what clients reach:
-# *.aitta-peers.<namespace>.svc.cluster.local, aitta.<namespace>.svc.
+# The secret aitta-tls has the layout that cert-manager produces. The certificate must be valid for the names that
+# clients use: *.aitta-peers.<namespace>.svc.cluster.local and aitta.<namespace>.svc. If you update any of these secrets
+# later, the nodes reload it within about a minute, without a restart.
 #
-# More nodes: raise replicas of the StatefulSet; AITTA_SEEDS stays. Fewer, one at a time: `aitta leave
-# aitta-4`, and once it has ended lower replicas by one at once, as Kubernetes starts it again and it would join anew. If
-# `aitta status` then shows it as unreachable: `aitta remove aitta-4`. Wait for the end of that before the next.
+# 3. Apply the manifests:
+#
+#   kubectl apply -k docker/kubernetes
+#
+# To add nodes, increase `replicas` in the StatefulSet. Leave AITTA_SEEDS unchanged.
+#
+# To remove nodes, take out one at a time, starting with the highest number. For example, run `aitta leave aitta-4`. As
+# soon as that node exits, decrease `replicas` by one; otherwise Kubernetes restarts the pod and it joins the cluster
+# again. If `aitta status` then shows the node as unreachable, run `aitta remove aitta-4`. Wait until the removal is
+# complete before you remove the next node.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 resources:

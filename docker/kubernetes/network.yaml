@@ -1,5 +1,6 @@
-# Clients reach the HTTP port, peers alone the peers' ports. (A second fence: without the secret nobody is a peer.)
-# For clients of Redis set AITTA_REDIS_PORT in statefulset.yaml, and add that port here and to the service aitta.
+# Opens the HTTP port to all clients, and the peer ports only to other Aitta pods. This is defence in depth, because
+# peers must also authenticate with the cluster secret.
+# To serve Redis clients, set AITTA_REDIS_PORT in statefulset.yaml, and add that port here and to the service `aitta`.
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:

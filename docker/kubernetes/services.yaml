@@ -1,4 +1,5 @@
-# Gives each pod a name of its own. A node must find its peers before any of them is ready: only together they become so.
+# This headless service gives each pod a stable DNS name. It also publishes pods that are not ready, because the nodes
+# of a new cluster must find each other before they can become ready.
 apiVersion: v1
 kind: Service
 metadata:
@@ -12,7 +13,7 @@ spec:
     - { name: peers, port: 7600, targetPort: peers }
     - { name: https, port: 8080, targetPort: https }
 ---
-# For clients: any node that is ready.
+# Clients connect to this service, which routes to any node that is ready.
 apiVersion: v1
 kind: Service
 metadata:

@@ -6,7 +6,7 @@ metadata:
 spec:
   replicas: 3
   serviceName: aitta-peers
-  # All at once: the first nodes become ready together, when they have made the ring.
+  # Start all pods at once, because no node of a new cluster becomes ready until all seeds have joined.
   podManagementPolicy: Parallel
   selector:
     matchLabels: { app.kubernetes.io/name: aitta }
@@ -15,14 +15,14 @@ spec:
       labels: { app.kubernetes.io/name: aitta }
     spec:
       automountServiceAccountToken: false
-      # Longer than preStop and the ten seconds that a node may take to stop in order.
+      # This covers the preStop hook and the 10 seconds that a node may need to shut down gracefully.
       terminationGracePeriodSeconds: 30
       securityContext:
         runAsNonRoot: true
         runAsUser: 10001
         runAsGroup: 10001
         fsGroup: 10001
-        # A large disk is not walked through at each start.
+        # Avoid changing the ownership of every file on the volume at each start.
         fsGroupChangePolicy: OnRootMismatch
         seccompProfile: { type: RuntimeDefault }
       topologySpreadConstraints:
@@ -45,7 +45,7 @@ spec:
           env:
             - name: POD_NAMESPACE
               valueFrom: { fieldRef: { fieldPath: metadata.namespace } }
-            # Its data belongs to this name, and so does its disk.
+            # Use the pod name as the node id, because it is stable and tied to the pod's volume.
             - name: AITTA_NODE_ID
               valueFrom: { fieldRef: { fieldPath: metadata.name } }
             - name: AITTA_HOST
@@ -56,14 +56,14 @@ spec:
               value: "7600"
             - name: AITTA_HTTP_PORT
               value: "8080"
-            # Also where there are more nodes; each of the first ones must be here, or the ring is never made.
+            # A new cluster forms only when all of these seeds are running. Leave the list unchanged when you add nodes.
             - name: AITTA_SEEDS
               value: >-
                 aitta-0.aitta-peers.$(POD_NAMESPACE).svc.cluster.local:7600,aitta-1.aitta-peers.$(POD_NAMESPACE).svc.cluster.local:7600,aitta-2.aitta-peers.$(POD_NAMESPACE).svc.cluster.local:7600
             - name: AITTA_FALLBACK_PORTS
               value: 7700-7799
-            # Where Kubernetes gives pods the label of their zone (1.35 does, or earlier with PodTopologyLabelsAdmission);
-            # elsewhere it is empty, and all nodes count as one zone.
+            # Kubernetes 1.35 copies the zone label to pods, as do earlier versions with PodTopologyLabelsAdmission
+            # enabled. Without the label, this variable is empty and all nodes are in one zone.
             - name: AITTA_ZONE
               valueFrom: { fieldRef: { fieldPath: "metadata.labels['topology.kubernetes.io/zone']" } }
             - name: AITTA_DATA_DIR
@@ -78,7 +78,7 @@ spec:
               value: /etc/aitta/tls/tls.key
             - name: AITTA_TLS_CA
               value: /etc/aitta/tls/ca.crt
-          # Half of the memory is the heap, the rest is the storage's.
+          # The Java heap uses half of the memory, and RocksDB uses the rest.
           resources:
             requests: { cpu: "1", memory: 2Gi }
             limits: { memory: 2Gi }
@@ -86,7 +86,7 @@ spec:
             allowPrivilegeEscalation: false
             readOnlyRootFilesystem: true
             capabilities: { drop: [ALL] }
-          # It answers while it reads back its journal, which may take minutes after a crash.
+          # /health/live responds even while the node replays its journal, which can take minutes after a crash.
           startupProbe:
             httpGet: { path: /health/live, port: https, scheme: HTTPS }
             periodSeconds: 2
@@ -102,18 +102,18 @@ spec:
             timeoutSeconds: 3
             failureThreshold: 2
           lifecycle:
-            # Until no service sends it anything new; then SIGTERM ends it in order.
+            # Delay SIGTERM until the services have stopped routing new connections to this pod.
             preStop:
               exec: { command: [sleep, "5"] }
           volumeMounts:
             - { name: data, mountPath: /var/lib/aitta }
             - { name: tmp, mountPath: /tmp }
-            # Whole folders: a single file of a secret would never change.
+            # Mount whole directories, because Kubernetes does not update a file that is mounted with subPath.
             - { name: secret, mountPath: /etc/aitta/secret, readOnly: true }
             - { name: tokens, mountPath: /etc/aitta/tokens, readOnly: true }
             - { name: tls, mountPath: /etc/aitta/tls, readOnly: true }
       volumes:
-        # The storage's native library is unpacked here.
+        # RocksDB unpacks its native library into this volume.
         - name: tmp
           emptyDir: { sizeLimit: 256Mi }
         - name: secret
@@ -122,7 +122,7 @@ spec:
           secret: { secretName: aitta-tokens, defaultMode: 0440 }
         - name: tls
           secret: { secretName: aitta-tls, defaultMode: 0440 }
-  # A disk outlives its pod, and the StatefulSet too: nobody loses data by a wrong command.
+  # Keep the volumes when the StatefulSet is scaled down or deleted, so that a mistaken command does not destroy data.
   persistentVolumeClaimRetentionPolicy: { whenDeleted: Retain, whenScaled: Retain }
   volumeClaimTemplates:
     - metadata:

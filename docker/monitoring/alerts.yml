@@ -1,4 +1,5 @@
-# When somebody should look. Each says what it means and what to do first; src/site/markdown/metrics.md explains the figures.
+# Prometheus alert rules for Aitta. Each description says what the alert means and what to do first. See metrics.md and
+# troubleshooting.md in src/site/markdown for details.
 groups:
   - name: aitta
     rules:
@@ -7,16 +8,16 @@ groups:
         for: 1m
         labels: { severity: critical }
         annotations:
-          summary: "{{ $labels.instance }} does not answer"
-          description: "Its replicas lag and hints for it pile up elsewhere. Start it again with its data directory; remove it only if it is gone for good."
+          summary: "{{ $labels.instance }} is down"
+          description: "Prometheus cannot scrape the node. While it is down, its replicas fall behind and other nodes store hints for it. Restart it with its data directory. Remove it from the cluster only if it is permanently lost."
 
       - alert: AittaNodeNotReady
         expr: aitta_node_ready == 0
         for: 2m
         labels: { severity: warning }
         annotations:
-          summary: "{{ $labels.instance }} runs and does not serve"
-          description: "GET /health/ready says why."
+          summary: "{{ $labels.instance }} is running but not ready"
+          description: "The node is not serving requests. GET /health/ready on the node returns the reason."
 
       - alert: AittaNodeUnreachable
         expr: aitta_membership_unreachable > 0
@@ -24,103 +25,104 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "{{ $labels.instance }} cannot reach {{ $value }} nodes"
-          description: "Where the nodes named run, the network between them is cut: look at the peer ports."
+          description: "Run 'aitta status' to see which nodes are unreachable. If they are running, the network is partitioned: check connectivity on the peer ports."
 
       - alert: AittaDiskFull
         expr: aitta_storage_disk_full == 1
         labels: { severity: critical }
         annotations:
           summary: "The disk of {{ $labels.instance }} is full"
-          description: "It takes no copy of anything new. Make room (troubleshooting.md says what may go) or give it a larger disk; it recovers by itself."
+          description: "The node is refusing new data. Free some space (troubleshooting.md lists what is safe to delete) or enlarge the disk. No restart is needed."
 
       - alert: AittaDiskFillsUp
         expr: predict_linear(aitta_storage_disk_free_bytes[6h], 24 * 3600) < aitta_storage_disk_reserve_bytes
         for: 30m
         labels: { severity: warning }
         annotations:
-          summary: "The disk of {{ $labels.instance }} is full within a day at this rate"
-          description: "Add nodes or disk before."
+          summary: "The disk of {{ $labels.instance }} will be full within a day at the current rate"
+          description: "Add nodes or disk space before the node starts refusing new data."
 
       - alert: AittaQuorumFailures
         expr: sum by (instance, kind) (rate(aitta_coordinator_rounds_total{outcome="quorum_not_met"}[5m])) > 0.1
         for: 2m
         labels: { severity: critical }
         annotations:
-          summary: "{{ $labels.instance }} answers 503 to {{ $labels.kind }} requests"
-          description: "Too few owners answer in time: see which nodes are down, slow or catching up."
+          summary: "{{ $labels.instance }} is returning 503 for {{ $labels.kind }} requests"
+          description: "Too few replicas respond in time to form a quorum. Run 'aitta status' and look for nodes that are down, slow or catching up."
 
       - alert: AittaOverloaded
         expr: sum by (instance) (rate(aitta_http_requests_seconds_count{status="429"}[5m])) > 1
         for: 5m
         labels: { severity: warning }
         annotations:
-          summary: "{{ $labels.instance }} sheds load"
-          description: "More comes in than it can do: add nodes, or slow the clients down."
+          summary: "{{ $labels.instance }} is shedding load"
+          description: "The node receives more requests than it can handle, and rejects some with 429. Add nodes or reduce the request rate."
 
       - alert: AittaInternalErrors
-        # The series begins with the first such answer, which increase() does not see.
+        # The time series does not exist before the first 500 response, so increase() misses that response. The second
+        # clause detects it.
         expr: >-
           sum by (instance) (increase(aitta_http_requests_seconds_count{status="500"}[10m])) > 0
           or sum by (instance) (aitta_http_requests_seconds_count{status="500"}
           unless aitta_http_requests_seconds_count{status="500"} offset 10m) > 0
         labels: { severity: warning }
         annotations:
-          summary: "{{ $labels.instance }} answered 500"
-          description: "A defect or damage; its log has each under the id in the answer."
+          summary: "{{ $labels.instance }} has returned status 500"
+          description: "This indicates a bug or damaged data. Search the node's log for the request id of the failed response."
 
       - alert: AittaHintsGrow
         expr: sum by (instance, target) (delta(aitta_hint_held[15m])) > 1000
         for: 15m
         labels: { severity: warning }
         annotations:
-          summary: "{{ $labels.instance }} holds more and more hints for {{ $labels.target }}"
-          description: "That node is down or takes them too slowly. At aitta.hint.max-size further ones are refused."
+          summary: "{{ $labels.instance }} is accumulating hints for {{ $labels.target }}"
+          description: "The target node is down or accepts its missed writes too slowly. Restart it or check its load. New hints are refused once they reach aitta.hint.max-size."
 
       - alert: AittaHintsRefused
         expr: increase(aitta_hint_refused_total[5m]) > 0
         labels: { severity: critical }
         annotations:
-          summary: "{{ $labels.instance }} has no room for hints"
-          description: "Writes for nodes out of reach lack a copy. Bring these back, or make room."
+          summary: "{{ $labels.instance }} has no space for hints"
+          description: "Writes for unreachable nodes are being stored with fewer copies than intended. Bring those nodes back, free disk space, or raise aitta.hint.max-size."
 
       - alert: AittaRangesCatchingUp
         expr: aitta_replica_ranges_catching_up > 0
         for: 15m
         labels: { severity: warning }
         annotations:
-          summary: "{{ $value }} ranges of {{ $labels.instance }} have not caught up"
-          description: "They do not count for strict reads until they have exchanged with the other owners: are these up?"
+          summary: "{{ $value }} ranges on {{ $labels.instance }} have not caught up"
+          description: "These replicas do not count towards strict reads until they have synchronized with the other owners of their ranges. Check that those owners are running."
 
       - alert: AittaFsyncSlow
         expr: histogram_quantile(0.99, sum by (instance, le) (rate(aitta_journal_fsync_seconds_bucket[5m]))) > 0.05
         for: 5m
         labels: { severity: warning }
         annotations:
-          summary: "Every hundredth fsync of {{ $labels.instance }} takes more than 50 ms"
-          description: "The disk is slow or shared; writes wait for it."
+          summary: "The 99th-percentile fsync latency on {{ $labels.instance }} is above 50 ms"
+          description: "Writes on this node are waiting for the disk. Check whether other processes use the disk, or move the data to a faster one."
 
       - alert: AittaJournalFailures
         expr: increase(aitta_journal_failures_total[10m]) > 0
         labels: { severity: critical }
         annotations:
-          summary: "The journal of {{ $labels.instance }} cannot write"
-          description: "Its log says why; check the disk."
+          summary: "{{ $labels.instance }} cannot write to its journal"
+          description: "The node's log has the error. Check the disk."
 
       - alert: AittaWritesStopped
         expr: aitta_storage_writes_stopped == 1
         for: 1m
         labels: { severity: critical }
         annotations:
-          summary: "Writes of {{ $labels.instance }} wait for compaction"
-          description: "The disk is too slow for this load."
+          summary: "Writes on {{ $labels.instance }} are blocked by compaction"
+          description: "RocksDB compaction cannot keep up with the write load. Reduce the load, add nodes, or use a faster disk."
 
       - alert: AittaCredentialsNotTakenIn
         expr: aitta_security_stale_files > 0
         for: 1m
         labels: { severity: critical }
         annotations:
-          summary: "{{ $labels.instance }} goes on with old credentials"
-          description: "A file of tokens or certificates has changed and is wrong: the log says in which line or why. Put it right; no restart is needed."
+          summary: "{{ $labels.instance }} could not reload its credentials"
+          description: "A credential file has changed but is invalid, so the node still uses the previous credentials. The log gives the reason. Fix the file; no restart is needed."
 
       - alert: AittaCertificateExpires
         expr: aitta_security_certificate_expiry_seconds < 7 * 24 * 3600
@@ -128,60 +130,60 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: "The certificate of {{ $labels.instance }} expires within a week"
-          description: "Put a new one at AITTA_TLS_CERT and its key at AITTA_TLS_KEY: the node takes it in within seconds. Once it has expired, clients and peers refuse new connections."
+          description: "Replace the files at AITTA_TLS_CERT and AITTA_TLS_KEY. The node reloads them within seconds. After the certificate expires, new connections that use it fail."
 
       - alert: AittaRefusedAttempts
         expr: sum by (instance) (rate(aitta_http_requests_seconds_count{status=~"401|403"}[5m])) > 1
         for: 5m
         labels: { severity: warning }
         annotations:
-          summary: "{{ $labels.instance }} refuses requests for want of a token or a role"
-          description: "audit-refused.log in its data directory says from where, and for what."
+          summary: "{{ $labels.instance }} is refusing unauthorized requests"
+          description: "Clients are sending requests without a valid token or the required role. The file audit-refused.log in the node's data directory records their addresses and requests."
 
       - alert: AittaClockWrong
         expr: aitta_clock_ahead_seconds > 10 or increase(aitta_clock_not_adopted_total[5m]) > 0
         for: 1m
         labels: { severity: warning }
         annotations:
-          summary: "The clock of {{ $labels.instance }} is behind, or another's is ahead"
-          description: "On one node alone: its clock is behind. On all but one: that one's is ahead. Set it right (chrony, ntp). Only buckets with latest and times to live suffer meanwhile."
+          summary: "The clock of {{ $labels.instance }} is behind, or another node's clock is ahead"
+          description: "If this alert fires for one node, that node's clock is behind. If it fires for all nodes but one, the clock of that one node is ahead. Check time synchronization (chrony or NTP). Only TTLs and last-write-wins buckets are affected."
 
       - alert: AittaHandoffStuck
         expr: aitta_handoff_ranges > 0 and changes(aitta_handoff_ranges[15m]) == 0 and changes(aitta_handoff_bytes_left[15m]) == 0
         for: 5m
         labels: { severity: warning }
         annotations:
-          summary: "{{ $value }} ranges on their way to {{ $labels.instance }} do not come nearer"
-          description: "A majority of each range's owners decides on every step: start those again that are away, and look at the giver's log."
+          summary: "The handoff of {{ $value }} ranges to {{ $labels.instance }} is not making progress"
+          description: "Moving a range needs a majority of its owners. Start any owners that are down, and check the log of the sending node."
 
       - alert: AittaOrphanedData
         expr: aitta_orphaned_data_folders{state=~"waiting|left"} > 0
         for: 1h
         labels: { severity: warning }
         annotations:
-          summary: "{{ $labels.instance }} keeps {{ $value }} folders of an earlier life that may have what nobody else has"
-          description: "They are named set-aside-* in its data directory. waiting: its log says who is silent. left: the folder's not-offered has files; import them into a bucket of their own to look at them, and move the folder away."
+          summary: "{{ $labels.instance }} has {{ $value }} directories of data from before it was removed from the cluster"
+          description: "The set-aside-* directories in the node's data directory may hold writes that no other node has. In the state 'waiting', start the nodes that the log names. In the state 'left', import the files in not-offered into a separate bucket, review them, and move the directory away."
 
       - alert: AittaSiblingsPileUp
         expr: aitta_coordinator_siblings_max > 20
         for: 5m
         labels: { severity: warning }
         annotations:
-          summary: "A read on {{ $labels.instance }} found {{ $value }} versions of one key"
-          description: "Whoever writes it sends no context of what they have read. At aitta.limits.max-siblings further writes are 409."
+          summary: "A read on {{ $labels.instance }} found {{ $value }} siblings of one key"
+          description: "A client is probably writing without the causal context of its last read. Run 'aitta conflicts' to find the key. At aitta.limits.max-siblings, further writes fail with 409."
 
       - alert: AittaKeyHot
         expr: aitta_coordinator_hottest_key_share > 0.2
         for: 5m
         labels: { severity: warning }
         annotations:
-          summary: "One key takes {{ $value | humanizePercentage }} of the requests to {{ $labels.instance }}"
-          description: "The node's log names it. Its owners bear all of it, and more nodes do not help."
+          summary: "One key receives {{ $value | humanizePercentage }} of the requests to {{ $labels.instance }}"
+          description: "The node's log names the key. Adding nodes does not help, because the same replicas serve it. Cache the value or split it across several keys."
 
       - alert: AittaBackupOld
         expr: aitta_backup_age_seconds > 900
         for: 1m
         labels: { severity: warning }
         annotations:
-          summary: "{{ $labels.instance }} has saved nothing for {{ $value | humanizeDuration }}"
-          description: "It goes on serving. 'aitta backup' and its log say why: a full disk, or a folder that is away. Set the limit above the interval of --every."
+          summary: "{{ $labels.instance }} has not written a backup for {{ $value | humanizeDuration }}"
+          description: "The node is still serving requests. Its log and 'aitta backup' show the reason, such as a full or unmounted backup directory. The threshold of this alert must be longer than the backup interval (--every)."

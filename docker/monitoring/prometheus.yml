@@ -1,4 +1,4 @@
-# Figures of the five nodes of compose.yaml, every ten seconds, and the rules that say when they are bad.
+# Scrapes the five nodes of compose.yaml and evaluates the alert rules every ten seconds.
 global:
   scrape_interval: 10s
   evaluation_interval: 10s
@@ -11,8 +11,8 @@ scrape_configs:
     metrics_path: /metrics
     static_configs:
       - targets: ["n1:8080", "n2:8080", "n3:8080", "n4:8080", "n5:8080"]
-    # Where the nodes speak TLS and ask for tokens, with the authority of AITTA_TLS_CA and the token of a
-    # reader (aitta token metrics reader) in files beside this one:
+    # If the nodes use TLS and tokens, enable the following lines. Mount two files into the container: the CA
+    # certificate (the nodes' AITTA_TLS_CA) and a reader token, which you can create with `aitta token metrics reader`.
     #   scheme: https
     #   tls_config: { ca_file: /etc/prometheus/aitta-ca.pem }
     #   authorization: { credentials_file: /etc/prometheus/aitta-token }
