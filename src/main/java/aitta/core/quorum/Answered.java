@@ -2,7 +2,10 @@ package aitta.core.quorum;
 
 import aitta.core.ring.Route;
 
-/** The client has its answer; owners without the version still get it, or a hint for it is kept. */
+/**
+ * Last phase of a write. The client has its response, and the coordinator keeps replicating until
+ * every owner has the version or a hint for that owner is stored.
+ */
 final class Answered extends WritePhase {
   private final WriteRound round;
 

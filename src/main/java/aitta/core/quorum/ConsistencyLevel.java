@@ -3,10 +3,10 @@ package aitta.core.quorum;
 import java.util.Optional;
 
 /**
- * Number of replicas that must answer a request: fixed, or dependent on the number of owners.
- * Dynamo, SOSP 2007, section 4.5: R and W.
+ * The number of replicas that must respond to a request, either fixed or derived from the number of
+ * owners. These are R and W in Dynamo, SOSP 2007, section 4.5.
  *
- * @param number 1 to 16, or a negative mark for {@link #QUORUM} and {@link #ALL}
+ * @param number 1 to 16, or a negative sentinel for {@link #QUORUM} and {@link #ALL}
  */
 public record ConsistencyLevel(int number) {
   public static final int MAX_REPLICAS = 16;
@@ -16,7 +16,8 @@ public record ConsistencyLevel(int number) {
 
   public ConsistencyLevel {
     if (number < -2 || number == 0 || number > MAX_REPLICAS) {
-      throw new IllegalArgumentException("a consistency level is 1 to 16, not " + number);
+      throw new IllegalArgumentException(
+          "invalid consistency level " + number + ": expected 1 to 16, QUORUM or ALL");
     }
   }
 
@@ -44,7 +45,10 @@ public record ConsistencyLevel(int number) {
     }
   }
 
-  /** Number of replies needed from a range with {@code n} owners: 1 to n. */
+  /**
+   * Returns the number of responses, 1 to n, that this level requires of a range with {@code n}
+   * owners.
+   */
   public int of(int n) {
     if (number == QUORUM.number) {
       return n / 2 + 1;
@@ -52,7 +56,7 @@ public record ConsistencyLevel(int number) {
     return number == ALL.number ? n : Math.min(number, n);
   }
 
-  /** Formats for {@link #parse}. */
+  /** Returns the level in the format that {@link #parse} accepts. */
   @Override
   public String toString() {
     if (number < 0) {

@@ -11,13 +11,15 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Reads the causal context that a plain overwrite supersedes: the versions known to a quorum of
- * owners. Skips owners that cannot be reached. An owner that is catching up contributes what it
- * knows but does not count, the coordinator included; it may be asked again, since it may have
- * caught up by then. For one thread.
+ * Reads, from a quorum of owners, the causal context that an overwrite must supersede. An overwrite
+ * is a write for which the client sent no context. Not thread-safe.
+ *
+ * <p>Unreachable owners are skipped. A replica that is still catching up, including the
+ * coordinator's own, contributes its context but does not count towards the quorum. Such a replica
+ * may be asked again, because it may have caught up by then.
  */
 public final class ContextRound {
-  private final int quorum; // of the other owners
+  private final int quorum; // other owners that have not been asked yet
   private final Deque<NodeId> candidates;
   private final Set<NodeId> waiting = new HashSet<>();
   private final Set<NodeId> catchingUp = new HashSet<>();
@@ -26,10 +28,13 @@ public final class ContextRound {
   private int counted;
 
   /**
-   * @param quorum number of other owners that make a quorum: with the coordinator, which reads its
-   *     own replica when it assigns the version, or without it where it is a fallback node
-   * @param ownCaughtUp whether that replica has caught up; else one more of the others must answer
-   * @param others the other owners that can be reached, in the order in which to ask them
+   * Creates a round that has not sent any request yet.
+   *
+   * @param quorum number of other owners that must respond; it excludes a coordinator that is an
+   *     owner, which reads its own replica when it assigns the version
+   * @param ownCaughtUp whether the coordinator's replica has caught up; if not, one more owner must
+   *     respond
+   * @param others the other reachable owners, in the order in which to ask them
    */
   public ContextRound(int quorum, boolean ownCaughtUp, Collection<NodeId> others) {
     this.quorum = quorum;
@@ -46,7 +51,7 @@ public final class ContextRound {
     return quorum + (ownCaughtUp ? 0 : 1);
   }
 
-  /** Owners to ask now: as many as a quorum still needs. */
+  /** Returns the owners to send a request to now: as many as the quorum still needs. */
   public List<NodeId> asks() {
     List<NodeId> asks = new ArrayList<>();
     while (counted + waiting.size() < wanted() && !candidates.isEmpty()) {
@@ -58,7 +63,9 @@ public final class ContextRound {
   }
 
   /**
-   * @param caughtUp whether the owner has caught up; its context is merged in any case
+   * Merges an owner's context into the result.
+   *
+   * @param caughtUp whether the owner has caught up, and so counts towards the quorum
    */
   public void replied(NodeId from, ClientContext seen, boolean caughtUp) {
     if (waiting.remove(from) || catchingUp.remove(from)) {
@@ -76,9 +83,8 @@ public final class ContextRound {
   }
 
   /**
-   * Asks all remaining owners, since answers are slow.
-   *
-   * @return these owners
+   * Records that responses are overdue, and returns all remaining owners so that the coordinator
+   * can ask them too.
    */
   public List<NodeId> slow() {
     List<NodeId> asks = new ArrayList<>(candidates);
@@ -87,35 +93,43 @@ public final class ContextRound {
     return asks;
   }
 
-  /** Owners that answered while catching up, and may be asked again. */
+  /**
+   * Returns the owners that responded while they were still catching up. They may be asked again.
+   */
   public Set<NodeId> catchingUp() {
     return Set.copyOf(catchingUp);
   }
 
-  /** Whether a quorum has answered, or nobody is left to ask. */
+  /** Returns whether a quorum has responded, or no owner is left to ask or wait for. */
   public boolean isDone() {
     return isComplete() || waiting.isEmpty() && candidates.isEmpty();
   }
 
   /**
-   * Whether the quorum is missing only for replicas that are catching up, the coordinator's own
-   * included.
+   * Returns whether the quorum is incomplete and at least one replica, possibly the coordinator's
+   * own, did not count because it is catching up.
    */
   public boolean lacksCaughtUp() {
     return !isComplete() && (!ownCaughtUp || !catchingUp.isEmpty());
   }
 
-  /** Whether the context has all that a quorum acknowledged before. */
+  /**
+   * Returns whether a quorum of caught-up replicas has responded, so that the context covers every
+   * write that a quorum acknowledged earlier.
+   */
   public boolean isComplete() {
     return counted >= wanted();
   }
 
-  /** Whether a quorum has answered, the coordinator included, caught up or not. */
+  /**
+   * Returns whether a quorum has responded, counting the coordinator and replicas that are still
+   * catching up.
+   */
   public boolean hasQuorum() {
     return answers() >= quorum;
   }
 
-  /** Number of other owners that answered, caught up or not. */
+  /** Returns the number of other owners that responded, whether or not they have caught up. */
   public int answers() {
     return counted + catchingUp.size();
   }

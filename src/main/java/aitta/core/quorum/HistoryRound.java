@@ -32,8 +32,10 @@ public final class HistoryRound {
   private boolean isFound;
 
   /**
-   * @param seen the client's context
-   * @param owners reachable owners of the key
+   * Creates a round that has not sent any request yet.
+   *
+   * @param seen the abbreviated context that the client sent
+   * @param owners the reachable owners of the key
    */
   public HistoryRound(ClientContext seen, NodeId self, List<NodeId> owners) {
     this.seen = seen;
@@ -64,12 +66,12 @@ public final class HistoryRound {
     isFound |= digest.context().covers(seen.context());
   }
 
-  /** Records that an owner has refused. */
+  /** Records that an owner has refused the request for its digest. */
   public void failed(NodeId from) {
     waiting.remove(from);
   }
 
-  /** Whether an owner knows the client's versions, or no owner is left to ask. */
+  /** Returns whether an owner knows the client's versions, or no owner is left to ask. */
   public boolean isDone() {
     return isFound || waiting.isEmpty() && unasked.isEmpty();
   }

@@ -6,14 +6,15 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Entry of a listing.
+ * One bucket or key in a listing.
  *
- * @param name of the bucket, or bucket, zero byte and key; one character per byte
- * @param versions as a read would show them, in the order of their dots; empty if only names are
- *     wanted; without values if those are not wanted
- * @param sizes of the values, in bytes; for {@link ListRequest.Show#SIZES} what that says
- * @param kind of an object with fields; null for one with a value
- * @param expiresAtMillis of an object with fields, ms since 1970; 0 for never
+ * @param name a bucket name, or a bucket name, a zero byte and a key; one character per byte
+ * @param versions the versions that a read would return, ordered by dot; empty or without values if
+ *     the request did not ask for them
+ * @param sizes size of each value in bytes; for {@link ListRequest.Show#SIZES}, the totals
+ *     described there
+ * @param kind type of an object with fields; null for a key with a single value
+ * @param expiresAtMillis expiry of an object with fields, in ms since 1970; 0 if it never expires
  */
 public record ListEntry(
     String name, List<Version> versions, List<Long> sizes, PartKind kind, long expiresAtMillis) {
@@ -21,7 +22,12 @@ public record ListEntry(
     versions = List.copyOf(versions);
     sizes = List.copyOf(sizes);
     if (!versions.isEmpty() && versions.size() != sizes.size()) {
-      throw new IllegalArgumentException("every version has a size");
+      throw new IllegalArgumentException(
+          "expected one size per version, but got "
+              + sizes.size()
+              + " sizes for "
+              + versions.size()
+              + " versions");
     }
   }
 
@@ -30,9 +36,10 @@ public record ListEntry(
   }
 
   /**
-   * Entry of a key with a value.
+   * Creates the entry for a key that holds a value, with only the details that {@code show}
+   * selects.
    *
-   * @param versions that a read would show, with their values
+   * @param versions the versions that a read would return, with their values
    */
   public static ListEntry of(String name, List<Version> versions, ListRequest.Show show) {
     if (show == ListRequest.Show.KEYS) {
@@ -44,12 +51,15 @@ public record ListEntry(
         name, whole ? versions : versions.stream().map(Version::withoutValue).toList(), sizes);
   }
 
-  /** Entry of an object with fields. */
+  /** Creates the entry for an object with fields, such as a map or a set. */
   public static ListEntry ofKind(String name, PartKind kind, long expiresAtMillis) {
     return new ListEntry(name, List.of(), List.of(), kind, expiresAtMillis);
   }
 
-  /** Returns this entry with what another part of the cluster says about the same name. */
+  /**
+   * Merges this entry with an entry for the same name from another range. Bucket totals are added
+   * up. Otherwise this entry is kept, unless only the other one describes an object with fields.
+   */
   public ListEntry joined(ListEntry other) {
     if (!versions.isEmpty() || sizes.isEmpty()) {
       return kind == null && other.kind != null ? other : this;
@@ -61,7 +71,7 @@ public record ListEntry(
     return new ListEntry(name, versions, sums, kind, expiresAtMillis);
   }
 
-  /** Approximate size in memory and in an answer, in bytes. */
+  /** Returns the approximate size of this entry in memory and in a response, in bytes. */
   public long bytes() {
     long bytes = name.length() + 32L;
     for (Version version : versions) {

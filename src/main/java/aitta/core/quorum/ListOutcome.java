@@ -2,10 +2,13 @@ package aitta.core.quorum;
 
 import java.util.List;
 
-/** Result of a {@link ListRequest}. Each request ends with one of these by its timeout. */
+/**
+ * The result of a {@link ListRequest}. Every request gets exactly one outcome before its timeout.
+ */
 public sealed interface ListOutcome {
   /**
-   * All entries of all ranges, from the first row requested up to {@code next}.
+   * One page of a listing, with the entries of all ranges from the first requested row up to {@code
+   * next}.
    *
    * @param next first row of the next page; null on the last page
    */
@@ -15,9 +18,9 @@ public sealed interface ListOutcome {
     }
   }
 
-  /** No owner of some range answered in time, so there is no page. */
+  /** The listing failed because, for at least one range, no owner responded in time. */
   record Incomplete(String detail) implements ListOutcome {}
 
-  /** The node sheds load. */
+  /** The node is overloaded and refused the listing. */
   record Overloaded(String detail) implements ListOutcome {}
 }

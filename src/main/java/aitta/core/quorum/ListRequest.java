@@ -3,19 +3,20 @@ package aitta.core.quorum;
 import java.time.Duration;
 
 /**
- * Request for a page of names in byte order.
+ * A request for one page of a listing of buckets or keys, in byte order.
  *
- * <p>Rows are named {@code bucket, zero byte, key}, with one character per byte, so that text order
- * is byte order.
+ * <p>A row name is {@code bucket, zero byte, key} with one character per byte, so that string order
+ * equals byte order.
  *
  * @param from first row, inclusive
  * @param to last row, exclusive; see also {@link Show#HASHED}
  * @param limit maximum number of entries
- * @param maxBytes approximate maximum size of the page; it has at least one entry
- * @param latest whether the bucket's conflict policy is {@code latest}
- * @param r owners of each range that are asked. What one of them has missed is read from a quorum,
- *     so a page from a quorum shows all that was acknowledged before. For keys of eventual buckets
- *     alone: those of strong ones are listed by the leaders
+ * @param maxBytes approximate maximum size of the page; the first entry is included whatever its
+ *     size
+ * @param latest whether the bucket's conflict policy is {@code latest} (last write wins)
+ * @param r number of owners to ask in each range. Keys that one of them has missed are read from a
+ *     quorum, so a quorum listing shows every write acknowledged earlier. Strong buckets ignore r,
+ *     because their leaders serve the listing
  */
 public record ListRequest(
     Show show,
@@ -27,7 +28,7 @@ public record ListRequest(
     Duration timeout,
     ConsistencyLevel r) {
 
-  /** Makes a request to one owner of each range. */
+  /** Creates a request that reads from only one owner of each range. */
   public ListRequest(
       Show show,
       String from,
@@ -39,7 +40,10 @@ public record ListRequest(
     this(show, from, to, limit, maxBytes, latest, timeout, ConsistencyLevel.ONE);
   }
 
-  /** Content of the entries. The order is part of the wire format: add at the end. */
+  /**
+   * Selects what the entries of a listing contain. Ordinals are part of the wire format, so add new
+   * constants at the end.
+   */
   public enum Show {
     /** Names of buckets with at least one live key. */
     BUCKETS,
@@ -49,37 +53,45 @@ public record ListRequest(
     META,
     /** Keys and versions with their values. */
     VALUES,
-    /** Keys with several versions, and these without their values. */
+    /** Only keys that have siblings, with their versions but without values. */
     CONFLICTS,
     /**
-     * Names of buckets, a zero byte behind each, with the number and size of their keys; then how
-     * many of these will expire, and the seconds until then, added up.
+     * Totals per bucket. The entry's name is the bucket name followed by a zero byte. Its sizes are
+     * the number of keys, their total size, the number of keys with a TTL, and the sum of the
+     * remaining TTLs in seconds.
      */
     SIZES,
     /**
-     * Keys as {@link #META}, in the order of their hashes, so that others which come and go do not
-     * move them. {@link ListRequest#LEAF} characters precede the name of each row. Rows that begin
-     * with {@code to} are listed, not those below it.
+     * Like {@link #META}, but ordered by key hash, so that a key keeps its position when other keys
+     * are added or deleted. Each row name is prefixed with its Merkle tree leaf ({@link
+     * ListRequest#LEAF} characters). In this mode {@code to} is a prefix filter, not an upper
+     * bound.
      */
     HASHED
   }
 
-  /** Characters of the Merkle tree's leaf before rows that are listed by hash. */
+  /**
+   * Length, in characters, of the Merkle tree leaf number that prefixes each row name in a listing
+   * by hash.
+   */
   public static final int LEAF = 2;
 
-  /** Bucket whose keys are listed; null for listings that may go through several. */
+  /** Returns the bucket whose keys are listed, or null if the listing may span several buckets. */
   public String bucket() {
     boolean isOfKeys = show == Show.KEYS || show == Show.META || show == Show.VALUES;
     int end = from.indexOf('\0');
     return isOfKeys && end >= 0 ? from.substring(0, end) : null;
   }
 
-  /** Name of an entry's row, without what precedes it in some orders. */
+  /** Returns the row name of an entry, without the leaf prefix that listings by hash add. */
   public String rowOf(ListEntry entry) {
     return show == Show.HASHED ? entry.name().substring(LEAF) : entry.name();
   }
 
-  /** Lowest text behind all that begin with {@code prefix}; empty where there is none. */
+  /**
+   * Returns the exclusive upper bound of all strings that start with {@code prefix}, or the empty
+   * string if there is no such bound.
+   */
   public static String behind(String prefix) {
     int length = prefix.length();
     while (length > 0 && prefix.charAt(length - 1) == 0xff) {

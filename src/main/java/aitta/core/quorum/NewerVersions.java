@@ -5,18 +5,23 @@ import java.util.HashSet;
 import java.util.Set;
 
 /**
- * Detects owners that hold a newer version of a {@code latest} bucket than the one being written.
+ * Detects owners that hold a newer version than the one being written to a last-write-wins ({@code
+ * latest}) bucket.
  *
- * <p>Each owner is considered once, and once more after it has caught up, when it knows all writes
- * that were acknowledged before this one began. Newer versions that arrive later are concurrent,
- * and either may win. Writers of one key therefore do not keep outbidding each other.
+ * <p>Each owner's response is considered once, and once more after that owner has caught up,
+ * because only then does it know all writes that were acknowledged before this one began. Newer
+ * versions that arrive later are concurrent, and either version may win. This keeps concurrent
+ * writers of one key from raising their timestamps forever.
  */
 final class NewerVersions {
   private record Response(NodeId owner, boolean caughtUp) {}
 
   private final Set<Response> considered = new HashSet<>();
 
-  /** Whether the owner is considered now, and holds a newer version than {@code timestamp}. */
+  /**
+   * Returns whether the response reports a version newer than {@code timestamp}. Returns false if
+   * this owner has already responded in the same catch-up state.
+   */
   boolean isAt(WriteRound.Stored reply, long timestamp) {
     return considered.add(new Response(reply.from(), reply.caughtUp()))
         && reply.newestTimestamp() > timestamp;

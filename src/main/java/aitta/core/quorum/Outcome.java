@@ -7,13 +7,14 @@ import aitta.core.version.Siblings;
 import java.util.List;
 import java.util.Set;
 
-/** Result of a {@link Request}. Each request ends with one of these by its timeout. */
+/** The result of a {@link Request}. Every request gets exactly one outcome before its timeout. */
 public sealed interface Outcome {
   /**
-   * Merged siblings of a read; may be empty.
+   * A read succeeded.
    *
-   * @param answered replicas that had answered
-   * @param n owners of the key's range
+   * @param siblings the merged versions of the key; empty if the key does not exist
+   * @param answered number of replicas that responded
+   * @param n number of owners of the key's range
    * @param hasFields whether the key is an object with fields instead of a value; always false in
    *     an eventual bucket
    */
@@ -28,26 +29,27 @@ public sealed interface Outcome {
   record PartsRead(PartPage page, int answered, int n, ClientContext object) implements Outcome {}
 
   /**
-   * The write is durable on w replicas.
+   * A write succeeded and is durable on w replicas.
    *
-   * @param siblings merged view of the coordinator after the write
-   * @param dot the new version
-   * @param seen context for the client: what it superseded and the new version
+   * @param siblings the coordinator's merged versions of the key after the write
+   * @param dot identifies the new version
+   * @param seen causal context for the client, which covers the new version and the versions that
+   *     it superseded
    */
   record WriteDone(Siblings siblings, Dot dot, ClientContext seen, int answered, int n)
       implements Outcome {}
 
   /**
-   * Commands of another protocol have run.
+   * The commands of a {@link Request.RunCommands} were executed.
    *
-   * @param reply as that protocol encodes it
+   * @param reply the reply, encoded in the client's protocol (Redis)
    */
   record CommandsDone(byte[] reply) implements Outcome {}
 
   /**
-   * Several requests were carried out together.
+   * All requests of an atomic batch were executed.
    *
-   * @param outcomes in their order
+   * @param outcomes one outcome per request, in request order
    */
   record AllDone(List<Outcome> outcomes) implements Outcome {
     public AllDone {
@@ -56,22 +58,22 @@ public sealed interface Outcome {
   }
 
   /**
-   * One of several requests could not be carried out, so none was.
+   * One request of an atomic batch was refused, so none of the requests was executed.
    *
-   * @param index of that request, from 0 on
-   * @param outcome what it would have had alone
+   * @param index zero-based index of the refused request
+   * @param outcome the outcome that this request would have had on its own
    */
   record OneRefused(int index, Outcome outcome) implements Outcome {}
 
-  /** The answer would be larger than one may be; nothing was done. */
+  /** The response would exceed the size limit, so the request was not executed. */
   record TooLarge(long maxBytes) implements Outcome {}
 
   /**
-   * Commands have nothing to answer yet, and have done nothing. The answer follows once there is
-   * one.
+   * A blocking command, such as BLPOP, has no result yet and has changed nothing. The reply is sent
+   * later, once there is a result.
    *
-   * @param keys objects of which one has to change before
-   * @param commands in the form in which they mean the same later
+   * @param keys the client stays blocked until one of these keys changes
+   * @param commands the commands, rewritten so that they keep their meaning when they are retried
    */
   record NothingYet(List<Key> keys, byte[] commands) implements Outcome {
     public NothingYet {
@@ -79,40 +81,50 @@ public sealed interface Outcome {
     }
   }
 
-  /** The precondition did not hold; nothing was written. */
+  /** The precondition did not hold, so nothing was written. */
   record PreconditionFailed(Siblings current) implements Outcome {}
 
-  /** Too few replicas answered in time. A write may still take effect. */
+  /** Too few replicas responded in time. If the request was a write, it may still take effect. */
   record QuorumNotMet(int required, int received, String detail) implements Outcome {
-    /** Detail for a repeated write that took effect, but whose reply was too long to be stored. */
-    public static final String REPLY_LOST = "it was done, but its answer was lost with the leader";
+    /**
+     * The error detail for a retried write that took effect, but whose response was too large to be
+     * stored for retries.
+     */
+    public static final String REPLY_LOST =
+        "the request was executed, but its response was lost in a leader failover; do not retry it";
 
-    /** Whether it is unknown if the write took effect, or still will. */
+    /**
+     * Returns whether the write may or may not have taken effect, now or later, so that the client
+     * cannot assume either.
+     */
     public boolean leavesEffectUnknown() {
       return !detail.endsWith("nothing was done") && !detail.equals(REPLY_LOST);
     }
   }
 
-  /** The write would make too many siblings, or too many bytes of them; nothing was done. */
+  /**
+   * The write was refused because the key would exceed its limit on the number or total size of
+   * siblings.
+   */
   record TooManySiblings(int count, long bytes) implements Outcome {}
 
   /**
-   * The object is of another kind than the request is for; nothing was done.
+   * The request was refused because it does not apply to the type of the stored object.
    *
-   * @param detail what it is
+   * @param detail the actual type, such as "a list"
    */
   record WrongKind(String detail) implements Outcome {
     private static final Set<String> OF_REDIS = Set.of("a list", "a stream");
 
-    /** Whether it is an object that only programs made for Redis read and change. */
+    /** Returns whether the object is a list or a stream, which only Redis commands can access. */
     public boolean isOfRedis() {
       return OF_REDIS.contains(detail);
     }
   }
 
   /**
-   * The request {@linkplain Request#needsStrongBucket needs a strong bucket}, but its bucket is
-   * eventual; nothing was done.
+   * The request was refused because it {@linkplain Request#needsStrongBucket needs a strong
+   * bucket}, but its bucket is eventual.
    */
   record StrongBucketRequired(String bucket) implements Outcome {
     /** Explains the refusal to a user, with the command that creates a strong bucket. */
@@ -126,17 +138,21 @@ public sealed interface Outcome {
     }
   }
 
-  /** The context names versions that were never written; nothing was done. */
+  /** The write was refused because its causal context names versions that were never written. */
   record InvalidContext(String detail) implements Outcome {}
 
-  /** The node sheds load; nothing was done. */
+  /** The node is overloaded and refused the request without executing it. */
   record Overloaded(String detail) implements Outcome {}
 
   /**
-   * Another request has kept the leader of the key's range busy for all the time; nothing was done.
+   * The request was not executed, because another request kept the leader of the key's range busy
+   * until the timeout.
    */
   record Busy(String detail) implements Outcome {}
 
-  /** The node is starting or leaving, or the client has gone; nothing was done. */
+  /**
+   * The request was not executed, because the node is starting or leaving, or the client has
+   * disconnected.
+   */
   record NotReady(String detail) implements Outcome {}
 }

@@ -6,17 +6,17 @@ import java.util.HashSet;
 import java.util.Set;
 
 /**
- * Checks after the fact that a plain overwrite has replaced everything that a quorum of owners
- * knows, although its version was made from the coordinator's replica only.
+ * Verifies that an overwrite has superseded every version that a quorum of owners knows, although
+ * the coordinator built the new version from its own replica only.
  *
- * <p>An owner that stores the version reports whether it has other versions of the key. Nearly
- * always it has none, so an overwrite needs no read beforehand. If the check fails, the coordinator
- * reads the context from a quorum and writes another version.
+ * <p>Each owner that stores the new version reports whether it still has siblings. It nearly always
+ * has none, so an overwrite usually needs no read beforehand. If the check fails, the coordinator
+ * reads the causal context from a quorum and writes another version.
  */
 final class OverwriteCheck {
   private final boolean isNeeded;
   private final Set<NodeId> waiting; // owners that have not responded
-  private int wanted; // owners that make a quorum together with the coordinator
+  private int wanted; // number of other owners that must report no siblings
   private int agreeing;
 
   private OverwriteCheck(int wanted, Set<NodeId> waiting, boolean isNeeded) {
@@ -39,19 +39,25 @@ final class OverwriteCheck {
   }
 
   /**
-   * Creates a check that waits for no owner, for a version whose context did not come from a
-   * quorum. It passes unless an owner that stores the version reports another one.
+   * Creates a check for a version whose context was not read from a quorum. The check waits for no
+   * owner, and passes unless an owner that stores the version reports a sibling.
    */
   static OverwriteCheck ofLatecomers() {
     return new OverwriteCheck(0, new HashSet<>(), true);
   }
 
-  /** Creates the check of a version that is known to replace enough. */
+  /**
+   * Creates a check that has already passed, for a version that is known to supersede everything it
+   * must.
+   */
   static OverwriteCheck passed() {
     return new OverwriteCheck(0, Set.of(), false);
   }
 
-  /** Once this check has passed, returns that of a version which only has a later timestamp. */
+  /**
+   * Returns the check for a follow-up version that has the same context and only a later timestamp.
+   * Call this only after this check has passed.
+   */
   OverwriteCheck ofSameContext() {
     return isNeeded && wanted == 0 ? ofLatecomers() : passed();
   }
@@ -63,18 +69,18 @@ final class OverwriteCheck {
     if (!(reply instanceof WriteRound.Stored stored)) {
       waiting.remove(reply.from());
     } else if (wanted == 0 && stored.concurrent()) {
-      wanted = 1; // no owner is awaited, so the check has failed
+      wanted = 1; // this check waits for no owner, so requiring one makes it fail
     } else if (waiting.remove(stored.from()) && stored.caughtUp() && !stored.concurrent()) {
       agreeing++;
     }
   }
 
-  /** Whether a quorum has no version other than the new one. */
+  /** Returns whether enough owners have reported that the new version has no siblings. */
   boolean isPassed() {
     return agreeing >= wanted;
   }
 
-  /** Whether the check can no longer pass. */
+  /** Returns whether the check can no longer pass. */
   boolean isFailed() {
     return agreeing + waiting.size() < wanted;
   }

@@ -6,40 +6,46 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 
 /**
- * Order of an object's fields. Each field has a position, and these are compared as unsigned bytes.
+ * The order in which an object's fields are read. Each field has a position, which is a byte
+ * string, and positions are compared as unsigned bytes.
  */
 public enum PartOrder {
-  /** By kind, then by the {@link FieldNames sort key} of the name. */
+  /** Orders fields by kind, then by the {@link FieldNames sort key} of their name. */
   NAME,
-  /** Members of a ranking, lowest number first; of equal ones the lower name. */
+  /**
+   * Orders the members of a sorted set by ascending score, and members with equal scores by name.
+   */
   LOWEST,
-  /** Just the reverse of {@link #LOWEST}. */
+  /** The reverse of {@link #LOWEST}. */
   HIGHEST;
 
-  /** Position of a name; no field with a lower one is before it. */
+  /** Returns the position of a field in {@link #NAME} order. */
   public static byte[] ofName(Key part) {
     byte[] sortKey = FieldNames.sortKey(part.part());
     return ByteBuffer.allocate(1 + sortKey.length).put(part.kind().code()).put(sortKey).array();
   }
 
-  /** Lowest position of all members with a number, or with a worse one. */
+  /**
+   * Returns the inclusive lower bound of the positions of members that have this score or come
+   * later in this order.
+   */
   public byte[] from(double number) {
     return bytes(this == LOWEST ? sortable(number) : ~sortable(number)).array();
   }
 
-  /** Lowest position behind all members with a number. */
+  /** Returns the first position after all members that have this score. */
   public byte[] behind(double number) {
     return bytes((this == LOWEST ? sortable(number) : ~sortable(number)) + 1).array();
   }
 
-  /** Position of a member in the order {@link #LOWEST}. */
+  /** Returns the position of a sorted set member in {@link #LOWEST} order. */
   public static byte[] ofMember(double number, byte[] name) {
     return ByteBuffer.allocate(8 + name.length).putLong(sortable(number)).put(name).array();
   }
 
-  /** Bits that have the order of the numbers, unsigned. */
+  /** Encodes a score as bits whose unsigned order equals the numeric order of the scores. */
   private static long sortable(double number) {
-    long bits = Double.doubleToLongBits(number + 0.0); // one zero
+    long bits = Double.doubleToLongBits(number + 0.0); // turns -0.0 into 0.0
     return bits ^ (bits >> 63 | Long.MIN_VALUE);
   }
 
@@ -47,12 +53,12 @@ public enum PartOrder {
     return ByteBuffer.allocate(8).putLong(0, bits);
   }
 
-  /** Name of the member at a position that {@link #ofMember} has returned. */
+  /** Extracts the member's name from a position that {@link #ofMember} returned. */
   public static byte[] nameAt(byte[] position) {
     return Arrays.copyOfRange(position, 8, position.length);
   }
 
-  /** Lowest position behind another one. */
+  /** Returns the smallest position that is greater than the given one. */
   public static byte[] next(byte[] position) {
     return Arrays.copyOf(position, position.length + 1);
   }

@@ -7,10 +7,12 @@ import java.util.List;
 /**
  * A page of the fields of an object in a strong bucket, in the requested order.
  *
- * @param last position up to which it was read; empty if there are no more
+ * @param last position at which this page ends; empty if there are no more fields
  */
 public record PartPage(List<Part> parts, byte[] last) {
-  /** One field with its only version. */
+  /**
+   * One field and its current version. In a strong bucket a field never has more than one version.
+   */
   public record Part(Key key, Siblings siblings) {}
 
   public PartPage {

@@ -1,20 +1,20 @@
 package aitta.core.quorum;
 
 /**
- * Fields of an object that are asked for.
+ * Selects the fields of an object that a read returns.
  *
- * @param from lowest position, included, see {@link PartOrder}
- * @param to excluded; empty for the end
+ * @param from first position, inclusive; see {@link PartOrder}
+ * @param to last position, exclusive; empty to read to the end
  * @param limit maximum number of fields in a page
  */
 public record PartRange(PartOrder order, byte[] from, byte[] to, int limit) {
-  /** Most fields in a page. */
+  /** The maximum number of fields in one page. */
   public static final int MAX_LIMIT = 10_000;
 
-  /** Size of the fields after which a page ends early. */
+  /** A page is cut short once its fields reach this total size in bytes. */
   public static final int MAX_BYTES = 1 << 20;
 
-  /** Copies the range without what is before a position. */
+  /** Returns a copy of this range that starts at the given position. */
   public PartRange from(byte[] position) {
     return new PartRange(order, position, to, limit);
   }

@@ -8,65 +8,71 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Decides what happens with one plain write. Its coordinator tells facts to the present phase, then
- * does the {@link #steps}. For one thread.
+ * The state machine of one write to an eventual bucket. The coordinator reports events to the
+ * current phase, and then executes the resulting {@link #steps}. Not thread-safe.
  *
  * <pre>
- * Preparing ── version assigned ──▶ Replicating ── w have it on disk ──▶ Answered ── all owners have it, or a hint ──▶ End
+ * Preparing ── version assigned ──▶ Replicating ── durable on w nodes ──▶ Responded ── every owner has it or a hint ──▶ End
  *                                     │     ▲
- *                                     └─────┘ it has not replaced enough: another version
+ *                                     └─────┘ a version was missed: assign another one
  * </pre>
  *
- * <p>Why another version: owners A and B have a key as a1. Then B gets b1 instead, which is
- * acknowledged while A does not answer. Now A coordinates an overwrite. It replaces what it knows,
- * so its a2 would stay beside b1, and readers would see both. But B says that it has something
- * beside a2. So A reads from a quorum what there is, has a3 assigned, which replaces a1, a2 and b1,
- * and answers once w nodes have that. Mostly nobody has anything beside a2, and it is the last one.
+ * <p>A write may need a second version. Suppose that owners A and B hold version a1. B then
+ * replaces a1 with b1, which is acknowledged while A is unreachable. Now A coordinates an
+ * overwrite. Its a2 supersedes only a1, so readers would see a2 and b1 as siblings. But B reports
+ * that a2 has a sibling. A therefore reads the context from a quorum, assigns a3, which supersedes
+ * a1, a2 and b1, and responds once w nodes have a3. Usually no owner reports a sibling, and a2 is
+ * final.
  */
 public final class PlainWrite {
   /**
-   * Times on the coordinator's monotonic clock, in ns.
+   * The time limits of a write, in nanoseconds on the coordinator's monotonic clock.
    *
    * @param assignUntil time after which no version is assigned
-   * @param fallbackAfter time without an answer after which an owner gets a fallback node
+   * @param fallbackAfter how long to wait for an owner before a hint is sent to a fallback node
    */
   public record Times(long deadline, long assignUntil, long fallbackAfter) {}
 
   /** State of the coordinator's own replica of the range. */
   public enum OwnReplica {
     CAUGHT_UP,
-    /** It is catching up, or the coordinator has none. */
+    /** The replica is still catching up, or the coordinator has no replica of the range. */
     NOT_CAUGHT_UP,
-    /** It takes no writes in this epoch, so the coordinator acts as a fallback node. */
+    /**
+     * The replica accepts no more writes in this epoch, so the coordinator acts as a fallback node.
+     */
     SEALED
   }
 
-  /** Time after which a fallback node without a stored hint is replaced. */
-  private static final long HOLDER_NANOS = TimeUnit.SECONDS.toNanos(1);
+  /** How long to wait for a fallback node to store a hint before another node is tried. */
+  private static final long HINT_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-  /** Time after the deadline in which owners still get the version, or a hint. */
+  /**
+   * How long after the deadline the coordinator keeps trying to store the version, or a hint, for
+   * the remaining owners.
+   */
   private static final long LINGER_NANOS = TimeUnit.SECONDS.toNanos(5);
 
-  /** Usual time until a new replica set is decided and known. */
-  private static final long OWNERS_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
+  /** The typical time for a change of owners to be decided and propagated. */
+  private static final long OWNER_CHANGE_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
   final NodeId self;
   final Request.Write request;
   private final ClientContext made;
   private final Times times;
-  private final int sealedEpoch; // 0 unless the own replica is sealed
-  Route route; // of the owners that the newest version is for
+  private final int sealedEpoch; // epoch in which this node's replica is sealed; 0 if it is not
+  Route route; // the owners to which the newest version is sent
   private WritePhase phase;
-  boolean isSlow; // whether owners have had their usual time
-  int rereads; // of the context, since the first version
+  boolean isSlow; // whether the first timeout for the owners' responses has passed
+  int rereads; // how often the context was read after the first version was sent
   private long wakeAt;
   private long now;
   private List<WriteStep> steps = new ArrayList<>();
 
   /**
-   * Begins a write.
+   * Starts a write.
    *
-   * @param made versions of the same write that other owners may have made
+   * @param made versions that other owners may have created in earlier attempts at this write
    */
   public PlainWrite(
       NodeId self,
@@ -83,44 +89,54 @@ public final class PlainWrite {
     this.route = route;
     this.sealedEpoch = own == OwnReplica.SEALED ? route.epoch() : 0;
     this.now = nanos;
-    // A version of another owner may have replaced what this one has missed, and so hide it.
+    // A version from an earlier attempt may have superseded writes that this replica missed. The
+    // other owners would then report no siblings, so the context must be read first.
     become(new Preparing(this)).begin(own == OwnReplica.CAUGHT_UP && made.context().isEmpty());
   }
 
-  /** Present phase, to be told something that happens now. */
+  /**
+   * Sets the current time, and returns the current phase so that the caller can report an event to
+   * it.
+   */
   public WritePhase at(long nanos) {
     now = nanos;
     return phase;
   }
 
-  /** Takes the steps that follow from the facts told since the last call. */
+  /** Returns and clears the steps that result from the events reported since the last call. */
   public List<WriteStep> steps() {
     List<WriteStep> taken = steps;
     steps = new ArrayList<>();
     return taken;
   }
 
-  /** When to wake the phase, unless it reads a context: then only the deadline counts. */
+  /**
+   * Returns the time at which the coordinator must call {@link WritePhase#wake}. While the context
+   * is being read, only the deadline applies.
+   */
   public long wakeAt() {
     return wakeAt;
   }
 
-  /** Owners that the newest version is for. */
+  /** Returns the route to which the newest version is sent. */
   public Route route() {
     return route;
   }
 
-  /** Whether the coordinator acts as an owner, whose replica assigns the versions. */
+  /**
+   * Returns whether the coordinator acts as an owner, so that its own replica assigns the versions.
+   * Otherwise it acts as a fallback node.
+   */
   public boolean isOwner() {
     return route.isOwner(self) && route.epoch() != sealedEpoch;
   }
 
-  /** Whether no version was sent yet. */
+  /** Returns whether the write is still in its first phase, in which no version has been sent. */
   public boolean isPreparing() {
     return phase instanceof Preparing;
   }
 
-  // For the phases
+  // The methods below are called by the phases.
 
   <P extends WritePhase> P become(P next) {
     phase = next;
@@ -141,16 +157,19 @@ public final class PlainWrite {
   }
 
   /**
-   * Begins to replicate a version to the present owners. Which version of a {@code latest} bucket
-   * wins depends on what its owners hold; so a strict quorum must know all that was acknowledged
-   * before.
+   * Creates the round that replicates a version to the current owners. In a last-write-wins bucket
+   * the winner depends on the timestamps that the owners hold, so a strict quorum must consist of
+   * caught-up owners, which know every acknowledged write.
    */
   WriteRound round() {
     int caughtUp = request.latest() && isStrictQuorum() ? route.owners().size() / 2 + 1 : 0;
     return new WriteRound(WriteRound.Plan.of(self, route, w(), request.strict(), caughtUp));
   }
 
-  /** Asks fallback nodes instead of those that have not answered. */
+  /**
+   * Sends hints to further fallback nodes in place of the owners or hint holders that have not
+   * responded.
+   */
   void replaceSilent(WriteRound round) {
     send(isSlow ? round.holdersAreSilent() : round.slow());
     ownersAreSlow();
@@ -158,16 +177,19 @@ public final class PlainWrite {
 
   void ownersAreSlow() {
     isSlow = true;
-    wakeAfter(HOLDER_NANOS);
+    wakeAfter(HINT_TIMEOUT_NANOS);
   }
 
-  /** Waits for the present answers, and leaves half of the time to other nodes. */
+  /**
+   * Sets the timer for the outstanding responses. It fires after at most half of the remaining
+   * time, so that other nodes can still be tried.
+   */
   void wakeAfterPatience() {
     wakeAfter(Math.min((times.deadline() - now) / 2, times.fallbackAfter()));
   }
 
   void wakeWithOwners() {
-    wakeAfter(OWNERS_NANOS);
+    wakeAfter(OWNER_CHANGE_NANOS);
   }
 
   private void wakeAfter(long nanos) {
@@ -175,9 +197,12 @@ public final class PlainWrite {
     wakeAt = phase instanceof Answered || at - times.deadline() < 0 ? at : times.deadline();
   }
 
-  /** Whether there is time to send the version again, to other owners. */
+  /**
+   * Returns whether enough time is left before the deadline to wait for a change of owners and
+   * resend the version.
+   */
   boolean isTimeForOwners() {
-    return now + OWNERS_NANOS - times.deadline() < 0;
+    return now + OWNER_CHANGE_NANOS - times.deadline() < 0;
   }
 
   boolean isLate() {
@@ -196,14 +221,18 @@ public final class PlainWrite {
     return request.w().of(route.owners().size());
   }
 
-  /** Whether a strict quorum must have it: then it replaces all that was acknowledged before. */
+  /**
+   * Returns whether a majority of the owners must store the write, with no fallback nodes. Such a
+   * write supersedes every write that was acknowledged before it.
+   */
   public boolean isStrictQuorum() {
     return request.strict() && w() > route.owners().size() / 2;
   }
 
   /**
-   * Whether a further latecomer may have the context read once more. For each other owner once:
-   * with few owners and many writers there is always something beside the newest version.
+   * Returns whether the context may be read again if another owner reports a sibling. The limit is
+   * one read per other owner, because with many concurrent writers the newest version always has a
+   * sibling.
    */
   boolean mayReadAgain() {
     return request.replacesAll() && isStrictQuorum() && rereads < route.owners().size() - 1;

@@ -6,8 +6,8 @@ import aitta.core.version.ClientContext;
 import java.util.Set;
 
 /**
- * First phase of a write: its version is being assigned. An overwrite first reads what it has to
- * replace if the owners cannot confirm that afterwards, see {@link OverwriteCheck}.
+ * First phase of a write, in which its version is assigned. An overwrite first reads the causal
+ * context from the owners if {@link OverwriteCheck} cannot verify it afterwards.
  */
 final class Preparing extends WritePhase {
   private OverwriteCheck check = OverwriteCheck.passed();
@@ -18,7 +18,9 @@ final class Preparing extends WritePhase {
   }
 
   /**
-   * @param isInformed whether this node's replica can be expected to know what has to be replaced
+   * Requests a version, or first the context that the version must supersede.
+   *
+   * @param isInformed whether this node's replica can be expected to know all versions to supersede
    */
   void begin(boolean isInformed) {
     if (write.isReplacingByTime()) {

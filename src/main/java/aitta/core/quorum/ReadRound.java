@@ -12,27 +12,27 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Read in progress: who was asked, and what came back. Dynamo, SOSP 2007, section 4.5. For one
- * thread.
+ * The state machine of one quorum read. It tracks which nodes were asked and what they returned,
+ * and decides the coordinator's next step. Dynamo, SOSP 2007, section 4.5. Not thread-safe.
  */
 public final class ReadRound {
-  /** Next action of the coordinator. */
+  /** The next action that the coordinator of a read must take. */
   public sealed interface Step {}
 
-  /** Send these questions, then wait. May be empty. */
+  /** The coordinator must send these requests, if there are any, and wait for responses. */
   public record Asking(List<Ask> asks) implements Step {}
 
   /**
-   * Answer the client.
+   * The read is complete, and the coordinator must respond to the client.
    *
-   * @param repairs owners with stale data, to be sent {@code merged} afterwards
+   * @param repairs stale owners, to which the coordinator then sends {@code merged} as read repair
    */
   public record Answer(Siblings merged, int answered, List<NodeId> repairs) implements Step {}
 
   /**
-   * Too few replicas can answer.
+   * The read has failed, because too few replicas can respond.
    *
-   * @param catchingUp owners that answered, but do not count before they have caught up
+   * @param catchingUp owners that responded but did not count, because they are still catching up
    */
   public record GiveUp(int required, int received, List<NodeId> catchingUp) implements Step {
     public GiveUp {
@@ -41,20 +41,20 @@ public final class ReadRound {
   }
 
   /**
-   * Question to one node.
+   * A read request to one node.
    *
-   * @param fallback whether to ask for hints that the node holds, instead of an owner's replica
-   * @param full whether to return values, or only a digest
+   * @param fallback whether to read the node's hints instead of its replica
+   * @param full whether to fetch the values, or only a digest
    */
   public record Ask(NodeId node, boolean fallback, boolean full) {}
 
   /**
-   * Nodes that a read may ask.
+   * The nodes that a read may contact, and the quorum that it needs.
    *
-   * @param reachable owners that can be reached, in the order in which to ask them
-   * @param unreachable owners that seem to be down: asked last
+   * @param reachable reachable owners, in the order in which to ask them
+   * @param unreachable owners that appear to be down, which are asked last
    * @param fallbacks nodes that may hold hints for owners that are down; empty for strict reads
-   * @param r replies needed, 1 to the number of owners
+   * @param r number of responses needed, 1 to the number of owners
    */
   public record Plan(
       List<NodeId> reachable,
@@ -66,7 +66,7 @@ public final class ReadRound {
   private static final class Slot {
     final boolean fallback;
     final boolean away;
-    final int askedAt; // value of slow at that time
+    final int askedAt; // number of timeouts that had passed when the node was asked
     boolean waiting = true;
     boolean failed;
     boolean catchingUp;
@@ -94,12 +94,15 @@ public final class ReadRound {
   private final long nowMillis;
   private final Map<NodeId, Slot> slots = new LinkedHashMap<>();
   private final Deque<Candidate> candidates = new ArrayDeque<>();
-  private int slow; // number of timeouts; as many nodes are asked beyond r
+  private int slow; // number of timeouts so far; each one adds a hedged request
   private boolean late;
   private Siblings hinted = Siblings.EMPTY;
 
   /**
-   * @param nowMillis wall clock at the start of the request: decides what has expired
+   * Creates a round that has not sent any request yet.
+   *
+   * @param nowMillis wall-clock time at the start of the read, which determines which versions have
+   *     expired
    */
   public ReadRound(Plan plan, long nowMillis) {
     this.plan = plan;
@@ -112,7 +115,9 @@ public final class ReadRound {
   }
 
   /**
-   * @param caughtUp whether a strict read may count the replica
+   * Records a node's response with the full values.
+   *
+   * @param caughtUp whether the replica has caught up, so that a strict read may count it
    */
   public void replied(NodeId from, Siblings full, boolean caughtUp) {
     Slot slot = slots.get(from);
@@ -137,7 +142,7 @@ public final class ReadRound {
     hinted = hinted.join(siblings);
   }
 
-  /** Records that a node refused or will never answer. */
+  /** Records that a node refused the request or will never respond. */
   public void failed(NodeId from) {
     Slot slot = slots.get(from);
     if (slot != null && slot.full == null) {
@@ -146,7 +151,10 @@ public final class ReadRound {
     }
   }
 
-  /** Records that replies are overdue: one more node is asked. */
+  /**
+   * Records that responses are overdue, so that the next step sends a hedged request to one more
+   * node.
+   */
   public void slow() {
     slow++;
   }
@@ -157,10 +165,10 @@ public final class ReadRound {
   }
 
   /**
-   * Next action, given all replies so far. Each question is returned once.
+   * Returns the next action, given all responses so far. Each request is returned only once.
    *
-   * <p>Owners that are catching up count only where r others cannot be reached: they may hold
-   * deleted versions whose tombstones are already collected elsewhere.
+   * <p>Owners that are catching up count only if r other owners cannot be reached, because they may
+   * hold deleted versions whose tombstones were already collected elsewhere.
    */
   public Step step() {
     boolean enoughCaughtUp = plan.strict() || ownersAnswered(false) >= plan.r();
@@ -171,7 +179,8 @@ public final class ReadRound {
     if (answered >= plan.r()) {
       if (fetchesMissing(merged, all, asks)) {
         askMore(
-            answered, plan.r() + slow, asks); // another owner may have it too, if this one is slow
+            // hedge: if the fetch is slow, another owner may have the same value
+            answered, plan.r() + slow, asks);
       } else {
         boolean ownerAnswered = merged.hasLive(nowMillis) || ownersAnswered(all) > 0;
         if (ownerAnswered) {
@@ -189,7 +198,8 @@ public final class ReadRound {
   }
 
   /**
-   * Whether an owner that is catching up has answered, and a caught-up one may still answer soon.
+   * Returns whether an owner that is catching up has responded, and a caught-up owner may still
+   * respond soon.
    */
   private boolean isWaitingForCaughtUp() {
     Candidate next = candidates.peek();
@@ -204,7 +214,10 @@ public final class ReadRound {
     return owner && slot.waiting && !slot.hasReplied() && slot.askedAt == slow;
   }
 
-  /** Owners that answered but did not count. */
+  /**
+   * Returns the owners that responded to a strict read but did not count, because they are catching
+   * up.
+   */
   private List<NodeId> catchingUp() {
     List<NodeId> catchingUp = new ArrayList<>();
     slots.forEach(
@@ -217,6 +230,8 @@ public final class ReadRound {
   }
 
   /**
+   * Returns the number of responses that count towards r.
+   *
    * @param all whether owners that are catching up count
    */
   private int answered(boolean all) {
@@ -244,7 +259,7 @@ public final class ReadRound {
       }
     }
     Siblings before;
-    do { // a version removed by one digest may let another one apply
+    do { // Repeat until stable: removing a version can make another digest applicable.
       before = merged;
       for (Slot slot : slots.values()) {
         if (slot.full == null && isHeard(slot, all)) {
@@ -256,9 +271,10 @@ public final class ReadRound {
   }
 
   /**
-   * Asks for values that are known only by digest: one owner for each, unless answers are slow.
+   * Adds requests for the values that are known only from a digest. Each value is requested from
+   * one owner, or from all owners that have it if responses are slow.
    *
-   * @return whether any are missing
+   * @return whether any value is missing
    */
   private boolean fetchesMissing(Siblings merged, boolean all, List<Ask> asks) {
     boolean missing = false;
@@ -295,8 +311,9 @@ public final class ReadRound {
   }
 
   /**
-   * Owners to repair. A replica that is catching up may hold deleted versions whose tombstones are
-   * already collected elsewhere; what it alone has is never spread by a read, but by its exchanges.
+   * Returns the owners that need read repair. A replica that is catching up may hold deleted
+   * versions whose tombstones were already collected elsewhere. Versions that only such a replica
+   * has are therefore left to anti-entropy, and never spread by read repair.
    */
   private List<NodeId> repairs(Siblings merged) {
     boolean allCaughtUp = slots.values().stream().noneMatch(slot -> slot.catchingUp);

@@ -6,30 +6,33 @@ import aitta.core.version.ClientContext;
 import aitta.core.version.Context;
 
 /**
- * Second phase of a write: a version is on its way to the owners, and the client waits until w
- * nodes have it on disk. If the version turns out not to replace enough, another one is assigned,
- * which gets its own instance of this phase.
+ * Second phase of a write. The version has been sent to the owners, and the client waits until it
+ * is durable on w nodes. If the version turns out to have missed a version that it must supersede,
+ * another one is assigned and gets its own instance of this phase.
  */
 final class Replicating extends WritePhase {
   /** What the write waits for, in addition to acknowledgements. */
   private enum Next {
     NOTHING,
-    /** A moment to send the version again, because the owners are changing or catching up. */
+    /**
+     * The write pauses before it resends the version, because the owners are changing or catching
+     * up.
+     */
     OWNERS,
-    /** The context that another version has to replace. */
+    /** The write waits for the causal context that a follow-up version must supersede. */
     CONTEXT,
-    /** That other version. */
+    /** The write waits for a follow-up version to be assigned. */
     VERSION
   }
 
   private final AssignedVersion version;
   private final OverwriteCheck check;
-  private OverwriteCheck nextCheck = OverwriteCheck.passed(); // of the version after this one
+  private OverwriteCheck nextCheck = OverwriteCheck.passed(); // for the follow-up version, if any
   private NewerVersions newer = new NewerVersions();
   private WriteRound round;
-  private int epoch; // of the owners in that round
+  private int epoch; // epoch of the replica set to which the round sends
   private Next next = Next.NOTHING;
-  private long newerTimestamp; // of the key, which the next version has to exceed; 0 for none
+  private long newerTimestamp; // timestamp that a follow-up version must exceed, or 0
 
   Replicating(PlainWrite write, AssignedVersion version, OverwriteCheck check) {
     super(write);
@@ -48,7 +51,7 @@ final class Replicating extends WritePhase {
     if (write.isSlow) {
       write.send(round.slow());
     }
-    answerIfDecided();
+    respondIfDecided();
   }
 
   @Override
@@ -62,7 +65,8 @@ final class Replicating extends WritePhase {
         && reply instanceof WriteRound.Stored stored
         && newer.isAt(stored, version.timestamp())) {
 
-      // Kept until the check has passed, because each owner is considered only once.
+      // Remember the timestamp until the overwrite check has passed, because each owner's response
+      // is considered only once.
       newerTimestamp = Math.max(newerTimestamp, stored.newestTimestamp());
     }
     if (next == Next.VERSION) {
@@ -75,7 +79,7 @@ final class Replicating extends WritePhase {
     } else if (newerTimestamp != 0) {
       replaceNewer();
     } else {
-      answerIfDecided();
+      respondIfDecided();
     }
   }
 
@@ -96,7 +100,10 @@ final class Replicating extends WritePhase {
     }
   }
 
-  /** Has a later version assigned: those acknowledged before must not win over this write. */
+  /**
+   * Requests a version with a later timestamp, so that writes that were acknowledged earlier do not
+   * win over this write.
+   */
   private void replaceNewer() {
     if (write.mayAssign()) {
       nextCheck = check.ofSameContext();
@@ -104,7 +111,7 @@ final class Replicating extends WritePhase {
     } else if (write.isStrictQuorum()) {
       fail();
     } else {
-      answerIfDecided();
+      respondIfDecided();
     }
   }
 
@@ -146,13 +153,13 @@ final class Replicating extends WritePhase {
       readContext();
     } else {
       write.replaceSilent(round);
-      answerIfDecided();
+      respondIfDecided();
     }
   }
 
   /**
-   * Sends the version again. Owners of another epoch are sent everything: acknowledgements of two
-   * epochs do not add up to a quorum of either.
+   * Resends the version. If the epoch has changed, replication starts from scratch, because
+   * acknowledgements from two epochs do not add up to a quorum of either.
    */
   private void sendAgain(Route present) {
     write.route = present;
@@ -163,7 +170,7 @@ final class Replicating extends WritePhase {
     write.wakeAfterPatience();
     if (present.epoch() == epoch) {
       write.send(round.again());
-      answerIfDecided();
+      respondIfDecided();
     } else {
       newer = new NewerVersions();
       round = write.round();
@@ -173,12 +180,13 @@ final class Replicating extends WritePhase {
   }
 
   /**
-   * The one place where a plain write succeeds: w nodes have its version on disk, and it has
-   * replaced what it had to. It fails as soon as w can no longer be reached.
+   * Responds to the client if the outcome is decided. This is the only place where a write
+   * succeeds: its version is durable on w nodes and supersedes everything it must. The write fails
+   * as soon as w can no longer be reached.
    */
-  private void answerIfDecided() {
+  private void respondIfDecided() {
     if (next == Next.VERSION || !check.isPassed()) {
-      return; // this version may not be the last one
+      return; // a follow-up version may still be needed
     }
     if (next == Next.CONTEXT) {
       next = Next.NOTHING;
@@ -195,7 +203,8 @@ final class Replicating extends WritePhase {
   }
 
   private void fail() {
-    // w nodes may have a version that has not replaced enough; a failure must not report w.
+    // The version may be on w nodes and still have failed the overwrite check. A failure must
+    // report fewer than w acknowledgements.
     int count = Math.min(round.count(), write.w() - 1);
     write.add(new WriteStep.Fail(count, round.catchingUp()));
     write.become(new Answered(write, round)).settle();

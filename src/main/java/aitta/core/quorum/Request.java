@@ -8,19 +8,19 @@ import aitta.core.version.Version;
 import java.time.Duration;
 import java.util.List;
 
-/** Request of a client, mostly for one key, with the bucket's defaults applied. */
+/** A client request, usually for one key, with the bucket's defaults already applied. */
 public sealed interface Request {
   Key key();
 
-  /** Time that the client waits, from now on: 1 ms to 60 s. */
+  /** Returns how long the client waits for the outcome, counted from now: 1 ms to 60 s. */
   Duration timeout();
 
-  /** Whether it changes nothing, so that it may be repeated. */
+  /** Returns whether the request is read-only, and therefore safe to retry. */
   default boolean isRead() {
     return !(this instanceof Write);
   }
 
-  /** Whether it may be sent again where its answer may be lost. */
+  /** Returns whether the request is safe to resend when its response may have been lost. */
   default boolean mayRepeat() {
     return isRead();
   }
@@ -42,12 +42,13 @@ public sealed interface Request {
   }
 
   /**
-   * Runs commands of another protocol on a strong bucket, where the key's range is led.
+   * Executes Redis commands in a strong bucket, on the leader of the key's range. The outcome is
+   * {@link Outcome.CommandsDone}.
    *
-   * @param commands as that protocol encodes them; the outcome is {@link Outcome.CommandsDone}
-   * @param isRead whether they change nothing
-   * @param waiter client that waits until they have something to answer; null if they answer now
-   * @param place by which a leader recognizes them when they come again; null for none
+   * @param commands the commands, encoded in the client's protocol
+   * @param isRead whether the commands are read-only
+   * @param waiter the client of a blocking command; null if the commands do not block
+   * @param place lets a leader deduplicate retries of this request; may be null
    */
   record RunCommands(
       Key key, byte[] commands, boolean isRead, Duration timeout, Waiter waiter, Place place)
@@ -60,17 +61,17 @@ public sealed interface Request {
       this(key, commands, isRead, timeout, waiter, null);
     }
 
-    /** Copies the request for another state of its client. */
+    /** Returns a copy with the given state of the blocked client. */
     public RunCommands with(Waiter other) {
       return new RunCommands(key, commands, isRead, timeout, other, place);
     }
 
-    /** Copies the request with other commands. */
+    /** Returns a copy with the given commands. */
     public RunCommands with(byte[] other) {
       return new RunCommands(key, other, isRead, timeout, waiter, place);
     }
 
-    /** Copies the request with a place. */
+    /** Returns a copy with the given deduplication id. */
     public RunCommands at(Place other) {
       return new RunCommands(key, commands, isRead, timeout, waiter, other);
     }
@@ -82,12 +83,13 @@ public sealed interface Request {
   }
 
   /**
-   * Place of a change among those that a node has under way. The next one there has a higher turn,
-   * so a leader needs to know only the last one of each place. Lee et al., <i>Implementing
+   * Identifies a write so that a leader can deduplicate retries. Each write that a node has in
+   * flight occupies one numbered slot. The next write in the same slot has a higher sequence
+   * number, so a leader has to remember only the last write per slot. Lee et al., <i>Implementing
    * Linearizability at Large Scale and Low Latency</i>, 2015, section 3.
    *
-   * @param node random, anew with each start of the node
-   * @param isRepeated whether an earlier question for this change may still be on its way
+   * @param node random id of the sender, which changes at every restart
+   * @param isRepeated whether an earlier attempt at this write may still be in flight
    */
   record Place(long node, int number, long turn, boolean isRepeated) {
     public Place(long node, int number, long turn) {
@@ -104,14 +106,16 @@ public sealed interface Request {
   }
 
   /**
-   * Client that waits until its request has something to answer. Such a request may be repeated: it
-   * is done once, and each repetition has the same answer.
+   * A client that is blocked in a command such as BLPOP. Its request is safe to retry: it is
+   * executed once, and every retry gets the same reply.
    *
-   * @param id random; the client has one such request at a time
-   * @param number of the request, higher than those of the client before
-   * @param maxMillis how long it waits in all; {@link #FOR_EVER} for no end
-   * @param waitedMillis how long it has waited: who came first is served first
-   * @param back id for the answer if there is none yet; 0 to wait no longer, but answer now
+   * @param id random id of the client, which has at most one blocking request at a time
+   * @param number sequence number of the request, higher than those of the client's earlier
+   *     requests
+   * @param maxMillis total time that the client may block; {@link #FOR_EVER} for no limit
+   * @param waitedMillis time that the client has been blocked; the longest-waiting client is served
+   *     first
+   * @param back request id to which a deferred reply is sent; 0 to reply now instead of blocking
    */
   record Waiter(long id, long number, long maxMillis, long waitedMillis, long back) {
     public static final long FOR_EVER = Long.MAX_VALUE;
@@ -126,10 +130,10 @@ public sealed interface Request {
   }
 
   /**
-   * Runs several requests on strong objects of one range together: all of them, or none. The
-   * outcome is {@link Outcome.AllDone} or {@link Outcome.OneRefused}.
+   * An atomic batch of requests on strong objects in one range: either all are executed, or none.
+   * The outcome is {@link Outcome.AllDone} or {@link Outcome.OneRefused}.
    *
-   * @param requests reads and writes, one at least; their timeouts say nothing
+   * @param requests at least one read or write; their own timeouts are ignored
    */
   record Several(List<Request> requests, Duration timeout) implements Request {
     public Several {
@@ -148,30 +152,31 @@ public sealed interface Request {
   }
 
   /**
-   * Reads the key's siblings.
+   * Reads all siblings of a key.
    *
-   * @param r replicas that must answer
-   * @param strict whether only owners count
+   * @param r number of replicas that must respond
+   * @param strict whether only owners count towards r; otherwise the quorum is sloppy and fallback
+   *     nodes count too
    */
   record Read(Key key, ConsistencyLevel r, boolean strict, Duration timeout) implements Request {}
 
   /**
-   * Reads fields of an object in a strong bucket.
+   * Reads a page of the fields of an object in a strong bucket.
    *
-   * @param key of the object
+   * @param key the key of the object
    */
   record ReadParts(Key key, PartRange range, Duration timeout) implements Request {}
 
   /**
    * Writes a value or a tombstone.
    *
-   * @param content the value; null deletes
-   * @param supersedes versions that the write replaces
-   * @param precondition null for an ordinary write
-   * @param w replicas that must have it durably
-   * @param strict whether only owners count
-   * @param latest whether the bucket's conflict policy is {@code latest}
-   * @param id by which a strong bucket recognizes the write when it is repeated; empty for none
+   * @param content the value; null for a delete
+   * @param supersedes the versions that the write replaces
+   * @param precondition null for an unconditional write
+   * @param w number of replicas that must store the write durably
+   * @param strict whether only owners count towards w; otherwise fallback nodes count too
+   * @param latest whether the bucket's conflict policy is {@code latest} (last write wins)
+   * @param id idempotency key with which a strong bucket deduplicates retries; may be empty
    */
   record Write(
       Key key,
@@ -184,7 +189,7 @@ public sealed interface Request {
       Duration timeout,
       String id)
       implements Request {
-    /** Characters of an id. */
+    /** The maximum length of an idempotency key, in characters. */
     public static final int MAX_ID = 128;
 
     public Write(
@@ -199,24 +204,27 @@ public sealed interface Request {
       this(key, content, supersedes, precondition, w, strict, latest, timeout, "");
     }
 
-    /** Whether it replaces all versions that owners know. */
+    /**
+     * Returns whether this write is an overwrite, which supersedes all versions that the owners
+     * know.
+     */
     public boolean replacesAll() {
       return supersedes == Supersedes.AllKnown.INSTANCE;
     }
 
-    /** Whether it adds to a number: done twice, it would count twice. */
+    /** Returns whether this write increments a counter. An increment is not idempotent. */
     public boolean adds() {
       return supersedes == Supersedes.Increment.INSTANCE;
     }
 
-    /** The context that the client has sent; empty if it has sent none. */
+    /** Returns the causal context that the client sent, or an empty context if it sent none. */
     public ClientContext seen() {
       return supersedes instanceof Supersedes.Exactly exactly
           ? exactly.seen()
           : ClientContext.NOTHING;
     }
 
-    /** Copies the request with another context. */
+    /** Returns a copy that supersedes exactly the versions in the given context. */
     public Write superseding(ClientContext other) {
       return new Write(
           key,
@@ -230,25 +238,25 @@ public sealed interface Request {
           id);
     }
 
-    /** Copies the request with an id. */
+    /** Returns a copy with the given idempotency key. */
     public Write withId(String other) {
       return new Write(key, content, supersedes, precondition, w, strict, latest, timeout, other);
     }
 
-    /** Copies the request with another timeout. */
+    /** Returns a copy with the given timeout. */
     public Write within(Duration left) {
       return new Write(key, content, supersedes, precondition, w, strict, latest, left, id);
     }
   }
 
   /**
-   * Value with its metadata.
+   * A value to write, with its metadata.
    *
-   * @param expiresAtMillis wall clock, ms since 1970; 0 for never
-   * @param contentEncoding empty for none
-   * @param use how the value is taken
-   * @param ttlMillis time to live from which the end was made; 0 for none. The leader of a strong
-   *     bucket counts it from the time of its log instead
+   * @param expiresAtMillis expiry in wall-clock ms since 1970; 0 if the value never expires
+   * @param contentEncoding empty if the value is not encoded
+   * @param use whether to store {@code value} or keep the current value
+   * @param ttlMillis the TTL from which the expiry was computed, or 0. The leader of a strong
+   *     bucket recomputes the expiry from the clock of its Raft log
    */
   record Content(
       byte[] value,
@@ -257,11 +265,14 @@ public sealed interface Request {
       long expiresAtMillis,
       Use use,
       long ttlMillis) {
-    /** How a value is taken. The order is part of the message format: add new ones at the end. */
+    /**
+     * Selects which value a write stores. Ordinals are part of the wire format, so add new
+     * constants at the end.
+     */
     public enum Use {
-      /** As it is. */
+      /** The write stores the given value. */
       GIVEN,
-      /** Not at all: the present value stays, and only ends at another time. */
+      /** The write keeps the current value and changes only its expiry (a touch). */
       PRESENT
     }
 
@@ -270,19 +281,19 @@ public sealed interface Request {
     }
 
     /**
-     * Makes the content of a conditional write that only changes when the present value ends.
+     * Creates the content of a touch, which keeps the current value and changes only its expiry.
      *
-     * @param expiresAtMillis as above
+     * @param expiresAtMillis new expiry in ms since 1970; 0 if the value never expires
      */
     public static Content present(long expiresAtMillis) {
       return new Content(new byte[0], Version.DEFAULT_TYPE, "", expiresAtMillis, Use.PRESENT, 0);
     }
 
     /**
-     * Copies the content with a time to live.
+     * Returns a copy with the given time to live.
      *
-     * @param ttl null for none
-     * @param nowMillis from when it counts, ms since 1970
+     * @param ttl null to leave the content unchanged
+     * @param nowMillis start of the TTL, in ms since 1970
      */
     public Content lasting(Duration ttl, long nowMillis) {
       return ttl == null
@@ -291,43 +302,46 @@ public sealed interface Request {
               value, contentType, contentEncoding, nowMillis + ttl.toMillis(), use, ttl.toMillis());
     }
 
-    /** Counts its time to live, if it has one, from another time. */
+    /** Returns a copy whose TTL, if there is one, starts at {@code nowMillis}. */
     public Content from(long nowMillis) {
       return ttlMillis == 0 ? this : lasting(Duration.ofMillis(ttlMillis), nowMillis);
     }
 
-    /** Whether it stands for the value that is there. */
+    /** Returns whether this is the content of a touch, which keeps the current value. */
     public boolean isPresent() {
       return use == Use.PRESENT;
     }
   }
 
-  /** Versions that a write replaces. */
+  /** Selects the existing versions that a write replaces. */
   sealed interface Supersedes {
-    /** All versions acknowledged before, as far as reachable owners know. */
+    /** The write replaces all previously acknowledged versions that the reachable owners know. */
     enum AllKnown implements Supersedes {
       INSTANCE
     }
 
-    /** None: the new version becomes a sibling of what is there. */
+    /**
+     * The write replaces nothing, so the new version becomes a sibling of any existing versions.
+     */
     enum Nothing implements Supersedes {
       INSTANCE
     }
 
-    /** The versions that the client has seen. */
+    /** The write replaces exactly the versions in the client's causal context. */
     record Exactly(ClientContext seen) implements Supersedes {}
 
     /**
-     * The present version, in a strong bucket: the content comes from a backup. If the key is new
-     * to the bucket, it keeps the dot and the modification time that it had in the backup.
+     * The write restores a value from a backup into a strong bucket and replaces the current
+     * version. If the key does not exist yet, it keeps the dot and modification time from the
+     * backup.
      *
-     * @param millis modification time, ms since 1970
+     * @param millis modification time, in ms since 1970
      */
     record Restored(Dot dot, long millis) implements Supersedes {}
 
     /**
-     * The present number, in a strong bucket: the content is added to it. The expiry of the content
-     * applies if the number does not exist yet.
+     * The write adds its content to a counter in a strong bucket. The content's expiry applies only
+     * if the counter does not exist yet.
      */
     enum Increment implements Supersedes {
       INSTANCE

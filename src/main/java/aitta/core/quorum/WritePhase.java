@@ -4,7 +4,10 @@ import aitta.core.ring.Route;
 import aitta.core.version.AssignedVersion;
 import aitta.core.version.ClientContext;
 
-/** Phase of a {@link PlainWrite}. It takes facts; those that it does not wait for come too late. */
+/**
+ * One phase of a {@link PlainWrite}. The coordinator reports events by calling these methods. A
+ * phase ignores events that it does not wait for, because they are outdated.
+ */
 public abstract sealed class WritePhase permits Preparing, Replicating, Answered {
   final PlainWrite write;
 
@@ -13,44 +16,45 @@ public abstract sealed class WritePhase permits Preparing, Replicating, Answered
   }
 
   /**
-   * Takes what {@link WriteStep.ReadContext} has found.
+   * Handles the result of {@link WriteStep.ReadContext}.
    *
-   * @param isQuorum whether it comes from a quorum, the coordinator included
+   * @param isQuorum whether the context comes from a quorum, including the coordinator
    */
   public void contextRead(ClientContext context, boolean isQuorum) {}
 
   /**
-   * Takes the version that was asked for with {@link WriteStep.Assign}.
+   * Handles the version that {@link WriteStep.Assign} requested.
    *
-   * @param isStored whether this node stores it already
+   * @param isStored whether this node is already storing the version
    */
   public void assigned(AssignedVersion version, boolean isStored) {
     write.become(new Replicating(write, version, OverwriteCheck.passed())).begin(isStored);
   }
 
-  /** Takes the refusal to assign another version than the first. */
+  /** Handles the local replica's refusal to assign a follow-up version. */
   public void notAssigned() {}
 
-  /** Takes the word of a node about the version that was sent last. */
+  /** Handles a node's acknowledgement or refusal of the version that was sent last. */
   public void replied(WriteRound.Reply reply) {}
 
   /**
-   * Takes the refusal of an owner whose replica set is changing.
+   * Handles a refusal from an owner whose replica set is changing.
    *
-   * @return whether the version is sent again in a moment; else this is a reply like others
+   * @return true if the version will be resent shortly; false if the caller must treat the refusal
+   *     as an ordinary reply
    */
   public boolean waitsForOwners() {
     return false;
   }
 
   /**
-   * The time of {@link PlainWrite#wakeAt} has come.
+   * Handles the timer that was set for {@link PlainWrite#wakeAt}.
    *
-   * @param present route of the key by now
+   * @param present the current route of the key
    */
   public abstract void wake(Route present);
 
-  /** Whether the result of a read is awaited. */
+  /** Returns whether the write is waiting for the result of {@link WriteStep.ReadContext}. */
   public boolean isReading() {
     return false;
   }

@@ -22,15 +22,18 @@ import java.util.Set;
  * asked to hold a hint for an owner that has none.
  */
 public final class WriteRound {
-  /** Message to send. */
+  /** A message that the coordinator must send to a node. */
   public sealed interface Send extends WriteStep {
     NodeId to();
   }
 
-  /** Store the version at an owner. */
+  /** Asks an owner to store the version in its replica. */
   public record SendStore(NodeId to) implements Send {}
 
-  /** Store a hint for {@code targets} at a fallback node, a sealed owner or the coordinator. */
+  /**
+   * Asks a fallback node, a sealed owner or the coordinator itself to store the version as a hint
+   * for {@code targets}.
+   */
   public record SendHint(NodeId to, Set<NodeId> targets) implements Send {
     public SendHint {
       targets = Set.copyOf(targets);
@@ -38,15 +41,14 @@ public final class WriteRound {
   }
 
   /**
-   * Destinations of a version.
+   * The nodes that may receive a version, and the quorum that the write needs.
    *
-   * @param self the coordinator: an owner, or a fallback node where no owner answers
+   * @param self the coordinator, which is an owner or, if no owner responds, a fallback node
    * @param owners all owners of the range
-   * @param reachable nodes that can be reached
-   * @param fallbacks nodes that may hold hints, in the order in which to use them, without {@code
-   *     self}
-   * @param w nodes that must have it durably, 1 to the number of owners
-   * @param caughtUp owners with the version that must have caught up, 0 to {@code w}
+   * @param reachable the reachable nodes
+   * @param fallbacks nodes other than {@code self} that may hold hints, in order of preference
+   * @param w number of nodes that must store the version durably, 1 to the number of owners
+   * @param caughtUp how many of those nodes must be caught-up owners, 0 to {@code w}
    */
   public record Plan(
       NodeId self,
@@ -63,45 +65,49 @@ public final class WriteRound {
     }
   }
 
-  /** Word of a node about the version, or about a hint for it. */
+  /** A node's response to a request to store the version or a hint. */
   public sealed interface Reply {
     NodeId from();
   }
 
   /**
-   * An owner has it on disk.
+   * An owner has stored the version durably.
    *
-   * @param concurrent whether it has other versions beside it
-   * @param newestTimestamp highest timestamp of the key there
+   * @param concurrent whether the owner holds siblings of the version
+   * @param newestTimestamp highest timestamp that the owner has for the key
    */
   public record Stored(NodeId from, boolean caughtUp, boolean concurrent, long newestTimestamp)
       implements Reply {}
 
-  /** A node has a hint for {@code targets} on disk. */
+  /** A node has durably stored a hint for {@code targets}. */
   public record HintStored(NodeId from, Set<NodeId> targets) implements Reply {}
 
-  /** An owner refused it, or failed. */
+  /** An owner refused or failed to store the version. */
   public record NotStored(NodeId from) implements Reply {}
 
-  /** An owner refused it because of a change of owners that the write no longer waits for. */
+  /**
+   * An owner refused the version because a change of owners is pending, and the write has stopped
+   * waiting for that change.
+   */
   public record Sealed(NodeId from) implements Reply {}
 
-  /** A node refused a hint, or failed. */
+  /** A node refused or failed to store a hint. */
   public record HintNotStored(NodeId from) implements Reply {}
 
-  private enum Place {
-    SENT, // to the owner itself
-    HINTED, // as a hint to a holder, not acknowledged yet
-    DONE // the owner has it, a holder has the hint
+  private enum Delivery {
+    SENT, // the version was sent to the owner
+    HINTED, // a hint for the owner was sent but not yet acknowledged
+    DONE // the owner has the version, or a hint for the owner is stored
   }
 
   private final Plan plan;
-  private final Map<NodeId, Place> places = new LinkedHashMap<>(); // of each owner
+  private final Map<NodeId, Delivery> deliveries = new LinkedHashMap<>(); // by owner
   private final Map<NodeId, Set<NodeId>> hinted = new LinkedHashMap<>(); // holder -> targets
-  private final Set<NodeId> storing = new HashSet<>(); // owners that may still store it
-  private final Set<NodeId> storingHints = new HashSet<>(); // holders that may still store the hint
-  private final Set<NodeId> replicas = new HashSet<>(); // owners that have it on disk
-  private final Set<NodeId> caughtUp = new HashSet<>(); // those of them that have caught up
+  private final Set<NodeId> storing = new HashSet<>(); // owners that have not responded yet
+  // hint holders that have not responded yet
+  private final Set<NodeId> storingHints = new HashSet<>();
+  private final Set<NodeId> replicas = new HashSet<>(); // owners that have the version on disk
+  private final Set<NodeId> caughtUp = new HashSet<>(); // the caught-up subset of replicas
   private final Map<NodeId, Set<NodeId>> storedHints = new LinkedHashMap<>(); // holder -> targets
   private final Set<NodeId> refusingHints = new HashSet<>();
   private final Deque<NodeId> fallbacks;
@@ -113,14 +119,17 @@ public final class WriteRound {
   }
 
   /**
-   * Starts the replication. The coordinator's own replica or hint is not among the messages:
-   * assigning the version has stored it.
+   * Starts the replication and returns the messages to send. There is no message for the
+   * coordinator's own replica or hint, because assigning the version has already stored it there.
    */
   public List<Send> start() {
     return plan.owners().contains(plan.self()) ? startAsOwner() : startAsFallback();
   }
 
-  /** Stores it at the coordinator, where assigning the version has not. */
+  /**
+   * Returns the message that stores the version on the coordinator itself, for a version that was
+   * assigned without being stored.
+   */
   public List<Send> startHere() {
     boolean isOwner = plan.owners().contains(plan.self());
     return List.of(
@@ -129,7 +138,10 @@ public final class WriteRound {
             : new SendHint(plan.self(), Set.copyOf(plan.owners())));
   }
 
-  /** Sends it again to owners that did not store it, or had to catch up first. */
+  /**
+   * Returns the messages that resend the version to owners that did not store it, or that did not
+   * count because they were catching up.
+   */
   public List<Send> again() {
     List<Send> sends = new ArrayList<>();
     Set<NodeId> done = lacksCaughtUp() ? caughtUp : replicas;
@@ -143,11 +155,7 @@ public final class WriteRound {
     return sends;
   }
 
-  /**
-   * Records a reply.
-   *
-   * @return hints to send because of it
-   */
+  /** Records a node's response, and returns any hints that must be sent as a result. */
   public List<Send> replied(Reply reply) {
     List<Send> sends = new ArrayList<>();
     if (reply instanceof Stored stored) {
@@ -171,7 +179,7 @@ public final class WriteRound {
     for (NodeId owner : plan.owners()) {
       boolean self = owner.equals(plan.self());
       if (self || plan.reachable().contains(owner)) {
-        places.put(owner, Place.SENT);
+        deliveries.put(owner, Delivery.SENT);
         storing.add(owner);
         if (!self) {
           sends.add(new SendStore(owner));
@@ -186,11 +194,12 @@ public final class WriteRound {
   /** Starts the replication of a version that the coordinator holds as a hint for every owner. */
   List<Send> startAsFallback() {
     List<Send> sends = new ArrayList<>();
-    plan.owners().forEach(owner -> places.put(owner, Place.HINTED));
+    plan.owners().forEach(owner -> deliveries.put(owner, Delivery.HINTED));
     hinted.put(plan.self(), Set.copyOf(plan.owners()));
     storingHints.add(plan.self());
     for (NodeId owner : plan.owners()) {
-      if (plan.reachable().contains(owner)) { // too slow to coordinate, but may still store it
+      // The owner was too slow to coordinate the write, but may still store the version.
+      if (plan.reachable().contains(owner)) {
         storing.add(owner);
         sends.add(new SendStore(owner));
       }
@@ -209,12 +218,12 @@ public final class WriteRound {
     if (hasCaughtUp) {
       caughtUp.add(owner);
     }
-    places.put(owner, Place.DONE);
+    deliveries.put(owner, Delivery.DONE);
   }
 
   private void hintStored(NodeId holder, Set<NodeId> targets) {
     storedHints.computeIfAbsent(holder, any -> new HashSet<>()).addAll(targets);
-    targets.forEach(target -> places.replace(target, Place.DONE));
+    targets.forEach(target -> deliveries.replace(target, Delivery.DONE));
     if (storedHints.get(holder).containsAll(hinted.getOrDefault(holder, Set.of()))) {
       storingHints.remove(holder);
     }
@@ -222,7 +231,7 @@ public final class WriteRound {
 
   private void notStored(NodeId owner, List<Send> sends) {
     storing.remove(owner);
-    if (places.get(owner) == Place.SENT) {
+    if (deliveries.get(owner) == Delivery.SENT) {
       hint(owner, sends);
     }
   }
@@ -230,7 +239,7 @@ public final class WriteRound {
   /** Asks a sealed owner to hold the hint for itself, since there may be no other node to ask. */
   private void sealed(NodeId owner, List<Send> sends) {
     storing.remove(owner);
-    places.replace(owner, Place.SENT, Place.HINTED);
+    deliveries.replace(owner, Delivery.SENT, Delivery.HINTED);
     addHint(owner, owner, sends);
   }
 
@@ -238,18 +247,21 @@ public final class WriteRound {
     storingHints.remove(holder);
     Set<NodeId> orphans = hinted.remove(holder);
     for (NodeId owner : plan.owners()) {
-      if (orphans != null && orphans.contains(owner) && places.get(owner) == Place.HINTED) {
+      if (orphans != null && orphans.contains(owner) && deliveries.get(owner) == Delivery.HINTED) {
         hint(owner, sends);
       }
     }
   }
 
-  /** Sends a hint to a fallback node for each owner that has not answered. */
+  /**
+   * Records that responses are overdue, and returns a hint to send for each owner that has not
+   * responded.
+   */
   public List<Send> slow() {
     slow = true;
     List<Send> sends = new ArrayList<>();
     for (NodeId owner : plan.owners()) {
-      if (places.get(owner) == Place.SENT) {
+      if (deliveries.get(owner) == Delivery.SENT) {
         hint(owner, sends);
       }
     }
@@ -257,7 +269,10 @@ public final class WriteRound {
     return sends;
   }
 
-  /** Replaces holders that have not answered: they may be down as well. */
+  /**
+   * Replaces the hint holders that have not responded, since they may be down too, and returns the
+   * new hints to send.
+   */
   public List<Send> holdersAreSilent() {
     List<Send> sends = new ArrayList<>();
     for (NodeId holder : List.copyOf(storingHints)) {
@@ -270,14 +285,14 @@ public final class WriteRound {
   }
 
   private void hint(NodeId owner, List<Send> sends) {
-    places.put(owner, Place.HINTED);
+    deliveries.put(owner, Delivery.HINTED);
     if (!spread(owner, sends)
         && !owner.equals(plan.self())
         && !refusingHints.contains(plan.self())) {
       addHint(
           plan.self(),
           owner,
-          sends); // no node is left: the coordinator stores the hint, and counts once
+          sends); // no fallback node is left, so the coordinator stores the hint itself
     }
   }
 
@@ -300,8 +315,8 @@ public final class WriteRound {
   }
 
   /**
-   * Asks fallback nodes whose hints do not count to hold a hint for an owner that nothing counts
-   * for.
+   * Reuses fallback nodes whose hints do not count towards w. Each one is asked to hold a hint for
+   * an owner that has neither the version nor a hint that counts.
    */
   private void useSpareHolders(List<Send> sends) {
     if (plan.strict() || hinted.isEmpty() && storedHints.isEmpty() || isMet()) {
@@ -320,7 +335,7 @@ public final class WriteRound {
       boolean isCovered =
           replicas.contains(owner)
               || holderOf.containsKey(owner)
-              || places.get(owner) == Place.SENT;
+              || deliveries.get(owner) == Delivery.SENT;
       if (!isCovered && !spare.isEmpty()) {
         addHint(spare.remove(), owner, sends);
       }
@@ -370,9 +385,9 @@ public final class WriteRound {
   }
 
   /**
-   * Returns the number of copies on disk that count towards w. An owner counts for its replica or a
-   * hint for itself, not for hints that it holds for others. While too few owners have caught up,
-   * only those count.
+   * Returns the number of durable copies that count towards w. An owner counts for its replica or
+   * for a hint for itself, but not for hints that it holds for other owners. While fewer owners
+   * have caught up than the plan requires, only the caught-up owners count.
    */
   public int count() {
     if (lacksCaughtUp()) {
@@ -386,7 +401,7 @@ public final class WriteRound {
     return caughtUp.size() < plan.caughtUp();
   }
 
-  /** Owners that have it, but do not count before they have caught up. */
+  /** Returns the owners that have stored the version but do not count until they have caught up. */
   public Set<NodeId> catchingUp() {
     Set<NodeId> others = new HashSet<>(lacksCaughtUp() ? replicas : Set.of());
     others.removeAll(caughtUp);
@@ -403,7 +418,10 @@ public final class WriteRound {
     return count() >= plan.w();
   }
 
-  /** Whether w can no longer be met: the usual time is over, and too few nodes may still answer. */
+  /**
+   * Returns whether w can no longer be met: either no response is outstanding, or responses are
+   * overdue and too few nodes could still acknowledge.
+   */
   public boolean isHopeless() {
     if (storing.isEmpty() && storingHints.isEmpty()) {
       return !isMet();
@@ -425,12 +443,15 @@ public final class WriteRound {
     return all;
   }
 
-  /** Whether every owner has the version, or a hint for it is stored. */
+  /** Returns whether every owner either has the version or has a hint stored for it. */
   boolean isSettled() {
-    return plan.owners().stream().allMatch(owner -> places.get(owner) == Place.DONE);
+    return plan.owners().stream().allMatch(owner -> deliveries.get(owner) == Delivery.DONE);
   }
 
-  /** Whether it is settled, or no node is left that may still store it or a hint. */
+  /**
+   * Returns whether the round is finished: every owner has the version or a hint, or no response is
+   * outstanding.
+   */
   public boolean isOver() {
     return isSettled() || storing.isEmpty() && storingHints.isEmpty();
   }

@@ -5,7 +5,7 @@ import aitta.core.version.AssignedVersion;
 import aitta.core.version.ClientContext;
 import java.util.Set;
 
-/** What the coordinator of a {@link PlainWrite} does next. */
+/** An action that the coordinator of a {@link PlainWrite} must take next. */
 public sealed interface WriteStep
     permits WriteRound.Send,
         WriteStep.ReadContext,
@@ -14,22 +14,24 @@ public sealed interface WriteStep
         WriteStep.Succeed,
         WriteStep.Fail,
         WriteStep.End {
-  /** Reads from a quorum of owners what the next version has to replace. */
+  /** Reads, from a quorum of owners, the causal context that the next version must supersede. */
   enum ReadContext implements WriteStep {
     INSTANCE
   }
 
   /**
-   * Has a version assigned by this node.
+   * Asks this node's replica or hint store to assign a new version.
    *
-   * @param replaced what it replaces and is newer than, beside what this node knows
+   * @param replaced versions to supersede and a timestamp to exceed, in addition to what this node
+   *     knows
    */
   record Assign(ClientContext replaced) implements WriteStep {}
 
   /**
-   * Begins to send a version. Replies about an earlier one are outdated.
+   * Starts to replicate a version. Responses about earlier versions are ignored from now on.
    *
-   * @param isStored whether this node stores it already; else it is sent here, too
+   * @param isStored whether this node is already storing the version; if not, the version is sent
+   *     to this node too
    */
   record Replicate(AssignedVersion version, boolean isStored) implements WriteStep {}
 
@@ -37,13 +39,15 @@ public sealed interface WriteStep
   record Succeed(int count) implements WriteStep {}
 
   /**
-   * Tells the client that only {@code count} have it.
+   * Reports to the client that the quorum was not met, because only {@code count} nodes
+   * acknowledged the version.
    *
-   * @param catchingUp owners that have it too, but do not count yet
+   * @param catchingUp owners that stored the version but did not count, because they are catching
+   *     up
    */
   record Fail(int count, Set<NodeId> catchingUp) implements WriteStep {}
 
-  /** Nothing is left to do. */
+  /** The write is finished, and the coordinator can release its resources. */
   enum End implements WriteStep {
     INSTANCE
   }

@@ -1,24 +1,25 @@
 /**
- * Quorums: requests for one key or a page of keys, their outcomes, and the rounds that decide when
- * enough replicas have answered. Dynamo, SOSP 2007, sections 4.5 and 4.6.
+ * Client requests, their outcomes, and the state machines (rounds) that decide when enough replicas
+ * have responded. Dynamo, SOSP 2007, sections 4.5 and 4.6.
  *
- * <p>A round takes replies, refusals and timeouts, and returns the next step; a coordinator sends
- * it. Rounds know no actor, network or clock, and depend on which replies are in, not on their
- * order.
+ * <p>A round consumes responses, refusals and timeouts, and returns the next step for a coordinator
+ * to execute. Rounds use no actor, network or clock. Their decisions depend on which responses have
+ * arrived, not on the order of arrival.
  *
  * <p>Invariants:
  *
  * <ul>
- *   <li>A node counts once, whatever number of replicas or hints it holds. With {@code strict},
- *       only owners count.
+ *   <li>A node counts once towards a quorum, however many replicas or hints it holds. With {@code
+ *       strict}, only owners count.
  *   <li>A write round ends with the version, or a hint for it, stored for every owner, as long as
  *       any node accepts hints.
- *   <li>A request contains everything it depends on, the bucket's properties included, so that it
- *       means the same at every coordinator.
+ *   <li>A request carries everything it depends on, including the bucket's properties, so that
+ *       every coordinator interprets it the same way.
  * </ul>
  *
- * <p>Departures: a read asks r replicas, not all N, and all but one of them for digests. When one
- * is slow, the read asks one more: Dean and Barroso, <em>The Tail at Scale</em>, 2013.
+ * <p>Unlike in the paper, a read contacts r replicas instead of all N, and asks all but one of them
+ * only for a digest. If a replica is slow, the read sends a hedged request to one more (Dean and
+ * Barroso, <em>The Tail at Scale</em>, 2013).
  *
  * <p>A context with more than 32 entries reaches the client as an abbreviated token, which names
  * only the versions that the client saw. The next write fetches their history from an owner. For

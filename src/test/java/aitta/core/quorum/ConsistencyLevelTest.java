@@ -18,7 +18,7 @@ class ConsistencyLevelTest {
     "2, 1, 2, 2, 2",
     "3, 1, 2, 3, 3"
   })
-  void aLevelMeansANumberOfTheOwnersThereAre(String text, int of1, int of2, int of3, int of4) {
+  void requiredResponsesDependOnTheNumberOfOwners(String text, int of1, int of2, int of3, int of4) {
     ConsistencyLevel level = ConsistencyLevel.parse(text, 3).orElseThrow();
     assertThat(level.of(1)).isEqualTo(of1);
     assertThat(level.of(2)).isEqualTo(of2);
@@ -27,7 +27,7 @@ class ConsistencyLevelTest {
   }
 
   @Test
-  void twoQuorumsAlwaysMeetAndNoLevelAsksForMoreThanThereAre() {
+  void quorumsIntersectAndNoLevelExceedsTheNumberOfOwners() {
     for (int n = 1; n <= ConsistencyLevel.MAX_REPLICAS; n++) {
       assertThat(2 * ConsistencyLevel.QUORUM.of(n)).isGreaterThan(n);
       for (int number = 1; number <= ConsistencyLevel.MAX_REPLICAS; number++) {
@@ -63,7 +63,7 @@ class ConsistencyLevelTest {
         "١",
         "null"
       })
-  void anyOtherTextIsRefusedForThreeReplicas(String text) {
+  void rejectsInvalidTextForThreeReplicas(String text) {
     assertThat(ConsistencyLevel.parse(text, 3)).isEmpty();
   }
 

@@ -14,7 +14,7 @@ class ContextRoundTest {
   private static final Siblings WRITTEN = overwritten(Siblings.EMPTY, 101, 1);
 
   @Test
-  void asksAsManyOthersAsAQuorumNeeds() {
+  void asksOnlyAsManyOwnersAsTheQuorumNeeds() {
     ContextRound round = new ContextRound(1, true, nodes("b", "c"));
     assertThat(round.asks()).containsExactly(node("b"));
     assertThat(round.isDone()).isFalse();
@@ -34,7 +34,7 @@ class ContextRoundTest {
   }
 
   @Test
-  void aQuorumHasAnsweredWithOneOtherOfThreeCaughtUpOrNot() {
+  void hasQuorumCountsOwnersThatAreCatchingUp() {
     ContextRound round = new ContextRound(1, false, nodes("b", "c"));
     round.asks();
     round.failed(node("c"));
@@ -60,18 +60,18 @@ class ContextRoundTest {
   }
 
   @Test
-  void theCoordinatorsOwnReplicaMayCatchUpMeanwhile() {
+  void countsTheLocalReplicaOnceItHasCaughtUp() {
     ContextRound round = new ContextRound(0, false, List.of());
     assertThat(round.lacksCaughtUp()).isTrue();
     round.ownIs(true);
     assertThat(round.lacksCaughtUp()).isFalse();
     assertThat(new ContextRound(1, true, List.of()).lacksCaughtUp())
-        .as("nobody catches up")
+        .as("no replica is catching up")
         .isFalse();
   }
 
   @Test
-  void isDoneOnceNobodyIsLeftToAsk() {
+  void isDoneOnceAllOwnersHaveFailed() {
     ContextRound round = new ContextRound(2, true, nodes("b", "c"));
     assertThat(round.asks()).hasSize(2);
     round.failed(node("b"));
@@ -82,7 +82,7 @@ class ContextRoundTest {
   }
 
   @Test
-  void asksAllOthersWhenTheFirstAreSlow() {
+  void asksAllRemainingOwnersWhenResponsesAreSlow() {
     ContextRound round = new ContextRound(1, true, nodes("b", "c"));
     round.asks();
     assertThat(round.slow()).containsExactly(node("c"));
@@ -102,7 +102,7 @@ class ContextRoundTest {
   }
 
   @Test
-  void withoutACaughtUpQuorumItUsesWhatReachableOwnersKnow() {
+  void usesContextOfReachableOwnersWithoutACaughtUpQuorum() {
     ContextRound round = new ContextRound(1, false, nodes("b"));
     assertThat(round.asks()).containsExactly(node("b"));
     round.replied(node("b"), WRITTEN.seen(), false);

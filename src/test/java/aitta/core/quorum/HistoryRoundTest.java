@@ -11,7 +11,10 @@ import aitta.core.version.Siblings;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Owners a, b and c have a key in which b1 has replaced a1. The client has seen b1. */
+/**
+ * In these tests, version b1 has replaced a1 in a key that a, b and c own, and the client has read
+ * b1.
+ */
 class HistoryRoundTest {
   private static final Siblings A1 = overwritten(Siblings.EMPTY, 101, 1);
   private static final Siblings B1 = overwritten(A1, 102, 1);
@@ -37,7 +40,7 @@ class HistoryRoundTest {
   }
 
   @Test
-  void aStaleOwnerAsksTheOthersTogetherAndWaitsOnlyForOneThatHasTheVersion() {
+  void staleOwnerAsksAllOtherOwnersAndStopsAtTheFirstWithTheVersion() {
     HistoryRound round = at("a");
     round.asks();
     round.replied(node("a"), A1.digest());
@@ -50,7 +53,7 @@ class HistoryRoundTest {
   }
 
   @Test
-  void aNodeThatIsNoOwnerAsksAllOwnersOnce() {
+  void nonOwnerAsksEachOwnerOnce() {
     HistoryRound round = at("d");
     assertThat(round.asks()).isEqualTo(nodes("a", "b", "c"));
     round.replied(node("a"), A1.digest());
@@ -83,7 +86,7 @@ class HistoryRoundTest {
   }
 
   @Test
-  void endsWithoutTheHistoryWhenAllOwnersRefuse() {
+  void finishesWithoutHistoryWhenAllOwnersRefuse() {
     HistoryRound round = at("a");
     round.asks().forEach(round::failed);
     assertThat(round.isDone()).isFalse();
@@ -93,7 +96,7 @@ class HistoryRoundTest {
   }
 
   @Test
-  void endsAtOnceWhenNoOwnerIsReachable() {
+  void finishesImmediatelyWhenNoOwnerIsReachable() {
     HistoryRound round = new HistoryRound(SEEN, node("d"), List.of());
     assertThat(round.asks()).isEmpty();
     assertThat(round.isDone()).isTrue();

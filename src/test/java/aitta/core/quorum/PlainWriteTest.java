@@ -19,15 +19,21 @@ import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/** Writes at owner a, with the other owners b and c, and with d, which may keep hints. */
+/**
+ * In these tests, owner a coordinates the writes. Nodes b and c are the other owners, and d is a
+ * fallback node.
+ */
 class PlainWriteTest {
   private static final Key KEY = Key.of("bucket", "key");
   private static final long DEADLINE = 10_000_000_000L;
-  private static final long PATIENCE = 250_000_000;
+  private static final long FALLBACK_AFTER = 250_000_000;
   private static final AssignedVersion A1 = version(1, 1);
   private static final AssignedVersion A2 = version(2, 2);
 
-  /** A version of the same write by another owner. An overwrite must then read its context. */
+  /**
+   * A version that another owner created in an earlier attempt at the same write. It forces an
+   * overwrite to read the context first.
+   */
   private static final ClientContext EARLIER_ATTEMPT =
       ClientContext.of(Context.ofDot(new Dot(2, 1)));
 
@@ -65,7 +71,7 @@ class PlainWriteTest {
 
   private static PlainWrite begin(
       Request.Write write, ClientContext made, Route route, boolean isCaughtUp) {
-    PlainWrite.Times times = new PlainWrite.Times(DEADLINE, DEADLINE, PATIENCE);
+    PlainWrite.Times times = new PlainWrite.Times(DEADLINE, DEADLINE, FALLBACK_AFTER);
     PlainWrite.OwnReplica own =
         isCaughtUp ? PlainWrite.OwnReplica.CAUGHT_UP : PlainWrite.OwnReplica.NOT_CAUGHT_UP;
     return new PlainWrite(node("a"), write, made, times, route, own, 0);
@@ -83,7 +89,10 @@ class PlainWriteTest {
         Duration.ofSeconds(10));
   }
 
-  /** Sends the first version of a strict delete that has read its context from nobody. */
+  /**
+   * Returns a strict delete that has sent its first version, after a context read to which no owner
+   * responded.
+   */
   private static PlainWrite deleteWithoutQuorum(boolean latest) {
     PlainWrite delete = begin(strictDelete(latest), EARLIER_ATTEMPT, route(1, "a", "b", "c"), true);
     assertThat(delete.steps()).containsExactly(WriteStep.ReadContext.INSTANCE);
@@ -94,8 +103,10 @@ class PlainWriteTest {
     return delete;
   }
 
-  /** Has the second version stored at a and at c, which has something beside it. */
-  private static List<WriteStep> meetLatecomer(PlainWrite write) {
+  /**
+   * Stores the second version on a and c, lets c report a sibling, and returns the resulting steps.
+   */
+  private static List<WriteStep> reportLateSibling(PlainWrite write) {
     write.at(0).assigned(A2, true);
     write.steps();
     write.at(0).replied(stored("a", false));
@@ -107,7 +118,7 @@ class PlainWriteTest {
     return new WriteRound.Stored(node(owner), true, concurrent, 0);
   }
 
-  /** Has the first version assigned and sent. */
+  /** Assigns the first version, and checks that it is sent to b and c. */
   private static void send(PlainWrite write, AssignedVersion version) {
     assertThat(write.steps()).containsExactly(new WriteStep.Assign(ClientContext.NOTHING));
     write.at(0).assigned(version, true);
@@ -119,7 +130,7 @@ class PlainWriteTest {
   }
 
   @Test
-  void succeedsOnceAQuorumHasItAndNothingBesideIt() {
+  void overwriteSucceedsOnceAQuorumStoresItWithoutSiblings() {
     send(overwrite, A1);
     overwrite.at(0).replied(stored("a", false));
     assertThat(overwrite.steps()).isEmpty();
@@ -129,9 +140,12 @@ class PlainWriteTest {
     assertThat(overwrite.steps()).containsExactly(WriteStep.End.INSTANCE);
   }
 
-  /** Both have b1, which a has missed: its a1 would stay beside it. */
+  /**
+   * Owners b and c hold version b1, which a has missed, so a's first version would remain a sibling
+   * of b1.
+   */
   @Test
-  void anOverwriteThatHasNotReplacedEnoughGetsAnotherVersion() {
+  void overwriteAssignsASecondVersionWhenOwnersReportSiblings() {
     send(overwrite, A1);
     overwrite.at(0).replied(stored("a", false));
     overwrite.at(0).replied(stored("b", true));
@@ -145,31 +159,31 @@ class PlainWriteTest {
     overwrite.at(0).assigned(A2, true);
     overwrite.steps();
     overwrite.at(0).replied(stored("a", false));
-    overwrite.at(0).replied(stored("b", true)); // something that came since
+    overwrite.at(0).replied(stored("b", true)); // a concurrent write, which may remain a sibling
     assertThat(overwrite.steps()).containsExactly(new WriteStep.Succeed(2));
   }
 
   @Test
-  void aLaterTimestampDoesNotMakeUpForAContextOfTooFewOwners() {
+  void rereadsIncompleteContextEvenAfterRaisingTheTimestamp() {
     PlainWrite delete = deleteWithoutQuorum(true);
     delete.at(0).replied(new WriteRound.Stored(node("a"), true, false, 7));
     assertThat(delete.steps()).containsExactly(NEWER_ATTEMPT);
-    assertThat(meetLatecomer(delete)).containsExactly(WriteStep.ReadContext.INSTANCE);
+    assertThat(reportLateSibling(delete)).containsExactly(WriteStep.ReadContext.INSTANCE);
   }
 
   @Test
-  void aStrictOverwriteReadsAgainOnceForEachOtherOwnerWhileNoQuorumTells() {
+  void strictOverwriteRereadsContextAtMostOncePerOtherOwner() {
     PlainWrite delete = deleteWithoutQuorum(false);
     delete.at(0).replied(stored("b", true));
     assertThat(delete.steps()).containsExactly(WriteStep.ReadContext.INSTANCE);
     delete.at(0).contextRead(ClientContext.NOTHING, false);
-    assertThat(meetLatecomer(delete)).containsExactly(WriteStep.ReadContext.INSTANCE);
+    assertThat(reportLateSibling(delete)).containsExactly(WriteStep.ReadContext.INSTANCE);
     delete.at(0).contextRead(ClientContext.NOTHING, false);
-    assertThat(meetLatecomer(delete)).containsExactly(new WriteStep.Succeed(2));
+    assertThat(reportLateSibling(delete)).containsExactly(new WriteStep.Succeed(2));
   }
 
   @Test
-  void aWriteToALatestBucketIsNewerThanWhatOwnersHave() {
+  void lastWriteWinsWriteExceedsTheTimestampsThatOwnersReport() {
     PlainWrite latest = write(false, true);
     send(latest, A1);
     latest.at(0).replied(new WriteRound.Stored(node("b"), true, false, 7));
@@ -178,10 +192,11 @@ class PlainWriteTest {
   }
 
   /**
-   * Owner b has a version from before the policy was {@code latest}, which no timestamp replaces.
+   * Owner b has a version from before the bucket's policy became {@code latest}, and a later
+   * timestamp does not replace such a version.
    */
   @Test
-  void aWriteToALatestBucketReadsOnlyIfAnOwnerHasSomethingBesideIt() {
+  void lastWriteWinsWriteReadsContextOnlyIfAnOwnerReportsASibling() {
     PlainWrite latest = write(false, true);
     send(latest, A1);
     latest.at(0).replied(stored("a", false));
@@ -195,7 +210,7 @@ class PlainWriteTest {
 
   /** Of five owners, b reports a newer timestamp and a sibling, so the context is read first. */
   @Test
-  void aNewerVersionIsNotForgottenWhileTheCheckIsOpen() {
+  void remembersANewerTimestampWhileReadingTheContext() {
     Route five =
         new Route(0, nodes("a", "b", "c", "d", "e"), 1, Set.copyOf(nodes("b", "c")), List.of());
     PlainWrite delete = begin(strictDelete(true), ClientContext.NOTHING, five, true);
@@ -212,31 +227,32 @@ class PlainWriteTest {
   }
 
   /**
-   * At b, b1 has replaced what a has missed: b would find nothing beside a version that names b1.
+   * On owner b, the first attempt may have superseded writes that a has missed. Owner b would then
+   * report no siblings, so checking afterwards is not enough.
    */
   @Test
-  void theSecondOwnerOfAForwardedOverwriteReadsFirst() {
+  void overwriteRetriedOnASecondOwnerReadsTheContextFirst() {
     assertThat(begin(strictDelete(false), EARLIER_ATTEMPT, route(1, "a", "b", "c"), true).steps())
         .containsExactly(WriteStep.ReadContext.INSTANCE);
   }
 
   @Test
-  void anOwnerThatIsSilentGetsAHintAlsoAfterTheAnswer() {
+  void storesAHintForAnUnresponsiveOwnerAfterRespondingToTheClient() {
     send(overwrite, A1);
     overwrite.at(0).replied(stored("a", false));
     overwrite.at(0).replied(stored("b", false));
     overwrite.steps();
-    assertThat(overwrite.wakeAt()).isEqualTo(PATIENCE);
-    overwrite.at(PATIENCE).wake(route(1, "a", "b", "c"));
+    assertThat(overwrite.wakeAt()).isEqualTo(FALLBACK_AFTER);
+    overwrite.at(FALLBACK_AFTER).wake(route(1, "a", "b", "c"));
     assertThat(overwrite.steps())
         .containsExactly(new SendHint(node("d"), Set.<NodeId>of(node("c"))));
-    overwrite.at(PATIENCE).replied(new WriteRound.HintStored(node("d"), Set.of(node("c"))));
+    overwrite.at(FALLBACK_AFTER).replied(new WriteRound.HintStored(node("d"), Set.of(node("c"))));
     assertThat(overwrite.steps()).containsExactly(WriteStep.End.INSTANCE);
   }
 
-  /** Of two epochs' owners, a majority of neither may have it. */
+  /** Acknowledgements from two epochs do not add up to a quorum of either epoch. */
   @Test
-  void newOwnersAreSentEverythingAgain() {
+  void resendsTheVersionToAllOwnersAfterAnEpochChange() {
     PlainWrite write = write(true, true);
     send(write, A1);
     write.at(0).replied(stored("a", false));
@@ -261,7 +277,7 @@ class PlainWriteTest {
   }
 
   @Test
-  void anOverwriteAtAnOwnerThatIsCatchingUpReadsFirst() {
+  void overwriteOnAnOwnerThatIsCatchingUpReadsTheContextFirst() {
     PlainWrite delete =
         begin(strictDelete(false), ClientContext.NOTHING, route(1, "a", "b", "c"), false);
     assertThat(delete.steps()).containsExactly(WriteStep.ReadContext.INSTANCE);

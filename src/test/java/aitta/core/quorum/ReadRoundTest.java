@@ -48,10 +48,10 @@ class ReadRoundTest {
   }
 
   @Test
-  void asksOneOwnerForWhatSeveralHaveToldByDigest() {
+  void fetchesAValueFromOnlyOneOfTheOwnersThatSentItsDigest() {
     ReadRound round = round(2, nodes("a", "b", "c"), List.of(), List.of());
     round.step();
-    round.replied(node("a"), NEW.digest(), true); // so much that it is not sent unasked
+    round.replied(node("a"), NEW.digest(), true); // the value is too large for the first response
     round.replied(node("b"), NEW.digest(), true);
     assertThat(asks(round)).containsExactly(new Ask(node("a"), false, true));
     round.failed(node("a"));
@@ -59,7 +59,7 @@ class ReadRoundTest {
   }
 
   @Test
-  void answersOnceRHaveReplied() {
+  void respondsOnceRReplicasHaveReplied() {
     ReadRound round = round(2, nodes("a", "b", "c"), List.of(), List.of());
     round.step();
     round.replied(node("b"), NEW.digest(), true);
@@ -69,7 +69,7 @@ class ReadRoundTest {
   }
 
   @Test
-  void fetchesAVersionThatOnlyTheOtherHas_andRepairsTheStaleOne() {
+  void fetchesTheNewerVersionAfterADigestMismatchAndRepairsTheStaleOwner() {
     ReadRound round = round(2, nodes("a", "b"), List.of(), List.of());
     round.step();
     round.replied(node("a"), OLD, true);
@@ -81,8 +81,8 @@ class ReadRoundTest {
   }
 
   /**
-   * Otherwise a read would restore deleted versions whose tombstones were collected while that
-   * replica was away.
+   * Otherwise, read repair would resurrect deleted versions whose tombstones were collected while
+   * that replica was down.
    */
   @Test
   void versionsKnownOnlyToAReplicaThatIsCatchingUpAreNotWrittenBack() {
@@ -99,9 +99,12 @@ class ReadRoundTest {
     assertThat(other.step()).isEqualTo(new Answer(NEW, 2, nodes("b")));
   }
 
-  /** They may have been deleted, and their tombstones collected elsewhere. */
+  /**
+   * Such versions may have been deleted, and their tombstones already collected on the other
+   * owners.
+   */
   @Test
-  void versionsKnownOnlyToAReplicaThatIsCatchingUpAreNotReturnedWhileOthersAnswer() {
+  void ignoresAReplicaThatIsCatchingUpWhenEnoughOtherOwnersRespond() {
     ReadRound round = round(2, nodes("a", "b", "c"), List.of(), List.of());
     round.step();
     round.replied(node("a"), OLD, false);
@@ -123,7 +126,7 @@ class ReadRoundTest {
   }
 
   @Test
-  void aReplicaThatIsCatchingUpAnswersIfNobodyElseDoesInTime() {
+  void countsAReplicaThatIsCatchingUpIfNoOtherOwnerRespondsInTime() {
     for (int how = 0; how < 3; how++) {
       ReadRound round = round(2, nodes("a", "b", "c"), List.of(), List.of());
       round.step();
@@ -142,7 +145,7 @@ class ReadRoundTest {
   }
 
   @Test
-  void aReplicaThatIsCatchingUpAnswersAtOnceIfTheOthersSeemDown() {
+  void countsAReplicaThatIsCatchingUpImmediatelyIfOtherOwnersAreUnreachable() {
     ReadRound round = round(1, nodes("a"), nodes("b", "c"), List.of());
     round.step();
     round.replied(node("a"), OLD, false);
@@ -193,7 +196,7 @@ class ReadRoundTest {
   }
 
   @Test
-  void asksTheNextOneAtOnceWhenOneFails_andGivesUpWhenNoneIsLeft() {
+  void triesTheNextOwnerAfterAFailureAndGivesUpWhenNoneIsLeft() {
     ReadRound round = round(2, nodes("a", "b", "c"), List.of(), List.of());
     round.step();
     round.failed(node("a"));
@@ -206,7 +209,7 @@ class ReadRoundTest {
   }
 
   @Test
-  void asksOneMoreWhenThoseAskedAreSlow() {
+  void sendsAHedgedRequestWhenResponsesAreSlow() {
     ReadRound round = round(2, nodes("a", "b", "c"), List.of(), List.of());
     round.step();
     round.slow();
@@ -226,7 +229,7 @@ class ReadRoundTest {
   }
 
   @Test
-  void anEmptyAnswerNeedsAReplyOfAnOwner() {
+  void reportsAKeyAsAbsentOnlyAfterAnOwnerHasResponded() {
     ReadRound round = round(2, List.of(), nodes("a", "b"), nodes("x", "y"));
     round.step();
     round.replied(node("x"), Siblings.EMPTY, true);
@@ -237,7 +240,7 @@ class ReadRoundTest {
   }
 
   @Test
-  void hintsOfFallbackNodesAreReturnedWithoutAnOwner() {
+  void returnsHintsFromFallbackNodesWhenNoOwnerIsReachable() {
     ReadRound round = round(2, List.of(), nodes("a", "b", "c"), nodes("x", "y"));
     round.step();
     round.replied(node("x"), NEW, true);
@@ -246,7 +249,7 @@ class ReadRoundTest {
   }
 
   @Test
-  void ownersThatSeemDownAreAskedLast_andNotWaitedForForever() {
+  void asksUnreachableOwnersLastAndWaitsOnlyBrieflyForThem() {
     ReadRound round = round(2, nodes("a"), nodes("b", "c"), List.of());
     assertThat(asks(round)).extracting(Ask::node).containsExactly(node("a"), node("b"));
     round.replied(node("a"), NEW, true);
@@ -270,7 +273,7 @@ class ReadRoundTest {
   }
 
   @Test
-  void namesReplicasThatAnsweredButDidNotCount() {
+  void failureNamesTheReplicasThatAreStillCatchingUp() {
     ReadRound round = new ReadRound(new Plan(nodes("a", "b", "c"), List.of(), nodes(), 2, true), 0);
     round.step();
     round.replied(node("a"), NEW, false);
@@ -290,7 +293,7 @@ class ReadRoundTest {
   }
 
   @Test
-  void versionsSupersededThroughAMissingVersionAreLeftOut() {
+  void omitsTransitivelySupersededVersions() {
     Siblings a = overwritten(Siblings.EMPTY, 101, 1);
     Siblings b = overwritten(a, 102, 1);
     Siblings c =
@@ -308,7 +311,7 @@ class ReadRoundTest {
 
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3, 4, 5})
-  void theAnswerDoesNotDependOnTheOrderOfReplies(long seed) {
+  void resultDoesNotDependOnTheOrderOfReplies(long seed) {
     SplittableRandom random = new SplittableRandom(seed);
     for (int run = 0; run < 300; run++) {
       Map<NodeId, Siblings> held = randomReplicas(random);

@@ -38,7 +38,7 @@ class RequestTest {
   }
 
   @Test
-  void allOtherRequestsNeedAStrongBucket() {
+  void fieldsConditionsIncrementsBatchesAndCommandsNeedAStrongBucket() {
     PartRange fields = new PartRange(PartOrder.NAME, new byte[0], new byte[0], 1);
     assertThat(
             List.of(

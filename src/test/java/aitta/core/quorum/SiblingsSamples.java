@@ -8,7 +8,7 @@ import aitta.core.version.Version;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Small siblings for the tests of rounds. */
+/** Builds small sets of siblings for the tests of read and write rounds. */
 final class SiblingsSamples {
   private SiblingsSamples() {}
 
@@ -32,12 +32,12 @@ final class SiblingsSamples {
         new byte[] {(byte) writer, (byte) counter});
   }
 
-  /** Adds a write that supersedes all of {@code base}. */
+  /** Returns {@code base} after a write that supersedes all of its versions. */
   static Siblings overwritten(Siblings base, long writer, long counter) {
     return base.write(base.context(), version(writer, counter));
   }
 
-  /** Adds a write that supersedes nothing. */
+  /** Returns {@code base} after a write that supersedes nothing, and so adds a sibling. */
   static Siblings beside(Siblings base, long writer, long counter) {
     return base.write(Context.EMPTY, version(writer, counter));
   }

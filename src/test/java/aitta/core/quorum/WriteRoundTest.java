@@ -33,7 +33,7 @@ class WriteRoundTest {
   }
 
   @Test
-  void sendsToTheOtherOwnersAndIsMetAtW() {
+  void sendsToTheOtherOwnersAndMeetsTheQuorumAtWAcknowledgements() {
     WriteRound round = round("a", Set.copyOf(OWNERS), List.of(), 2);
     assertThat(round.start()).containsExactly(new SendStore(node("b")), new SendStore(node("c")));
     round.replied(new Stored(node("c"), true, false, 0));
@@ -63,7 +63,7 @@ class WriteRoundTest {
   }
 
   @Test
-  void anOwnerThatIsDownIsReplacedAtOnce() {
+  void sendsAHintImmediatelyForAnUnreachableOwner() {
     WriteRound round = round("a", Set.copyOf(nodes("a", "b", "x")), nodes("x"), 3);
     assertThat(round.start())
         .containsExactly(new SendStore(node("b")), new SendHint(node("x"), Set.of(node("c"))));
@@ -75,7 +75,7 @@ class WriteRoundTest {
   }
 
   @Test
-  void withNoNodeLeftTheCoordinatorStoresTheHint_andCountsOnce() {
+  void coordinatorStoresHintsItselfAndCountsOnceWithoutFallbackNodes() {
     WriteRound round = round("a", Set.copyOf(nodes("a")), List.of(), 2);
     assertThat(round.start())
         .containsExactly(
@@ -89,7 +89,7 @@ class WriteRoundTest {
   }
 
   @Test
-  void aSlowOwnerGetsAFallbackNode_evenThisNodeItself() {
+  void sendsHintsForSlowOwnersIncludingTheCoordinator() {
     WriteRound round = round("a", Set.copyOf(OWNERS), nodes("x", "y"), 2);
     round.start();
     round.replied(new Stored(node("b"), true, false, 0));
@@ -100,7 +100,7 @@ class WriteRoundTest {
     assertThat(round.isMet()).isTrue();
   }
 
-  /** A fallback node that was killed together with the owner still seems alive. */
+  /** A fallback node that crashed together with the owner still appears to be reachable. */
   @Test
   void aSilentFallbackNodeIsReplacedUntilAHintIsOnDisk() {
     WriteRound round = round("a", Set.copyOf(OWNERS), nodes("x", "y"), 1);
@@ -140,7 +140,7 @@ class WriteRoundTest {
   }
 
   @Test
-  void ifOwnersMustHaveCaughtUpOnlyThoseCount() {
+  void countsOnlyCaughtUpOwnersWhenThePlanRequiresThem() {
     WriteRound round = roundOfCaughtUp(2, 2);
     round.replied(new Stored(node("a"), true, false, 0));
     assertThat(round.catchingUp()).isEmpty();
@@ -155,7 +155,7 @@ class WriteRoundTest {
   }
 
   @Test
-  void aQuorumThatHasCaughtUpIsEnoughForAHigherLevel() {
+  void countsOwnersThatAreCatchingUpOnceAMajorityHasCaughtUp() {
     WriteRound round = roundOfCaughtUp(3, 2);
     round.replied(new Stored(node("a"), true, false, 0));
     round.replied(new Stored(node("b"), true, false, 0));
@@ -165,7 +165,7 @@ class WriteRoundTest {
   }
 
   @Test
-  void tooFewThatHaveCaughtUpAreHopeless() {
+  void cannotMeetTheQuorumWithTooFewCaughtUpOwners() {
     WriteRound round = roundOfCaughtUp(2, 2);
     OWNERS.forEach(owner -> round.replied(new Stored(owner, owner.equals(node("c")), false, 0)));
     assertThat(round.isHopeless()).isTrue();
@@ -173,7 +173,7 @@ class WriteRoundTest {
   }
 
   @Test
-  void aFallbackNodeCoordinatesForAllOwners_withOthersUpToW() {
+  void fallbackCoordinatorHoldsHintsForAllOwnersAndAddsHoldersUpToW() {
     WriteRound round = round("x", Set.copyOf(nodes("x", "y", "z")), nodes("y", "z"), 2);
     assertThat(round.start()).containsExactly(new SendHint(node("y"), Set.of(node("a"))));
     round.replied(new HintStored(node("x"), Set.copyOf(OWNERS)));
@@ -184,7 +184,7 @@ class WriteRoundTest {
   }
 
   @Test
-  void aRefusedHintGoesToTheNextNode_andNeverInCircles() {
+  void sendsARefusedHintToTheNextNodeButNeverToTheSameNodeTwice() {
     WriteRound round = round("a", Set.copyOf(nodes("a", "b", "x")), nodes("x"), 2);
     round.start();
     assertThat(round.replied(new HintNotStored(node("x"))))
@@ -197,7 +197,7 @@ class WriteRoundTest {
   }
 
   @Test
-  void aHintHeldByAnOwnerIsNotItsReplica() {
+  void hintThatAnOwnerHoldsForAnotherOwnerDoesNotCountTowardsW() {
     WriteRound round = round("a", Set.copyOf(nodes("a", "b")), List.of(), 2);
     round.start();
     round.replied(new Stored(node("b"), true, false, 0));
@@ -208,7 +208,7 @@ class WriteRoundTest {
   }
 
   @Test
-  void aRefusedHintForOneOwnerSaysNothingOfAnother() {
+  void storedHintForOneOwnerDoesNotCoverAnotherOwner() {
     WriteRound round = round("a", Set.copyOf(nodes("a")), List.of(), 1);
     round.start();
     round.replied(new Stored(node("a"), true, false, 0));
@@ -216,9 +216,12 @@ class WriteRoundTest {
     assertThat(round.isSettled()).isFalse();
   }
 
-  /** X deletes its hint once B has the version, which would leave two copies. */
+  /**
+   * Fallback node x deletes its hint once b has the version, so counting both would leave only two
+   * copies for w = 3.
+   */
   @Test
-  void aHintDoesNotCountInAdditionToItsTarget_andItsHolderCoversAnotherOwner() {
+  void ownerAndItsHintCountOnceAndTheHolderIsReusedForAnotherOwner() {
     WriteRound round = round("a", Set.copyOf(nodes("a", "b", "c", "x")), nodes("x"), 3);
     round.start();
     round.replied(new Stored(node("a"), true, false, 0));
@@ -247,10 +250,13 @@ class WriteRoundTest {
     assertThat(round.count()).isEqualTo(2);
   }
 
-  /** Settled always means that every owner has the version, or a holder has a hint for it. */
+  /**
+   * With random replies and timeouts, the round counts exactly the durable copies, and is settled
+   * exactly when every owner has the version or a stored hint.
+   */
   @ParameterizedTest
   @ValueSource(longs = {11, 12, 13, 14})
-  void settledAndMetAreTrueOnlyOfWhatIsOnDisk(long seed) {
+  void countsOnlyDurableCopiesUnderRandomFailures(long seed) {
     SplittableRandom random = new SplittableRandom(seed);
     for (int run = 0; run < 500; run++) {
       Set<NodeId> reachable = new HashSet<>(Set.of(node("a")));
@@ -296,8 +302,8 @@ class WriteRoundTest {
   }
 
   /**
-   * Returns the most owners that have the version after each of these holders has delivered one
-   * hint.
+   * Returns the largest number of owners that can have the version after each of these holders has
+   * delivered one hint.
    */
   private static int copiesAfterDelivery(
       Set<NodeId> replicas, Map<NodeId, Set<NodeId>> hints, List<NodeId> holders) {

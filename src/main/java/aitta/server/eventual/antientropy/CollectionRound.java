@@ -10,35 +10,39 @@ import java.util.function.LongSupplier;
 import java.util.stream.IntStream;
 
 /**
- * Decides the steps of one tombstone garbage collection in a range. All owners take the decision
- * together, when nothing on its way could bring back what was deleted: every owner has caught up
- * and holds exactly the same; then, after the settle time, no member of the ring keeps a hint of
- * the key, and every owner still holds the same. A failure before {@link Apply} changes nothing,
- * and a later round tries again; an owner that misses it learns of it in its next exchange. Used by
- * one thread.
+ * The state machine of one tombstone garbage collection in a range. Not thread-safe.
+ *
+ * <p>A key is collected only when no message in flight can resurrect it. First, every owner must be
+ * caught up and hold the same state of the key. Then, after the settle time, no member of the ring
+ * may hold a hint for the key, and every owner must still hold that state. A failure before {@link
+ * Apply} changes nothing, and a later round tries again. An owner that misses {@link Apply} learns
+ * of the collection in its next anti-entropy exchange.
  */
 final class CollectionRound {
   sealed interface Step {}
 
-  /** Ask every owner which of these keys it holds in exactly this state. */
+  /** Asks every owner which of these keys it holds in exactly this state. */
   record Approve(long number, long proposal, List<DeadKey> keys) implements Step {}
 
-  /** Wait for the settle time: what was sent before now is assumed to have arrived by then. */
+  /**
+   * Waits for the settle time, after which all messages that are now in flight are assumed to have
+   * arrived.
+   */
   enum Settle implements Step {
     INSTANCE
   }
 
-  /** Ask every member of the ring which of these keys it keeps hints of. */
+  /** Asks every member of the ring for which of these keys it holds hints. */
   record AskHints(List<DeadKey> keys) implements Step {}
 
-  /** Tell every owner to forget these keys. */
+  /** Instructs every owner to remove these keys and their tombstones. */
   record Apply(long number, long proposal, List<DeadKey> keys) implements Step {}
 
   /**
-   * End of the round.
+   * The round has finished.
    *
-   * @param keys how many are forgotten
-   * @param why reason for a failure; null for success
+   * @param keys number of keys collected
+   * @param why reason for the failure; null on success
    */
   record End(int keys, String why) implements Step {}
 
@@ -46,7 +50,7 @@ final class CollectionRound {
     INSTANCE
   }
 
-  /** Nothing to do before the next answer. */
+  /** The step that is returned when there is nothing to do until the next response. */
   static final Step WAIT = Wait.INSTANCE;
 
   private enum Phase {
@@ -58,7 +62,10 @@ final class CollectionRound {
     OVER
   }
 
-  /** Approvals asked for before the rest is left to a later round. */
+  /**
+   * The maximum number of approval phases in one round. If keys are still changing after that, they
+   * are left for a later round.
+   */
   private static final int MAX_APPROVALS = 4;
 
   private final long number;
@@ -68,16 +75,18 @@ final class CollectionRound {
   private final Set<NodeId> awaited = new HashSet<>();
   private Phase phase = Phase.FIRST;
   private List<DeadKey> keys;
-  private BitSet candidates = new BitSet(); // indexes of the keys to which nobody has objected
+  private BitSet candidates = new BitSet(); // indexes of the keys to which no node has objected
   private long proposal;
   private int approvals;
 
   /**
-   * @param number of this collection: the range's last one plus one
-   * @param proposals random numbers
+   * Creates a round, which begins with {@link #start}.
+   *
+   * @param number sequence number of this collection, one higher than the range's last one
+   * @param proposals source of random proposal ids
    * @param owners all owners of the range
    * @param members all members of the ring
-   * @param keys that are dead on this node's replica
+   * @param keys keys that are deleted or expired on this node's replica
    */
   CollectionRound(
       long number,
@@ -99,7 +108,10 @@ final class CollectionRound {
   private Step approve() {
     approvals++;
     if (keys.isEmpty() || approvals > MAX_APPROVALS) {
-      return end(keys.isEmpty() ? "no key is dead everywhere" : "keys are still being written");
+      return end(
+          keys.isEmpty()
+              ? "no key is deleted or expired on all owners"
+              : "keys are still being written");
     }
     proposal = proposals.getAsLong();
     expect(owners);
@@ -114,10 +126,10 @@ final class CollectionRound {
   }
 
   /**
-   * Takes an owner's answer to {@link Approve}.
+   * Handles an owner's response to {@link Approve}.
    *
-   * @param of the proposal that was answered
-   * @param held indexes of the keys that the owner holds in exactly that state
+   * @param of the proposal to which the owner responded
+   * @param held indexes of the keys that the owner holds in exactly the proposed state
    */
   Step approved(NodeId from, long of, int[] held) {
     boolean expected = (phase == Phase.FIRST || phase == Phase.SECOND) && of == proposal;
@@ -134,14 +146,14 @@ final class CollectionRound {
     boolean all = candidates.cardinality() == keys.size();
     narrowToCandidates();
     if (keys.isEmpty()) {
-      return end("no key is dead everywhere");
+      return end("no key is deleted or expired on all owners");
     }
     if (phase == Phase.FIRST) {
       phase = Phase.SETTLING;
       return Settle.INSTANCE;
     }
     if (!all) {
-      return approve(); // an owner applies exactly what it has approved
+      return approve(); // an owner applies only the exact list of keys that it approved
     }
     phase = Phase.APPLYING;
     expect(owners);
@@ -162,9 +174,9 @@ final class CollectionRound {
   }
 
   /**
-   * Takes a member's answer to {@link AskHints}.
+   * Handles a member's response to {@link AskHints}.
    *
-   * @param held indexes of the keys that the member keeps hints of
+   * @param held indexes of the keys for which the member holds hints
    */
   Step hinted(NodeId from, int[] held) {
     if (phase != Phase.HINTS || !awaited.remove(from)) {
@@ -180,8 +192,8 @@ final class CollectionRound {
   }
 
   /**
-   * Takes an owner's answer to {@link Apply}. One that missed it learns of the collection in its
-   * next exchange.
+   * Handles an owner's response to {@link Apply}. An owner that missed the request learns of the
+   * collection in its next anti-entropy exchange.
    */
   Step applied(NodeId from) {
     if (phase != Phase.APPLYING || !awaited.remove(from) || !awaited.isEmpty()) {
@@ -191,7 +203,7 @@ final class CollectionRound {
     return new End(keys.size(), null);
   }
 
-  /** Notes that a node refused, cannot be reached or did not answer. */
+  /** Records that a node refused the request, is unreachable or did not respond. */
   Step failed(NodeId from, String why) {
     if (phase == Phase.APPLYING) {
       return applied(from);
@@ -199,14 +211,17 @@ final class CollectionRound {
     return phase == Phase.OVER || !awaited.contains(from) ? WAIT : end(from + ": " + why);
   }
 
-  /** Notes that the time for answers is over. */
+  /**
+   * Handles the timeout of the current phase. The round fails unless the collection is already
+   * being applied.
+   */
   Step late() {
     if (phase == Phase.APPLYING) {
       phase = Phase.OVER;
       return new End(keys.size(), null);
     }
     boolean waits = phase == Phase.FIRST || phase == Phase.HINTS || phase == Phase.SECOND;
-    return waits ? end("no answer of " + awaited) : WAIT;
+    return waits ? end("timed out waiting for " + awaited) : WAIT;
   }
 
   private Step end(String why) {

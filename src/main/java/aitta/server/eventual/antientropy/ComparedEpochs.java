@@ -11,15 +11,21 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 
 /**
- * Epochs under which a range was last compared with each peer, to the end, since both could last be
- * reached again. The next replica set may be proposed once all owners are compared under the
- * present one. Safe for use by many threads.
+ * Records, for each range and peer, the epoch in which the last anti-entropy exchange completed.
+ * The record is reset when the peer becomes unreachable. The next replica set may be proposed only
+ * after all owners have been compared in the current epoch. This class is thread-safe.
  */
 public final class ComparedEpochs {
-  /** Stands for an epoch while a peer is away: either side may miss writes from now on. */
+  /**
+   * Stored in place of an epoch after a peer was seen unreachable, because either replica may have
+   * missed writes since then.
+   */
   private static final int AWAY = -1;
 
-  /** Stands for an epoch once an exchange has begun since. */
+  /**
+   * Stored in place of an epoch once an exchange has started with a peer that was unreachable,
+   * until an exchange completes.
+   */
   private static final int BACK = 0;
 
   private final Map<Integer, Map<NodeId, Integer>> epochs = new ConcurrentHashMap<>();
@@ -28,28 +34,30 @@ public final class ComparedEpochs {
     return epochs.computeIfAbsent(range, r -> new ConcurrentHashMap<>());
   }
 
-  /** Notes that a peer is away. */
+  /** Records that a peer is unreachable, which invalidates earlier exchanges with it. */
   void away(NodeId peer, Collection<Integer> ranges) {
     ranges.forEach(range -> of(range).put(peer, AWAY));
   }
 
-  /** Notes that an exchange with {@code peer} begins. */
+  /** Records that an exchange with {@code peer} has started. */
   void begins(int range, NodeId peer) {
     of(range).replace(peer, AWAY, BACK);
   }
 
   /**
-   * Notes that an exchange with {@code peer} is complete, both replicas knowing this epoch. It does
-   * not count if the peer was away meanwhile.
+   * Records that an exchange with {@code peer} has completed with both replicas in this epoch. The
+   * exchange does not count if the peer was unreachable while it ran.
    */
   void compared(int range, NodeId peer, int epoch) {
     of(range).merge(peer, epoch, (under, now) -> under == AWAY ? AWAY : Math.max(under, now));
   }
 
   /**
-   * Exchanges that this node has to begin with owners that are back, or new. Whoever saw an owner
-   * away begins, as that one may not know: a machine that was paused with all its clocks does not.
-   * Where both know, the second exchange finds nothing to do, so these come last.
+   * Returns the exchanges that this node must start with owners that are new or reachable again.
+   *
+   * <p>Any node that saw an owner as unreachable starts an exchange, because that owner may be
+   * unaware of its absence, for example if its VM was paused with all its clocks. Exchanges that
+   * the peer would normally start come last, since the peer may already have done the work.
    */
   List<Task> due(Owners owners, Collection<Integer> ranges) {
     List<Task> due = new ArrayList<>();
@@ -69,13 +77,13 @@ public final class ComparedEpochs {
     return due;
   }
 
-  /** Number of exchanges in {@link #due} with each peer. */
+  /** Returns the number of {@link #due} exchanges with each peer. */
   public Map<NodeId, Long> countDue(Owners owners, Collection<Integer> ranges) {
     return due(owners, ranges).stream()
         .collect(Collectors.groupingBy(Task::peer, Collectors.counting()));
   }
 
-  /** Peers with which the range was compared under this epoch. */
+  /** Returns the peers with which an exchange of this range has completed in the given epoch. */
   public List<NodeId> with(int range, int epoch) {
     List<NodeId> peers = new ArrayList<>();
     epochs

@@ -8,8 +8,9 @@ import java.util.Set;
 import java.util.function.IntSupplier;
 
 /**
- * Queue of the exchanges that wait or run, with a limit on how many run at once. Those of replicas
- * that are catching up come first. Adding a waiting one again does nothing. Used by one thread.
+ * Queues anti-entropy exchanges and limits how many run concurrently. Exchanges for replicas that
+ * are catching up have priority. Adding an exchange that is already queued has no effect. Not
+ * thread-safe.
  */
 final class ExchangeQueue {
   private final IntSupplier concurrency;
@@ -17,7 +18,9 @@ final class ExchangeQueue {
   private final Set<Task> running = new HashSet<>();
 
   /**
-   * @param concurrency how many may run at once; asked each time
+   * Creates an empty queue.
+   *
+   * @param concurrency maximum number of concurrent exchanges; read on every use, so it may change
    */
   ExchangeQueue(IntSupplier concurrency) {
     this.concurrency = concurrency;
@@ -27,7 +30,10 @@ final class ExchangeQueue {
     waiting.add(task);
   }
 
-  /** Takes the next exchange, which then counts as running. Null if none may begin now. */
+  /**
+   * Removes the next exchange from the queue and marks it as running. Returns null if no exchange
+   * may start now.
+   */
   Task next() {
     if (running.size() >= concurrency.getAsInt()) {
       return null;

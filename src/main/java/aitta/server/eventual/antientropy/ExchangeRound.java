@@ -12,41 +12,44 @@ import java.util.List;
 import java.util.stream.IntStream;
 
 /**
- * Decides the steps of one exchange between two replicas of a range: compares roots, then branches,
- * leaves and keys, and repairs the keys that differ. Dynamo, SOSP 2007, section 4.7. Used by one
- * thread.
+ * The state machine of one anti-entropy exchange between two replicas of a range. It compares the
+ * roots of their Merkle trees, then branches, leaves and keys, and repairs the keys that differ.
+ * Dynamo, SOSP 2007, section 4.7. Not thread-safe.
  *
- * <p>Both replicas are asked the same questions, this node's own too. One that changes meanwhile
- * does no harm: all that is ever stored is a join.
+ * <p>The local replica gets the same requests as the peer's. Concurrent writes to either replica
+ * are harmless, because an exchange only ever merges versions.
  */
 public final class ExchangeRound {
-  /** Differences repaired at a time; bounds memory. */
+  /**
+   * The number of differing keys that are collected before they are repaired. This bounds the
+   * memory of an exchange.
+   */
   private static final int MAX_DIFFERENCES = 4096;
 
   /**
-   * Leaves listed by one question: with few keys in each, a question a leaf would cost more than
-   * its answer.
+   * The number of leaves whose keys are listed in one request. Leaves hold few keys, so one request
+   * per leaf would be mostly overhead.
    */
   private static final int LEAVES_AT_ONCE = 128;
 
   /**
-   * Comparisons of the root before the exchange is given up, as tombstones are collected all the
-   * time.
+   * The maximum number of root comparisons in one exchange. Each concurrent tombstone collection
+   * forces another comparison, so the exchange fails at this limit.
    */
   private static final int MAX_COMPARISONS = 4;
 
   private final int range;
-  private final OpenQuestions questions = new OpenQuestions();
+  private final OpenQuestions requests = new OpenQuestions();
   private ReplicaStatus own;
   private ReplicaStatus peer;
   private long[] ownBranches;
-  private long ownIncarnation; // when the walk began
-  private Place ownAt; // behind all that was compared last
-  private Place ownHad; // when the walk began
-  private Place peerHad; // then
+  private long ownIncarnation; // of the local replica when the tree walk began
+  private Place ownAt; // local replica's position at the last root comparison
+  private Place ownAtWalkStart; // local replica's position when the tree walk began
+  private Place peerAtWalkStart; // peer replica's position when the tree walk began
   private int comparisons;
   private boolean walked;
-  private LeafSearch look;
+  private LeafSearch search;
   private long comparedBefore;
   private long repaired;
   private RepairBatch repairs;
@@ -57,27 +60,30 @@ public final class ExchangeRound {
 
   public List<ExchangeStep> start() {
     compare();
-    return questions.take();
+    return requests.take();
   }
 
-  /** Takes the answer to the question with this tag. */
+  /** Handles the response to the request with this tag, and returns the next steps. */
   public List<ExchangeStep> replied(int tag, PeerMessage.Reply reply) {
-    questions.replied(tag, reply);
-    return questions.take();
+    requests.replied(tag, reply);
+    return requests.take();
   }
 
-  /** Ends the exchange, because the peer is gone or too slow. */
+  /** Aborts the exchange, because the peer is unreachable or too slow. */
   public List<ExchangeStep> broken(String reason) {
-    questions.end(new ExchangeStep.Failed(reason));
-    return questions.take();
+    requests.end(new ExchangeStep.Failed(reason));
+    return requests.take();
   }
 
-  /** Number of keys compared one by one so far; 0 where the replicas are in sync. */
+  /**
+   * Returns the number of keys compared individually so far. This stays 0 if the replicas are in
+   * sync.
+   */
   public long keysCompared() {
-    return comparedBefore + (look == null ? 0 : look.compared());
+    return comparedBefore + (search == null ? 0 : search.compared());
   }
 
-  /** Number of keys repaired on either side so far. */
+  /** Returns the number of keys repaired on either replica so far. */
   public long keysRepaired() {
     return repaired + (repairs == null ? 0 : repairs.repaired());
   }
@@ -85,10 +91,12 @@ public final class ExchangeRound {
   private void compare() {
     comparisons++;
     if (comparisons > MAX_COMPARISONS) {
-      questions.end(new ExchangeStep.Failed("tombstones are being collected all the time"));
+      requests.end(
+          new ExchangeStep.Failed(
+              "concurrent tombstone collections restarted the comparison too often"));
       return;
     }
-    questions.ask(
+    requests.ask(
         ExchangeSide.OWN,
         id -> new RangeMessage.Compare(id, range, ReplicaStatus.NONE, 0),
         RangeMessage.Compared.class,
@@ -100,9 +108,11 @@ public final class ExchangeRound {
     ownAt = mine.at();
     ownBranches = mine.branches();
     long root = ownBranches.length == 0 ? 0 : MerkleTree.rootOf(ownBranches);
-    // A replica that was started again meanwhile may have lost what it got.
-    Place had = walked && ownAt.start() == ownHad.start() ? peerHad : Place.BEGINNING;
-    questions.askAny(
+    // If the local replica has restarted during the exchange, it may have lost the repairs, so it
+    // cannot claim to have the peer's data.
+    Place had =
+        walked && ownAt.start() == ownAtWalkStart.start() ? peerAtWalkStart : Place.BEGINNING;
+    requests.askAny(
         ExchangeSide.PEER,
         id -> new RangeMessage.Compare(id, range, own, root, ownAt, had),
         reply -> {
@@ -110,7 +120,7 @@ public final class ExchangeRound {
             compared(theirs);
           } else {
             String why = OpenQuestions.describe(ExchangeSide.PEER, reply);
-            questions.end(
+            requests.end(
                 !walked && hasNoReplica(reply)
                     ? new ExchangeStep.NoReplica(why)
                     : new ExchangeStep.Failed(why));
@@ -129,41 +139,42 @@ public final class ExchangeRound {
     if (walked
         && (own.incarnation() != ownIncarnation
             || theirs.theirs().incarnation() != peer.incarnation())) {
-      // What was stored is gone, or came from a replica that had lost something.
-      questions.end(new ExchangeStep.Failed("one of the replicas was replaced meanwhile"));
+      // A replica has lost data during the exchange, so the repairs may be gone or incomplete.
+      requests.end(new ExchangeStep.Failed("one of the replicas was replaced during the exchange"));
       return;
     }
     long ahead = theirs.theirs().collections() - own.collections();
     if (Math.abs(ahead) > 1) {
-      questions.end(oldReplica(ahead > 0 ? ExchangeSide.OWN : ExchangeSide.PEER));
+      requests.end(oldReplica(ahead > 0 ? ExchangeSide.OWN : ExchangeSide.PEER));
     } else if (ahead != 0) {
       sendCollection(ahead > 0 ? ExchangeSide.PEER : ExchangeSide.OWN);
     } else if (theirs.branches().length == 0) {
       complete(true, theirs.at(), ownAt);
     } else if (walked) {
-      boolean isSame = theirs.at().start() == peerHad.start();
-      complete(false, theirs.at(), isSame ? ownHad : Place.BEGINNING); // more was written since
+      boolean isSame = theirs.at().start() == peerAtWalkStart.start();
+      // writes arrived during the walk
+      complete(false, theirs.at(), isSame ? ownAtWalkStart : Place.BEGINNING);
     } else {
       walked = true;
-      ownHad = ownAt;
-      peerHad = theirs.at();
+      ownAtWalkStart = ownAt;
+      peerAtWalkStart = theirs.at();
       ownIncarnation = own.incarnation();
       compareBranches(theirs.branches());
     }
   }
 
   /**
-   * Ends the exchange. This node's replica notes first what the peer's has of its data; the peer's
-   * has been told with the last comparison. If it may have lost what it promised about the next
-   * replica set, it takes over the peer's promises.
+   * Completes the exchange. The local replica first records how much of its data the peer now has;
+   * the peer's replica learned the equivalent from the last comparison. If the local replica may
+   * have lost its Paxos promises about the next replica set, it also adopts the peer's.
    */
   private void complete(boolean same, Place peerAt, Place had) {
     ExchangeStep.End end = new ExchangeStep.Completed(own, peer, same);
-    questions.ask(
+    requests.ask(
         ExchangeSide.OWN,
         id -> new RangeMessage.Compare(id, range, peer, 0, peerAt, had),
         RangeMessage.Compared.class,
-        mine -> questions.end(end));
+        mine -> requests.end(end));
   }
 
   private ExchangeStep.OldReplica oldReplica(ExchangeSide side) {
@@ -172,9 +183,9 @@ public final class ExchangeRound {
         side, old.incarnation(), Math.max(own.collections(), peer.collections()));
   }
 
-  /** Has one side apply the last tombstone garbage collection of the other. */
+  /** Fetches the last tombstone collection from one replica and applies it to the other replica. */
   private void sendCollection(ExchangeSide from) {
-    questions.ask(
+    requests.ask(
         from,
         id -> new RangeMessage.FetchCollection(id, range),
         RangeMessage.LastCollection.class,
@@ -182,7 +193,7 @@ public final class ExchangeRound {
   }
 
   private void applyCollection(ExchangeSide to, RangeMessage.LastCollection last) {
-    questions.askAny(
+    requests.askAny(
         to,
         id ->
             new RangeMessage.ApplyCollection(
@@ -191,9 +202,9 @@ public final class ExchangeRound {
           if (reply instanceof PeerMessage.Stored) {
             compare();
           } else if (hasOtherCollections(reply)) {
-            questions.end(oldReplica(to));
+            requests.end(oldReplica(to));
           } else {
-            questions.end(new ExchangeStep.Failed(OpenQuestions.describe(to, reply)));
+            requests.end(new ExchangeStep.Failed(OpenQuestions.describe(to, reply)));
           }
         });
   }
@@ -207,9 +218,14 @@ public final class ExchangeRound {
     long[] mine = ownBranches.length == 0 ? new long[theirs.length] : ownBranches;
     int[] differing = IntStream.range(0, theirs.length).filter(i -> mine[i] != theirs[i]).toArray();
     if (mine.length != theirs.length) {
-      questions.end(new ExchangeStep.Failed("the peer's tree has " + theirs.length + " branches"));
+      requests.end(
+          new ExchangeStep.Failed(
+              "the peer's Merkle tree has "
+                  + theirs.length
+                  + " branches, expected "
+                  + mine.length));
     } else if (differing.length == 0) {
-      compare(); // they came to be the same while the question was on its way
+      compare(); // the replicas converged while the request was in flight
     } else {
       fetchLeaves(differing);
     }
@@ -218,7 +234,7 @@ public final class ExchangeRound {
   private void fetchLeaves(int[] branches) {
     long[][] leaves = new long[2][];
     for (ExchangeSide side : ExchangeSide.values()) {
-      questions.ask(
+      requests.ask(
           side,
           id -> new RangeMessage.FetchLeaves(id, range, branches),
           RangeMessage.Leaves.class,
@@ -233,8 +249,9 @@ public final class ExchangeRound {
 
   private void compareLeaves(int[] branches, long[] mine, long[] theirs) {
     if (mine.length != theirs.length) {
-      questions.end(
-          new ExchangeStep.Failed("the peer has " + theirs.length + " leaves, this node others"));
+      requests.end(
+          new ExchangeStep.Failed(
+              "the peer sent " + theirs.length + " Merkle tree leaves, expected " + mine.length));
       return;
     }
     int fanOut = mine.length / branches.length;
@@ -250,14 +267,14 @@ public final class ExchangeRound {
       int end = Math.min(differing.size(), i + LEAVES_AT_ONCE);
       walks.add(new LeafWalk(differing.subList(i, end)));
     }
-    look = new LeafSearch(questions, range, walks, MAX_DIFFERENCES, this::found);
-    look.goOn();
+    search = new LeafSearch(requests, range, walks, MAX_DIFFERENCES, this::found);
+    search.goOn();
   }
 
   private void found(List<KeyDifference> differences) {
     if (differences.isEmpty()) {
-      comparedBefore += look.compared();
-      look = null;
+      comparedBefore += search.compared();
+      search = null;
       compare();
     } else {
       repair(differences);
@@ -267,14 +284,14 @@ public final class ExchangeRound {
   private void repair(List<KeyDifference> differences) {
     repairs =
         new RepairBatch(
-            questions,
+            requests,
             range,
             own,
             differences,
             () -> {
               repaired += repairs.repaired();
               repairs = null;
-              look.goOn();
+              search.goOn();
             });
     repairs.goOn();
   }

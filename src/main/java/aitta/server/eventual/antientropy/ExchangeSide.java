@@ -1,10 +1,10 @@
 package aitta.server.eventual.antientropy;
 
-/** Side of an exchange. */
+/** Identifies one of the two replicas in an anti-entropy exchange. */
 public enum ExchangeSide {
-  /** Replica of the node that runs the exchange. */
+  /** The replica on the node that runs the exchange. */
   OWN,
-  /** Replica of the other node. */
+  /** The replica on the other node. */
   PEER;
 
   ExchangeSide other() {

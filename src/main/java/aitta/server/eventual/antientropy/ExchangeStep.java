@@ -4,40 +4,42 @@ import aitta.server.cluster.peer.message.PeerMessage;
 import aitta.server.cluster.peer.message.ReplicaStatus;
 import java.util.function.LongFunction;
 
-/** Next step that an {@link ExchangeRound} wants done. */
+/** An action that the actor running an {@link ExchangeRound} must take next. */
 public sealed interface ExchangeStep {
   /**
-   * Ask the replica of that side; the answer goes to {@link ExchangeRound#replied}.
+   * Sends a request to one of the two replicas. The response must be passed to {@link
+   * ExchangeRound#replied} with this tag.
    *
-   * @param question makes the question for the id under which its reply comes
+   * @param question creates the request for a given request id
    */
   record Ask(int tag, ExchangeSide side, LongFunction<PeerMessage.Question> question)
       implements ExchangeStep {}
 
-  /** End of the exchange; always the last step. */
+  /** The result of the exchange, which is always its last step. */
   sealed interface End extends ExchangeStep {}
 
   /**
-   * Each side has all that the other one had when it was looked at.
+   * The exchange succeeded: each replica has everything that the other one had when they were
+   * compared.
    *
-   * @param own status of this node's replica at the beginning
-   * @param peer status of the other one then
-   * @param inSync whether the last look found no difference
+   * @param own status of this node's replica at the start
+   * @param peer status of the peer's replica at the start
+   * @param inSync whether the last comparison found no difference
    */
   record Completed(ReplicaStatus own, ReplicaStatus peer, boolean inSync) implements End {}
 
   /**
-   * Nothing was joined, since the replica of that side missed tombstone garbage collections, and
-   * may hold what was deleted. It has to be dropped and rebuilt.
+   * Nothing was merged, because the replica on this side missed tombstone collections and could
+   * resurrect deleted keys. That replica must be dropped and rebuilt.
    *
-   * @param incarnation of that replica
-   * @param collections number of the last collection on the other side
+   * @param incarnation incarnation of the outdated replica
+   * @param collections number of the last collection that the other replica applied
    */
   record OldReplica(ExchangeSide side, long incarnation, long collections) implements End {}
 
   /** The peer has no replica of the range. */
   record NoReplica(String reason) implements End {}
 
-  /** The exchange was broken off; what it stored so far stays. */
+  /** The exchange was aborted. The repairs that it has already stored remain. */
   record Failed(String reason) implements End {}
 }

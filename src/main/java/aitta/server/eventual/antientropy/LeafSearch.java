@@ -11,34 +11,42 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
- * Compares the keys of many leaves, a few walks at a time. Stops when enough differences are found,
- * and goes on after they were dealt with.
+ * Finds the differing keys in many Merkle tree leaves, by running a few {@link LeafWalk}s at a
+ * time. The search pauses when it has found enough differences, and resumes after they have been
+ * repaired.
  */
 final class LeafSearch {
-  /** Walks at once, so that waiting for one side overlaps with waiting for the other. */
+  /**
+   * The number of concurrent walks. With two, the waits for the local replica and for the peer
+   * overlap.
+   */
   private static final int WINDOW = 2;
 
-  private final OpenQuestions questions;
+  private final OpenQuestions requests;
   private final int range;
   private final int enough;
   private final Consumer<List<KeyDifference>> found;
   private final Deque<LeafWalk> waiting;
   private final List<LeafWalk> active = new ArrayList<>();
-  private final List<LeafWalk> finished = new ArrayList<>(); // with differences in hand
+  // walks whose differences are not yet reported
+  private final List<LeafWalk> finished = new ArrayList<>();
   private final Set<LeafWalk> asking = new HashSet<>();
   private long compared;
 
   /**
-   * @param enough number of differences after which the search stops
-   * @param found given the differences at each stop; an empty list at the end
+   * Creates a search, which starts with {@link #goOn}.
+   *
+   * @param enough number of differences after which the search pauses
+   * @param found receives the differences at each pause, and an empty list when the search is
+   *     complete
    */
   LeafSearch(
-      OpenQuestions questions,
+      OpenQuestions requests,
       int range,
       List<LeafWalk> walks,
       int enough,
       Consumer<List<KeyDifference>> found) {
-    this.questions = questions;
+    this.requests = requests;
     this.range = range;
     this.waiting = new ArrayDeque<>(walks);
     this.enough = enough;
@@ -46,14 +54,14 @@ final class LeafSearch {
   }
 
   void goOn() {
-    boolean isEnough = inHand() >= enough;
+    boolean isEnough = unreportedCount() >= enough;
     while (!isEnough && active.size() < WINDOW && !waiting.isEmpty()) {
       active.add(waiting.poll());
     }
     if (!isEnough) {
       for (LeafWalk walk : List.copyOf(active)) {
         if (asking.add(walk)) {
-          walk.ask(questions, range, () -> advanced(walk));
+          walk.ask(requests, range, () -> advanced(walk));
         }
       }
     }
@@ -72,7 +80,7 @@ final class LeafSearch {
     goOn();
   }
 
-  private int inHand() {
+  private int unreportedCount() {
     return Stream.concat(active.stream(), finished.stream()).mapToInt(LeafWalk::foundCount).sum();
   }
 
@@ -88,10 +96,10 @@ final class LeafSearch {
   }
 
   /**
-   * Key whose siblings differ between two replicas.
+   * A key whose siblings differ between two replicas.
    *
-   * @param own hash of this node's siblings; 0 for none
-   * @param peer hash of the peer's; 0 for none
+   * @param own hash of this node's siblings; 0 if this node lacks the key
+   * @param peer hash of the peer's siblings; 0 if the peer lacks the key
    */
   record KeyDifference(Key key, long own, long peer) {}
 }

@@ -15,8 +15,8 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * Compares the keys of some leaves on both sides, a page at a time, and collects those whose
- * siblings differ.
+ * Lists the keys of some Merkle tree leaves on both replicas, one page at a time, and collects the
+ * keys whose siblings differ.
  */
 final class LeafWalk {
   private static final byte[] START = new byte[0];
@@ -25,10 +25,10 @@ final class LeafWalk {
       Comparator.comparing(KeyHash::leaf).thenComparing(KeyHash::key);
 
   /**
-   * Leaf that differs between the sides.
+   * A Merkle tree leaf whose hash differs between the two replicas.
    *
-   * @param own hash on this side; 0 for a leaf without keys
-   * @param peer hash on the other side; 0 for a leaf without keys
+   * @param own hash on this node; 0 for an empty leaf
+   * @param peer hash on the peer; 0 for an empty leaf
    */
   record Leaf(int leaf, long own, long peer) {}
 
@@ -43,7 +43,7 @@ final class LeafWalk {
       this.more = leaves.length > 0;
     }
 
-    private boolean isDry() {
+    private boolean needsPage() {
       return keys.isEmpty() && more;
     }
 
@@ -63,28 +63,29 @@ final class LeafWalk {
   private long compared;
   private boolean done;
 
-  /**
-   * @param differing in ascending order
-   */
+  /** Creates a walk over the given leaves, which must be in ascending order. */
   LeafWalk(List<Leaf> differing) {
     cursors.put(ExchangeSide.OWN, new Cursor(differing.stream().filter(one -> one.own() != 0)));
     cursors.put(ExchangeSide.PEER, new Cursor(differing.stream().filter(one -> one.peer() != 0)));
   }
 
-  /** Asks for the next pages, where they are needed to go on. */
-  void ask(OpenQuestions questions, int range, Runnable advanced) {
+  /**
+   * Requests the next page of keys from each replica whose current page is used up. Calls {@code
+   * advanced} after the pages have arrived and been compared.
+   */
+  void ask(OpenQuestions requests, int range, Runnable advanced) {
     for (ExchangeSide side : ExchangeSide.values()) {
       Cursor cursor = cursors.get(side);
-      if (!done && cursor.isDry()) {
+      if (!done && cursor.needsPage()) {
         int[] listed = cursor.leaves;
         byte[] after = cursor.after;
-        questions.ask(
+        requests.ask(
             side,
             id -> new RangeMessage.ListKeys(id, range, listed, after),
             RangeMessage.KeyList.class,
             page -> {
               cursor.add(page);
-              if (!isDry()) {
+              if (!needsPage()) {
                 advance();
                 advanced.run();
               }
@@ -93,14 +94,14 @@ final class LeafWalk {
     }
   }
 
-  private boolean isDry() {
-    return cursors.values().stream().anyMatch(Cursor::isDry);
+  private boolean needsPage() {
+    return cursors.values().stream().anyMatch(Cursor::needsPage);
   }
 
   private void advance() {
     Cursor own = cursors.get(ExchangeSide.OWN);
     Cursor peer = cursors.get(ExchangeSide.PEER);
-    while (!done && !isDry()) {
+    while (!done && !needsPage()) {
       int order = order(own.keys.peek(), peer.keys.peek());
       KeyHash mine = order <= 0 ? own.keys.poll() : null;
       KeyHash theirs = order >= 0 ? peer.keys.poll() : null;
@@ -112,7 +113,10 @@ final class LeafWalk {
     }
   }
 
-  /** Order of two keys; a side without more keys comes last. */
+  /**
+   * Compares the next keys of the two replicas. Null means that a replica has no more keys, and
+   * sorts last.
+   */
   private static int order(KeyHash own, KeyHash peer) {
     if (own == null || peer == null) {
       return own == peer ? 0 : own == null ? 1 : -1;
@@ -137,14 +141,14 @@ final class LeafWalk {
     return found.size();
   }
 
-  /** Takes the differences found since the last call. */
+  /** Returns and clears the differences found since the last call. */
   List<KeyDifference> take() {
     List<KeyDifference> taken = found;
     found = new ArrayList<>();
     return taken;
   }
 
-  /** Takes the number of keys compared since the last call. */
+  /** Returns and resets the number of keys compared since the last call. */
   long takeCompared() {
     long taken = compared;
     compared = 0;

@@ -7,35 +7,51 @@ import java.util.Set;
 import org.apache.pekko.actor.typed.ActorRef;
 
 /**
- * Access to this node's replicas for recovery and repair. Safe for use by many threads; no call
- * waits for a disk. A call that names an earlier incarnation of a replica does nothing.
+ * Gives recovery and anti-entropy access to this node's replicas. Implementations are thread-safe
+ * and never block on disk I/O. A call that names an earlier incarnation of a replica has no effect.
  */
 public interface LocalReplicas {
-  /** Ranges of which this node has a replica. */
+  /** Returns the ranges of which this node has a replica. */
   Set<Integer> ranges();
 
-  /** State of a replica; empty while it is being read from disk. */
+  /**
+   * Returns the state of this node's replica of a range, or empty while the replica is being loaded
+   * from disk.
+   */
   Optional<ReplicaStatistics.ReplicaSummary> of(int range);
 
-  /** Tells a replica that the other owners never saw it further. */
+  /**
+   * Notifies a restarted replica that no other owner has seen a later state of it, so it counts as
+   * caught up.
+   */
   void confirmed(int range, long incarnation);
 
-  /** Tells a replica that an owner saw it further: it has to catch up. */
+  /**
+   * Notifies a restarted replica that another owner has seen a later state of it. The replica has
+   * lost writes and must catch up.
+   */
   void denied(int range, long incarnation);
 
-  /** Tells a replica that it has caught up. */
+  /** Notifies a replica that it has caught up with the other owners. */
   void caughtUp(int range, long incarnation);
 
-  /** Lets a replica go on with what it has, by an operator's decision. */
+  /**
+   * Lets a replica resume service with the data that it has, because an operator has accepted the
+   * loss of the rest.
+   */
   void acceptLoss(int range);
 
   /**
-   * Replaces a replica that missed too many tombstone garbage collections by an empty one.
+   * Replaces a replica that missed too many tombstone collections with an empty replica.
    *
-   * @param collections number of the last collection, which the empty one counts as having applied
+   * @param collections number of the last collection, which the empty replica treats as already
+   *     applied
    */
   void orphan(int range, long incarnation, long collections);
 
-  /** Requests up to {@code max} keys that have been dead for the grace period. */
+  /**
+   * Requests up to {@code max} keys that have been deleted or expired for at least the grace
+   * period.
+   */
   void deadKeys(int range, int max, ActorRef<RangeReplica.DeadKeys> replyTo);
 }

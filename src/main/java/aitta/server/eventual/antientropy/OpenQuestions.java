@@ -8,7 +8,10 @@ import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
 
-/** Open questions of one exchange, each with what its answer leads to. */
+/**
+ * Tracks the outstanding requests of one anti-entropy exchange, each with the callback for its
+ * response.
+ */
 final class OpenQuestions {
 
   private final Map<Integer, Consumer<PeerMessage.Reply>> open = new HashMap<>();
@@ -16,15 +19,18 @@ final class OpenQuestions {
   private int lastTag;
   private boolean ended;
 
-  /** Asks a question. An answer of another kind than {@code wanted} ends the exchange. */
+  /**
+   * Queues a request to one replica. A response of a type other than {@code wanted} fails the
+   * exchange.
+   */
   <R extends PeerMessage.Reply> void ask(
       ExchangeSide side,
-      LongFunction<PeerMessage.Question> question,
+      LongFunction<PeerMessage.Question> request,
       Class<R> wanted,
       Consumer<R> then) {
     askAny(
         side,
-        question,
+        request,
         reply -> {
           if (wanted.isInstance(reply)) {
             then.accept(wanted.cast(reply));
@@ -36,11 +42,11 @@ final class OpenQuestions {
 
   void askAny(
       ExchangeSide side,
-      LongFunction<PeerMessage.Question> question,
+      LongFunction<PeerMessage.Question> request,
       Consumer<PeerMessage.Reply> then) {
     lastTag++;
     open.put(lastTag, then);
-    steps.add(new ExchangeStep.Ask(lastTag, side, question));
+    steps.add(new ExchangeStep.Ask(lastTag, side, request));
   }
 
   static String describe(ExchangeSide side, PeerMessage.Reply reply) {
@@ -48,7 +54,7 @@ final class OpenQuestions {
     if (reply instanceof PeerMessage.Refused refused) {
       return who + " refused: " + refused.reason() + ", " + refused.detail();
     }
-    return who + " answered with " + reply.getClass().getSimpleName();
+    return who + " sent an unexpected response: " + reply.getClass().getSimpleName();
   }
 
   void end(ExchangeStep.End end) {
@@ -60,7 +66,7 @@ final class OpenQuestions {
     }
   }
 
-  /** Takes an answer; ignores one that is not awaited any more. */
+  /** Passes a response to its callback. Ignores a response that is no longer expected. */
   void replied(int tag, PeerMessage.Reply reply) {
     Consumer<PeerMessage.Reply> then = open.remove(tag);
     if (then != null) {
@@ -68,7 +74,7 @@ final class OpenQuestions {
     }
   }
 
-  /** Takes the steps that have come up since the last call. */
+  /** Returns and clears the steps queued since the last call. */
   List<ExchangeStep> take() {
     List<ExchangeStep> taken = steps;
     steps = new ArrayList<>();

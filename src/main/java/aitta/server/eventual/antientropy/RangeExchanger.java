@@ -21,8 +21,8 @@ import org.apache.pekko.actor.typed.javadsl.Receive;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 
 /**
- * Runs one {@link ExchangeRound}: sends its questions to this node's replica and to the peer's, no
- * faster than the node's rate allows, and reports the result. Stops by itself.
+ * The actor that runs one {@link ExchangeRound}. It sends the round's requests to the local replica
+ * and to the peer's, within the node's rate limit. It then reports the result and stops.
  */
 public final class RangeExchanger extends AbstractBehavior<RangeExchanger.Event> {
   sealed interface Event {}
@@ -31,26 +31,28 @@ public final class RangeExchanger extends AbstractBehavior<RangeExchanger.Event>
 
   private record Send(ExchangeStep.Ask ask) implements Event {}
 
-  private enum Silence implements Event {
+  private enum ResponseTimeout implements Event {
     INSTANCE
   }
 
   /**
-   * One exchange to run.
+   * Identifies an anti-entropy exchange of one range with one peer.
    *
-   * @param catchUp whether this node's replica is catching up
+   * @param catchUp whether this node's replica is catching up, which gives the exchange priority
    */
   public record Task(int range, NodeId peer, boolean catchUp) {}
 
-  /** Result of an exchange. */
+  /**
+   * The result of an anti-entropy exchange, with the numbers of keys that it compared and repaired.
+   */
   public record Ended(Task task, ExchangeStep.End end, long keysCompared, long keysRepaired) {}
 
-  /** Longest wait for an answer. */
-  private static final Duration PATIENCE = Duration.ofSeconds(10);
+  /** The exchange fails if no response arrives within this time. */
+  private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(10);
 
   /**
-   * Pause before an overloaded replica is asked again. With {@link #MAX_RETRIES} it is given up
-   * after 5 s.
+   * The pause before a request to an overloaded replica is retried. With {@link #MAX_RETRIES}, the
+   * exchange fails after 5 s of such pauses.
    */
   private static final Duration RETRY = Duration.ofMillis(250);
 
@@ -62,7 +64,7 @@ public final class RangeExchanger extends AbstractBehavior<RangeExchanger.Event>
   private final TimerScheduler<Event> timers;
   private final ActorRef<Ended> replyTo;
   private final ExchangeRound round;
-  private final Map<Integer, Long> open = new HashMap<>(); // tag -> id
+  private final Map<Integer, Long> open = new HashMap<>(); // tag -> request id
   private final Map<Integer, ExchangeStep.Ask> asked = new HashMap<>();
   private int delayed;
   private int retries;
@@ -92,7 +94,7 @@ public final class RangeExchanger extends AbstractBehavior<RangeExchanger.Event>
                 timers -> {
                   RangeExchanger exchanger =
                       new RangeExchanger(context, timers, shared, limiter, task, replyTo);
-                  exchanger.timers.startSingleTimer(Silence.INSTANCE, PATIENCE);
+                  exchanger.timers.startSingleTimer(ResponseTimeout.INSTANCE, RESPONSE_TIMEOUT);
                   exchanger.follow(exchanger.round.start());
                   return exchanger;
                 }));
@@ -103,7 +105,7 @@ public final class RangeExchanger extends AbstractBehavior<RangeExchanger.Event>
     return newReceiveBuilder()
         .onMessage(Replied.class, this::onReplied)
         .onMessage(Send.class, this::onSend)
-        .onMessageEquals(Silence.INSTANCE, this::onSilence)
+        .onMessageEquals(ResponseTimeout.INSTANCE, this::onResponseTimeout)
         .onSignal(PostStop.class, signal -> onPostStop())
         .build();
   }
@@ -119,28 +121,35 @@ public final class RangeExchanger extends AbstractBehavior<RangeExchanger.Event>
         return Behaviors.stopped();
       }
     }
-    watch();
+    resetTimeout();
     return this;
   }
 
-  /** Waits for an answer only while nothing is held back here. */
-  private void watch() {
+  /**
+   * Restarts the response timeout, or suspends it while this actor is delaying a request for rate
+   * limiting or a retry.
+   */
+  private void resetTimeout() {
     if (delayed > 0) {
-      timers.cancel(Silence.INSTANCE);
+      timers.cancel(ResponseTimeout.INSTANCE);
     } else {
-      timers.startSingleTimer(Silence.INSTANCE, PATIENCE);
+      timers.startSingleTimer(ResponseTimeout.INSTANCE, RESPONSE_TIMEOUT);
     }
   }
 
-  /** Whether a message counts: comparisons are small, and most exchanges end with the first. */
-  private static boolean costs(ExchangeStep.Ask ask, PeerMessage message) {
+  /**
+   * Returns whether a message counts against the rate limit. Local messages and root comparisons
+   * are exempt: comparisons are small, and most exchanges need nothing else.
+   */
+  private static boolean isRateLimited(ExchangeStep.Ask ask, PeerMessage message) {
     return ask.side() == ExchangeSide.PEER
         && !(message instanceof RangeMessage.Compare)
         && !(message instanceof RangeMessage.Compared);
   }
 
   private void send(ExchangeStep.Ask ask) {
-    long wait = costs(ask, ask.question().apply(0)) ? limiter.waitNanos(shared.clock().nanos()) : 0;
+    long wait =
+        isRateLimited(ask, ask.question().apply(0)) ? limiter.waitNanos(shared.clock().nanos()) : 0;
     if (wait > 0) {
       delay(ask, Duration.ofNanos(wait));
     } else {
@@ -160,12 +169,12 @@ public final class RangeExchanger extends AbstractBehavior<RangeExchanger.Event>
     asked.put(ask.tag(), ask);
     PeerMessage.Question question = ask.question().apply(id);
     NodeId to = ask.side() == ExchangeSide.OWN ? shared.peers().self() : task.peer();
-    pay(ask, question);
-    shared.peers().ask(to, question, (int) PATIENCE.toMillis());
+    chargeRateLimit(ask, question);
+    shared.peers().ask(to, question, (int) RESPONSE_TIMEOUT.toMillis());
   }
 
-  private void pay(ExchangeStep.Ask ask, PeerMessage message) {
-    if (costs(ask, message)) {
+  private void chargeRateLimit(ExchangeStep.Ask ask, PeerMessage message) {
+    if (isRateLimited(ask, message)) {
       limiter.sent(PeerFormat.sizeOf(message), shared.clock().nanos());
     }
   }
@@ -177,14 +186,14 @@ public final class RangeExchanger extends AbstractBehavior<RangeExchanger.Event>
     }
     shared.peers().close(id);
     ExchangeStep.Ask ask = asked.remove(message.tag());
-    pay(ask, message.reply());
+    chargeRateLimit(ask, message.reply());
     boolean busy =
         message.reply() instanceof PeerMessage.Refused refused
             && refused.reason() == Reason.OVERLOADED;
     if (busy && retries < MAX_RETRIES) {
       retries++;
       delay(ask, RETRY);
-      watch();
+      resetTimeout();
       return this;
     }
     return follow(round.replied(message.tag(), message.reply()));
@@ -193,12 +202,12 @@ public final class RangeExchanger extends AbstractBehavior<RangeExchanger.Event>
   private Behavior<Event> onSend(Send message) {
     delayed--;
     send(message.ask());
-    watch();
+    resetTimeout();
     return this;
   }
 
-  private Behavior<Event> onSilence() {
-    return follow(round.broken("no answer within " + PATIENCE.toSeconds() + " s"));
+  private Behavior<Event> onResponseTimeout() {
+    return follow(round.broken("no response within " + RESPONSE_TIMEOUT.toSeconds() + " s"));
   }
 
   private Behavior<Event> onPostStop() {

@@ -13,25 +13,41 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 
 /**
- * Decides which exchanges the replicas that are catching up still need: with n − w + 1 other owners
- * that have caught up, w the majority, so that every acknowledged write is in one of theirs; or
- * with the former owner whose place the replica took. If another owner may just have left without a
- * successor, it is asked as well. A replica in a copied directory, whole as far as anybody knows,
- * may do with all other owners instead: where all directories were copied, none has caught up. Used
- * by one thread.
+ * Decides which anti-entropy exchanges each recovering replica needs before it has caught up. Not
+ * thread-safe.
+ *
+ * <p>A replica normally needs exchanges with n − w + 1 other caught-up owners, where w is a
+ * majority, because every acknowledged write is on at least one of them. There are three special
+ * cases:
+ *
+ * <ul>
+ *   <li>A replica that replaced a former owner may catch up from that predecessor only.
+ *   <li>If an owner may just have left without a successor, that node is included as well.
+ *   <li>A replica in a copied data directory, with no known data loss, may instead exchange with
+ *       all other owners, caught up or not. If all directories were copied, no owner has caught up.
+ * </ul>
  */
 final class RecoveryExchanges {
-  /** Exchange to run. */
+  /** An exchange that one incarnation of a replica must run with a peer. */
   record Attempt(int range, long incarnation, NodeId peer) {}
 
-  /** How much of the peer's data an exchange has brought. */
+  /**
+   * Describes how much of the peer's data an exchange has transferred, and the state of the peer's
+   * replica.
+   */
   enum Gain {
     NONE,
-    /** Everything, which may be nothing. */
+    /**
+     * This replica has all of the peer's data, but the peer is catching up itself or has no
+     * replica.
+     */
     ALL,
-    /** Everything, and the peer's replica has restarted and waits to be verified. */
+    /**
+     * This replica has all of the peer's data, and the peer's replica has restarted and awaits
+     * verification.
+     */
     ALL_OF_UNVERIFIED,
-    /** Everything, and the peer's replica had caught up. */
+    /** This replica has all of the peer's data, and the peer's replica was caught up. */
     ALL_OF_CAUGHT_UP
   }
 
@@ -45,12 +61,13 @@ final class RecoveryExchanges {
   }
 
   /**
-   * Needs of one replica.
+   * The nodes from which one replica must catch up.
    *
-   * @param owners without this node
-   * @param members nodes to complete an exchange with, caught up or not
-   * @param predecessor former owner whose place this node took; null for none
-   * @param whole whether the replica was copied as it was
+   * @param owners the owners other than this node
+   * @param members further nodes with which an exchange must complete, whether or not they have
+   *     caught up
+   * @param predecessor the former owner that this node replaced, or null
+   * @param whole whether the replica is in a copied data directory and has no known data loss
    */
   private record Needs(
       long incarnation,
@@ -66,8 +83,8 @@ final class RecoveryExchanges {
 
   private static final class Replica {
     private final Needs needs;
-    private final Set<NodeId> caughtUp = new HashSet<>(); // of the completed
-    private final Set<NodeId> unverified = new HashSet<>(); // of the completed
+    private final Set<NodeId> caughtUp = new HashSet<>(); // completed peers that were caught up
+    private final Set<NodeId> unverified = new HashSet<>(); // completed peers that were unverified
     private final Set<NodeId> completed = new HashSet<>();
     private final Map<NodeId, Peer> peers = new HashMap<>();
 
@@ -98,8 +115,12 @@ final class RecoveryExchanges {
     }
 
     /**
-     * [A, B] has become [A, C], and both A and B have restarted. Now nobody verifies B, and C can't
-     * verify A. But each earlier write was on both, so C lacks none once it has what both have.
+     * Returns whether this replica has the data of its caught-up predecessor, or of all former
+     * owners.
+     *
+     * <p>Suppose that owners [A, B] became [A, C], and then both A and B restarted. No node
+     * verifies B, and C cannot verify A. But every earlier write was on both A and B, so C is
+     * complete once it has the data of both.
      */
     private boolean hasAllOfFormerOwners() {
       return caughtUp.contains(needs.predecessor()) || unverified.containsAll(helpers());
@@ -108,43 +129,46 @@ final class RecoveryExchanges {
 
   private final Map<Integer, Replica> replicas = new TreeMap<>();
 
-  /** Smallest number of other owners that includes one of every majority; 0 for a lone owner. */
+  /**
+   * Returns the smallest number of other owners that is sure to intersect every majority, or 0 if
+   * the range has only one owner.
+   */
   static int needed(int owners) {
     return owners == 1 ? 0 : owners - (owners / 2 + 1) + 1;
   }
 
   /**
-   * Whether the remaining owners may lack a write that was acknowledged before one of them left
-   * without a successor and another lost its disk. The one that left keeps its replica until the
-   * others have all of it.
+   * Returns whether the remaining owners may lack an acknowledged write after one owner left
+   * without a successor and another lost its disk. The owner that left keeps its replica until the
+   * others have all of its data.
    *
-   * @param owners of the range, fewer than it should have
+   * @param owners current number of owners, which is below the replication factor
    */
   static boolean mayLackWhatOneHasWhoLeft(int owners) {
     return owners == 1 || owners % 2 == 0;
   }
 
   /**
-   * Adds a replica that is catching up. Exchanges that it has completed keep counting until its
-   * incarnation or the owners change.
+   * Adds a replica that is catching up. Its completed exchanges keep counting until its incarnation
+   * or the owners change.
    *
    * @param others the other owners of the range
-   * @param predecessor former owner that has all that the replica may lack; null for none
+   * @param predecessor a former owner that has everything the replica may lack, or null
    */
   void add(int range, long incarnation, List<NodeId> others, NodeId predecessor) {
     add(range, new Needs(incarnation, others, List.of(), predecessor, false));
   }
 
-  /** Adds an unverified replica in a copied directory. */
+  /** Adds an unverified replica that is stored in a copied data directory. */
   void addCopied(int range, long incarnation, List<NodeId> others) {
     add(range, new Needs(incarnation, others, List.of(), null, true));
   }
 
   /**
-   * Adds a replica of a range with too few owners, where one that just left may hold what the
-   * others lack.
+   * Adds a replica of an under-replicated range, where an owner that has just left may hold writes
+   * that the remaining owners lack.
    *
-   * @param members the other nodes of the ring, that one among them
+   * @param members the other members of the ring, which include that former owner
    */
   void addOfFewer(int range, long incarnation, List<NodeId> others, List<NodeId> members) {
     List<NodeId> more = members.stream().filter(node -> !others.contains(node)).toList();
@@ -158,7 +182,7 @@ final class RecoveryExchanges {
     }
   }
 
-  /** Forgets all other ranges. */
+  /** Stops tracking all ranges except the given ones. */
   void retain(Collection<Integer> ranges) {
     replicas.keySet().retainAll(ranges);
   }
@@ -167,7 +191,7 @@ final class RecoveryExchanges {
     return replicas.isEmpty();
   }
 
-  /** Takes the exchanges to begin now, which then count as running. */
+  /** Returns the exchanges that are due now, and marks them as running. */
   List<Attempt> begin(long nowMillis, Predicate<NodeId> reachable) {
     List<Attempt> attempts = new ArrayList<>();
     replicas.forEach(
@@ -191,7 +215,7 @@ final class RecoveryExchanges {
     }
     Peer peer = replica.peers.get(attempt.peer());
     if (peer == null) {
-      return; // begun under an earlier replica set
+      return; // the exchange was started for an earlier replica set
     }
     peer.running = false;
     peer.notBefore = nowMillis + peer.pause;

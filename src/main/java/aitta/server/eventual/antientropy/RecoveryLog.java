@@ -2,7 +2,7 @@ package aitta.server.eventual.antientropy;
 
 import org.slf4j.Logger;
 
-/** Logs how many of a node's replicas have caught up. Used by one thread. */
+/** Logs how many of this node's replicas have caught up. Not thread-safe. */
 final class RecoveryLog {
   private static final long INTERVAL_MILLIS = 10_000;
 
@@ -13,27 +13,29 @@ final class RecoveryLog {
   private long keys;
 
   /**
-   * @param nowMillis monotonic time, as in {@link #note}
+   * Creates the progress log.
+   *
+   * @param nowMillis monotonic time, on the same clock as in {@link #note}
    */
   RecoveryLog(Logger log, long nowMillis) {
     this.log = log;
     this.loggedMillis = nowMillis;
   }
 
-  /** Counts keys that an exchange repaired. */
+  /** Adds to the number of repaired keys that the next log line reports. */
   void exchanged(long count) {
     keys += count;
   }
 
   /**
-   * Takes the present numbers, and logs them from time to time.
+   * Records how many replicas are in each recovery state, and logs the counts periodically.
    *
-   * @return whether all replicas have come to be caught up since the last call
+   * @return true if all replicas are caught up now, but were not at the previous call
    */
   boolean note(int ranges, int caughtUp, int unverified, int catchingUp, long nowMillis) {
     if (caughtUp == ranges) {
       if (isLogged) {
-        log.info("All {} replicas have caught up; exchanges repaired {} keys", ranges, keys);
+        log.info("All {} replicas have caught up; anti-entropy repaired {} keys", ranges, keys);
       }
       boolean news = !allCaughtUp;
       allCaughtUp = true;
@@ -48,7 +50,7 @@ final class RecoveryLog {
     if (catchingUp > 0 && !isLogged || nowMillis - loggedMillis >= INTERVAL_MILLIS) {
       log.info(
           "{} of {} replicas have caught up; {} wait for other owners to verify them, {} are catching"
-              + " up; exchanges repaired {} keys so far",
+              + " up; anti-entropy has repaired {} keys so far",
           caughtUp,
           ranges,
           unverified,

@@ -33,8 +33,9 @@ import org.apache.pekko.actor.typed.javadsl.Receive;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 
 /**
- * Brings this node's replicas to the state caught up: has restarted ones verified by the other
- * owners, and lets those that lost something catch up. Each node has one.
+ * The actor that drives the recovery of this node's replicas until they are caught up. It asks the
+ * other owners to verify restarted replicas, and schedules anti-entropy exchanges for replicas that
+ * have lost data. Each node has one.
  */
 public final class RecoverySupervisor extends AbstractBehavior<RecoverySupervisor.Command> {
   public sealed interface Command {}
@@ -48,15 +49,15 @@ public final class RecoverySupervisor extends AbstractBehavior<RecoverySuperviso
   private record ExchangeEnded(Ended ended) implements Command {}
 
   /**
-   * Parts.
+   * The dependencies of the recovery supervisor.
    *
    * @param suspect whether replicas may have lost the last writes that they acknowledged; false
    *     once all have caught up
    * @param copied whether the data directory is a copy of another one, which may have been used
-   *     since; false once all have caught up
-   * @param repairs runs the exchanges
-   * @param allCaughtUp called each time that all replicas have caught up again, and once at the
-   *     start if they have
+   *     since; false once all replicas have caught up
+   * @param repairs the actor that runs the exchanges
+   * @param allCaughtUp called whenever all replicas become caught up, and once at startup if they
+   *     already are
    */
   public record Setup(
       LocalReplicas replicas,
@@ -69,10 +70,10 @@ public final class RecoverySupervisor extends AbstractBehavior<RecoverySuperviso
 
   private static final Duration INTERVAL = Duration.ofMillis(500);
 
-  /** Interval while some replica has not caught up. */
+  /** The polling interval while at least one replica has not caught up. */
   private static final Duration SHORT_INTERVAL = Duration.ofMillis(100);
 
-  private static final Duration PATIENCE = Duration.ofSeconds(2);
+  private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(2);
 
   private final SharedContext shared;
   private final Owners owners;
@@ -86,7 +87,7 @@ public final class RecoverySupervisor extends AbstractBehavior<RecoverySuperviso
   private final Map<NodeId, Long> askedNanos = new HashMap<>();
   private final Map<Task, Attempt> attempts = new HashMap<>();
   private final RecoveryLog log;
-  private boolean wasIdle; // at the last look
+  private boolean wasIdle; // whether there was nothing to do at the previous tick
 
   private RecoverySupervisor(
       ActorContext<Command> context,
@@ -128,7 +129,10 @@ public final class RecoverySupervisor extends AbstractBehavior<RecoverySuperviso
         .build();
   }
 
-  /** Monotonic time in ms, for differences alone: a wall clock may be set back. */
+  /**
+   * Returns monotonic time in ms, for measuring intervals. The wall clock is not used because it
+   * can move backwards.
+   */
   private long millis() {
     return TimeUnit.NANOSECONDS.toMillis(shared.clock().nanos());
   }
@@ -168,8 +172,8 @@ public final class RecoverySupervisor extends AbstractBehavior<RecoverySuperviso
   }
 
   /**
-   * Ranges that this node owns. Its replicas of others are pending or retiring, and answer no
-   * reads.
+   * Returns the ranges that this node owns. Its replicas of other ranges are pending or retiring,
+   * and serve no reads.
    */
   private Set<Integer> ownedRanges() {
     return replicas.ranges().stream().filter(owners::owns).collect(Collectors.toSet());
@@ -206,7 +210,9 @@ public final class RecoverySupervisor extends AbstractBehavior<RecoverySuperviso
     ActorRef<Command> self = getContext().getSelf();
     long id = shared.peers().open(self, (from, reply) -> new Confirmed(from, reply));
     open.put(id, new Question(node, positions, shared.clock().nanos()));
-    shared.peers().ask(node, new RangeMessage.Confirm(id, positions), (int) PATIENCE.toMillis());
+    shared
+        .peers()
+        .ask(node, new RangeMessage.Confirm(id, positions), (int) RESPONSE_TIMEOUT.toMillis());
   }
 
   private void closeLate() {
@@ -214,7 +220,7 @@ public final class RecoverySupervisor extends AbstractBehavior<RecoverySuperviso
     open.entrySet()
         .removeIf(
             entry -> {
-              boolean late = now - entry.getValue().askedNanos() > PATIENCE.toNanos();
+              boolean late = now - entry.getValue().askedNanos() > RESPONSE_TIMEOUT.toNanos();
               if (late) {
                 shared.peers().close(entry.getKey());
               }
@@ -223,13 +229,13 @@ public final class RecoverySupervisor extends AbstractBehavior<RecoverySuperviso
   }
 
   private Behavior<Command> onConfirmed(Confirmed message) {
-    Question question = open.remove(message.reply().id());
+    Question request = open.remove(message.reply().id());
     shared.peers().close(message.reply().id());
-    if (question != null && message.reply() instanceof RangeMessage.Confirmed answer) {
+    if (request != null && message.reply() instanceof RangeMessage.Confirmed response) {
       verification.answered(
-          message.from(), question.asked(), setOf(answer.confirmed()), setOf(answer.denied()));
+          message.from(), request.asked(), setOf(response.confirmed()), setOf(response.denied()));
       Map<Integer, ReplicaSummary> unverified = new HashMap<>();
-      for (RangeIncarnation position : question.asked()) {
+      for (RangeIncarnation position : request.asked()) {
         replicas
             .of(position.range())
             .filter(replica -> replica.incarnation() == position.incarnation())
@@ -250,7 +256,7 @@ public final class RecoverySupervisor extends AbstractBehavior<RecoverySuperviso
         (range, replica) -> {
           switch (verification.verdict(range, owners::isReachable)) {
             case CONFIRMED:
-              if (!setup.copied().getAsBoolean()) { // else it needs exchanges as well
+              if (!setup.copied().getAsBoolean()) { // a copied replica also needs exchanges
                 replicas.confirmed(range, replica.incarnation());
               }
               break;
@@ -258,12 +264,13 @@ public final class RecoverySupervisor extends AbstractBehavior<RecoverySuperviso
               getContext()
                   .getLog()
                   .warn(
-                      "range {}: another owner has seen a later state of this node's replica; it"
-                          + " catches up",
+                      "range {}: another owner has seen a later state of this node's replica, so the"
+                          + " replica has lost writes and will catch up from the other owners. Check"
+                          + " the disk, unless it was restored from an older copy",
                       range);
               replicas.denied(range, replica.incarnation());
               break;
-            default: // the next answer may settle it
+            default: // undecided: wait for more responses
           }
         });
   }
@@ -332,14 +339,17 @@ public final class RecoverySupervisor extends AbstractBehavior<RecoverySuperviso
         : RecoveryExchanges.Gain.ALL;
   }
 
-  /** Whether this is the replica that the exchange was begun for. An unverified one says 0. */
+  /**
+   * Returns whether the exchange ran on the incarnation for which it was started. An unverified
+   * replica reports incarnation 0, which also matches.
+   */
   private static boolean isOf(Attempt attempt, long incarnation) {
     return incarnation == attempt.incarnation() || incarnation == 0;
   }
 
   /**
-   * Whether both replicas and this node knew the same epoch. Else a quorum of an older replica set
-   * may have acknowledged later writes that were not compared.
+   * Returns whether both replicas and this node were in the same epoch. Otherwise, a quorum of an
+   * older replica set may have acknowledged later writes that the exchange did not see.
    */
   private boolean isUnderOneEpoch(int range, ExchangeStep.Completed completed) {
     int epoch = owners.replicaSet(range).epoch();

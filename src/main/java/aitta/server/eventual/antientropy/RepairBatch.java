@@ -17,16 +17,19 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Repairs some keys: fetches the siblings of both sides, joins them, and stores the result where
- * something was missing. No side is sent what it has.
+ * Repairs a batch of differing keys. It fetches their siblings from both replicas, merges them, and
+ * sends the result only to a replica that lacks part of it.
  */
 final class RepairBatch {
-  /** Keys fetched at once. Few, since requests to the replica wait meanwhile. */
+  /**
+   * The number of keys fetched per request. It is small because client requests to the replica wait
+   * during the fetch.
+   */
   private static final int MAX_KEYS = 128;
 
   private static final int MAX_STORE_BYTES = RangeMessage.MAX_PAGE_BYTES;
 
-  private final OpenQuestions questions;
+  private final OpenQuestions requests;
   private final int range;
   private final ReplicaStatus own;
   private final Deque<KeyDifference> left;
@@ -36,16 +39,18 @@ final class RepairBatch {
   private long repaired;
 
   /**
-   * @param own status of this node's replica, sent along with what is stored
-   * @param done called when every key has been dealt with
+   * Creates a batch, which starts with {@link #goOn}.
+   *
+   * @param own status of this node's replica, which accompanies the repairs
+   * @param done called when all keys have been processed
    */
   RepairBatch(
-      OpenQuestions questions,
+      OpenQuestions requests,
       int range,
       ReplicaStatus own,
       Collection<KeyDifference> differences,
       Runnable done) {
-    this.questions = questions;
+    this.requests = requests;
     this.range = range;
     this.own = own;
     this.left = new ArrayDeque<>(differences);
@@ -69,7 +74,7 @@ final class RepairBatch {
       return;
     }
     List<Key> keys = wanted.stream().map(KeyDifference::key).toList();
-    questions.ask(
+    requests.ask(
         side,
         id -> new RangeMessage.FetchSiblings(id, range, keys),
         RangeMessage.SiblingsPage.class,
@@ -85,13 +90,16 @@ final class RepairBatch {
     }
   }
 
-  /** Joins the keys that both replies contain; either reply may have been cut. */
+  /**
+   * Merges the keys that both responses contain. Either response may have been truncated, so the
+   * remaining keys are fetched again.
+   */
   private void join() {
     Map<ExchangeSide, List<RangeMessage.KeySiblings>> lacking = new EnumMap<>(ExchangeSide.class);
     for (ExchangeSide side : ExchangeSide.values()) {
       lacking.put(side, new ArrayList<>());
     }
-    while (!left.isEmpty() && isHere(left.peek())) {
+    while (!left.isEmpty() && isFetched(left.peek())) {
       Key key = left.poll().key();
       Siblings joined = of(ExchangeSide.OWN, key).join(of(ExchangeSide.PEER, key));
       boolean changes = false;
@@ -103,12 +111,12 @@ final class RepairBatch {
       }
       repaired += changes ? 1 : 0;
     }
-    storing = 1; // until all of them are asked
+    storing = 1; // keeps the count above zero until all requests are queued
     lacking.forEach(this::store);
     stored();
   }
 
-  private boolean isHere(KeyDifference one) {
+  private boolean isFetched(KeyDifference one) {
     boolean own = one.own() == 0 || fetched.get(ExchangeSide.OWN).containsKey(one.key());
     return own && (one.peer() == 0 || fetched.get(ExchangeSide.PEER).containsKey(one.key()));
   }
@@ -136,7 +144,7 @@ final class RepairBatch {
 
   private void send(ExchangeSide side, List<RangeMessage.KeySiblings> siblings) {
     storing++;
-    questions.ask(
+    requests.ask(
         side,
         id -> new RangeMessage.StoreSiblings(id, range, own, siblings),
         PeerMessage.Stored.class,
@@ -150,7 +158,7 @@ final class RepairBatch {
     }
   }
 
-  /** How many keys lacked something on either side. */
+  /** Returns the number of keys that had to be repaired on at least one replica. */
   long repaired() {
     return repaired;
   }

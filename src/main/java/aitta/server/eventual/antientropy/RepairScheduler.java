@@ -27,25 +27,27 @@ import org.apache.pekko.actor.typed.javadsl.Receive;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 
 /**
- * Runs the exchanges of one node, a few at a time, and keeps their results. Begins them on request,
- * and by itself when a range's steward has been silent for too long.
+ * The actor that runs this node's anti-entropy exchanges, a few at a time, and records their
+ * results. Exchanges start on request, or automatically when the steward (the sharded scheduler) of
+ * a range has requested none for too long.
  */
 public final class RepairScheduler extends AbstractBehavior<RepairScheduler.Command> {
   public sealed interface Command {}
 
   /**
-   * Compare a range with the other owners now.
+   * Starts anti-entropy exchanges of a range with the other owners now.
    *
-   * @param range -1 for all
+   * @param range the range, or -1 for all ranges
    */
   public record Begin(int range) implements Command {}
 
   /**
-   * Compare ranges with owners that are back, or new: they may lack what was too old for hints, or
-   * too much. To be sent every few seconds, as this also notes who is away.
+   * Starts exchanges with owners that are new or reachable again, because hinted handoff may not
+   * have covered all writes that they missed. Send this command every few seconds, since it also
+   * records which nodes are unreachable.
    *
-   * @param hinted nodes for which there are hints; these bring most of what a node lacks, so that
-   *     exchanges wait for them
+   * @param hinted nodes with undelivered hints; their exchanges wait, because the hints deliver
+   *     most of the missing data
    */
   public record CompareReturned(Set<NodeId> hinted) implements Command {}
 
@@ -55,7 +57,10 @@ public final class RepairScheduler extends AbstractBehavior<RepairScheduler.Comm
    */
   public record Report(long id, ActorRef<PeerMessage.Reply> replyTo) implements Command {}
 
-  /** Let this node's replica catch up with a peer's. Answered when the exchange has ended. */
+  /**
+   * Starts an exchange in which this node's replica catches up with a peer's. The response is sent
+   * when the exchange has finished.
+   */
   public record CatchUp(Task task, ActorRef<Ended> replyTo) implements Command {}
 
   private record ExchangeEnded(Ended ended) implements Command {}
@@ -65,26 +70,27 @@ public final class RepairScheduler extends AbstractBehavior<RepairScheduler.Comm
   }
 
   /**
-   * Limits of one kind of exchange.
+   * The rate and concurrency limits for one class of exchanges.
    *
-   * @param concurrency how many at once; asked each time
+   * @param concurrency maximum number of concurrent exchanges; read on every use, so it may change
    */
   public record Lane(RateLimiter limiter, IntSupplier concurrency) {}
 
   /**
-   * Parts and settings.
+   * The dependencies and settings of the scheduler.
    *
    * @param owned limits for ranges that this node owns
-   * @param moving limits for ranges that move here or away, which wait for no others
-   * @param epochs told under which epochs ranges were compared
-   * @param interval within which each pair of owners compares a range
+   * @param moving separate limits for ranges that are moving to or from this node, so that they
+   *     never wait for routine exchanges
+   * @param epochs records the epoch of each completed exchange
+   * @param interval how often each pair of owners compares a range
    */
   public record Setup(
       Lane owned, Lane moving, LocalReplicas replicas, ComparedEpochs epochs, Duration interval) {}
 
   /**
-   * Intervals without a request from a range's steward after which its owners go on alone, once an
-   * interval.
+   * If a range's steward sends no request for this many intervals, the owners start the work
+   * themselves, once per interval.
    */
   static final int SILENT_INTERVALS = 3;
 
@@ -95,7 +101,8 @@ public final class RepairScheduler extends AbstractBehavior<RepairScheduler.Comm
   private final ExchangeQueue owned;
   private final ExchangeQueue moving;
   private final Map<Integer, RepairProgress> progress = new HashMap<>();
-  private final Map<Integer, Long> requestedNanos = new HashMap<>(); // by range
+  // time of the last request, by range
+  private final Map<Integer, Long> requestedNanos = new HashMap<>();
   private final Map<Task, List<ActorRef<Ended>>> callers = new HashMap<>();
   private final long startNanos;
   private final ActorRef<Ended> ended;
@@ -121,7 +128,10 @@ public final class RepairScheduler extends AbstractBehavior<RepairScheduler.Comm
                 }));
   }
 
-  /** Has this node's replica of a range compared with that of another reachable owner now. */
+  /**
+   * Triggers an immediate exchange between this node's replica of a range and another reachable
+   * owner.
+   */
   public static void compareNow(SharedContext shared, int range) {
     Owners owners = shared.owners();
     boolean mayBegin = owners.partnersIn(range).stream().anyMatch(owners::isReachable);
@@ -147,9 +157,13 @@ public final class RepairScheduler extends AbstractBehavior<RepairScheduler.Comm
         .build();
   }
 
-  /** Its exchanges end with it. Those who wait for one would never ask again. */
+  /**
+   * Reports a failure to all waiting callers, because a restart stops the running exchanges. A
+   * caller would otherwise wait forever and never request another exchange.
+   */
   private Behavior<Command> onRestart() {
-    ExchangeStep.End failed = new ExchangeStep.Failed("a defect, which the log tells");
+    ExchangeStep.End failed =
+        new ExchangeStep.Failed("the repair scheduler restarted after an error; see the log");
     List.copyOf(callers.keySet())
         .forEach(task -> answerCallers(task, new Ended(task, failed, 0, 0)));
     return this;
@@ -213,8 +227,8 @@ public final class RepairScheduler extends AbstractBehavior<RepairScheduler.Comm
       getContext()
           .getLog()
           .warn(
-              "range {}: this node's replica was away while {} collected tombstones; it is dropped"
-                  + " and rebuilt from the other owners",
+              "range {}: this node's replica missed tombstone collections that {} has applied, and could"
+                  + " resurrect deleted keys; it is dropped and rebuilt from the other owners",
               task.range(),
               task.peer());
       setup.replicas().orphan(task.range(), old.incarnation(), old.collections());
@@ -270,7 +284,7 @@ public final class RepairScheduler extends AbstractBehavior<RepairScheduler.Comm
     return this;
   }
 
-  /** Results of one range's exchanges on this node since its start. Used by one thread. */
+  /** Accumulates the results of one range's exchanges since this node started. Not thread-safe. */
   private static final class RepairProgress {
     private long lastRunMillis;
     private long keysCompared;

@@ -14,14 +14,15 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 
 /**
- * Decides whether restarted replicas are as far as others ever saw them. An owner that has caught
- * up confirms or denies it; one that has not abstains. Used by one thread.
+ * Decides whether restarted replicas have lost writes, by checking that no other owner has seen a
+ * later state of them. Each caught-up owner confirms or denies a replica's position, and other
+ * owners abstain. Not thread-safe.
  */
 final class ReplicaVerification {
   enum Verdict {
     OPEN,
     CONFIRMED,
-    /** An owner has seen this replica further: it has lost something. */
+    /** Another owner has seen a later state of this replica, so the replica has lost writes. */
     DENIED
   }
 
@@ -46,17 +47,20 @@ final class ReplicaVerification {
   private final Map<Integer, Replica> replicas = new TreeMap<>();
 
   /**
-   * @param suspect whether replicas may have lost the last writes that they acknowledged: then so
-   *     many owners have to confirm them that every quorum has one of these
+   * Creates a verification that tracks no replicas yet.
+   *
+   * @param suspect whether replicas may have lost the last writes that they acknowledged; if so,
+   *     the confirming owners must intersect every quorum
    */
   ReplicaVerification(BooleanSupplier suspect) {
     this.suspect = suspect;
   }
 
   /**
-   * Adds a replica to be verified. Adding it again unchanged keeps the answers so far.
+   * Adds a replica to verify. Adding it again with the same arguments keeps the responses received
+   * so far.
    *
-   * @param position how far it was when it was started
+   * @param position the replica's incarnation and sequence number at startup
    * @param others the other owners of the range
    */
   void add(RangeIncarnation position, List<NodeId> others) {
@@ -66,7 +70,7 @@ final class ReplicaVerification {
     }
   }
 
-  /** Forgets all other ranges. */
+  /** Stops tracking all ranges except the given ones. */
   void retain(Collection<Integer> ranges) {
     replicas.keySet().retainAll(ranges);
   }
@@ -75,7 +79,10 @@ final class ReplicaVerification {
     return replicas.isEmpty();
   }
 
-  /** Questions to ask now, one message a node. */
+  /**
+   * Returns, for each reachable owner, the replica positions that it has not confirmed yet. They
+   * are sent in one request per owner.
+   */
   Map<NodeId, List<RangeIncarnation>> asks(Predicate<NodeId> reachable) {
     Map<NodeId, List<RangeIncarnation>> asks = new HashMap<>();
     for (Replica replica : replicas.values()) {
@@ -89,9 +96,9 @@ final class ReplicaVerification {
   }
 
   /**
-   * Takes an answer.
+   * Records an owner's response to a verification request.
    *
-   * @param asked the question
+   * @param asked the positions in that request
    */
   void answered(
       NodeId from, List<RangeIncarnation> asked, Set<Integer> confirmed, Set<Integer> denied) {

@@ -32,13 +32,14 @@ import org.apache.pekko.actor.typed.javadsl.Receive;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 
 /**
- * Frees the space of deleted and expired keys in the ranges whose first owner is this node, with
- * one {@link CollectionRound} at a time per range. The steward of a range requests the rounds. If
- * the steward is silent for three intervals, the collector starts them by itself.
+ * The actor that garbage-collects deleted and expired keys in the ranges whose first owner is this
+ * node. It runs at most one {@link CollectionRound} per range at a time. The steward of a range
+ * requests the rounds. If the steward sends no request for three intervals, the collector starts
+ * them itself.
  *
  * <p>No round starts while a member of the ring is unreachable, because any member may hold a hint.
- * A range has no second round within the settle time, because a replica that misses two is dropped
- * and rebuilt.
+ * A range never has two collections within the settle time, because a replica that misses two is
+ * dropped and rebuilt.
  */
 public final class TombstoneCollector extends AbstractBehavior<TombstoneCollector.Command> {
   public sealed interface Command {}
@@ -58,10 +59,12 @@ public final class TombstoneCollector extends AbstractBehavior<TombstoneCollecto
 
   private record Late(int range) implements Command {}
 
-  /** Round under way, with the open questions of its present step. */
+  /**
+   * A collection round in progress, with the ids of the outstanding requests of its current step.
+   */
   private static final class Running {
     private final CollectionRound round;
-    private final int epoch; // under which it was begun
+    private final int epoch; // epoch in which the round started
     private final Set<NodeId> members;
     private final Set<Long> open = new HashSet<>();
     private long proposal;
@@ -73,15 +76,21 @@ public final class TombstoneCollector extends AbstractBehavior<TombstoneCollecto
     }
   }
 
-  /** Keys of one round. Each owner looks them up in one go while requests wait. */
+  /**
+   * The maximum number of keys per round. Each owner looks them all up at once, and client requests
+   * wait meanwhile.
+   */
   private static final int MAX_KEYS = 1024;
 
-  /** Rounds at once; bounds memory, as a full round takes some 300 KB. */
+  /**
+   * The maximum number of concurrent rounds. This bounds memory, since a full round takes about 300
+   * KB.
+   */
   private static final int MAX_ROUNDS = 64;
 
-  private static final Duration PATIENCE = Duration.ofSeconds(10);
-  private static final Duration SOONEST = Duration.ofSeconds(1);
-  private static final Duration LATEST = Duration.ofSeconds(60);
+  private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(10);
+  private static final Duration MIN_INTERVAL = Duration.ofSeconds(1);
+  private static final Duration MAX_INTERVAL = Duration.ofSeconds(60);
 
   private final SharedContext shared;
   private final Owners owners;
@@ -90,10 +99,12 @@ public final class TombstoneCollector extends AbstractBehavior<TombstoneCollecto
   private final TimerScheduler<Command> timers;
   private final ActorRef<RangeReplica.DeadKeys> deadKeys;
   private final Map<Integer, Running> running = new HashMap<>();
-  private final Map<Integer, Long> requestedNanos = new HashMap<>(); // by range
+  // time of the last request, by range
+  private final Map<Integer, Long> requestedNanos = new HashMap<>();
   private final long startNanos;
   private final Set<Integer> looking = new HashSet<>();
-  private final Set<Integer> due = new LinkedHashSet<>(); // to be looked at, in this order
+  // ranges to check for tombstones, in FIFO order
+  private final Set<Integer> due = new LinkedHashSet<>();
 
   private TombstoneCollector(
       ActorContext<Command> context,
@@ -124,13 +135,13 @@ public final class TombstoneCollector extends AbstractBehavior<TombstoneCollecto
   }
 
   /**
-   * Returns the interval between collections of a range: a quarter of the grace time, within
-   * bounds.
+   * Returns the interval between collections of a range: a quarter of the grace period, but at
+   * least 1 s and at most 60 s.
    */
   public static Duration interval(Duration grace) {
     Duration quarter = grace.dividedBy(4);
-    Duration atMost = quarter.compareTo(LATEST) > 0 ? LATEST : quarter;
-    return atMost.compareTo(SOONEST) < 0 ? SOONEST : atMost;
+    Duration atMost = quarter.compareTo(MAX_INTERVAL) > 0 ? MAX_INTERVAL : quarter;
+    return atMost.compareTo(MIN_INTERVAL) < 0 ? MIN_INTERVAL : atMost;
   }
 
   @Override
@@ -150,7 +161,7 @@ public final class TombstoneCollector extends AbstractBehavior<TombstoneCollecto
   private Behavior<Command> onCollect(Collect message) {
     requestedNanos.put(message.range(), shared.clock().nanos());
     due.add(message.range());
-    lookAtNext();
+    startDueRounds();
     return this;
   }
 
@@ -163,11 +174,11 @@ public final class TombstoneCollector extends AbstractBehavior<TombstoneCollecto
         due.add(range);
       }
     }
-    lookAtNext();
+    startDueRounds();
     return this;
   }
 
-  private void lookAtNext() {
+  private void startDueRounds() {
     if (!owners.members().stream().allMatch(owners::isReachable)) {
       return;
     }
@@ -175,14 +186,15 @@ public final class TombstoneCollector extends AbstractBehavior<TombstoneCollecto
     while (next.hasNext() && running.size() + looking.size() < MAX_ROUNDS) {
       int range = next.next();
       next.remove();
-      look(range);
+      findDeadKeys(range);
     }
   }
 
-  private void look(int range) {
+  private void findDeadKeys(int range) {
     boolean first = owners.of(range).get(0).equals(owners.self());
     boolean caughtUp = caughtUpReplica(range) != null;
-    // A new owner that misses two collections while it is filled has to begin again.
+    // Skip ranges that are moving: a future owner that misses two collections during its transfer
+    // must start from scratch.
     boolean isMoving = !owners.of(range).containsAll(owners.ring().target().get(range));
     if (first && caughtUp && !isMoving && !running.containsKey(range) && looking.add(range)) {
       replicas.deadKeys(range, MAX_KEYS, deadKeys);
@@ -210,7 +222,7 @@ public final class TombstoneCollector extends AbstractBehavior<TombstoneCollecto
       running.put(range, new Running(round, epoch, members));
       follow(range, round.start());
     }
-    lookAtNext();
+    startDueRounds();
     return this;
   }
 
@@ -248,8 +260,8 @@ public final class TombstoneCollector extends AbstractBehavior<TombstoneCollecto
   }
 
   /**
-   * Whether owners or members have changed: a new owner has approved nothing, a new member was not
-   * asked for hints.
+   * Returns whether the owners or members have changed since the round started. That invalidates
+   * the round, because a new owner has approved nothing and a new member was not asked for hints.
    */
   private boolean hasChanged(int range, Running one) {
     return owners.replicaSet(range).epoch() != one.epoch || !owners.members().equals(one.members);
@@ -260,17 +272,17 @@ public final class TombstoneCollector extends AbstractBehavior<TombstoneCollecto
     timers.cancel(new Late(range));
     if (end.why() == null) {
       getContext().getLog().debug("range {}: {} deleted keys collected", range, end.keys());
-      due.add(range); // there may be more, but others come first
+      due.add(range); // the range may have more tombstones, so queue it again
     } else {
       getContext().getLog().debug("range {}: no tombstones collected, {}", range, end.why());
     }
-    lookAtNext();
+    startDueRounds();
   }
 
   private void ask(
       int range, Collection<NodeId> nodes, LongFunction<PeerMessage.Question> message) {
     ActorRef<Command> self = getContext().getSelf();
-    timers.startSingleTimer(new Late(range), new Late(range), PATIENCE);
+    timers.startSingleTimer(new Late(range), new Late(range), RESPONSE_TIMEOUT);
     Running one = running.get(range);
     Map<NodeId, Long> ids = new HashMap<>();
     for (NodeId node : nodes) {
@@ -279,7 +291,8 @@ public final class TombstoneCollector extends AbstractBehavior<TombstoneCollecto
       ids.put(node, id);
     }
     ids.forEach(
-        (node, id) -> shared.peers().ask(node, message.apply(id), (int) PATIENCE.toMillis()));
+        (node, id) ->
+            shared.peers().ask(node, message.apply(id), (int) RESPONSE_TIMEOUT.toMillis()));
   }
 
   private Behavior<Command> onReplied(Replied message) {

@@ -7,20 +7,22 @@ import java.util.List;
 import java.util.function.Function;
 
 /**
- * Answer to a node that asks whether its replicas are as far as this node has ever seen them.
- * Ranges are left out where this node's own replica is catching up or still being read from disk:
- * what it knew may be gone. A new owner that was added to a lone one and has lost nothing since
- * does answer, as nobody else could.
+ * The response to a restarted node that asks whether this node has ever seen a later state of its
+ * replicas.
  *
- * @param confirmed ranges
- * @param denied ranges of which this node has seen a later state
+ * <p>This node abstains for a range if its own replica is catching up or still loading, because it
+ * may have lost what it knew. The exception is a new owner that was added to a single owner and has
+ * lost nothing since, because no other node could verify that owner.
+ *
+ * @param confirmed ranges for which this node has seen no later state
+ * @param denied ranges for which this node has seen a later state
  */
 public record VerificationAnswer(int[] confirmed, int[] denied) {
   /**
-   * Judges positions.
+   * Checks the positions that a restarted node reports against those that this node has recorded.
    *
-   * @param seen the latest position of the asking node's replica that this node heard of, by range;
-   *     null for none
+   * @param seen returns, for a range, the latest known position of the requesting node's replica,
+   *     or null
    */
   public static VerificationAnswer to(
       List<RangeIncarnation> positions,

@@ -1,52 +1,54 @@
 /**
- * Repairs differences between the replicas of a range, lets replicas catch up after a loss, and
- * collects tombstones. Dynamo, SOSP 2007, section 4.7.
+ * Anti-entropy for eventual buckets: repairs differences between the replicas of a range, lets
+ * replicas catch up after data loss, and collects tombstones. Dynamo, SOSP 2007, section 4.7.
  *
- * <p>Decisions, each with the actor that runs it: {@link
- * aitta.server.eventual.antientropy.ExchangeRound} compares two replicas and brings each what it
- * lacks; {@link aitta.server.eventual.antientropy.RecoverySupervisor} has restarted replicas
- * verified by the other owners, and lets those that lost something catch up; {@link
- * aitta.server.eventual.antientropy.TombstoneCollector} frees the space of deletes. {@link
- * aitta.server.eventual.antientropy.RepairScheduler} runs a node's exchanges, {@link
- * aitta.server.store.sharding.RangeSteward} schedules exchanges and collections.
+ * <p>An <em>exchange</em> compares the Merkle trees of two replicas and sends each the versions
+ * that it lacks. {@link aitta.server.eventual.antientropy.ExchangeRound} is its state machine, and
+ * {@link aitta.server.eventual.antientropy.RepairScheduler} runs a node's exchanges. {@link
+ * aitta.server.eventual.antientropy.RecoverySupervisor} verifies restarted replicas and lets those
+ * that lost data catch up. {@link aitta.server.eventual.antientropy.TombstoneCollector} reclaims
+ * the space of deleted keys. {@link aitta.server.store.sharding.RangeSteward} schedules exchanges
+ * and collections.
  *
  * <p>Invariants:
  *
  * <ul>
- *   <li>An exchange stores nothing but joins, so losing, repeating or crossing it with writes does
- *       no harm. No side is sent what it has.
- *   <li>Replicas in sync cost one small message, and no disk is read.
- *   <li>Tombstones that one side has collected are collected by the other before anything is
- *       joined. A replica that was away for longer is not joined at all: it is dropped and rebuilt.
- *   <li>A replica has caught up after exchanges with n − w + 1 other owners that have: every quorum
- *       has one of them, so they hold every acknowledged write. Where a disk was lost and the range
- *       has fewer owners than it should, all nodes of the ring are asked as well: one may have left
- *       a moment ago with a write that the others need not have. After a forced reconfiguration
- *       nobody may have it all, and an operator has to accept the loss.
- *   <li>An unverified replica counts as caught up once every other owner that can be reached, one
- *       at least, has confirmed that it never saw it further. What it stores until then proves
- *       nothing, not after another restart either. So a disk that was set back is found out if one
- *       of these owners was there when the lost writes were acknowledged. One case escapes: a disk
- *       that was set back as a whole, directory fingerprint included, while only owners that were
- *       away then can be reached. A copied directory is known by its fingerprint, and confirmations
- *       alone do not make its replicas caught up: they also need exchanges as after a loss, or with
- *       all other owners. So a cluster whose directories were all copied, as by snapshots, serves
- *       again by itself.
- *   <li>A replica that is catching up confirms nobody, as what it knew may be gone. The exception
- *       is a new owner that was added to a lone one and has lost nothing since: nobody else could
- *       confirm that one. An owner that took the place of one of two may catch up with that former
- *       owner alone, which had everything.
- *   <li>A key is forgotten by one decision of all owners, each of them caught up and holding
- *       exactly the same, after the settle time has passed and no member of the ring keeps a hint;
- *       never by age alone, never by a read.
- *   <li>Requests wait for none of this. A steward only proposes: without one the owners go on alone
- *       after three intervals, and two of them do no harm.
+ *   <li>An exchange only merges versions, so it is safe to abort, to repeat, and to run
+ *       concurrently with writes. A replica is never sent a key that it already has in full.
+ *   <li>Comparing replicas that are in sync costs one small message and no disk read.
+ *   <li>Before anything is merged, each replica applies the tombstone collection that the other has
+ *       applied. A replica that missed more than one collection is never merged; it is dropped and
+ *       rebuilt.
+ *   <li>A replica has caught up after exchanges with n − w + 1 other caught-up owners. They
+ *       intersect every quorum, so together they hold every acknowledged write. If a disk was lost
+ *       and the range is under-replicated, all members of the ring are asked as well, because an
+ *       owner may just have left with a write that the others lack. After a forced reconfiguration
+ *       no node may have all writes, and an operator must accept the loss.
+ *   <li>An unverified replica counts as caught up once every reachable other owner, and at least
+ *       one, has confirmed that it never saw a later state of the replica. Writes that the replica
+ *       stores before then prove nothing, even after another restart. A disk that was rolled back
+ *       is therefore detected if one of those owners was present when the lost writes were
+ *       acknowledged. It goes undetected only if the whole disk was rolled back, including the
+ *       directory fingerprint, and the only reachable owners were absent at that time.
+ *   <li>A copied data directory is detected by its fingerprint. In addition to confirmations, its
+ *       replicas need the same exchanges as after data loss, or exchanges with all other owners. A
+ *       cluster whose directories were all copied, for example from snapshots, therefore recovers
+ *       by itself.
+ *   <li>A replica that is catching up verifies no other replica, because it may have lost what it
+ *       knew. The exception is a new owner that was added to a single owner and has lost nothing
+ *       since, because no other node could verify that owner. A node that replaced one of two
+ *       owners may catch up from that former owner only, which had every write.
+ *   <li>A key is collected only by a joint decision of all owners. Each must be caught up and hold
+ *       the same state of the key, the settle time must have passed, and no member of the ring may
+ *       hold a hint for the key. Neither age nor a read ever removes a tombstone.
+ *   <li>Client requests wait for none of this work. A steward only triggers it: without a steward
+ *       the owners start it themselves after three intervals, and two stewards do no harm.
  * </ul>
  *
- * <p>Departures: the paper compares per virtual node, at a rate of its own choice; here each pair
- * of owners compares a range once an interval, begun by the one that comes first in the replica
- * set. The paper says neither how deletes end, nor how a node that lost its disk is kept from
- * answering as if it had not. Stewards live by Pekko's sharding, which stands still while a member
- * cannot be reached; so the owners do not depend on them.
+ * <p>The paper compares replicas per virtual node at an unspecified rate. Here each pair of owners
+ * compares a range once per interval, and the owner that comes first in the replica set starts the
+ * exchange. The paper describes neither how tombstones are collected nor how a node that lost its
+ * disk is kept out of quorums. Stewards run on Pekko Cluster Sharding, which stalls while a member
+ * is unreachable, so the owners do not depend on them.
  */
 package aitta.server.eventual.antientropy;

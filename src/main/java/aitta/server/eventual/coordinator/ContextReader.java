@@ -16,8 +16,8 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Reads the context that a plain overwrite supersedes, as {@link ContextRound} decides. For the
- * coordinator's thread.
+ * Reads the causal context that an overwrite must supersede, by sending the requests that a {@link
+ * ContextRound} selects. Only the coordinator actor may call it.
  */
 final class ContextReader {
   private final CoordinatorContext shared;
@@ -25,21 +25,24 @@ final class ContextReader {
   private final int range;
   private final int epoch;
   private final RunningRequest running;
-  private final long id; // of the questions
+  private final long id; // request id shared by all of this reader's requests
   private final boolean isStrict;
   private final long latestNanos;
   private final Runnable slow;
-  private final boolean owner; // this node
+  private final boolean owner; // whether this node acts as an owner
   private final ContextRound round;
-  private final Map<NodeId, Long> askedNanos = new HashMap<>(); // of owners that have not answered
-  private long untilNanos; // 0 until an answer is overdue
+  // send time of each outstanding request
+  private final Map<NodeId, Long> askedNanos = new HashMap<>();
+  private long untilNanos; // when to stop waiting; 0 until a response is overdue
   private boolean isOver;
 
   /**
-   * @param write with a strict quorum it waits for owners that are starting or catching up, and
-   *     asks them again: one of them may be the only reachable owner with the newest version
-   * @param latestNanos when the version must be assigned
-   * @param slow told once answers are overdue
+   * Creates the reader and sends its first requests.
+   *
+   * @param write if it needs a strict quorum, the reader retries owners that are starting or
+   *     catching up, because one of them may be the only reachable owner with the newest version
+   * @param latestNanos monotonic time by which the version must be assigned
+   * @param slow called once, when responses first become overdue
    */
   ContextReader(
       CoordinatorContext shared,
@@ -89,11 +92,14 @@ final class ContextReader {
 
   private void ask(NodeId node, int inEpoch) {
     askedNanos.put(node, shared.clock().nanos());
-    PeerMessage.Question question = new PeerMessage.FetchContext(id, key, inEpoch);
-    running.send(node, question);
+    PeerMessage.Question request = new PeerMessage.FetchContext(id, key, inEpoch);
+    running.send(node, request);
   }
 
-  /** Reads what an owner has that refused because it awaits the decision on the next owners. */
+  /**
+   * Handles an owner that refused because a change of owners is pending. If the owner has a
+   * replica, the request is repeated without an epoch, which a sealed replica accepts.
+   */
   void sealed(NodeId from, PeerMessage.Reply refusal) {
     if (Retry.hasReplica(refusal)) {
       ask(from, PeerMessage.OfReplica.ANY_EPOCH);
@@ -104,7 +110,7 @@ final class ContextReader {
 
   void replied(NodeId from, PeerMessage.Reply reply) {
     if (isStrict && isTransient(reply)) {
-      return; // treated as no answer
+      return; // ignore the refusal; the timer repeats the request
     }
     Long asked = askedNanos.remove(from);
     if (asked != null) {
@@ -119,8 +125,8 @@ final class ContextReader {
   }
 
   /**
-   * Whether the owner will answer in a moment: it is starting, or takes this node's messages for
-   * late since this node was paused.
+   * Returns whether a refusal is temporary: the owner is starting, or it considers the request
+   * expired because this node was paused.
    */
   private static boolean isTransient(PeerMessage.Reply reply) {
     return reply instanceof PeerMessage.Refused refused
@@ -128,20 +134,20 @@ final class ContextReader {
             || refused.reason() == PeerMessage.Reason.LATE);
   }
 
-  /** Time without answers, in ns, after which all other owners are asked too. */
+  /** Returns how long to wait for responses, in ns, before all remaining owners are asked too. */
   private long hedgeNanos() {
     long usual = TimeUnit.MICROSECONDS.toNanos(shared.health().usualMicros(askedNanos.keySet()));
     return Math.max(shared.hedgeAfterMin().toNanos(), usual);
   }
 
   /**
-   * Goes on as answers are overdue: asks all remaining owners, and those again that have not
-   * answered, since their link may be back, or may have caught up.
+   * Handles overdue responses. Asks all remaining owners, and retries those that have not responded
+   * or were catching up.
    *
-   * <p>After half of the write's time, its version is assigned without those that have not
-   * answered; versions that only they know become siblings. A strict quorum keeps waiting for one
-   * of the owners, as it must supersede what earlier ones wrote, and for a moment for owners that
-   * are catching up.
+   * <p>After half of the write's time, the version is assigned without the silent owners, and
+   * versions that only they know become siblings. A strict write instead waits until a quorum has
+   * responded, because it must supersede earlier strict writes. It also waits briefly for owners
+   * that are catching up.
    */
   void wake() {
     long now = shared.clock().nanos();
@@ -163,7 +169,10 @@ final class ContextReader {
     wakeAfter(Math.min(left, shared.fallbackAfter().toNanos()));
   }
 
-  /** A fallback node has no replica that counts, and none to wait for. */
+  /**
+   * Returns whether this node's replica has caught up. Always true on a fallback node, which has no
+   * replica to wait for.
+   */
   private boolean isCaughtUp() {
     return !owner || shared.assigner().isCaughtUp(range);
   }
@@ -173,8 +182,8 @@ final class ContextReader {
   }
 
   /**
-   * Whether to wait for owners that are catching up. One that has just joined the replica set needs
-   * only a moment, and lacks earlier writes until then.
+   * Returns whether to wait for owners that are catching up. An owner that has just joined the
+   * replica set lacks earlier writes, but catches up quickly.
    */
   private boolean isWorthWaiting() {
     return isStrict
@@ -182,12 +191,12 @@ final class ContextReader {
         && shared.health().mayCatchUpSoon(range, epoch, shared.clock().nanos());
   }
 
-  /** Whether a quorum has answered. Only those count that have caught up. */
+  /** Returns whether a quorum of caught-up replicas has responded. */
   boolean hasQuorum() {
     return round.isComplete();
   }
 
-  /** Context of all versions that reachable owners know. */
+  /** Returns the causal context of all versions that the responding owners know. */
   ClientContext context() {
     return round.context();
   }

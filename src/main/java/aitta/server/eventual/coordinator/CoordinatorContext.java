@@ -11,10 +11,11 @@ import java.time.Duration;
 /**
  * Dependencies shared by all coordinators of a node.
  *
- * @param hedgeAfterMin minimum time without an answer after which a read asks one more node
- * @param fallbackAfter time without an answer from an owner after which a write goes to a fallback
- *     node
- * @param reads memory for the values of all reads under way
+ * @param hedgeAfterMin minimum time without a response before a read sends a hedged request to one
+ *     more node
+ * @param fallbackAfter time without a response from an owner before a write sends a hint to a
+ *     fallback node
+ * @param reads memory budgets for the values of all reads in progress
  */
 public record CoordinatorContext(
     NodeId self,

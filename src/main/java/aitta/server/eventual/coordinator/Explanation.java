@@ -13,16 +13,18 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
 /**
- * Reads what each owner and fallback node of a key holds, without merging, to explain the answer of
- * a read.
+ * Collects the versions of a key from each owner and fallback node without merging them, so that a
+ * user can see why a read returns what it does.
  */
 public final class Explanation {
 
   private Explanation() {}
 
   /**
-   * @return completes within {@code timeoutMillis}: the owners in preference order, then nodes with
-   *     hints for them; nodes that did not answer have no siblings
+   * Asks every reachable owner for its replica of the key, and every reachable node for its hints.
+   *
+   * @return a future that completes within {@code timeoutMillis} with the owners in preference
+   *     order, followed by the hint holders; the siblings are null for a node that did not respond
    */
   public static CompletableFuture<List<ExplainedReplica>> of(
       Peers peers, Route route, Key key, int timeoutMillis) {
@@ -35,7 +37,7 @@ public final class Explanation {
                   .thenApply(reply -> replica(owner, true, reply))
               : CompletableFuture.completedFuture(replica(owner, true, null)));
     }
-    // An owner may have hints for the others.
+    // Owners are asked for hints too, because an owner may hold hints for the other owners.
     Stream.concat(route.owners().stream(), route.fallbacks().stream())
         .filter(route.reachable()::contains)
         .forEach(

@@ -13,18 +13,21 @@ import aitta.server.eventual.replica.WaitingWrite;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Coordinates a write that another node forwarded, where its client waits. Once it is known what a
- * version replaces, that node is asked whether to go on, and before that nothing is stored.
+ * Coordinates a write that a non-owner has forwarded to this owner. Once it is known which versions
+ * the write supersedes, this node asks the forwarding node to confirm that the client is still
+ * waiting. Nothing is stored before that confirmation.
  *
- * <p>Otherwise: C forwards x = 1 to A, which stands still for some seconds. The client gives up,
- * and writes x = 2 by way of B. Then A goes on, and replaces 2 with 1.
+ * <p>The confirmation prevents late writes. Suppose that C forwards x = 1 to A, and A pauses for
+ * several seconds. The client times out and writes x = 2 through B. Without the confirmation, A
+ * would resume and overwrite 2 with 1.
  */
 final class ForwardedWrite extends WriteCoordinator {
   private final CoordinatorActor.Accept origin;
-  private final long assignUntil; // then another owner gets the write
-  private long id; // of the last question: a repeated answer must not approve the next version
-  private AssignedVersion prepared; // waits for the forwarding node; null for none
-  private AssignedVersion approved; // approved by that node; null for none
+  private final long assignUntil; // after this time the forwarding node tries another owner
+  // id of the last approval request, so that a duplicate cannot approve a later version
+  private long id;
+  private AssignedVersion prepared; // version that awaits approval, or null
+  private AssignedVersion approved; // version that the forwarding node approved, or null
 
   private ForwardedWrite(
       CoordinatorContext shared,
@@ -50,14 +53,14 @@ final class ForwardedWrite extends WriteCoordinator {
       RunningRequest running) {
     PeerMessage.Forward forward = origin.forward();
     RoutedWrite task = new RoutedWrite(forward.write(), forward.replaced(), route);
-    long patience = TimeUnit.MILLISECONDS.toNanos(forward.patienceMillis());
-    return new ForwardedWrite(shared, origin, task, origin.deadlineNanos() + patience, running)
+    long workTimeout = TimeUnit.MILLISECONDS.toNanos(forward.patienceMillis());
+    return new ForwardedWrite(shared, origin, task, origin.deadlineNanos() + workTimeout, running)
         .follow();
   }
 
   /**
-   * Lets the forwarding node continue. It knows the versions that were made here, and has the next
-   * coordinator replace them.
+   * Returns the write to the forwarding node with a refusal. That node knows which versions were
+   * created here, and makes the next coordinator supersede them.
    */
   private static Coordinator handBack(
       CoordinatorActor.Accept origin, WaitingWrite.Refused refused) {
@@ -75,7 +78,10 @@ final class ForwardedWrite extends WriteCoordinator {
     tell(0, ClientContext.NOTHING);
   }
 
-  /** Has a version prepared. If this node is no owner any more, its replica refuses that. */
+  /**
+   * Asks the local replica to prepare a version without storing it. The replica refuses if this
+   * node is no longer an owner.
+   */
   @Override
   void assign(ClientContext replaced) {
     approved = null;
@@ -112,7 +118,8 @@ final class ForwardedWrite extends WriteCoordinator {
     if (request.replacesAll() || !isOwner()) {
       return assigned(approved, false);
     }
-    // If the key has changed, the replica prepares another version, which is asked for again.
+    // If the key has changed in the meantime, the replica prepares another version, which needs its
+    // own approval.
     assignAsOwner(
         ClientContext.of(approved.superseded()), new RangeReplica.Mode.StorePrepared(approved));
     return this;

@@ -11,12 +11,12 @@ import aitta.server.cluster.request.RunningRequest;
 import java.util.List;
 
 /**
- * Precedes a write whose context is abbreviated: sends what {@link HistoryRound} decides, and then
- * starts the write with the completed context. It never fails the write. If the owners are slow,
- * the write starts with the history that has been found by then.
+ * Completes an abbreviated causal context before a write. It fetches the digests that {@link
+ * HistoryRound} selects, and then starts the write with the completed context. This step never
+ * fails the write: if the owners are slow, the write starts with the history found so far.
  */
 final class HistoryCoordinator implements Coordinator {
-  /** At most this fraction of the write's time is spent on the history. */
+  /** The history lookup may use at most one quarter of the write's remaining time. */
   private static final int SHARE_OF_TIME = 4;
 
   private final CoordinatorContext shared;

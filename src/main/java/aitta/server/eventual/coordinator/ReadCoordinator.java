@@ -19,17 +19,18 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Coordinates one read: sends what {@link ReadRound} decides, answers the client, then repairs
- * stale owners.
+ * Coordinates one read. It sends the requests that {@link ReadRound} selects, responds to the
+ * client, and then performs read repair on stale owners.
  *
- * <p>If an owner stays sealed, a sloppy read asks for its hints and then for its replica. In this
- * order it cannot miss a version that moves from one to the other.
+ * <p>If an owner stays sealed for a change of owners, a sloppy read fetches that owner's hints
+ * first and its replica second. In this order the read cannot miss a version that is being moved
+ * from the hints to the replica.
  */
 final class ReadCoordinator implements Coordinator {
   private static final int REPAIR_BUDGET_MILLIS = 5_000;
 
-  /** Time until a read that found no memory looks again. */
-  private static final long MEMORY_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+  /** How long a read waits before it tries again to reserve memory. */
+  private static final long MEMORY_RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
   private final CoordinatorContext shared;
   private final Request.Read request;
@@ -40,10 +41,10 @@ final class ReadCoordinator implements Coordinator {
   private final Map<NodeId, Long> askedNanos = new HashMap<>();
   private final Map<NodeId, PeerMessage.Reason> refusals = new LinkedHashMap<>();
   private final ReadMemory memory;
-  private final List<ReadRound.Ask> waiting = new ArrayList<>(); // for memory
+  private final List<ReadRound.Ask> waiting = new ArrayList<>(); // requests that wait for memory
 
-  private final Set<NodeId> sealed = new HashSet<>(); // owners that are read in any epoch
-  private long hintsId; // of the requests for their hints; 0 until there is one
+  private final Set<NodeId> sealed = new HashSet<>(); // sealed owners, read without an epoch check
+  private long hintsId; // request id for the hints of sealed owners; 0 until needed
 
   private ReadCoordinator(CoordinatorContext shared, Request.Read request, RunningRequest running) {
     this.shared = shared;
@@ -69,7 +70,10 @@ final class ReadCoordinator implements Coordinator {
     return new ReadRound.Plan(order, away, fallbacks(), r, request.strict());
   }
 
-  /** Fallback nodes, this node first if it is no owner: it may hold hints itself. */
+  /**
+   * Returns the fallback nodes to ask for hints. If this node is not an owner it comes first,
+   * because it may hold hints itself.
+   */
   private List<NodeId> fallbacks() {
     List<NodeId> fallbacks = new ArrayList<>();
     if (!route.isOwner(shared.self())) {
@@ -82,7 +86,7 @@ final class ReadCoordinator implements Coordinator {
   private Coordinator followInTime() {
     Coordinator next = follow();
     if (next == this) {
-      setAlarm();
+      setTimer();
     }
     return next;
   }
@@ -100,7 +104,7 @@ final class ReadCoordinator implements Coordinator {
     } else if (asked != null) {
       shared.health().answered(from, (shared.clock().nanos() - asked) / 1000);
     }
-    boolean goesAround =
+    boolean bypassesSeal =
         Retry.awaitsDecision(reply) && Retry.hasWaitedEnough(shared, request, running);
     if (reply instanceof PeerMessage.DataReply data) {
       round.replied(from, data.siblings(), data.caughtUp());
@@ -109,10 +113,10 @@ final class ReadCoordinator implements Coordinator {
     } else if (ReadMemory.isTooLarge(reply)) {
       ask(new ReadRound.Ask(from, false, true));
       return this;
-    } else if (goesAround && Retry.hasReplica(reply)) {
+    } else if (bypassesSeal && Retry.hasReplica(reply)) {
       askForHints(from);
       return this;
-    } else if (!goesAround
+    } else if (!bypassesSeal
         && Retry.isReplicaSetChanging(shared, reply)
         && Retry.isTime(shared, running.deadlineNanos())) {
       return restart();
@@ -156,7 +160,7 @@ final class ReadCoordinator implements Coordinator {
     long least = shared.hedgeAfterMin().toNanos();
     askedNanos.forEach(
         (node, asked) -> {
-          if (now - asked >= least) { // otherwise the deadline came early
+          if (now - asked >= least) { // a shorter wait is no evidence that the node is slow
             shared.health().silent(node, now);
           }
         });
@@ -173,7 +177,8 @@ final class ReadCoordinator implements Coordinator {
     if (now - running.deadlineNanos() >= 0) {
       running.answer(
           new Outcome.Overloaded(
-              "the object is large, and this node has no memory left from reading others like it"));
+              "this node has no memory left to read a large object, because other large reads are in"
+                  + " progress; retry later"));
       close();
       return ENDED;
     }
@@ -181,19 +186,19 @@ final class ReadCoordinator implements Coordinator {
     waiting.clear();
     again.forEach(this::ask);
     if (waiting.isEmpty()) {
-      setAlarm();
+      setTimer();
     }
     return this;
   }
 
   /**
-   * Sets the alarm for when an answer is overdue, or for the deadline. Owners that are usually slow
-   * leave half of the time to the others.
+   * Sets the timer for the next hedged request, or for the deadline if that comes first. Even for
+   * owners that are usually slow, the timer leaves half of the remaining time for other nodes.
    */
-  private void setAlarm() {
+  private void setTimer() {
     long now = shared.clock().nanos();
     if (!waiting.isEmpty()) {
-      return; // set already
+      return; // the timer is already set to retry the memory reservation
     }
     long least = shared.hedgeAfterMin().toNanos();
     long usual = TimeUnit.MICROSECONDS.toNanos(shared.health().usualMicros(askedNanos.keySet()));
@@ -211,8 +216,9 @@ final class ReadCoordinator implements Coordinator {
       running.answer(
           new Outcome.ReadDone(answer.merged(), answer.answered(), route.owners().size(), false));
       if (sealed.isEmpty() && shared.clock().nanos() - running.deadlineNanos() < 0) {
-        // A sealed replica takes no writes. After the deadline the process may have been paused,
-        // and the tombstones of what it read may have been collected since.
+        // Read repair is skipped if a replica is sealed, because it accepts no writes. It is also
+        // skipped after the deadline: this process may have been paused, and a repair could
+        // resurrect values whose tombstones were collected meanwhile.
         answer.repairs().forEach(stale -> repair(stale, answer.merged()));
       }
     } else {
@@ -224,12 +230,15 @@ final class ReadCoordinator implements Coordinator {
     return ENDED;
   }
 
-  /** The fan-out: asks one owner for its value or digest, or a fallback node for its hints. */
+  /**
+   * Sends one request of the fan-out: to an owner for its value or digest, or to a fallback node
+   * for its hints.
+   */
   private void ask(ReadRound.Ask ask) {
     int maxBytes = ask.full() && !ask.fallback() ? memory.next(ask.node()) : 0;
     if (maxBytes == 0 && ask.full() && !ask.fallback()) {
       waiting.add(ask);
-      long soon = shared.clock().nanos() + MEMORY_NANOS;
+      long soon = shared.clock().nanos() + MEMORY_RETRY_NANOS;
       running.wakeAt(soon - running.deadlineNanos() < 0 ? soon : running.deadlineNanos());
       return;
     }
@@ -257,16 +266,16 @@ final class ReadCoordinator implements Coordinator {
         + route.range()
         + " needs "
         + gaveUp.required()
-        + " of "
+        + (request.strict() ? " of its owners " : " of its owners or their fallback nodes ")
         + route.owners()
-        + (request.strict() ? ", owners only," : "")
-        + " and got "
-        + gaveUp.received()
-        + " answers that count within "
+        + " to respond within "
         + request.timeout().toMillis()
-        + " ms"
+        + " ms, but only "
+        + gaveUp.received()
+        + " did"
         + (refusals.isEmpty() ? "" : "; refused by " + refusals)
-        + WriteOutcomes.catchingUp(gaveUp.catchingUp());
+        + WriteOutcomes.catchingUp(gaveUp.catchingUp())
+        + "; retry later, and check that the owners are up";
   }
 
   @Override

@@ -7,48 +7,51 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Memory that one read takes of what all reads of a node may have. How much an owner has is not
- * known before: at first it may send an ordinary value, and sends a digest in place of more. Then
- * the read asks for more, step by step, each time once there is room for it. For one thread.
+ * Tracks the memory that one read has reserved from the node's budget for reads. Not thread-safe.
+ *
+ * <p>The size of a value is not known in advance. The first request therefore has a size limit that
+ * fits ordinary values, and an owner with a larger value returns a digest instead. The read then
+ * raises the limit in steps, and waits at each step until it can reserve that much memory.
  */
 public final class ReadMemory {
   /**
-   * Limits for all reads of a node.
+   * The memory budgets that all reads of a node share.
    *
-   * @param first for first answers; past it they are small
-   * @param more for all further ones; past it they wait
+   * @param first budget for initial requests; when it is exhausted, they get a smaller size limit
+   * @param more budget for requests with a raised size limit; when it is exhausted, they wait
    */
   public record Budgets(ByteBudget first, ByteBudget more) {
-    /**
-     * @param bytes of both together
-     */
+    /** Creates the two budgets, each with half of {@code bytes}. */
     public static Budgets of(long bytes) {
       return new Budgets(new ByteBudget(bytes / 2), new ByteBudget(bytes / 2));
     }
   }
 
-  /** Bytes that an owner may send at first. */
+  /** The size limit, in bytes, for the response to an initial request. */
   static final int FIRST = 1 << 20;
 
-  /** The same where there is no room for as much. Not counted. */
+  /**
+   * The size limit for an initial request when the budget is exhausted. This memory is not
+   * reserved.
+   */
   static final int SMALL = 64 << 10;
 
   private static final int STEP = 4;
   private static final int LARGEST_STEP = 16 << 20;
 
   /**
-   * Joined siblings may be three times the limit of a write: A, B and C each took one while
-   * partitioned.
+   * Merged siblings can reach three times the size limit of a write, if owners A, B and C each
+   * accepted a maximal write while partitioned.
    */
   private static final int MERGED_FACTOR = 3;
 
   /**
-   * What an owner may send, and what is reserved for it.
+   * The size limit for one owner's response, and the memory reserved for that response.
    *
-   * @param budget null where nothing is reserved
+   * @param budget null if nothing is reserved
    */
   private record Share(int maxBytes, ByteBudget budget, long bytes) {
-    /** Keeps what has come, and returns the rest. */
+    /** Shrinks the reservation to the actual size of the response, and releases the rest. */
     Share shrunk(long size) {
       long kept = budget == null ? 0 : Math.min(size, bytes);
       giveBack(bytes - kept);
@@ -64,16 +67,16 @@ public final class ReadMemory {
 
   private final Budgets budgets;
   private final Map<NodeId, Share> shares = new HashMap<>();
-  private int exceededBytes; // largest limit that an owner has exceeded
+  private int exceededBytes; // largest size limit that a value has exceeded
 
   ReadMemory(Budgets budgets) {
     this.budgets = budgets;
   }
 
   /**
-   * Bytes that a node may send next.
+   * Reserves memory for the next response of a node.
    *
-   * @return 0 if there is no room for so much now
+   * @return the size limit for the response in bytes, or 0 if not enough memory is available now
    */
   int next(NodeId node) {
     Share share;
@@ -96,7 +99,10 @@ public final class ReadMemory {
     return share.maxBytes();
   }
 
-  /** Counts what has come in place of what was reserved for it. */
+  /**
+   * Shrinks a node's reservation to the size of its response, and records whether the value
+   * exceeded the size limit.
+   */
   void replied(NodeId from, PeerMessage.Reply reply) {
     Share share = shares.get(from);
     if (share != null) {
@@ -108,13 +114,13 @@ public final class ReadMemory {
     }
   }
 
-  /** Whether a node says that it has more than it may send. */
+  /** Returns whether a node refused because its value exceeds the request's size limit. */
   static boolean isTooLarge(PeerMessage.Reply reply) {
     return reply instanceof PeerMessage.Refused refused
         && refused.reason() == PeerMessage.Reason.TOO_LARGE;
   }
 
-  /** Returns all. Idempotent. */
+  /** Releases all memory that this read has reserved. This method is idempotent. */
   void giveBack() {
     shares.values().forEach(share -> share.giveBack(share.bytes()));
     shares.clear();

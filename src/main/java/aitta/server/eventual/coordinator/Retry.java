@@ -9,12 +9,9 @@ import aitta.server.cluster.request.RunningRequest;
 import java.time.Duration;
 import java.util.function.Supplier;
 
-/**
- * Restarts a request after a short pause, because the replica set of its range was changing, or
- * reads had no memory left. Nothing was done for it yet.
- */
+/** Restarts a request after a short pause, because the replica set of its range was changing. */
 final class Retry implements Coordinator {
-  /** Usual time until a new replica set is decided and known. */
+  /** The typical time for a change of owners to be decided and propagated. */
   private static final Duration PAUSE = Duration.ofMillis(10);
 
   private final Supplier<Coordinator> next;
@@ -24,6 +21,8 @@ final class Retry implements Coordinator {
   }
 
   /**
+   * Returns a coordinator that only waits for the pause to end.
+   *
    * @param next creates the coordinator after the pause, for the owners at that time
    */
   static Coordinator create(
@@ -45,20 +44,20 @@ final class Retry implements Coordinator {
   @Override
   public void close() {}
 
-  /** Time of the next attempt, on the monotonic clock. */
+  /** Returns the time of the next attempt, in nanoseconds on the monotonic clock. */
   static long at(CoordinatorContext shared) {
     return shared.clock().nanos() + PAUSE.toNanos();
   }
 
-  /** Whether there is time for another attempt. */
+  /** Returns whether another attempt would start before the deadline. */
   static boolean isTime(CoordinatorContext shared, long deadlineNanos) {
     return at(shared) - deadlineNanos < 0;
   }
 
   /**
-   * Whether a sloppy request must stop waiting for a change of owners. The decision usually takes
-   * milliseconds, but a partition can delay it indefinitely. So a sealed owner gets as much time as
-   * a silent one.
+   * Returns whether a sloppy request must stop waiting for a change of owners. The change usually
+   * takes milliseconds, but a partition can delay it indefinitely. A sloppy request therefore waits
+   * for a sealed owner only as long as for an unresponsive one.
    */
   static boolean hasWaitedEnough(
       CoordinatorContext shared, Request request, RunningRequest running) {
@@ -69,19 +68,24 @@ final class Retry implements Coordinator {
     return !isStrict && waited >= Math.min(shared.fallbackAfter().toNanos(), timeout / 2);
   }
 
-  /** Whether an owner refused because it does not know yet how a change of owners was decided. */
+  /**
+   * Returns whether an owner refused because it does not yet know the result of a change of owners.
+   */
   static boolean awaitsDecision(PeerMessage.Reply reply) {
     return reply instanceof PeerMessage.Refused refused && isReplicaSetChanging(refused.reason());
   }
 
-  /** Whether such an owner has a replica, which answers reads that name no epoch. */
+  /**
+   * Returns whether an owner that refused because of a change of owners has a replica. Such a
+   * replica still serves reads that specify no epoch.
+   */
   static boolean hasReplica(PeerMessage.Reply refusal) {
     return ((PeerMessage.Refused) refusal).reason() != PeerMessage.Reason.NOT_OWNER;
   }
 
   /**
-   * Whether a replica refused because of a changing replica set. Learns the newer one from the
-   * reply.
+   * Returns whether a replica refused because the replica set is changing. If the reply contains a
+   * newer replica set, this method also updates the node's routes.
    */
   static boolean isReplicaSetChanging(CoordinatorContext shared, PeerMessage.Reply reply) {
     if (reply instanceof OwnerMessage.ReplicaSetIs is) {

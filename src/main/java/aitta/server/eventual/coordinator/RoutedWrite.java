@@ -8,18 +8,22 @@ import aitta.server.cluster.request.RunningRequest;
 import aitta.server.eventual.replica.WaitingWrite;
 
 /**
- * Plain write with the route of its key, and the choice of who coordinates it. Say A, B and C own
- * the key. At A, a {@link WriteCoordinator} does. At D, a {@link WriteForwarder} sends it to A,
- * where it is a {@link ForwardedWrite}; then to B and C. If none of them takes it, D coordinates as
- * a fallback node. So does A for a sloppy write if its own replica stays sealed.
+ * A write together with the route of its key. This class chooses the node that coordinates the
+ * write.
  *
- * @param earlierAttempts versions of it that owners asked before may have made: later ones replace
- *     them
+ * <p>Suppose that A, B and C own the key. If the write arrives at A, a {@link WriteCoordinator}
+ * runs there. If it arrives at D, a {@link WriteForwarder} sends it to A, where it runs as a {@link
+ * ForwardedWrite}, and tries B and C if A fails. If no owner accepts the write, D coordinates it as
+ * a fallback node. A also acts as a fallback node for a sloppy write if its own replica stays
+ * sealed.
+ *
+ * @param earlierAttempts versions that earlier attempts at this write may have created, which the
+ *     next attempt supersedes
  */
 record RoutedWrite(Request.Write request, ClientContext earlierAttempts, Route route) {
   /**
-   * Starts a plain write with the present owners: coordinates it as one of them, or forwards it. It
-   * is also forwarded if this node's replica cannot assign a version.
+   * Starts a write with the current owners. This node coordinates the write if it is an owner. It
+   * forwards the write if it is not an owner, or if its replica cannot assign a version.
    */
   static Coordinator start(
       CoordinatorContext shared,
@@ -55,13 +59,17 @@ record RoutedWrite(Request.Write request, ClientContext earlierAttempts, Route r
     return WriteForwarder.create(shared, this, running, refused);
   }
 
-  /** Returns the write after a version of it may have been stored. */
+  /**
+   * Returns a copy that also supersedes the given versions, which an earlier attempt may have
+   * stored.
+   */
   RoutedWrite after(ClientContext made) {
     return new RoutedWrite(request, earlierAttempts.join(made), route);
   }
 
   /**
-   * Whether an owner asked before may have stored it. Then no refusal says that nothing was done.
+   * Returns whether an earlier attempt may have stored the write. If so, an error must not tell the
+   * client that nothing was done.
    */
   boolean mayBeStored() {
     return !earlierAttempts.context().isEmpty();

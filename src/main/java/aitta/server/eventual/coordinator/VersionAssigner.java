@@ -5,24 +5,40 @@ import aitta.server.cluster.peer.message.ReplicaStatus;
 import aitta.server.eventual.hint.HintStore;
 import aitta.server.eventual.replica.RangeReplica;
 
-/** Assigns versions on this node, and knows the state of its replicas. Must not block. */
+/**
+ * Gives coordinators access to this node's replicas and hint store, to assign versions and to query
+ * replica state. Implementations must not block.
+ */
 public interface VersionAssigner {
-  /** Whether this node's replica of {@code range} has caught up; strict reads count no others. */
+  /**
+   * Returns whether this node's replica of {@code range} has caught up. Strict reads count only
+   * caught-up replicas.
+   */
   boolean isCaughtUp(int range);
 
-  /** Status of this node's replica of {@code range}; {@link ReplicaStatus#NONE} without one. */
+  /**
+   * Returns the status of this node's replica of {@code range}, or {@link ReplicaStatus#NONE} if
+   * there is no such replica.
+   */
   ReplicaStatus ownReplica(int range);
 
   /**
-   * Records the position of a peer's replica, if this node is an owner too.
+   * Records the sequence number that a peer's replica has reached, so that data loss can be
+   * detected after the peer restarts. Has no effect unless this node is an owner too.
    *
-   * @param incarnation of the replica; 0 if unknown
+   * @param incarnation incarnation of the peer's replica; 0 if unknown
    */
   void recordPosition(int range, NodeId peer, long incarnation, long seqNr);
 
-  /** Has a version assigned by this node's replica of {@code range}, as an owner. */
+  /**
+   * Asks this node's replica of {@code range} to assign a version. Used when this node coordinates
+   * as an owner.
+   */
   void assign(int range, RangeReplica.AssignVersion request);
 
-  /** Has a version assigned by this node's hint store, as no owner coordinates the write. */
+  /**
+   * Asks this node's hint store to assign a version. Used when this node coordinates as a fallback
+   * node.
+   */
   void assign(HintStore.AssignVersion request);
 }

@@ -43,12 +43,13 @@ class WriteCoordinator implements Coordinator {
   }
 
   /**
-   * A version on its way to the replicas.
+   * A version that is being replicated, with the ids of its requests.
    *
-   * @param own position of this node's replica, which is reported to the other owners
+   * @param own status of this node's replica, which is reported to the other owners
    * @param storeId id of the requests to owners
    * @param hintId id of the requests to fallback nodes
-   * @param localId id of the request that has stored it on this node; 0 if it is sent here, too
+   * @param localId id of the request that assigned and stored the version on this node; 0 if the
+   *     version is sent to this node like to any other
    */
   private record Sent(
       AssignedVersion version,
@@ -67,12 +68,14 @@ class WriteCoordinator implements Coordinator {
   private final long assignUntil;
   private final PlainWrite write;
   private ClientContext earlierAttempts; // versions of this write that may be stored somewhere
-  private long assignId; // of the last request for a version
+  private long assignId; // id of the last request to assign a version
   private Sent sent; // the newest version; null before the first
   private ContextReader reader; // null unless the context is being read
 
   /**
-   * @param assignUntil monotonic clock, in ns; no version is assigned from then on
+   * Creates the coordinator. The caller starts it with {@link #follow}.
+   *
+   * @param assignUntil monotonic time, in ns, from which no version is assigned
    */
   WriteCoordinator(
       CoordinatorContext shared,
@@ -99,7 +102,7 @@ class WriteCoordinator implements Coordinator {
             now());
   }
 
-  /** Coordinates a write of this node's client. */
+  /** Starts to coordinate a write that this node received directly from a client. */
   static Coordinator create(
       CoordinatorContext shared, RoutedWrite task, RunningRequest running, OnRefusal onRefusal) {
     long until = running.deadlineNanos();
@@ -108,7 +111,8 @@ class WriteCoordinator implements Coordinator {
   }
 
   /**
-   * Coordinates a sloppy write of this node's client as a fallback node, although it is an owner.
+   * Starts to coordinate a sloppy write on an owner whose replica is sealed. The node acts as a
+   * fallback node and stores the version as a hint.
    */
   static Coordinator createAtSealedOwner(
       CoordinatorContext shared, RoutedWrite task, RunningRequest running, OnRefusal onRefusal) {
@@ -132,7 +136,10 @@ class WriteCoordinator implements Coordinator {
     return write.isOwner();
   }
 
-  /** Does the next steps. */
+  /**
+   * Executes the pending steps of the write's state machine, and returns the coordinator that
+   * handles the next event.
+   */
   final Coordinator follow() {
     for (WriteStep step : write.steps()) {
       if (step instanceof WriteRound.Send send) {
@@ -160,7 +167,7 @@ class WriteCoordinator implements Coordinator {
     return this;
   }
 
-  // The versions that are there
+  // Reading the causal context
 
   private boolean isReading() {
     return write.at(now()).isReading();
@@ -180,7 +187,10 @@ class WriteCoordinator implements Coordinator {
     return follow();
   }
 
-  /** Whether this is the refusal of an owner whose pending change the write no longer waits for. */
+  /**
+   * Returns whether an owner refused because of a pending change of owners for which the write has
+   * already waited long enough.
+   */
   private boolean isSealedForTooLong(PeerMessage.Reply reply) {
     return Retry.awaitsDecision(reply) && Retry.hasWaitedEnough(shared, request, running);
   }
@@ -202,10 +212,13 @@ class WriteCoordinator implements Coordinator {
     return follow();
   }
 
-  /** Learns that the write takes longer than usual, as owners are slow. */
+  /**
+   * Called when the owners' responses become overdue. A forwarded write overrides this method to
+   * notify the forwarding node.
+   */
   void isSlow() {}
 
-  // The new version
+  // Assigning the version
 
   void assign(ClientContext replaced) {
     if (isOwner()) {
@@ -218,7 +231,7 @@ class WriteCoordinator implements Coordinator {
     }
   }
 
-  /** See {@link RangeReplica.AssignVersion}. */
+  /** Asks this node's replica to assign a version. See {@link RangeReplica.AssignVersion}. */
   final void assignAsOwner(ClientContext replaced, RangeReplica.Mode mode) {
     WaitingWrite waiting = awaitVersion();
     Route route = write.route();
@@ -262,7 +275,7 @@ class WriteCoordinator implements Coordinator {
     return follow();
   }
 
-  /** Takes a version that this node stores already. */
+  /** Handles a newly assigned version that this node is already storing. */
   Coordinator assigned(AssignedVersion version) {
     return assigned(version, true);
   }
@@ -277,8 +290,9 @@ class WriteCoordinator implements Coordinator {
   }
 
   /**
-   * Handles the refusal to assign a version. A change of owners never fails a write, whichever of
-   * its versions is refused (guarantee 4): the write starts over and replaces those it has sent.
+   * Handles a local refusal to assign a version. A change of owners never fails a write (the
+   * "always writable" guarantee). The write starts over instead, and supersedes any versions that
+   * it has already sent.
    */
   private Coordinator refused(WaitingWrite.Refused refused) {
     if (!write.isPreparing() && !Retry.isReplicaSetChanging(refused.reason())) {
@@ -303,7 +317,7 @@ class WriteCoordinator implements Coordinator {
     return new RoutedWrite(request, earlierAttempts, write.route());
   }
 
-  // The fan-out
+  // Replicating the version
 
   private void replicate(AssignedVersion version, boolean isStored) {
     closeSent();
@@ -399,7 +413,7 @@ class WriteCoordinator implements Coordinator {
         sent.route().owners().size());
   }
 
-  // The end
+  // Timeouts and cleanup
 
   @Override
   public Coordinator onWake() {

@@ -21,42 +21,44 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Forwards a write to an owner that coordinates it: the first that can be reached, then the next if
- * that one refuses or does not answer. If no owner is left, this node coordinates as a fallback
- * node.
+ * Forwards a write to an owner, which coordinates it. The first reachable owner is tried first, and
+ * the next one if that owner refuses or times out. If no owner is left, this node coordinates the
+ * write as a fallback node.
  */
 final class WriteForwarder implements Coordinator {
   /**
-   * Factor by which to wait longer for an owner that has confirmed that it is working, up to three
-   * quarters of the remaining time. A second owner would create a second version of the write, but
-   * one that stops must not use up all the time.
+   * Factor by which the timeout grows once an owner has reported progress, up to three quarters of
+   * the remaining time. Switching to another owner would create a second version of the write, but
+   * a stalled owner must not use up the whole timeout.
    */
-  private static final int PATIENCE = 6;
+  private static final int WORK_TIMEOUT_FACTOR = 6;
 
   /**
-   * Time reserved for the owner's answer to return before the client's deadline. Timers of both
-   * nodes may be up to 10 ms late.
+   * Time reserved for the owner's response to arrive before the client's deadline. The timers of
+   * both nodes may each be up to 10 ms late.
    */
   private static final int MAX_RETURN_MILLIS = 50;
 
   /**
-   * Owner that has the write now.
+   * The current attempt to have an owner coordinate the write.
    *
-   * @param patienceMillis how long to wait once it is working
-   * @param untilNanos when the next owner gets the write
-   * @param before the write as it got it
+   * @param patienceMillis how long to wait once the owner has reported progress
+   * @param untilNanos monotonic time at which the next owner is tried
+   * @param before the write as it was forwarded to this owner
    */
   private record Asked(
       NodeId owner, int patienceMillis, boolean isWorking, long untilNanos, RoutedWrite before) {
     Asked working(long nowNanos) {
-      long patience = TimeUnit.MILLISECONDS.toNanos(patienceMillis);
-      return isWorking ? this : new Asked(owner, patienceMillis, true, nowNanos + patience, before);
+      long workTimeout = TimeUnit.MILLISECONDS.toNanos(patienceMillis);
+      return isWorking
+          ? this
+          : new Asked(owner, patienceMillis, true, nowNanos + workTimeout, before);
     }
   }
 
   private final CoordinatorContext shared;
   private final Request.Write write;
-  private RoutedWrite task; // with what owners asked so far may have made
+  private RoutedWrite task; // includes the versions that earlier attempts may have created
   private final Route route;
   private final long deadlineNanos;
   private final RequestTrace trace;
@@ -64,10 +66,10 @@ final class WriteForwarder implements Coordinator {
   private final long id;
   private final Deque<NodeId> candidates;
   private Asked asked;
-  private Outcome settled; // outcome from an owner asked earlier
-  private NodeId goesOn; // last owner that was told to go on; null for none
+  private Outcome settled; // outcome reported by the owner of an earlier attempt, or null
+  private NodeId lastApproved; // last owner whose version was approved, or null
   private final Set<NodeId> waiting =
-      new HashSet<>(); // owners that were asked, and have not refused
+      new HashSet<>(); // owners that were asked and have not refused
   private Outcome lastRefusal;
   private final Map<NodeId, PeerMessage.Reason> refusals = new LinkedHashMap<>();
 
@@ -88,7 +90,9 @@ final class WriteForwarder implements Coordinator {
   }
 
   /**
-   * @param own why this node, an owner itself, does not coordinate
+   * Forwards a write that this node could not coordinate, although it is an owner.
+   *
+   * @param own the refusal of this node's replica
    */
   static Coordinator create(
       CoordinatorContext shared,
@@ -107,7 +111,7 @@ final class WriteForwarder implements Coordinator {
     }
   }
 
-  /** Other owners in the order in which to ask them. */
+  /** Returns the other reachable owners, in the order in which to try them. */
   private List<NodeId> candidates() {
     List<NodeId> here = new ArrayList<>(route.owners());
     here.removeIf(node -> node.equals(shared.self()) || !route.reachable().contains(node));
@@ -121,43 +125,46 @@ final class WriteForwarder implements Coordinator {
     }
     waiting.add(next);
     int left = running.millisUntil(deadlineNanos);
-    int silence = silenceMillis(left);
-    int patience = patienceMillis(left, silence);
-    long until = shared.clock().nanos() + TimeUnit.MILLISECONDS.toNanos(silence);
-    asked = new Asked(next, patience, false, until, task);
+    int firstResponseTimeout = firstResponseTimeoutMillis(left);
+    int workTimeout = patienceMillis(left, firstResponseTimeout);
+    long until = shared.clock().nanos() + TimeUnit.MILLISECONDS.toNanos(firstResponseTimeout);
+    asked = new Asked(next, workTimeout, false, until, task);
     int timeout = left - Math.min(MAX_RETURN_MILLIS, left / 8);
     PeerMessage.Forward forward =
         new PeerMessage.Forward(
             id,
             write.within(Duration.ofMillis(timeout)),
-            patience - silence,
+            workTimeout - firstResponseTimeout,
             task.earlierAttempts());
     trace.add("forwarded to", next);
     shared.statistics().forwarded();
-    running.send(next, forward, silence);
+    running.send(next, forward, firstResponseTimeout);
     wakeBy(until);
     return this;
   }
 
   /**
-   * Waiting time for the first sign of life: leaves as much for each remaining candidate, and twice
-   * as much for the work.
+   * Returns how long to wait for an owner's first response. This leaves the same time for each
+   * remaining owner, and twice that time for the write itself.
    */
-  private int silenceMillis(int left) {
+  private int firstResponseTimeoutMillis(int left) {
     int share = left / (candidates.size() + 3);
     return Math.max(1, (int) Math.min(share, shared.fallbackAfter().toMillis()));
   }
 
-  private int patienceMillis(int left, int silence) {
-    long most = PATIENCE * shared.fallbackAfter().toMillis();
-    return (int) Math.max(silence, Math.min(most, left * 3L / 4));
+  private int patienceMillis(int left, int firstResponseTimeout) {
+    long most = WORK_TIMEOUT_FACTOR * shared.fallbackAfter().toMillis();
+    return (int) Math.max(firstResponseTimeout, Math.min(most, left * 3L / 4));
   }
 
   private void wakeBy(long nanos) {
     running.wakeAt(nanos - deadlineNanos < 0 ? nanos : deadlineNanos);
   }
 
-  /** Coordinates as a fallback node, since no owner is left. */
+  /**
+   * Coordinates the write as a fallback node, because no owner is left to try. If this node is
+   * itself an owner, the write fails instead.
+   */
   private Coordinator fallback() {
     running.close(id);
     if (route.isOwner(shared.self())) {
@@ -181,8 +188,9 @@ final class WriteForwarder implements Coordinator {
   }
 
   /**
-   * Whether a refusal may be returned: only if no silent owner may still be writing, and none has
-   * stored a version before it handed the write back.
+   * Returns whether the write certainly had no effect, so that the client may get a refusal. That
+   * requires that no unresponsive owner can still be writing, and that no earlier attempt stored a
+   * version.
    */
   private boolean nothingDone() {
     return waiting.isEmpty() && !task.mayBeStored();
@@ -198,7 +206,7 @@ final class WriteForwarder implements Coordinator {
   public Coordinator onResponse(NodeId from, PeerMessage.Reply reply) {
     trace.add("answer of", from);
     if (reply instanceof PeerMessage.Underway underway) {
-      return from.equals(asked.owner()) && settled == null ? letWork(underway) : this;
+      return from.equals(asked.owner()) && settled == null ? onProgress(underway) : this;
     }
     if (reply instanceof PeerMessage.Forwarded forwarded) {
       Outcome outcome = forwarded.outcome();
@@ -211,7 +219,7 @@ final class WriteForwarder implements Coordinator {
     } else if (reply instanceof PeerMessage.Refused refused) {
       refused(from, refused.reason(), refused.detail());
       if (refused.reason() == PeerMessage.Reason.OVERLOADED && from.equals(asked.owner())) {
-        task = asked.before(); // what it had prepared is never stored
+        task = asked.before(); // an overloaded owner never stores the version that it prepared
       }
     }
     if (settled != null) {
@@ -219,28 +227,29 @@ final class WriteForwarder implements Coordinator {
     }
     waiting.remove(from);
     boolean ownersChanged = waiting.isEmpty() && Retry.isReplicaSetChanging(shared, reply);
-    boolean goesAround =
+    boolean bypassesSeal =
         Retry.awaitsDecision(reply) && Retry.hasWaitedEnough(shared, write, running);
-    if (ownersChanged && !goesAround && Retry.isTime(shared, deadlineNanos)) {
+    if (ownersChanged && !bypassesSeal && Retry.isTime(shared, deadlineNanos)) {
       return restart();
     }
     return from.equals(asked.owner()) ? next() : this;
   }
 
   /**
-   * Accepts an outcome. If another owner was asked since, that one may still assign a version,
-   * which would stay beside the client's next write; so the answer waits until its deadline. A
-   * successful write stays successful, whatever the other owner answers. A refusal says nothing of
-   * what the other owner does: A is slow, B is allowed to proceed and writes, and then A finds too
-   * many siblings.
+   * Handles the outcome that an owner reports. If another owner has been tried since, the response
+   * waits for that owner or its timeout, because it may still assign a version that would become a
+   * sibling of the client's next write.
+   *
+   * <p>A success stands, whatever the other owner reports. A refusal does not: A is slow, B is
+   * approved and writes, and only then does A report too many siblings.
    */
   private Coordinator settle(NodeId by, Outcome outcome) {
     boolean isDone = settled instanceof Outcome.WriteDone;
     if (!isDone || outcome instanceof Outcome.WriteDone) {
       boolean isRefusal =
           !(outcome instanceof Outcome.WriteDone || outcome instanceof Outcome.QuorumNotMet);
-      boolean isUnclear = isRefusal && goesOn != null && !goesOn.equals(by);
-      settled = isUnclear ? WriteOutcomes.unanswered(route, write, goesOn) : outcome;
+      boolean isUnclear = isRefusal && lastApproved != null && !lastApproved.equals(by);
+      settled = isUnclear ? WriteOutcomes.unanswered(route, write, lastApproved) : outcome;
     }
     if (by.equals(asked.owner())) {
       return end(settled);
@@ -256,19 +265,22 @@ final class WriteForwarder implements Coordinator {
   }
 
   /**
-   * Gives more time to an owner that is working. Lets it go on, if it asks, unless the client has
-   * gone: it knows which versions the write replaces by now.
+   * Handles an owner's progress report by extending its timeout. If the owner asks for approval of
+   * a version, grants it unless the client has disconnected. The owner has already fixed which
+   * versions the write supersedes, so it cannot overwrite later writes.
    */
-  private Coordinator letWork(PeerMessage.Underway underway) {
+  private Coordinator onProgress(PeerMessage.Underway underway) {
     asked = asked.working(shared.clock().nanos());
     if (underway.back() != 0) {
       if (!running.isWanted()) {
-        boolean mayBeDone = goesOn != null || task.mayBeStored();
+        boolean mayBeDone = lastApproved != null || task.mayBeStored();
         return end(
-            mayBeDone ? WriteOutcomes.unanswered(route, write, goesOn) : WriteOutcomes.UNWANTED);
+            mayBeDone
+                ? WriteOutcomes.unanswered(route, write, lastApproved)
+                : WriteOutcomes.UNWANTED);
       }
       task = task.after(underway.made());
-      goesOn = asked.owner();
+      lastApproved = asked.owner();
       shared.peers().tell(asked.owner(), new PeerMessage.GoOn(underway.back()));
     }
     wakeBy(asked.untilNanos());

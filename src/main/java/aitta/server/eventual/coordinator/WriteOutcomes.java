@@ -10,11 +10,11 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 
-/** Outcomes of failed writes, with their messages. */
+/** Builds the outcomes of failed writes, including the error details that clients see. */
 final class WriteOutcomes {
-  /** Outcome of a write that its client has given up. */
+  /** The outcome of a write whose client disconnected before anything was stored. */
   static final Outcome UNWANTED =
-      new Outcome.NotReady("the client ended the connection before the write; nothing was done");
+      new Outcome.NotReady("the client disconnected before the write was stored; nothing was done");
 
   private WriteOutcomes() {}
 
@@ -24,7 +24,11 @@ final class WriteOutcomes {
     }
     NextVersion.NeverAssigned never = (NextVersion.NeverAssigned) outcome;
     return new Outcome.InvalidContext(
-        "names write " + never.counter() + " of a writer that has made only " + never.assigned());
+        "names write "
+            + never.counter()
+            + " of a writer that has made only "
+            + never.assigned()
+            + " writes");
   }
 
   static Outcome notMet(Route route, Request.Write write, int received) {
@@ -32,7 +36,9 @@ final class WriteOutcomes {
   }
 
   /**
-   * @param catchingUp owners that have it too, but did not count
+   * Returns the outcome of a write that fewer than w nodes acknowledged.
+   *
+   * @param catchingUp owners that stored the version but did not count
    */
   static Outcome notMet(
       Route route, Request.Write write, int received, Collection<NodeId> catchingUp) {
@@ -46,19 +52,19 @@ final class WriteOutcomes {
             + required
             + (write.strict() ? " of its owners " : " of its owners or their fallback nodes ")
             + route.owners()
-            + " to have it on disk within "
+            + " to store it on disk within "
             + write.timeout().toMillis()
-            + " ms, and "
+            + " ms, but only "
             + received
-            + " had"
+            + " did"
             + catchingUp(catchingUp)
-            + "; it may still take effect: repeat it with the same context");
+            + "; the write may still take effect: repeat it with the same context");
   }
 
   /**
-   * Outcome of a forwarded write without an answer.
+   * Returns the outcome of a forwarded write whose result is unknown.
    *
-   * @param last owner that was asked last; null if each one refused or was skipped
+   * @param last the owner that was tried last; null if every owner refused or was skipped
    */
   static Outcome unanswered(Route route, Request.Write write, NodeId last) {
     return new Outcome.QuorumNotMet(
@@ -66,38 +72,43 @@ final class WriteOutcomes {
         0,
         "a write to range "
             + route.range()
-            + " is coordinated by one of its owners "
+            + " was forwarded to its owners "
             + route.owners()
-            + ", and "
-            + (last == null ? "none of them" : "the last one asked, " + last + ", did not")
-            + (last == null ? " said within " : " say within ")
+            + ", but "
+            + (last == null
+                ? "none of them reported"
+                : "the last one tried, " + last + ", did not report")
+            + " the result within "
             + write.timeout().toMillis()
-            + " ms what became of it; it may still take effect: repeat it with the same context");
+            + " ms; the write may still take effect: repeat it with the same context");
   }
 
   /**
-   * Outcome of a write that every owner refused to coordinate.
+   * Returns the outcome of a write that every owner refused to coordinate.
    *
-   * @param why reason of each owner
+   * @param why each owner's reason
    */
   static Outcome refused(Route route, Request.Write write, Map<NodeId, PeerMessage.Reason> why) {
     return new Outcome.QuorumNotMet(
         write.w().of(route.owners().size()),
         0,
         String.format(
-            "a write to range %s is coordinated by one of its owners, and each of them refused it:"
-                + " %s; nothing was done",
+            "every owner of range %s refused the write; check the owners' logs and retry later."
+                + " Reasons: %s; nothing was done",
             route.range(), why));
   }
 
-  /** Explains why some answers did not count; empty if there were none. */
+  /**
+   * Returns the part of an error detail that names the owners that did not count because they are
+   * catching up, or the empty string if there are none.
+   */
   static String catchingUp(Collection<NodeId> owners) {
     if (owners.isEmpty()) {
       return "";
     }
     return "; "
         + owners.size()
-        + " more answered, but do not count until they have caught up: "
+        + " more answered, but recovering replicas do not count until they have caught up: "
         + owners;
   }
 }

@@ -2,14 +2,21 @@
  * Coordinator actors, which fan reads and writes of eventual buckets out to replicas and count
  * their responses. Dynamo, SOSP 2007, sections 4.5 and 4.6. Start with {@code CoordinatorActor}.
  *
- * <p>The rounds in {@link aitta.core.quorum} decide, and the classes here send. Any node
- * coordinates a read. An owner coordinates a write: this node if it is one, otherwise the first
- * that responds. If no owner does, this node coordinates as a fallback node.
+ * <p>The state machines in {@link aitta.core.quorum} make the decisions, and the classes here send
+ * the messages. Any node can coordinate a read. A write is coordinated by an owner: by this node if
+ * it is an owner, otherwise by the first owner that responds. If no owner responds, this node
+ * coordinates as a fallback node.
  *
- * <p>Invariants: a write stays in progress after its outcome until every owner has the version or a
- * hint for it is on disk; a write replaces only versions that were known while its client still
- * waited (guarantee 8); a change of owners delays a sloppy request but does not fail it (guarantee
- * 4).
+ * <p>Invariants:
+ *
+ * <ul>
+ *   <li>After the client has its response, a write continues until every owner has the version or a
+ *       hint for that owner is on disk.
+ *   <li>A write supersedes only versions that were known while its client was still waiting (the
+ *       "no late writes" guarantee).
+ *   <li>A change of owners can delay a sloppy request but does not fail it (the "always writable"
+ *       guarantee).
+ * </ul>
  *
  * <p>An overwrite without a context first replaces the versions that the coordinating replica
  * knows. If a quorum does not confirm that these were all, the coordinator reads the other versions

@@ -12,46 +12,59 @@ import java.util.Set;
 import java.util.function.Predicate;
 
 /**
- * Decides the exchanges of a replica whose node does not own the range: pending, then it is being
- * filled; or retiring, then the owners are to have all of it before it goes. Else writes that it
- * acknowledged would be on fewer disks than promised. Used by one thread.
+ * Schedules the anti-entropy exchanges of a replica whose node does not own the range, and decides
+ * when to drop the replica. Not thread-safe.
+ *
+ * <p>A <em>pending</em> replica belongs to a future owner and is being filled from the current
+ * owners. A <em>retiring</em> replica belongs to a former owner, and is kept until the current
+ * owners have all of its data. Otherwise, writes that it acknowledged would be on fewer disks than
+ * promised.
  */
 final class NonOwnerReplica {
   /**
-   * State of an owner when it had all of this replica.
+   * The state of an owner at the time when it had received all data of this replica.
    *
-   * @param epoch that the owner knew by then
+   * @param epoch the epoch that the owner knew
    * @param caughtUp whether the owner's replica had caught up
    */
   private record HandedOff(int epoch, boolean caughtUp) {}
 
-  /** Stands for the incarnation of an unverified replica, which does not tell its own. */
+  /**
+   * Matches any incarnation. It is used for an unverified replica, which does not report its
+   * incarnation.
+   */
   static final long ANY_INCARNATION = -1;
 
   private static final long REFRESH_MILLIS = 2_000;
   private static final long PAUSE_MILLIS = 500;
   private static final long UNWANTED_MILLIS = 60_000;
 
-  /** Longest wait for the last owners, which may have a full disk or be unable to catch up. */
+  /**
+   * How long a retiring replica waits for the remaining owners once a quorum has its data. Those
+   * owners may have a full disk or be unable to catch up.
+   */
   private static final long LAST_OWNER_MILLIS = 20_000;
 
-  /** Wait before a pending replica goes that the ring does not want here any more. */
+  /** How long a pending replica is kept when the ring no longer assigns its range to this node. */
   private static final long UNPLACED_MILLIS = 10_000;
 
   private final boolean pending;
   private final Set<NodeId> running = new HashSet<>();
   private final Map<NodeId, Long> notBefore = new HashMap<>();
-  private final Set<NodeId> exchanged = new HashSet<>(); // since this incarnation began
+  // owners with which the current incarnation has completed an exchange
+  private final Set<NodeId> exchanged = new HashSet<>();
   private ReplicaSet replicaSet;
   private long incarnation;
   private long wantedMillis;
   private final Map<NodeId, HandedOff> handedOff = new HashMap<>();
-  private long quorumMillis; // when a quorum had all of it
+  private long quorumMillis; // when a quorum of owners first had all of this replica's data
   private boolean placed = true;
   private boolean tooOld;
 
   /**
-   * @param pending whether the node is to become an owner; else the replica is retiring
+   * Starts to track a replica.
+   *
+   * @param pending true if this node is a future owner, false if the replica is retiring
    */
   NonOwnerReplica(ReplicaSet replicaSet, boolean pending, long nowMillis) {
     this.replicaSet = replicaSet;
@@ -64,19 +77,22 @@ final class NonOwnerReplica {
     return pending;
   }
 
-  /** Learns of a replica set; keeps the newest. */
+  /** Adopts the given replica set if its epoch is newer than the current one. */
   void learn(ReplicaSet newest) {
     replicaSet = newest.epoch() > replicaSet.epoch() ? newest : replicaSet;
   }
 
-  /** Notes that the node is still to become an owner. */
+  /**
+   * Records that this node is still meant to become an owner, which postpones dropping its pending
+   * replica.
+   */
   void wanted(long nowMillis) {
     wantedMillis = nowMillis;
   }
 
   /**
-   * Keeps a pending replica while an owner is unreachable: the range cannot change then, and nobody
-   * asks for the replica.
+   * Keeps a pending replica alive while an owner is unreachable. The owners cannot change during
+   * that time, so no request would renew the replica.
    */
   void waits(long nowMillis, Predicate<NodeId> reachable) {
     if (pending && placed && !replicaSet.owners().stream().allMatch(reachable)) {
@@ -84,12 +100,15 @@ final class NonOwnerReplica {
     }
   }
 
-  /** Notes whether the ring wants the range on this node. */
+  /** Records whether the ring's target placement assigns the range to this node. */
   void placedHere(boolean here) {
     placed = here;
   }
 
-  /** Notes the present incarnation. A new one is empty, and is filled from the start. */
+  /**
+   * Records the replica's current incarnation. A new incarnation is empty, so earlier exchanges no
+   * longer count.
+   */
   void incarnationIs(long newest) {
     if (newest != incarnation) {
       incarnation = newest;
@@ -97,10 +116,10 @@ final class NonOwnerReplica {
     }
   }
 
-  /** Takes the owners to exchange with now; these exchanges then count as running. */
+  /** Returns the owners with which an exchange is due now, and marks those exchanges as running. */
   List<NodeId> begin(long nowMillis, Predicate<NodeId> reachable) {
     List<NodeId> peers = new ArrayList<>();
-    for (NodeId owner : inTurn()) {
+    for (NodeId owner : rotatedOwners()) {
       boolean due =
           nowMillis >= notBefore.getOrDefault(owner, Long.MIN_VALUE) && !isDoneWith(owner);
       boolean one = isOneEnough() && !running.isEmpty();
@@ -112,26 +131,30 @@ final class NonOwnerReplica {
   }
 
   /**
-   * Whether one exchange at a time is enough: for a retiring replica, as the owners compare with
-   * each other anyway, and for an empty one, since several would send it the same.
+   * Returns whether to run only one exchange at a time. That suffices for a retiring replica,
+   * because the owners also repair each other, and for an empty replica, because every owner would
+   * send it the same data.
    */
   private boolean isOneEnough() {
     return !pending || exchanged.isEmpty();
   }
 
-  /** Owners, rotated by range, so that the same one does not fill all. */
-  private List<NodeId> inTurn() {
+  /**
+   * Returns the owners, rotated by the range number so that the load of transfers is spread over
+   * them.
+   */
+  private List<NodeId> rotatedOwners() {
     List<NodeId> owners = new ArrayList<>(replicaSet.owners());
     Collections.rotate(owners, -(replicaSet.range() % owners.size()));
     return owners;
   }
 
   /**
-   * Takes the result of an exchange.
+   * Records the result of an exchange with an owner.
    *
-   * @param exchangedIncarnation of this replica, or {@link #ANY_INCARNATION}; 0 for a broken
-   *     exchange
-   * @param peerEpoch that the owner knew
+   * @param exchangedIncarnation incarnation of this replica in the exchange, or {@link
+   *     #ANY_INCARNATION}; 0 if the exchange failed
+   * @param peerEpoch the epoch that the owner knew
    * @param peerCaughtUp whether the owner's replica had caught up
    */
   void ended(
@@ -155,22 +178,24 @@ final class NonOwnerReplica {
   }
 
   /**
-   * Whether an owner needs nothing more. One that is catching up may still need this replica:
-   * {@link aitta.server.eventual.antientropy}.
+   * Returns whether an owner has all of this replica's data and has caught up. An owner that is
+   * catching up may still need this replica; see {@link aitta.server.eventual.antientropy}.
    */
   private boolean isDoneWith(NodeId owner) {
     return isHandedOffTo(owner) && handedOff.get(owner).caughtUp();
   }
 
   /**
-   * Notes that this replica missed tombstone garbage collections: a retiring one is of no use then.
+   * Records that this replica has missed tombstone collections. A retiring replica can then be
+   * dropped, because its data can no longer be merged.
    */
   void tooOld() {
     tooOld |= !pending;
   }
 
   /**
-   * Whether a pending replica has every write that a quorum had acknowledged when it was started.
+   * Returns whether a pending replica has every write that a quorum had acknowledged when the
+   * replica was started.
    */
   boolean isFilled() {
     long of = exchanged.stream().filter(replicaSet::isOwner).count();
@@ -178,8 +203,8 @@ final class NonOwnerReplica {
   }
 
   /**
-   * Whether the replica counts as being filled. One that has all of the reachable owners only waits
-   * for the others, and does not.
+   * Returns whether this replica counts against the limit on concurrent transfers. It does not
+   * count once it has the data of all reachable owners and only waits for unreachable ones.
    */
   boolean isBeingFilled(Predicate<NodeId> reachable) {
     return pending
@@ -189,15 +214,15 @@ final class NonOwnerReplica {
   }
 
   /**
-   * Whether the replica can be dropped.
+   * Returns whether the replica can be dropped.
    *
-   * @param reachable tells which owners can be reached; others are not waited for once a quorum can
-   *     be reached and has all of it
+   * @param reachable tests whether an owner is reachable; unreachable owners are not waited for
+   *     once a reachable quorum has all of the replica's data
    */
   boolean isOver(long nowMillis, Predicate<NodeId> reachable) {
-    long patience = placed ? UNWANTED_MILLIS : UNPLACED_MILLIS;
+    long retentionMillis = placed ? UNWANTED_MILLIS : UNPLACED_MILLIS;
     return pending
-        ? nowMillis - wantedMillis > patience
+        ? nowMillis - wantedMillis > retentionMillis
         : tooOld || isHandedOff(nowMillis, reachable);
   }
 

@@ -12,12 +12,12 @@ import java.util.function.IntPredicate;
 import org.apache.pekko.actor.typed.ActorRef;
 
 /**
- * Answers other nodes' questions about the owners of ranges that need no replica. Safe for use by
- * many threads.
+ * Handles those requests from other nodes about range ownership that do not go through a replica
+ * actor. This class is thread-safe.
  *
- * @param epochs under which this node's replicas were compared
- * @param supervisor fills pending replicas
- * @param isLogSettled whether this node has the strong objects of a range, if there may be any
+ * @param epochs the epochs in which this node's replicas completed their exchanges
+ * @param supervisor the actor that fills pending replicas
+ * @param isLogSettled tests whether this node has a range's strong objects, if there may be any
  */
 public record OwnershipAnswers(
     Owners owners,
@@ -27,16 +27,16 @@ public record OwnershipAnswers(
     ActorRef<ReplicaSupervisor.Command> supervisor,
     IntPredicate isLogSettled) {
   /**
-   * Answers a question, now or later.
+   * Handles a request. The response, if there is one, may be sent asynchronously.
    *
-   * @return false if it is of another kind
+   * @return false if this class does not handle requests of that type
    */
-  public boolean to(PeerMessage.Question question, ActorRef<PeerMessage.Reply> replyTo) {
-    if (question instanceof OwnerMessage.Decided decided) {
+  public boolean to(PeerMessage.Question request, ActorRef<PeerMessage.Reply> replyTo) {
+    if (request instanceof OwnerMessage.Decided decided) {
       owners.learn(decided.replicaSet());
-    } else if (question instanceof OwnerMessage.Fill fill) {
+    } else if (request instanceof OwnerMessage.Fill fill) {
       supervisor.tell(new ReplicaSupervisor.Fill(fill, replyTo));
-    } else if (question instanceof OwnerMessage.AskStands ask) {
+    } else if (request instanceof OwnerMessage.AskStands ask) {
       replyTo.tell(stands(ask));
     } else {
       return false;

@@ -40,21 +40,21 @@ import org.apache.pekko.actor.typed.javadsl.Receive;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 
 /**
- * Starts and stops this node's replicas as owners change, tells them of new replica sets, and takes
- * care of the {@link NonOwnerReplica}s. Each node has one.
+ * The actor that starts and stops this node's replicas as owners change. It notifies the replicas
+ * of new replica sets, and manages each {@link NonOwnerReplica}. Each node has one.
  */
 public final class ReplicaSupervisor extends AbstractBehavior<ReplicaSupervisor.Command> {
   public sealed interface Command {}
 
   /**
-   * Fill a pending replica, or report whether it is filled.
+   * Starts to fill a pending replica if necessary, and responds with whether it is filled.
    *
-   * @param reply called once, from this actor's thread
+   * @param replyTo receives exactly one response
    */
   public record Fill(OwnerMessage.Fill question, ActorRef<PeerMessage.Reply> replyTo)
       implements Command {}
 
-  /** Learn that this replica set was decided. */
+  /** Notifies the supervisor that a new replica set has been decided. */
   public record Learn(ReplicaSet replicaSet) implements Command {}
 
   private enum Tick implements Command {
@@ -64,12 +64,13 @@ public final class ReplicaSupervisor extends AbstractBehavior<ReplicaSupervisor.
   private record ExchangeEnded(Ended ended) implements Command {}
 
   /**
-   * Parts.
+   * The dependencies of the replica supervisor.
    *
-   * @param replicas this node's replicas by range; changed by this actor alone, read by anyone
-   * @param replica makes the replica whose rows are in that table
-   * @param concurrency how many pending replicas are filled at once
-   * @param published told of the ranges that move here, after each possible change
+   * @param replicas this node's replicas by range; only this actor modifies the map, and any thread
+   *     may read it
+   * @param replica creates the behavior of a replica that stores its rows in the given table
+   * @param concurrency maximum number of pending replicas that are filled concurrently
+   * @param published receives the list of incoming range transfers whenever it may have changed
    */
   public record Setup(
       ReplicaStatistics statistics,
@@ -80,7 +81,7 @@ public final class ReplicaSupervisor extends AbstractBehavior<ReplicaSupervisor.
       IntSupplier concurrency,
       Consumer<List<RangeTransfer>> published) {}
 
-  /** Progress of a pending replica, for reports. */
+  /** The transfer progress of a pending replica, for status reports. */
   private static final class Progress {
     private final NodeId source;
     private final long startMillis;
@@ -92,10 +93,16 @@ public final class ReplicaSupervisor extends AbstractBehavior<ReplicaSupervisor.
     }
   }
 
-  /** Interval of checks. A pending replica waits for half of it before it is started. */
+  /**
+   * The polling interval while this node has pending or retiring replicas. On average, a new
+   * pending replica waits half an interval for its first exchange.
+   */
   private static final Duration INTERVAL = Duration.ofMillis(50);
 
-  /** Interval while this node has only replicas that it owns: whether the ring has changed. */
+  /**
+   * The interval at which the ring is checked for changes while this node has no pending or
+   * retiring replicas.
+   */
   private static final Duration LONG_INTERVAL = Duration.ofMillis(250);
 
   private final TimerScheduler<Command> timers;
@@ -142,7 +149,10 @@ public final class ReplicaSupervisor extends AbstractBehavior<ReplicaSupervisor.
         .build();
   }
 
-  /** Monotonic time in ms, for differences alone: a wall clock may be set back. */
+  /**
+   * Returns monotonic time in ms, for measuring intervals. The wall clock is not used because it
+   * can move backwards.
+   */
   private long millis() {
     return TimeUnit.NANOSECONDS.toMillis(shared.clock().nanos());
   }
@@ -158,7 +168,7 @@ public final class ReplicaSupervisor extends AbstractBehavior<ReplicaSupervisor.
       }
     }
     if (!nonOwnerReplicas.isEmpty()) {
-      List.copyOf(nonOwnerReplicas.keySet()).forEach(this::attend);
+      List.copyOf(nonOwnerReplicas.keySet()).forEach(this::advanceNonOwner);
       publish();
     }
     boolean isIdle = nonOwnerReplicas.isEmpty() && seenNews != -1;
@@ -179,14 +189,16 @@ public final class ReplicaSupervisor extends AbstractBehavior<ReplicaSupervisor.
     }
     if (!replicaSet.isOwner(owners.self())) {
       if (replica != null) {
-        attendTo(replicaSet);
+        trackNonOwner(replicaSet);
       }
       return;
     }
     if (nonOwnerReplicas.remove(range) != null) {
       progress.remove(range);
       publish();
-      getContext().getLog().info("range {}: this node is an owner now: {}", range, replicaSet);
+      getContext()
+          .getLog()
+          .info("range {}: this node has become an owner; replica set: {}", range, replicaSet);
     }
     if (replica == null) {
       getContext().getLog().info("range {}: starting a replica for {}", range, replicaSet);
@@ -194,15 +206,18 @@ public final class ReplicaSupervisor extends AbstractBehavior<ReplicaSupervisor.
     }
   }
 
-  /** A table with a fresh name: what was dropped in the same epoch must not be found in it. */
+  /**
+   * Returns a randomized table id, so that a new replica does not find the rows of one that was
+   * dropped in the same epoch.
+   */
   private TableId newTable(int range, int epoch) {
     TableId first = TableId.inEpoch(range, epoch);
     int some = shared.random().nextInt(TableId.TABLES_PER_EPOCH / 2);
     return TableId.range(range, first.taken() + some);
   }
 
-  /** Looks after the replica of a range that this node does not own. */
-  private void attendTo(ReplicaSet replicaSet) {
+  /** Starts or continues to track this node's replica of a range that the node does not own. */
+  private void trackNonOwner(ReplicaSet replicaSet) {
     NonOwnerReplica nonOwner = nonOwnerReplicas.get(replicaSet.range());
     Optional<ReplicaStatistics.ReplicaSummary> replica = setup.statistics().of(replicaSet.range());
     if (nonOwner == null && replica.isPresent()) {
@@ -213,7 +228,7 @@ public final class ReplicaSupervisor extends AbstractBehavior<ReplicaSupervisor.
     } else if (nonOwner != null) {
       nonOwner.learn(replicaSet);
     } else {
-      seenNews = -1; // being read from disk: look again at the next tick
+      seenNews = -1; // the replica is still loading, so check again at the next tick
     }
   }
 
@@ -223,7 +238,7 @@ public final class ReplicaSupervisor extends AbstractBehavior<ReplicaSupervisor.
   }
 
   private void begin(int range, TableId table) {
-    // On the dispatcher of this actor, as a replica waits for the disk.
+    // Replicas block on disk I/O, so they run on this actor's storage dispatcher.
     setup
         .replicas()
         .put(
@@ -261,7 +276,7 @@ public final class ReplicaSupervisor extends AbstractBehavior<ReplicaSupervisor.
       getContext()
           .getLog()
           .info(
-              "range {}: filling a pending replica, {} bytes; owners now: {}",
+              "range {}: transferring {} bytes to this node, a future owner; current owners: {}",
               range,
               fill.bytes(),
               replicaSet);
@@ -271,7 +286,7 @@ public final class ReplicaSupervisor extends AbstractBehavior<ReplicaSupervisor.
       begin(range, newTable(range, replicaSet.epoch() + 1));
     }
     if (nonOwner == null || !nonOwner.isPending()) {
-      return false; // a retiring replica goes first
+      return false; // a retiring replica must be dropped before a pending one can start
     }
     nonOwner.wanted(millis());
     progress.computeIfAbsent(range, r -> new Progress(fill.giver(), millis())).total = fill.bytes();
@@ -286,11 +301,11 @@ public final class ReplicaSupervisor extends AbstractBehavior<ReplicaSupervisor.
     return filling < setup.concurrency().getAsInt() && !setup.diskFull().getAsBoolean();
   }
 
-  private void attend(int range) {
+  private void advanceNonOwner(int range) {
     NonOwnerReplica nonOwner = nonOwnerReplicas.get(range);
     ReplicaStatistics.ReplicaSummary replica = setup.statistics().of(range).orElse(null);
     if (replica == null) {
-      return; // being read from disk
+      return; // the replica is still loading from disk
     }
     nonOwner.incarnationIs(replica.status().incarnation());
     nonOwner.placedHere(owners.ring().target().get(range).contains(owners.self()));
@@ -308,9 +323,11 @@ public final class ReplicaSupervisor extends AbstractBehavior<ReplicaSupervisor.
     getContext()
         .getLog()
         .info(
-            "range {}: dropping this node's replica, {}",
+            "range {}: dropping this node's replica, because {}",
             range,
-            nonOwner.isPending() ? "it is not needed any more" : "the owners have all of it");
+            nonOwner.isPending()
+                ? "its transfer to this node was cancelled"
+                : "this node is no longer an owner and the handoff has finished");
     nonOwnerReplicas.remove(range);
     progress.remove(range);
     setup.replicas().remove(range).tell(ReplicaGuardian.End.INSTANCE);
@@ -332,11 +349,14 @@ public final class ReplicaSupervisor extends AbstractBehavior<ReplicaSupervisor.
         complete ? whole.peer().epoch() : 0,
         complete && whole.peer().caughtUp(),
         millis());
-    attend(ended.task().range());
+    advanceNonOwner(ended.task().range());
     return this;
   }
 
-  /** Incarnation of this node's replica, which an unverified one does not tell. */
+  /**
+   * Returns the incarnation of this node's replica, or a wildcard if the replica is unverified and
+   * reports none.
+   */
   private static long incarnationOf(ReplicaStatus own) {
     return own.incarnation() == 0 ? NonOwnerReplica.ANY_INCARNATION : own.incarnation();
   }

@@ -27,7 +27,7 @@ class ComparedEpochsTest {
   }
 
   @Test
-  void firstOwnerOfAPairBeginsAndEitherAfterItSawTheOtherAway() {
+  void secondOwnerStartsAnExchangeOnlyAfterTheFirstWasUnreachable() {
     assertThat(due(PAIR.get(0))).isOne();
     assertThat(due(PAIR.get(1))).isZero();
     epochs.away(PAIR.get(0), RANGES);
@@ -39,7 +39,7 @@ class ComparedEpochsTest {
   }
 
   @Test
-  void exchangeFromBeforeAnAbsenceDoesNotCount() {
+  void exchangeDoesNotCountIfThePeerWasUnreachableWhileItRan() {
     NodeId peer = PAIR.get(1);
     epochs.begins(0, peer);
     epochs.away(peer, RANGES);

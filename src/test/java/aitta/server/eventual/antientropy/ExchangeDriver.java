@@ -6,7 +6,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.random.RandomGenerator;
 
-/** Runs an exchange between two simulated replicas. Answers arrive in random order. */
+/**
+ * Runs an anti-entropy exchange between two simulated replicas, and delivers the responses in
+ * random order.
+ */
 final class ExchangeDriver {
   private record Waiting(ExchangeStep.Ask ask, PeerMessage.Reply reply) {}
 
@@ -15,8 +18,8 @@ final class ExchangeDriver {
   private final SimulatedReplica peer;
   private final RandomGenerator random;
   private final List<Waiting> waiting = new ArrayList<>();
-  Runnable meanwhile = () -> {}; // before each question arrives
-  Runnable onFetch = () -> {}; // before siblings are asked for
+  Runnable meanwhile = () -> {}; // runs before each response is delivered
+  Runnable onFetch = () -> {}; // runs before each request for siblings
   double lossOfReplies;
   int askedOfPeer;
   private ExchangeStep.End end;
@@ -29,7 +32,7 @@ final class ExchangeDriver {
     this.random = random;
   }
 
-  /** Runs the exchange to its end. */
+  /** Runs the exchange to completion and returns its result. */
   ExchangeStep.End run() {
     take(round.start());
     while (end == null) {
@@ -63,7 +66,10 @@ final class ExchangeDriver {
     }
   }
 
-  /** Answers a question, perhaps for the second time: a repeated message changes nothing. */
+  /**
+   * Executes a request on its replica. The driver may execute a request twice, which checks that
+   * requests are idempotent.
+   */
   private PeerMessage.Reply answer(ExchangeStep.Ask ask) {
     SimulatedReplica replica = ask.side() == ExchangeSide.OWN ? own : peer;
     return replica.answer(ask.question().apply(ask.tag()));

@@ -47,7 +47,7 @@ class ExchangeQueueTest {
   }
 
   @Test
-  void exchangeNeitherWaitsNorRunsTwice() {
+  void sameExchangeIsNeverQueuedTwiceOrRunConcurrently() {
     queue.add(routine(0));
     queue.add(routine(0));
     assertThat(queue.next()).isEqualTo(routine(0));

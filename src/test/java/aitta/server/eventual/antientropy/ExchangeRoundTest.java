@@ -28,7 +28,7 @@ class ExchangeRoundTest {
   private RandomGenerator random = RandomGenerator.of("L64X128MixRandom");
 
   @Test
-  void replicasInSyncCostOneQuestionToThePeer() {
+  void replicasInSyncNeedOnlyOneRequestToThePeer() {
     fillAlike(KEYS);
     ExchangeDriver driver = driver();
     assertThat(driver.run()).isInstanceOfSatisfying(ExchangeStep.Completed.class, this::isInSync);
@@ -37,7 +37,7 @@ class ExchangeRoundTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void bothSidesAreToldWhatTheOtherOneHasAlsoIfMoreIsWrittenMeanwhile(boolean more) {
+  void bothReplicasLearnEachOthersProgressDespiteConcurrentWrites(boolean more) {
     own.join(key(1), Writes.set(8, 1, "only here"));
     peer.join(key(2), Writes.set(8, 2, "only there"));
     ExchangeDriver driver = driver();
@@ -51,7 +51,7 @@ class ExchangeRoundTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void replicaThatMayHaveLostItsPromisesAboutTheNextOwnersTakesThePeers(boolean caughtUp) {
+  void replicaThatIsCatchingUpAdoptsThePeersPaxosPromises(boolean caughtUp) {
     fillAlike(KEYS);
     own.caughtUp = caughtUp;
     peer.state = new AcceptorState(new ProposalNumber(5, new NodeId("peer")), null);
@@ -90,7 +90,7 @@ class ExchangeRoundTest {
   }
 
   @Test
-  void writeThatArrivesMeanwhileIsNotRepaired() {
+  void doesNotRepairAWriteThatReachesThePeerDuringTheExchange() {
     fillAlike(KEYS);
     Siblings written = own.get(key(5)).join(Writes.set(8, 1, "new"));
     own.join(key(5), written);
@@ -119,7 +119,7 @@ class ExchangeRoundTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void missedCollectionIsAppliedBeforeAnythingIsJoined(boolean ownMissedIt) {
+  void appliesAMissedTombstoneCollectionBeforeMerging(boolean ownMissedIt) {
     fillAlike(KEYS);
     List<Key> dead = List.of(key(3), key(4));
     dead.forEach(key -> deleteEverywhere(key));
@@ -133,7 +133,7 @@ class ExchangeRoundTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void replicaThatHoldsWhatWasDeletedBeforeACollectionIsTooOld(boolean ownIsOld) {
+  void replicaThatStillHoldsAValueWhoseTombstoneWasCollectedIsOutdated(boolean ownIsOld) {
     fillAlike(KEYS);
     SimulatedReplica old = ownIsOld ? own : peer;
     SimulatedReplica other = ownIsOld ? peer : own;
@@ -148,7 +148,7 @@ class ExchangeRoundTest {
   }
 
   @Test
-  void replicaThatMissedTwoCollectionsIsTooOld() {
+  void replicaThatMissedTwoTombstoneCollectionsIsOutdated() {
     fillAlike(KEYS);
     peer.collections = 5;
     own.collections = 3;
@@ -158,7 +158,7 @@ class ExchangeRoundTest {
   }
 
   @Test
-  void brokenExchangeEndsOnlyOnce() {
+  void abortedExchangeReportsItsFailureOnlyOnce() {
     fillAlike(KEYS);
     ExchangeRound round = new ExchangeRound(SimulatedReplica.RANGE);
     ExchangeStep.Ask first = (ExchangeStep.Ask) round.start().get(0);
@@ -167,10 +167,13 @@ class ExchangeRoundTest {
     assertThat(round.replied(first.tag(), own.answer(first.question().apply(1)))).isEmpty();
   }
 
-  /** Checks that no replica ever loses a version, and that all are equal after quiet exchanges. */
+  /**
+   * Checks that no replica ever loses a version, and that all replicas are equal after exchanges
+   * without faults or concurrent writes.
+   */
   @ParameterizedTest
   @ValueSource(ints = {1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16, 17, 18, 19, 20})
-  void replicasConvergeWhateverIsLostOrWrittenMeanwhile(int seed) {
+  void replicasConvergeDespiteMessageLossAndConcurrentWrites(int seed) {
     random = new SplittableRandom(seed);
     SimulatedReplica[] replicas = {own, peer, new SimulatedReplica()};
     Map<Key, Siblings> all = new HashMap<>();
@@ -200,15 +203,18 @@ class ExchangeRoundTest {
     }
   }
 
-  private void maybe(double chance, Runnable action) {
-    if (random.nextDouble() < chance) {
+  private void maybe(double probability, Runnable action) {
+    if (random.nextDouble() < probability) {
       action.run();
     }
   }
 
   private long counter;
 
-  /** Writes as an owner does, which knows what its replica holds. */
+  /**
+   * Writes a random value or tombstone to the replica as an owner would, and records it in {@code
+   * all}.
+   */
   private void write(SimulatedReplica replica, Map<Key, Siblings> all) {
     Key key = key(random.nextInt(KEYS));
     Dot dot = new Dot(Dot.FIRST_RANDOM + random.nextInt(5), ++counter);
@@ -216,7 +222,8 @@ class ExchangeRoundTest {
         random.nextInt(5) == 0
             ? Version.tombstone(dot, counter << 16, false)
             : Writes.set(dot.writer(), counter, "v" + counter).versions().get(0);
-    // Half of the contexts have single dots, as contexts of clients do.
+    // Half of the writes supersede the replica's versions. The others have only their own dot as
+    // context and add a sibling.
     Siblings before = replica.get(key);
     Siblings one = Siblings.EMPTY.write(Context.EMPTY, version);
     Siblings after =

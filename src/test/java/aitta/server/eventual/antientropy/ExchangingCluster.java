@@ -20,8 +20,8 @@ import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 
 /**
- * Cluster of nodes {@code n1}, {@code n2}, … in one process, owners of every range in that order.
- * Time passes only when a test calls {@link #pass}.
+ * A simulated cluster of nodes {@code n1}, {@code n2} and so on in one process, which own every
+ * range in that order. Time advances only when a test calls {@link #pass}.
  */
 final class ExchangingCluster implements AutoCloseable {
   private final ActorTestKit kit =
@@ -30,7 +30,7 @@ final class ExchangingCluster implements AutoCloseable {
               .withFallback(ConfigFactory.parseString("pekko.loglevel = WARNING"))
               .withFallback(ConfigFactory.load()));
   private final PassingTime time = PassingTime.of(kit.system());
-  private final AtomicLong wallMillis = new AtomicLong(10_000_000); // when it began
+  private final AtomicLong wallMillis = new AtomicLong(10_000_000); // wall-clock time at the start
   private final NodeClock clock =
       new NodeClock(
           () -> wallMillis.get() + TimeUnit.NANOSECONDS.toMillis(time.nanos()),
@@ -61,8 +61,8 @@ final class ExchangingCluster implements AutoCloseable {
   }
 
   /**
-   * Starts an actor, and returns once it has set its timers: time that passes before would be lost
-   * on it.
+   * Starts an actor, and returns once the actor has set its timers. Otherwise the timers could miss
+   * simulated time that passes right afterwards.
    */
   <T> ActorRef<T> spawn(Behavior<T> behavior) {
     CompletableFuture<ActorRef<T>> begun = new CompletableFuture<>();
@@ -80,7 +80,7 @@ final class ExchangingCluster implements AutoCloseable {
     time.pass(duration);
   }
 
-  /** Waits until nothing more happens before time passes. */
+  /** Waits until all actors are idle, without advancing the simulated time. */
   void settle() {
     time.settle();
   }

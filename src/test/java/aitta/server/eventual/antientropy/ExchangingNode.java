@@ -33,13 +33,13 @@ import java.util.stream.IntStream;
 import org.apache.pekko.actor.typed.ActorRef;
 
 /**
- * Node with one simulated replica, which stands for every range that the node owns. Records its
- * questions and what {@link LocalReplicas} is told.
+ * A test node with one simulated replica, which serves every range that the node owns. It records
+ * the requests that it receives and the calls to its {@link LocalReplicas}.
  */
 final class ExchangingNode implements LocalHandlers {
   static final int RANGE = SimulatedReplica.RANGE;
   static final int RANGES = 128;
-  static final int FIRST_EPOCH = 2; // replaces the first ring
+  static final int FIRST_EPOCH = 2; // higher than the epoch of a new ring
 
   private final ExchangingCluster cluster;
   private final NodeId id;
@@ -95,15 +95,16 @@ final class ExchangingNode implements LocalHandlers {
   final Queue<String> events = new ConcurrentLinkedQueue<>();
   final ConcurrentMap<Integer, ReplicaStatistics.ReplicaSummary> replicas =
       new ConcurrentHashMap<>();
-  final Map<Integer, PeerPosition> seen = new HashMap<>(); // positions of the asking node, by range
+  // known positions of the requesting node, by range
+  final Map<Integer, PeerPosition> seen = new HashMap<>();
   final Set<NodeId> unreachable = ConcurrentHashMap.newKeySet();
-  final Set<Integer> notOwned = ConcurrentHashMap.newKeySet(); // ranges
+  final Set<Integer> notOwned = ConcurrentHashMap.newKeySet(); // ranges that this node does not own
   volatile List<DeadKey> dead = List.of();
   volatile int[] hints = new int[0];
-  private Ring ring; // as it was last asked for
+  private Ring ring; // cached until the epoch changes
   volatile boolean silent;
-  volatile int epoch = FIRST_EPOCH; // of every range
-  volatile int busy; // number of questions to refuse
+  volatile int epoch = FIRST_EPOCH; // the same for every range
+  volatile int busy; // number of requests to refuse as overloaded
 
   ExchangingNode(ExchangingCluster cluster, NodeId id, NodeClock clock) {
     this.cluster = cluster;
@@ -178,13 +179,16 @@ final class ExchangingNode implements LocalHandlers {
     }
   }
 
-  /** Context for an actor of this node. */
+  /** Returns the dependencies for an actor that runs on this node. */
   SharedContext shared() {
     Owners owners = new Owners(id, this::ring, node -> !unreachable.contains(node));
     return new SharedContext(clock, new Random(1), peers, owners);
   }
 
-  /** Ring in which all nodes own all ranges, but for those that this node does not own. */
+  /**
+   * Returns a ring in which every node owns every range, except that this node does not own the
+   * ranges in {@link #notOwned}.
+   */
   private synchronized Ring ring() {
     if (ring == null || ring.replicaSetOf(RANGE).epoch() != epoch) {
       List<NodeId> all = cluster.owners();

@@ -40,7 +40,7 @@ class RangeExchangerTest {
   }
 
   @Test
-  void replicasAreEqualAfterwardsAndNoQuestionStaysOpen() {
+  void exchangeMakesReplicasEqualAndLeavesNoRequestOpen() {
     fill(peer, 30);
     fill(own, 3);
     start(TASK, 1 << 30);
@@ -52,18 +52,18 @@ class RangeExchangerTest {
   }
 
   @Test
-  void silentPeerEndsTheExchangeAfterTenSeconds() {
+  void exchangeFailsAfterTenSecondsWithoutAResponse() {
     peer.silent = true;
     start(TASK, 1 << 30);
     cluster.pass(Duration.ofSeconds(9));
     expectNoEnd();
-    passUntilEnded(); // the time counts from the last answer, which this node's own replica gives
-    assertThat(end().end()).isEqualTo(new ExchangeStep.Failed("no answer within 10 s"));
+    passUntilEnded(); // the timeout starts at the last response, which is the local replica's
+    assertThat(end().end()).isEqualTo(new ExchangeStep.Failed("no response within 10 s"));
     assertThat(own.peers().openCount()).isZero();
   }
 
   @Test
-  void busyReplicaIsAskedAgain() {
+  void retriesRequestsToAnOverloadedReplica() {
     fill(own, 1);
     peer.busy = 3;
     start(TASK, 1 << 30);
@@ -74,7 +74,7 @@ class RangeExchangerTest {
   }
 
   @Test
-  void replicaThatStaysBusyEndsTheExchange() {
+  void exchangeFailsIfAReplicaStaysOverloaded() {
     peer.busy = Integer.MAX_VALUE;
     start(TASK, 1 << 30);
     passUntilEnded();
@@ -85,7 +85,7 @@ class RangeExchangerTest {
   }
 
   @Test
-  void exchangeWaitsAsTheRateDemands() {
+  void exchangeRespectsTheRateLimit() {
     fill(peer, 12); // a simulated replica sends three keys at a time
     start(TASK, 10_000);
     expectNoEnd();
@@ -102,7 +102,7 @@ class RangeExchangerTest {
     AtomicLong rate = new AtomicLong(1);
     cluster.spawn(RangeExchanger.create(own.shared(), cluster.throttling(rate::get), TASK, ended));
     for (int second = 0; second < 30; second++) {
-      cluster.pass(Duration.ofSeconds(1)); // of the many that it would have to wait
+      cluster.pass(Duration.ofSeconds(1)); // far less than the rate limit requires
     }
     expectNoEnd();
     assertThat(fetches()).isLessThan(2);
@@ -121,7 +121,7 @@ class RangeExchangerTest {
     assertThat(ends).isEmpty();
   }
 
-  /** Lets time pass until the exchange has ended. */
+  /** Advances the simulated time until the exchange has finished. */
   private void passUntilEnded() {
     await()
         .pollInterval(Duration.ofMillis(2))

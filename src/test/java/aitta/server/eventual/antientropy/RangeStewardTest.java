@@ -21,7 +21,7 @@ class RangeStewardTest {
   }
 
   @Test
-  void eachOwnerButTheLastIsAskedOnceAnInterval() {
+  void asksEveryOwnerExceptTheLastToStartRepairOncePerInterval() {
     start(7);
     passIntervals(4);
     await()
@@ -36,7 +36,7 @@ class RangeStewardTest {
   }
 
   @Test
-  void unreachableOwnerIsPassedOver() {
+  void skipsUnreachableOwners() {
     host.unreachable.add(new NodeId("n1"));
     start(7);
     passIntervals(2);

@@ -20,12 +20,12 @@ class RecoveryExchangesTest {
   private final RecoveryExchanges exchanges = new RecoveryExchanges();
 
   /**
-   * Checks the least number: with one fewer, this replica and those not asked could have
-   * acknowledged a write alone.
+   * Checks that the number is minimal. With one owner fewer, this replica and the owners that were
+   * not asked could form a quorum that acknowledged a write.
    */
   @ParameterizedTest
   @CsvSource({"1,0", "2,1", "3,2", "4,2", "5,3", "6,3", "7,4"})
-  void everyQuorumHasOneOfTheOwnersThatAreNeeded(int n, int needed) {
+  void catchingUpNeedsEnoughOwnersToIntersectEveryQuorum(int n, int needed) {
     List<NodeId> others = IntStream.rangeClosed(2, n).mapToObj(i -> new NodeId("n" + i)).toList();
     exchanges.add(7, 70, others, null);
     for (int i = 0; i < needed; i++) {
@@ -47,7 +47,7 @@ class RecoveryExchangesTest {
   }
 
   @Test
-  void replicaOfACopiedDirectoryNeedsAllOthersWhereNoneHasCaughtUp() {
+  void copiedReplicaNeedsAllOtherOwnersWhenNoneHasCaughtUp() {
     exchanges.addCopied(7, 70, List.of(N2, N3));
     exchanges.begin(0, ALL);
     exchanges.ended(new Attempt(7, 70, N2), Gain.ALL, 0);
@@ -59,12 +59,13 @@ class RecoveryExchangesTest {
   }
 
   /**
-   * Checks against the definition: a quorum of {@code n} + 1 owners acknowledged a write, one of it
-   * left, another lost its disk. Can as many others as are needed all lack the write?
+   * Checks the formula against its definition. A quorum of {@code n} + 1 owners acknowledged a
+   * write. One member of that quorum then left, and another lost its disk. The former owner is
+   * needed if a replica could catch up entirely from owners that lack the write.
    */
   @ParameterizedTest
   @CsvSource({"1", "2", "3", "4", "5", "6", "7"})
-  void formerOwnerIsAskedWhereTheOthersMayLackItsWrites(int n) {
+  void formerOwnerIsNeededWhenTheRemainingOwnersMayLackItsWrites(int n) {
     int quorumBefore = (n + 1) / 2 + 1;
     int othersThatHaveIt = quorumBefore - 2;
     int othersThatDoNot = n - 1 - othersThatHaveIt;
@@ -73,7 +74,7 @@ class RecoveryExchangesTest {
   }
 
   @Test
-  void formerOwnerIsNeededBesideTheOwnersThatHaveCaughtUp() {
+  void underReplicatedRangeNeedsBothTheFormerOwnerAndCaughtUpOwners() {
     exchanges.addOfFewer(7, 70, List.of(N2), List.of(N2, N3));
     assertThat(exchanges.begin(0, ALL))
         .containsExactly(new Attempt(7, 70, N2), new Attempt(7, 70, N3));
@@ -86,11 +87,11 @@ class RecoveryExchangesTest {
     exchanges.addOfFewer(7, 71, List.of(N2), List.of(N2, N3));
     exchanges.begin(0, ALL);
     exchanges.ended(new Attempt(7, 71, N2), Gain.ALL_OF_CAUGHT_UP, 0);
-    assertThat(exchanges.hasCaughtUp(7)).as("the former owner has not answered").isFalse();
+    assertThat(exchanges.hasCaughtUp(7)).as("the former owner has not responded").isFalse();
   }
 
   @Test
-  void pauseBetweenAttemptsGrowsToABound() {
+  void retriesBackOffExponentiallyUpToALimit() {
     exchanges.add(7, 70, List.of(N2), null);
     Attempt attempt = new Attempt(7, 70, N2);
     assertThat(exchanges.begin(0, ALL)).containsExactly(attempt);
@@ -105,7 +106,7 @@ class RecoveryExchangesTest {
   }
 
   @Test
-  void predecessorAloneIsEnough() {
+  void exchangeWithTheReplacedOwnerIsEnoughToCatchUp() {
     exchanges.add(7, 70, List.of(N2), N3);
     assertThat(exchanges.begin(0, ALL))
         .containsExactly(new Attempt(7, 70, N2), new Attempt(7, 70, N3));
@@ -124,7 +125,7 @@ class RecoveryExchangesTest {
     "ALL, ALL_OF_UNVERIFIED, false",
     "NONE, ALL_OF_UNVERIFIED, false"
   })
-  void bothFormerOwnersAreEnoughIfTheyHaveOnlyRestarted(
+  void exchangesWithBothFormerOwnersSufficeIfTheyRestartedWithoutDataLoss(
       Gain ofOwner, Gain ofPredecessor, boolean isEnough) {
     exchanges.add(7, 70, List.of(N2), N3);
     exchanges.add(8, 80, List.of(N2, N3), null);
@@ -142,7 +143,7 @@ class RecoveryExchangesTest {
   }
 
   @Test
-  void newIncarnationStartsAgain() {
+  void newIncarnationDiscardsEarlierExchanges() {
     exchanges.add(7, 70, List.of(N2, N3), null);
     exchanges.begin(0, ALL);
     exchanges.ended(new Attempt(7, 70, N2), Gain.ALL_OF_CAUGHT_UP, 0);

@@ -26,7 +26,7 @@ class RecoverySupervisorTest {
   }
 
   @Test
-  void replicaThatNobodySawFurtherIsConfirmed() {
+  void confirmsARestartedReplicaIfNoOwnerHasSeenALaterState() {
     own.be(RANGE, RecoveryState.UNVERIFIED);
     start();
     passUntil("confirmed 3");
@@ -35,7 +35,7 @@ class RecoverySupervisorTest {
   }
 
   @Test
-  void replicaThatAnOwnerSawFurtherCatchesUpWithBothOthers() {
+  void replicaThatLostWritesCatchesUpFromBothOtherOwners() {
     own.be(RANGE, RecoveryState.UNVERIFIED);
     cluster.node("n3").seen.put(RANGE, new PeerPosition(1, 11, 1));
     cluster.node("n2").replica.join(Key.of("b", "two"), Writes.set(9, 1, "v"));
@@ -47,7 +47,7 @@ class RecoverySupervisorTest {
   }
 
   @Test
-  void oneCaughtUpOwnerOfTwoIsNotEnough() {
+  void replicaCannotCatchUpFromOnlyOneOfTheTwoOtherOwners() {
     own.be(RANGE, RecoveryState.CATCHING_UP);
     cluster.node("n3").be(RANGE, RecoveryState.CATCHING_UP);
     start();
@@ -82,7 +82,7 @@ class RecoverySupervisorTest {
   }
 
   @Test
-  void unansweredQuestionIsRepeated() {
+  void retriesAVerificationRequestThatTimedOut() {
     own.be(RANGE, RecoveryState.UNVERIFIED);
     cluster.node("n2").silent = true;
     start();

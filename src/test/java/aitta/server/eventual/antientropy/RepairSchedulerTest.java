@@ -34,7 +34,7 @@ class RepairSchedulerTest {
   }
 
   @Test
-  void ownerComparesOnlyWithThoseAfterItInTheReplicaSet() {
+  void ownerStartsExchangesOnlyWithLaterOwnersInTheReplicaSet() {
     ActorRef<RepairScheduler.Command> scheduler = start("n2");
     scheduler.tell(new RepairScheduler.Begin(RANGE));
     await().until(() -> compared("n3") == 1);
@@ -52,9 +52,9 @@ class RepairSchedulerTest {
     assertThat(compared("n2")).isZero();
   }
 
-  /** It may lack what was too old, or too much, for hints. */
+  /** Hinted handoff may not cover all writes that the owner missed while it was unreachable. */
   @Test
-  void ownerThatIsBackIsComparedAtOnceAfterItsHints() {
+  void startsAnExchangeWithAReturningOwnerOnceItsHintsAreDelivered() {
     ActorRef<RepairScheduler.Command> scheduler = start("n1");
     scheduler.tell(new RepairScheduler.CompareReturned(Set.of(N2)));
     await().until(() -> compared("n3") == 1);
@@ -71,9 +71,12 @@ class RepairSchedulerTest {
     assertThat(compared("n3")).isEqualTo(1);
   }
 
-  /** One that stood still with all its clocks does not know that it was away. */
+  /**
+   * An owner whose VM was paused with all its clocks does not know that it was unreachable, so it
+   * would not start the exchange itself.
+   */
   @Test
-  void ownerComparesWithAnyThatItSawAway() {
+  void startsAnExchangeWithAnyOwnerThatWasUnreachable() {
     ActorRef<RepairScheduler.Command> last = start("n3");
     compareReturned(last);
     assertThat(compared("n1")).isZero();
@@ -88,7 +91,7 @@ class RepairSchedulerTest {
   }
 
   private void compareReturned(ActorRef<RepairScheduler.Command> scheduler) {
-    cluster.settle(); // an exchange that still runs would be due once more
+    cluster.settle(); // an exchange that is still running would be scheduled again
     scheduler.tell(new RepairScheduler.CompareReturned(Set.of()));
     cluster.settle();
   }
@@ -102,7 +105,7 @@ class RepairSchedulerTest {
         .until(
             () -> {
               cluster.pass(Duration.ofMillis(500));
-              return report(scheduler).keysRepaired() == 2; // itself, and n3 from it
+              return report(scheduler).keysRepaired() == 2; // once on n1, and then on n3
             });
     long compared = report(scheduler).keysCompared();
     scheduler.tell(new RepairScheduler.Begin(RANGE));
@@ -113,9 +116,9 @@ class RepairSchedulerTest {
   }
 
   @Test
-  void ownerComparesByItselfAfterThreeIntervalsWithoutItsSteward() {
+  void startsExchangesItselfAfterThreeIntervalsWithoutAStewardRequest() {
     ActorRef<RepairScheduler.Command> scheduler = start("n1");
-    report(scheduler); // an actor that has not begun to count misses the time that passes
+    report(scheduler); // waits until the actor has started its timer
     cluster.pass(INTERVAL);
     cluster.pass(INTERVAL);
     cluster.settle();
@@ -132,7 +135,7 @@ class RepairSchedulerTest {
   }
 
   @Test
-  void ownerDoesNotCompareByItselfWhileItsStewardAsks() {
+  void startsNoExtraExchangesWhileTheStewardSendsRequests() {
     ActorRef<RepairScheduler.Command> scheduler = start("n1");
     for (int i = 1; i <= 4; i++) {
       int begun = i;
@@ -145,7 +148,7 @@ class RepairSchedulerTest {
   }
 
   @Test
-  void replicaThatMissedCollectionsIsReplaced() {
+  void replicaThatMissedTombstoneCollectionsIsReplaced() {
     cluster.node("n2").replica.collections = 7;
     start("n1").tell(new RepairScheduler.Begin(RANGE));
     await().until(() -> cluster.node("n1").events.contains("orphaned 3 at 7"));
@@ -159,7 +162,7 @@ class RepairSchedulerTest {
     cluster.node("n2").silent = true;
     ActorRef<RepairScheduler.Command> scheduler = start("n1");
     scheduler.tell(new RepairScheduler.Begin(RANGE));
-    await().until(() -> compared("n2") == 1); // and takes the only place
+    await().until(() -> compared("n2") == 1); // this exchange occupies the only slot
     TestProbe<RangeExchanger.Ended> ended = cluster.kit().createTestProbe();
     RangeExchanger.Task fill = new RangeExchanger.Task(RANGE + 1, new NodeId("n3"), true);
     scheduler.tell(new RepairScheduler.CatchUp(fill, ended.ref()));
@@ -184,9 +187,12 @@ class RepairSchedulerTest {
         .count();
   }
 
-  /** They ask for the next exchange only once the last one has ended. */
+  /**
+   * A caller requests its next exchange only after the previous one has finished, so it would
+   * otherwise wait forever.
+   */
   @Test
-  void thoseWhoWaitForAnExchangeHearThatARestartHasEndedIt() {
+  void reportsFailureToWaitingCallersWhenTheSchedulerRestarts() {
     ActorRef<RepairScheduler.Command> scheduler =
         cluster.spawn(
             Behaviors.supervise(scheduler("n1", 0)).onFailure(SupervisorStrategy.restart()));

@@ -45,9 +45,12 @@ class ReplicaVerificationTest {
     assertThat(verification.verdict(7, ALL)).isEqualTo(Verdict.CONFIRMED);
   }
 
-  /** Whichever quorum took a write, one of those that confirmed was in it. */
+  /**
+   * Whichever quorum acknowledged a write, at least one of the confirming owners was in that
+   * quorum.
+   */
   @Test
-  void suspectReplicaIsConfirmedByOneOfEveryQuorum() {
+  void replicaThatMayHaveLostWritesNeedsAConfirmationFromEveryQuorum() {
     ReplicaVerification suspect = new ReplicaVerification(() -> true);
     suspect.add(POSITION, List.of(N2, N3));
     suspect.answered(N2, List.of(POSITION), Set.of(7), Set.of());
@@ -59,7 +62,7 @@ class ReplicaVerificationTest {
   }
 
   @Test
-  void oneConfirmationIsEnoughOnceNothingIsSuspect() {
+  void oneConfirmationIsEnoughWhenNoDataLossIsSuspected() {
     AtomicBoolean isSuspect = new AtomicBoolean(true);
     ReplicaVerification suspect = new ReplicaVerification(isSuspect::get);
     suspect.add(POSITION, List.of(N2, N3));
@@ -70,7 +73,7 @@ class ReplicaVerificationTest {
   }
 
   @Test
-  void oneDenialIsEnough() {
+  void oneDenialFailsTheVerification() {
     verification.add(POSITION, List.of(N2, N3));
     confirm(N2);
     verification.answered(N3, List.of(POSITION), Set.of(), Set.of(7));
@@ -90,7 +93,7 @@ class ReplicaVerificationTest {
   }
 
   @Test
-  void answerAboutAnEarlierIncarnationDoesNotCount() {
+  void ignoresAResponseAboutAnEarlierIncarnation() {
     verification.add(POSITION, List.of(N2));
     verification.add(new RangeIncarnation(7, 71, 1), List.of(N2));
     confirm(N2);

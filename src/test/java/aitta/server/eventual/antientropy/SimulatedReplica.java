@@ -22,8 +22,8 @@ import java.util.TreeSet;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 /**
- * Replica of a range for tests of exchanges, in the slowest and most obvious way: each answer looks
- * through all that there is.
+ * An in-memory replica of a range for tests of anti-entropy. It favors simplicity over speed, and
+ * scans all of its data for every request.
  */
 final class SimulatedReplica {
   static final int RANGE = 3;
@@ -32,7 +32,8 @@ final class SimulatedReplica {
   private static final int HASHES_A_PAGE = 5;
   private static final int KEYS_A_PAGE = 3;
   private static final int MAX_INCARNATIONS = 1000;
-  private static final List<SimulatedReplica> ALL = new CopyOnWriteArrayList<>(); // by their starts
+  // all instances, in order of creation
+  private static final List<SimulatedReplica> ALL = new CopyOnWriteArrayList<>();
 
   final Map<Key, Siblings> contents = new TreeMap<>();
   final Map<Long, List<RangeMessage.DeadKey>> collected = new TreeMap<>();
@@ -43,7 +44,8 @@ final class SimulatedReplica {
   final List<AcceptorState> heard = new ArrayList<>();
   final Set<Key> stored = new TreeSet<>();
   int matches;
-  private final List<Map<Key, Siblings>> history = new ArrayList<>(); // by the numbers of places
+  // snapshots of the contents, indexed by position
+  private final List<Map<Key, Siblings>> history = new ArrayList<>();
   private final long number;
 
   SimulatedReplica() {
@@ -63,7 +65,7 @@ final class SimulatedReplica {
     return contents.getOrDefault(key, Siblings.EMPTY);
   }
 
-  /** Forgets these keys by the next tombstone garbage collection. */
+  /** Removes these keys and records them as the next tombstone collection. */
   void collection(List<Key> keys) {
     List<RangeMessage.DeadKey> dead =
         keys.stream().map(key -> new RangeMessage.DeadKey(key, get(key).digest())).toList();
@@ -119,13 +121,16 @@ final class SimulatedReplica {
     return apply(id, (RangeMessage.ApplyCollection) question);
   }
 
-  /** Returns a place behind all that there is. */
+  /** Takes a snapshot of the current contents, and returns its position. */
   private Place here() {
     history.add(new TreeMap<>(contents));
     return new Place(start(), history.size() - 1L);
   }
 
-  /** Checks that the other replica had there all that this one had at a place of its own. */
+  /**
+   * Asserts that the other replica, at position {@code other}, had everything that this replica had
+   * at position {@code own}.
+   */
   private void match(Place other, Place own) {
     if (other.start() != 0 && own.start() == start()) {
       SimulatedReplica peer = ALL.get((int) (other.start() / MAX_INCARNATIONS) - 1);

@@ -31,7 +31,7 @@ class TombstoneCollectorTest {
   }
 
   @Test
-  void deadKeyIsForgottenByAllOwnersAfterTheSettleTime() {
+  void allOwnersRemoveADeletedKeyAfterTheSettleTime() {
     holdEverywhere();
     start("n1").tell(new TombstoneCollector.Collect(ExchangingNode.RANGE));
     await().until(() -> approvals() == 3);
@@ -44,7 +44,7 @@ class TombstoneCollectorTest {
   }
 
   @Test
-  void ownerCollectsByItselfAfterThreeIntervalsWithoutItsSteward() {
+  void startsCollectionItselfAfterThreeIntervalsWithoutAStewardRequest() {
     holdEverywhere();
     start("n1");
     pass(2);
@@ -55,7 +55,7 @@ class TombstoneCollectorTest {
   }
 
   @Test
-  void ownerWaitsForItsStewardWhileThatIsNotSilent() {
+  void startsNoCollectionItselfAfterARecentStewardRequest() {
     ActorRef<TombstoneCollector.Command> collector = start("n1");
     pass(2);
     collector.tell(new TombstoneCollector.Collect(ExchangingNode.RANGE));
@@ -77,7 +77,7 @@ class TombstoneCollectorTest {
   }
 
   @Test
-  void nothingIsCollectedWhileAMemberIsAway() {
+  void nothingIsCollectedWhileAMemberIsUnreachable() {
     holdEverywhere();
     first.unreachable.add(new NodeId("n3"));
     start("n1");
@@ -102,8 +102,8 @@ class TombstoneCollectorTest {
   }
 
   @Test
-  void rangeThatAlwaysHasMoreDoesNotHoldUpOthers() {
-    first.dead = List.of(new DeadKey(KEY, Digest.EMPTY)); // held exactly so, again and again
+  void rangeWithEndlessTombstonesDoesNotStarveOtherRanges() {
+    first.dead = List.of(new DeadKey(KEY, Digest.EMPTY)); // every round finds this key again
     Set<Integer> ranges = IntStream.range(0, 100).boxed().collect(Collectors.toSet());
     ranges.forEach(range -> first.be(range, RecoveryState.CAUGHT_UP));
     start("n1");
@@ -123,7 +123,7 @@ class TombstoneCollectorTest {
   }
 
   @Test
-  void keyOfWhichAHintIsKeptStays() {
+  void keepsAKeyForWhichAHintExists() {
     holdEverywhere();
     cluster.node("n2").hints = new int[] {0};
     start("n1");

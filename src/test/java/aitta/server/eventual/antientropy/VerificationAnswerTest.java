@@ -20,14 +20,14 @@ class VerificationAnswerTest {
   }
 
   @Test
-  void replicaThatWasNeverSeenFurtherIsConfirmed() {
+  void confirmsAReplicaIfNoLaterStateWasSeen() {
     expect(null, true);
     expect(new PeerPosition(70, 12, 1), true);
     expect(new PeerPosition(70, 3, 1), true);
   }
 
   @Test
-  void replicaSeenFurtherOrAsAnotherIncarnationIsDenied() {
+  void deniesAReplicaSeenWithALaterSequenceNumberOrAnotherIncarnation() {
     expect(new PeerPosition(70, 13, 1), false);
     expect(new PeerPosition(71, 1, 1), false);
   }
@@ -47,7 +47,7 @@ class VerificationAnswerTest {
   }
 
   @Test
-  void newOwnerThatHasLostNothingAnswersWhileItCatchesUp() {
+  void newOwnerWithoutDataLossVerifiesPeersWhileCatchingUp() {
     node.be(3, RecoveryState.CATCHING_UP, true);
     expect(null, true);
     expect(new PeerPosition(70, 12, 1), true);

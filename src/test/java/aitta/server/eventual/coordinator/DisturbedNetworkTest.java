@@ -24,7 +24,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class DisturbedNetworkTest {
   @ParameterizedTest
   @ValueSource(longs = {11, 12, 13, 14})
-  void everyRequestEndsOnceAndNoAcknowledgedWriteIsLost(long seed) {
+  void everyRequestGetsOneOutcomeAndNoAcknowledgedWriteIsLost(long seed) {
     try (FakeReplicas cluster = new FakeReplicas(5, 3, seed, 1000)) {
       Random random = new Random(seed);
       cluster.network.disturb(0.15, 5000);

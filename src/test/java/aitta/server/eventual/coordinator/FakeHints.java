@@ -21,7 +21,7 @@ import java.util.Set;
 import java.util.random.RandomGenerator;
 import org.apache.pekko.actor.typed.ActorRef;
 
-/** Hint store of one node, durable at once. */
+/** An in-memory hint store for one node, whose writes complete immediately. */
 final class FakeHints {
   private final NodeClock clock;
   private final RandomGenerator random;

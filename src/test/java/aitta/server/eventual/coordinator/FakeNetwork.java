@@ -14,11 +14,11 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiPredicate;
 
 /**
- * Links between nodes in one JVM. Messages are encoded and decoded. A seeded generator loses,
- * delays and so reorders them; tests may also hold them back.
+ * A simulated network between nodes in one JVM. It serializes every message, and uses a seeded
+ * random generator to drop, delay and reorder messages. Tests can also hold messages back.
  */
 final class FakeNetwork {
-  /** Receives the messages of a node. */
+  /** Delivers a message to its destination node. */
   interface Receiver {
     void received(NodeId to, Envelope envelope);
   }
@@ -45,7 +45,7 @@ final class FakeNetwork {
     maxDelayMicros = maxDelay;
   }
 
-  /** Cuts a node off in both directions, without notice to the others. */
+  /** Drops all messages to and from a node. The other nodes still consider it reachable. */
   void silence(NodeId node) {
     silent.add(node);
   }
@@ -54,7 +54,7 @@ final class FakeNetwork {
     silent.remove(node);
   }
 
-  /** Holds such messages back from now on. */
+  /** From now on, holds back all messages that match the predicate. */
   synchronized void holdWhere(BiPredicate<NodeId, Envelope> which) {
     hold = which;
   }
@@ -63,14 +63,14 @@ final class FakeNetwork {
     return held.size();
   }
 
-  /** Delivers the held messages, and holds no more. */
+  /** Delivers the held messages, and stops holding messages back. */
   synchronized void release() {
     hold = (to, envelope) -> false;
     held.forEach(one -> deliverLater(one.to(), one.bytes(), 0));
     held.clear();
   }
 
-  /** Drops the held messages, and holds no more. */
+  /** Drops the held messages, and stops holding messages back. */
   synchronized void lose() {
     hold = (to, envelope) -> false;
     held.clear();
@@ -94,7 +94,9 @@ final class FakeNetwork {
         () -> receiver.received(to, PeerFormat.decode(bytes)));
   }
 
-  /** Completes a disk write after the delay of a message. */
+  /**
+   * Completes a simulated disk write after a random delay from the same range as message delays.
+   */
   synchronized void disk(Runnable written) {
     int delay = maxDelayMicros == 0 ? 0 : random.nextInt(maxDelayMicros);
     time.after(Duration.ofNanos(delay * 1000L), written);

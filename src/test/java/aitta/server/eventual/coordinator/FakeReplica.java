@@ -24,8 +24,8 @@ import java.util.random.RandomGenerator;
 import org.apache.pekko.actor.typed.ActorRef;
 
 /**
- * Replica of one owner: assigns versions as in production, with a map as its disk that is slow on
- * request.
+ * A fake replica of one owner. It assigns versions with the production code, and stores them in a
+ * map that simulates a disk with configurable latency.
  */
 final class FakeReplica {
   static final int MAX_SIBLINGS = 100;
@@ -33,16 +33,16 @@ final class FakeReplica {
   private record Acknowledgement(Runnable stored, Runnable failed) {}
 
   private final NodeClock clock;
-  private final Consumer<Runnable> disk; // runs a callback once the disk is written
+  private final Consumer<Runnable> disk; // runs a callback when a disk write completes
   private final RandomGenerator random;
   private final Map<Key, Siblings> stored = new HashMap<>();
   private ReplicaWriter writer;
   private Map<Key, Siblings> nextBatch;
-  private Map<Key, Siblings> batch; // being written; empty if the disk is idle
+  private Map<Key, Siblings> batch; // the batch being written; empty if the disk is idle
   private List<Acknowledgement> waiting = new ArrayList<>();
   private List<Acknowledgement> writing = new ArrayList<>();
   private int starts;
-  private Reason refusal; // null while it works
+  private Reason refusal; // reason with which all requests are refused, or null
   private boolean caughtUp = true;
 
   FakeReplica(NodeClock clock, Consumer<Runnable> disk, RandomGenerator random) {
@@ -52,7 +52,7 @@ final class FakeReplica {
     restart();
   }
 
-  /** Restarts as after a crash: loses what is not on disk, and pending acknowledgements. */
+  /** Simulates a crash and restart, which loses unwritten data and pending acknowledgements. */
   synchronized void restart() {
     starts++;
     waiting = new ArrayList<>();
@@ -75,7 +75,7 @@ final class FakeReplica {
     return caughtUp;
   }
 
-  /** Restarts with an empty disk: the replica has to catch up. */
+  /** Restarts the replica with an empty disk, so that it has to catch up. */
   synchronized void wipe() {
     stored.clear();
     caughtUp = false;
@@ -152,7 +152,7 @@ final class FakeReplica {
     return nextBatch.getOrDefault(key, batch.getOrDefault(key, stored(key)));
   }
 
-  /** Calls back once the present state is on disk. */
+  /** Runs {@code stored} once the replica's current state is on the simulated disk. */
   private void await(Runnable stored, Runnable failed) {
     waiting.add(new Acknowledgement(stored, failed));
     writeNext();

@@ -54,18 +54,19 @@ import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.apache.pekko.actor.typed.ActorRef;
 
 /**
- * Nodes a, b, c … in one JVM, the first of which own the only range. Time passes and messages
- * arrive only while a test waits here.
+ * A simulated cluster of nodes a, b, c and so on in one JVM, with a single range that the first
+ * nodes own. Time advances and messages arrive only while a test waits in one of this class's
+ * methods.
  */
 final class FakeReplicas implements AutoCloseable {
   static final Key KEY = Key.of("bucket", "key");
   static final Key STRONG_KEY = Key.of("redis-0", "key");
-  static final Duration TIMEOUT = Duration.ofSeconds(20); // of requests that should succeed
+  static final Duration TIMEOUT = Duration.ofSeconds(20); // for requests that should succeed
 
-  /** What the fake leader returns for every request on a strong bucket. */
+  /** The outcome that the fake leader returns for every request on a strong bucket. */
   static final Outcome LEADERS_OUTCOME = new Outcome.PreconditionFailed(Siblings.EMPTY);
 
-  /** Node with its coordinators, replica and hints. */
+  /** A simulated node with real coordinator actors, a fake replica and a fake hint store. */
   final class Node implements LocalHandlers, VersionAssigner {
     final NodeId id;
     final NodeClock clock;
@@ -74,7 +75,7 @@ final class FakeReplicas implements AutoCloseable {
     final FakeReplica replica;
     final FakeHints hints;
     final Set<NodeId> unreachable = ConcurrentHashMap.newKeySet();
-    volatile ReplicaSet replicaSet; // the newest that this node knows
+    volatile ReplicaSet replicaSet; // the newest replica set that this node knows
     volatile boolean sealed;
     volatile boolean isOpen = true; // false while buckets move between the engines
     private int healths;
@@ -109,7 +110,10 @@ final class FakeReplicas implements AutoCloseable {
       restart();
     }
 
-    /** Restarts after a crash: loses all requests and everything that is not on disk. */
+    /**
+     * Simulates a crash and restart, which loses all running requests and all data that is not on
+     * disk.
+     */
     void restart() {
       if (coordinators != null) {
         kit.stop(coordinators);
@@ -119,7 +123,10 @@ final class FakeReplicas implements AutoCloseable {
       startCoordinators();
     }
 
-    /** Forgets timeouts of peers; running requests end. */
+    /**
+     * Resets this node's record of slow peers by restarting its coordinators, which also aborts
+     * running requests.
+     */
     void forgetHealth() {
       kit.stop(coordinators);
       kit.stop(leaderRouter);
@@ -170,7 +177,7 @@ final class FakeReplicas implements AutoCloseable {
       return new Route(0, now.owners(), now.epoch(), Set.copyOf(reachable), fallbacks);
     }
 
-    /** Learns of a decided replica set. */
+    /** Adopts the given replica set if it is newer, which also unseals the replica. */
     synchronized void learn(ReplicaSet newer) {
       if (newer.epoch() > replicaSet.epoch()) {
         replicaSet = newer;
@@ -178,7 +185,10 @@ final class FakeReplicas implements AutoCloseable {
       }
     }
 
-    /** Refuses a request of another epoch, like a replica; null if there is no reason. */
+    /**
+     * Returns the refusal that a real replica would send if it is sealed, not an owner or in
+     * another epoch. Returns null if the request is acceptable.
+     */
     private PeerMessage.Reply refusal(long id, int version) {
       ReplicaSet now = replicaSet;
       if (version == PeerMessage.OfReplica.ANY_EPOCH && now.isOwner(this.id)) {
@@ -230,7 +240,7 @@ final class FakeReplicas implements AutoCloseable {
 
     @Override
     public void recordPosition(int range, NodeId peer, long incarnation, long seqNr) {
-      // not used
+      // These tests do not use replica positions.
     }
 
     @Override
@@ -265,10 +275,10 @@ final class FakeReplicas implements AutoCloseable {
     }
 
     /**
-     * Submits a request.
+     * Submits a request to this node.
      *
-     * @param caller its trace records answers when the coordinator handles them, which is later
-     *     than the sender's disk shows their effect
+     * @param caller its trace records each response when the coordinator handles it, which is later
+     *     than the write appears on the sender's disk
      */
     CompletableFuture<Outcome> submit(Request request, Caller caller) {
       CompletableFuture<Outcome> outcome = new CompletableFuture<>();
@@ -294,7 +304,7 @@ final class FakeReplicas implements AutoCloseable {
   }
 
   private static final long BEGIN_MILLIS = 1_700_000_000_000L;
-  private static final Duration PATIENCE = Duration.ofMinutes(3);
+  private static final Duration MAX_WAIT = Duration.ofMinutes(3);
 
   final ActorTestKit kit =
       ActorTestKit.create(PassingTime.config().withFallback(ConfigFactory.load()));
@@ -303,13 +313,14 @@ final class FakeReplicas implements AutoCloseable {
   final Map<NodeId, Node> nodes = new LinkedHashMap<>();
   final FakeNetwork network;
   final AtomicInteger asked = new AtomicInteger();
-  final AtomicInteger answers = new AtomicInteger(); // callbacks, at most one per request
-  final List<String> executedBy = new CopyOnWriteArrayList<>(); // one leader per execution
-  volatile ActorRef<PeerMessage.Reply> leadersReplyTo; // of the last executed request
+  final AtomicInteger answers = new AtomicInteger(); // number of outcomes delivered
+  // the executing leader of each strong request
+  final List<String> executedBy = new CopyOnWriteArrayList<>();
+  volatile ActorRef<PeerMessage.Reply> leadersReplyTo; // reply address of the last strong request
   private final AtomicLong skippedNanos = new AtomicLong();
   private final int maxRunning;
   private final Duration fallbackAfter;
-  private volatile NodeId leader; // of the Raft log; null for none
+  private volatile NodeId leader; // the Raft leader, or null
 
   FakeReplicas(int size, int ownerCount) {
     this(size, ownerCount, 1, 1000);
@@ -346,7 +357,7 @@ final class FakeReplicas implements AutoCloseable {
     return nodes.get(new NodeId(id));
   }
 
-  /** Makes a node unreachable, and lets all others know. */
+  /** Disconnects a node, and marks it as unreachable on all other nodes. */
   void takeAway(String id) {
     network.silence(new NodeId(id));
     nodes.values().stream()
@@ -363,7 +374,7 @@ final class FakeReplicas implements AutoCloseable {
     return time.nanos() + skippedNanos.get();
   }
 
-  /** Advances the clocks at once; nothing happens in between. */
+  /** Moves the clocks forward without running timers or delivering messages in between. */
   void skip(Duration some) {
     skippedNanos.addAndGet(some.toNanos());
   }
@@ -376,7 +387,9 @@ final class FakeReplicas implements AutoCloseable {
     long begin = time.nanos();
     time.pass(Duration.ZERO);
     while (!condition.getAsBoolean()) {
-      assertThat(time.nanos() - begin).as("waited in vain").isLessThan(PATIENCE.toNanos());
+      assertThat(time.nanos() - begin)
+          .as("simulated time spent waiting for the condition")
+          .isLessThan(MAX_WAIT.toNanos());
       time.pass(Duration.ofMillis(1));
     }
   }
@@ -386,7 +399,7 @@ final class FakeReplicas implements AutoCloseable {
     return answer.join();
   }
 
-  /** Waits until every request has ended; time passes as needed. */
+  /** Advances time until no node has a request in progress. */
   void settle() {
     passUntil(
         () -> {
@@ -456,7 +469,7 @@ final class FakeReplicas implements AutoCloseable {
     return new Request.Read(KEY, r, strict, TIMEOUT);
   }
 
-  /** Live values of a quorum read through this node. */
+  /** Performs a quorum read through the given node, and returns the values that are not deleted. */
   Set<String> readAt(String id) {
     Outcome outcome = node(id).ask(read(ConsistencyLevel.QUORUM, false));
     assertThat(outcome).isInstanceOf(Outcome.ReadDone.class);

@@ -30,8 +30,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Writes with an abbreviated context. Owner a still has the value "old", which owners b and c have
- * replaced with "seen". The client has read "seen". Nodes d and e are not owners.
+ * Tests writes with an abbreviated context. Owner a still has the value "old", which owners b and c
+ * have replaced with "seen". The client has read "seen". Nodes d and e are not owners.
  */
 class HistoryCoordinatorTest {
   private static final NodeId A = new NodeId("a");
@@ -53,7 +53,7 @@ class HistoryCoordinatorTest {
   }
 
   @AfterEach
-  void everyRequestEndsOnceAndLeavesNothing() {
+  void assertOneOutcomePerRequestAndNoLeaks() {
     cluster.settle();
     cluster.assertEveryRequestWasAnsweredOnce();
     cluster.close();
@@ -77,7 +77,7 @@ class HistoryCoordinatorTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"a, new", "a,", "d, new", "d,"}) // no value is a delete
+  @CsvSource({"a, new", "a,", "d, new", "d,"}) // a missing value means a delete
   void aStaleOwnerThatCoordinatesTheWriteKeepsNoFalseSibling(String through, String value) {
     cluster.network.holdWhere(
         (to, envelope) -> envelope.message() instanceof PeerMessage.Forward && !to.equals(A));
@@ -139,7 +139,7 @@ class HistoryCoordinatorTest {
 
   /** All digests are already queued when the first one completes the context. */
   @Test
-  void aLateDigestIsNotTakenForARefusalOfTheForwardedWrite() {
+  void aLateDigestIsNotMistakenForARefusalOfTheForwardedWrite() {
     write("a", putAt("everywhere", ConsistencyLevel.ALL, true));
     FakeReplicas.Node d = cluster.node("d");
     List<RequestActor.FromNode> digests = new CopyOnWriteArrayList<>();

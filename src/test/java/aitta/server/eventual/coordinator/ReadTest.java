@@ -27,14 +27,14 @@ class ReadTest {
   private final FakeReplicas cluster = new FakeReplicas(5, 3);
 
   @AfterEach
-  void everyRequestEndsOnceAndLeavesNothing() {
+  void assertOneOutcomePerRequestAndNoLeaks() {
     cluster.settle();
     cluster.assertEveryRequestWasAnsweredOnce();
     cluster.close();
   }
 
   @Test
-  void aReadIsAnsweredOnceROwnersHaveAnswered() {
+  void readCompletesOnceROwnersHaveResponded() {
     cluster.node("a").ask(putAt("v", ConsistencyLevel.ALL, true));
     for (ConsistencyLevel r :
         List.of(ConsistencyLevel.ONE, ConsistencyLevel.QUORUM, ConsistencyLevel.ALL)) {
@@ -65,7 +65,7 @@ class ReadTest {
   }
 
   @Test
-  void largeSiblingsAreReadByFewAtATime() {
+  void readOfLargeSiblingsWaitsForMemoryOrFailsAsOverloaded() {
     for (char c : new char[] {'x', 'y', 'z'}) {
       cluster.node("a").ask(beside(String.valueOf(c).repeat(3 << 20)));
     }
@@ -92,16 +92,17 @@ class ReadTest {
     assertThat(cluster.readAt("e")).containsExactly("v");
   }
 
-  /** For example after a short network problem. */
+  /** An owner's latency estimate can be very high, for example after a brief network outage. */
   @Test
-  void aReadAsksAnotherOwnerInTimeEvenIfTheSilentOneIsUsuallySlow() {
+  void readHedgesBeforeItsDeadlineEvenIfTheUnresponsiveOwnerIsUsuallySlow() {
     cluster.node("a").ask(putAt("v", ConsistencyLevel.ALL, true));
     PeerHealth health = cluster.node("a").health;
     for (int i = 0; i < 100; i++) {
       health.answered(B, Duration.ofMinutes(1).toNanos() / 1000);
     }
     health.silent(
-        C, cluster.node("a").clock.nanos() + Duration.ofMinutes(1).toNanos()); // so that b is asked
+        // makes the read prefer b over c
+        C, cluster.node("a").clock.nanos() + Duration.ofMinutes(1).toNanos());
     cluster.network.silence(B);
     RequestTrace trace = RequestTrace.begin();
     CompletableFuture<Outcome> outcome =
@@ -130,7 +131,7 @@ class ReadTest {
   }
 
   @Test
-  void anEmptyAnswerNeedsAReplyOfAnOwner() {
+  void reportsAKeyAsAbsentOnlyAfterAnOwnerHasResponded() {
     List.of("a", "b", "c").forEach(cluster::takeAway);
     assertThat(cluster.node("d").ask(read(ConsistencyLevel.QUORUM, false)))
         .isInstanceOf(Outcome.QuorumNotMet.class);
@@ -141,7 +142,7 @@ class ReadTest {
   }
 
   @Test
-  void anErrorNamesTheNumberOfAnswers() {
+  void quorumErrorReportsRequiredAndReceivedResponses() {
     cluster.takeAway("b");
     cluster.takeAway("c");
     Outcome outcome = cluster.node("a").ask(read(ConsistencyLevel.QUORUM, true));
@@ -151,7 +152,7 @@ class ReadTest {
   }
 
   @Test
-  void anErrorNamesTheReasonsOfRefusals() {
+  void quorumErrorReportsWhyOwnersRefused() {
     cluster.node("b").replica.refuse(Reason.STARTING);
     cluster.node("c").replica.refuse(Reason.DISK);
     var missed = (Outcome.QuorumNotMet) cluster.node("e").ask(read(ConsistencyLevel.QUORUM, true));
@@ -159,7 +160,7 @@ class ReadTest {
   }
 
   @Test
-  void ownersThatAreCatchingUpDoNotCountForStrictReadsAndAreNamed() {
+  void strictReadExcludesOwnersThatAreCatchingUpAndNamesThemInTheError() {
     cluster.node("a").ask(putAt("v", ConsistencyLevel.ALL, true));
     cluster.node("b").replica.wipe();
     for (String through : List.of("a", "b", "e")) {
@@ -167,7 +168,7 @@ class ReadTest {
           (Outcome.ReadDone) cluster.node(through).ask(read(ConsistencyLevel.QUORUM, true));
       assertThat(valuesOf(found.siblings())).containsExactly("v");
       assertThat(found.answered()).isEqualTo(2);
-      cluster.node("b").replica.wipe(); // undoes the repair
+      cluster.node("b").replica.wipe(); // undoes the read repair
     }
     cluster.node("c").replica.setCaughtUp(false);
     var missed = (Outcome.QuorumNotMet) cluster.node("e").ask(read(ConsistencyLevel.QUORUM, true));

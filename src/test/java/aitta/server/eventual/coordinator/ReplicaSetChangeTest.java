@@ -33,7 +33,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Requests during a change of the replica set: nodes a, b and c are owners, d joins. */
+/**
+ * Tests requests during a change of the replica set. Nodes a, b and c are the owners, and d joins.
+ */
 class ReplicaSetChangeTest {
   private static final ReplicaSet FIRST_REPLACED = list("d", "b", "c");
   private static final ReplicaSet LAST_REPLACED = list("a", "b", "d");
@@ -49,7 +51,10 @@ class ReplicaSetChangeTest {
     return new ReplicaSet(0, 2, Stream.of(owners).map(NodeId::new).toList());
   }
 
-  /** Changes the replica set as some nodes know it; the new owner has the earlier writes. */
+  /**
+   * Copies the existing data to the new owner d, and announces the new replica set to only the
+   * {@code informed} nodes.
+   */
   private void change(ReplicaSet replicaSet, String... informed) {
     Siblings held = cluster.node("b").replica.stored(KEY);
     CompletableFuture<PeerMessage.Reply> stored = new CompletableFuture<>();
@@ -72,7 +77,7 @@ class ReplicaSetChangeTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"a", "b", "c", "d"})
-  void readsFindThePresentOwnersThroughAnyNode(String through) {
+  void readsFindTheCurrentOwnersThroughAnyNode(String through) {
     cluster.node("a").ask(putAt("value", ConsistencyLevel.ALL, true));
     change(FIRST_REPLACED, "b", "c", "d");
     Outcome outcome = cluster.node(through).ask(read(ConsistencyLevel.QUORUM, true));
@@ -82,7 +87,7 @@ class ReplicaSetChangeTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"a", "b", "c", "d"})
-  void plainWritesGoToThePresentOwnersAndSupersedeEachOther(String through) {
+  void overwritesReachTheCurrentOwnersAndSupersedeTheOldValue(String through) {
     cluster.node("a").ask(putAt("old", ConsistencyLevel.ALL, true));
     change(FIRST_REPLACED, "b", "c", "d");
     assertThat(cluster.node(through).ask(put("new"))).isInstanceOf(Outcome.WriteDone.class);
@@ -96,7 +101,7 @@ class ReplicaSetChangeTest {
   @Test
   void aVersionAssignedInTheOldEpochIsSentToAllOwnersOfTheNewOne() {
     change(LAST_REPLACED, "b", "d");
-    cluster.node("c").sealed = true; // like most owners of the old epoch then
+    cluster.node("c").sealed = true; // a change of owners seals a majority of the old owners
     Outcome outcome = cluster.node("a").ask(beside("value"));
     assertThat(((Outcome.WriteDone) outcome).siblings().versions()).hasSize(1);
     cluster.settle();
@@ -107,9 +112,12 @@ class ReplicaSetChangeTest {
     }
   }
 
-  /** An owner has a newer version, and this node must not assign another one any more. */
+  /**
+   * The new owners have a newer version, so the write needs a second version. Its coordinator is no
+   * longer an owner and must not assign one.
+   */
   @Test
-  void aNodeThatGivesAWriteBackIsDoneWithIt() {
+  void formerOwnerStopsCoordinatingAWriteAfterHandingItBack() {
     AtomicReference<NodeId> before = new AtomicReference<>();
     cluster.network.holdWhere(
         (to, envelope) -> {
@@ -139,7 +147,7 @@ class ReplicaSetChangeTest {
   }
 
   @Test
-  void requestsWaitUntilASealEnds() {
+  void requestsWaitUntilAPendingOwnerChangeIsDecided() {
     cluster.node("a").ask(putAt("value", ConsistencyLevel.ALL, true));
     seal(true);
     CompletableFuture<Outcome> reading =
@@ -156,7 +164,7 @@ class ReplicaSetChangeTest {
   }
 
   @Test
-  void aLastingSealEndsStrictRequestsByTheirTimeout() {
+  void strictRequestsTimeOutWhileReplicasStaySealed() {
     seal(true);
     Request.Write write =
         within(putAt("value", ConsistencyLevel.QUORUM, true), Duration.ofMillis(150));
@@ -168,10 +176,12 @@ class ReplicaSetChangeTest {
     cluster.assertEveryRequestWasAnsweredOnce();
   }
 
-  /** Only two nodes are left, so each of them has to count. */
+  /**
+   * Only two nodes are reachable, so both must count towards the quorum even if they are sealed.
+   */
   @ParameterizedTest
   @CsvSource({"a, b, ab", "a, b, a", "a, b, b", "d, a, a", "a, d, a"})
-  void sloppyRequestsSucceedDuringALastingSeal(String through, String other, String sealed) {
+  void sloppyRequestsSucceedWhileReplicasStaySealed(String through, String other, String sealed) {
     cluster.node("a").ask(putAt("old", ConsistencyLevel.ALL, true));
     Stream.of("a", "b", "c", "d")
         .filter(node -> !node.equals(through) && !node.equals(other))
@@ -196,7 +206,7 @@ class ReplicaSetChangeTest {
 
   /**
    * The coordinating owner has missed the value that the overwrite must replace, so the write needs
-   * a second version. The owner is sealed before it can assign that.
+   * a second version. The owner is sealed before it can assign that version.
    */
   @ParameterizedTest
   @CsvSource({"a, true", "a, false", "d, true", "d, false"})
@@ -245,7 +255,7 @@ class ReplicaSetChangeTest {
   }
 
   @Test
-  void sloppyRequestsDoNotWaitForAnOwnerToLearnOfTheDecision() {
+  void sloppyRequestsDoNotWaitForAnOwnerToLearnTheNewReplicaSet() {
     cluster.node("a").ask(putAt("old", ConsistencyLevel.ALL, true));
     change(LAST_REPLACED, "a");
     Stream.of("c", "d").forEach(cluster::takeAway);

@@ -19,25 +19,27 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Writes with a short timeout while owners are silent without notice: time must be left for other
- * owners and fallback nodes.
+ * Tests writes with a short timeout while owners are down but not yet detected as unreachable. The
+ * coordinator must leave enough time for other owners and fallback nodes.
  */
 class ShortTimeTest {
   private static final Duration FALLBACK_AFTER = Duration.ofSeconds(2);
 
-  /** Too short to wait that long for two silent owners. */
+  /**
+   * This timeout is too short to wait {@link #FALLBACK_AFTER} for each of two unresponsive owners.
+   */
   private static final Duration TIMEOUT = Duration.ofMillis(3800);
 
   private FakeReplicas cluster = new FakeReplicas(5, 3, 1, 1000, FALLBACK_AFTER);
 
   @AfterEach
-  void everyRequestEndsOnceAndLeavesNothing() {
+  void assertOneOutcomePerRequestAndNoLeaks() {
     cluster.settle();
     cluster.assertEveryRequestWasAnsweredOnce();
     cluster.close();
   }
 
-  /** Two silent owners, and the node that takes the write. */
+  /** Each case names two unresponsive owners, followed by the node that receives the write. */
   static Stream<List<String>> silentOwners() {
     return Stream.of(
         List.of("b", "c", "d"),
@@ -49,7 +51,7 @@ class ShortTimeTest {
 
   @ParameterizedTest
   @MethodSource("silentOwners")
-  void oneLivingOwnerOfThreeIsEnough(List<String> names) {
+  void sloppyWriteSucceedsWithOneLiveOwnerOfThree(List<String> names) {
     Outcome.WriteDone first = (Outcome.WriteDone) cluster.node("e").ask(put("first"));
     cluster.network.silence(cluster.node(names.get(0)).id);
     cluster.network.silence(cluster.node(names.get(1)).id);
@@ -65,7 +67,7 @@ class ShortTimeTest {
     return FakeReplicas.after(value, seen);
   }
 
-  /** All orders of owners occur. */
+  /** The write is repeated so that the owners are tried in different orders. */
   @Test
   void aForwardedWriteSkipsSilentOwners() {
     cluster.node("e").ask(put("first"));
@@ -79,9 +81,9 @@ class ShortTimeTest {
     }
   }
 
-  /** The owner has confirmed that it is working, and is paused then. */
+  /** The owner reports progress to the forwarding node, and then pauses. */
   @Test
-  void anOwnerThatIsPausedWhileWorkingIsReplacedInTime() {
+  void forwardedWriteFailsOverInTimeWhenItsCoordinatorPauses() {
     cluster.network.holdWhere((to, envelope) -> FakeNetwork.isStore(envelope));
     cluster.network.silence(cluster.node("b").id);
     cluster.network.silence(cluster.node("c").id);
@@ -92,9 +94,12 @@ class ShortTimeTest {
     cluster.network.lose();
   }
 
-  /** The leader may have taken a job for it, and only its answer is lost. */
+  /**
+   * The leader may have popped an element for the blocked client, and only the response may have
+   * been lost.
+   */
   @Test
-  void aClientThatWaitsIsNotToldThatNothingWasDone() {
+  void timedOutBlockingCommandReportsThatItMayHaveTakenEffect() {
     cluster.owners.forEach(cluster.network::silence);
     Request.Waiter client = new Request.Waiter(5, 1, 1_000);
     Request take =

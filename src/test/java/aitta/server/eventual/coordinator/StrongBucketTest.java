@@ -28,7 +28,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Requests that need a strong bucket. Nodes a, b and c are owners, and a is the first leader. */
+/**
+ * Tests requests that need a strong bucket. Nodes a, b and c are the owners, and a is the initial
+ * leader.
+ */
 class StrongBucketTest {
   private static final Content VALUE = new Content(new byte[] {'1'}, "text/plain", "", 0);
   private static final Supersedes ALL = Supersedes.AllKnown.INSTANCE;
@@ -39,7 +42,7 @@ class StrongBucketTest {
   private final FakeReplicas.Node d = cluster.node("d");
 
   @AfterEach
-  void everyRequestEndsOnceAndLeavesNothing() {
+  void assertOneOutcomePerRequestAndNoLeaks() {
     cluster.settle();
     cluster.assertEveryRequestWasAnsweredOnce();
     cluster.close();
@@ -56,7 +59,7 @@ class StrongBucketTest {
   }
 
   @Test
-  void anEventualBucketRefusesThemWithoutSendingOrStoringAnything() {
+  void eventualBucketRefusesStrongOperationsWithoutSendingOrStoringAnything() {
     cluster.network.holdWhere((to, envelope) -> true);
     PartRange fields = new PartRange(PartOrder.NAME, new byte[0], new byte[0], 1);
     for (Request request :
@@ -99,7 +102,7 @@ class StrongBucketTest {
   }
 
   @Test
-  void aLeaderThatIsNoOwnerAnyMoreIsNotAsked() {
+  void cachedLeaderIsSkippedOnceItIsNoLongerAnOwner() {
     FakeReplicas.Node b = cluster.node("b");
     b.leaders.learn(0, d.id);
     cluster.network.holdWhere((to, envelope) -> to.equals(d.id));
@@ -166,10 +169,11 @@ class StrongBucketTest {
     assertThat(cluster.executedBy).containsExactly("a", "b");
   }
 
-  /** Otherwise a leader that is only slow would get each request twice. */
+  /** Otherwise, a leader that is merely slow would receive every request twice. */
   @ParameterizedTest
   @CsvSource({"2, 10", "20, 20"})
-  void aLeaderThatAnswersOtherRequestsIsWaitedForLonger(int timeoutSeconds, int tenthsWaited) {
+  void waitsLongerBeforeResendingToALeaderThatRespondsToOtherRequests(
+      int timeoutSeconds, int tenthsWaited) {
     d.ask(WRITE);
     cluster.network.holdWhere(
         (to, envelope) -> envelope.message() instanceof PeerMessage.AskLeader);
@@ -181,7 +185,9 @@ class StrongBucketTest {
         assertThat(cluster.network.heldCount()).as("requests").isOne();
       }
     }
-    assertThat(cluster.network.heldCount()).as("requests, as one may be lost").isEqualTo(2);
+    assertThat(cluster.network.heldCount())
+        .as("requests sent, including one retry in case the first was lost")
+        .isEqualTo(2);
     cluster.network.release();
     assertThat(cluster.get(outcome)).isEqualTo(LEADERS_OUTCOME);
   }
@@ -211,7 +217,7 @@ class StrongBucketTest {
   }
 
   @Test
-  void neitherEngineBeginsARequestWhileItsBucketMovesBetweenThem() {
+  void refusesRequestsWhileABucketChangesItsConsistencyModel() {
     d.isOpen = false;
 
     assertThat(d.ask(WRITE)).isInstanceOf(Outcome.NotReady.class);

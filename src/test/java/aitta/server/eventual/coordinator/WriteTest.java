@@ -41,7 +41,7 @@ class WriteTest {
   private FakeReplicas cluster = new FakeReplicas(5, 3, 1, 1000, FALLBACK_AFTER);
 
   @AfterEach
-  void everyRequestEndsOnceAndLeavesNothing() {
+  void assertOneOutcomePerRequestAndNoLeaks() {
     cluster.settle();
     cluster.assertEveryRequestWasAnsweredOnce();
     cluster.close();
@@ -53,7 +53,7 @@ class WriteTest {
   }
 
   @Test
-  void aWriteIsDurableOnWOwnersBeforeTheAnswer() {
+  void writeIsDurableOnWOwnersBeforeItIsAcknowledged() {
     for (ConsistencyLevel w :
         List.of(ConsistencyLevel.ONE, ConsistencyLevel.QUORUM, ConsistencyLevel.ALL)) {
       Outcome.WriteDone written = done(cluster.node("b").ask(putAt(w.toString(), w, true)));
@@ -69,13 +69,13 @@ class WriteTest {
   }
 
   @Test
-  void everyOwnerHasItInTheEnd() {
+  void everyOwnerEventuallyStoresTheWrite() {
     done(cluster.node("a").ask(putAt("v", ConsistencyLevel.ONE, false)));
     cluster.passUntil(() -> cluster.owners.stream().allMatch(owner -> holds(owner, "v")));
   }
 
   @Test
-  void plainWritesOneAfterTheOtherThroughAllNodesLeaveOneValue() {
+  void sequentialOverwritesThroughDifferentNodesLeaveNoSiblings() {
     for (int i = 0; i < 30; i++) {
       String through = String.valueOf((char) ('a' + i % 5));
       done(cluster.node(through).ask(put("v" + i)));
@@ -84,10 +84,10 @@ class WriteTest {
     }
   }
 
-  /** Its client may have repeated it elsewhere, and written more since. */
+  /** The client may have retried the write through another node, and written newer values since. */
   @ParameterizedTest
-  @ValueSource(strings = {"a", "d"}) // an owner and another node
-  void aWriteWhoseClientHasGoneIsNotDone(String node) {
+  @ValueSource(strings = {"a", "d"}) // an owner and a non-owner
+  void writeIsNotAppliedAfterItsClientDisconnects(String node) {
     done(cluster.node("b").ask(put("newer")));
     Caller gone = new Caller(RequestTrace.NONE, () -> false);
     for (Request.Write late : List.of(put("late"), latest("late"))) {
@@ -97,9 +97,9 @@ class WriteTest {
     assertThat(cluster.readAt("c")).containsExactly("newer");
   }
 
-  /** No clock shows the pause: that of the whole machine stood still. */
+  /** The delay is invisible to every clock, as when a whole VM is paused. */
   @Test
-  void aForwardedWriteThatComesLateIsNotDone() {
+  void delayedForwardedWriteIsNotAppliedAfterItsClientDisconnects() {
     for (Request.Write late : List.of(put("late"), latest("late"), beside("late"))) {
       AtomicBoolean waits = new AtomicBoolean(true);
       cluster.network.holdWhere(
@@ -115,20 +115,23 @@ class WriteTest {
     }
   }
 
-  /** Holds what lets an owner go on, and returns which owner that is. */
+  /**
+   * Holds back the approvals of forwarded writes, and returns a reference to the first owner whose
+   * approval is held.
+   */
   private AtomicReference<NodeId> holdConfirmations() {
     AtomicReference<NodeId> working = new AtomicReference<>();
     cluster.network.holdWhere(
         (to, envelope) -> {
-          boolean goesOn = envelope.message() instanceof PeerMessage.GoOn;
-          working.compareAndSet(null, goesOn ? to : null);
-          return goesOn;
+          boolean isApproval = envelope.message() instanceof PeerMessage.GoOn;
+          working.compareAndSet(null, isApproval ? to : null);
+          return isApproval;
         });
     return working;
   }
 
   @Test
-  void aForwardedWriteThatWasConfirmedEarlierStaysBesideWhatCameSince() {
+  void delayedApprovedWriteBecomesASiblingOfNewerWrites() {
     AtomicReference<NodeId> working = holdConfirmations();
     AtomicBoolean waits = new AtomicBoolean(true);
     CompletableFuture<Outcome> late =
@@ -142,14 +145,14 @@ class WriteTest {
   }
 
   @Test
-  void aWriteThatASecondOwnerGetsStaysOne() {
+  void writeRetriedOnASecondOwnerLeavesOneVersion() {
     Outcome.WriteDone before = done(cluster.node("a").ask(put("before")));
     for (Request.Write write : List.of(put("v"), after("w", before.seen()), beside("x"))) {
       AtomicReference<NodeId> working = new AtomicReference<>();
       cluster.network.holdWhere(
           (to, envelope) -> {
-            boolean goesOn = envelope.message() instanceof PeerMessage.GoOn;
-            working.compareAndSet(null, goesOn ? to : null);
+            boolean isApproval = envelope.message() instanceof PeerMessage.GoOn;
+            working.compareAndSet(null, isApproval ? to : null);
             return envelope.from().equals(working.get());
           });
       done(cluster.node("d").ask(write));
@@ -161,7 +164,10 @@ class WriteTest {
     assertThat(cluster.node("c").replica.stored(KEY).versions()).hasSize(3);
   }
 
-  /** Each that is stored has to know of those before it, or it would drop them. */
+  /**
+   * Each version's context must account for the versions stored before it, or storing it would drop
+   * them.
+   */
   @Test
   void concurrentWritesWithContextsThroughAnotherNodeAreAllKept() {
     cluster.network.disturb(0, 5000);
@@ -171,9 +177,9 @@ class WriteTest {
     assertThat(cluster.readAt("c")).hasSize(40);
   }
 
-  /** The forwarding node has given the write to another owner by then. */
+  /** By the time the approval arrives, the forwarding node has moved on to another owner. */
   @Test
-  void aConfirmationThatComesLateIsOverdue() {
+  void forwardedWriteIsDiscardedIfItsApprovalArrivesTooLate() {
     for (Request.Write late : List.of(put("late"), beside("late"))) {
       AtomicReference<NodeId> working = holdConfirmations();
       done(cluster.node("a").ask(put("before")));
@@ -188,7 +194,7 @@ class WriteTest {
   }
 
   @Test
-  void concurrentOverwritesThroughAnotherNodeLeaveOneValueOfEachOwner() {
+  void concurrentForwardedOverwritesLeaveAtMostOneSiblingPerOwner() {
     cluster.network.disturb(0, 5000);
     List<CompletableFuture<Outcome>> all =
         IntStream.range(0, 40).mapToObj(i -> cluster.node("d").submit(put("v" + i))).toList();
@@ -209,10 +215,11 @@ class WriteTest {
   }
 
   /**
-   * Its version is assigned by an owner that lacks the earlier one, and then by what others say.
+   * Owner a assigns the first version without knowing the earlier write, and then a second version
+   * with the context of the other owners.
    */
   @Test
-  void aPlainWriteAtAnOwnerThatMissedTheLastOneSupersedesIt() {
+  void overwriteSupersedesAWriteThatItsCoordinatorMissed() {
     cluster.network.holdWhere((to, envelope) -> FakeNetwork.isStore(envelope) && to.equals(A));
     done(cluster.node("b").ask(put("missed")));
     assertThat(holds(A, "missed")).isFalse();
@@ -223,9 +230,12 @@ class WriteTest {
     assertThat(cluster.readAt("a")).containsExactly("newer");
   }
 
-  /** What it would replace in its second step may have come after its client had gone. */
+  /**
+   * A second version could supersede writes that were made after the client disconnected, so none
+   * is assigned.
+   */
   @Test
-  void aPlainWriteWhoseClientGoesMeanwhileStaysBesideWhatItsOwnerMissed() {
+  void overwriteDoesNotSupersedeMissedVersionsAfterItsClientDisconnects() {
     cluster.network.holdWhere(
         (to, envelope) ->
             to.equals(A)
@@ -254,9 +264,9 @@ class WriteTest {
   }
 
   @Test
-  void aLatestWriteIsNewerThanOneFromAClockThatRunsAhead() {
+  void lastWriteWinsEvenIfAnEarlierWriteHasAFutureTimestamp() {
     cluster.node("b").wallOffsetMillis.set(3_600_000);
-    cluster.network.silence(A); // so that it does not learn the timestamp
+    cluster.network.silence(A); // keeps a from learning the future timestamp
     done(cluster.node("b").ask(latest("from the future")));
     cluster.network.wake(A);
     Outcome.WriteDone written = done(cluster.node("a").ask(latest("now")));
@@ -266,13 +276,13 @@ class WriteTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"a", "d"}) // the stale owner, and a node that forwards the delete
-  void aLatestDeleteWinsOverAnAcknowledgedValueWithALaterTimestamp(String through) {
+  void lastWriteWinsDeleteRemovesAnAcknowledgedValueWithAFutureTimestamp(String through) {
     cluster.node("b").wallOffsetMillis.set(3_600_000);
     cluster.network.silence(A);
     Outcome.WriteDone value = done(cluster.node("b").ask(latest("from the future")));
     cluster.settle();
     cluster.network.wake(A);
-    cluster.node("d").unreachable.addAll(List.of(B, C)); // so that it forwards to a
+    cluster.node("d").unreachable.addAll(List.of(B, C)); // makes d forward the delete to a
     Outcome.WriteDone deleted = done(cluster.node(through).ask(latest(null)));
     assertThat(deleted.siblings().highestTimestamp())
         .isGreaterThan(value.siblings().highestTimestamp());
@@ -280,7 +290,7 @@ class WriteTest {
   }
 
   @Test
-  void aLatestDeleteWithOneCopyStillReplacesAValueWithALaterTimestamp() {
+  void lastWriteWinsDeleteAtLevelOneSupersedesAValueWithAFutureTimestamp() {
     cluster.node("b").wallOffsetMillis.set(3_600_000);
     cluster.network.silence(A);
     Outcome.WriteDone value = done(cluster.node("b").ask(latest("from the future")));
@@ -293,7 +303,10 @@ class WriteTest {
     assertThat(deleted.siblings().context().covers(value.dot())).isTrue();
   }
 
-  /** Leaves a newer version on c alone: b has lost its data, and a never got it. */
+  /**
+   * Leaves a version with a future timestamp on only owner c: b has lost its data, and a never
+   * received the version.
+   */
   private void leaveTheNewestToOneOwner() {
     cluster.node("c").wallOffsetMillis.set(3_600_000);
     cluster.network.silence(A);
@@ -304,7 +317,7 @@ class WriteTest {
   }
 
   @Test
-  void aStrictLatestWriteDoesNotCountOwnersThatMayLackNewerVersions() {
+  void strictLastWriteWinsWriteDoesNotCountOwnersThatAreCatchingUp() {
     leaveTheNewestToOneOwner();
     cluster.network.holdWhere((to, envelope) -> isStored(C, envelope));
     CompletableFuture<Outcome> outcome = cluster.node("a").submit(strictLatest("now"));
@@ -320,9 +333,9 @@ class WriteTest {
     return envelope.from().equals(by) && envelope.message() instanceof PeerMessage.Stored;
   }
 
-  /** Owners that are catching up count for other writes, which never wait for them. */
+  /** A sloppy write counts owners that are catching up, and never waits for them to catch up. */
   @Test
-  void aLatestWriteThatIsNotStrictCountsAllOwners() {
+  void sloppyLastWriteWinsWriteCountsOwnersThatAreCatchingUp() {
     leaveTheNewestToOneOwner();
     cluster.network.holdWhere((to, envelope) -> isStored(C, envelope));
     assertThat(done(cluster.node("a").ask(latest("now"))).answered()).isEqualTo(2);
@@ -330,7 +343,7 @@ class WriteTest {
   }
 
   @Test
-  void aStrictLatestWriteIsSentAgainUntilOwnersHaveCaughtUp() {
+  void strictLastWriteWinsWriteIsResentUntilOwnersHaveCaughtUp() {
     cluster.takeAway("c");
     cluster.node("b").replica.wipe();
     CompletableFuture<Outcome> outcome =
@@ -344,22 +357,23 @@ class WriteTest {
   }
 
   /**
-   * The write is sent repeatedly to owners that are catching up; the last time may be just before
-   * the deadline.
+   * The write is resent repeatedly to owners that are catching up, and the last resend may be just
+   * before the deadline.
    */
   @Test
-  void aFailedStrictLatestWriteNamesOwnersThatAreCatchingUp() {
-    Duration rarely = Duration.ofMinutes(1); // that is, after half of the time
+  void failedStrictLastWriteWinsWriteNamesOwnersThatAreCatchingUp() {
+    // so the write is resent only after half of its timeout
+    Duration rarely = Duration.ofMinutes(1);
     cluster.close();
     cluster = new FakeReplicas(5, 3, 1, 1000, rarely);
     cluster.takeAway("c");
-    cluster.node("a").replica.wipe(); // the coordinator's own replica is no exception
+    cluster.node("a").replica.wipe(); // the coordinator's own replica must be caught up too
     RequestTrace trace = RequestTrace.begin();
     CompletableFuture<Outcome> outcome =
         cluster.node("a").submit(strictLatest("v"), new Caller(trace, () -> true));
     cluster.passUntil(() -> has(trace, "answer of b") && has(trace, "on disk of a"));
     cluster.skip(FakeReplicas.TIMEOUT.dividedBy(2));
-    cluster.passUntil(() -> has(trace, "answer of a")); // it was sent again
+    cluster.passUntil(() -> has(trace, "answer of a")); // the version has been resent
     cluster.skip(FakeReplicas.TIMEOUT);
     assertThat(cluster.get(outcome))
         .isInstanceOfSatisfying(
@@ -375,7 +389,7 @@ class WriteTest {
   }
 
   @Test
-  void aNodeThatIsNoOwnerForwardsWrites() {
+  void nonOwnerForwardsWritesToAnOwner() {
     Outcome.WriteDone written = done(cluster.node("e").ask(putAt("v", ConsistencyLevel.ALL, true)));
     assertThat(written.answered()).isEqualTo(3);
     assertThat(cluster.node("e").hints.heldFor(A, KEY).isEmpty()).isTrue();
@@ -423,7 +437,9 @@ class WriteTest {
     assertThat(cluster.node("a").replica.stored(KEY).versions()).hasSize(1);
   }
 
-  /** The first owner finds too many siblings, which are merged before the second one is asked. */
+  /**
+   * The first owner finds too many siblings, but they are merged before the second owner is tried.
+   */
   @Test
   void aLateRefusalIsNotReturnedOnceAnotherOwnerMayHaveWritten() {
     for (int i = 0; i < FakeReplica.MAX_SIBLINGS; i++) {
@@ -463,9 +479,12 @@ class WriteTest {
     assertThat(valuesOf(cluster.node("d").hints.heldFor(C, KEY))).containsExactly("v");
   }
 
-  /** They take too long to coordinate, and not to say what they know and to store. */
+  /**
+   * The owners never receive the forwarded write, but they do return their contexts and store the
+   * version.
+   */
   @Test
-  void aFallbackNodeSupersedesWhatAQuorumOfOwnersKnows() {
+  void fallbackCoordinatorSupersedesVersionsKnownToAQuorumOfOwners() {
     done(cluster.node("a").ask(putAt("old", ConsistencyLevel.QUORUM, true)));
     cluster.network.holdWhere((to, envelope) -> envelope.message() instanceof PeerMessage.Forward);
     done(cluster.node("d").ask(putAt("new", ConsistencyLevel.QUORUM, true)));
@@ -474,21 +493,21 @@ class WriteTest {
   }
 
   @Test
-  void anOwnerThatIsDownGetsAHintThatCounts() {
+  void hintForAnUnreachableOwnerCountsTowardsW() {
     cluster.takeAway("c");
     done(cluster.node("a").ask(putAt("v", ConsistencyLevel.ALL, false)));
     assertThat(valuesOf(cluster.node("d").hints.heldFor(C, KEY))).containsExactly("v");
   }
 
   @Test
-  void anOwnerThatIsSilentGetsAHintAfterTheAnswer() {
+  void hintForAnUnresponsiveOwnerIsStoredAfterTheWriteIsAcknowledged() {
     cluster.network.silence(C);
     done(cluster.node("a").ask(put("v")));
     cluster.passUntil(() -> valuesOf(cluster.node("d").hints.heldFor(C, KEY)).contains("v"));
   }
 
   @Test
-  void withNoNodeLeftTheCoordinatorStoresTheHintAndCountsOnce() {
+  void isolatedCoordinatorStoresHintsItselfAndCountsOnce() {
     cluster.takeAway("b");
     cluster.takeAway("c");
     cluster.takeAway("d");
@@ -512,7 +531,7 @@ class WriteTest {
   }
 
   @Test
-  void aWriteEndsIfNobodyStoresItsHints() {
+  void writeFinishesWhenAllNodesRefuseItsHints() {
     cluster.takeAway("c");
     cluster.nodes.values().forEach(node -> node.hints.setFull(true));
     Outcome.WriteDone written = done(cluster.node("a").ask(put("v")));
@@ -521,7 +540,7 @@ class WriteTest {
   }
 
   @Test
-  void aWriteIsNotReportedAsRefusedWhileASilentOwnerMayStillDoIt() {
+  void writeIsNotReportedAsRefusedWhileAnUnresponsiveOwnerMayStillApplyIt() {
     cluster.network.silence(A);
     cluster.node("b").replica.refuse(Reason.OVERLOADED);
     cluster.node("c").replica.refuse(Reason.OVERLOADED);
@@ -533,7 +552,7 @@ class WriteTest {
   }
 
   @Test
-  void aWriteThatEveryOwnerRefusesNamesTheReasons() {
+  void errorListsTheReasonsWhenEveryOwnerRefusesAWrite() {
     cluster.close();
     cluster = new FakeReplicas(2, 2);
     cluster.node("a").replica.refuse(Reason.DISK);
@@ -545,7 +564,7 @@ class WriteTest {
   }
 
   @Test
-  void ownersThatAreOverloadedOnlyOnceTheyMayGoOnHaveDoneNothing() {
+  void reportsOverloadWhenOwnersRefuseAfterTheirVersionWasApproved() {
     cluster.node("a").replica.refuse(Reason.OVERLOADED);
     cluster.network.holdWhere(
         (to, envelope) -> {
@@ -567,7 +586,7 @@ class WriteTest {
   }
 
   @Test
-  void aPlainWriteReadsTheContextOfOtherOwnersIfOneIsSilent() {
+  void overwriteReadsTheContextFromOtherOwnersIfOneIsUnresponsive() {
     done(cluster.node("a").ask(putAt("old", ConsistencyLevel.ALL, true)));
     cluster.network.silence(C);
     done(cluster.node("a").ask(putAt("newer", ConsistencyLevel.QUORUM, true)));
@@ -577,9 +596,11 @@ class WriteTest {
     assertThat(cluster.readAt("b")).containsExactly("newest");
   }
 
-  /** The owners can be reached, and know what the write must supersede. */
+  /**
+   * The slow owners are reachable, and only they know the version that the write must supersede.
+   */
   @Test
-  void aPlainWriteWaitsForOwnersThatAreSlow() {
+  void overwriteWaitsForTheContextOfSlowOwners() {
     cluster.network.silence(A);
     done(cluster.node("b").ask(putAt("newer", ConsistencyLevel.QUORUM, true)));
     cluster.network.wake(A);
@@ -596,7 +617,7 @@ class WriteTest {
     assertThat(cluster.readAt("c")).containsExactly("newest");
   }
 
-  /** An owner is cut off without notice, and reachable again before the deadline. */
+  /** The owners' responses are delayed for most of the timeout, but arrive before the deadline. */
   @Test
   void aStrictWriteSupersedesEarlierOnesHoweverLongOwnersAreSilent() {
     cluster.network.silence(A);
@@ -618,7 +639,9 @@ class WriteTest {
     assertThat(cluster.readAt("c")).containsExactly("newest");
   }
 
-  /** Only their disks may know what the write must supersede. */
+  /**
+   * The version that the write must supersede may be stored only on the owners that are starting.
+   */
   @Test
   void aStrictWriteWaitsForOwnersThatAreStarting() {
     cluster.network.silence(A);
@@ -674,7 +697,8 @@ class WriteTest {
     done(
         cluster
             .node("a")
-            .ask(putAt("two", ConsistencyLevel.QUORUM, true))); // and the next write does not wait
+            // the second write does not wait again
+            .ask(putAt("two", ConsistencyLevel.QUORUM, true)));
     assertThat(cluster.readAt("a")).containsExactly("two");
   }
 
@@ -712,7 +736,7 @@ class WriteTest {
   }
 
   @Test
-  void requestsAboveTheLimitAreRefusedAtOnce() {
+  void requestsAboveTheAdmissionLimitAreRefusedImmediately() {
     cluster.close();
     cluster = new FakeReplicas(3, 3, 1, 4);
     cluster.network.silence(B);
@@ -726,9 +750,12 @@ class WriteTest {
     running.forEach(one -> assertThat(cluster.get(one)).isInstanceOf(Outcome.QuorumNotMet.class));
   }
 
-  /** Their clients have long been answered by the others. */
+  /**
+   * Such writes have already been acknowledged to their clients, so they must not count against the
+   * admission limit.
+   */
   @Test
-  void writesThatWaitForASilentOwnerTakeNoPlaceFromOthers() {
+  void acknowledgedWritesThatStillReplicateDoNotBlockNewWrites() {
     cluster.close();
     cluster = new FakeReplicas(3, 3, 1, 4, Duration.ofSeconds(1));
     cluster.network.silence(C);
@@ -737,7 +764,7 @@ class WriteTest {
     }
   }
 
-  /** An owner with a new disk does not know what it must supersede. */
+  /** A coordinator that has lost its disk does not know which versions the write must supersede. */
   @Test
   void aCoordinatorThatIsCatchingUpReadsTheContextFromAQuorumOfOthers() {
     for (int i = 0; i < 5; i++) { // covers both orders of the other owners
@@ -748,7 +775,8 @@ class WriteTest {
       cluster.node("a").forgetHealth();
       done(cluster.node("a").ask(putAt("newest " + i, ConsistencyLevel.ALL, true)));
       assertThat(cluster.readAt("c")).containsExactly("newest " + i);
-      cluster.node("a").replica.setCaughtUp(true); // otherwise the next write would wait for that
+      // otherwise the next write would wait for a to catch up
+      cluster.node("a").replica.setCaughtUp(true);
     }
   }
 

@@ -21,25 +21,27 @@ class NonOwnerReplicaTest {
   private final NonOwnerReplica retiring = new NonOwnerReplica(OWNERS, false, 0);
 
   @Test
-  void pendingReplicaGoesSoonWhereTheRingDoesNotWantItAnyMore() {
+  void pendingReplicaIsDroppedSoonAfterTheRingReassignsItsRange() {
     assertThat(pending.isOver(15_000, ALL)).isFalse();
     pending.placedHere(false);
     assertThat(pending.isOver(5_000, ALL)).isFalse();
     assertThat(pending.isOver(15_000, ALL)).isTrue();
-    pending.wanted(14_000); // by a rebalancer that has not heard of the change
+    pending.wanted(14_000); // requested by a rebalancer with an outdated ring
     assertThat(pending.isOver(15_000, ALL)).isFalse();
   }
 
   @Test
-  void pendingReplicaIsFilledByOneOwnerOfEveryQuorum() {
+  void pendingReplicaIsFilledOnceItsSourcesIntersectEveryQuorum() {
     pending.incarnationIs(INCARNATION);
-    assertThat(pending.begin(0, ALL)).as("several would send the same").containsExactly(A);
-    assertThat(pending.begin(0, ALL)).as("while it is under way").isEmpty();
+    assertThat(pending.begin(0, ALL))
+        .as("an empty replica is filled from one owner first")
+        .containsExactly(A);
+    assertThat(pending.begin(0, ALL)).as("the first exchange is still running").isEmpty();
     pending.ended(A, INCARNATION, 3, true, 10);
     assertThat(pending.isFilled()).isFalse();
     assertThat(pending.begin(10, ALL)).containsExactly(B, C);
     pending.ended(B, 0, 0, true, 10);
-    assertThat(pending.isFilled()).as("one was broken off").isFalse();
+    assertThat(pending.isFilled()).as("the exchange with B failed").isFalse();
     pending.ended(C, INCARNATION, 3, true, 10);
     assertThat(pending.isFilled()).isTrue();
   }
@@ -58,7 +60,7 @@ class NonOwnerReplicaTest {
   }
 
   @Test
-  void nextOwnerFillsWhereTheFirstCannot() {
+  void fillsFromTheNextOwnerWhenTheFirstFails() {
     pending.incarnationIs(INCARNATION);
     assertThat(pending.begin(0, ALL)).containsExactly(A);
     pending.ended(A, 0, 0, true, 10);
@@ -73,7 +75,7 @@ class NonOwnerReplicaTest {
   }
 
   @Test
-  void loneOwnerFillsAPendingReplicaAlone() {
+  void oneExchangeFillsAPendingReplicaOfASingleOwnerRange() {
     NonOwnerReplica replica = new NonOwnerReplica(new ReplicaSet(7, 1, List.of(A)), true, 0);
     replica.incarnationIs(INCARNATION);
     replica.begin(0, ALL);
@@ -82,19 +84,19 @@ class NonOwnerReplicaTest {
   }
 
   @Test
-  void newIncarnationIsNotFilled() {
+  void newIncarnationMustBeFilledFromScratch() {
     pending.incarnationIs(INCARNATION);
     pending.begin(0, ALL);
     pending.ended(A, INCARNATION, 3, true, 1);
     pending.ended(B, INCARNATION, 3, true, 1);
     pending.incarnationIs(INCARNATION + 1);
     assertThat(pending.isFilled()).isFalse();
-    pending.ended(C, INCARNATION, 3, true, 1); // what the one before it was handedOff
+    pending.ended(C, INCARNATION, 3, true, 1); // this exchange was with the previous incarnation
     assertThat(pending.isFilled()).isFalse();
   }
 
   @Test
-  void filledReplicaGoesOnExchanging() {
+  void filledReplicaKeepsRunningPeriodicExchanges() {
     pending.incarnationIs(INCARNATION);
     pending.begin(0, ALL);
     pending.ended(A, INCARNATION, 3, true, 100);
@@ -104,7 +106,7 @@ class NonOwnerReplicaTest {
   }
 
   @Test
-  void pendingReplicaGoesAfterAMinuteWithoutARequest() {
+  void pendingReplicaIsDroppedAfterAMinuteWithoutARequest() {
     assertThat(pending.isOver(60_000, ALL)).isFalse();
     pending.wanted(50_000);
     assertThat(pending.isOver(110_000, ALL)).isFalse();
@@ -112,7 +114,7 @@ class NonOwnerReplicaTest {
   }
 
   @Test
-  void pendingReplicaIsKeptWhileAnOwnerIsAway() {
+  void pendingReplicaIsKeptWhileAnOwnerIsUnreachable() {
     pending.waits(59_000, node -> node != A);
     assertThat(pending.isOver(119_000, ALL)).isFalse();
     pending.waits(119_000, ALL);
@@ -120,25 +122,27 @@ class NonOwnerReplicaTest {
   }
 
   @Test
-  void retiringReplicaGoesOnceAllReachableOwnersHaveAllOfItInTheNewestEpoch() {
+  void retiringReplicaIsDroppedOnceAllReachableOwnersHaveItsDataInTheNewestEpoch() {
     retiring.incarnationIs(INCARNATION);
-    assertThat(retiring.begin(0, node -> node != A)).as("one at a time").containsExactly(B);
+    assertThat(retiring.begin(0, node -> node != A))
+        .as("only one exchange runs at a time")
+        .containsExactly(B);
     retiring.ended(B, INCARNATION, 2, true, 10);
     assertThat(retiring.isOver(10, ALL)).as("that owner knew an older epoch").isFalse();
     assertThat(retiring.begin(600, ALL)).hasSize(1);
     retiring.ended(A, INCARNATION, 3, true, 700);
-    assertThat(retiring.isOver(700, ALL)).as("it would be on one disk alone").isFalse();
-    assertThat(retiring.begin(1_300, node -> node == A)).as("it has all already").isEmpty();
+    assertThat(retiring.isOver(700, ALL)).as("only one owner has the data").isFalse();
+    assertThat(retiring.begin(1_300, node -> node == A)).as("A already has the data").isEmpty();
     assertThat(retiring.begin(1_300, ALL)).containsExactly(B);
     retiring.ended(B, INCARNATION, 3, true, 1_400);
-    assertThat(retiring.isOver(1_400, ALL)).as("all three may have acknowledged it").isFalse();
+    assertThat(retiring.isOver(1_400, ALL)).as("C is reachable but lacks the data").isFalse();
     assertThat(retiring.isOver(1_400, node -> node != C)).isTrue();
     assertThat(retiring.begin(1_400, ALL)).containsExactly(C);
     retiring.ended(C, INCARNATION, 3, true, 1_410);
     assertThat(retiring.isOver(1_410, ALL)).isTrue();
   }
 
-  /** Owners that have just crashed may need the replica when they come back. */
+  /** Owners that have just crashed may need the replica when they restart. */
   @Test
   void retiringReplicaWaitsTwentySecondsForAQuorumOfReachableOwners() {
     retiring.incarnationIs(INCARNATION);
@@ -151,15 +155,16 @@ class NonOwnerReplicaTest {
   }
 
   @Test
-  void ownerThatTakesNothingIsWaitedForTwentySeconds() {
+  void retiringReplicaWaitsTwentySecondsForAnOwnerWhoseExchangesFail() {
     retiring.incarnationIs(INCARNATION);
-    assertThat(retiring.isOver(70_000, ALL)).as("nobody has anything of it").isFalse();
+    assertThat(retiring.isOver(70_000, ALL)).as("no owner has the data").isFalse();
     retiring.ended(A, INCARNATION, 3, true, 70_000);
-    assertThat(retiring.isOver(140_000, ALL)).as("only one has it").isFalse();
+    assertThat(retiring.isOver(140_000, ALL)).as("only one owner has the data").isFalse();
     retiring.ended(B, INCARNATION, 3, true, 140_000);
     retiring.ended(C, 0, 0, true, 140_100);
     assertThat(retiring.isOver(160_000, ALL)).isFalse();
-    retiring.ended(B, INCARNATION, 3, true, 160_000); // that it had it already changes nothing
+    // a repeated handoff does not restart the wait
+    retiring.ended(B, INCARNATION, 3, true, 160_000);
     assertThat(retiring.isOver(160_001, ALL)).isTrue();
   }
 
@@ -176,7 +181,7 @@ class NonOwnerReplicaTest {
   }
 
   @Test
-  void ownersAreGivenItAgainInANewEpoch() {
+  void retiringReplicaRepeatsTheHandoffInANewEpoch() {
     retiring.incarnationIs(INCARNATION);
     retiring.begin(0, ALL);
     retiring.ended(A, INCARNATION, 3, true, 10);
@@ -188,9 +193,12 @@ class NonOwnerReplicaTest {
     assertThat(retiring.isOver(700, node -> node != D)).isTrue();
   }
 
-  /** Nobody verifies a replica that is not an owner's any more; it must go all the same. */
+  /**
+   * No node verifies the replica of a former owner, but the replica must still be dropped
+   * eventually.
+   */
   @Test
-  void unverifiedReplicaGoesLikeAnyOther() {
+  void unverifiedRetiringReplicaIsDroppedAfterHandoff() {
     retiring.incarnationIs(INCARNATION);
     retiring.begin(0, ALL);
     retiring.ended(A, NonOwnerReplica.ANY_INCARNATION, 3, true, 10);
@@ -200,7 +208,7 @@ class NonOwnerReplicaTest {
   }
 
   @Test
-  void formerOwnersDoNotCount() {
+  void handoffToAFormerOwnerDoesNotCount() {
     retiring.incarnationIs(INCARNATION);
     retiring.begin(0, node -> node == A);
     retiring.learn(new ReplicaSet(7, 4, List.of(D, B, C)));
@@ -210,10 +218,10 @@ class NonOwnerReplicaTest {
   }
 
   @Test
-  void retiringReplicaThatMissedCollectionsGoes() {
+  void retiringReplicaThatMissedTombstoneCollectionsIsDropped() {
     retiring.tooOld();
     assertThat(retiring.isOver(1, ALL)).isTrue();
     pending.tooOld();
-    assertThat(pending.isOver(1, ALL)).as("an empty one takes its place").isFalse();
+    assertThat(pending.isOver(1, ALL)).as("a pending replica is rebuilt instead").isFalse();
   }
 }

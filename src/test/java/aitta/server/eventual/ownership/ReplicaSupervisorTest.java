@@ -77,13 +77,13 @@ class ReplicaSupervisorTest {
     TestProbe<PeerMessage.Reply> heard = kit.createTestProbe();
     supervisor.tell(
         new ReplicaSupervisor.Fill(new OwnerMessage.Fill(1, notOwned, OTHER, 0), heard.ref()));
-    heard.receiveMessage(); // so it has taken the result, too
+    heard.receiveMessage(); // proves that the supervisor has also processed the failure
     wallMillis.addAndGet(-Duration.ofHours(1).toMillis());
     repairs.expectMessageClass(RepairScheduler.CatchUp.class, Duration.ofSeconds(2));
   }
 
   @Test
-  void nodeWithAFullDiskRefusesToFill() {
+  void nodeWithAFullDiskRefusesToFillAPendingReplica() {
     ReplicaSet notOwned = new ReplicaSet(3, 2, List.of(OTHER));
     ring = ring.withReplicaSets(notOwned);
     diskFull = true;
