@@ -39,7 +39,8 @@ class RequestCostTest extends SimulationTestBase {
 
   @Test
   void aPlainOverwriteAtAnOwner() {
-    costOf(write()).isAtMost(4, 30);
+    // Each of the three owners spends three wake-ups between its guardian and its persistent actor.
+    costOf(write()).isAtMost(4, 39);
   }
 
   @Test
