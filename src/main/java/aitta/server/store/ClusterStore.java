@@ -32,11 +32,11 @@ import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 
 /**
- * The {@link Store} of a running node. It exists from the start, so that the front ends can say why
- * the node is not ready, and gets its {@link Services} once the node has joined a ring.
+ * The {@link Store} of a running node. It is created at startup, so that the front ends can report
+ * why the node is not ready, and receives its {@link Services} once the node has joined a ring.
  */
 public final class ClusterStore implements Store {
-  /** The parts of a node that work on data. */
+  /** The components that serve data requests. They exist only once the node has joined a ring. */
   public record Services(
       Engines engines,
       ListingService listings,
@@ -46,7 +46,9 @@ public final class ClusterStore implements Store {
       KeyExplainer explainer,
       ThrottlingSources throttling) {}
 
-  /** The codecs that sign with the secrets of the ring, kept until these change. */
+  /**
+   * The codecs that sign context tokens and feed cursors, cached until the ring's secrets change.
+   */
   private record Codecs(List<byte[]> secrets, ContextTokens tokens, FeedCursors cursors) {}
 
   private final NodeContext node;
@@ -56,8 +58,10 @@ public final class ClusterStore implements Store {
   private volatile Codecs codecs;
 
   /**
-   * @param services returns null until the node has a ring
-   * @param onOutcome counts each finished request of a client; must not block
+   * Creates the store.
+   *
+   * @param services returns null until the node has joined a ring
+   * @param onOutcome called with each completed client request, for metrics; must not block
    */
   public ClusterStore(
       NodeContext node,
@@ -136,7 +140,9 @@ public final class ClusterStore implements Store {
     if (unknown != null) {
       return CompletableFuture.completedFuture(
           new NodeReply.NotReady<>(
-              "some nodes do not know the property '" + unknown.label() + "' yet; upgrade them"));
+              "some nodes do not support the bucket property '"
+                  + unknown.label()
+                  + "' yet; upgrade them"));
     }
     ConsistencyChange consistency = services.get().consistency();
     return consistency.isFor(bucket, change)

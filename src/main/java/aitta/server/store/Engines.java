@@ -27,15 +27,17 @@ import org.apache.pekko.actor.typed.Scheduler;
 import org.apache.pekko.actor.typed.javadsl.AskPattern;
 
 /**
- * Passes each request on a key to the engine of its bucket: an eventual bucket's to a {@link
- * CoordinatorActor}, a strong bucket's to a {@link LeaderRouter}. Thread-safe.
+ * Routes each single-key request to the engine of its bucket: to a {@link CoordinatorActor} for an
+ * eventual bucket, and to a {@link LeaderRouter} for a strong bucket. This class is thread-safe.
  */
 public final class Engines {
   /**
+   * The settings that both engines share.
+   *
    * @param isStrong whether a bucket is strong
-   * @param isClosed whether a bucket is moving between the engines, so that no request may begin
-   * @param maxRunning limit of requests in progress, of both engines together
-   * @param poolSize number of actors for each engine
+   * @param isClosed whether a bucket is switching engines, in which case no request to it may start
+   * @param maxRunning maximum number of requests in progress, across both engines
+   * @param poolSize number of actors per engine
    */
   public record Setup(
       Predicate<String> isStrong, Predicate<String> isClosed, int maxRunning, int poolSize) {}
@@ -60,9 +62,9 @@ public final class Engines {
       Leaders leaders) {
     this.isStrong = setup.isStrong();
     this.scheduler = system.scheduler();
-    // The actors enforce the timeouts of requests, and a blocking Redis command may have none. So
-    // the
-    // ask gets about the longest delay that the scheduler accepts, which is 8 months by default.
+    // The actors enforce request timeouts themselves, and a blocking Redis command may have no
+    // timeout. The ask timeout is therefore close to the longest delay that the scheduler accepts
+    // (8 months by default).
     this.askTimeout =
         system
             .settings()
@@ -90,7 +92,10 @@ public final class Engines {
     waitingClients = spawner.spawn(WaitingClients.create(strong, leaderRouters), "waiting-clients");
   }
 
-  /** An actor checks the bucket again, since it may have moved after {@link #tell} has looked. */
+  /**
+   * Makes each actor check the bucket's engine again, because the bucket may have switched engines
+   * since {@link #tell} routed the request.
+   */
   private RequestActor.Setup actorSetup(Setup setup, Admission admission, boolean strong) {
     return new RequestActor.Setup(
         eventual.peers(),
@@ -100,7 +105,7 @@ public final class Engines {
         bucket -> !setup.isClosed().test(bucket) && setup.isStrong().test(bucket) == strong);
   }
 
-  /** Starts a request, whose outcome goes to {@code replyTo}. */
+  /** Starts a request and sends its outcome to {@code replyTo}. */
   public void tell(Request request, Caller caller, ActorRef<Outcome> replyTo) {
     if (isBlocking(request)) {
       waitingClients.tell(
@@ -110,7 +115,10 @@ public final class Engines {
     }
   }
 
-  /** Runs a request for a caller that is not an actor. The stage never fails. */
+  /**
+   * Runs a request for a caller that is not an actor. The returned stage never completes
+   * exceptionally.
+   */
   public CompletionStage<Outcome> submit(Request request, Caller caller) {
     CompletionStage<Outcome> asked =
         isBlocking(request)
@@ -125,7 +133,8 @@ public final class Engines {
                 replyTo -> new RequestActor.Submit(request, caller, replyTo),
                 askTimeout,
                 scheduler);
-    // The stage of an ask would run each dependent stage on the common pool, at a thread hop.
+    // The stage returned by ask runs dependent stages on the common pool. A direct executor avoids
+    // that thread switch.
     return asked.handleAsync(
         (outcome, failure) -> failure == null ? outcome : RequestActor.aborted(eventual.self()),
         Runnable::run);
@@ -144,12 +153,12 @@ public final class Engines {
     coordinators.actorFor(write.forward().write().key()).tell(write);
   }
 
-  /** See {@link Store#release}. */
+  /** Cancels the wait of a blocked client; see {@link Store#release}. */
   public void release(long client, boolean isGone) {
     waitingClients.tell(new WaitingClients.Release(client, isGone));
   }
 
-  /** Completes once all requests that are running now have their outcome. */
+  /** Returns a stage that completes once all requests that are now in flight have finished. */
   public CompletionStage<Void> settled() {
     return CompletableFuture.allOf(
         Stream.concat(coordinators.actors().stream(), leaderRouters.actors().stream())

@@ -14,9 +14,15 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Semaphore;
 
-/** Reports what each node holds of a key, in whichever engine. Thread-safe. */
+/**
+ * Reports which versions of a key each node holds, for both eventual and strong buckets. This class
+ * is thread-safe.
+ */
 public final class KeyExplainer {
-  /** Limit of keys being explained, each of which takes the memory of all its replicas' values. */
+  /**
+   * Maximum number of concurrent explain requests. Each one holds the values of all replicas of its
+   * key in memory.
+   */
   private static final int MAX_RUNNING = 4;
 
   private final Semaphore running = new Semaphore(MAX_RUNNING);
@@ -35,7 +41,9 @@ public final class KeyExplainer {
     if (!running.tryAcquire()) {
       return CompletableFuture.completedFuture(
           new NodeReply.NotReady<>(
-              "this node explains " + MAX_RUNNING + " keys already; try again"));
+              "this node is already running its limit of "
+                  + MAX_RUNNING
+                  + " explain requests; try again"));
     }
     Route route = routes.of(key);
     int millis = (int) timeout.toMillis();

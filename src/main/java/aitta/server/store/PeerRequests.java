@@ -19,19 +19,19 @@ import java.util.function.Predicate;
 import org.apache.pekko.actor.typed.ActorRef;
 
 /**
- * Passes each request of a node, which may be this one, to the actor that handles it: a replica,
- * the hint store, a coordinator or a Raft replica. Thread-safe.
+ * Routes each peer request to the actor that handles it: a replica, the hint store, a coordinator
+ * or a Raft replica. The sender may be this node itself. This class is thread-safe.
  */
 public final class PeerRequests implements LocalHandlers {
   /**
-   * Parts that answer questions about data.
+   * The components that handle peer requests about data.
    *
-   * @param ranges number of ranges of the ring
-   * @param owners answers questions about replica sets; returns false for other ones
-   * @param served throttles the data that other nodes fetch for their replicas
-   * @param asked called for each request of another node
-   * @param saving whether a backup still needs the tombstones of a range: if only some of the saved
-   *     replicas had one, a restore would bring back deleted data
+   * @param ranges number of ranges in the ring
+   * @param owners handles requests about replica sets; returns false for any other request
+   * @param served throttles the data that other nodes fetch to fill their replicas
+   * @param asked called for each request that another node sends to a local replica
+   * @param saving whether a backup still needs the tombstones of a range. If only some of the
+   *     backed-up replicas held a tombstone, a restore would resurrect deleted data
    */
   public record DataParts(
       int ranges,
@@ -45,13 +45,13 @@ public final class PeerRequests implements LocalHandlers {
       Runnable asked,
       Predicate<RangeMessage.ApproveCollection> saving) {}
 
-  private LocalHandlers others; // published by the write to data
+  private LocalHandlers others; // safely published by the volatile write to data
   private volatile DataParts data;
 
   /**
-   * Begins to pass requests on. Earlier ones got no response. To be called once.
+   * Starts routing requests; requests that arrived earlier were dropped. Call this method once.
    *
-   * @param services handles the requests that concern none of the parts
+   * @param services handles the requests that none of {@code parts} handles
    */
   public void open(DataParts parts, LocalHandlers services) {
     others = services;
@@ -61,60 +61,65 @@ public final class PeerRequests implements LocalHandlers {
   @Override
   public void answer(
       NodeId from,
-      PeerMessage.Question question,
+      PeerMessage.Question request,
       long deadlineNanos,
       ActorRef<PeerMessage.Reply> replyTo) {
     DataParts parts = data;
     if (parts == null
-        || parts.repairs.to(from, question, replyTo)
-        || parts.owners.test(question, replyTo)) {
+        || parts.repairs.to(from, request, replyTo)
+        || parts.owners.test(request, replyTo)) {
       return;
     }
-    if (question instanceof PeerMessage.OfReplica ofReplica) {
+    if (request instanceof PeerMessage.OfReplica ofReplica) {
       int range = ofReplica.key().range(parts.ranges);
       if (!from.equals(parts.replicas.self())) {
         parts.asked.run();
       }
       parts.replicas.ask(
-          range, new ReplicaGuardian.PeerRequest(from, question, deadlineNanos, replyTo));
-    } else if (question instanceof PeerMessage.Forward forward) {
+          range, new ReplicaGuardian.PeerRequest(from, request, deadlineNanos, replyTo));
+    } else if (request instanceof PeerMessage.Forward forward) {
       parts.coordinators.accept(new CoordinatorActor.Accept(forward, deadlineNanos, replyTo));
-    } else if (parts.logs.answer(from, question, deadlineNanos, replyTo)) {
+    } else if (parts.logs.answer(from, request, deadlineNanos, replyTo)) {
       return;
-    } else if (question instanceof RangeMessage.HintsAbout about) {
+    } else if (request instanceof RangeMessage.HintsAbout about) {
       parts.hints.tell(new HintedHandoff.PeerRequest(about, deadlineNanos, replyTo));
-    } else if (question instanceof PeerMessage.OfHints ofHints) {
+    } else if (request instanceof PeerMessage.OfHints ofHints) {
       parts.hints.tell(new HintedHandoff.PeerRequest(ofHints, deadlineNanos, replyTo));
-    } else if (question instanceof RangeMessage.ApproveCollection approve
+    } else if (request instanceof RangeMessage.ApproveCollection approve
         && parts.saving.test(approve)) {
       replyTo.tell(
           new PeerMessage.Refused(
-              question.id(), PeerMessage.Reason.NOT_CAUGHT_UP, "a backup has not saved them"));
-    } else if (question instanceof OwnerMessage.OfOwners ofOwners) {
+              request.id(),
+              PeerMessage.Reason.NOT_CAUGHT_UP,
+              "a backup still needs the tombstones of this range"));
+    } else if (request instanceof OwnerMessage.OfOwners ofOwners) {
       int range = ofOwners.range();
       parts.replicas.ask(
-          range, new ReplicaGuardian.PeerRequest(from, question, deadlineNanos, replyTo));
-    } else if (isToBeFilledWith(question) && !from.equals(parts.replicas.self())) {
+          range, new ReplicaGuardian.PeerRequest(from, request, deadlineNanos, replyTo));
+    } else if (isToBeFilledWith(request) && !from.equals(parts.replicas.self())) {
       parts.served.answer(
           () ->
               parts.replicas.ask(
-                  ((RangeMessage.OfRange) question).range(),
-                  new ReplicaGuardian.PeerRequest(from, question, deadlineNanos, replyTo)));
-    } else if (question instanceof RangeMessage.OfRange ofRange) {
+                  ((RangeMessage.OfRange) request).range(),
+                  new ReplicaGuardian.PeerRequest(from, request, deadlineNanos, replyTo)));
+    } else if (request instanceof RangeMessage.OfRange ofRange) {
       int range = ofRange.range();
       parts.replicas.ask(
-          range, new ReplicaGuardian.PeerRequest(from, question, deadlineNanos, replyTo));
+          range, new ReplicaGuardian.PeerRequest(from, request, deadlineNanos, replyTo));
     } else {
-      others.answer(from, question, deadlineNanos, replyTo);
+      others.answer(from, request, deadlineNanos, replyTo);
     }
   }
 
-  private static boolean isToBeFilledWith(PeerMessage.Question question) {
-    return question instanceof RangeMessage.FetchSiblings
-        || question instanceof RangeMessage.ListKeys;
+  private static boolean isToBeFilledWith(PeerMessage.Question request) {
+    return request instanceof RangeMessage.FetchSiblings
+        || request instanceof RangeMessage.ListKeys;
   }
 
-  /** Counts the responses whose rate is limited, see {@link #isToBeFilledWith}. */
+  /**
+   * Charges range transfer responses against the transfer rate limit; see {@link
+   * #isToBeFilledWith}.
+   */
   @Override
   public void responded(PeerMessage.Reply response) {
     if (response instanceof RangeMessage.SiblingsPage || response instanceof RangeMessage.KeyList) {

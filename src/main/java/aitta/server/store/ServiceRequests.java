@@ -15,8 +15,8 @@ import aitta.server.store.listing.ListingService;
 import org.apache.pekko.actor.typed.ActorRef;
 
 /**
- * Passes the requests of other nodes that concern no replica to the services that span both
- * engines.
+ * Routes the peer requests that are not addressed to a replica (status reports, listings, feeds,
+ * Pub/Sub and control messages) to the services that span both engines.
  *
  * @param channels handles Pub/Sub requests, which belong to a front end
  */
@@ -30,18 +30,18 @@ public record ServiceRequests(
   @Override
   public void answer(
       NodeId from,
-      PeerMessage.Question question,
+      PeerMessage.Question request,
       long deadlineNanos,
       ActorRef<PeerMessage.Reply> replyTo) {
-    if (question instanceof NodeReport report) {
+    if (request instanceof NodeReport report) {
       reports.put(from, report);
-    } else if (question instanceof ListingMessage.ListRows list) {
+    } else if (request instanceof ListingMessage.ListRows list) {
       listings.answer(list, deadlineNanos, replyTo);
-    } else if (question instanceof ChannelMessage.OfListeners) {
-      channels.answer(from, question, deadlineNanos, replyTo);
-    } else if (question instanceof FeedMessage.OfFeeds ofFeeds) {
+    } else if (request instanceof ChannelMessage.OfListeners) {
+      channels.answer(from, request, deadlineNanos, replyTo);
+    } else if (request instanceof FeedMessage.OfFeeds ofFeeds) {
       feeds.answer(from, ofFeeds, replyTo);
-    } else if (question instanceof ControlMessage.Ask ask) {
+    } else if (request instanceof ControlMessage.Ask ask) {
       control.answer(ask, replyTo);
     }
   }

@@ -24,76 +24,85 @@ import java.util.concurrent.CompletionStage;
  * The data of the cluster, as the HTTP and Redis front ends see it. Callers do not know which
  * engine serves a bucket, or which nodes own a key.
  *
- * <p>All methods are thread-safe and do not block. Expected failures are outcomes; a stage that
- * fails is a bug, except for the exceptions that a method names. While {@link #notReadyBecause} is
- * not null, only {@link #submit}, {@link #release}, {@link #properties}, {@link #ranges} and {@link
- * #administration} may be called.
+ * <p>All methods are thread-safe and non-blocking. Expected failures are returned as outcome
+ * values; a stage that completes exceptionally indicates a bug, unless the method documents the
+ * exception. While the node is not ready (see {@link #notReadyBecause}), only {@link #submit},
+ * {@link #release}, {@link #properties}, {@link #ranges} and {@link #administration} may be called.
  */
 public interface Store {
   /**
-   * Carries out a request on one key. Ends by the request's timeout; one with a {@link
-   * Request.Waiter} once there is something for that.
+   * Executes a single-key request. The stage completes within the request's timeout. A blocking
+   * request, which has a {@link Request.Waiter}, completes once the data that it waits for arrives.
    *
-   * @param caller client of the request; its trace records the steps until the request ends
+   * @param caller the client that sent the request; its trace records the steps of the request
    */
   CompletionStage<Outcome> submit(Request request, Caller caller);
 
   /**
-   * Lets a client wait no longer whose request may have to wait: it soon has an outcome.
+   * Unblocks a client that is waiting in a blocking request, so that the request completes soon.
    *
-   * @param client id of the {@link Request.Waiter}; an unknown one is ignored
-   * @param isGone whether it wants no answer, so that nothing may be taken for it
+   * @param client id of the {@link Request.Waiter}; an unknown id is ignored
+   * @param isGone whether the client has disconnected, in which case no element may be popped for
+   *     it
    */
   void release(long client, boolean isGone);
 
-  /** Reads one page of a listing. Ends by the request's timeout. */
+  /** Reads one page of a listing. The stage completes within the request's timeout. */
   CompletionStage<ListOutcome> list(ListRequest request);
 
-  /** Opens a feed of a bucket's changes. Ends by the request's timeout. */
+  /** Opens a change feed on a bucket. The stage completes within the request's timeout. */
   CompletionStage<FeedOutcome> follow(FeedRequest request);
 
-  /** Codec of the cursors of feeds. Called only while {@link #notReadyBecause} is null. */
+  /** Returns the codec for feed cursors. May be called only while the node is ready. */
   FeedCursors feedCursors();
 
   /**
-   * Starts to delete all keys of a bucket with a prefix.
+   * Starts deleting all keys of a bucket that have the given prefix.
    *
-   * @param prefix one character per byte
-   * @param to first row behind the keys, see {@link ListRequest}
-   * @return a reply of null where too many deletions are already running
+   * @param prefix the key prefix, encoded as one character per byte
+   * @param to exclusive upper bound of the rows to delete; see {@link ListRequest}
+   * @return a reply whose value is null if too many deletions are already running
    */
   CompletionStage<NodeReply<DeletionReport>> startDeletion(String bucket, String prefix, String to);
 
-  /** Progress of a deletion that any node started; null where the id is unknown. */
+  /**
+   * Returns the progress of a deletion started on any node. The reply's value is null if the id is
+   * unknown.
+   */
   CompletionStage<NodeReply<DeletionReport>> deletion(String id);
 
-  /** Current properties of a bucket; the defaults for one that was never used. */
+  /**
+   * Returns the current properties of a bucket, or the defaults if the bucket has never been
+   * configured.
+   */
   BucketProperties properties(String bucket);
 
   /**
    * Changes the properties of a bucket, durably and for the whole cluster.
    *
-   * @return all properties; fails with {@link TooManySettingsException}, which the client is told
+   * @return all properties after the change; the stage may fail with {@link
+   *     TooManySettingsException}, which is reported to the client
    */
   CompletionStage<NodeReply<BucketProperties>> changeProperties(String bucket, BucketUpdate change);
 
-  /** Codec of context tokens. Called only while {@link #notReadyBecause} is null. */
+  /** Returns the codec for causal context tokens. May be called only while the node is ready. */
   ContextTokens tokens();
 
   /**
-   * Reason why this node does not serve requests, as a sentence for an operator; null while it
-   * does.
+   * Returns the reason why this node cannot serve requests, worded for an operator, or null if the
+   * node is ready.
    */
   String notReadyBecause();
 
-  /** Number of key ranges, Q. */
+  /** Returns the number of key ranges in the ring (Q in the Dynamo paper). */
   int ranges();
 
-  /** Returns the interface for operators' requests. */
+  /** Returns the interface for administrative requests. */
   Administration administration();
 
   /**
-   * Reports which versions of a key each owner and fallback node holds. Ends by {@code timeout}.
+   * Reports which versions of a key each owner and fallback node holds. The stage completes within
+   * {@code timeout}.
    */
   CompletionStage<NodeReply<ExplainReport>> explain(Key key, Duration timeout);
 }

@@ -1,11 +1,13 @@
 /**
- * The interface through which the front ends read and write data, and the choice of the engine.
+ * The interface through which the front ends read and write data, and the routing of requests to an
+ * engine.
  *
- * <p>{@code Store} is what HTTP and Redis call. Its implementation passes each request on a key to
- * the eventual or the strong engine, as the bucket's properties say. The subpackages hold what
- * spans both engines: listings, feeds, backups and operators' requests.
+ * <p>The HTTP and Redis front ends call {@code Store}. Its implementation routes each single-key
+ * request to the eventual or the strong engine, according to the bucket's properties. The
+ * subpackages hold the features that span both engines: listings, change feeds, backups and
+ * administration.
  *
- * <p>Invariants: no call blocks, and each completes by its timeout; expected failures are outcome
- * types; no subpackage depends on this package.
+ * <p>Invariants: no call blocks, and each call completes within its timeout; expected failures are
+ * outcome types; no subpackage depends on this package.
  */
 package aitta.server.store;

@@ -19,8 +19,9 @@ import java.util.concurrent.CompletionStage;
 import org.apache.pekko.Done;
 
 /**
- * Operators' requests about the cluster as a whole. All methods are thread-safe and do not block.
- * Those that do not return a {@link NodeReply} may be called only while the node is ready.
+ * Administrative operations on the cluster as a whole. All methods are thread-safe and
+ * non-blocking. Methods that do not return a {@link NodeReply} may be called only while the node is
+ * ready.
  */
 public interface Administration {
   CompletionStage<NodeReply<ClusterReport>> cluster();
@@ -30,48 +31,50 @@ public interface Administration {
   CompletionStage<NodeReply<LocateReport>> locate(Key key);
 
   /**
-   * Last readings of the metrics that the console plots.
+   * Returns the latest {@code count} samples of the metrics that the console plots.
    *
-   * @param node as the client gave it; null for this node
-   * @return a reply of null for an unknown node
+   * @param node an unvalidated node id from the client, or null for this node
+   * @return a reply whose value is null if the node is unknown
    */
   CompletionStage<NodeReply<MetricsReport>> metrics(String node, int count);
 
   /**
-   * Makes a node hand off its data and stop.
+   * Decommissions a node: the node hands off its data and then stops.
    *
-   * @param node an id, as the client gave it
-   * @param force also where fewer nodes than replicas are left
-   * @param dryRun changes nothing, and reports what would move
+   * @param node an unvalidated node id from the client
+   * @param force whether to proceed even if fewer nodes than replicas would remain
+   * @param dryRun whether to only report which ranges would move
    */
   CompletionStage<NodeReply<MemberOutcome>> leave(String node, boolean force, boolean dryRun);
 
   /**
-   * Removes a dead node from the cluster for good.
+   * Permanently removes a dead node from the cluster.
    *
-   * @param force also where it is alive, fewer nodes than replicas are left, or ranges lose a
-   *     majority of their owners
+   * @param force whether to proceed even if the node is alive, fewer nodes than replicas would
+   *     remain, or some ranges would lose a majority of their owners
    */
   CompletionStage<NodeReply<MemberOutcome>> remove(String node, boolean force, boolean dryRun);
 
   /**
-   * Makes the reachable owners compare their replicas now.
+   * Starts anti-entropy between the reachable owners of a range immediately.
    *
-   * @param range one of the Q ranges; -1 for all
+   * @param range a range index, or -1 for all ranges
    */
   CompletionStage<NodeReply<Done>> repair(int range);
 
   /**
-   * Lets a range that waits for lost owners go on with the data that is left.
+   * Accepts data loss, so that a range that is waiting for lost owners resumes with the remaining
+   * data.
    *
-   * @param range one of the Q ranges; -1 for all {@link #lostRanges}
+   * @param range a range index, or -1 for all {@link #lostRanges}
    */
   CompletionStage<NodeReply<LossReport>> acceptLoss(int range);
 
   /**
-   * The ranges of which nobody can be reached who has caught up: a loss can be accepted for them.
+   * Reports the ranges that have no reachable, caught-up replica. These are the candidates for
+   * {@link #acceptLoss}.
    *
-   * @param range the one to look at; -1 for all
+   * @param range the range to check, or -1 for all ranges
    */
   CompletionStage<NodeReply<RepairReport>> lostRanges(int range);
 
@@ -80,29 +83,29 @@ public interface Administration {
   /**
    * Starts a backup.
    *
-   * @param name a legal backup name
+   * @param name a backup name that the caller has validated
    */
   CompletionStage<BackupCoordinator.Started> startBackup(String name);
 
   /**
-   * Starts the continuous backup of this name, changes or ends it.
+   * Starts, reschedules or stops the continuous backup with this name.
    *
-   * @param schedule null to end it
+   * @param schedule the new schedule, or null to stop the backup
    */
   CompletionStage<BackupCoordinator.Started> schedule(String name, BackupSchedule schedule);
 
-  /** Progress of a backup; null where no reachable node knows it. */
+  /** Returns the progress of a backup, or null if no reachable node knows the backup. */
   CompletionStage<BackupReport> backup(String name);
 
-  /** Runtime settings in force on this node, by name. */
+  /** Returns the runtime settings in effect on this node, by name. */
   Map<String, String> settings();
 
   /**
-   * Changes settings on all nodes, durably.
+   * Durably changes runtime settings on all nodes.
    *
-   * @param changes already checked; an empty value removes a setting
-   * @return the settings then in force; fails with {@link TooManySettingsException}, which the
-   *     client is told
+   * @param changes changes that the caller has validated; an empty value removes a setting
+   * @return the settings in effect afterwards; the stage may fail with {@link
+   *     TooManySettingsException}, which is reported to the client
    */
   CompletionStage<Map<String, String>> changeSettings(Map<String, String> changes);
 

@@ -30,9 +30,9 @@ import java.util.function.Supplier;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.ActorSystem;
 
-/** The {@link Administration} of a running node. Any node serves every request of an operator. */
+/** The {@link Administration} of a running node. Any node can serve any administrative request. */
 public final class ClusterAdministration implements Administration {
-  /** The parts of a node that exist only once it has a ring. */
+  /** The components that exist only once the node has joined a ring. */
   public record Services(
       Route.Routes routes,
       NodeReports reports,
@@ -48,8 +48,10 @@ public final class ClusterAdministration implements Administration {
   private final Map<String, String> startScripts;
 
   /**
+   * Creates the administration interface.
+   *
    * @param services called only while the node is ready
-   * @param ownMetrics returns this many of the last readings of this node's metrics
+   * @param ownMetrics returns the given number of this node's latest metric samples
    */
   public ClusterAdministration(
       ActorSystem<?> system,

@@ -30,32 +30,36 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * Makes a bucket strong, or eventual again. Were A to write the old way after B has begun with the
- * new one, nobody would ever see what A has acknowledged. So none serves the bucket meanwhile: the
- * node that drives the change sets a mark beside the bucket's properties, and a node that has a
- * mark keeps the bucket closed. Like the properties, the mark outlives a restart, and who misses
- * its removal hears of it by gossip.
+ * Switches an empty bucket between eventual and strong consistency.
  *
- * <p>The bucket is looked at once all nodes have the mark on disk, and have answered what was under
- * way. The mark goes once all have the same consistency on disk, or if the driver has changed
- * nothing. A mark that is left over goes by the first of these rules, see {@link #look}.
+ * <p>If node A wrote through the old engine after node B had switched to the new one, the write
+ * that A acknowledged would be invisible. No node may therefore serve the bucket during the switch.
+ * The node that runs the change (the driver) stores a marker with the bucket's properties, and
+ * every node that has the marker keeps the bucket closed. Like the properties, the marker survives
+ * a restart, and a node that misses its removal learns of the removal by gossip.
  *
- * <p>An acknowledged write may be at one owner alone, or in hints. So all nodes are asked for
- * hints, and then all owners for keys: a hint that is delivered meanwhile is found at its owner.
- * Hints are asked for once all have closed, as A may get one from B until B has.
+ * <p>The driver checks that the bucket is empty once all nodes have persisted the marker and
+ * drained their in-flight requests. It removes the marker once all nodes have persisted the same
+ * consistency, or if it has changed nothing. {@link #look} removes abandoned markers, also only
+ * once all nodes agree on the consistency.
+ *
+ * <p>An acknowledged write may exist on only one owner, or only in hints. The driver therefore
+ * checks all nodes for hints first and all owners for keys afterwards, so that a hint delivered in
+ * between is found on its owner. Hints are checked only after all nodes have closed the bucket,
+ * because A may receive a hint from B until B has closed it.
  */
 public final class ConsistencyChange {
-  /** What a bucket has. */
+  /** The result of checking whether a bucket contains keys. */
   enum Keys {
     NONE,
     SOME,
     UNKNOWN
   }
 
-  /** How long a step waits for the other nodes. */
+  /** How long each step waits for responses from the other nodes. */
   public static final Duration PATIENCE = Duration.ofSeconds(3);
 
-  /** Pages that are listed while the bucket is closed: a million tombstones. */
+  /** Maximum number of pages to list in search of a key, enough to skip a million tombstones. */
   private static final int MAX_PAGES = 100;
 
   private static final Executor AFTER_PAUSE =
@@ -66,22 +70,24 @@ public final class ConsistencyChange {
   private static final String HINTS = "hints-of-bucket";
   private static final String DONE = "\"done\"";
   private static final String HINTED = "\"hinted\"";
-  private static final String NOT_LISTED = "the bucket could not be listed to its end";
-  private static final String ANOTHER = "the end of another change of the bucket";
+  private static final String NOT_LISTED = "the bucket could not be listed completely";
+  private static final String ANOTHER = "another such change of this bucket is still in progress";
 
   private final NodeId self;
   private final BucketRegistry buckets;
   private final ControlPlane control;
   private final Function<ListRequest, CompletionStage<ListOutcome>> list;
-  private final Duration patience;
+  private final Duration stepTimeout;
 
-  /** Buckets whose marks this node is working on. */
+  /** The buckets for which this node is running or finishing a change. */
   private final Set<String> busy = ConcurrentHashMap.newKeySet();
 
   /**
-   * @param settled completes once all requests are answered that are under way here
-   * @param hints tells whether the hints on this node may have live versions of a bucket
-   * @param patience {@link #PATIENCE}, but for tests
+   * Creates the service and registers its handlers with the control plane.
+   *
+   * @param settled completes once all in-flight requests on this node have finished
+   * @param hints reports whether this node's hints may contain live versions of a bucket
+   * @param stepTimeout {@link #PATIENCE}, except in tests
    */
   public ConsistencyChange(
       NodeId self,
@@ -90,12 +96,12 @@ public final class ConsistencyChange {
       Supplier<CompletionStage<Void>> settled,
       Function<String, CompletionStage<Boolean>> hints,
       Function<ListRequest, CompletionStage<ListOutcome>> list,
-      Duration patience) {
+      Duration stepTimeout) {
     this.self = self;
     this.buckets = buckets;
     this.control = control;
     this.list = list;
-    this.patience = patience;
+    this.stepTimeout = stepTimeout;
     control.on(SHARE, this::take);
     control.on(
         CLOSE,
@@ -103,7 +109,10 @@ public final class ConsistencyChange {
     control.on(HINTS, bucket -> hints.apply(bucket).thenApply(may -> may ? HINTED : DONE));
   }
 
-  /** Whether a change needs all nodes. */
+  /**
+   * Returns whether a property update must go through this class because it needs all nodes: the
+   * update changes the bucket's consistency or key placement, or the bucket is closed.
+   */
   public boolean isFor(String bucket, BucketUpdate change) {
     Map<String, String> after = new TreeMap<>();
     BucketProperties before = buckets.propertiesOf(bucket);
@@ -120,13 +129,13 @@ public final class ConsistencyChange {
   /**
    * Changes the properties of an empty bucket.
    *
-   * @return fails with {@link BucketNotEmptyException} where it is not empty
+   * @return a stage that fails with {@link BucketNotEmptyException} if the bucket contains keys
    */
   public CompletionStage<NodeReply<BucketProperties>> run(String bucket, BucketUpdate change) {
-    List<NodeId> away =
+    List<NodeId> unreachable =
         control.members().stream().filter(node -> !control.isReachable(node)).sorted().toList();
-    if (!away.isEmpty()) {
-      return notReady("of the nodes " + away + ", which cannot be reached");
+    if (!unreachable.isEmpty()) {
+      return notReady("the nodes " + unreachable + " cannot be reached");
     }
     if (!busy.add(bucket)) {
       return notReady(ANOTHER);
@@ -137,7 +146,8 @@ public final class ConsistencyChange {
   }
 
   /**
-   * A bucket that may have keys is not closed: were this node to die then, its users would wait.
+   * Checks that the bucket is empty before closing it. A bucket in use must not be closed, because
+   * its clients would be blocked if this node then crashed.
    */
   private CompletionStage<NodeReply<BucketProperties>> unlessInUse(
       String bucket, BucketUpdate change) {
@@ -157,15 +167,19 @@ public final class ConsistencyChange {
         .change(bucket, BucketUpdate.closedBy(self, true))
         .thenCompose(marked -> share(CLOSE, bucket))
         .thenCompose(
-            silent ->
-                silent.isEmpty()
+            unconfirmed ->
+                unconfirmed.isEmpty()
                     ? tellAll(HINTS, bucket, DONE)
                         .thenCompose(hinted -> whileClosed(bucket, change, hinted))
-                    : open(bucket, self).thenCompose(all -> notReady("answers of " + silent)));
+                    : open(bucket, self)
+                        .thenCompose(
+                            all -> notReady("the nodes " + unconfirmed + " did not respond")));
   }
 
   /**
-   * @param hinted nodes that have not ruled out hints with live versions of the bucket
+   * Applies the change if the closed bucket is still empty, and otherwise reopens the bucket.
+   *
+   * @param hinted the nodes that may hold hints with live versions of the bucket
    */
   private CompletionStage<NodeReply<BucketProperties>> whileClosed(
       String bucket, BucketUpdate change, List<NodeId> hinted) {
@@ -183,13 +197,14 @@ public final class ConsistencyChange {
                 return tryLater(bucket, NOT_LISTED);
               }
               if (!hinted.isEmpty()) {
-                return tryLater(bucket, "the nodes " + hinted + " may hold hints of the bucket");
+                return tryLater(bucket, "the nodes " + hinted + " may hold hints for the bucket");
               }
               return buckets
                   .change(bucket, change)
                   .thenCompose(
                       properties ->
-                          finish(bucket, self).thenApply(silent -> opened(properties, silent)));
+                          finish(bucket, self)
+                              .thenApply(unconfirmed -> opened(properties, unconfirmed)));
             });
   }
 
@@ -199,22 +214,22 @@ public final class ConsistencyChange {
 
   private static NodeReply<BucketProperties> mayHaveKeys(String why) {
     return new NodeReply.NotReady<>(
-        why + ", so it may have keys; nothing has changed, try again later");
+        why + ", so the bucket may not be empty; nothing was changed, try again later");
   }
 
   private static NodeReply<BucketProperties> opened(
-      BucketProperties properties, List<NodeId> silent) {
-    return silent.isEmpty()
+      BucketProperties properties, List<NodeId> unconfirmed) {
+    return unconfirmed.isEmpty()
         ? new NodeReply.Given<>(properties)
         : new NodeReply.NotReady<>(
             "the nodes "
-                + silent
+                + unconfirmed
                 + " have not confirmed the change; it takes effect, and the bucket opens, once they have");
   }
 
   /**
-   * Ends changes that nobody drives any more: this node's own, and those of nodes that were
-   * removed. To be called again and again.
+   * Finishes abandoned changes: those that this node started but is no longer running, and those of
+   * removed nodes. The node calls this method periodically.
    */
   public CompletionStage<?> look() {
     List<CompletableFuture<List<NodeId>>> ending = new ArrayList<>();
@@ -227,7 +242,7 @@ public final class ConsistencyChange {
                 if (mayEndFor(driver) && busy.add(bucket)) {
                   ending.add(
                       finish(bucket, driver)
-                          .whenComplete((silent, failure) -> busy.remove(bucket))
+                          .whenComplete((unconfirmed, failure) -> busy.remove(bucket))
                           .toCompletableFuture());
                 }
               }
@@ -235,23 +250,32 @@ public final class ConsistencyChange {
     return Stages.all(ending);
   }
 
-  /** A node that is not in this node's ring but can be reached may have just joined. */
+  /**
+   * Returns whether this node may finish a change that {@code driver} started. A reachable node
+   * that is not in the local ring may have just joined, so it does not count as removed.
+   */
   private boolean mayEndFor(NodeId driver) {
     return driver.equals(self)
         || !control.members().contains(driver) && !control.isReachable(driver);
   }
 
-  /** Opens a bucket if all nodes have its consistency on disk, and returns those that may not. */
+  /**
+   * Reopens a bucket if all nodes have persisted the same consistency. Returns the nodes that did
+   * not confirm it.
+   */
   private CompletionStage<List<NodeId>> finish(String bucket, NodeId driver) {
     return share(SHARE, bucket)
         .thenCompose(
-            silent ->
-                silent.isEmpty()
-                    ? open(bucket, driver).thenApply(all -> silent)
-                    : CompletableFuture.completedStage(silent));
+            unconfirmed ->
+                unconfirmed.isEmpty()
+                    ? open(bucket, driver).thenApply(all -> unconfirmed)
+                    : CompletableFuture.completedStage(unconfirmed));
   }
 
-  /** Removes a mark. Gossip would spread that, but a client goes on at once, at any node. */
+  /**
+   * Removes the marker and notifies all nodes directly. Gossip would be too slow, because the
+   * client may use the bucket on any node immediately.
+   */
   private CompletionStage<?> open(String bucket, NodeId driver) {
     return buckets
         .change(bucket, BucketUpdate.closedBy(driver, false))
@@ -259,9 +283,10 @@ public final class ConsistencyChange {
   }
 
   /**
-   * Sends this node's entries of a bucket to all nodes.
+   * Sends this node's settings entries for a bucket to all nodes.
    *
-   * @return those that did not confirm to have them on disk, or know of another consistency
+   * @return the nodes that did not confirm persisting the entries, or that report a different
+   *     consistency
    */
   private CompletionStage<List<NodeId>> share(String topic, String bucket) {
     return buckets
@@ -274,7 +299,7 @@ public final class ConsistencyChange {
                     spreadIn(own, bucket)));
   }
 
-  /** Answers what {@link #share} has sent. */
+  /** Merges the entries that {@link #share} sent, and responds with the resulting consistency. */
   private CompletionStage<String> take(String document) {
     String[] lines = document.split("\n");
     return buckets
@@ -282,12 +307,18 @@ public final class ConsistencyChange {
         .thenApply(own -> spreadIn(own, lines[0]));
   }
 
-  /** The spread tells both whether a bucket is strong and whether it lies together. */
+  /**
+   * Returns the bucket's spread as JSON. The spread encodes both whether the bucket is strong and
+   * whether all its keys hash to one range.
+   */
   private static String spreadIn(SettingsTable table, String bucket) {
     return "\"" + BucketProperties.of(table.values(bucket)).spread() + "\"";
   }
 
-  /** Looks for a key. A page may be empty and not the last: it ends after so many tombstones. */
+  /**
+   * Lists pages until it finds a key. An empty page is not necessarily the last one, because a page
+   * scans only a limited number of tombstones.
+   */
   static CompletionStage<Keys> keys(
       Function<String, CompletionStage<ListOutcome>> pages, String from, int pagesLeft) {
     return pages
@@ -308,7 +339,10 @@ public final class ConsistencyChange {
             });
   }
 
-  /** Asks once more after a pause: the last owner may be storing a write that a quorum has. */
+  /**
+   * Lists a page and retries once after a delay, because the slowest owner may still be storing a
+   * write that a quorum has acknowledged.
+   */
   private CompletionStage<ListOutcome> pageWithRetry(String bucket, String from) {
     return page(bucket, from)
         .thenCompose(
@@ -319,7 +353,10 @@ public final class ConsistencyChange {
                         .thenCompose(paused -> page(bucket, from)));
   }
 
-  /** Incomplete where owners differ on a key: it cannot be read while the bucket is closed. */
+  /**
+   * Lists a page from all owners. The page is incomplete if the owners disagree on a key, because
+   * that key cannot be read while the bucket is closed.
+   */
   private CompletionStage<ListOutcome> page(String bucket, String from) {
     return list.apply(
         new ListRequest(
@@ -329,23 +366,25 @@ public final class ConsistencyChange {
             1,
             1,
             buckets.propertiesOf(bucket).latest(),
-            patience,
+            stepTimeout,
             ConsistencyLevel.ALL));
   }
 
-  private static CompletionStage<NodeReply<BucketProperties>> notReady(String missing) {
+  private static CompletionStage<NodeReply<BucketProperties>> notReady(String obstacle) {
     return CompletableFuture.completedStage(
         new NodeReply.NotReady<>(
             "'"
                 + BucketProperty.CONSISTENCY.label()
-                + "' changes on all nodes at once, and waits in vain for "
-                + missing
-                + "; nothing was changed"));
+                + "' must change on all nodes at once, but "
+                + obstacle
+                + "; nothing was changed, try again later"));
   }
 
-  /** Tells all nodes, and returns those that did not answer as expected. */
+  /**
+   * Sends a request to all nodes, and returns the nodes that did not send the expected response.
+   */
   private CompletionStage<List<NodeId>> tellAll(String topic, String document, String expected) {
-    int millis = (int) patience.toMillis();
+    int millis = (int) stepTimeout.toMillis();
     Map<NodeId, CompletableFuture<String>> asked = new TreeMap<>();
     for (NodeId node : control.members()) {
       asked.put(node, control.ask(node, topic, document, millis).toCompletableFuture());

@@ -20,11 +20,14 @@ import org.apache.pekko.actor.typed.javadsl.AskPattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Carries out operators' requests to let a node leave or to remove it. Every node can do so. */
+/**
+ * Executes an operator's request to decommission or remove a node. Any node can execute these
+ * requests.
+ */
 public record MemberAdmin(
     Supplier<ClusterView> views, ActorRef<RingKeeper.Command> keeper, ActorSystem<?> system) {
   private static final Logger LOG = LoggerFactory.getLogger(MemberAdmin.class);
-  private static final Duration KEPT_WITHIN = Duration.ofSeconds(15);
+  private static final Duration RING_CHANGE_TIMEOUT = Duration.ofSeconds(15);
 
   public CompletionStage<MemberOutcome> leave(String id, boolean force, boolean dryRun) {
     if (!NodeId.isLegal(id)) {
@@ -33,15 +36,15 @@ public record MemberAdmin(
     NodeId node = new NodeId(id);
     DeparturePlan.Verdict verdict = DeparturePlan.judgeLeave(ring(), node, force);
     if (dryRun || !(verdict instanceof DeparturePlan.Granted)) {
-      return CompletableFuture.completedFuture(told(verdict, id));
+      return CompletableFuture.completedFuture(outcomeOf(verdict, id));
     }
-    LOG.info("Node {} is asked to leave the ring", id);
+    LOG.info("Node {} was asked to leave the ring", id);
     return depart(
         node,
         force,
         new RingChange.StartLeaving(node, force),
         ring -> ring.isLeaving(node) || ring.isRemoved(node),
-        () -> told(DeparturePlan.judgeLeave(ring(), node, force), id));
+        () -> outcomeOf(DeparturePlan.judgeLeave(ring(), node, force), id));
   }
 
   public CompletionStage<MemberOutcome> remove(String id, boolean force, boolean dryRun) {
@@ -53,9 +56,9 @@ public record MemberAdmin(
     Predicate<NodeId> reachable = view::isReachable;
     DeparturePlan.Verdict verdict = DeparturePlan.judgeRemoval(ring(), node, reachable, force);
     if (dryRun || !(verdict instanceof DeparturePlan.Granted)) {
-      return CompletableFuture.completedFuture(told(verdict, id));
+      return CompletableFuture.completedFuture(outcomeOf(verdict, id));
     }
-    LOG.warn("Removing node {} from the ring for good{}", id, force ? ", by force" : "");
+    LOG.warn("Permanently removing node {} from the ring{}", id, force ? " (forced)" : "");
     return depart(
         node,
         force,
@@ -64,7 +67,7 @@ public record MemberAdmin(
             force,
             view.peers().keySet().stream().filter(reachable).collect(Collectors.toSet())),
         ring -> ring.isRemoved(node),
-        () -> told(DeparturePlan.judgeRemoval(ring(), node, reachable, force), id));
+        () -> outcomeOf(DeparturePlan.judgeRemoval(ring(), node, reachable, force), id));
   }
 
   private Ring ring() {
@@ -72,10 +75,11 @@ public record MemberAdmin(
   }
 
   /**
-   * Applies a change to the ring, and takes it back if a simultaneous one leaves too few nodes.
+   * Applies a departure to the ring, and reverts it if a concurrent departure would leave too few
+   * nodes.
    *
-   * @param done whether the ring has the change
-   * @param otherwise outcome if another change came first
+   * @param done tests whether a ring contains the change
+   * @param otherwise supplies the outcome if a conflicting change was applied first
    */
   private CompletionStage<MemberOutcome> depart(
       NodeId node,
@@ -93,27 +97,31 @@ public record MemberAdmin(
                       || DeparturePlan.unlessTooMany(kept.ring(), kept.before(), node)
                           == kept.ring()
                   ? CompletableFuture.completedFuture(MemberOutcome.Begun.INSTANCE)
-                  : takeBack(kept.before(), node);
+                  : revert(kept.before(), node);
             });
   }
 
-  private CompletionStage<MemberOutcome> takeBack(Ring before, NodeId node) {
-    LOG.warn("Node {} stays: another one was asked to go at the same time", node);
+  private CompletionStage<MemberOutcome> revert(Ring before, NodeId node) {
+    LOG.warn(
+        "Node {} stays in the ring: another node was asked to leave at the same time, and too few would remain",
+        node);
     return change(new RingChange.RevertDeparture(before, node))
         .thenApply(
             kept ->
                 new MemberOutcome.Conflict(
-                    "another node was asked to go at the same time, and without both too few would"
-                        + " be left; ask again"));
+                    "another node was asked to leave at the same time, and too few nodes would remain if both left; check the members and try again"));
   }
 
-  /** Changes the ring. Completes with the newest ring, once the others know it. */
+  /**
+   * Changes the ring. The stage completes with the latest ring once the change has been sent to the
+   * other nodes.
+   */
   private CompletionStage<RingKeeper.Kept> change(RingChange change) {
     CompletionStage<RingKeeper.Kept> kept =
         AskPattern.ask(
             keeper,
             replyTo -> new RingKeeper.Change(change, replyTo),
-            KEPT_WITHIN,
+            RING_CHANGE_TIMEOUT,
             system.scheduler());
     return kept.thenApply(
         answer -> {
@@ -126,15 +134,16 @@ public record MemberAdmin(
 
   private static MemberOutcome refusal(MemberOutcome now) {
     return now instanceof MemberOutcome.Planned
-        ? new MemberOutcome.Conflict("the members have changed meanwhile; ask again")
+        ? new MemberOutcome.Conflict(
+            "the cluster membership changed while this request was running; try again")
         : now;
   }
 
   private static CompletionStage<MemberOutcome> unknown(String id) {
-    return CompletableFuture.completedFuture(told(DeparturePlan.Unknown.INSTANCE, id));
+    return CompletableFuture.completedFuture(outcomeOf(DeparturePlan.Unknown.INSTANCE, id));
   }
 
-  private static MemberOutcome told(DeparturePlan.Verdict verdict, String id) {
+  private static MemberOutcome outcomeOf(DeparturePlan.Verdict verdict, String id) {
     if (verdict instanceof DeparturePlan.Refused refused) {
       return new MemberOutcome.Conflict(refused.reason());
     } else if (verdict instanceof DeparturePlan.Granted granted) {

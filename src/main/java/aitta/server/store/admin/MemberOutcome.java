@@ -4,7 +4,7 @@ import aitta.api.MovePlan;
 
 /** Outcome of a membership change. */
 public sealed interface MemberOutcome {
-  /** The change is on this node's disk and goes on in the background. */
+  /** The change is persisted on this node and continues in the background. */
   enum Begun implements MemberOutcome {
     INSTANCE
   }
@@ -20,9 +20,9 @@ public sealed interface MemberOutcome {
   record Unknown(String detail) implements MemberOutcome {}
 
   /**
-   * The current membership forbids the change; nothing was changed.
+   * The current membership does not allow the change; nothing was changed.
    *
-   * @param detail the obstacle, and what can be done about it
+   * @param detail explains the obstacle and how to resolve it
    */
   record Conflict(String detail) implements MemberOutcome {}
 }

@@ -10,7 +10,10 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.IntFunction;
 
-/** Lets any node show the recent metrics of any other, for the console. Thread-safe. */
+/**
+ * Lets any node fetch the recent metrics of any other node, for the console. This class is
+ * thread-safe.
+ */
 public final class MetricsExchange {
   private static final String TOPIC = "metrics";
   private static final int TIMEOUT_MILLIS = 4_000;
@@ -18,9 +21,9 @@ public final class MetricsExchange {
   private final ControlPlane control;
 
   /**
-   * Begins to serve this node's metrics to the others.
+   * Starts serving this node's metrics to the other nodes.
    *
-   * @param own returns this many of the last readings; runs on {@code blocking}
+   * @param own returns the given number of latest samples; runs on {@code blocking}
    */
   public MetricsExchange(ControlPlane control, IntFunction<MetricsReport> own, Executor blocking) {
     this.control = control;
@@ -37,7 +40,8 @@ public final class MetricsExchange {
         .thenApply(
             report ->
                 report == null
-                    ? new NodeReply.NotReady<>("node " + node + " does not answer now")
+                    ? new NodeReply.NotReady<>(
+                        "node " + node + " is not responding; try again later")
                     : new NodeReply.Given<>(Json.parse(report, MetricsReport.class)));
   }
 }

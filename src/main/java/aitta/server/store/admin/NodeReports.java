@@ -12,40 +12,43 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 
-/** Keeps the last status report of each node. Safe for use by many threads. */
+/** Stores the latest status report from each node. This class is thread-safe. */
 public final class NodeReports {
-  /** Interval of the reports. */
+  /** How often each node sends its report. */
   public static final Duration INTERVAL = Duration.ofSeconds(2);
 
   private static final long FRESH_NANOS = INTERVAL.multipliedBy(3).toNanos();
   private static final NodeReport NONE =
       new NodeReport(0, 0, 0, Map.of(), Map.of(), 0, false, 0, List.of(), 0);
 
-  private record Said(NodeReport report, long atNanos) {}
+  private record Received(NodeReport report, long atNanos) {}
 
   private final LongSupplier nanos;
-  private final Map<NodeId, Said> newest = new ConcurrentHashMap<>();
+  private final Map<NodeId, Received> newest = new ConcurrentHashMap<>();
 
   /**
-   * @param nanos monotonic clock in ns
+   * Creates an empty set of reports.
+   *
+   * @param nanos a monotonic clock, in nanoseconds
    */
   public NodeReports(LongSupplier nanos) {
     this.nanos = nanos;
   }
 
   public void put(NodeId node, NodeReport report) {
-    newest.put(node, new Said(report, nanos.getAsLong()));
+    newest.put(node, new Received(report, nanos.getAsLong()));
   }
 
-  /** Last report of a node; all zeros if there is none. */
+  /** Returns the latest report from a node, or a report of all zeros if none has arrived. */
   public NodeReport of(NodeId node) {
-    Said said = newest.get(node);
-    return said == null ? NONE : said.report();
+    Received received = newest.get(node);
+    return received == null ? NONE : received.report();
   }
 
   /**
-   * How much each node may lack: hints for it, and ranges that it has to compare with others since
-   * one of them was away. The one that was away has to compare with all others, so it counts most.
+   * Estimates how stale each node's replicas are. The score is the number of hints held for the
+   * node, plus the number of anti-entropy comparisons pending between it and other nodes since an
+   * outage. A node that was down must compare with all others, so it scores highest.
    */
   public Map<NodeId, Long> lacking(ClusterView view) {
     Map<NodeId, Long> lacking = hinted(view);
@@ -62,9 +65,9 @@ public final class NodeReports {
   }
 
   /**
-   * Counts the hints for each node, which are versions that it lacks. This node counts as lacking
-   * something, too, while a reachable node has sent no recent report: it may have just been cut off
-   * itself.
+   * Counts the hints held for each node, that is, the versions that the node is known to be
+   * missing. This node also counts as stale while a reachable node has not reported recently,
+   * because this node may have just been partitioned from it.
    */
   public Map<NodeId, Long> hinted(ClusterView view) {
     Map<NodeId, Long> lacking = new HashMap<>();
@@ -78,7 +81,7 @@ public final class NodeReports {
     return lacking;
   }
 
-  /** Nodes that a reachable node keeps hints for. */
+  /** Returns the nodes for which a reachable node holds hints. */
   public Set<NodeId> awaited(ClusterView view) {
     return view.peers().keySet().stream()
         .filter(view::isReachable)
@@ -88,15 +91,15 @@ public final class NodeReports {
         .collect(Collectors.toSet());
   }
 
-  /** Whether any node has the log of a range. */
+  /** Returns whether any node has reported a Raft log. */
   public boolean haveLogs() {
-    return newest.values().stream().anyMatch(said -> said.report().logs() > 0);
+    return newest.values().stream().anyMatch(received -> received.report().logs() > 0);
   }
 
   private boolean isSilent(NodeId node, ClusterView view) {
-    Said said = newest.get(node);
+    Received received = newest.get(node);
     return !node.equals(view.self())
         && view.isReachable(node)
-        && (said == null || nanos.getAsLong() - said.atNanos() > FRESH_NANOS);
+        && (received == null || nanos.getAsLong() - received.atNanos() > FRESH_NANOS);
   }
 }

@@ -16,12 +16,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Handles requests about repair and recovery that no single replica can answer. They concern both
- * the replicas of eventual buckets and the Raft logs of strong buckets. Thread-safe.
+ * Handles the peer requests about repair and recovery that no single replica can handle. They
+ * concern both the replicas of eventual buckets and the Raft logs of strong buckets. This class is
+ * thread-safe.
  *
- * @param repairs runs this node's exchanges
- * @param positions how far other nodes' replicas were ever seen
- * @param logs those of this node
+ * @param repairs runs this node's anti-entropy exchanges
+ * @param positions the highest positions ever observed for the replicas of other nodes
+ * @param logs this node's Raft replicas
  */
 public record RepairAnswers(
     ActorRef<RepairScheduler.Command> repairs,
@@ -31,28 +32,28 @@ public record RepairAnswers(
     RaftRouter logs) {
   private static final Logger LOG = LoggerFactory.getLogger(RepairAnswers.class);
 
-  /** Stands for all ranges. */
+  /** The range index that means all ranges. */
   public static final int ALL = -1;
 
   /**
-   * Answers a question, now or later.
+   * Handles a request; the response may be sent asynchronously.
    *
-   * @return false if it is of another kind
+   * @return false if the request is not about repair or recovery
    */
   public boolean to(
-      NodeId from, PeerMessage.Question question, ActorRef<PeerMessage.Reply> replyTo) {
-    if (question instanceof RangeMessage.StartRepair start) {
+      NodeId from, PeerMessage.Question request, ActorRef<PeerMessage.Reply> replyTo) {
+    if (request instanceof RangeMessage.StartRepair start) {
       repairs.tell(new RepairScheduler.Begin(start.range()));
       replyTo.tell(new RangeMessage.Started(start.id()));
-    } else if (question instanceof RangeMessage.StartCollection start) {
+    } else if (request instanceof RangeMessage.StartCollection start) {
       collector.tell(new TombstoneCollector.Collect(start.range()));
-    } else if (question instanceof RangeMessage.FetchCaughtUp fetch) {
+    } else if (request instanceof RangeMessage.FetchCaughtUp fetch) {
       replyTo.tell(new RangeMessage.CaughtUp(fetch.id(), caughtUp(), logs.waiting()));
-    } else if (question instanceof RangeMessage.AcceptLoss accept) {
+    } else if (request instanceof RangeMessage.AcceptLoss accept) {
       replyTo.tell(acceptLoss(accept));
-    } else if (question instanceof RangeMessage.RepairProgress progress) {
+    } else if (request instanceof RangeMessage.RepairProgress progress) {
       repairs.tell(new RepairScheduler.Report(progress.id(), replyTo));
-    } else if (question instanceof RangeMessage.Confirm confirm) {
+    } else if (request instanceof RangeMessage.Confirm confirm) {
       VerificationAnswer answer =
           VerificationAnswer.to(
               confirm.incarnations(), replicas, range -> positions.of(range, from));
@@ -83,7 +84,8 @@ public record RepairAnswers(
     }
     if (!is(range, RecoveryState.CAUGHT_UP)) {
       LOG.warn(
-          "range {}: an operator has accepted a loss; the range goes on with what is here", range);
+          "range {}: an operator has accepted data loss; the range resumes with the data on this node",
+          range);
       replicas.acceptLoss(range);
     }
     return new RangeMessage.Started(accept.id());

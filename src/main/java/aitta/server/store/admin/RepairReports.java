@@ -26,18 +26,20 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * Starts repairs for operators and collects their results from all nodes. Every node can do so.
+ * Starts repairs on an operator's request and collects the results from all nodes. Any node can
+ * serve these requests.
  *
- * @param lacking nodes for which hints wait
+ * @param lacking supplies the nodes for which other nodes hold hints
  */
 public record RepairReports(Peers peers, Owners owners, Supplier<Set<NodeId>> lacking) {
   private static final int REPORT_MILLIS = 1_000;
 
   /**
-   * What a node says of its data.
+   * The recovery status that a node reports.
    *
-   * @param caughtUp ranges whose replicas have caught up
-   * @param forgetful ranges whose logs wait to be told what they have forgotten
+   * @param caughtUp the ranges whose replicas have caught up
+   * @param forgetful the ranges whose Raft logs may have lost entries and are waiting to recover
+   *     them
    */
   private record Said(Set<Integer> caughtUp, Set<Integer> forgetful) {
     static Said of(RangeMessage.CaughtUp reply) {
@@ -54,9 +56,9 @@ public record RepairReports(Peers peers, Owners owners, Supplier<Set<NodeId>> la
   }
 
   /**
-   * Asks all reachable owners to compare a range, or all ranges.
+   * Asks all reachable owners to run anti-entropy on a range.
    *
-   * @param range -1 for all
+   * @param range a range index, or -1 for all ranges
    */
   public void repair(int range) {
     ownersOf(range).stream()
@@ -69,17 +71,18 @@ public record RepairReports(Peers peers, Owners owners, Supplier<Set<NodeId>> la
   }
 
   /**
-   * Accepts a loss: replicas count as caught up with what they have. Then repairs.
+   * Accepts data loss: the reachable replicas are declared caught up with the data that they have.
+   * A repair then follows.
    *
-   * @param range -1 for all ranges without a reachable replica that has caught up
+   * @param range a range index, or -1 for all ranges that have no reachable, caught-up replica
    */
   public CompletionStage<LossReport> acceptLoss(int range) {
     return caughtUp()
         .thenApply(
-            said -> {
+            statuses -> {
               int accepted = 0;
-              for (int one : range == RepairAnswers.ALL ? lost(said) : List.of(range)) {
-                List<NodeId> behind = behind(said, one);
+              for (int one : range == RepairAnswers.ALL ? lost(statuses) : List.of(range)) {
+                List<NodeId> behind = behind(statuses, one);
                 behind.forEach(node -> peers.ask(node, new RangeMessage.AcceptLoss(0, one), 0));
                 accepted += behind.isEmpty() ? 0 : 1;
               }
@@ -87,7 +90,7 @@ public record RepairReports(Peers peers, Owners owners, Supplier<Set<NodeId>> la
               return new LossReport(
                   accepted,
                   ownersOf(range).stream()
-                      .filter(node -> said.containsKey(node) && said.get(node).isEmpty())
+                      .filter(node -> statuses.containsKey(node) && statuses.get(node).isEmpty())
                       .map(NodeId::value)
                       .sorted()
                       .toList());
@@ -95,8 +98,8 @@ public record RepairReports(Peers peers, Owners owners, Supplier<Set<NodeId>> la
   }
 
   /**
-   * Ranges whose replicas have caught up, by reachable member; empty for one that does not answer
-   * within a second.
+   * Fetches the recovery status of each reachable member. The value is empty for a member that does
+   * not respond within a second.
    */
   private CompletionStage<Map<NodeId, Optional<Said>>> caughtUp() {
     Map<NodeId, CompletableFuture<Optional<Said>>> asked = new HashMap<>();
@@ -105,7 +108,7 @@ public record RepairReports(Peers peers, Owners owners, Supplier<Set<NodeId>> la
           node,
           peers
               .request(node, RangeMessage.FetchCaughtUp::new, REPORT_MILLIS)
-              .thenApply(RepairReports::saidIn));
+              .thenApply(RepairReports::statusIn));
     }
     return Stages.given(asked);
   }
@@ -114,60 +117,63 @@ public record RepairReports(Peers peers, Owners owners, Supplier<Set<NodeId>> la
     return owners.members().stream().filter(owners::isReachable).toList();
   }
 
-  private static Optional<Said> saidIn(PeerMessage.Reply reply) {
+  private static Optional<Said> statusIn(PeerMessage.Reply reply) {
     return reply instanceof RangeMessage.CaughtUp those
         ? Optional.of(Said.of(those))
         : Optional.empty();
   }
 
-  /** Owners that say that they have not caught up. */
-  private List<NodeId> behind(Map<NodeId, Optional<Said>> said, int range) {
+  /** Returns the owners of a range that report that they have not caught up. */
+  private List<NodeId> behind(Map<NodeId, Optional<Said>> statuses, int range) {
     return owners.of(range).stream()
-        .filter(said::containsKey)
-        .filter(owner -> said.get(owner).filter(own -> !own.isWhole(range)).isPresent())
+        .filter(statuses::containsKey)
+        .filter(owner -> statuses.get(owner).filter(own -> !own.isWhole(range)).isPresent())
         .toList();
   }
 
-  /** Ranges of which every reachable owner says so, or whose log has no majority without these. */
-  private List<Integer> lost(Map<NodeId, Optional<Said>> said) {
+  /**
+   * Returns the ranges in which no reachable owner has caught up, or in which too few Raft replicas
+   * have recovered to form a majority.
+   */
+  private List<Integer> lost(Map<NodeId, Optional<Said>> statuses) {
     return IntStream.range(0, owners.ranges())
         .filter(
             range ->
-                owners.of(range).stream().filter(said::containsKey).count()
-                        == behind(said, range).size()
-                    || isLogLost(said, range))
+                owners.of(range).stream().filter(statuses::containsKey).count()
+                        == behind(statuses, range).size()
+                    || isLogLost(statuses, range))
         .boxed()
         .toList();
   }
 
-  private boolean isLogLost(Map<NodeId, Optional<Said>> said, int range) {
-    List<Said> told =
+  private boolean isLogLost(Map<NodeId, Optional<Said>> statuses, int range) {
+    List<Said> responses =
         owners.of(range).stream()
-            .flatMap(owner -> said.getOrDefault(owner, Optional.empty()).stream())
+            .flatMap(owner -> statuses.getOrDefault(owner, Optional.empty()).stream())
             .toList();
-    long forgetful = told.stream().filter(own -> own.forgetful().contains(range)).count();
-    return forgetful > 0 && told.size() - forgetful < owners.replicaSet(range).majority();
+    long forgetful = responses.stream().filter(own -> own.forgetful().contains(range)).count();
+    return forgetful > 0 && responses.size() - forgetful < owners.replicaSet(range).majority();
   }
 
   /**
-   * How those ranges are of which nobody can be reached who has caught up.
+   * Reports the repair state of the ranges that have no reachable, caught-up replica.
    *
-   * @param range -1 for all; else this one is told of, if it is one of them
+   * @param range restricts the report to one range; -1 for no restriction
    */
   public CompletionStage<RepairReport> lost(int range) {
     return caughtUp()
         .thenCombine(
             report(),
-            (said, all) ->
+            (statuses, all) ->
                 new RepairReport(
-                    lost(said).stream()
+                    lost(statuses).stream()
                         .filter(one -> range == RepairAnswers.ALL || range == one)
                         .map(all.ranges()::get)
                         .toList(),
                     List.of()));
   }
 
-  /** Merged results of all nodes that answer within a second. */
+  /** Returns the merged repair results of all nodes that respond within a second. */
   public CompletionStage<RepairReport> report() {
     return Stages.all(reachable().stream().map(this::progressOf).toList())
         .thenApply(answers -> answers.stream().flatMap(List::stream).toList())
@@ -182,7 +188,10 @@ public record RepairReports(Peers peers, Owners owners, Supplier<Set<NodeId>> la
         node -> HeldUpBy.Reason.UNREACHABLE);
   }
 
-  /** Results of this node's own comparisons. Completes within a second. */
+  /**
+   * Returns the results of this node's own anti-entropy comparisons. The stage completes within a
+   * second.
+   */
   public CompletableFuture<List<RangeRepair>> own() {
     return progressOf(peers.self());
   }
@@ -196,14 +205,15 @@ public record RepairReports(Peers peers, Owners owners, Supplier<Set<NodeId>> la
   }
 
   /**
-   * Merges the results of several nodes: counters add up, and the latest comparison tells whether a
-   * range is in sync, unless an owner was left out of it. One that has no second owner always is.
+   * Merges the repair results of several nodes. Counters are summed. A range is in sync if its
+   * latest comparison says so, or if it has only one owner, provided that no owner is unreachable
+   * or has hints waiting for it.
    */
-  List<RepairReport.Range> merge(List<RangeRepair> said) {
+  List<RepairReport.Range> merge(List<RangeRepair> statuses) {
     int ranges = owners.ranges();
     Set<NodeId> behind = lacking.get();
     RangeRepair[] merged = new RangeRepair[ranges];
-    for (RangeRepair one : said) {
+    for (RangeRepair one : statuses) {
       RangeRepair before = merged[one.range()];
       merged[one.range()] = before == null ? one : plus(before, one);
     }

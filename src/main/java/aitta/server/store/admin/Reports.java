@@ -31,20 +31,22 @@ import java.util.TreeSet;
 import java.util.function.Function;
 
 /**
- * Builds the reports of the HTTP API about the cluster, from this node's view and the last reports
- * of its peers.
+ * Builds the cluster reports of the HTTP API from this node's view of the cluster and the latest
+ * status reports of its peers.
  */
 public final class Reports {
   private Reports() {}
 
   /**
-   * @param starts scripts that start nodes again, by node
+   * Builds the report on all nodes and range transfers.
+   *
+   * @param starts the path of the script that restarts each node of a local cluster, by node id
    */
   public static ClusterReport cluster(
       ClusterView view, NodeReports reports, Map<String, String> starts) {
     Ring ring = view.ring().orElseThrow();
     List<ClusterReport.Node> nodes =
-        concerned(ring).stream()
+        reportedNodes(ring).stream()
             .map(id -> node(id, view.peers().get(id), ring, reports.of(id), starts))
             .toList();
     return new ClusterReport(
@@ -80,14 +82,17 @@ public final class Reports {
     return all;
   }
 
-  /** What waits for nodes, as reports have it. */
+  /** Converts the number of ranges that each node is blocking into report entries. */
   static List<HeldUpBy> named(Map<NodeId, Integer> waiting, Function<NodeId, HeldUpBy.Reason> why) {
     return waiting.entrySet().stream()
         .map(one -> new HeldUpBy(one.getKey().value(), why.apply(one.getKey()), one.getValue()))
         .toList();
   }
 
-  /** Transfers to reachable nodes. Those reported by unreachable ones are out of date. */
+  /**
+   * Lists the range transfers to reachable nodes. The reports of unreachable nodes are stale and
+   * are skipped.
+   */
   private static List<ClusterReport.Transfer> transfers(ClusterView view, NodeReports reports) {
     return view.peers().keySet().stream()
         .filter(view::isReachable)
@@ -107,8 +112,8 @@ public final class Reports {
         transfer.etaSeconds() < 0 ? null : transfer.etaSeconds());
   }
 
-  /** Members, and removed nodes that ranges still have as owners. */
-  private static SortedSet<NodeId> concerned(Ring ring) {
+  /** Returns the ring's members, plus any removed nodes that still own ranges. */
+  private static SortedSet<NodeId> reportedNodes(Ring ring) {
     SortedSet<NodeId> nodes = new TreeSet<>(ring.members().keySet());
     for (RingEntry entry : ring.entries()) {
       if (entry.isRemoved() && !ring.rangesOwnedBy(entry.id()).isEmpty()) {
@@ -119,7 +124,9 @@ public final class Reports {
   }
 
   /**
-   * @param peer null if the node is not in the cluster
+   * Builds the report on one node.
+   *
+   * @param peer null if the node is not currently a member of the Pekko cluster
    */
   private static ClusterReport.Node node(
       NodeId id, Peer peer, Ring ring, NodeReport report, Map<String, String> starts) {
@@ -146,7 +153,10 @@ public final class Reports {
         status == ClusterReport.Status.UNREACHABLE ? starts.get(id.value()) : null);
   }
 
-  /** Status of each node in {@link #cluster}; before there is a ring, of each visible node. */
+  /**
+   * Returns the status of each node that {@link #cluster} reports on or, before a ring exists, of
+   * each known peer.
+   */
   public static List<ClusterReport.Status> statuses(ClusterView view) {
     if (view.ring().isEmpty()) {
       return view.peers().values().stream()
@@ -154,12 +164,15 @@ public final class Reports {
           .toList();
     }
     Ring ring = view.ring().get();
-    return concerned(ring).stream()
+    return reportedNodes(ring).stream()
         .map(id -> status(id, view.peers().get(id), ring, ring.rangesOwnedBy(id).size()))
         .toList();
   }
 
-  /** Status of a node. It is joining until it owns ranges, if it should have any. */
+  /**
+   * Returns the status of a node. A node that is due to own ranges counts as joining until it owns
+   * the first one.
+   */
   private static ClusterReport.Status status(NodeId id, Peer peer, Ring ring, int owned) {
     if (ring.isRemoved(id)) {
       return ClusterReport.Status.REMOVED;

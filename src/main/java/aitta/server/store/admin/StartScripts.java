@@ -7,13 +7,19 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Scripts that {@code aitta cluster} puts beside the folders of its nodes, to start them again. */
+/**
+ * Finds the restart scripts that {@code aitta cluster} writes next to the data directories of its
+ * nodes.
+ */
 public final class StartScripts {
   private static final String PREFIX = "start-";
 
   private StartScripts() {}
 
-  /** Those beside a data directory, by node; none where the node was started in another way. */
+  /**
+   * Returns the paths of the scripts next to a data directory, by node id. The map is empty if
+   * {@code aitta cluster} did not start this node.
+   */
   public static Map<String, String> beside(Path dataDir) {
     Path folder = dataDir.toAbsolutePath();
     if (!Files.exists(folder.resolveSibling(PREFIX + folder.getFileName()))) {
@@ -27,7 +33,7 @@ public final class StartScripts {
                   file -> file.getFileName().toString().substring(PREFIX.length()),
                   Path::toString));
     } catch (IOException e) {
-      return Map.of(); // nobody is told of them then
+      return Map.of(); // the scripts are only a convenience, so reports omit them
     }
   }
 }

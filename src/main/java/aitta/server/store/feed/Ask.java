@@ -4,39 +4,47 @@ import aitta.core.feed.Place;
 import aitta.core.model.NodeId;
 import aitta.server.cluster.peer.message.RangeMessage.FetchChanges;
 
-/** Question to the owner of a range. Equal to none but itself. */
+/**
+ * A request to one owner for the changes of one range. Instances are compared by identity, so that
+ * a late response cannot be mistaken for the response to a newer request.
+ */
 final class Ask {
   /**
-   * Maximum number of changes in a response. A cursor can only point between two responses, so this
-   * must not exceed the number of changes between two cursors.
+   * Maximum number of changes in a response. A cursor can point only between two responses, so this
+   * limit must not exceed the maximum number of changes between two cursors.
    */
   private static final int MAX_CHANGES = Reader.CURSOR_CHANGES;
 
-  /** The same while a feed opens, when it requests all of its ranges. */
+  /**
+   * Maximum number of changes in a response while a feed is opening. It is low because the feed
+   * then queries all of its ranges.
+   */
   private static final int FEW_CHANGES = 16;
 
   private static final byte[] ANY = new byte[0];
 
-  /** Size of a change without its value, and of a large answer with values. */
+  /** Estimated sizes of one change without its value, and of a large response with values. */
   private static final long USUAL_BYTES = 256;
 
   private static final long LARGE_BYTES = 512 << 10;
 
-  private final Course course;
+  private final Course fetcher;
   private final NodeId owner;
   private final int max;
 
   /**
-   * @param isTrial whether to ask only for the place where the reader goes on
+   * Creates a request that continues from the fetcher's position.
+   *
+   * @param isProbe whether to fetch no changes, only the position at which this owner would resume
    */
-  Ask(Course course, NodeId owner, boolean isTrial) {
-    this.course = course;
+  Ask(Course fetcher, NodeId owner, boolean isProbe) {
+    this.fetcher = fetcher;
     this.owner = owner;
-    this.max = isTrial ? 0 : course.isKnown() ? MAX_CHANGES : FEW_CHANGES;
+    this.max = isProbe ? 0 : fetcher.isKnown() ? MAX_CHANGES : FEW_CHANGES;
   }
 
-  Course course() {
-    return course;
+  Course fetcher() {
+    return fetcher;
   }
 
   NodeId owner() {
@@ -44,10 +52,10 @@ final class Ask {
   }
 
   int range() {
-    return course.range();
+    return fetcher.range();
   }
 
-  /** Makes the message that asks it. */
+  /** Builds the peer message for this request. */
   FetchChanges message(
       long id, int epoch, String bucket, boolean strong, boolean latest, boolean values) {
     return new FetchChanges(
@@ -55,19 +63,19 @@ final class Ask {
   }
 
   Place after() {
-    return course.at();
+    return fetcher.at();
   }
 
   byte[] prefix() {
-    return course.reader() == null ? ANY : course.reader().request().prefix();
+    return fetcher.reader() == null ? ANY : fetcher.reader().request().prefix();
   }
 
-  /** Size of the answer, about. */
+  /** Returns the estimated size of the response, in bytes. */
   long bytes(boolean values) {
     return max == 0 ? 0 : values ? LARGE_BYTES : max * USUAL_BYTES;
   }
 
-  /** Most changes in the answer. */
+  /** Returns the maximum number of changes in the response. */
   int max() {
     return max;
   }

@@ -8,15 +8,15 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Progress through the changes of one range: the position, and the owner that is read. A course
- * belongs to one reader, or is shared by readers that have caught up. Used by one thread.
+ * Tracks how far the changes of one range have been fetched, and from which owner. A fetcher either
+ * belongs to one reader or is shared by all readers that have caught up. Not thread-safe.
  */
 final class Course {
-  /** Why a course cannot continue. */
+  /** The reason why a fetcher cannot continue. */
   enum Trouble {
     /** No owner responds. */
     SILENCE,
-    /** The owners cannot continue from the position without missing a change. */
+    /** No owner can resume from the position without missing a change. */
     EXPIRED
   }
 
@@ -24,18 +24,20 @@ final class Course {
   private final Reader reader;
   private final Set<NodeId> tried = new HashSet<>(); // owners that failed since the last response
   private Place at;
-  private NodeId owner; // that received the last request; null at first
+  private NodeId owner; // recipient of the last request; null before the first request
   private int sharers;
   private boolean isKnown;
-  private boolean isPlaced; // whether the position is one of that owner
+  private boolean isPlaced; // whether that owner issued the current position
   private boolean isExpired;
-  private Ask asked; // null if no request is open
+  private Ask asked; // the request in flight, or null
   private boolean isPending; // whether to send another request after the response
-  private long failingNanos; // since when no owner has responded; 0 if one has
-  private boolean isResting; // until it tries all owners again
+  private long failingNanos; // when all owners began to fail; 0 while an owner responds
+  private boolean isResting; // whether it is backing off before it retries all owners
 
   /**
-   * @param reader null for a shared course
+   * Creates a fetcher that starts at the given position.
+   *
+   * @param reader the reader that owns the fetcher, or null for a shared fetcher
    */
   Course(int range, Reader reader, Place at) {
     this.range = range;
@@ -44,9 +46,9 @@ final class Course {
   }
 
   /**
-   * Returns a course that continues where this one is, at the same owner.
+   * Returns a fetcher that continues from the same position on the same owner.
    *
-   * @param next its reader; null for a shared course
+   * @param next the reader that owns the copy, or null for a shared fetcher
    */
   Course copyFor(Reader next) {
     Course copy = new Course(range, next, at);
@@ -60,7 +62,7 @@ final class Course {
     return range;
   }
 
-  /** Returns the only reader; null for a shared course. */
+  /** Returns the reader that owns this fetcher, or null if the fetcher is shared. */
   Reader reader() {
     return reader;
   }
@@ -77,7 +79,7 @@ final class Course {
     return owner;
   }
 
-  /** Whether an owner has accepted the position. */
+  /** Returns whether an owner has accepted the position. */
   boolean isKnown() {
     return isKnown;
   }
@@ -86,7 +88,7 @@ final class Course {
     sharers++;
   }
 
-  /** Returns whether that was the last reader of this shared course. */
+  /** Removes a reader from this shared fetcher, and returns whether it was the last reader. */
   boolean removeSharer() {
     return --sharers == 0;
   }
@@ -94,10 +96,10 @@ final class Course {
   /**
    * Chooses the owner for the next request.
    *
-   * @param candidates reachable owners, the best first
-   * @param isSticky whether to prefer the owner that issued the position. In an eventual bucket any
-   *     other owner repeats changes
-   * @return null if all have failed
+   * @param candidates the reachable owners, in order of preference
+   * @param isSticky whether to prefer the owner that issued the position. In an eventual bucket,
+   *     any other owner would redeliver changes
+   * @return null if all candidates have failed
    */
   NodeId choose(List<NodeId> candidates, boolean isSticky) {
     List<NodeId> left = new ArrayList<>(candidates);
@@ -108,14 +110,18 @@ final class Course {
         .orElse(left.isEmpty() ? null : left.get(0));
   }
 
-  /** Leaves out an owner until the next response, or until all others have failed. */
+  /**
+   * Excludes an owner until the next successful response, or until all other owners have failed
+   * too.
+   */
   void skip(NodeId node) {
     tried.add(node);
   }
 
   /**
-   * Whether this owner must translate the position before it is asked for changes, so that the
-   * reader gets a cursor of that owner first.
+   * Returns whether this owner must translate the position into its own numbering before it is
+   * asked for changes. The reader then receives a cursor from the new owner before any of its
+   * changes.
    */
   boolean isNewTo(NodeId node) {
     return at.start() != 0 && !(isPlaced && node.equals(owner));
@@ -128,7 +134,10 @@ final class Course {
     isPending = false;
   }
 
-  /** Whether this is the open request. Responses to other requests are too late. */
+  /**
+   * Returns whether the given request is the one in flight. Responses to any other request are
+   * stale.
+   */
   boolean awaits(Ask request) {
     return asked == request;
   }
@@ -137,13 +146,13 @@ final class Course {
     return asked != null;
   }
 
-  /** Ignores the response to the open request. */
+  /** Abandons the request in flight, so that its response is ignored. */
   void abandon() {
     asked = null;
     isPending = false;
   }
 
-  /** Schedules another request for when the response arrives. */
+  /** Schedules another request to be sent when the pending response arrives. */
   void again() {
     isPending = true;
   }
@@ -152,18 +161,24 @@ final class Course {
     return isPending;
   }
 
-  /** Whether a response continues under another start of a log than the last one. */
+  /**
+   * Returns whether {@code next} uses a different numbering than the current position, because the
+   * owner has changed or restarted.
+   */
   boolean turnsTo(Place next) {
     return at.start() != 0 && at.start() != next.start();
   }
 
-  /** Records that the owner has restarted, and must translate the position first. */
+  /**
+   * Records that the owner has restarted, and must therefore translate the position before it sends
+   * changes.
+   */
   void turned() {
     asked = null;
     isPlaced = false;
   }
 
-  /** Moves to the position of a response. */
+  /** Advances to the position in a successful response, and clears the failure state. */
   void moved(Place next) {
     at = next;
     asked = null;
@@ -186,7 +201,7 @@ final class Course {
     tried.add(owner);
   }
 
-  /** Records that all owners have failed. They are tried again later. */
+  /** Records that all owners have failed, and backs off until {@link #wake} is called. */
   Trouble failed(long nowNanos) {
     tried.clear();
     isResting = true;
@@ -194,14 +209,14 @@ final class Course {
     return isExpired ? Trouble.EXPIRED : Trouble.SILENCE;
   }
 
-  /** Ends the pause after a failure; returns false if there is none. */
+  /** Ends the backoff after a failure. Returns false if the fetcher was not backing off. */
   boolean wake() {
     boolean hasRested = isResting;
     isResting = false;
     return hasRested;
   }
 
-  /** Returns the time for which no owner has responded. */
+  /** Returns how long all owners have been failing, or 0 if an owner responds. */
   long failingNanos(long nowNanos) {
     return failingNanos == 0 ? 0 : nowNanos - failingNanos;
   }

@@ -5,20 +5,20 @@ import aitta.server.cluster.peer.message.RangeMessage.Changed;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 
-/** Changes of a bucket as one client follows them. Safe for use by many threads. */
+/** One client's subscription to the changes of a bucket. Implementations are thread-safe. */
 public interface Feed {
-  /** What the client is told. */
+  /** One item that the feed delivers to the client. */
   sealed interface Line {}
 
   record Change(Changed changed) implements Line {}
 
-  /** Where to go on with what is told behind this line. */
+  /** A cursor from which the client can resume to receive everything after this line. */
   record Mark(FeedCursor cursor) implements Line {}
 
   /**
-   * What is new.
+   * The lines that have accumulated since the previous call to {@link #next}.
    *
-   * @param isLast whether the feed has ended in order
+   * @param isLast whether the feed has ended normally
    */
   record News(List<Line> lines, boolean isLast) {
     public News {
@@ -26,7 +26,9 @@ public interface Feed {
     }
   }
 
-  /** Thrown where a feed cannot go on; the client can, with its last cursor. */
+  /**
+   * Signals that the feed was aborted. The client can reconnect and resume from its last cursor.
+   */
   final class CutException extends RuntimeException {
 
     public CutException(String why) {
@@ -35,13 +37,13 @@ public interface Feed {
   }
 
   /**
-   * Takes what is new, as soon as there is something. To be called again once the client has taken
-   * it.
+   * Returns the next batch of lines as soon as one is available. Call this method again only after
+   * the client has consumed the batch.
    *
-   * @return fails with a {@link CutException} if the feed cannot go on
+   * @return a stage that fails with a {@link CutException} if the feed was aborted
    */
   CompletionStage<News> next();
 
-  /** Ends the feed. Idempotent. */
+  /** Closes the feed. This method is idempotent. */
   void close();
 }

@@ -1,22 +1,22 @@
 package aitta.server.store.feed;
 
-/** Answer to a {@link FeedRequest}. */
+/** The result of a {@link FeedRequest}. */
 public sealed interface FeedOutcome {
-  /** All ranges can be read from where the client was. */
+  /** The feed is open: every range can be read from the client's position. */
   record Opened(Feed feed) implements FeedOutcome {}
 
-  /** The cursor is older than the deletes that are remembered, or its history was rolled back. */
+  /** The cursor predates the oldest retained tombstones, or its history was rolled back. */
   enum Expired implements FeedOutcome {
     INSTANCE
   }
 
   /**
-   * No owner of some range answers.
+   * Some range has no responding owner.
    *
-   * @param detail which one
+   * @param detail a message that names the range
    */
   record Incomplete(String detail) implements FeedOutcome {}
 
-  /** The node has as many feeds as it may. */
+  /** The node has reached its limit of open feeds. */
   record Overloaded(String detail) implements FeedOutcome {}
 }

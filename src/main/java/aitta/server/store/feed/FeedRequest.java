@@ -6,16 +6,16 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * Request of a client to follow a bucket.
+ * A client's request to open a change feed on a bucket.
  *
- * @param strong whether it is a strong bucket
- * @param prefix of the names of the objects; empty for all
- * @param part the ranges that it follows
- * @param ranges the same, by their indexes
- * @param places where to begin in each of these
- * @param values whether to tell values, too
- * @param quiet time without a change after which the feed ends; zero for as soon as all is told
- * @param timeout for the first answer of each range
+ * @param strong whether the bucket is strong
+ * @param prefix the key prefix to follow; empty for all keys
+ * @param part the subset of ranges to follow
+ * @param ranges the indexes of the ranges in {@code part}
+ * @param places the start position in each of these ranges
+ * @param values whether to include values in the changes
+ * @param quiet the idle time after which the feed ends; zero ends it as soon as it has caught up
+ * @param timeout how long to wait for the first response for each range
  */
 public record FeedRequest(
     String bucket,
@@ -31,7 +31,12 @@ public record FeedRequest(
     ranges = List.copyOf(ranges);
     places = List.copyOf(places);
     if (places.size() != ranges.size()) {
-      throw new IllegalArgumentException(places.size() + " places in " + ranges.size() + " ranges");
+      throw new IllegalArgumentException(
+          "expected one start position per range, but got "
+              + places.size()
+              + " positions for "
+              + ranges.size()
+              + " ranges");
     }
   }
 }

@@ -26,33 +26,37 @@ import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.AskPattern;
 
 /**
- * The entry point for change feeds: it opens feeds for clients of this node, and notifies other
- * nodes of changes here. Thread-safe.
+ * The entry point for change feeds. It opens feeds for this node's clients, and notifies other
+ * nodes of local changes. This class is thread-safe.
  */
 public final class FeedService {
-  private static final Duration LOOK = Duration.ofMillis(500);
+  private static final Duration REFRESH_INTERVAL = Duration.ofMillis(500);
 
   /**
-   * Time for which an owner may lack what others have. A reader that leaves it hears some again.
+   * How long an owner may be stale before feeds switch to another owner. Switching redelivers some
+   * changes, so brief staleness is tolerated.
    */
-  private static final Duration LATE = Duration.ofSeconds(30);
+  private static final Duration MAX_STALENESS = Duration.ofSeconds(30);
 
-  /** Part of the heap for changes on their way to clients. */
-  private static final int SHARE = 16;
+  /** Changes buffered for clients may use the heap size divided by this number. */
+  private static final int HEAP_DIVISOR = 16;
 
   private final SharedContext shared;
   private final Scheduler scheduler;
   private final RouteTable routes;
   private final Supplier<Map<NodeId, Long>> lacking;
-  private volatile Map<NodeId, Long> lacks = Map.of(); // some moments old
-  private final Map<NodeId, Long> lackingNanos = new ConcurrentHashMap<>(); // since when each does
+  private volatile Map<NodeId, Long> lacks = Map.of(); // refreshed periodically
+  private final Map<NodeId, Long> lackingNanos = new ConcurrentHashMap<>(); // stale since, per node
   private final Watchers watchers;
   private final FeedStatistics statistics = new FeedStatistics();
   private final ActorRef<Feeds.Command> feeds;
 
   /**
-   * @param lacking number of acknowledged versions that each node is known to lack; absent for none
-   * @param signals told of each change on this node's disk
+   * Starts the actor that serves this node's feeds.
+   *
+   * @param lacking supplies the number of acknowledged versions that each node is known to be
+   *     missing; up-to-date nodes are absent from the map
+   * @param signals reports each change that this node has persisted
    */
   public FeedService(
       ActorContext<?> guardian,
@@ -67,7 +71,7 @@ public final class FeedService {
     this.routes = routes;
     this.lacking = lacking;
     this.watchers = new Watchers(signals, shared.clock()::nanos);
-    every(guardian.getSystem(), LOOK, this::look);
+    every(guardian.getSystem(), REFRESH_INTERVAL, this::look);
     FeedSetup setup =
         new FeedSetup(
             shared,
@@ -79,7 +83,7 @@ public final class FeedService {
             bucket -> buckets.propertiesOf(bucket).strong(),
             bucket -> buckets.propertiesOf(bucket).latest(),
             settings.http().maxFeeds(),
-            Runtime.getRuntime().maxMemory() / SHARE,
+            Runtime.getRuntime().maxMemory() / HEAP_DIVISOR,
             settings.http().streamTimeout(),
             statistics);
     feeds = guardian.spawn(restarting(Feeds.create(setup)), "feeds");
@@ -99,9 +103,9 @@ public final class FeedService {
   }
 
   /**
-   * Returns the owners to read eventual buckets from: those that lack the fewest versions first,
-   * then this node. An owner that has lacked versions for a long time is left out if there are
-   * others, because its readers would receive those changes late.
+   * Returns the owners from which to read eventual buckets, ordered by the number of versions they
+   * are missing, with ties going to this node. An owner that has been stale for a long time is
+   * omitted if there are others, because its readers would receive changes late.
    */
   private List<NodeId> eventualOwners(int range) {
     Map<NodeId, Long> lacking = lacks;
@@ -117,20 +121,20 @@ public final class FeedService {
 
   private boolean isLate(NodeId node) {
     Long since = lackingNanos.get(node);
-    return since != null && shared.clock().nanos() - since > LATE.toNanos();
+    return since != null && shared.clock().nanos() - since > MAX_STALENESS.toNanos();
   }
 
-  /** Opens a feed. Completes with an outcome within the timeout of the request. */
+  /** Opens a feed. The stage completes within the request's timeout. */
   public CompletionStage<FeedOutcome> follow(FeedRequest request) {
     return Stages.direct(
         AskPattern.ask(
             feeds, replyTo -> new Feeds.Open(request, replyTo), Feeds.ASK_TIMEOUT, scheduler));
   }
 
-  /** Answers a node that wants to know when something changes here. */
+  /** Handles a node's long-poll request for notifications of local changes. */
   public void answer(
-      NodeId from, FeedMessage.OfFeeds question, ActorRef<PeerMessage.Reply> replyTo) {
-    watchers.answer(from, (FeedMessage.Watch) question, replyTo);
+      NodeId from, FeedMessage.OfFeeds request, ActorRef<PeerMessage.Reply> replyTo) {
+    watchers.answer(from, (FeedMessage.Watch) request, replyTo);
   }
 
   public FeedStatistics statistics() {

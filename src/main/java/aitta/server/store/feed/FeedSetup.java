@@ -14,19 +14,19 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
- * What the feeds of a node have in common. Safe for use by many threads.
+ * The dependencies and limits shared by all feeds of a node. This record is thread-safe.
  *
  * @param requests sends a request to a node
- * @param eventualOwners reachable owners of a range, the best one to read eventual buckets from
- *     first
+ * @param eventualOwners the reachable owners of a range, in order of preference for eventual
+ *     buckets
  * @param strongOwners all reachable owners of a range, the preferred leader first
- * @param epochs epoch of a range's replica set
- * @param nodes all nodes that can be reached, this one included
+ * @param epochs the epoch of a range's replica set
+ * @param nodes all reachable nodes, including this one
  * @param strong whether a bucket is strong
  * @param latest whether the conflict policy of a bucket is {@code latest}
- * @param max feeds that may be open at the same time
- * @param maxBytes of changes on their way to clients
- * @param stall time without an answer for a range after which its feeds are cut
+ * @param max maximum number of open feeds
+ * @param maxBytes memory budget for changes that have not yet been delivered to clients
+ * @param stall how long a range may have no responding owner before its feeds are aborted
  */
 public record FeedSetup(
     SharedContext shared,
@@ -41,9 +41,12 @@ public record FeedSetup(
     long maxBytes,
     Duration stall,
     FeedStatistics statistics) {
-  /** See {@link Peers#request}. The simulation runs the timeouts on its own clock. */
+  /**
+   * Sends a request like {@link Peers#request}. It is an interface so that the simulation can run
+   * the timeouts on its own clock.
+   */
   public interface Requests {
     CompletionStage<PeerMessage.Reply> request(
-        NodeId to, LongFunction<PeerMessage.Question> question, int millis);
+        NodeId to, LongFunction<PeerMessage.Question> request, int millis);
   }
 }

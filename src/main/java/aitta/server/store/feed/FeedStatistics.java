@@ -3,7 +3,7 @@ package aitta.server.store.feed;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAdder;
 
-/** Counts the feeds of a node. Safe for use by many threads. */
+/** Metrics about the change feeds of a node. This class is thread-safe. */
 public final class FeedStatistics {
   private final AtomicInteger open = new AtomicInteger();
   private final LongAdder told = new LongAdder();
@@ -21,17 +21,20 @@ public final class FeedStatistics {
     cut.increment();
   }
 
-  /** Feeds that are open now. */
+  /** Returns the number of feeds that are currently open. */
   public int openCount() {
     return open.get();
   }
 
-  /** Changes told to clients since the start. */
+  /** Returns the number of changes delivered to clients since the node started. */
   public long toldCount() {
     return told.sum();
   }
 
-  /** Feeds that had to end because no owner of a range could go on with them. */
+  /**
+   * Returns the number of feeds that were aborted, for example because no owner of a range could
+   * serve them.
+   */
   public long cutCount() {
     return cut.sum();
   }

@@ -30,22 +30,24 @@ import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 import org.apache.pekko.pattern.StatusReply;
 
 /**
- * Actor that follows buckets for all clients of this node: sends what {@link FollowedBucket}
- * decides, and has each other node tell when something has changed there.
+ * The actor that runs the change feeds of all clients of this node. It sends the fetch requests
+ * that {@link FollowedBucket} decides on, and long-polls every node for change notifications.
  */
 public final class Feeds extends AbstractBehavior<Feeds.Command> {
   public sealed interface Command {}
 
-  /** Opens a feed. The response comes within the timeout of the request. */
+  /** Opens a feed. The response arrives within the request's timeout. */
   public record Open(FeedRequest request, ActorRef<FeedOutcome> replyTo) implements Command {}
 
   private record Take(long feed, ActorRef<StatusReply<Feed.News>> replyTo) implements Command {}
 
   private record Close(long feed) implements Command {}
 
-  private record Replied(Followed followed, Ask ask, PeerMessage.Reply reply) implements Command {}
+  private record Replied(Followed followed, Ask fetch, PeerMessage.Reply reply)
+      implements Command {}
 
-  private record Noticed(NodeId node, long question, PeerMessage.Reply reply) implements Command {}
+  private record Noticed(NodeId node, long pollNumber, PeerMessage.Reply reply)
+      implements Command {}
 
   private record WatchAgain(NodeId node) implements Command {}
 
@@ -57,31 +59,34 @@ public final class Feeds extends AbstractBehavior<Feeds.Command> {
   }
 
   /**
-   * Limit for a response of this actor. It only frees memory, because the actor keeps the timeouts
-   * of feeds itself.
+   * The timeout for asking this actor. It only serves to free memory, because the actor enforces
+   * the feeds' timeouts itself.
    */
   static final Duration ASK_TIMEOUT = Duration.ofDays(1);
 
   private static final Duration LOOK = Duration.ofSeconds(1);
   private static final Duration RETRY = Duration.ofMillis(200);
 
-  /** Pause between two answers of a node, in which changes gather. */
-  private static final Duration GATHER = Duration.ofMillis(10);
+  /** The delay before a node is polled again, which lets notifications accumulate into batches. */
+  private static final Duration WATCH_DELAY = Duration.ofMillis(10);
 
-  /** Time for an owner to answer; then another one is asked. */
-  private static final int PATIENCE_MILLIS = 2_000;
+  /** How long to wait for an owner's response before trying another owner. */
+  private static final int FETCH_TIMEOUT_MILLIS = 2_000;
 
-  /** The same while a feed opens, so that another owner can still respond within the timeout. */
-  private static final int OPENING_MILLIS = 1_000;
+  /**
+   * The shorter fetch timeout used while a feed is opening, so that another owner can still respond
+   * within the client's timeout.
+   */
+  private static final int OPENING_TIMEOUT_MILLIS = 1_000;
 
-  /** Time for a node to say that it is there; then the owners in its place are asked. */
-  private static final int SILENCE_MILLIS = 3_000;
+  /** How long to wait for a node's response to a long poll before failing over to other owners. */
+  private static final int WATCH_TIMEOUT_MILLIS = 3_000;
 
   private record Name(String bucket, boolean strong, boolean values) {}
 
   private record Followed(Name name, FollowedBucket bucket) {}
 
-  /** The client's handle of an open feed. */
+  /** The client's handle to an open feed. */
   private record Subscription(ActorRef<Command> feeds, long id, Scheduler scheduler)
       implements Feed {
     @Override
@@ -99,8 +104,7 @@ public final class Feeds extends AbstractBehavior<Feeds.Command> {
 
   /** The state of one client's feed. */
   private static final class Client {
-    private final long id =
-        ThreadLocalRandom.current().nextLong(); // differs after a restart of the actor
+    private final long id = ThreadLocalRandom.current().nextLong(); // unique across actor restarts
     private final Followed followed;
     private final Reader reader;
     private ActorRef<FeedOutcome> opening; // null once the feed is open
@@ -151,7 +155,7 @@ public final class Feeds extends AbstractBehavior<Feeds.Command> {
         .build();
   }
 
-  // Clients
+  // Requests from clients
 
   private Behavior<Command> onOpen(Open message) {
     FeedRequest request = message.request();
@@ -160,7 +164,9 @@ public final class Feeds extends AbstractBehavior<Feeds.Command> {
           .replyTo()
           .tell(
               new FeedOutcome.Overloaded(
-                  "this node already has " + setup.max() + " feeds, its limit"));
+                  "this node already has "
+                      + setup.max()
+                      + " open feeds, which is its limit; try again later or use another node"));
       return this;
     }
     Name name = new Name(request.bucket(), request.strong(), request.values());
@@ -226,12 +232,18 @@ public final class Feeds extends AbstractBehavior<Feeds.Command> {
     watched.follow(buckets.keySet().stream().map(Name::bucket));
   }
 
-  /** Time has passed in which a client was told nothing, or was to be opened. */
+  /**
+   * Handles a client's timer: either its feed did not open in time, or a cursor or the idle timeout
+   * may be due.
+   */
   private Behavior<Command> onDue(Due message) {
     Client client = message.client();
     if (client.opening != null && !client.reader.isOpen()) {
       int range = client.followed.bucket().unanswered(client.reader);
-      end(client, new FeedOutcome.Incomplete("no owner of range " + range + " can answer for it"));
+      end(
+          client,
+          new FeedOutcome.Incomplete(
+              "no owner of range " + range + " could serve the feed in time; try again"));
     } else if (clients.containsKey(client.reader)) {
       serve(client);
     }
@@ -245,7 +257,8 @@ public final class Feeds extends AbstractBehavior<Feeds.Command> {
           client,
           failure.trouble() == Course.Trouble.EXPIRED
               ? FeedOutcome.Expired.INSTANCE
-              : new FeedOutcome.Incomplete("no owner of range " + failure.range() + " answers"));
+              : new FeedOutcome.Incomplete(
+                  "no owner of range " + failure.range() + " is responding; try again"));
       return;
     }
     if (client.opening != null && client.reader.isOpen()) {
@@ -271,7 +284,10 @@ public final class Feeds extends AbstractBehavior<Feeds.Command> {
     }
   }
 
-  /** Ends a feed that cannot go on: refuses it if it has not begun, else cuts it. */
+  /**
+   * Closes a feed that cannot continue. A feed that is still opening is refused with {@code
+   * outcome}; an open feed is aborted.
+   */
   private void end(Client client, FeedOutcome outcome) {
     close(client);
     if (client.opening != null) {
@@ -280,21 +296,22 @@ public final class Feeds extends AbstractBehavior<Feeds.Command> {
     }
     setup.statistics().cut();
     if (client.taking != null) {
-      client.taking.tell(StatusReply.error(new Feed.CutException("a feed was cut: " + outcome)));
+      client.taking.tell(
+          StatusReply.error(new Feed.CutException("the feed was aborted: " + outcome)));
     }
   }
 
-  // Owners
+  // Responses from owners
 
   private Behavior<Command> onReplied(Replied message) {
     FollowedBucket bucket = message.followed().bucket();
     if (message.reply() instanceof RangeMessage.Changes changes) {
-      bucket.answered(message.ask(), changes, now());
+      bucket.answered(message.fetch(), changes, now());
     } else {
       if (message.reply() instanceof OwnerMessage.ReplicaSetIs newer) {
         setup.shared().owners().learn(newer.replicaSet());
       }
-      bucket.refused(message.ask(), failureOf(message.reply()), now());
+      bucket.refused(message.fetch(), failureOf(message.reply()), now());
     }
     return follow(message.followed());
   }
@@ -313,31 +330,34 @@ public final class Feeds extends AbstractBehavior<Feeds.Command> {
     };
   }
 
-  /** Does what a bucket has decided. */
+  /**
+   * Executes the bucket's pending decisions: serves readers that have new lines, sends fetch
+   * requests and schedules a retry.
+   */
   private Behavior<Command> follow(Followed followed) {
     FollowedBucket bucket = followed.bucket();
     for (Set<Reader> woken = bucket.woken(); !woken.isEmpty(); woken = bucket.woken()) {
       woken.stream().map(clients::get).filter(client -> client != null).forEach(this::serve);
     }
-    bucket.asks().forEach(ask -> send(followed, ask));
+    bucket.asks().forEach(fetch -> send(followed, fetch));
     if (bucket.hasFailed() && !timers.isTimerActive(Tick.RETRY)) {
       timers.startSingleTimer(Tick.RETRY, RETRY);
     }
     return this;
   }
 
-  private void send(Followed followed, Ask ask) {
+  private void send(Followed followed, Ask fetch) {
     var self = getContext().getSelf();
     Name name = followed.name();
-    int epoch = setup.epochs().applyAsInt(ask.range());
+    int epoch = setup.epochs().applyAsInt(fetch.range());
     boolean latest = setup.latest().test(name.bucket());
     setup
         .requests()
         .request(
-            ask.owner(),
-            id -> ask.message(id, epoch, name.bucket(), name.strong(), latest, name.values()),
-            ask.course().isKnown() ? PATIENCE_MILLIS : OPENING_MILLIS)
-        .thenAccept(reply -> self.tell(new Replied(followed, ask, reply)));
+            fetch.owner(),
+            id -> fetch.message(id, epoch, name.bucket(), name.strong(), latest, name.values()),
+            fetch.fetcher().isKnown() ? FETCH_TIMEOUT_MILLIS : OPENING_TIMEOUT_MILLIS)
+        .thenAccept(reply -> self.tell(new Replied(followed, fetch, reply)));
   }
 
   private Behavior<Command> onRetry() {
@@ -352,35 +372,38 @@ public final class Feeds extends AbstractBehavior<Feeds.Command> {
     }
   }
 
-  // Nodes that tell of changes
+  // Change notifications
 
-  /** Asks all nodes that do not know yet what is followed here, or are not asked. */
+  /**
+   * Starts a long poll to each node that has none, or whose poll does not cover all followed
+   * buckets.
+   */
   private void watch() {
     watched.toAsk(setup.nodes().get()).forEach(this::watch);
   }
 
   private void watch(NodeId node) {
     var self = getContext().getSelf();
-    WatchedNode there = watched.ask(node);
-    long question = there.question();
+    WatchedNode watchedNode = watched.ask(node);
+    long pollNumber = watchedNode.pollNumber();
     setup
         .requests()
-        .request(node, there::message, SILENCE_MILLIS)
-        .thenAccept(reply -> self.tell(new Noticed(node, question, reply)));
+        .request(node, watchedNode::message, WATCH_TIMEOUT_MILLIS)
+        .thenAccept(reply -> self.tell(new Noticed(node, pollNumber, reply)));
   }
 
   private Behavior<Command> onNoticed(Noticed message) {
     NodeId node = message.node();
-    WatchedNode there = watched.of(node, message.question());
-    if (there == null) {
-      return this; // another question has taken its place
+    WatchedNode watchedNode = watched.of(node, message.pollNumber());
+    if (watchedNode == null) {
+      return this; // a newer poll has superseded this one
     }
     if (!(message.reply() instanceof FeedMessage.Noticed noticed)) {
-      watched.forget(node); // asked again with the next look
+      watched.forget(node); // the next periodic check polls the node again
       each(bucket -> bucket.gone(node, now()));
       return this;
     }
-    Map<Integer, BitSet> changed = there.answered(noticed);
+    Map<Integer, BitSet> changed = watchedNode.answered(noticed);
     for (Followed followed : List.copyOf(buckets.values())) {
       int slot = Watchers.slotOf(followed.name().bucket());
       if (changed.containsKey(slot)) {
@@ -388,7 +411,7 @@ public final class Feeds extends AbstractBehavior<Feeds.Command> {
         follow(followed);
       }
     }
-    timers.startSingleTimer(node, new WatchAgain(node), GATHER);
+    timers.startSingleTimer(node, new WatchAgain(node), WATCH_DELAY);
     return this;
   }
 

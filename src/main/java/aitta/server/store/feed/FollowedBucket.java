@@ -15,25 +15,29 @@ import java.util.Set;
 import java.util.function.IntFunction;
 
 /**
- * Decides, for all readers of one bucket at this node, which owners to request changes from and
- * which readers receive them. It uses no actor and no clock, and runs on one thread.
+ * Decides, for all readers of one bucket on this node, which owners to fetch changes from and which
+ * readers receive them. It uses no actor and no clock. Not thread-safe.
  *
- * <p>A reader begins with its own {@link Course} for each range. When a course reaches the end of
- * its range, the reader joins a shared course that reads the same owner, so that each later change
- * is fetched once for all of them. A reader whose client is too slow gets its own courses back.
+ * <p>A reader starts with its own {@link Course} for each range. When a fetcher reaches the end of
+ * its range, the reader joins a shared fetcher on the same owner, so that each later change is
+ * fetched once for all readers. A reader whose client is too slow returns to its own fetchers.
  *
- * <p>In an eventual bucket each owner has its own numbering, so a course stays with its owner and
- * waits for that owner's signals. In a strong bucket only the leader responds, and it may change at
- * any time. A course therefore tries the owners in their order, and a signal of any node counts.
+ * <p>In an eventual bucket each owner numbers changes independently, so a fetcher stays with its
+ * owner and waits for that owner's notifications. In a strong bucket only the leader responds, and
+ * the leader may change at any time. A fetcher therefore tries the owners in order, and reacts to
+ * notifications from any node.
  */
 final class FollowedBucket {
-  /** How a request for changes has failed. */
+  /** The reason why a fetch request failed. */
   enum Failure {
     /** The owner has not responded in time. */
     TIMEOUT,
     /** The owner cannot serve the range now. */
     UNAVAILABLE,
-    /** The owner has forgotten deletes after the position. Another owner may still have them. */
+    /**
+     * The owner has collected tombstones that come after the position. Another owner may still have
+     * them.
+     */
     FORGOTTEN,
     /** The position is from a history that was rolled back. */
     ROLLED_BACK
@@ -45,13 +49,15 @@ final class FollowedBucket {
   private final Set<Reader> readers = new LinkedHashSet<>();
   private final Prefixes prefixes = new Prefixes();
   private final Map<Integer, List<Course>> shared = new HashMap<>(); // by range
-  private final Set<Course> failing = new LinkedHashSet<>(); // no owner answers for them
+  private final Set<Course> failing = new LinkedHashSet<>(); // fetchers whose owners all failed
   private List<Ask> asks = new ArrayList<>();
   private Set<Reader> woken = new LinkedHashSet<>();
 
   /**
-   * @param owners owners of a range that can be reached, the best first
-   * @param values whether its readers want values
+   * Creates the state for a bucket that has no readers yet.
+   *
+   * @param owners returns the reachable owners of a range, in order of preference
+   * @param values whether the readers want values with their changes
    */
   FollowedBucket(IntFunction<List<NodeId>> owners, boolean strong, boolean values) {
     this.owners = owners;
@@ -59,7 +65,7 @@ final class FollowedBucket {
     this.values = values;
   }
 
-  // Facts
+  // Inputs
 
   void open(Reader reader, long nowNanos) {
     readers.add(reader);
@@ -73,7 +79,7 @@ final class FollowedBucket {
       } else {
         reader.read(new Course(range, reader, place));
       }
-      if (!reader.course(range).isKnown()) {
+      if (!reader.fetcher(range).isKnown()) {
         reader.awaitsFirstAnswer();
       }
     }
@@ -93,7 +99,7 @@ final class FollowedBucket {
     prefixes.remove(reader);
     reader.shared().forEach(this::leave);
     reader.close();
-    failing.removeIf(course -> course.reader() == reader);
+    failing.removeIf(fetcher -> fetcher.reader() == reader);
   }
 
   boolean isUnused() {
@@ -104,47 +110,50 @@ final class FollowedBucket {
     return readers;
   }
 
-  void answered(Ask ask, Changes answer, long nowNanos) {
-    Course course = ask.course();
-    if (!course.awaits(ask)) {
+  void answered(Ask fetch, Changes response, long nowNanos) {
+    Course fetcher = fetch.fetcher();
+    if (!fetcher.awaits(fetch)) {
       return;
     }
-    failing.remove(course);
-    if (course.reader() != null) {
-      course.reader().isAnswered(ask);
+    failing.remove(fetcher);
+    if (fetcher.reader() != null) {
+      fetcher.reader().isAnswered(fetch);
     }
-    if (turns(course, answer) && !answer.changes().isEmpty()) {
-      course.turned();
-      retry(course, nowNanos);
-    } else if (course.isShared()) {
-      answeredToAll(course, answer, nowNanos);
-    } else if (readers.contains(course.reader())) {
-      answeredToOne(course, answer, nowNanos);
+    if (turns(fetcher, response) && !response.changes().isEmpty()) {
+      fetcher.turned();
+      retry(fetcher, nowNanos);
+    } else if (fetcher.isShared()) {
+      answeredToAll(fetcher, response, nowNanos);
+    } else if (readers.contains(fetcher.reader())) {
+      answeredToOne(fetcher, response, nowNanos);
     }
   }
 
-  /** Whether a response comes from another numbering, which may have older states of some keys. */
-  private boolean turns(Course course, Changes answer) {
-    return !strong && course.turnsTo(answer.at());
+  /**
+   * Returns whether a response uses a different numbering than the fetcher's position. Its owner
+   * may then hold older versions of some keys.
+   */
+  private boolean turns(Course fetcher, Changes response) {
+    return !strong && fetcher.turnsTo(response.at());
   }
 
-  private void answeredToOne(Course course, Changes answer, long nowNanos) {
-    Reader reader = course.reader();
-    if (!course.isKnown()) {
+  private void answeredToOne(Course fetcher, Changes response, long nowNanos) {
+    Reader reader = fetcher.reader();
+    if (!fetcher.isKnown()) {
       reader.hasFirstAnswer();
     }
-    if (turns(course, answer)) {
+    if (turns(fetcher, response)) {
       reader.turned();
     }
-    answer.changes().forEach(change -> reader.tell(change, nowNanos));
-    // A first read is over at the end of the range.
-    Place at = answer.at();
-    course.moved(answer.more() ? at : new Place(at.start(), at.number()));
-    if (answer.more()) {
+    response.changes().forEach(change -> reader.tell(change, nowNanos));
+    // At the end of the range, the initial scan is complete and the position no longer tracks it.
+    Place at = response.at();
+    fetcher.moved(response.more() ? at : new Place(at.start(), at.number()));
+    if (response.more()) {
       reader.moved();
-      reader.again(course);
+      reader.again(fetcher);
     } else {
-      atEnd(course, nowNanos);
+      atEnd(fetcher, nowNanos);
     }
     askFor(reader, nowNanos);
     woken.add(reader);
@@ -154,7 +163,7 @@ final class FollowedBucket {
     Reader reader = mine.reader();
     Course all =
         sharedIn(mine.range()).stream()
-            .filter(course -> course.at().start() == mine.at().start())
+            .filter(fetcher -> fetcher.at().start() == mine.at().start())
             .findFirst()
             .orElse(null);
     if (!reader.waits()) {
@@ -162,12 +171,12 @@ final class FollowedBucket {
     } else if (all == null) {
       all = share(mine.copyFor(null));
       reader.share(all);
-      ask(all, nowNanos); // signals were ignored while there was no such course
+      ask(all, nowNanos); // notifications were ignored while no shared fetcher existed
     } else if (all.at().number() <= mine.at().number()) {
       reader.share(all);
     } else {
       reader.moved();
-      reader.again(mine); // a later response to the shared course has overtaken this one
+      reader.again(mine); // the shared fetcher is further ahead, so keep catching up
     }
   }
 
@@ -190,23 +199,23 @@ final class FollowedBucket {
     }
   }
 
-  private void drop(Course course) {
-    course.abandon();
-    failing.remove(course);
-    if (course.isShared()) {
-      shared.get(course.range()).remove(course);
+  private void drop(Course fetcher) {
+    fetcher.abandon();
+    failing.remove(fetcher);
+    if (fetcher.isShared()) {
+      shared.get(fetcher.range()).remove(fetcher);
     }
   }
 
-  private void answeredToAll(Course course, Changes answer, long nowNanos) {
-    int range = course.range();
-    boolean isFirst = !course.isKnown();
+  private void answeredToAll(Course fetcher, Changes response, long nowNanos) {
+    int range = fetcher.range();
+    boolean isFirst = !fetcher.isKnown();
     Set<Reader> full = new LinkedHashSet<>();
-    for (Changed change : answer.changes()) {
+    for (Changed change : response.changes()) {
       prefixes.each(
           change.key().name(),
           reader -> {
-            if (reader.shares(course) && !reader.knows(range, answer.at())) {
+            if (reader.shares(fetcher) && !reader.knows(range, response.at())) {
               reader.tell(change, nowNanos);
               woken.add(reader);
               if (reader.isFull()) {
@@ -216,16 +225,16 @@ final class FollowedBucket {
           });
     }
 
-    if (turns(course, answer)) {
-      readers.stream().filter(reader -> reader.shares(course)).forEach(Reader::turned);
+    if (turns(fetcher, response)) {
+      readers.stream().filter(reader -> reader.shares(fetcher)).forEach(Reader::turned);
     }
-    course.moved(answer.at());
+    fetcher.moved(response.at());
     if (isFirst) {
-      readers.stream().filter(reader -> reader.shares(course)).forEach(this::hasFirstAnswer);
+      readers.stream().filter(reader -> reader.shares(fetcher)).forEach(this::hasFirstAnswer);
     }
     full.forEach(this::fallBehind);
-    if ((course.isPending() || answer.more()) && sharedIn(range).contains(course)) {
-      ask(course, nowNanos);
+    if ((fetcher.isPending() || response.more()) && sharedIn(range).contains(fetcher)) {
+      ask(fetcher, nowNanos);
     }
   }
 
@@ -234,7 +243,9 @@ final class FollowedBucket {
     woken.add(reader);
   }
 
-  /** Gives a reader its own courses, from where it is. */
+  /**
+   * Moves a slow reader from the shared fetchers to its own, which start at the current positions.
+   */
   private void fallBehind(Reader reader) {
     for (Course all : reader.shared()) {
       if (all.isKnown()) {
@@ -244,73 +255,76 @@ final class FollowedBucket {
     }
   }
 
-  void refused(Ask ask, Failure failure, long nowNanos) {
-    Course course = ask.course();
-    if (!course.awaits(ask)) {
+  void refused(Ask fetch, Failure failure, long nowNanos) {
+    Course fetcher = fetch.fetcher();
+    if (!fetcher.awaits(fetch)) {
       return;
     }
-    course.refused(failure == Failure.FORGOTTEN);
-    Reader reader = course.reader();
+    fetcher.refused(failure == Failure.FORGOTTEN);
+    Reader reader = fetcher.reader();
     if (reader != null) {
-      reader.isAnswered(ask);
+      reader.isAnswered(fetch);
     }
     if (failure == Failure.ROLLED_BACK) {
-      end(course, Course.Trouble.EXPIRED);
+      end(fetcher, Course.Trouble.EXPIRED);
       return;
     }
     if (reader != null && failure == Failure.TIMEOUT) {
-      // The feed would not open in time if each of its ranges waited for the same node.
+      // Skip this node for the reader's other ranges too. The feed would not open in time if each
+      // range waited for the same timeout.
       reader.own().values().stream()
           .filter(other -> !other.isKnown())
-          .forEach(other -> other.skip(ask.owner()));
+          .forEach(other -> other.skip(fetch.owner()));
     }
-    retry(course, nowNanos);
+    retry(fetcher, nowNanos);
   }
 
-  private void retry(Course course, long nowNanos) {
-    Reader reader = course.reader();
+  private void retry(Course fetcher, long nowNanos) {
+    Reader reader = fetcher.reader();
     if (reader == null) {
-      ask(course, nowNanos);
+      ask(fetcher, nowNanos);
     } else if (readers.contains(reader)) {
-      reader.again(course);
+      reader.again(fetcher);
       askFor(reader, nowNanos);
     }
   }
 
   /**
-   * Records that something may have changed at a node.
+   * Records a notification that a node may have new changes.
    *
-   * @param ranges null for all
+   * @param ranges the affected ranges, or null for all ranges
    */
   void changed(NodeId node, BitSet ranges, long nowNanos) {
-    List<Course> courses =
+    List<Course> fetchers =
         ranges == null
             ? allShared()
             : ranges.stream().mapToObj(this::sharedIn).flatMap(List::stream).toList();
-    for (Course all : courses) {
+    for (Course all : fetchers) {
       if (strong || node.equals(all.owner())) {
         again(all, nowNanos);
       }
     }
   }
 
-  /** Records that a node has stopped sending signals. Its courses fail over to other owners. */
+  /**
+   * Records that a node has stopped sending notifications. Its fetchers fail over to other owners.
+   */
   void gone(NodeId node, long nowNanos) {
     for (Course all : allShared()) {
       if (node.equals(all.owner())) {
         all.refused(false);
         ask(all, nowNanos);
       } else if (strong) {
-        again(all, nowNanos); // the owner that responded last may have lost its majority
+        again(all, nowNanos); // the leader that responded last may have lost its majority
       }
     }
   }
 
   /**
-   * Asks others in place of nodes that are no owners any more, or out of reach: those tell nothing
-   * of what changes.
+   * Fails over each shared fetcher whose node is unreachable or no longer an owner, because such a
+   * node sends no change notifications.
    *
-   * @param now owners that can be reached, of each range
+   * @param now returns the currently reachable owners of a range
    */
   void look(IntFunction<List<NodeId>> now, long nowNanos) {
     for (Course all : allShared()) {
@@ -321,55 +335,61 @@ final class FollowedBucket {
     }
   }
 
-  /** Lets readers ask that had to wait for memory. */
+  /** Resumes fetching for readers that were waiting for memory. */
   void goOn(long nowNanos) {
     List.copyOf(readers).forEach(reader -> askFor(reader, nowNanos));
   }
 
-  /** Asks again for ranges of which no owner has answered. */
+  /** Retries the ranges in which all owners have failed. */
   void retry(long nowNanos) {
-    List.copyOf(failing).stream().filter(Course::wake).forEach(course -> retry(course, nowNanos));
+    List.copyOf(failing).stream().filter(Course::wake).forEach(fetcher -> retry(fetcher, nowNanos));
   }
 
-  /** Whether {@link #retry} is to be called soon. */
+  /**
+   * Returns whether some range has no responding owner, so that {@link #retry} should be called
+   * soon.
+   */
   boolean hasFailed() {
     return !failing.isEmpty();
   }
 
-  /** Ends readers whose ranges have had no answer for this time. */
+  /** Fails the readers of any range that has had no responding owner for {@code limitNanos}. */
   void endAfter(long limitNanos, long nowNanos) {
-    for (Course course : List.copyOf(failing)) {
-      if (course.failingNanos(nowNanos) >= limitNanos) {
-        end(course, Course.Trouble.SILENCE);
+    for (Course fetcher : List.copyOf(failing)) {
+      if (fetcher.failingNanos(nowNanos) >= limitNanos) {
+        end(fetcher, Course.Trouble.SILENCE);
       }
     }
   }
 
-  // Effects
+  // Outputs
 
-  /** Questions to send now. Each is returned once. */
+  /** Returns and clears the fetch requests that are waiting to be sent. */
   List<Ask> asks() {
     List<Ask> now = asks;
     asks = new ArrayList<>();
     return now;
   }
 
-  /** Readers for which there may be something. Each is returned once for a fact. */
+  /** Returns and clears the set of readers that may have new lines, have opened or have failed. */
   Set<Reader> woken() {
     Set<Reader> now = woken;
     woken = new LinkedHashSet<>();
     return now;
   }
 
-  /** Range of which no owner has answered a reader yet; -1 for none. */
+  /**
+   * Returns one of the reader's ranges for which no owner has responded yet, or -1 if there is
+   * none.
+   */
   int unanswered(Reader reader) {
     return reader.request().ranges().stream()
-        .filter(range -> !reader.course(range).isKnown())
+        .filter(range -> !reader.fetcher(range).isKnown())
         .findFirst()
         .orElse(-1);
   }
 
-  /** Takes what there is for a reader; null if there is nothing now. */
+  /** Removes and returns the lines buffered for a reader, or returns null if there are none. */
   Feed.News take(Reader reader, long nowNanos) {
     boolean isTroubled = failing.stream().anyMatch(reader::shares);
     Feed.News news = reader.take(nowNanos, isTroubled);
@@ -393,33 +413,33 @@ final class FollowedBucket {
     }
   }
 
-  private void ask(Course course, long nowNanos) {
-    Reader reader = course.reader();
-    NodeId owner = course.choose(owners.apply(course.range()), !strong);
+  private void ask(Course fetcher, long nowNanos) {
+    Reader reader = fetcher.reader();
+    NodeId owner = fetcher.choose(owners.apply(fetcher.range()), !strong);
     if (owner == null) {
-      Course.Trouble trouble = course.failed(nowNanos);
-      failing.add(course);
+      Course.Trouble trouble = fetcher.failed(nowNanos);
+      failing.add(fetcher);
       if (trouble == Course.Trouble.EXPIRED) {
-        end(course, trouble);
+        end(fetcher, trouble);
       }
       return;
     }
-    boolean isTrial = !strong && course.isNewTo(owner) || values && !course.isKnown();
-    Ask ask = new Ask(course, owner, isTrial);
-    course.asks(ask);
-    asks.add(ask);
+    boolean isProbe = !strong && fetcher.isNewTo(owner) || values && !fetcher.isKnown();
+    Ask fetch = new Ask(fetcher, owner, isProbe);
+    fetcher.asks(fetch);
+    asks.add(fetch);
     if (reader != null) {
-      reader.asks(ask);
+      reader.asks(fetch);
     }
   }
 
-  private void end(Course course, Course.Trouble trouble) {
-    for (Reader reader : course.isShared() ? readers : List.of(course.reader())) {
-      if (reader.course(course.range()) == course) {
-        reader.fail(trouble, course.range());
+  private void end(Course fetcher, Course.Trouble trouble) {
+    for (Reader reader : fetcher.isShared() ? readers : List.of(fetcher.reader())) {
+      if (reader.fetcher(fetcher.range()) == fetcher) {
+        reader.fail(trouble, fetcher.range());
         woken.add(reader);
       }
     }
-    drop(course);
+    drop(fetcher);
   }
 }

@@ -1,8 +1,8 @@
 package aitta.server.store.feed;
 
 /**
- * Memory of a node that changes on their way to clients take: those that wait for their client, and
- * answers that may still come. For one thread.
+ * The node's memory budget for feeds. It covers changes that are buffered for clients and the
+ * expected size of outstanding responses. Not thread-safe.
  */
 final class HeldBytes {
   private final long max;
@@ -10,19 +10,25 @@ final class HeldBytes {
   private boolean hasRefused;
 
   /**
-   * @param max no more answers are asked for beyond it; those that are on their way still fit
+   * Creates an unused budget.
+   *
+   * @param max the usage in bytes above which no more changes are fetched; responses already in
+   *     flight are still accepted
    */
   HeldBytes(long max) {
     this.max = max;
   }
 
-  /** Whether nobody may ask for more now, but for the first answers. */
+  /**
+   * Returns whether the budget is used up. Only the first requests of an opening feed may be sent
+   * then.
+   */
   boolean isFull() {
     hasRefused |= held >= max;
     return held >= max;
   }
 
-  /** Whether somebody could not ask since the last call, but can now. */
+  /** Returns whether memory has become available since {@link #isFull} last returned true. */
   boolean hasRoomAgain() {
     boolean isWaitedFor = hasRefused && held < max;
     hasRefused &= !isWaitedFor;

@@ -9,8 +9,8 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /**
- * Readers by the prefix that they follow. Finds those of a key by one look for each length of a
- * prefix, however many there are. For one thread.
+ * Indexes readers by the key prefix that they follow. Finding the readers of a key takes one lookup
+ * per distinct prefix length, regardless of the number of readers. Not thread-safe.
  */
 final class Prefixes {
   private final TreeMap<Integer, Map<ByteBuffer, Set<Reader>>> byLength = new TreeMap<>();
@@ -35,7 +35,7 @@ final class Prefixes {
     }
   }
 
-  /** Calls for each reader that follows a key of this name. */
+  /** Calls {@code action} for each reader whose prefix matches the key name. */
   void each(byte[] name, Consumer<Reader> action) {
     byLength
         .headMap(name.length, true)

@@ -12,51 +12,60 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
-/** Client that follows a bucket, and what it is still to be told. For one thread. */
+/**
+ * The state of one client's feed: its position in each range, and the lines that are buffered for
+ * it. Not thread-safe.
+ */
 final class Reader {
-  /** Bytes that wait for the client. With more it reads by itself again, once it has taken them. */
+  /**
+   * The buffer limit per client. A reader that exceeds it leaves the shared fetchers, and resumes
+   * with its own once the client has drained the buffer.
+   */
   static final long MAX_BYTES = 64 << 10;
 
-  /** Time between two cursors. */
+  /** The interval at which cursors are sent while the position advances. */
   static final long CURSOR_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   /**
    * Maximum number of changes between two cursors. A backlog is sent much faster than a client may
-   * process it, so cursors by time alone would give a slow client no point to resume from.
+   * process it, so purely time-based cursors would give a slow client no point to resume from.
    */
   static final int CURSOR_CHANGES = 100;
 
-  /** Questions at once before the first answer, when little is asked for. */
-  private static final int AT_ONCE_TO_OPEN = 32;
+  /**
+   * Maximum number of concurrent requests while the feed is opening, when the responses are small.
+   */
+  private static final int MAX_IN_FLIGHT_WHILE_OPENING = 32;
 
-  private static final int AT_ONCE = 4;
+  private static final int MAX_IN_FLIGHT = 4;
 
-  /** Time after which to look again, however little there is to expect, or however much. */
-  private static final long LEAST_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+  /** Lower and upper bounds on the delay before the reader is checked again. */
+  private static final long MIN_DELAY_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
-  private static final long MOST_NANOS = TimeUnit.MINUTES.toNanos(1);
+  private static final long MAX_DELAY_NANOS = TimeUnit.MINUTES.toNanos(1);
 
-  /** Why a reader has to end. */
+  /** The reason why a reader cannot continue, and the range that caused it. */
   record Failure(Course.Trouble trouble, int range) {}
 
   private final FeedRequest request;
   private final HeldBytes memory;
 
-  private final Map<Integer, Course> own = new HashMap<>(); // of ranges that only it reads
-  private final Map<Integer, Course> shared = new HashMap<>(); // of the other ranges
-  private final Map<Integer, Place> ahead = new HashMap<>(); // of the course that it shares
-  private final Deque<Course> queue = new ArrayDeque<>(); // those to be asked for
+  private final Map<Integer, Course> own = new HashMap<>(); // its private fetchers, by range
+  private final Map<Integer, Course> shared = new HashMap<>(); // its shared fetchers, by range
+  // where it is ahead of a shared fetcher
+  private final Map<Integer, Place> ahead = new HashMap<>();
+  private final Deque<Course> queue = new ArrayDeque<>(); // fetchers waiting to send a request
   private List<Feed.Line> lines = new ArrayList<>();
   private long bytes;
-  private int asked;
-  private int unknown; // ranges of which no owner has answered yet
-  private int finished; // ranges that are read to their end, if it does not wait
+  private int inFlight;
+  private int unknown; // number of ranges for which no owner has responded yet
+  private int finished; // number of fully read ranges, if the feed ends on catching up
   private Failure failure;
-  private boolean hasMoved; // since the last cursor
-  private boolean needsCursor = true; // before the next change
+  private boolean hasMoved; // whether the position has advanced since the last cursor
+  private boolean needsCursor = true; // whether a cursor must precede the next change
   private int changesSinceCursor;
   private long cursorNanos;
-  private long changedNanos; // when it was opened, or a change was told
+  private long changedNanos; // when the feed was opened or last received a change
 
   Reader(FeedRequest request, HeldBytes memory) {
     this.request = request;
@@ -67,7 +76,7 @@ final class Reader {
     return request;
   }
 
-  /** Whether it goes on once it has everything. */
+  /** Returns whether the feed waits for new changes after it has caught up. */
   boolean waits() {
     return !request.quiet().isZero();
   }
@@ -76,41 +85,47 @@ final class Reader {
     return own;
   }
 
-  /** Returns the reader's own or shared course of one of its ranges. */
-  Course course(int range) {
+  /** Returns the private or shared fetcher of one of the reader's ranges. */
+  Course fetcher(int range) {
     return own.getOrDefault(range, shared.get(range));
   }
 
-  /** Returns the courses that it shares with other readers. */
+  /** Returns the fetchers that this reader shares with other readers. */
   List<Course> shared() {
     return List.copyOf(shared.values());
   }
 
-  boolean shares(Course course) {
-    return shared.get(course.range()) == course;
+  boolean shares(Course fetcher) {
+    return shared.get(fetcher.range()) == fetcher;
   }
 
-  // Its ranges
+  // Fetching
 
-  /** Reads a range by itself from now on. */
-  void read(Course course) {
-    shared.remove(course.range());
-    ahead.remove(course.range());
-    own.put(course.range(), course);
-    queue.add(course);
+  /** Switches a range to a private fetcher. */
+  void read(Course fetcher) {
+    shared.remove(fetcher.range());
+    ahead.remove(fetcher.range());
+    own.put(fetcher.range(), fetcher);
+    queue.add(fetcher);
   }
 
-  /** Follows a shared course from now on. The reader's own course must not be behind it. */
-  void share(Course course) {
-    Course mine = own.remove(course.range());
-    if (mine != null && mine.at().number() > course.at().number()) {
-      ahead.put(course.range(), mine.at());
+  /**
+   * Switches a range to a shared fetcher. The reader's private fetcher must not be behind the
+   * shared one.
+   */
+  void share(Course fetcher) {
+    Course mine = own.remove(fetcher.range());
+    if (mine != null && mine.at().number() > fetcher.at().number()) {
+      ahead.put(fetcher.range(), mine.at());
     }
-    shared.put(course.range(), course);
-    course.addSharer();
+    shared.put(fetcher.range(), fetcher);
+    fetcher.addSharer();
   }
 
-  /** Whether it was told everything up to a place of the course that it shares. */
+  /**
+   * Returns whether the reader has already received everything up to this position of its shared
+   * fetcher.
+   */
   boolean knows(int range, Place at) {
     Place mine = ahead.get(range);
     if (mine == null) {
@@ -123,41 +138,47 @@ final class Reader {
     return isBeyond;
   }
 
-  void again(Course course) {
-    queue.add(course);
+  void again(Course fetcher) {
+    queue.add(fetcher);
   }
 
-  /** Takes the next course to ask for; null if the reader has enough for now. */
+  /** Dequeues the next fetcher that may send a request, or returns null if none may do so now. */
   Course next() {
     if (queue.isEmpty()) {
       return null;
     }
     if (isOpen()) {
-      boolean mayAsk = asked < (request.values() ? 1 : AT_ONCE) && !isFull() && !memory.isFull();
+      boolean mayAsk =
+          inFlight < (request.values() ? 1 : MAX_IN_FLIGHT) && !isFull() && !memory.isFull();
       return mayAsk ? queue.poll() : null;
     }
-    // Nothing is taken from it yet, so those that have answered wait for the others.
-    for (Iterator<Course> all = queue.iterator(); all.hasNext() && asked < AT_ONCE_TO_OPEN; ) {
-      Course course = all.next();
-      if (!course.isKnown()) {
+    // The client reads nothing until the feed is open, so ranges that have responded wait for the
+    // others.
+    for (Iterator<Course> all = queue.iterator();
+        all.hasNext() && inFlight < MAX_IN_FLIGHT_WHILE_OPENING; ) {
+      Course fetcher = all.next();
+      if (!fetcher.isKnown()) {
         all.remove();
-        return course;
+        return fetcher;
       }
     }
     return null;
   }
 
-  void asks(Ask ask) {
-    asked++;
-    memory.hold(ask.bytes(request.values()));
+  void asks(Ask fetch) {
+    inFlight++;
+    memory.hold(fetch.bytes(request.values()));
   }
 
-  void isAnswered(Ask ask) {
-    asked--;
-    memory.release(ask.bytes(request.values()));
+  void isAnswered(Ask fetch) {
+    inFlight--;
+    memory.release(fetch.bytes(request.values()));
   }
 
-  /** Gives back the memory of what waits for the client: that has it now, or is gone. */
+  /**
+   * Clears the buffer and releases its memory, after the client has taken the lines or has
+   * disconnected.
+   */
   void close() {
     lines = new ArrayList<>();
     memory.release(bytes);
@@ -172,12 +193,12 @@ final class Reader {
     unknown--;
   }
 
-  /** Whether each range can be read. */
+  /** Returns whether an owner has responded for every range. */
   boolean isOpen() {
     return unknown == 0;
   }
 
-  /** Records that a range is read to its end. */
+  /** Records that a range has been read to its end. */
   void finished() {
     finished++;
   }
@@ -186,14 +207,14 @@ final class Reader {
     failure = failure == null ? new Failure(trouble, range) : failure;
   }
 
-  /** Why it has to end; null while it need not. */
+  /** Returns the reason why the reader cannot continue, or null if it has not failed. */
   Failure failure() {
     return failure;
   }
 
-  // What it is told
+  // Delivery to the client
 
-  /** Adds a change to the lines for the client. */
+  /** Buffers a change for the client, preceded by a cursor if one is due. */
   void tell(Changed change, long nowNanos) {
     if (needsCursor || changesSinceCursor >= CURSOR_CHANGES) {
       mark(nowNanos);
@@ -206,14 +227,15 @@ final class Reader {
     hasMoved = true;
   }
 
-  /** Records that it has got on, whether there was a change for it or not. */
+  /** Records that the position has advanced, even if no change matched the reader's prefix. */
   void moved() {
     hasMoved = true;
   }
 
   /**
-   * Records that a range is read from another owner, which may know less of some keys and tell of
-   * them again. Who goes on with a cursor from before that would never hear that it was right.
+   * Records that a range has switched to another owner, which may hold and deliver older versions
+   * of some keys. A new cursor must come first: a client that resumed from an earlier cursor would
+   * never receive the newer versions again.
    */
   void turned() {
     needsCursor = true;
@@ -227,20 +249,21 @@ final class Reader {
     changedNanos = nowNanos;
   }
 
-  private boolean isOver(long nowNanos, boolean isTroubled) {
+  private boolean isOver(long nowNanos, boolean isFetchFailing) {
     return waits()
-        ? own.isEmpty() && !isTroubled && nowNanos - changedNanos >= request.quiet().toNanos()
+        ? own.isEmpty() && !isFetchFailing && nowNanos - changedNanos >= request.quiet().toNanos()
         : finished == request.ranges().size();
   }
 
   /**
-   * Takes the lines for the client.
+   * Removes and returns the lines buffered for the client.
    *
-   * @param isTroubled whether a shared course is failing, so that there may be more changes
-   * @return null if there are none
+   * @param isFetchFailing whether a shared fetcher is failing, so that an idle feed may still be
+   *     missing changes
+   * @return null if there are no lines
    */
-  Feed.News take(long nowNanos, boolean isTroubled) {
-    boolean isLast = isOver(nowNanos, isTroubled);
+  Feed.News take(long nowNanos, boolean isFetchFailing) {
+    boolean isLast = isOver(nowNanos, isFetchFailing);
     boolean isDue = hasMoved && nowNanos - cursorNanos >= CURSOR_NANOS;
     if (isLast || isDue || cursorNanos == 0) {
       mark(nowNanos);
@@ -248,26 +271,31 @@ final class Reader {
     if (lines.isEmpty()) {
       return null;
     }
-    List<Feed.Line> told = lines;
+    List<Feed.Line> batch = lines;
     close();
-    return new Feed.News(told, isLast);
+    return new Feed.News(batch, isLast);
   }
 
-  /** Time until there may be something for the client without any change. */
+  /**
+   * Returns the delay until a cursor or the idle timeout may be due, assuming that no change
+   * arrives.
+   */
   long quietNanos(long nowNanos) {
-    long untilCursor = hasMoved ? cursorNanos + CURSOR_NANOS - nowNanos : MOST_NANOS;
+    long untilCursor = hasMoved ? cursorNanos + CURSOR_NANOS - nowNanos : MAX_DELAY_NANOS;
     long untilEnd =
-        waits() && own.isEmpty() ? changedNanos + request.quiet().toNanos() - nowNanos : MOST_NANOS;
-    return Math.max(LEAST_NANOS, Math.min(MOST_NANOS, Math.min(untilCursor, untilEnd)));
+        waits() && own.isEmpty()
+            ? changedNanos + request.quiet().toNanos() - nowNanos
+            : MAX_DELAY_NANOS;
+    return Math.max(MIN_DELAY_NANOS, Math.min(MAX_DELAY_NANOS, Math.min(untilCursor, untilEnd)));
   }
 
   private void mark(long nowNanos) {
     List<Place> places = new ArrayList<>(request.ranges().size());
     for (int range : request.ranges()) {
-      places.add(course(range).at());
+      places.add(fetcher(range).at());
     }
     if (places.contains(Place.NOW)) {
-      return; // for who goes on from there it would be a later time
+      return; // a client that resumed from NOW would skip the changes in between
     }
     lines.add(new Feed.Mark(new FeedCursor(request.strong(), request.part(), places)));
     cursorNanos = nowNanos;

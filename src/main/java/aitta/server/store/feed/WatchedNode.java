@@ -6,34 +6,35 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * What one node tells of changes there. Knows no actor and no clock. For one thread.
+ * The state of this node's long poll for change notifications from one node. It uses no actor and
+ * no clock. Not thread-safe.
  *
- * <p>What changed before the node knew that a bucket is followed here, or is told in an answer that
- * was lost, counts as changed everywhere in that bucket's slot.
+ * <p>Buckets are hashed to slots. If notifications may have been missed, because the slot was not
+ * yet watched or a response was lost, every range in that slot is treated as changed.
  */
 final class WatchedNode {
-  private BitSet confirmed = new BitSet(); // slots of which nothing was missed so far
+  private BitSet confirmed = new BitSet(); // slots with no missed notifications so far
   private BitSet asked = new BitSet();
   private long heard;
-  private long question; // number of the open one, or the last
+  private long pollNumber; // sequence number of the latest poll
 
-  /** Begins a question, which takes the place of the one before. */
+  /** Starts a poll for the given slots, superseding the previous poll. */
   void ask(BitSet slots) {
     asked = (BitSet) slots.clone();
-    question++;
+    pollNumber++;
   }
 
-  /** Makes the question that was begun. */
+  /** Builds the peer message for the current poll. */
   FeedMessage.Watch message(long id) {
     return new FeedMessage.Watch(id, heard, asked.toLongArray());
   }
 
-  /** Number of the question that is open, or was last. */
-  long question() {
-    return question;
+  /** Returns the sequence number of the latest poll. */
+  long pollNumber() {
+    return pollNumber;
   }
 
-  /** Whether the node has been asked for all these slots. */
+  /** Returns whether the latest poll covers all the given slots. */
   boolean knows(BitSet slots) {
     BitSet more = (BitSet) slots.clone();
     more.andNot(asked);
@@ -41,9 +42,10 @@ final class WatchedNode {
   }
 
   /**
-   * Takes in an answer.
+   * Processes the response to a poll.
    *
-   * @return ranges with changes, by slot; null for a slot in which any may have some
+   * @return the changed ranges by slot; a null value means that any range of that slot may have
+   *     changed
    */
   Map<Integer, BitSet> answered(FeedMessage.Noticed answer) {
     heard = answer.number();

@@ -9,25 +9,28 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /**
- * Nodes that are asked to tell of changes in the buckets that are followed here. For one thread.
+ * Tracks the nodes that this node long-polls for changes in the buckets that its clients follow.
+ * Not thread-safe.
  */
 final class WatchedNodes {
   private final Map<NodeId, WatchedNode> byId = new HashMap<>();
-  private BitSet slots = new BitSet(); // of all buckets that are followed
+  private BitSet slots = new BitSet(); // the slots of all followed buckets
 
-  /** Sets the buckets that are followed. */
+  /** Replaces the set of followed buckets. */
   void follow(Stream<String> buckets) {
     BitSet all = new BitSet(Watchers.SLOTS);
     buckets.forEach(bucket -> all.set(Watchers.slotOf(bucket)));
     slots = all;
   }
 
-  /** Whether any bucket is followed. */
+  /** Returns whether any bucket is followed. */
   boolean isWorthwhile() {
     return !slots.isEmpty();
   }
 
-  /** Those of the nodes that are not asked, or not yet for all that is followed. */
+  /**
+   * Returns the nodes that are not being polled, or whose poll does not cover all followed buckets.
+   */
   List<NodeId> toAsk(Collection<NodeId> nodes) {
     return slots.isEmpty()
         ? List.of()
@@ -36,17 +39,20 @@ final class WatchedNodes {
             .toList();
   }
 
-  /** Begins a question, which takes the place of the one before. */
+  /** Starts a poll of a node, superseding its previous poll. */
   WatchedNode ask(NodeId node) {
     WatchedNode asked = byId.computeIfAbsent(node, any -> new WatchedNode());
     asked.ask(slots);
     return asked;
   }
 
-  /** Node whose open question has this number; null if it has none. */
-  WatchedNode of(NodeId node, long question) {
+  /**
+   * Returns the state of a node's poll, or null if the poll with this number is no longer the
+   * current one.
+   */
+  WatchedNode of(NodeId node, long pollNumber) {
     WatchedNode asked = byId.get(node);
-    return asked != null && asked.question() == question ? asked : null;
+    return asked != null && asked.pollNumber() == pollNumber ? asked : null;
   }
 
   void forget(NodeId node) {

@@ -15,37 +15,40 @@ import java.util.function.LongSupplier;
 import org.apache.pekko.actor.typed.ActorRef;
 
 /**
- * Nodes that want to know what changes here, this one among them. Each has one question open, which
- * is answered as soon as there is something; what changes until its next one waits for that. Safe
- * for use by many threads.
+ * Notifies watching nodes, including this one, of local changes. Each watcher keeps one long poll
+ * open, which receives a response as soon as something changes. Changes that occur between two
+ * polls are buffered for the next poll. This class is thread-safe.
  */
 public final class Watchers implements ChangeSignals.Listener {
-  /** Number of slots over which buckets are spread. */
+  /** The number of slots to which bucket names are hashed. */
   static final int SLOTS = 1024;
 
-  /** Changes that wait for one node; if there are more, it is told that it has lost some. */
+  /**
+   * Maximum number of notifications buffered for one node. On overflow the buffer is dropped, and
+   * the node is notified of the loss.
+   */
   static final int MAX_WAITING = 4096;
 
-  /** Time after which a question is answered, whether something has changed or not. */
+  /** How long a poll stays open before it receives an empty response. */
   private static final long QUIET_NANOS = TimeUnit.MILLISECONDS.toNanos(900);
 
-  /** Time without a question after which a node is forgotten. */
+  /** How long a node may go without polling before its state is dropped. */
   private static final long GONE_NANOS = TimeUnit.SECONDS.toNanos(10);
 
   private static final class Watcher {
-    private volatile BitSet slots = new BitSet(); // never changed
-    private Set<Long> changes = new HashSet<>(); // like all below, guarded by this
-    private boolean lost = true; // until it is told so, as it may have read before it asked
+    private volatile BitSet slots = new BitSet(); // replaced, never mutated
+    private Set<Long> changes = new HashSet<>(); // this and all later fields are guarded by this
+    private boolean lost = true; // a new watcher may have missed changes before its first poll
     private long number;
-    private Set<Long> sent = Set.of(); // with the last answer
+    private Set<Long> sent = Set.of(); // the changes in the last response
     private boolean sentLost;
     private long askedNanos;
     private long id;
-    private ActorRef<PeerMessage.Reply> reply; // null if no question is open
+    private ActorRef<PeerMessage.Reply> reply; // null if no poll is open
 
     synchronized void asked(
         FeedMessage.Watch watch, long nowNanos, ActorRef<PeerMessage.Reply> to) {
-      if (watch.heard() != number) { // the last answer has not come, or not yet
+      if (watch.heard() != number) { // the last response was lost or is still in transit
         changes.addAll(sent);
         lost |= sentLost || watch.heard() != number - 1;
       }
@@ -59,7 +62,7 @@ public final class Watchers implements ChangeSignals.Listener {
       id = watch.id();
       reply = to;
       if (lost || !changes.isEmpty() || !more.isEmpty()) {
-        answer(); // for more slots, too: from now on nothing is missed there
+        answer(); // new slots get a response too, to confirm that they are now watched
       }
     }
 
@@ -88,7 +91,10 @@ public final class Watchers implements ChangeSignals.Listener {
       to.tell(answer);
     }
 
-    /** Answers a question that is open for long. Returns whether the node still asks. */
+    /**
+     * Responds to a poll that has been open for too long. Returns whether the node is still
+     * polling.
+     */
     synchronized boolean look(long nowNanos) {
       if (reply != null && nowNanos - askedNanos >= QUIET_NANOS) {
         answer();
@@ -102,20 +108,22 @@ public final class Watchers implements ChangeSignals.Listener {
   private final Map<NodeId, Watcher> byNode = new ConcurrentHashMap<>();
 
   /**
-   * @param nanos monotonic clock
+   * Creates an instance that has no watchers.
+   *
+   * @param nanos a monotonic clock, in nanoseconds
    */
   public Watchers(ChangeSignals signals, LongSupplier nanos) {
     this.signals = signals;
     this.nanos = nanos;
   }
 
-  /** Slot of a bucket. */
+  /** Returns the slot to which a bucket name hashes. */
   static int slotOf(String bucket) {
     int hash = bucket.hashCode();
     return (hash ^ hash >>> 16) & SLOTS - 1;
   }
 
-  /** Answers a node once there is something to tell. */
+  /** Registers a node's long poll, and responds as soon as there is a change to report. */
   public synchronized void answer(
       NodeId from, FeedMessage.Watch watch, ActorRef<PeerMessage.Reply> reply) {
     signals.listen(this);
@@ -132,7 +140,10 @@ public final class Watchers implements ChangeSignals.Listener {
     }
   }
 
-  /** Answers questions that are open for long, and forgets who asks no more. For each second. */
+  /**
+   * Responds to polls that have been open for too long, and drops the nodes that have stopped
+   * polling. Must be called at least once a second.
+   */
   public synchronized void look() {
     long now = nanos.getAsLong();
     byNode.values().removeIf(watcher -> !watcher.look(now));

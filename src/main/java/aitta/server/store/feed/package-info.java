@@ -1,25 +1,27 @@
 /**
- * Feeds: clients that follow the changes of a bucket. Not in the Dynamo paper; in the line of
- * CouchDB's {@code _changes}. Owners number what they take in ({@link aitta.core.feed}); this
- * folder asks them, for all clients of a node.
+ * Change feeds, which let clients follow the changes of a bucket. They are not part of the Dynamo
+ * paper, and resemble CouchDB's {@code _changes}. Each owner numbers the changes that it stores
+ * ({@link aitta.core.feed}); this package fetches those changes for all clients of a node.
  *
- * <p>{@link aitta.server.store.feed.FollowedBucket} decides whom to ask and who is told, {@link
- * aitta.server.store.feed.Feeds} does it. {@link aitta.server.cluster.changes.ChangeSignals}
- * reports each change on this node's disk to {@link aitta.server.store.feed.Watchers}, which tells
- * the nodes that follow the bucket.
+ * <p>{@link aitta.server.store.feed.FollowedBucket} decides which owners to fetch from and which
+ * readers receive each change, and the {@link aitta.server.store.feed.Feeds} actor executes its
+ * decisions. {@link aitta.server.cluster.changes.ChangeSignals} reports each locally persisted
+ * change to {@link aitta.server.store.feed.Watchers}, which notifies the nodes that follow the
+ * bucket.
  *
  * <p>Invariants:
  *
  * <ul>
- *   <li>What is told comes from an owner's answer, never from a signal: those only say when to ask.
- *       A signal that is lost counts as one about everything.
- *   <li>A cursor is behind what was told before it, and before all else.
- *   <li>A reader shares the course of the others in a range only once it was told all that they
- *       were, by the numbers of one owner. A reader never changes owners in order to share a
- *       course.
- *   <li>Silent clients cost nothing but the empty lines that they are sent: each node has one open
- *       question to each other one, however many there are.
- *   <li>What waits for one client is bounded. A slow one reads by itself, and holds up nobody.
+ *   <li>Delivered changes always come from an owner's response. A notification only triggers a
+ *       fetch, and a lost notification is treated as one about every range.
+ *   <li>A cursor points after the changes delivered before it, and before all other changes.
+ *   <li>A reader joins the shared fetcher of a range only once it has received everything that the
+ *       fetcher has delivered, in the numbering of the same owner. A reader never switches owners
+ *       in order to share a fetcher.
+ *   <li>Idle clients cost only their keep-alive lines: each node keeps one long poll open to each
+ *       other node, regardless of the number of clients.
+ *   <li>The buffer of each client is bounded. A slow client gets its own fetchers, and does not
+ *       delay other clients.
  * </ul>
  *
  * <p>After a failover, the new owner may report an older state of a key until it has caught up. The

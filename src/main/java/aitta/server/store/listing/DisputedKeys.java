@@ -23,11 +23,12 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * Reads the keys of a page of which its owners did not say the same: one of them has missed a write
- * or a delete, or it came between their answers.
+ * Resolves the keys of a page on which the owners disagreed, with a quorum read of each key. Owners
+ * disagree if one of them has missed a write or delete, or if the key changed between their
+ * responses.
  *
- * @param submit reads a key
- * @param left time for the next read
+ * @param submit executes the read of one key
+ * @param left supplies the time remaining until the deadline
  */
 record DisputedKeys(
     ListRequest request,
@@ -35,7 +36,10 @@ record DisputedKeys(
     Supplier<Duration> left,
     long nowMillis) {
 
-  /** Returns the page as a quorum has it. */
+  /**
+   * Returns the page with each disputed entry replaced by the result of a quorum read, or removed
+   * if the key is absent.
+   */
   CompletionStage<ListOutcome> settle(ListOutcome.Page page, Set<String> disputed) {
     Map<String, ListEntry> open = new HashMap<>();
     page.entries().stream()
@@ -61,7 +65,7 @@ record DisputedKeys(
             done ->
                 hasFailed.get()
                     ? new ListOutcome.Incomplete(
-                        "too few owners of some keys answer, of which they do not say the same")
+                        "the replicas disagree on some keys, and too few owners responded to a quorum read of them; try again")
                     : new ListOutcome.Page(
                         page.entries().stream()
                             .flatMap(
@@ -79,7 +83,7 @@ record DisputedKeys(
     return submit.apply(new Request.Read(key, ConsistencyLevel.QUORUM, true, left.get()));
   }
 
-  /** Returns what is there now; null for nothing. */
+  /** Returns the entry that the quorum read found, or null if the key is absent. */
   private ListEntry shown(ListEntry listed, Outcome.ReadDone read) {
     ClientView view = ClientView.of(read.siblings(), request.latest(), nowMillis);
     if (view instanceof ClientView.One one) {

@@ -6,18 +6,21 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
-/** Runs a step for each of many items, a few at a time. */
+/** Runs an asynchronous step for each item of a list, with bounded concurrency. */
 final class Lanes {
-  private static final int AT_ONCE = 16;
+  private static final int MAX_CONCURRENCY = 16;
 
   private Lanes() {}
 
-  /** Each lane takes every n-th item. */
+  /**
+   * Runs the steps in up to 16 sequential chains, each of which takes every 16th item. The stage
+   * completes when all chains have finished.
+   */
   static <T> CompletionStage<Void> each(List<T> items, Function<T, CompletionStage<Void>> step) {
     List<CompletableFuture<Void>> lanes = new ArrayList<>();
-    for (int lane = 0; lane < Math.min(AT_ONCE, items.size()); lane++) {
+    for (int lane = 0; lane < Math.min(MAX_CONCURRENCY, items.size()); lane++) {
       CompletionStage<Void> chain = CompletableFuture.completedFuture(null);
-      for (int i = lane; i < items.size(); i += AT_ONCE) {
+      for (int i = lane; i < items.size(); i += MAX_CONCURRENCY) {
         T item = items.get(i);
         chain = chain.thenCompose(done -> step.apply(item));
       }

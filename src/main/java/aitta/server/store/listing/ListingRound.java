@@ -19,22 +19,22 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * Listing in progress: which nodes are asked for which ranges, and their merged answers. Knows no
- * actor and no clock. For one thread.
+ * The state of one listing page in progress: which nodes are asked for which ranges, and the merge
+ * of their responses. It uses no actor and no clock. Not thread-safe.
  *
- * <p>Ranges asked of one node form a portion; a range is in one for each owner that must answer.
- * The page takes the lowest row of all portions, so it waits while one of them has no row yet and
- * may have more.
+ * <p>A portion is a group of ranges requested from one node. A range appears in one portion for
+ * each owner that must respond. The page is a k-way merge of the portions, so it waits while any
+ * portion has no buffered row but may have more rows.
  *
- * <p>Questions are hedged (Dean and Barroso, The Tail at Scale, 2013): if A is slow, B and C are
- * asked for its ranges too, and whichever side has answered first counts.
+ * <p>Requests are hedged (Dean and Barroso, The Tail at Scale, 2013): if A is slow, B and C are
+ * also asked for A's ranges, and the side that responds first is used.
  */
 final class ListingRound {
-  /** Question to send. */
+  /** A request for the rows of one portion, which the coordinator must send to {@code node}. */
   record Ask(
       int portion, NodeId node, List<Integer> ranges, String from, int limit, int maxBytes) {}
 
-  /** Next action of the coordinator. */
+  /** The coordinator's next action: wait for responses, or finish. */
   sealed interface Step {}
 
   enum Wait implements Step {
@@ -44,11 +44,11 @@ final class ListingRound {
   record Done(ListOutcome outcome) implements Step {}
 
   /**
-   * Owners of a range.
+   * The owners of one range.
    *
-   * @param reachable in the order in which to ask them
-   * @param needed number of them that must answer
-   * @param n number of all of them
+   * @param reachable the reachable owners, in the order in which to ask them
+   * @param needed the number of owners that must respond
+   * @param n the total number of owners
    */
   record RangeOwners(List<NodeId> reachable, int needed, int n) {
     static RangeOwners of(Route route, Comparator<NodeId> order, int needed) {
@@ -57,19 +57,20 @@ final class ListingRound {
     }
   }
 
-  /** Start and size of the page. */
+  /** The first row and the size limits of the page. */
   record Plan(String from, int limit, int maxBytes) {}
 
-  private static final int MAX_RANGES = 128; // per portion: a node opens as many tables at once
+  // per portion; limits the tables that a node opens at once
+  private static final int MAX_RANGES = 128;
   private static final int MAX_ASKED = 64;
   private static final int MIN_BYTES = 64 * 1024;
 
   private static final class Portion {
     private final NodeId node;
     private final List<Integer> ranges;
-    private final Portion replaced; // the failed or slow one that it stands in for; null for none
+    private final Portion replaced; // the failed or slow portion that this one replaces, or null
     private final Deque<ListEntry> rows = new ArrayDeque<>();
-    private String from; // start of what is not in rows yet
+    private String from; // the first row that has not been fetched yet
     private boolean asked;
     private boolean complete;
 
@@ -84,7 +85,7 @@ final class ListingRound {
       return replaced != null && (replaced == other || replaced.replaces(other));
     }
 
-    /** Whether it has no rows now, but may have more. */
+    /** Returns whether the portion has no buffered rows but may have more to fetch. */
     boolean isOpen() {
       return rows.isEmpty() && !complete;
     }
@@ -92,21 +93,23 @@ final class ListingRound {
 
   private final Plan plan;
   private final List<RangeOwners> owners;
-  private final int needed; // the most of any range
+  private final int needed; // the largest number of responses that any range needs
   private final Map<Integer, Set<NodeId>> tried = new HashMap<>();
   private final Map<Integer, Set<NodeId>> withoutLog = new HashMap<>();
   private final Map<Integer, Portion> portions = new LinkedHashMap<>();
-  private final Map<Integer, Portion> hedged = new HashMap<>(); // replaced, but may still answer
+  private final Map<Integer, Portion> hedged = new HashMap<>(); // replaced, but may still respond
   private final List<ListEntry> entries = new ArrayList<>();
   private final Set<String> disputed = new HashSet<>();
-  private int agreeing; // owners that have sent the last entry
+  private int agreeing; // number of owners that returned the page's last entry
   private int lastPortion;
   private int asked;
   private long bytes;
-  private int lost = -1; // a range without an owner that answers
+  private int lost = -1; // a range that has no responding owner, or -1
 
   /**
-   * @param owners of each range
+   * Creates a round and assigns each range to its preferred owners.
+   *
+   * @param owners the owners of each range, indexed by range
    */
   ListingRound(Plan plan, List<RangeOwners> owners) {
     this.plan = plan;
@@ -123,12 +126,16 @@ final class ListingRound {
     }
   }
 
-  /** Creates portions for these ranges, each for the first owner that was not asked yet. */
+  /**
+   * Groups the ranges into new portions, assigning each range to its first owner that has not been
+   * tried yet.
+   */
   private void assign(List<Integer> ranges, String from, Portion replaced) {
     Map<NodeId, List<Integer>> byNode = new LinkedHashMap<>();
     for (int range : ranges) {
       if (withoutLog.getOrDefault(range, Set.of()).size() > owners.get(range).n() / 2) {
-        continue; // no entry was ever decided there, so the range needs no leader to be empty
+        // a majority has no Raft log, so nothing was ever committed and the range is empty
+        continue;
       }
       Optional<NodeId> next = untried(range).findFirst();
       if (next.isEmpty()) {
@@ -153,26 +160,26 @@ final class ListingRound {
   }
 
   /**
-   * Whether enough owners of a range can be reached, but too few answer for it. It may be moving: a
-   * new round finds the new owners.
+   * Returns whether a range failed although enough of its owners are reachable. The range may be
+   * moving to other owners, which a new round would find.
    */
   boolean isMoving() {
     return lost >= 0 && owners.get(lost).reachable().size() >= owners.get(lost).needed();
   }
 
-  /** Names on the page that not all owners have sent in the same way. */
+  /** Returns the names on the page that some owners omitted or reported differently. */
   Set<String> disputed() {
     return disputed;
   }
 
-  /** Nodes that have not answered yet. */
+  /** Returns the nodes that have not responded yet. */
   Set<NodeId> awaited() {
     Set<NodeId> awaited = new HashSet<>();
     portions.values().stream().filter(p -> p.asked).forEach(p -> awaited.add(p.node));
     return awaited;
   }
 
-  /** Questions to send now. Each is returned once. */
+  /** Returns the requests to send now. Each request is returned only once. */
   List<Ask> asks() {
     List<Ask> asks = new ArrayList<>();
     int wanted = plan.limit() - entries.size() + 1;
@@ -204,11 +211,11 @@ final class ListingRound {
     }
     Portion portion = portions.get(number);
     if (portion == null || !portion.asked) {
-      return; // too late: others have answered instead
+      return; // a late response; other owners have taken over
     }
     boolean complete = answer.reached().isEmpty();
     if (!complete && answer.reached().compareTo(portion.from) <= 0) {
-      failed(number); // without progress this would never end
+      failed(number); // a response without progress would cause an endless loop
       return;
     }
     portion.asked = false;
@@ -218,7 +225,7 @@ final class ListingRound {
     }
     if (!answer.missing().isEmpty()) {
       portion.ranges.removeAll(answer.missing());
-      assign(answer.missing(), portion.from, portion.replaced); // beside it, not in its place
+      assign(answer.missing(), portion.from, portion.replaced); // a sibling, not a replacement
     }
     portion.rows.addAll(answer.entries());
     portion.from = answer.reached();
@@ -226,8 +233,9 @@ final class ListingRound {
   }
 
   /**
-   * Takes a slow portion back, as it has answered while the page still waits for a replacement. No
-   * row from its start on is on the page then, so all its replacements can go.
+   * Restores a slow portion that has responded while the page is still waiting for one of its
+   * replacements. The page then has no row at or after the portion's position, so all replacements
+   * can be dropped.
    */
   private void reinstate(int number, Portion slow) {
     List<Portion> replacements =
@@ -243,7 +251,7 @@ final class ListingRound {
     portions.put(number, slow);
   }
 
-  /** Records that a node refused or is too slow, and asks others for its ranges. */
+  /** Records that a node refused or was too slow, and reassigns its ranges to other owners. */
   void failed(int number) {
     Portion portion = portions.get(number);
     if (portion == null || !portion.asked) {
@@ -255,9 +263,10 @@ final class ListingRound {
   }
 
   /**
-   * Asks other nodes too for the ranges of those that have not answered, if there are any.
+   * Hedges the outstanding requests by also assigning their ranges to other owners, where untried
+   * owners exist.
    *
-   * @return whether other nodes were found
+   * @return whether any request was hedged
    */
   boolean slow() {
     boolean found = false;
@@ -273,11 +282,14 @@ final class ListingRound {
     return found;
   }
 
-  /** Next action. Depends on the answers, not on their order. */
+  /**
+   * Merges the buffered rows into the page and returns the next action. The result does not depend
+   * on the order in which responses arrived.
+   */
   Step step() {
     while (lost < 0) {
       Portion lowest = null;
-      String open = null; // no more rows will come below it
+      String open = null; // the lowest row that may still arrive
       for (Portion portion : portions.values()) {
         if (portion.isOpen()) {
           open = lower(open, position(portion));
@@ -289,7 +301,8 @@ final class ListingRound {
       if (lowest == null) {
         return open == null ? new Done(new ListOutcome.Page(entries, null)) : Wait.INSTANCE;
       }
-      if (isLast(nameOf(lowest))) { // of another owner; or a bucket with keys in several ranges
+      // The same entry from another owner, or a bucket that has keys in several ranges.
+      if (isLast(nameOf(lowest))) {
         join(lowest.rows.poll());
         continue;
       }
@@ -309,8 +322,8 @@ final class ListingRound {
   }
 
   /**
-   * First row that a portion still has to deliver. Skips the rest of a bucket that is on the page
-   * already, however many deleted rows it has.
+   * Returns the first row that a portion still has to deliver. In a listing of buckets, it skips
+   * the remaining rows of a bucket that is already on the page.
    */
   private String position(Portion portion) {
     if (entries.isEmpty()) {
@@ -347,8 +360,8 @@ final class ListingRound {
   }
 
   /**
-   * Ends the round at the deadline: the page ends at the row that all portions have reached, if
-   * there is any.
+   * Returns the outcome at the deadline: a partial page up to the row that all portions have
+   * reached, or an error if there was no progress.
    */
   ListOutcome late() {
     String reached = null;
@@ -366,7 +379,7 @@ final class ListingRound {
   private ListOutcome.Incomplete incomplete() {
     return new ListOutcome.Incomplete(
         lost >= 0
-            ? "too few owners of range " + lost + " can answer for it now"
-            : "the owners " + awaited() + " of some ranges did not answer in time");
+            ? "too few owners of range " + lost + " are available to list it; try again"
+            : "the owners " + awaited() + " of some ranges did not respond in time; try again");
   }
 }

@@ -12,17 +12,17 @@ import org.apache.pekko.actor.typed.Scheduler;
 import org.apache.pekko.actor.typed.javadsl.AskPattern;
 
 /**
- * The entry point for listings: pages for clients of this node, and rows for the coordinators of
- * all nodes. Thread-safe.
+ * The entry point for listings. It produces pages for this node's clients, and serves local rows to
+ * the listing coordinators of all nodes. This class is thread-safe.
  */
 public record ListingService(
     ActorRef<Listings.Submit> listings,
     ActorRef<RowLister.Command> rowLister,
     Scheduler scheduler) {
-  /** Time that a coordinator may exceed the timeout of its request by. */
+  /** How long a coordinator may overrun the timeout of its request. */
   private static final Duration GRACE = Duration.ofSeconds(5);
 
-  /** Reads one page. The stage never fails; it completes with an outcome. */
+  /** Reads one page. The returned stage never completes exceptionally; failures are outcomes. */
   public CompletionStage<ListOutcome> list(ListRequest request) {
     return Stages.<ListOutcome>direct(
             AskPattern.ask(

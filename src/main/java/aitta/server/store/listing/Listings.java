@@ -26,14 +26,20 @@ import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.Receive;
 
-/** Actor that starts a {@link PageCoordinator} for each page, up to a limit. */
+/**
+ * The actor that starts a {@link PageCoordinator} for each requested page, and rejects requests
+ * beyond a concurrency limit.
+ */
 public final class Listings extends AbstractBehavior<Listings.Submit> {
   private static final int MAX_RUNNING = 64;
 
-  /** Pages without values that one with values counts for: it may take some MiB. */
+  /**
+   * The weight of a page with values against {@link #MAX_RUNNING}. Such a page may take several
+   * MiB.
+   */
   private static final int WITH_VALUES = 8;
 
-  /** Requests a page. */
+  /** Requests one page of a listing. */
   public record Submit(ListRequest request, ActorRef<ListOutcome> replyTo) {}
 
   private final SharedContext shared;
@@ -42,7 +48,7 @@ public final class Listings extends AbstractBehavior<Listings.Submit> {
   private final Function<String, Spread> spreads;
   private final IntFunction<NodeId> leaders;
   private final Function<Request, CompletionStage<Outcome>> submit;
-  private final Map<ActorRef<?>, Integer> running = new HashMap<>(); // what each counts for
+  private final Map<ActorRef<?>, Integer> running = new HashMap<>(); // the weight of each page
 
   private Listings(
       ActorContext<Submit> context,
@@ -62,11 +68,15 @@ public final class Listings extends AbstractBehavior<Listings.Submit> {
   }
 
   /**
-   * @param routes current routes of all ranges, in ring order
-   * @param lacking number of acknowledged versions that each node is known to lack; absent for none
-   * @param spreads of each bucket; all but {@link Spread#APART} are of strong ones
-   * @param leaders the last known leader of a range, or null
-   * @param submit reads a key
+   * Creates the actor's behavior.
+   *
+   * @param routes supplies the current routes of all ranges, in ring order
+   * @param lacking supplies the number of acknowledged versions that each node is known to be
+   *     missing; up-to-date nodes are absent from the map
+   * @param spreads returns the spread of a bucket; any value but {@link Spread#APART} means a
+   *     strong bucket
+   * @param leaders returns the last known leader of a range, or null
+   * @param submit executes the read of one key
    */
   public static Behavior<Submit> create(
       SharedContext shared,
@@ -95,7 +105,9 @@ public final class Listings extends AbstractBehavior<Listings.Submit> {
           .replyTo()
           .tell(
               new ListOutcome.Overloaded(
-                  "this node has " + running.size() + " listings in progress already"));
+                  "this node is at its limit with "
+                      + running.size()
+                      + " listings in progress; try again"));
       return this;
     }
     ListingRound.Plan plan =
@@ -126,8 +138,8 @@ public final class Listings extends AbstractBehavior<Listings.Submit> {
   }
 
   /**
-   * Owners of each range, one of which is to answer if the bucket can have keys there: first the
-   * one that led when last heard of.
+   * Returns the owners of each range for a strong bucket, with the last known leader first. A range
+   * needs one response if the bucket can have keys in it, and none otherwise.
    */
   private List<ListingRound.RangeOwners> leadersFirst(String bucket, Spread spread) {
     List<Route> all = routes.get();
@@ -142,7 +154,10 @@ public final class Listings extends AbstractBehavior<Listings.Submit> {
         .toList();
   }
 
-  /** Owners of each range: those that lack least first, then this node. */
+  /**
+   * Returns the owners of each range for an eventual bucket, least stale first, with ties going to
+   * this node.
+   */
   private List<ListingRound.RangeOwners> owners(ConsistencyLevel r) {
     Map<NodeId, Long> lacks = lacking.get();
     Comparator<NodeId> order =

@@ -25,8 +25,9 @@ import org.apache.pekko.actor.typed.javadsl.Receive;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 
 /**
- * Coordinates one page: sends what {@link ListingRound} decides, and answers by the deadline.
- * Starts over while a range is moving to other owners.
+ * The actor that coordinates one listing page. It sends the requests that {@link ListingRound}
+ * decides on, and responds by the deadline. It starts a new round if a range is moving to other
+ * owners.
  */
 final class PageCoordinator extends AbstractBehavior<PageCoordinator.Command> {
   sealed interface Command {}
@@ -49,11 +50,14 @@ final class PageCoordinator extends AbstractBehavior<PageCoordinator.Command> {
     INSTANCE
   }
 
-  /** Fraction of the timeout after which other nodes are asked. */
-  private static final int PATIENCE = 4;
+  /** Requests are hedged after the timeout divided by this number. */
+  private static final int HEDGE_DIVISOR = 4;
 
-  /** Usual time until new owners are decided and known. */
-  private static final Duration PAUSE = Duration.ofMillis(100);
+  /**
+   * The delay before a new round, which is about the time that a change of owners takes to
+   * propagate.
+   */
+  private static final Duration RESTART_DELAY = Duration.ofMillis(100);
 
   private final SharedContext shared;
   private final ListRequest request;
@@ -63,9 +67,9 @@ final class PageCoordinator extends AbstractBehavior<PageCoordinator.Command> {
   private final ActorRef<ListOutcome> replyTo;
   private final TimerScheduler<Command> timers;
   private final long deadlineNanos;
-  private final Map<Long, Integer> open = new HashMap<>(); // portions by question
+  private final Map<Long, Integer> open = new HashMap<>(); // portion numbers by request id
   private ListingRound round;
-  private boolean isAnswered;
+  private boolean hasResponded;
 
   private PageCoordinator(
       ActorContext<Command> context,
@@ -86,20 +90,24 @@ final class PageCoordinator extends AbstractBehavior<PageCoordinator.Command> {
     this.replyTo = replyTo;
     this.timers = timers;
     this.deadlineNanos = shared.clock().nanos() + request.timeout().toNanos();
-    context.getSelf().tell(Begin.INSTANCE); // an actor that fails while it is made gets no signal
+    // Start with a message, because an actor that fails in its constructor receives no PostStop
+    // signal.
+    context.getSelf().tell(Begin.INSTANCE);
     timers.startSingleTimer(Late.INSTANCE, request.timeout());
-    timers.startTimerWithFixedDelay(Slow.INSTANCE, patience(request.timeout()));
+    timers.startTimerWithFixedDelay(Slow.INSTANCE, hedgeDelay(request.timeout()));
   }
 
-  private static Duration patience(Duration timeout) {
-    Duration patience = timeout.dividedBy(PATIENCE);
-    return patience.toMillis() < 1 ? Duration.ofMillis(1) : patience;
+  private static Duration hedgeDelay(Duration timeout) {
+    Duration hedgeDelay = timeout.dividedBy(HEDGE_DIVISOR);
+    return hedgeDelay.toMillis() < 1 ? Duration.ofMillis(1) : hedgeDelay;
   }
 
   /**
-   * @param ledOnly whether only the leader of a range answers for it
-   * @param rounds creates a round with the owners at that time
-   * @param submit reads a key
+   * Creates the actor's behavior.
+   *
+   * @param ledOnly whether only the leader of a range may list it, as in a strong bucket
+   * @param rounds creates a round with the current owners
+   * @param submit executes the read of one key
    */
   static Behavior<Command> create(
       SharedContext shared,
@@ -144,7 +152,9 @@ final class PageCoordinator extends AbstractBehavior<PageCoordinator.Command> {
   }
 
   private Behavior<Command> onSlow() {
-    if (ledOnly) { // others refuse what a slow leader has, and each time the page would start over
+    // Hedge only once. Followers refuse to list, so each hedge against a slow leader would restart
+    // the page.
+    if (ledOnly) {
       timers.cancel(Slow.INSTANCE);
     }
     return round.slow() ? follow() : this;
@@ -160,11 +170,12 @@ final class PageCoordinator extends AbstractBehavior<PageCoordinator.Command> {
   }
 
   /**
-   * Pauses before a new round. If the time ends first, the outcome is that of the present round.
+   * Waits before starting a new round. If the deadline comes first, the current round determines
+   * the outcome.
    */
   private Behavior<Command> pause() {
     forget();
-    timers.startSingleTimer(Restart.INSTANCE, PAUSE);
+    timers.startSingleTimer(Restart.INSTANCE, RESTART_DELAY);
     return this;
   }
 
@@ -178,7 +189,7 @@ final class PageCoordinator extends AbstractBehavior<PageCoordinator.Command> {
     long id = shared.peers().open(self, (from, reply) -> new Replied(reply));
     open.put(id, ask.portion());
     NodeId node = ask.node();
-    ListingMessage.ListRows question =
+    ListingMessage.ListRows listRows =
         new ListingMessage.ListRows(
             id,
             ask.ranges(),
@@ -189,10 +200,10 @@ final class PageCoordinator extends AbstractBehavior<PageCoordinator.Command> {
             request.show(),
             request.latest(),
             ledOnly);
-    shared.peers().ask(node, question, (int) left().toMillis());
+    shared.peers().ask(node, listRows, (int) left().toMillis());
   }
 
-  /** Time until the deadline, at least 1 ms. */
+  /** Returns the time until the deadline, but at least 1 ms. */
   private Duration left() {
     long left = TimeUnit.NANOSECONDS.toMillis(deadlineNanos - shared.clock().nanos());
     return Duration.ofMillis(Math.max(1, left));
@@ -200,7 +211,7 @@ final class PageCoordinator extends AbstractBehavior<PageCoordinator.Command> {
 
   private Behavior<Command> end(ListOutcome outcome) {
     timers.cancelAll();
-    isAnswered = true;
+    hasResponded = true;
     if (outcome instanceof ListOutcome.Page page && !round.disputed().isEmpty()) {
       new DisputedKeys(request, submit, this::left, shared.clock().millis())
           .settle(page, round.disputed())
@@ -211,11 +222,15 @@ final class PageCoordinator extends AbstractBehavior<PageCoordinator.Command> {
     return Behaviors.stopped();
   }
 
-  /** Stops listening for replies, and answers also where a defect has ended it. */
+  /**
+   * Stops listening for responses, and reports a failure to the client if a bug stopped the actor.
+   */
   private Behavior<Command> onStop() {
     forget();
-    if (!isAnswered) {
-      replyTo.tell(new ListOutcome.Incomplete("the listing has failed; this node's log says why"));
+    if (!hasResponded) {
+      replyTo.tell(
+          new ListOutcome.Incomplete(
+              "the listing failed unexpectedly; see this node's log for the cause"));
     }
     return this;
   }

@@ -20,8 +20,8 @@ import org.apache.pekko.actor.typed.javadsl.Receive;
 import org.apache.pekko.actor.typed.javadsl.Routers;
 
 /**
- * Serves requests for the rows on this node. A small pool of workers reads them from the disk, and
- * a bounded number of requests wait for the workers.
+ * The actor that serves listing requests for the rows stored on this node. A small pool of workers
+ * reads the rows from disk, and a bounded number of requests may queue for the workers.
  */
 public final class RowLister extends AbstractBehavior<RowLister.Command> {
   private static final int WORKERS = 2;
@@ -31,7 +31,7 @@ public final class RowLister extends AbstractBehavior<RowLister.Command> {
   public sealed interface Command {}
 
   /**
-   * Requests rows.
+   * Requests local rows for a listing.
    *
    * @param deadlineNanos the time on the monotonic clock after which the sender no longer waits
    */
@@ -42,8 +42,9 @@ public final class RowLister extends AbstractBehavior<RowLister.Command> {
    * A request that is ready for a worker.
    *
    * @param ranges the requested ranges that this node may list
-   * @param unused the requested ranges that have never had a Raft log here
-   * @param logMillis see {@link LeaderListingSource#rowsAt}
+   * @param unused the requested ranges that have never had a Raft log on this node
+   * @param logMillis the Raft log time of each range that this node leads; see {@link
+   *     LeaderListingSource#rowsAt}
    */
   private record Job(
       ReadRows read, List<Integer> ranges, List<Integer> unused, Map<Integer, Long> logMillis)
@@ -92,8 +93,8 @@ public final class RowLister extends AbstractBehavior<RowLister.Command> {
     if (!read.request().ledOnly()) {
       return onJob(new Job(read, ranges, List.of(), Map.of()));
     }
-    // Unused ranges start no Raft log. Otherwise, listing a new bucket would wait for an election
-    // in every range.
+    // Do not start a Raft log for unused ranges. Otherwise, listing a new bucket would wait for an
+    // election in every range.
     List<Integer> unused = ranges.stream().filter(strong::isUnused).toList();
     getContext()
         .pipeToSelf(
@@ -107,7 +108,10 @@ public final class RowLister extends AbstractBehavior<RowLister.Command> {
 
   private Behavior<Command> onJob(Job job) {
     if (jobs >= WORKERS + MAX_WAITING) {
-      job.read().replyTo().tell(refused(job, Reason.OVERLOADED, "too many listings wait"));
+      job.read()
+          .replyTo()
+          .tell(
+              refused(job, Reason.OVERLOADED, "too many listing requests are queued on this node"));
     } else {
       jobs++;
       workers.tell(job);
@@ -134,10 +138,10 @@ public final class RowLister extends AbstractBehavior<RowLister.Command> {
     return Behaviors.supervise(worker).onFailure(SupervisorStrategy.restart());
   }
 
-  /** Runs in a worker, so it uses only the immutable fields of this actor. */
+  /** Runs on a worker's thread, so it may use only the immutable fields of this actor. */
   private PeerMessage.Reply list(Job job) {
     if (job.read().deadlineNanos() - clock.nanos() < 0) {
-      return refused(job, Reason.LATE, "a listing");
+      return refused(job, Reason.LATE, "the listing request expired before it could run");
     }
     ListRows request = job.read().request();
     try {

@@ -23,7 +23,10 @@ import org.slf4j.LoggerFactory;
 final class RowMerge {
   private static final Logger LOG = LoggerFactory.getLogger(RowMerge.class);
 
-  /** Limit on the values read for one response, since large values take time. */
+  /**
+   * Maximum number of value bytes to read for one response, which bounds the time spent on large
+   * values.
+   */
   private static final long MAX_READ_BYTES = 16L << 20;
 
   /** A scan and the name of its current row. */
@@ -35,7 +38,7 @@ final class RowMerge {
   private final List<ListingScan> opened = new ArrayList<>();
   private final List<ListEntry> entries = new ArrayList<>();
   private final List<Integer> missing = new ArrayList<>();
-  private String notBefore = ""; // lower rows are skipped
+  private String notBefore = ""; // rows that sort before this one are skipped
   private long bytes;
   private long readBytes;
 
@@ -52,7 +55,8 @@ final class RowMerge {
    */
   static ListingMessage.Rows list(
       ListingSource eventual, ListingSource strong, ListRows request, int maxRows) {
-    // Leaders list only strong buckets, because their replica of eventual ones may be catching up.
+    // A leader lists only strong buckets, because its replica of the eventual buckets may still be
+    // catching up.
     List<ListingSource> sources =
         request.ledOnly()
             ? List.of(strong)
@@ -125,7 +129,7 @@ final class RowMerge {
     if (request.show() == Show.BUCKETS) {
       String bucket = head.row().substring(0, head.row().indexOf('\0'));
       add(new ListEntry(bucket, List.of(), List.of()));
-      notBefore = bucket + "\u0001"; // after all of its keys
+      notBefore = bucket + "\u0001"; // skips the bucket's remaining keys
     } else if (request.show() == Show.SIZES && isLast(entry.name())) {
       int last = entries.size() - 1;
       entries.set(last, entries.get(last).joined(entry)); // the same bucket in another range

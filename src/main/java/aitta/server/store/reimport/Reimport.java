@@ -34,18 +34,22 @@ import java.util.stream.IntStream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Offers one orphaned state to the owners of today. Waits for them as long as it takes. */
+/**
+ * Re-imports one orphaned data directory into the current owners of its keys. It blocks and retries
+ * for as long as the owners are unavailable.
+ */
 final class Reimport {
   private static final Logger LOG = LoggerFactory.getLogger(Reimport.class);
   private static final int MAX_KEYS = 200;
   private static final int MAX_BYTES = 1 << 19;
-  private static final int PATIENCE_MILLIS = 5_000;
+  private static final int REQUEST_TIMEOUT_MILLIS = 5_000;
   static final long RETRY_MILLIS = 2_000;
 
   /**
-   * Answer of an owner that has caught up.
+   * A response from an owner that has caught up.
    *
-   * @param collections number of its last tombstone garbage collection, asked for afterwards
+   * @param collections the number of the owner's latest tombstone collection, fetched after the
+   *     response
    */
   private record Answer<R>(R reply, long collections) {}
 
@@ -54,7 +58,7 @@ final class Reimport {
   private final RateLimiter limiter;
   private final SavedState state;
   private final Map<Integer, TableId> replicas = new HashMap<>(); // by range
-  private final Map<Integer, Long> collections = new HashMap<>(); // applied by the replicas
+  private final Map<Integer, Long> collections = new HashMap<>(); // last applied, by range
   private final UnclaimedData unclaimed;
   private final int ranges;
   private final Map<Integer, Map<Key, Siblings>> waiting = new TreeMap<>();
@@ -65,8 +69,10 @@ final class Reimport {
   private String lastReason = "";
 
   /**
-   * @param unclaimed takes what the owners must not be given
-   * @param ranges Q
+   * Prepares the re-import of one orphaned state.
+   *
+   * @param unclaimed receives the keys that are not safe to re-import
+   * @param ranges the number of ranges in the ring
    */
   Reimport(
       SharedContext shared,
@@ -83,7 +89,10 @@ final class Reimport {
     this.ranges = ranges;
   }
 
-  /** Offers everything. Returns when all is done that can be. */
+  /**
+   * Offers all orphaned hints and replicas to the owners, and returns once every key has been
+   * handled.
+   */
   void run() throws InterruptedException {
     for (Map.Entry<TableId, TableMark> replica : state.newest(TableId.RANGE).entrySet()) {
       int range = replica.getKey().range();
@@ -94,13 +103,13 @@ final class Reimport {
     SavedHints.<InterruptedException>read(state, this::take);
     settle();
     for (TableId replica : replicas.values()) {
-      takeDifferences(replica);
+      addDifferences(replica);
       settle();
     }
   }
 
-  /** Takes the keys in leaves of the Merkle tree that differ from an owner's. */
-  private void takeDifferences(TableId replica) throws InterruptedException {
+  /** Adds to the batch the keys of each Merkle tree leaf whose hash differs from an owner's. */
+  private void addDifferences(TableId replica) throws InterruptedException {
     int range = replica.range();
     long[] ours = SavedReplicas.leaves(state, replica, ranges);
     int[] branches = IntStream.range(0, ours.length / MerkleTree.FAN_OUT).toArray();
@@ -150,7 +159,10 @@ final class Reimport {
     }
   }
 
-  /** Settles those of the keys that fit into one answer of an owner, and removes them. */
+  /**
+   * Processes as many of the keys as fit into one response from an owner, and removes them from
+   * {@code open}.
+   */
   private void settle(int range, Map<Key, Siblings> open) throws InterruptedException {
     List<Key> keys = List.copyOf(open.keySet());
     Answer<RangeMessage.SiblingsPage> known =
@@ -180,7 +192,7 @@ final class Reimport {
     unclaimed.add(unproven);
   }
 
-  /** Has the owners join siblings. Returns when a quorum has them on disk. */
+  /** Merges the siblings into the owners' replicas, retrying until a quorum has persisted them. */
   private void join(List<RestoreBatch.Entry> entries) throws InterruptedException {
     while (await(setup.intake().restoreOwn(entries))
         instanceof RestoreIntake.Outcome.Failed failed) {
@@ -189,14 +201,14 @@ final class Reimport {
     joined += entries.size();
   }
 
-  /** Asks the owners in turn, until one answers that has caught up. */
+  /** Tries the owners of a range one by one, until a caught-up owner responds. */
   private <R> Answer<R> askOwner(
-      int range, LongFunction<PeerMessage.Question> question, Class<R> type)
+      int range, LongFunction<PeerMessage.Question> request, Class<R> type)
       throws InterruptedException {
     while (true) {
       for (NodeId owner : shared.owners().of(range)) {
         if (shared.owners().isReachable(owner)) {
-          PeerMessage.Reply reply = ask(owner, question);
+          PeerMessage.Reply reply = ask(owner, request);
           PeerMessage.Reply status =
               ask(owner, id -> new RangeMessage.Compare(id, range, ReplicaStatus.NONE, 0));
           if (type.isInstance(reply)
@@ -206,13 +218,13 @@ final class Reimport {
           }
         }
       }
-      pause("no owner of range " + range + " that has caught up can be reached");
+      pause("no caught-up owner of range " + range + " is reachable");
     }
   }
 
-  private PeerMessage.Reply ask(NodeId node, LongFunction<PeerMessage.Question> question)
+  private PeerMessage.Reply ask(NodeId node, LongFunction<PeerMessage.Question> request)
       throws InterruptedException {
-    return await(shared.peers().request(node, question, PATIENCE_MILLIS));
+    return await(shared.peers().request(node, request, REQUEST_TIMEOUT_MILLIS));
   }
 
   private static <T> T await(CompletionStage<T> stage) throws InterruptedException {
@@ -226,12 +238,12 @@ final class Reimport {
   private void pause(String why) throws InterruptedException {
     if (!why.equals(lastReason)) {
       lastReason = why;
-      LOG.info("Orphaned data waits to be re-imported: {}", why);
+      LOG.info("The re-import of orphaned data is delayed and will be retried: {}", why);
     }
     TimeUnit.MILLISECONDS.sleep(RETRY_MILLIS);
   }
 
-  /** What was done, for the log. */
+  /** Returns a summary of the work done, for the log. */
   @Override
   public String toString() {
     return "%d keys compared, %d re-imported, %d left"

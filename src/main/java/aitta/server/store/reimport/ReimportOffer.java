@@ -5,24 +5,27 @@ import aitta.core.version.Siblings;
 import aitta.core.version.Version;
 import java.util.List;
 
-/** Decision about the orphaned siblings of one key. */
+/** The decision whether to re-import the orphaned siblings of one key. */
 enum ReimportOffer {
-  /** The owners know all of them. */
+  /** The owners already have or have superseded all the siblings. */
   KNOWN,
-  /** The owners are to join them. */
+  /** The siblings are safe to merge into the owners' replicas. */
   WANTED,
-  /** Their tombstone may have been collected. */
+  /**
+   * The siblings are not safe to re-import, because a tombstone that deleted them may have been
+   * collected.
+   */
   UNPROVEN;
 
   /**
-   * Decides.
+   * Decides whether re-importing the siblings of a key is necessary and safe.
    *
-   * @param held orphaned siblings
-   * @param known siblings that an owner has
-   * @param oldCollections number of the last tombstone garbage collection that the orphaned replica
-   *     applied; 0 without one
-   * @param collections the owner's number, asked for after its siblings
-   * @param keptSinceMillis tombstones written since then cannot have been collected
+   * @param held the orphaned siblings
+   * @param known the siblings that a current owner has
+   * @param oldCollections the number of the last tombstone collection that the orphaned replica
+   *     applied; 0 if none
+   * @param collections the owner's collection number, which must be fetched after its siblings
+   * @param keptSinceMillis the time since which no new tombstone can have been collected
    */
   static ReimportOffer of(
       Siblings held, Siblings known, long oldCollections, long collections, long keptSinceMillis) {

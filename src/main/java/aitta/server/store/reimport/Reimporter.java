@@ -23,18 +23,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Offers the orphaned data of a data directory to the owners of today, in a thread of its own,
- * which reads the disk and waits for owners. An interrupted run begins anew with the next start.
+ * Re-imports the orphaned data of a data directory into the current owners. It runs on its own
+ * thread, because it reads the disk and blocks on the owners. An interrupted run starts from
+ * scratch when the node next starts.
  */
 public final class Reimporter {
   private static final Logger LOG = LoggerFactory.getLogger(Reimporter.class);
-  private static final Duration STOPS_WITHIN = Duration.ofSeconds(2);
+  private static final Duration STOP_TIMEOUT = Duration.ofSeconds(2);
 
   /**
-   * Parts and settings.
+   * The dependencies and settings of a re-import.
    *
-   * @param bytesPerSecond limit for what is sent
-   * @param keptSinceMillis tombstones written since then cannot have been collected
+   * @param bytesPerSecond the rate limit for data sent to the owners
+   * @param keptSinceMillis supplies the time since which no new tombstone can have been collected
    */
   public record Setup(
       Path directory,
@@ -62,17 +63,17 @@ public final class Reimporter {
     return reimporter;
   }
 
-  /** Waits a moment for the thread to end. */
+  /** Interrupts the re-import, and waits briefly for its thread to exit. */
   public void stop() {
     thread.interrupt();
     try {
-      thread.join(STOPS_WITHIN.toMillis());
+      thread.join(STOP_TIMEOUT.toMillis());
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
   }
 
-  /** Counts the orphaned directories; reads the disk. */
+  /** Counts the orphaned directories. This method blocks on the disk. */
   public OrphanedFolders.Count count() {
     try {
       return OrphanedFolders.count(setup.directory());
@@ -88,20 +89,20 @@ public final class Reimporter {
         offer(folder);
       }
     } catch (InterruptedException e) {
-      LOG.debug("Interrupted; orphaned data is offered again after the next start");
+      LOG.debug(
+          "The re-import of orphaned data was interrupted; it restarts when the node next starts");
     } catch (IOException e) {
-      LOG.error("Cannot look for orphaned data: {}", e.getMessage());
+      LOG.error("Cannot scan the data directory for orphaned data: {}", e.getMessage());
     }
   }
 
   private void offer(Path folder) throws InterruptedException {
     try {
-      // This also refuses a folder in another format, before its state is opened.
+      // Reading the ring also rejects a folder in an unknown format before its state is opened.
       Optional<Ring> old = OrphanedFolders.ring(folder);
       if (old.isEmpty() || !old.get().isSameRing(shared.owners().ring())) {
         LOG.warn(
-            "Orphaned data in {} is from another ring, and is not re-imported. Move the folder away"
-                + " when nobody needs it",
+            "Orphaned data in {} is from another ring, and is not re-imported. Move the folder out of the data directory once you no longer need it",
             folder);
         return;
       }
@@ -113,21 +114,23 @@ public final class Reimporter {
         Reimport reimport =
             new Reimport(shared, setup, limiter, state, unclaimed, old.get().ranges());
         reimport.run();
-        tell(folder, reimport.toString(), unclaimed);
+        report(folder, reimport.toString(), unclaimed);
       }
     } catch (IOException | RuntimeException e) {
       if (Thread.interrupted()) {
         throw new InterruptedException();
       }
       LOG.error(
-          "Orphaned data in {} cannot be re-imported; writes that only this node took are nowhere"
-              + " else",
+          "Orphaned data in {} cannot be re-imported. Keep the folder: it has the only copy of any writes that only this node accepted",
           folder,
           e);
     }
   }
 
-  /** Opens the state of an orphaned directory, after applying to it what only its journal has. */
+  /**
+   * Opens the state of an orphaned directory, after replaying the journal events that the state
+   * does not contain yet.
+   */
   private SavedState open(Path folder, int ranges) throws InterruptedException {
     Path path = folder.resolve("state");
     ClosedJournal journal = ClosedJournal.open(folder.resolve("journal"), setup.system());
@@ -144,13 +147,12 @@ public final class Reimporter {
     return SavedState.open(path);
   }
 
-  private static void tell(Path folder, String text, UnclaimedData unclaimed) throws IOException {
-    OrphanedFolders.close(folder, text); // before the log line, whose reader may look at the folder
+  private static void report(Path folder, String text, UnclaimedData unclaimed) throws IOException {
+    // first, because an operator who sees the log line may inspect the folder
+    OrphanedFolders.close(folder, text);
     if (unclaimed.count() > 0) {
       LOG.error(
-          "Orphaned data in {}: {}. Keys that are left, such as {}, may have been deleted since;"
-              + " they are in that folder alone. {} has a file of them for each bucket, for the"
-              + " verb import",
+          "Orphaned data in {}: {}. The keys that are left, such as {}, were not re-imported because they may have been deleted since; only that folder has them. To restore them, run 'aitta import' on the per-bucket files in {}",
           folder,
           text,
           unclaimed.examples(),

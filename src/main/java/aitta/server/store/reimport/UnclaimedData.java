@@ -22,8 +22,9 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * Files of keys and values that are not re-imported, for an operator to decide: one for each
- * bucket, with lines as the verb {@code export} writes them and {@code import} takes them.
+ * Writes the keys and values that are not safe to re-import to files, so that an operator can
+ * decide about them. There is one file per bucket, in the format of {@code aitta export} and {@code
+ * aitta import}.
  */
 final class UnclaimedData {
   private static final int MAX_EXAMPLES = 5;
@@ -36,7 +37,7 @@ final class UnclaimedData {
     this.folder = folder;
   }
 
-  /** Begins anew: deletes what an interrupted run has written. */
+  /** Starts from scratch, deleting any files that an interrupted run has written. */
   static UnclaimedData begin(Path folder) throws IOException {
     if (Files.isDirectory(folder)) {
       try (Stream<Path> files = Files.list(folder)) {
@@ -50,9 +51,9 @@ final class UnclaimedData {
   }
 
   /**
-   * Writes siblings. They are on disk when this returns.
+   * Appends siblings to the files and fsyncs them before returning.
    *
-   * @throws UncheckedIOException if the disk does not take them
+   * @throws UncheckedIOException if the files cannot be written
    */
   void add(Map<Key, Siblings> byKey) {
     try {
@@ -118,7 +119,7 @@ final class UnclaimedData {
     return count;
   }
 
-  /** Some of the keys, as examples for the log. */
+  /** Returns the first few keys, as examples for the log. */
   List<String> examples() {
     return List.copyOf(examples);
   }

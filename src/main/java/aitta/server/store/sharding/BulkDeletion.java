@@ -15,13 +15,14 @@ import org.apache.pekko.cluster.sharding.typed.javadsl.EntityTypeKey;
  * entity id is the id of the deletion.
  *
  * <p>A deletion must never run twice or start late, because it would delete keys that were written
- * after it had finished (guarantee 8). Cluster Sharding may buffer a message for hours, so {@link
- * Offer} starts nothing. The entity responds with {@link Ready}, and starts only if {@link
- * DeletionDispatcher} then sends {@link Run} directly to this incarnation of the actor. The
- * dispatcher either does that or runs the job itself, never both.
+ * after it had finished (the "No late writes" guarantee). Cluster Sharding may buffer a message for
+ * hours, so {@link Offer} starts nothing. The entity responds with {@link Ready}, and starts only
+ * if {@link DeletionDispatcher} then sends {@link Run} directly to this incarnation of the actor.
+ * The dispatcher either does that or runs the job itself, never both.
  *
  * <p>For the same reason the entity is neither persistent nor restarted. If its node stops, the
- * next incarnation responds {@link Unknown}, and the client is asked to start the deletion again.
+ * next incarnation responds with {@link Unknown}, and the client is asked to start the deletion
+ * again.
  */
 public final class BulkDeletion {
   public static final EntityTypeKey<Command> TYPE_KEY =
@@ -107,7 +108,8 @@ public final class BulkDeletion {
   }
 
   private Behavior<Command> offered(Offer offer) {
-    // The timer is not enough: after a pause of the process, Run may be ahead of it in the mailbox.
+    // The timer is not enough: after a process pause, Run may be ahead of the timer's message in
+    // the mailbox.
     long deadlineNanos = store.nanos().getAsLong() + OFFER_TIMEOUT.toNanos();
     timers.startSingleTimer(Forget.INSTANCE, OFFER_TIMEOUT);
     offer.replyTo().tell(new Ready(offer.job().id(), context.getSelf()));

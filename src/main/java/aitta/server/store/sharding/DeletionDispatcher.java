@@ -31,8 +31,8 @@ public final class DeletionDispatcher extends AbstractBehavior<DeletionDispatche
   static final Duration ENTITY_TIMEOUT = Duration.ofSeconds(1);
 
   /**
-   * Time without a report after which an entity's job is no longer known to run, and no longer
-   * counts towards {@link #MAX_RUNNING}.
+   * If an entity sends no progress report for this long, its job's state is unknown, and the job no
+   * longer counts towards {@link #MAX_RUNNING}.
    */
   static final Duration SILENCE = Duration.ofSeconds(10);
 
@@ -76,7 +76,8 @@ public final class DeletionDispatcher extends AbstractBehavior<DeletionDispatche
   /**
    * The latest report of a deletion.
    *
-   * @param current false if the job was running at an entity that has been silent since
+   * @param current false if the report may be stale, because the entity that ran the job has
+   *     stopped reporting
    */
   public record Found(DeletionReport report, boolean current) {}
 
@@ -171,7 +172,10 @@ public final class DeletionDispatcher extends AbstractBehavior<DeletionDispatche
     return this;
   }
 
-  /** Returns the request if it may start now. Only the first call for a job can return it. */
+  /**
+   * Removes and returns the pending request of a job, unless its deadline has passed. Only the
+   * first call for a job can return the request.
+   */
   private Optional<Start> takeOffer(String entityId) {
     Start start = offered.remove(entityId);
     if (start != null && store.nanos().getAsLong() - start.deadlineNanos() > 0) {

@@ -20,8 +20,8 @@ public record DeletionJob(String id, String bucket, String prefix, String to, lo
   private static final String SHARDED = "-sharded";
 
   /**
-   * Returns the same job under the id that it has as an entity. The id thus tells every node where
-   * to ask for the progress.
+   * Returns the same job with a suffix on its id that marks it as running in an entity. Any node
+   * can thus see from the id where to ask for the progress.
    */
   DeletionJob sharded() {
     return new DeletionJob(id + SHARDED, bucket, prefix, to, startedMillis);
@@ -31,7 +31,7 @@ public record DeletionJob(String id, String bucket, String prefix, String to, lo
     return id.endsWith(SHARDED);
   }
 
-  /** Returns the node that accepted a deletion, or nothing if the text is no id. */
+  /** Returns the node that accepted a deletion, or an empty result if the id is malformed. */
   static Optional<NodeId> originOf(String id) {
     String node = id.substring(0, Math.max(0, id.lastIndexOf('.')));
     return NodeId.isLegal(node) ? Optional.of(new NodeId(node)) : Optional.empty();
@@ -61,7 +61,8 @@ public record DeletionJob(String id, String bucket, String prefix, String to, lo
   }
 
   /**
-   * Returns the final report of a deletion whose runner has stopped after the report {@code last}.
+   * Returns the failure report for a deletion whose runner stopped unexpectedly after sending
+   * {@code last}.
    */
   static DeletionReport interrupted(DeletionReport last) {
     return new DeletionReport(

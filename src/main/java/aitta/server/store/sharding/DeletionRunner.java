@@ -35,8 +35,8 @@ import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
  */
 public final class DeletionRunner extends AbstractBehavior<DeletionRunner.Command> {
   /**
-   * Time without progress after which a deletion fails. It also applies to a process that was
-   * paused.
+   * A deletion fails if it makes no progress for this long, including time during which the process
+   * was paused.
    */
   static final Duration STALL_TIMEOUT = Duration.ofMinutes(10);
 
@@ -49,7 +49,7 @@ public final class DeletionRunner extends AbstractBehavior<DeletionRunner.Comman
   private static final int PAGE_BYTES = 1024 * 1024;
 
   /**
-   * The operations of the node that a deletion runs on.
+   * The store operations that a deletion uses on its node.
    *
    * @param nanos the monotonic clock
    */
@@ -160,7 +160,10 @@ public final class DeletionRunner extends AbstractBehavior<DeletionRunner.Comman
     return this;
   }
 
-  /** A success that arrives after the stall timeout does not revive the deletion. */
+  /**
+   * Resets the stall timer. A success that arrives after the stall timeout does not revive the
+   * deletion.
+   */
   private void noteProgress() {
     if (!isStalled()) {
       progressNanos = store.nanos().getAsLong();
@@ -178,8 +181,8 @@ public final class DeletionRunner extends AbstractBehavior<DeletionRunner.Comman
   }
 
   /**
-   * Sends the next requests. The final report waits until none is in flight, so that no key is
-   * deleted after it.
+   * Sends the next requests. The final report waits until no request is in flight, so that no key
+   * is deleted after the report.
    */
   private Behavior<Command> proceed() {
     if (inFlight == 0 && keys.isEmpty() && nextRow == null) {

@@ -23,12 +23,15 @@ import org.apache.pekko.actor.typed.javadsl.AskPattern;
  * run. Thread-safe.
  */
 public final class Deletions {
-  /** The topic under which a node serves the reports of the deletions that it has accepted. */
+  /**
+   * The control-plane topic under which a node serves the reports of the deletions that it has
+   * accepted.
+   */
   public static final String TOPIC = "deletion";
 
   /**
-   * The time within which the methods of this class complete. A deletion starts well before it has
-   * passed, or never.
+   * The time within which the methods of this class complete. A deletion either starts well within
+   * this time or never starts.
    */
   public static final Duration TIMEOUT = Duration.ofSeconds(5);
 
@@ -63,7 +66,8 @@ public final class Deletions {
   /**
    * Starts a deletion; see {@link DeletionJob} for the parameters.
    *
-   * @return a reply of null if too many deletions that this node accepted are still running
+   * @return a reply whose value is null if too many deletions that this node accepted are still
+   *     running
    */
   public CompletionStage<NodeReply<DeletionReport>> start(String bucket, String prefix, String to) {
     String id = self + "." + Long.toHexString(ThreadLocalRandom.current().nextLong());
@@ -88,10 +92,10 @@ public final class Deletions {
   }
 
   /**
-   * Finds the progress of a deletion. It asks the entity first, and then the node that accepted the
-   * deletion.
+   * Finds the progress of a deletion, by asking its entity first and then the node that accepted
+   * it.
    *
-   * @return a reply of null if the id is unknown
+   * @return a reply whose value is null if the id is unknown
    */
   public CompletionStage<NodeReply<DeletionReport>> progress(String id) {
     Optional<NodeId> origin = DeletionJob.originOf(id);
@@ -115,7 +119,7 @@ public final class Deletions {
       return new NodeReply.Given<>(given.value() == null ? null : given.value().report());
     }
     return new NodeReply.NotReady<>(
-        "node " + origin + ", which runs this deletion, does not answer now");
+        "node " + origin + ", which runs this deletion, is not responding; try again later");
   }
 
   /**
@@ -139,7 +143,9 @@ public final class Deletions {
             "the node that runs this deletion cannot be reached, and the deletion may still be running; ask again later");
   }
 
-  /** Completes with nothing if the entity does not respond in time. */
+  /**
+   * Asks the entity for its progress. The result is empty if the entity does not respond in time.
+   */
   private CompletionStage<Optional<BulkDeletion.Response>> askEntity(String id) {
     Optional<RecipientRef<BulkDeletion.Command>> entity = entities.of(id);
     if (entity.isEmpty()) {

@@ -91,8 +91,8 @@ public final class RangeSteward extends AbstractBehavior<RangeSteward.Command> {
   }
 
   /**
-   * Asks the next owner to compare its replica with those after it in the replica set. The last
-   * owner has none after it and is never asked.
+   * Asks the next owner to compare its replica with the owners that follow it in the replica set.
+   * The last owner is never asked, because no owner follows it.
    */
   private Behavior<Command> onComparisonDue() {
     List<NodeId> owners = shared.owners().of(range);

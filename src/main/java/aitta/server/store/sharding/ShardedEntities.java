@@ -15,8 +15,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Registers this node as a host of the two entity types, and finds entities anywhere in the
- * cluster. Thread-safe.
+ * Registers this node with Cluster Sharding as a host of {@link RangeSteward} and {@link
+ * BulkDeletion} entities, and finds entities anywhere in the cluster. This class is thread-safe.
  */
 public final class ShardedEntities {
   private static final Logger LOG = LoggerFactory.getLogger(ShardedEntities.class);
@@ -35,7 +35,7 @@ public final class ShardedEntities {
 
   /**
    * Starts Cluster Sharding in the background, because its initialization blocks and the node must
-   * not wait for it. If it fails, the fallbacks do the work.
+   * not wait for it. If it fails, the node runs repairs and deletions locally.
    */
   public void start(RangeSteward.Intervals intervals, DeletionRunner.Access store) {
     system
@@ -47,7 +47,7 @@ public final class ShardedEntities {
                 init(intervals, store);
               } catch (RuntimeException e) {
                 LOG.warn(
-                    "Cluster Sharding did not start; this node uses the fallbacks: {}",
+                    "Cluster Sharding did not start; this node runs repairs and deletions locally: {}",
                     e.toString());
               }
             });
@@ -82,8 +82,8 @@ public final class ShardedEntities {
   }
 
   /**
-   * An entity starts with its first message, so the first reachable owner of each range sends one
-   * regularly.
+   * Sends a keep-alive message to the steward of each range whose first reachable owner is this
+   * node. Cluster Sharding starts an entity only when it receives a message.
    */
   private void keepStewardsAlive() {
     Owners owners = shared.owners();

@@ -78,7 +78,7 @@ class ClusterReportTest {
   }
 
   @Test
-  void aNewMemberIsJoiningUntilItOwnsSomething() {
+  void newMemberIsJoiningUntilItOwnsARange() {
     Ring ring = FOUR.withMember(member(5));
     assertThat(statuses(ring, 1, 2, 3, 4, 5))
         .containsEntry("n4", Status.UP)
@@ -111,7 +111,7 @@ class ClusterReportTest {
   }
 
   @Test
-  void nodesForWhichChangesWaitAreNamedWithTheReason() {
+  void nodesThatBlockRangeMovesAreListedWithTheReason() {
     NodeReports reports = new NodeReports(() -> 0);
     reports.put(id(2), new NodeReport(0, 0, 0, Map.of(), Map.of(), 7, false, 0, List.of(), 0));
     assertThat(Reports.cluster(view(FOUR, 1, 2), reports, Map.of()).heldUpBy()).isEmpty();
@@ -148,8 +148,7 @@ class ClusterReportTest {
   }
 
   @Test
-  void unreachableNodesComeWithTheScriptThatStartsThemAgain(@TempDir Path folder)
-      throws IOException {
+  void unreachableNodesAreReportedWithTheirRestartScript(@TempDir Path folder) throws IOException {
     for (String script : List.of("start-n1", "start-n4", "other-n3")) {
       Files.createFile(folder.resolve(script));
     }
@@ -161,7 +160,7 @@ class ClusterReportTest {
   }
 
   @Test
-  void theRingReportNamesFutureOwners() {
+  void ringReportListsPendingOwners() {
     Ring ring = FOUR.withMember(member(5));
     for (RingReport.Range range : Reports.ring(view(ring, 1)).ranges()) {
       List<String> wanted =

@@ -53,24 +53,26 @@ class ConsistencyChangeTest {
   private static final ListOutcome ONLY_TOMBSTONES = new ListOutcome.Page(List.of(), "next");
   private static final ListEntry KEY = new ListEntry("b\0k", List.of(), List.of(), null, 0);
   private static final BucketUpdate STRONG = new BucketUpdate(Map.of("consistency", "strong"));
-  private static final Duration PATIENCE = Duration.ofSeconds(20);
+  private static final Duration TIMEOUT = Duration.ofSeconds(20);
   private static final String ALONE =
       """
       pekko.remote.artery.canonical { hostname = "127.0.0.1", port = 0 }
       pekko.loglevel = WARNING
       """;
 
-  /** Its nodes share one replicator, so each soon hears of the others' settings. */
+  /**
+   * The nodes in this actor system share one replicator, so gossip spreads their settings quickly.
+   */
   private static final ActorTestKit GOSSIPING = kit();
 
-  /** For a node that no gossip reaches. */
+  /** The actor system for a node that receives no gossip. */
   private static final ActorTestKit CUT_OFF = kit();
 
   private static final NodeId A = new NodeId("a");
   private static final NodeId B = new NodeId("b");
   private static final NodeId C = new NodeId("c");
 
-  /** Node whose messages arrive at once, if at all. */
+  /** A test node whose peer messages are delivered synchronously. */
   private final class Member {
     final ActorTestKit kit;
     final DataDirectory directory;
@@ -80,7 +82,7 @@ class ConsistencyChangeTest {
     final ConsistencyChange change;
     final CompletableFuture<Void> closing = new CompletableFuture<>();
     volatile CompletableFuture<Void> settled = CompletableFuture.completedFuture(null);
-    volatile String hinted; // bucket; null for none
+    volatile String hinted; // the bucket for which the node holds hints, or null
     volatile boolean isDeaf;
 
     Member(NodeId id, ActorTestKit kit) throws IOException {
@@ -107,7 +109,8 @@ class ConsistencyChangeTest {
                   SettingsKeeper.create(
                       directory, snapshot::publish, Clock.systemUTC(), Duration.ofMinutes(1))),
               snapshot);
-      buckets.change("none", BucketUpdate.RESET).toCompletableFuture().join(); // it has loaded
+      // Wait until the settings have loaded.
+      buckets.change("none", BucketUpdate.RESET).toCompletableFuture().join();
       change =
           new ConsistencyChange(
               id,
@@ -119,11 +122,11 @@ class ConsistencyChangeTest {
               },
               bucket -> CompletableFuture.completedStage(bucket.equals(hinted)),
               ConsistencyChangeTest.this::list,
-              PATIENCE);
+              TIMEOUT);
     }
 
     private void answer(ControlMessage.Ask ask, ActorRef<PeerMessage.Reply> reply) {
-      if (isDeaf) { // as silence, without the wait
+      if (isDeaf) { // simulates a timeout without waiting for it
         reply.tell(new PeerMessage.Refused(ask.id(), PeerMessage.Reason.LATE, "deaf"));
       } else {
         control.answer(ask, reply);
@@ -143,7 +146,7 @@ class ConsistencyChangeTest {
     }
 
     void stop() throws IOException {
-      kit.stop(buckets.keeper(), PATIENCE);
+      kit.stop(buckets.keeper(), TIMEOUT);
       directory.close();
     }
   }
@@ -154,7 +157,7 @@ class ConsistencyChangeTest {
   private volatile CompletableFuture<Void> listed = CompletableFuture.completedFuture(null);
   private volatile Ring ring = ringOf(A, B, C);
   private volatile ListOutcome whileOpen = new ListOutcome.Page(List.of(), null);
-  private volatile boolean lastOwnerHasKey; // since the bucket was closed
+  private volatile boolean lastOwnerHasKey; // visible only while the bucket is closed
   private String bucket;
 
   private static ActorTestKit kit() {
@@ -171,7 +174,8 @@ class ConsistencyChangeTest {
 
   @BeforeEach
   void start(TestInfo test) throws IOException {
-    bucket = test.getTestMethod().orElseThrow().getName(); // gossip outlives a test
+    // Gossip state outlives a test, so each test uses its own bucket.
+    bucket = test.getTestMethod().orElseThrow().getName();
     for (NodeId id : List.of(A, B, C)) {
       nodes.put(id, new Member(id, GOSSIPING));
     }
@@ -190,7 +194,10 @@ class ConsistencyChangeTest {
     CUT_OFF.shutdownTestKit();
   }
 
-  /** Starts a node again with what is on its disk now: a killed one saves nothing at its end. */
+  /**
+   * Simulates a crash: restarts a node from the settings now on its disk, discarding anything saved
+   * during shutdown.
+   */
   private Member restart(NodeId id, ActorTestKit kit) throws IOException {
     Member old = nodes.get(id);
     Optional<byte[]> kept = old.directory.settings();
@@ -217,7 +224,10 @@ class ConsistencyChangeTest {
     return nodes.get(A).change.run(bucket, STRONG).toCompletableFuture();
   }
 
-  /** Lets a change run until all have closed; it goes on once {@link #listed} completes. */
+  /**
+   * Runs a change until all nodes have closed the bucket. The change continues once {@link #listed}
+   * completes.
+   */
   private CompletableFuture<NodeReply<BucketProperties>> makeStrongHalfWay() {
     listed = new CompletableFuture<>();
     CompletableFuture<NodeReply<BucketProperties>> reply = makeStrong();
@@ -235,7 +245,7 @@ class ConsistencyChangeTest {
   }
 
   @Test
-  void nodeThatIsKilledDuringTheChangeStartsClosed() throws IOException {
+  void nodeKilledDuringTheChangeRestartsWithTheBucketClosed() throws IOException {
     restart(C, CUT_OFF);
     CompletableFuture<NodeReply<BucketProperties>> reply = makeStrongHalfWay();
     assertThat(restart(C, CUT_OFF).isClosed()).isTrue();
@@ -245,7 +255,7 @@ class ConsistencyChangeTest {
   }
 
   @Test
-  void nodeThatMissesTheEndOpensByGossip() {
+  void nodeThatMissesTheReopenMessageReopensTheBucketByGossip() {
     lastOwnerHasKey = true;
     CompletableFuture<NodeReply<BucketProperties>> reply = makeStrongHalfWay();
     nodes.get(C).isDeaf = true;
@@ -255,7 +265,7 @@ class ConsistencyChangeTest {
   }
 
   @Test
-  void nobodyOpensBeforeAllHaveTheNewProperty() throws IOException {
+  void bucketStaysClosedUntilAllNodesHaveTheNewConsistency() throws IOException {
     Member last = restart(C, CUT_OFF);
     CompletableFuture<NodeReply<BucketProperties>> reply = makeStrongHalfWay();
     last.isDeaf = true;
@@ -270,14 +280,14 @@ class ConsistencyChangeTest {
   }
 
   @Test
-  void driverThatDiedHalfWayOpensTheBucketWhenItIsBack() throws IOException {
+  void nodeThatCrashedMidChangeReopensTheBucketAfterRestart() throws IOException {
     makeStrongHalfWay();
     restart(A, GOSSIPING).look();
     assertOpenAndUnchanged();
   }
 
   @Test
-  void othersOpenTheBucketOnceItsDriverIsRemoved() throws IOException {
+  void otherNodesReopenTheBucketOnceTheInitiatingNodeIsRemoved() throws IOException {
     makeStrongHalfWay();
     nodes.remove(A).stop();
     nodes.get(B).look();
@@ -288,7 +298,7 @@ class ConsistencyChangeTest {
   }
 
   @Test
-  void changeThatOneNodeAloneHasHeardOfIsNotTakenForGivenUp() throws IOException {
+  void changeKnownToOnlyOneSurvivorIsCompletedNotRolledBack() throws IOException {
     Member unaware = restart(C, CUT_OFF);
     CompletableFuture<NodeReply<BucketProperties>> reply = makeStrongHalfWay();
     unaware.isDeaf = true;
@@ -304,9 +314,9 @@ class ConsistencyChangeTest {
   }
 
   @Test
-  void changeUnderWayIsLeftAlone() {
+  void cleanupDoesNotInterfereWithAChangeInProgress() {
     CompletableFuture<NodeReply<BucketProperties>> reply = makeStrongHalfWay();
-    ring = ringOf(B, C); // as if they had not heard yet that A has joined
+    ring = ringOf(B, C); // as if B and C had not yet learned that A has joined
     for (Member node : nodes.values()) {
       node.look();
       assertThat(node.change.run(bucket, STRONG).toCompletableFuture())
@@ -319,14 +329,14 @@ class ConsistencyChangeTest {
   }
 
   @Test
-  void nodeThatDoesNotCloseKeepsNobodyClosed() {
+  void bucketReopensEverywhereIfOneNodeFailsToCloseIt() {
     nodes.get(C).isDeaf = true;
     assertThat(makeStrong().join()).isInstanceOf(NodeReply.NotReady.class);
     await().untilAsserted(this::assertOpenAndUnchanged);
   }
 
   @Test
-  void bucketThatMayBeInUseIsNeverClosed() {
+  void bucketThatMayContainKeysIsNeverClosed() {
     whileOpen = new ListOutcome.Incomplete("an owner is frozen");
     assertThat(makeStrong().join()).isInstanceOf(NodeReply.NotReady.class);
     whileOpen = new ListOutcome.Page(List.of(KEY), null);
@@ -335,14 +345,14 @@ class ConsistencyChangeTest {
   }
 
   @Test
-  void keyAtOneOwnerAloneForbidsTheChange() {
+  void keyStoredOnOnlyOneOwnerPreventsTheChange() {
     lastOwnerHasKey = true;
     assertThatThrownBy(makeStrong()::join).hasCauseInstanceOf(BucketNotEmptyException.class);
     assertOpenAndUnchanged();
   }
 
   @Test
-  void hintsOfTheBucketPutTheChangeOff() {
+  void pendingHintsForTheBucketPostponeTheChange() {
     nodes.get(C).hinted = bucket;
     assertThat(makeStrong().join())
         .isInstanceOfSatisfying(
@@ -352,7 +362,7 @@ class ConsistencyChangeTest {
   }
 
   @Test
-  void hintThatComesAfterItsHolderHasClosedCounts() {
+  void hintThatArrivesAfterItsHolderClosedTheBucketPostponesTheChange() {
     CompletableFuture<Void> write = new CompletableFuture<>();
     nodes.get(C).settled = write;
     CompletableFuture<NodeReply<BucketProperties>> reply = makeStrong();
@@ -365,7 +375,7 @@ class ConsistencyChangeTest {
   }
 
   @Test
-  void hintsOfOtherBucketsDoNotMatter() {
+  void hintsForOtherBucketsDoNotBlockTheChange() {
     nodes.get(C).hinted = "other";
     assertThat(makeStrong().join()).isInstanceOf(NodeReply.Given.class);
     assertOpenAndStrong();
@@ -379,19 +389,19 @@ class ConsistencyChangeTest {
   }
 
   @Test
-  void keyBehindAnEmptyPageIsFound() {
+  void emptinessCheckFindsAKeyAfterAnEmptyPage() {
     ListOutcome key = new ListOutcome.Page(List.of(KEY), null);
     assertThat(keysOf(from -> from.isEmpty() ? ONLY_TOMBSTONES : key)).isEqualTo(Keys.SOME);
   }
 
   @Test
-  void bucketIsEmptyOnceItsLastPageIs() {
+  void bucketIsEmptyIfAllItsPagesAreEmpty() {
     ListOutcome last = new ListOutcome.Page(List.of(), null);
     assertThat(keysOf(from -> from.isEmpty() ? ONLY_TOMBSTONES : last)).isEqualTo(Keys.NONE);
   }
 
   @Test
-  void listingThatFailsOrDoesNotEndProvesNothing() {
+  void emptinessIsUnknownIfTheListingFailsOrExceedsThePageLimit() {
     assertThat(keysOf(from -> new ListOutcome.Incomplete("down"))).isEqualTo(Keys.UNKNOWN);
     assertThat(keysOf(from -> ONLY_TOMBSTONES)).isEqualTo(Keys.UNKNOWN);
   }

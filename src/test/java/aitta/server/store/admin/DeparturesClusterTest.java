@@ -15,23 +15,23 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Asks two nodes to leave at the same time, each through a node that does not know of the other
- * request.
+ * Tests concurrent leave requests for two nodes, each sent through a node that is unaware of the
+ * other request.
  */
 class DeparturesClusterTest {
   @TempDir Path home;
 
   @Test
-  void twoSimultaneousLeavesThatWouldLeaveTooFewAreNotBothGranted() throws Exception {
+  void concurrentLeavesAreNotBothGrantedIfTooFewNodesWouldRemain() throws Exception {
     try (InProcessCluster cluster = new InProcessCluster(home, 4).start()) {
       cluster.awaitTogether();
       CompletableFuture<MemberOutcome> first = leave(cluster.node(3), "n1");
       CompletableFuture<MemberOutcome> second = leave(cluster.node(4), "n2");
-      List<MemberOutcome> told = List.of(of(first), of(second));
-      assertThat(told).hasAtLeastOneElementOfType(MemberOutcome.Conflict.class);
-      long begun = told.stream().filter(MemberOutcome.Begun.INSTANCE::equals).count();
+      List<MemberOutcome> outcomes = List.of(of(first), of(second));
+      assertThat(outcomes).hasAtLeastOneElementOfType(MemberOutcome.Conflict.class);
+      long begun = outcomes.stream().filter(MemberOutcome.Begun.INSTANCE::equals).count();
       for (InProcessNode node : cluster.nodes()) {
-        await(node + " knows who goes")
+        await(node + " knows which nodes are leaving")
             .atMost(InProcessCluster.PATIENCE)
             .until(
                 () -> {

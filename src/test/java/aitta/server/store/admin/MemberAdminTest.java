@@ -33,7 +33,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
-/** Tests leaves and removals from the operator's request to the end of the process. */
+/** Tests leaves and removals, from the operator's request until the departing node exits. */
 class MemberAdminTest {
   private static ActorTestKit kit;
 
@@ -41,7 +41,7 @@ class MemberAdminTest {
   private final TestProbe<Membership.Command> membership = kit.createTestProbe();
   private volatile boolean alone;
   private volatile boolean together;
-  private volatile boolean strangerAway; // in the cluster, but not in the ring
+  private volatile boolean strangerAway; // a cluster member outside the ring is unreachable
   private volatile Ring ring =
       Ring.create(
           "r",
@@ -62,7 +62,10 @@ class MemberAdminTest {
     kit.shutdownTestKit();
   }
 
-  /** Context of node n1, which can reach all members but n4, or all, or none. */
+  /**
+   * Returns n1's view. By default n1 reaches all members except n4; {@code together} makes all
+   * reachable, and {@code alone} none.
+   */
   private ClusterView view() {
     Map<NodeId, Peer> peers = new TreeMap<>();
     for (NodeId node : ring.members().keySet()) {
@@ -90,13 +93,15 @@ class MemberAdminTest {
         keeper.ref());
   }
 
-  /** Answers like a {@link RingKeeper}. */
+  /** Applies the next ring change and responds to it, as a {@link RingKeeper} would. */
   private void keep() {
     keepAndHear(now -> now);
   }
 
   /**
-   * @param others change made by other nodes at the same time
+   * Applies the next ring change together with a concurrent one, and responds to it.
+   *
+   * @param others the change that other nodes make at the same time
    */
   private void keepAndHear(UnaryOperator<Ring> others) {
     RingKeeper.Change change = keeper.expectMessageClass(RingKeeper.Change.class);
@@ -126,43 +131,44 @@ class MemberAdminTest {
   }
 
   @Test
-  void aRequestThatIsNotAllowedIsRefusedAtOnce() throws Exception {
+  void invalidRequestIsRefusedWithoutChangingTheRing() throws Exception {
     assertThat(of(admin.leave("nobody", false, false))).isInstanceOf(MemberOutcome.Unknown.class);
     assertThat(of(admin.leave("no/id", false, false))).isInstanceOf(MemberOutcome.Unknown.class);
     assertThat(of(admin.remove("no/id", true, false))).isInstanceOf(MemberOutcome.Unknown.class);
     assertThat(of(admin.remove("n2", false, false)))
         .isInstanceOfSatisfying(
-            MemberOutcome.Conflict.class, told -> assertThat(told.detail()).contains("is alive"));
+            MemberOutcome.Conflict.class,
+            conflict -> assertThat(conflict.detail()).contains("is alive"));
     keeper.expectNoMessage(Duration.ofMillis(50));
   }
 
   @Test
-  void anEarlierChangeIsTakenIntoAccount() throws Exception {
+  void leaveIsRefusedIfAnEarlierLeaveLeftTooFewNodes() throws Exception {
     CompletionStage<MemberOutcome> outcome = admin.leave("n2", false, false);
     ring = ring.withLeaving(new NodeId("n3"));
     keep();
     assertThat(of(outcome))
         .isInstanceOfSatisfying(
             MemberOutcome.Conflict.class,
-            told -> assertThat(told.detail()).contains("2 nodes left"));
+            conflict -> assertThat(conflict.detail()).contains("2 nodes left"));
     assertThat(ring.isLeaving(new NodeId("n2"))).isFalse();
   }
 
   @Test
-  void aLeaveIsTakenBackIfAnotherNodeLeftMeanwhile() throws Exception {
+  void leaveIsRevertedIfAnotherNodeLeftConcurrently() throws Exception {
     NodeId n2 = new NodeId("n2");
     CompletionStage<MemberOutcome> leave = admin.leave("n2", false, false);
     keepAndHear(now -> now.withLeaving(new NodeId("n3")));
     assertThat(leave.toCompletableFuture()).isNotDone();
     keep();
-    assertTakenBack(leave);
+    assertReverted(leave);
     assertThat(ring.entryOf(n2).orElseThrow().isPresent()).isTrue();
 
     ring = ring.withMember(new RingMember(new NodeId("n5"), "z", 1));
     CompletionStage<MemberOutcome> removal = admin.remove("n4", false, false);
     keepAndHear(now -> now.withoutMember(new NodeId("n5")));
     keep();
-    assertTakenBack(removal);
+    assertReverted(removal);
     assertThat(ring.isRemoved(new NodeId("n4"))).isFalse();
     assertThat(ring.isRemoved(new NodeId("n5"))).isTrue();
 
@@ -172,11 +178,11 @@ class MemberAdminTest {
     assertThat(ring.isHeldBack(n2)).isFalse();
   }
 
-  private static void assertTakenBack(CompletionStage<MemberOutcome> outcome) throws Exception {
+  private static void assertReverted(CompletionStage<MemberOutcome> outcome) throws Exception {
     assertThat(of(outcome))
         .isInstanceOfSatisfying(
             MemberOutcome.Conflict.class,
-            told -> assertThat(told.detail()).contains("at the same time"));
+            conflict -> assertThat(conflict.detail()).contains("at the same time"));
   }
 
   @Test
@@ -185,18 +191,18 @@ class MemberAdminTest {
     assertThat(of(admin.remove("n4", false, false)))
         .isInstanceOfSatisfying(
             MemberOutcome.Conflict.class,
-            told -> assertThat(told.detail()).contains("1 of 16 ranges"));
+            conflict -> assertThat(conflict.detail()).contains("1 of 16 ranges"));
     CompletionStage<MemberOutcome> outcome = admin.remove("n4", true, false);
     keep();
     assertThat(of(outcome)).isEqualTo(MemberOutcome.Begun.INSTANCE);
     assertThat(ring.forced()).containsExactly(5);
     assertThat(ring.replicaSetOf(5).epoch())
-        .isGreaterThan(3); // an epoch in between may have been decided unseen
+        .isGreaterThan(3); // the lost owners may have decided an epoch that no other node has seen
     assertThat(ring.replicaSetOf(5).owners()).isEqualTo(ring.target().get(5));
   }
 
   @Test
-  void aLeavingNodeEndsOnceTheRingNeedsNothingFromIt() {
+  void leavingNodeExitsOnceItHasHandedOffAllRangesAndHints() {
     AtomicBoolean emptied = new AtomicBoolean();
     Decommission decommission = new Decommission(context(), kit.system(), emptied::get);
     NodeId self = new NodeId("n1");
@@ -241,13 +247,13 @@ class MemberAdminTest {
     assertThat(((ExitReason.Exit) reason).code()).isZero();
   }
 
-  /** No other node tells it of its removal. */
+  /** The node must notice its own removal, because no other node notifies it. */
   @Test
-  void aNodeThatRemovedItselfByForceJoinsAsANewOne() {
+  void nodeThatForcedItsOwnRemovalRejoinsAsANewNode() {
     ring = ring.withoutMember(new NodeId("n1"));
     Decommission decommission = new Decommission(context(), kit.system(), () -> false);
     alone = true;
-    look(decommission, 3); // the others would never know
+    look(decommission, 3); // the node must stay, or the others would never learn of its removal
     alone = false;
     membership.expectNoMessage(Duration.ofMillis(1200));
     look(decommission, 3);
@@ -257,7 +263,7 @@ class MemberAdminTest {
     membership.expectNoMessage();
   }
 
-  /** Answers the node's request to spread the ring. */
+  /** Responds to the node's request to propagate the ring to the other nodes. */
   private void hear(Decommission decommission, RingKeeper.SpreadResult heard, boolean isOneAway) {
     await()
         .untilAsserted(

@@ -15,7 +15,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.apache.pekko.actor.Address;
 import org.junit.jupiter.api.Test;
 
-/** Tests which nodes are known to lack versions. */
+/** Tests how status reports determine which nodes are missing versions. */
 class NodeReportsTest {
   private static final NodeId SELF = new NodeId("n1");
   private static final NodeId OTHER = new NodeId("n2");
@@ -43,7 +43,7 @@ class NodeReportsTest {
   }
 
   @Test
-  void hintsOfAllNodesForATargetAddUp() {
+  void hintCountsForATargetAreSummedAcrossNodes() {
     report(SELF, Map.of(THIRD, 3L));
     report(OTHER, Map.of(THIRD, 4L, SELF, 0L));
     report(THIRD, Map.of());
@@ -51,7 +51,7 @@ class NodeReportsTest {
   }
 
   @Test
-  void hintsOfAnUnreachableNodeStillCount() {
+  void hintsHeldByAnUnreachableNodeStillCount() {
     report(OTHER, Map.of());
     report(THIRD, Map.of(OTHER, 4L));
     nanos.addAndGet(3_600_000_000_000L);
@@ -59,9 +59,12 @@ class NodeReportsTest {
     assertThat(reports.lacking(view(false))).isEqualTo(Map.of(OTHER, 4L));
   }
 
-  /** Hints are dropped past their age: a node that is back may lack versions without any. */
+  /**
+   * Old hints expire, so a node that returns from an outage may be missing versions although no
+   * hints are held for it.
+   */
   @Test
-  void aNodeThatIsBackLacksMostUntilItHasComparedItsRanges() {
+  void recoveredNodeIsStalestUntilAntiEntropyHasCompleted() {
     report(SELF, Map.of(), Map.of(THIRD, 5L));
     report(OTHER, Map.of(), Map.of(THIRD, 3L));
     report(THIRD, Map.of(), Map.of(SELF, 2L));
@@ -69,9 +72,12 @@ class NodeReportsTest {
     assertThat(reports.hinted(view(true))).isEmpty();
   }
 
-  /** After a start or a partition the others may hold many hints for it. */
+  /**
+   * After a restart or partition, the nodes that have not reported yet may hold many hints for this
+   * node.
+   */
   @Test
-  void aNodeWithoutRecentReportsOfAllOthersCountsAsLackingVersions() {
+  void nodeCountsAsStaleWithoutRecentReportsFromAllReachablePeers() {
     report(OTHER, Map.of());
     assertThat(reports.lacking(view(false))).isEmpty();
     assertThat(reports.lacking(view(true))).isEqualTo(Map.of(SELF, 1L));
@@ -83,7 +89,7 @@ class NodeReportsTest {
   }
 
   @Test
-  void nodesAreAwaitedForWhichReachableNodesHaveHints() {
+  void hintTargetsIncludeOnlyHintsHeldByReachableNodes() {
     report(SELF, Map.of(THIRD, 3L, SELF, 0L));
     report(OTHER, Map.of(), Map.of(SELF, 1L));
     report(THIRD, Map.of(OTHER, 4L));

@@ -47,13 +47,13 @@ class RepairReportsTest {
   }
 
   @Test
-  void countersAddUpAndTheLatestComparisonTellsWhetherARangeIsInSync() {
+  void countersAreSummedAndTheLatestComparisonDeterminesSyncState() {
     assertThat(merged(Set.of(), Set.of()))
         .isEqualTo(new RepairReport.Range(1, "1970-01-01T00:00:02Z", 12, 5, true, List.of()));
   }
 
   @Test
-  void rangeIsNotInSyncWhileAnOwnerIsAwayOrMayLackVersions() {
+  void rangeIsNotInSyncWhileAnOwnerIsUnreachableOrStale() {
     assertThat(merged(Set.of(N3), Set.of()))
         .extracting(RepairReport.Range::inSync, RepairReport.Range::waitingFor)
         .containsExactly(false, List.of("n3"));
@@ -71,9 +71,11 @@ class RepairReportsTest {
         .allSatisfy(range -> assertThat(range.inSync() && range.lastRun() == null).isTrue());
   }
 
-  /** n1 lacks data everywhere, n2 in all ranges but the last, and n3 does not answer. */
+  /**
+   * Node n1 has caught up in no range, n2 has caught up in only one range, and n3 does not respond.
+   */
   @Test
-  void lossIsAcceptedWhereAllHaveSaidSoAndSilentNodesAreNamed() {
+  void acceptsLossOnlyIfAllOwnersReportBeingBehindAndListsUnresponsiveNodes() {
     Ring ring = ring(2);
     List<Integer> shared =
         ring.rangesOwnedBy(N1).stream().filter(ring.rangesOwnedBy(N2)::contains).toList();
@@ -84,10 +86,10 @@ class RepairReportsTest {
         new Peers(
             N1,
             new NodeClock(() -> 0, () -> 0, Duration.ofSeconds(1)),
-            (from, question, deadline, reply) -> {
-              if (question instanceof RangeMessage.FetchCaughtUp) {
-                reply.tell(new RangeMessage.CaughtUp(question.id(), new int[0], new int[0]));
-              } else if (question instanceof RangeMessage.AcceptLoss accept) {
+            (from, request, deadline, reply) -> {
+              if (request instanceof RangeMessage.FetchCaughtUp) {
+                reply.tell(new RangeMessage.CaughtUp(request.id(), new int[0], new int[0]));
+              } else if (request instanceof RangeMessage.AcceptLoss accept) {
                 accepted.add(accept.range());
               }
             },
@@ -111,9 +113,12 @@ class RepairReportsTest {
     assertThat(accepted).contains(whole);
   }
 
-  /** The logs of n1 and n2 have forgotten something about range 5, and n3 alone about range 6. */
+  /**
+   * The Raft logs of n1 and n2 have lost entries of range 5. Only the log of n3 has lost entries of
+   * range 6.
+   */
   @Test
-  void lossIsAcceptedWhereNoMajorityOfLogsRemembersEverything() {
+  void acceptsLossIfNoMajorityOfRaftLogsIsIntact() {
     Ring ring = ring(3);
     int[] all = IntStream.range(0, 16).toArray();
     Set<Integer> accepted = new ConcurrentSkipListSet<>();
@@ -122,10 +127,10 @@ class RepairReportsTest {
         new Peers(
             N1,
             new NodeClock(() -> 0, () -> 0, Duration.ofSeconds(1)),
-            (from, question, deadline, reply) -> {
-              if (question instanceof RangeMessage.FetchCaughtUp) {
-                reply.tell(new RangeMessage.CaughtUp(question.id(), all, new int[] {5}));
-              } else if (question instanceof RangeMessage.AcceptLoss accept) {
+            (from, request, deadline, reply) -> {
+              if (request instanceof RangeMessage.FetchCaughtUp) {
+                reply.tell(new RangeMessage.CaughtUp(request.id(), all, new int[] {5}));
+              } else if (request instanceof RangeMessage.AcceptLoss accept) {
                 accepted.add(accept.range());
               }
             },
@@ -147,14 +152,14 @@ class RepairReportsTest {
   }
 
   @Test
-  void ownersWithoutWhomNothingCanBeComparedAreNamed() {
+  void reportListsUnreachableOwnersThatBlockAntiEntropy() {
     Ring ring = ring(3);
     Peers peers =
         new Peers(
             N1,
             new NodeClock(() -> 0, () -> 0, Duration.ofSeconds(1)),
-            (from, question, deadline, reply) ->
-                reply.tell(new RangeMessage.Progress(question.id(), List.of())),
+            (from, request, deadline, reply) ->
+                reply.tell(new RangeMessage.Progress(request.id(), List.of())),
             (to, envelope) -> true,
             DirectRef::of);
     RepairReports alone = new RepairReports(peers, new Owners(N1, () -> ring, N1::equals), Set::of);

@@ -17,8 +17,9 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Owners of one range that take writes in orders of their own, and tell readers of them by the
- * rules of {@link aitta.core.feed}. The version of a key is shown as its expiry.
+ * Simulates the owners of one range. Each owner receives writes in its own order, and serves
+ * changes by the rules of {@link aitta.core.feed}. A change carries the key's version in its expiry
+ * field.
  */
 final class FakeOwners {
   private record Write(String key, long version) {}
@@ -41,7 +42,10 @@ final class FakeOwners {
     nodes.forEach(node -> owners.put(node, new Owner(Place.startOf(node, range))));
   }
 
-  /** Writes a key to some owners. Returns the write, for the others. */
+  /**
+   * Writes a key to the {@code first} owners, and returns an action that delivers the write to the
+   * {@code later} owners.
+   */
   Runnable write(String key, List<NodeId> first, List<NodeId> later) {
     Write write = new Write(key, ++version);
     newest.put(key, write.version());
@@ -63,21 +67,21 @@ final class FakeOwners {
     return newest;
   }
 
-  Changes answer(Ask ask) {
-    return answer(0, ask.owner(), ask.after(), text(ask.prefix()), ask.max());
+  Changes answer(Ask fetch) {
+    return answer(0, fetch.owner(), fetch.after(), text(fetch.prefix()), fetch.max());
   }
 
-  /** Answers the only owner's question. */
-  Changes answer(FetchChanges ask) {
+  /** Responds to a fetch message, assuming that the range has only one owner. */
+  Changes answer(FetchChanges fetch) {
     NodeId owner = owners.keySet().iterator().next();
-    return answer(ask.id(), owner, ask.after(), text(ask.prefix()), ask.max());
+    return answer(fetch.id(), owner, fetch.after(), text(fetch.prefix()), fetch.max());
   }
 
   private Changes answer(long id, NodeId node, Place after, String prefix, int max) {
     Owner owner = owners.get(node);
     int next = owner.taken.size();
     int from = from(owner, after, next);
-    Map<String, Integer> last = new HashMap<>(); // where the newest of each key is
+    Map<String, Integer> last = new HashMap<>(); // index of each key's latest write
     for (int i = 0; i < next; i++) {
       last.put(owner.taken.get(i).key(), i);
     }
@@ -96,12 +100,18 @@ final class FakeOwners {
     return new Changes(id, changes, new Place(owner.start, next), false);
   }
 
-  /** Makes owners repeat everything to a reader from another owner, as before an exchange. */
+  /**
+   * Makes owners redeliver everything to a reader that comes from another owner, as they do before
+   * their first anti-entropy exchange.
+   */
   void withoutMatches() {
     hasMatches = false;
   }
 
-  /** Finds where a reader goes on: here up to there is nothing that it has not been told. */
+  /**
+   * Translates a reader's position into an index in this owner's writes. The reader has received
+   * every write before that index.
+   */
   private int from(Owner owner, Place after, int next) {
     if (after.start() == 0 || after.start() == owner.start) {
       return (int) Math.min(after.number(), next);

@@ -29,7 +29,7 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Feeds of a node that is the only owner of one range. */
+/** Tests the {@link Feeds} actor on a node that is the only owner of a single range. */
 class FeedsTest {
   private static final NodeId SELF = new NodeId("a");
 
@@ -45,7 +45,7 @@ class FeedsTest {
       new Peers(
           SELF,
           clock,
-          (from, question, deadline, reply) -> answer(question, reply),
+          (from, request, deadline, reply) -> answer(request, reply),
           (to, envelope) -> false,
           DirectRef::of);
   private volatile PeerMessage.Reason refusal;
@@ -74,14 +74,14 @@ class FeedsTest {
   }
 
   private synchronized void answer(
-      PeerMessage.Question question, ActorRef<PeerMessage.Reply> reply) {
-    if (question instanceof FeedMessage.Watch watch) {
+      PeerMessage.Question request, ActorRef<PeerMessage.Reply> reply) {
+    if (request instanceof FeedMessage.Watch watch) {
       watchers.answer(SELF, watch, reply);
     } else if (refusal != null) {
-      reply.tell(new PeerMessage.Refused(question.id(), refusal, "for a test"));
+      reply.tell(new PeerMessage.Refused(request.id(), refusal, "for a test"));
     } else {
       asked.incrementAndGet();
-      reply.tell(owner.answer((FetchChanges) question));
+      reply.tell(owner.answer((FetchChanges) request));
     }
   }
 
@@ -118,7 +118,7 @@ class FeedsTest {
     return feed.next().toCompletableFuture().get(30, TimeUnit.SECONDS);
   }
 
-  /** What is told until the feed ends by itself. */
+  /** Reads a feed until it has caught up, and returns all its lines. */
   private Feed.News all(Place since) throws Exception {
     Feed feed = feed(open(since, Duration.ZERO));
     List<Feed.Line> lines = new ArrayList<>();
@@ -143,17 +143,17 @@ class FeedsTest {
   }
 
   @Test
-  void changeIsToldAsSoonAsItIsSignalled() throws Exception {
+  void changeIsDeliveredAsSoonAsItIsSignalled() throws Exception {
     Feed feed = feed(open(Place.NOW, Duration.ofHours(1)));
-    assertThat(cursor(next(feed))).as("where it begins").isNotNull();
+    assertThat(cursor(next(feed))).as("the initial cursor").isNotNull();
     for (int i = 0; i < 20; i++) {
       CompletableFuture<Feed.News> news = feed.next().toCompletableFuture();
       write("k" + i);
-      List<String> told = new ArrayList<>(keys(news.get(30, TimeUnit.SECONDS)));
-      while (told.isEmpty()) { // a cursor alone
-        told.addAll(keys(next(feed)));
+      List<String> received = new ArrayList<>(keys(news.get(30, TimeUnit.SECONDS)));
+      while (received.isEmpty()) { // the batch held only a cursor
+        received.addAll(keys(next(feed)));
       }
-      assertThat(told).containsExactly("k" + i);
+      assertThat(received).containsExactly("k" + i);
     }
     assertThat(statistics.toldCount()).isEqualTo(20);
     feed.close();
@@ -161,7 +161,7 @@ class FeedsTest {
   }
 
   @Test
-  void feedWithoutWaitEndsWithACursorFromWhichTheNextGoesOn() throws Exception {
+  void nonWaitingFeedEndsWithACursorThatResumesAfterItsChanges() throws Exception {
     write("k1");
     Feed.News all = all(Place.BEGINNING);
     assertThat(keys(all)).containsExactly("k1");
@@ -169,7 +169,7 @@ class FeedsTest {
     assertThat(keys(all(cursor(all)))).containsExactly("k2");
   }
 
-  /** Hints and pending exchanges rule a node out for eventual buckets only. */
+  /** Pending hints and anti-entropy exchanges disqualify an owner only for eventual buckets. */
   @Test
   void strongBucketIsReadFromAnOwnerThatLacksEventualVersions() throws Exception {
     isStrong = true;
@@ -178,7 +178,7 @@ class FeedsTest {
   }
 
   @Test
-  void feedEndsAfterItsTimeWithoutAChange() throws Exception {
+  void feedEndsAfterItsIdleTimeout() throws Exception {
     Feed feed = feed(open(Place.NOW, Duration.ofMillis(100)));
     assertThat(next(feed).isLast()).isFalse();
     assertThat(next(feed).isLast()).isTrue();
@@ -186,7 +186,7 @@ class FeedsTest {
   }
 
   @Test
-  void feedThatCannotBeginIsRefused() throws Exception {
+  void feedIsRefusedForExpiredCursorUnavailableOwnerOrOverload() throws Exception {
     refusal = PeerMessage.Reason.FORGOTTEN;
     assertThat(open(Place.BEGINNING, Duration.ZERO)).isEqualTo(FeedOutcome.Expired.INSTANCE);
     refusal = PeerMessage.Reason.ROLLED_BACK;
@@ -201,7 +201,7 @@ class FeedsTest {
   }
 
   @Test
-  void feedWhoseRangeHasNoOwnerAnyMoreIsCut() throws Exception {
+  void feedIsAbortedWhenItsRangeLosesAllOwners() throws Exception {
     Feed feed = feed(open(Place.NOW, Duration.ofHours(1)));
     next(feed);
     refusal = PeerMessage.Reason.NOT_OWNER;
@@ -211,7 +211,7 @@ class FeedsTest {
   }
 
   @Test
-  void feedOfABucketThatBecomesStrongIsCut() throws Exception {
+  void feedIsAbortedWhenItsBucketBecomesStrong() throws Exception {
     Feed feed = feed(open(Place.NOW, Duration.ofHours(1)));
     next(feed);
     isStrong = true;

@@ -22,7 +22,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Readers of one bucket, and owners that answer late, in any order, or not at all. */
+/**
+ * Tests the readers of one bucket against owners that respond late, out of order, or not at all.
+ */
 class FollowedBucketTest {
   private static final List<NodeId> NODES =
       List.of(new NodeId("a"), new NodeId("b"), new NodeId("c"));
@@ -43,7 +45,7 @@ class FollowedBucketTest {
     }
   }
 
-  /** Client that remembers what it is told. */
+  /** A feed client that records the changes and the last cursor that it receives. */
   private final class Client {
     private final Map<String, Long> known = new HashMap<>();
     private final String prefix;
@@ -67,7 +69,10 @@ class FollowedBucketTest {
       take(Integer.MAX_VALUE);
     }
 
-    /** Takes so many lines; then the connection is cut. */
+    /**
+     * Consumes at most {@code most} lines. If more are available, the client disconnects and
+     * reconnects.
+     */
     void take(int most) {
       if (isOver || !reader.isOpen()) {
         return;
@@ -99,11 +104,13 @@ class FollowedBucketTest {
     private Feed.News news() {
       assertThat(reader.failure()).isNull();
       Feed.News news = bucket.take(reader, now);
-      assertThat(reader.quietNanos(now)).as("a time for a timer").isBetween(1L, 60 * SECOND);
+      assertThat(reader.quietNanos(now))
+          .as("the delay until the next check")
+          .isBetween(1L, 60 * SECOND);
       return news;
     }
 
-    /** Comes back with its last cursor. */
+    /** Reconnects with the last cursor that the client received. */
     void reopen(Duration wait) {
       bucket.close(reader);
       open(wait);
@@ -122,23 +129,23 @@ class FollowedBucketTest {
     bucket.woken();
   }
 
-  private void answer(Ask ask) {
-    if (leader == null || leader.equals(ask.owner())) {
-      bucket.answered(ask, ranges.get(ask.range()).answer(ask), now);
+  private void answer(Ask fetch) {
+    if (leader == null || leader.equals(fetch.owner())) {
+      bucket.answered(fetch, ranges.get(fetch.range()).answer(fetch), now);
     } else {
-      bucket.refused(ask, Failure.UNAVAILABLE, now);
+      bucket.refused(fetch, Failure.UNAVAILABLE, now);
     }
   }
 
-  /** Answers until nothing more is asked. */
+  /** Responds to fetch requests until none is left. */
   private void settle() {
     for (collect(); !asked.isEmpty(); collect()) {
       answer(asked.remove(0));
     }
   }
 
-  private static Failure forgottenIn(int range, Ask ask) {
-    return ask.range() == range ? Failure.FORGOTTEN : Failure.UNAVAILABLE;
+  private static Failure forgottenIn(int range, Ask fetch) {
+    return fetch.range() == range ? Failure.FORGOTTEN : Failure.UNAVAILABLE;
   }
 
   private void write(int range, String key) {
@@ -152,7 +159,7 @@ class FollowedBucketTest {
   }
 
   @Test
-  void everyKeyIsToldOnceToWhoBeginsAtTheBeginning() {
+  void feedFromTheBeginningDeliversEachKeyOnce() {
     for (int i = 0; i < 100; i++) {
       write(i % RANGES, "k" + i % 30);
     }
@@ -167,13 +174,13 @@ class FollowedBucketTest {
     settle();
     client.take();
     assertThat(client.isOver).isTrue();
-    assertThat(client.told).as("nothing twice").isEqualTo(30);
+    assertThat(client.told).as("no change is delivered twice").isEqualTo(30);
   }
 
-  /** The clock is paused, and the client fails after 150 lines of each connection. */
+  /** The clock does not advance, and the client disconnects after 150 lines on each connection. */
   @ParameterizedTest
   @ValueSource(ints = {1, RANGES})
-  void clientThatKeepsFailingWorksThroughABacklog(int rangesWithKeys) {
+  void clientThatKeepsDisconnectingStillDrainsABacklog(int rangesWithKeys) {
     for (int i = 0; i < 600; i++) {
       write(i % rangesWithKeys, "k" + i);
     }
@@ -186,7 +193,7 @@ class FollowedBucketTest {
     assertThat(client.known).hasSize(600);
   }
 
-  /** A client that has read a part of a range at the first owner. */
+  /** Returns a client that has read part of a range from the first owner. */
   private Client behind() {
     for (int i = 0; i < 3000; i++) {
       write(0, "k" + i);
@@ -209,7 +216,7 @@ class FollowedBucketTest {
   }
 
   @Test
-  void readerThatIsBehindFindsItsOwnerFromAnotherNode() {
+  void laggingReaderResumesOnTheSameOwnerThroughAnotherNode() {
     Client client = behind();
     owners = List.of(NODES.get(1), NODES.get(2), NODES.get(0));
     readOn(client);
@@ -217,7 +224,7 @@ class FollowedBucketTest {
   }
 
   @Test
-  void readerThatIsBehindGoesBackIfItsOwnerIsGone() {
+  void laggingReaderRestartsTheRangeIfItsOwnerIsUnreachable() {
     Client client = behind();
     int before = client.told;
     owners = NODES.subList(1, 3);
@@ -225,9 +232,12 @@ class FollowedBucketTest {
     assertThat(client.told).isEqualTo(before + 3000);
   }
 
-  /** The others' place says that they were at the end there, which this one never was. */
+  /**
+   * The position of the shared fetcher claims that the whole range has been read, which is not true
+   * for the lagging reader.
+   */
   @Test
-  void readerThatIsBehindDoesNotTakeThePlaceOfThoseItHasPassed() {
+  void laggingReaderDoesNotAdoptThePositionOfASharedFetcherItHasPassed() {
     Client waiting = new Client("", Place.NOW);
     write(0, "k");
     waiting.open(Duration.ofHours(1));
@@ -246,7 +256,7 @@ class FollowedBucketTest {
   }
 
   @Test
-  void feedOpensAfterOneTimeoutIfTheOwnerOfItsCursorIsSilent() {
+  void feedOpensAfterOneTimeoutIfTheCursorOwnerIsUnresponsive() {
     NodeId silent = NODES.get(0);
     List<Integer> many = IntStream.range(0, 100).boxed().toList();
     List<Place> places = Collections.nCopies(many.size(), new Place(Place.startOf(silent, 0), 0));
@@ -254,18 +264,20 @@ class FollowedBucketTest {
     bucket.open(reader, now);
     List<Ask> first = bucket.asks();
     assertThat(first).hasSizeLessThan(many.size()).extracting(Ask::owner).containsOnly(silent);
-    first.forEach(ask -> bucket.refused(ask, Failure.TIMEOUT, now));
+    first.forEach(fetch -> bucket.refused(fetch, Failure.TIMEOUT, now));
     for (collect(); !reader.isOpen(); collect()) {
-      Ask ask = asked.remove(0);
-      assertThat(ask.owner()).isNotEqualTo(silent);
-      bucket.answered(ask, ranges.get(0).answer(ask), now);
+      Ask fetch = asked.remove(0);
+      assertThat(fetch.owner()).isNotEqualTo(silent);
+      bucket.answered(fetch, ranges.get(0).answer(fetch), now);
     }
   }
 
-  /** Each turn of the loop stands for another node, which prefers another owner. */
+  /**
+   * Each iteration simulates connecting through a different node, which prefers a different owner.
+   */
   @ParameterizedTest
   @ValueSource(ints = {0, 5})
-  void cursorContinuesAtItsOwnerThroughAnyNode(int waitSeconds) {
+  void cursorResumesOnTheOwnerThatIssuedItThroughAnyNode(int waitSeconds) {
     ranges.forEach(FakeOwners::withoutMatches);
     for (int i = 0; i < 30; i++) {
       write(i % RANGES, "k" + i);
@@ -296,7 +308,7 @@ class FollowedBucketTest {
   }
 
   @Test
-  void sharedCourseEndsWithItsLastReader() {
+  void sharedFetcherStopsWhenItsLastReaderCloses() {
     Client client = new Client("", Place.NOW);
     client.open(Duration.ofHours(1));
     settle();
@@ -318,9 +330,9 @@ class FollowedBucketTest {
     leader = NODES.get(0);
   }
 
-  /** The former leader sends no signals while it recovers from a lost disk. */
+  /** The former leader sends no notifications while it recovers from a lost disk. */
   @Test
-  void signalOfANewLeaderFetchesAChangeWithOneRequestToIt() {
+  void notificationFromANewLeaderFetchesTheChangeWithOneRequestToIt() {
     makeStrong();
     Client client = waitingInStrongBucket();
     leader = NODES.get(1);
@@ -350,7 +362,7 @@ class FollowedBucketTest {
   }
 
   @Test
-  void aThousandReadersOfAKeyCostTheReadsOfOne() {
+  void thousandCaughtUpReadersShareOneFetchRequest() {
     List<Client> clients = new ArrayList<>();
     for (int i = 0; i < 1000; i++) {
       Client client = new Client("k" + (1000 + i), Place.NOW);
@@ -361,7 +373,7 @@ class FollowedBucketTest {
     }
     bucket.changed(NODES.get(0), new BitSet(), now);
     collect();
-    assertThat(asked).as("nothing has changed").isEmpty();
+    assertThat(asked).as("requests sent while nothing has changed").isEmpty();
     write(1, "k1007");
     write(1, "other");
     changed(1);
@@ -374,7 +386,7 @@ class FollowedBucketTest {
   }
 
   @Test
-  void readerThatIsTooSlowGoesOnByItselfAndMissesNothing() {
+  void slowReaderSwitchesToPrivateFetchersAndMissesNoChange() {
     Client slow = new Client("", Place.NOW);
     Client quick = new Client("", Place.NOW);
     slow.open(Duration.ofHours(1));
@@ -386,7 +398,7 @@ class FollowedBucketTest {
       settle();
       quick.take();
     }
-    assertThat(slow.reader.own()).as("what it has yet to read").hasSize(RANGES);
+    assertThat(slow.reader.own()).as("the slow reader's private fetchers").hasSize(RANGES);
     while (slow.told < 5000) {
       int before = slow.told;
       slow.take();
@@ -394,11 +406,11 @@ class FollowedBucketTest {
       assertThat(slow.told + slow.reader.own().size()).isGreaterThan(before);
     }
     assertThat(slow.known).isEqualTo(quick.known).hasSize(5000);
-    assertThat(slow.reader.own()).as("it shares what the others read").isEmpty();
+    assertThat(slow.reader.own()).as("private fetchers after catching up").isEmpty();
   }
 
   @Test
-  void feedEndsWithACursorAfterTheTimeWithoutAChange() {
+  void feedEndsWithACursorAfterItsIdleTimeout() {
     Client client = new Client("", Place.NOW);
     client.open(Duration.ofSeconds(30));
     settle();
@@ -418,12 +430,12 @@ class FollowedBucketTest {
   }
 
   @Test
-  void anotherOwnerIsAskedWhereOneRefuses() {
+  void failsOverToAnotherOwnerWhenOneRefuses() {
     write(0, "k");
     Client client = new Client("", Place.BEGINNING);
     client.open(Duration.ZERO);
     collect();
-    List.copyOf(asked).forEach(ask -> bucket.refused(ask, forgottenIn(0, ask), now));
+    List.copyOf(asked).forEach(fetch -> bucket.refused(fetch, forgottenIn(0, fetch), now));
     asked.clear();
     collect();
     assertThat(asked).extracting(Ask::owner).containsOnly(NODES.get(1));
@@ -433,7 +445,7 @@ class FollowedBucketTest {
   }
 
   @Test
-  void otherOwnerIsAskedWhereTheLastIsNoneAnyMore() {
+  void failsOverWhenTheCurrentNodeIsNoLongerAnOwner() {
     Client client = new Client("", Place.NOW);
     client.open(Duration.ofHours(1));
     settle();
@@ -449,7 +461,7 @@ class FollowedBucketTest {
   }
 
   @Test
-  void readersThatAskForMoreThanFitsWaitAndMissNothing() {
+  void readersWaitWhenTheMemoryBudgetIsFullAndMissNoChange() {
     for (int i = 0; i < 3000; i++) {
       write(i % RANGES, "key-" + i);
     }
@@ -473,7 +485,7 @@ class FollowedBucketTest {
   }
 
   @Test
-  void readerThatMissedForgottenDeletesFailsOnceNoOwnerKnowsThem() {
+  void cursorExpiresOnceNoOwnerCanSupplyTheTombstonesItMissed() {
     Client client = new Client("", Place.BEGINNING);
     client.open(Duration.ofHours(1));
     for (int i = 0; i < NODES.size(); i++) {
@@ -481,14 +493,14 @@ class FollowedBucketTest {
       collect();
       List<Ask> now3 = List.copyOf(asked);
       asked.clear();
-      now3.forEach(ask -> bucket.refused(ask, forgottenIn(1, ask), now));
+      now3.forEach(fetch -> bucket.refused(fetch, forgottenIn(1, fetch), now));
     }
     assertThat(client.reader.failure().trouble()).isEqualTo(Course.Trouble.EXPIRED);
     assertThat(client.reader.failure().range()).isEqualTo(1);
   }
 
   @Test
-  void noOtherOwnerContinuesAHistoryThatWasRolledBack() {
+  void cursorFromARolledBackHistoryExpiresWithoutFailover() {
     Client client = new Client("", Place.BEGINNING);
     client.open(Duration.ZERO);
     bucket.refused(bucket.asks().get(0), Failure.ROLLED_BACK, now);
@@ -497,7 +509,7 @@ class FollowedBucketTest {
   }
 
   @Test
-  void rangeWithoutAnOwnerIsAskedAgainUntilItsReadersHaveToEnd() {
+  void rangeWithoutAnOwnerIsRetriedUntilTheStallTimeout() {
     Client client = new Client("", Place.NOW);
     client.open(Duration.ofHours(1));
     settle();
@@ -518,7 +530,7 @@ class FollowedBucketTest {
 
   @ParameterizedTest
   @ValueSource(longs = {0, 1000, 2000, 3000, 4000, 5000})
-  void readersKnowAtRestWhatTheOwnersKnowWhateverHappens(long firstSeed) {
+  void readersConvergeToTheOwnersStateUnderRandomFaults(long firstSeed) {
     for (long seed = firstSeed; seed < firstSeed + 50; seed++) {
       new FollowedBucketTest().run(new Random(seed), "seed " + seed);
     }
@@ -536,7 +548,7 @@ class FollowedBucketTest {
     }
     late.forEach(Runnable::run);
     for (Client client : clients) {
-      // Until it has been at the end of each range.
+      // Read until the client has reached the end of every range.
       for (client.reopen(Duration.ZERO); !client.isOver; client.take()) {
         settle();
         bucket.retry(now);
@@ -587,11 +599,11 @@ class FollowedBucketTest {
       case 7 -> bucket.retry(now);
       default -> {
         if (!asked.isEmpty()) {
-          Ask ask = asked.remove(random.nextInt(asked.size()));
+          Ask fetch = asked.remove(random.nextInt(asked.size()));
           if (random.nextInt(10) == 0) {
-            bucket.refused(ask, Failure.UNAVAILABLE, now);
+            bucket.refused(fetch, Failure.UNAVAILABLE, now);
           } else {
-            answer(ask);
+            answer(fetch);
           }
         }
       }
@@ -599,7 +611,7 @@ class FollowedBucketTest {
   }
 
   @Test
-  void whileARangeHasNotAnsweredTheOthersAreNotReadToTheirEnd() {
+  void backlogIsNotFetchedUntilEveryRangeHasResponded() {
     for (int i = 0; i < 5_000; i++) {
       write(0, "k" + i);
     }
@@ -611,7 +623,7 @@ class FollowedBucketTest {
   }
 
   @Test
-  void noCursorSaysNow() {
+  void emittedCursorsNeverContainTheRelativePositionNow() {
     Client client = new Client("", Place.NOW);
     client.open(Duration.ofHours(1));
     collect();

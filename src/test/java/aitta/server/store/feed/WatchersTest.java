@@ -17,7 +17,7 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
-/** One node that watches another: what one asks, and what the other tells. */
+/** Tests the long-poll protocol through which one node watches another for changes. */
 class WatchersTest {
   private static final NodeId NODE = new NodeId("n1");
 
@@ -26,7 +26,7 @@ class WatchersTest {
   private final Watchers watchers = new Watchers(signals, () -> now);
   private final WatchedNode watched = new WatchedNode();
   private final BitSet slots = new BitSet();
-  private FeedMessage.Noticed answer; // null while the question is open
+  private FeedMessage.Noticed answer; // null while the poll is open
 
   private void follow(String bucket) {
     slots.set(Watchers.slotOf(bucket));
@@ -56,10 +56,13 @@ class WatchersTest {
   }
 
   @Test
-  void changesAreToldAtOnceAndThoseInBetweenTogether() {
+  void reportsFirstChangeImmediatelyAndBatchesChangesBetweenPolls() {
     follow("b");
-    assertThat(news()).as("at first any range may have changed").containsValue(null).hasSize(1);
-    assertThat(answer).as("open until something changes").isNull();
+    assertThat(news())
+        .as("the first response marks all ranges as changed")
+        .containsValue(null)
+        .hasSize(1);
+    assertThat(answer).as("the poll stays open until something changes").isNull();
     signals.changed(7, Key.of("other", "k"));
     assertThat(answer).isNull();
     signals.changed(7, Key.of("b", "k"));
@@ -72,7 +75,7 @@ class WatchersTest {
   }
 
   @Test
-  void whoFollowsAnotherBucketReadsOnlyThatOneAgain() {
+  void watchingAnAdditionalBucketMarksOnlyThatBucketAsChanged() {
     follow("b");
     news();
     follow("c");
@@ -80,7 +83,7 @@ class WatchersTest {
   }
 
   @Test
-  void questionIsAnsweredInSilenceAndWhoAsksNoMoreIsForgotten() {
+  void idlePollGetsAnEmptyResponseAndInactiveWatcherIsDropped() {
     follow("b");
     news();
     watchers.look();
@@ -92,11 +95,11 @@ class WatchersTest {
     watchers.look();
     signals.changed(1, Key.of("b", "k"));
     ask();
-    assertThat(news()).as("it may have missed something").containsValue(null);
+    assertThat(news()).as("a dropped watcher may have missed changes").containsValue(null);
   }
 
   @Test
-  void moreChangesThanFitAreToldAsAll() {
+  void bufferOverflowMarksAllRangesAsChanged() {
     follow("b");
     news();
     signals.changed(0, Key.of("b", "k"));
@@ -108,9 +111,12 @@ class WatchersTest {
     assertThat(news()).containsValue(null);
   }
 
-  /** Whatever is lost or overtaken: what has changed is told, or counts as changed. */
+  /**
+   * Even if messages are lost or superseded, each changed range is reported, or its whole slot is
+   * reported as changed.
+   */
   @Test
-  void nothingIsMissedWhereMessagesAreLost() {
+  void noChangeIsMissedWhenMessagesAreLost() {
     for (int seed = 0; seed < 500; seed++) {
       new WatchersTest().run(new Random(seed), "seed " + seed);
     }
@@ -125,7 +131,7 @@ class WatchersTest {
       String bucket = buckets.get(random.nextInt(3));
       int slot = Watchers.slotOf(bucket);
       switch (random.nextInt(6)) {
-        case 0 -> { // the answer is lost, or the question, or another one is more urgent
+        case 0 -> { // the poll or its response is lost, or a newer poll supersedes it
           slots.set(slot);
           ask();
         }

@@ -51,7 +51,7 @@ class DisputedKeysTest {
   }
 
   @Test
-  void aQuorumDecidesWhatIsThere() {
+  void quorumReadDecidesWhetherADisputedKeyIsListed() {
     Map<String, Outcome> reads = Map.of("written", read(WRITTEN), "deleted", read(DELETED));
     ListOutcome.Page names = (ListOutcome.Page) settle(Show.KEYS, reads, "a", "deleted", "written");
     assertThat(names.entries()).extracting(ListEntry::name).containsExactly("b\0a", "b\0written");

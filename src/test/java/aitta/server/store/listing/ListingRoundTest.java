@@ -50,7 +50,7 @@ class ListingRoundTest {
   }
 
   @Test
-  void rangesOfOneNodeAreAskedTogether() {
+  void rangesOnTheSameNodeShareOneRequest() {
     ListingRound round = round(10, List.of(List.of(A, B), List.of(B, A), List.of(A, C)));
     List<ListingRound.Ask> asks = round.asks();
     assertThat(asks).extracting(ListingRound.Ask::node).containsExactly(A, B);
@@ -60,13 +60,14 @@ class ListingRoundTest {
   }
 
   @Test
-  void pageWaitsForTheLowestRowOfAll() {
+  void pageWaitsWhileANodeMayStillReturnALowerRow() {
     ListingRound round = round(10, List.of(List.of(A), List.of(B)));
     round.asks();
     round.answered(1, rows("", List.of(), "k1", "k3"));
     assertThat(round.step()).isEqualTo(ListingRound.Wait.INSTANCE);
     round.answered(2, rows("k2x", List.of(), "k2"));
-    assertThat(round.step()).isEqualTo(ListingRound.Wait.INSTANCE); // k2x might be below k3
+    // B's next row may sort before k3
+    assertThat(round.step()).isEqualTo(ListingRound.Wait.INSTANCE);
     assertThat(round.asks()).extracting(ListingRound.Ask::from).containsExactly("k2x");
     round.answered(2, rows("", List.of()));
     assertThat(names(page(round))).containsExactly("k1", "k2", "k3");
@@ -74,7 +75,7 @@ class ListingRoundTest {
   }
 
   @Test
-  void nextIsSetOnlyIfThereIsMore() {
+  void pageHasAContinuationOnlyIfMoreRowsExist() {
     ListingRound more = round(2, List.of(List.of(A)));
     assertThat(more.asks().get(0).limit()).isEqualTo(3);
     more.answered(1, rows("", List.of(), "k1", "k2", "k3"));
@@ -97,12 +98,12 @@ class ListingRoundTest {
   }
 
   @Test
-  void theSizeOfABucketIsThatOnAllNodes() {
+  void bucketSizeIsSummedAcrossNodes() {
     ListingRound round = round(1, List.of(List.of(A), List.of(B)));
     round.asks();
     round.answered(1, sizes("", 3, 30));
     round.answered(2, rows("x\0", List.of()));
-    assertThat(round.step()).isEqualTo(ListingRound.Wait.INSTANCE); // B may have a part of x
+    assertThat(round.step()).isEqualTo(ListingRound.Wait.INSTANCE); // B may hold more of bucket x
     round.asks();
     round.answered(2, sizes("", 4, 40));
     assertThat(page(round).entries())
@@ -141,7 +142,7 @@ class ListingRoundTest {
   }
 
   @Test
-  void silentNodesAreReplacedIfThereAreOthers() {
+  void slowRequestIsHedgedIfAnotherOwnerExists() {
     ListingRound round = round(10, List.of(List.of(A, B), List.of(C)));
     round.asks();
     assertThat(round.slow()).isTrue();
@@ -149,13 +150,13 @@ class ListingRoundTest {
     assertThat(round.slow()).isFalse();
     assertThat(round.awaited()).containsExactlyInAnyOrder(B, C);
     round.answered(3, rows("", List.of(), "k"));
-    round.answered(1, rows("", List.of(), "late")); // late answer of A: not counted twice
+    round.answered(1, rows("", List.of(), "late")); // A's late response is ignored
     round.answered(2, rows("", List.of()));
     assertThat(names(page(round))).containsExactly("k");
   }
 
   @Test
-  void slowNodeCountsIfItAnswersBeforeThoseAskedInItsPlace() {
+  void slowNodeResponseIsUsedIfItBeatsTheHedgedRequests() {
     ListingRound round = round(10, List.of(List.of(A, B, C), List.of(A, C, B)));
     round.asks();
     round.slow();
@@ -169,13 +170,13 @@ class ListingRoundTest {
     assertThat(round.step()).isEqualTo(ListingRound.Wait.INSTANCE);
     assertThat(round.asks()).extracting(ListingRound.Ask::node).containsExactly(A);
 
-    round.failed(1); // B and C are still there for the rest
+    round.failed(1); // B and C are still available for the remaining rows
     round.asks().forEach(ask -> round.answered(ask.portion(), rows("", List.of(), "k2")));
     assertThat(names(page(round))).containsExactly("k0", "k1", "k2");
   }
 
   @Test
-  void slowNodeTakesBackNoRangeThatItHadReportedMissing() {
+  void reinstatedSlowNodeDoesNotReclaimARangeItReportedMissing() {
     ListingRound round = round(10, List.of(List.of(A, B), List.of(A, C)));
     round.asks();
     round.answered(1, rows("k2", List.of(1), "k0"));
@@ -188,8 +189,8 @@ class ListingRoundTest {
   }
 
   /**
-   * Answers come in any order and any size, nodes are taken for slow at any moment, and A may lack
-   * a range.
+   * Responses arrive in random order and size, requests are hedged at random moments, and A may be
+   * missing a range.
    */
   @ParameterizedTest
   @ValueSource(ints = {1, 2})
@@ -227,7 +228,7 @@ class ListingRoundTest {
   }
 
   @Test
-  void theDeadlineReturnsTheCompletePartOrNothing() {
+  void deadlineReturnsAPartialPageOrFailsIfThereWasNoProgress() {
     ListingRound round = round(10, List.of(List.of(A), List.of(B)));
     round.asks();
     round.answered(1, rows("", List.of(), "k1", "k5"));
@@ -255,7 +256,7 @@ class ListingRoundTest {
   }
 
   @Test
-  void anAnswerWithoutProgressIsAFailure() {
+  void responseWithoutProgressFailsOverToAnotherOwner() {
     ListingRound round = round(10, List.of(List.of(A, B)));
     ListingRound.Ask first = round.asks().get(0);
     round.answered(first.portion(), rows("k", List.of()));
@@ -265,13 +266,13 @@ class ListingRoundTest {
   }
 
   @Test
-  void whatNotAllAskedOwnersSayIsDisputed() {
+  void keyReturnedByOnlySomeQueriedOwnersIsDisputed() {
     ListingRound round =
         round(new ListingRound.Plan("", 10, 1 << 20), 2, List.of(List.of(A, B, C)));
     assertThat(round.asks()).extracting(ListingRound.Ask::node).containsExactly(A, B);
     round.answered(1, rows("", List.of(), "k1", "k2", "k4"));
     assertThat(round.step()).isEqualTo(ListingRound.Wait.INSTANCE);
-    assertThat(round.slow()).isTrue(); // C is asked in place of B
+    assertThat(round.slow()).isTrue(); // the request to B is hedged to C
     ListingRound.Ask third = round.asks().get(0);
     assertThat(third.node()).isEqualTo(C);
     round.answered(third.portion(), rows("", List.of(), "k2", "k3", "k4"));
@@ -280,7 +281,7 @@ class ListingRoundTest {
   }
 
   @Test
-  void pageNeedsEnoughOwners() {
+  void pageFailsIfARangeHasTooFewReachableOwners() {
     ListingRound round =
         round(new ListingRound.Plan("", 10, 1 << 20), 2, List.of(List.of(A, B), List.of(B)));
     assertThat(((ListingRound.Done) round.step()).outcome())
@@ -288,10 +289,10 @@ class ListingRoundTest {
     assertThat(round.isMoving()).isFalse();
   }
 
-  /** Compares with a slow, obvious merge, while nodes fail at random. */
+  /** Compares the pages with a simple sorted set of all keys, while nodes fail at random. */
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8})
-  void allPagesTogetherAreAllKeysOnceInOrder(long seed) {
+  void pagingReturnsEveryKeyOnceInOrder(long seed) {
     Random random = new Random(seed);
     int ranges = 1 + random.nextInt(300);
     List<TreeSet<String>> data = new ArrayList<>();
@@ -355,20 +356,21 @@ class ListingRoundTest {
   }
 
   @Test
-  void aRangeIsEmptyOnceAMajorityHasNeverHadItsLog() {
+  void rangeCountsAsEmptyIfAMajorityNeverHadItsRaftLog() {
     ListingRound round = round(10, List.of(List.of(A, B, C), List.of(A, B, C)));
     round.answered(
         round.asks().get(0).portion(), rows("", List.of()).without(List.of(0, 1), List.of(0, 1)));
     round.answered(
         round.asks().get(0).portion(), rows("", List.of()).without(List.of(0, 1), List.of(0)));
     ListingRound.Ask last = round.asks().get(0);
-    assertThat(last.ranges()).containsExactly(1); // B has its log, and C leads
+    // B has a Raft log for range 1, and C is its leader
+    assertThat(last.ranges()).containsExactly(1);
     round.answered(last.portion(), rows("", List.of(), "k"));
     assertThat(names(page(round))).containsExactly("k");
   }
 
   @Test
-  void ownersOutOfReachMayHaveTheLog() {
+  void pageFailsIfUnreachableOwnersMayHoldTheRaftLog() {
     ListingRound round =
         new ListingRound(
             new ListingRound.Plan("", 10, 1 << 20),

@@ -26,7 +26,7 @@ import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Listings while ranges move from one owner to another. */
+/** Tests listings while owners are changing, stale or unreachable. */
 class ListingsTest {
   private static final NodeId SELF = new NodeId("a");
   private static final NodeId OTHER = new NodeId("b");
@@ -41,15 +41,15 @@ class ListingsTest {
   private Peers peers;
 
   @AfterEach
-  void nothingIsLeftOpen() {
+  void assertNoRequestIsLeftOpen() {
     kit.shutdownTestKit();
     assertThat(peers.openCount()).isZero();
   }
 
   /**
-   * Requests a listing.
+   * Requests one page of a ring that has a single range.
    *
-   * @param refusals number of questions that are answered without the range
+   * @param refusals the number of initial requests whose responses report the range as missing
    */
   private ListOutcome list(NodeId owner, int refusals, Duration timeout) throws Exception {
     return list(new Route(0, List.of(owner), 1, Set.of(SELF), List.of()), refusals, timeout);
@@ -60,11 +60,11 @@ class ListingsTest {
         new Peers(
             SELF,
             clock,
-            (from, question, deadline, reply) -> {
+            (from, listRows, deadline, reply) -> {
               boolean refuses = asked.getAndIncrement() < refusals;
               reply.tell(
                   new ListingMessage.Rows(
-                      question.id(),
+                      listRows.id(),
                       refuses ? List.of() : List.of(new ListEntry("b\0k", List.of(), List.of())),
                       "",
                       refuses ? List.of(0) : List.of(),
@@ -91,27 +91,29 @@ class ListingsTest {
   }
 
   @Test
-  void aRangeWhoseOwnersAreChangingIsAskedAgain() throws Exception {
+  void rangeWhoseOwnersAreChangingIsRetried() throws Exception {
     assertThat(list(SELF, 3, LONG)).isInstanceOf(ListOutcome.Page.class);
     assertThat(asked).hasValue(4);
   }
 
   @Test
-  void aRangeWithoutAnAnswerFailsThePageAtTheDeadline() throws Exception {
+  void pageFailsAtTheDeadlineIfNoOwnerServesARange() throws Exception {
     ListOutcome outcome = list(SELF, Integer.MAX_VALUE, Duration.ofMillis(300));
-    // Which of the two is said depends on what is noticed first: the silence or the deadline.
+    // The message depends on whether the deadline falls between two rounds or while a request is
+    // outstanding.
     assertThat(((ListOutcome.Incomplete) outcome).detail()).containsAnyOf("range 0", "owners [a]");
   }
 
-  /** The owner was down, and would omit the writes since then. */
+  /** A stale owner was down for a while, so its listing would omit the writes that it missed. */
   @Test
-  void anOwnerThatLacksVersionsIsAskedLast() throws Exception {
+  void staleOwnerIsQueriedLast() throws Exception {
     Route both = new Route(0, List.of(OTHER, SELF), 1, Set.of(SELF, OTHER), List.of());
     assertThat(list(both, 0, LONG)).isInstanceOf(ListOutcome.Page.class);
     assertThat(askedNodes).isEmpty();
     lacking = Map.of(SELF, 2L, OTHER, 1L);
     assertThat(list(both, 0, Duration.ofSeconds(4))).isInstanceOf(ListOutcome.Page.class);
-    assertThat(askedNodes).containsExactly(OTHER); // and this node after that one was silent
+    // This node is asked only after OTHER has failed to respond.
+    assertThat(askedNodes).containsExactly(OTHER);
   }
 
   @Test

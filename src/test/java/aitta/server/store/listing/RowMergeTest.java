@@ -96,12 +96,12 @@ class RowMergeTest {
     return merge(
         range -> range == 3 ? null : TableId.range(range, 1),
         logs(),
-        question(show, from, to, limit, List.of(0, 1, 2, 3)),
+        listRows(show, from, to, limit, List.of(0, 1, 2, 3)),
         NOW,
         max);
   }
 
-  private static ListingMessage.ListRows question(
+  private static ListingMessage.ListRows listRows(
       ListRequest.Show show, String from, String to, int limit, List<Integer> ranges) {
     return new ListingMessage.ListRows(9, ranges, from, to, limit, 1 << 20, show, false, false);
   }
@@ -119,7 +119,7 @@ class RowMergeTest {
     put(1, "b", "deleted", "deleted");
     put(1, "b", "expired", "expired");
     put(0, "b", "half", "deleted", "v");
-    apply(0, new byte[] {0, 'x'}, new byte[] {1}); // bookkeeping of the replica
+    apply(0, new byte[] {0, 'x'}, new byte[] {1}); // a metadata row, which is not a key
     ListingMessage.Rows rows = list(ListRequest.Show.KEYS, "", "", 100, 100);
     assertThat(names(rows)).containsExactly("a\0k", "b\0half", "b\0k1", "b\0k2", "b\0k3");
     assertThat(rows.reached()).isEmpty();
@@ -130,7 +130,7 @@ class RowMergeTest {
   }
 
   @Test
-  void aFullAnswerSaysWhereItStopped() {
+  void truncatedResponseReportsTheRowToResumeFrom() {
     for (int i = 0; i < 9; i++) {
       put(i % 3, "b", "k" + i, i % 2 == 0 ? "v" : "deleted");
     }
@@ -145,7 +145,7 @@ class RowMergeTest {
   }
 
   @Test
-  void aTableDroppedBeforeItIsOpenedIsMissing_notEmpty() {
+  void tableDroppedBeforeTheScanIsReportedAsMissingNotEmpty() {
     put(0, "b", "k0", "v");
     put(1, "b", "k1", "v");
     Set<Integer> asked = new HashSet<>();
@@ -160,7 +160,7 @@ class RowMergeTest {
               return range == 1 ? null : table;
             },
             logs(),
-            question(ListRequest.Show.KEYS, "", "", 9, List.of(0, 1)),
+            listRows(ListRequest.Show.KEYS, "", "", 9, List.of(0, 1)),
             NOW,
             9);
     assertThat(names(rows)).containsExactly("b\0k0");
@@ -214,7 +214,7 @@ class RowMergeTest {
   }
 
   @Test
-  void sizesOfABucketAreAddedUpAndNeverCut() {
+  void bucketSizesAreSummedAcrossRangesAndNeverSplitBetweenPages() {
     for (int range = 0; range < 3; range++) {
       index(range, "b", "many\0", "\2\7");
     }
@@ -237,7 +237,7 @@ class RowMergeTest {
   }
 
   @Test
-  void aTableThatCannotBeReadIsMissing() {
+  void unreadableTableIsReportedAsMissing() {
     put(0, "b", "k1", "v");
     apply(1, RowNames.of(Key.of("b", "k2")), new byte[] {99, 1, 2});
     put(2, "b", "k3", "v");
@@ -247,32 +247,34 @@ class RowMergeTest {
   }
 
   @Test
-  void aLeaderListsAStrongBucketWhileItsReplicaCatchesUp() {
+  void leaderListsAStrongBucketWhileItsEventualReplicaIsCatchingUp() {
     WrittenRaftLog log = new WrittenRaftLog(store, 3);
     log.append(objects -> objects.setValue(Key.of("b", "k"), new byte[1], 0));
     log.append(objects -> {});
-    var question =
+    var listRows =
         new ListingMessage.ListRows(
             9, List.of(3), "b\0", "b\1", 9, 1 << 20, ListRequest.Show.KEYS, false, true);
-    ListingMessage.Rows rows = merge(range -> null, logs(), question, NOW, 9);
+    ListingMessage.Rows rows = merge(range -> null, logs(), listRows, NOW, 9);
     assertThat(names(rows)).containsExactly("b\0k");
     assertThat(rows.missing()).isEmpty();
   }
 
   @Test
-  void strongObjectsEndByTheTimeOfTheirLog() {
+  void strongObjectsExpireByRaftLogTimeNotTheLocalClock() {
     WrittenRaftLog log = new WrittenRaftLog(store, 3);
     log.append(objects -> objects.setValue(Key.of("b", "k"), new byte[1], NOW));
     log.append(objects -> {});
     assertThat(strongKeys(logs().at(Map.of(3, NOW)), NOW - 45_000)).isEmpty();
     assertThat(strongKeys(logs().at(Map.of(3, NOW - 1)), NOW + 45_000)).containsExactly("b\0k");
-    assertThat(strongKeys(logs(), NOW + 45_000)).as("as of the last entry").containsExactly("b\0k");
+    assertThat(strongKeys(logs(), NOW + 45_000))
+        .as("keys at the time of the last log entry")
+        .containsExactly("b\0k");
   }
 
   private List<String> strongKeys(RaftTables logs, long nowMillis) {
-    var question =
+    var listRows =
         new ListingMessage.ListRows(
             9, List.of(3), "b\0", "b\1", 9, 1 << 20, ListRequest.Show.KEYS, false, true);
-    return names(merge(range -> null, logs, question, nowMillis, 9));
+    return names(merge(range -> null, logs, listRows, nowMillis, 9));
   }
 }

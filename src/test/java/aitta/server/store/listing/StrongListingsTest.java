@@ -28,7 +28,10 @@ import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Which ranges are asked for a strong bucket, and how. Only this node answers. */
+/**
+ * Tests which ranges a listing of a strong bucket queries, and with which requests. Only this node
+ * responds.
+ */
 class StrongListingsTest {
   private static final NodeId SELF = new NodeId("a");
   private static final NodeId SILENT = new NodeId("b");
@@ -38,7 +41,7 @@ class StrongListingsTest {
   private final List<ListRows> asked = new CopyOnWriteArrayList<>();
   private List<NodeId> owners = List.of(SELF);
   private Duration timeout = Duration.ofMinutes(1);
-  private Function<ListRows, List<Integer>> missing = question -> List.of();
+  private Function<ListRows, List<Integer>> missing = listRows -> List.of();
 
   @AfterEach
   void stop() {
@@ -52,8 +55,8 @@ class StrongListingsTest {
         new Peers(
             SELF,
             clock,
-            (from, question, deadline, reply) -> {
-              ListRows rows = (ListRows) question;
+            (from, listRows, deadline, reply) -> {
+              ListRows rows = (ListRows) listRows;
               asked.add(rows);
               reply.tell(new Rows(rows.id(), List.of(), "", missing.apply(rows), List.of()));
             },
@@ -78,14 +81,14 @@ class StrongListingsTest {
   }
 
   @Test
-  void leadersListThoughNoQuorumWasAskedFor() {
+  void strongBucketIsListedByLeadersEvenWithoutAQuorumRequest() {
     assertThat(list(Spread.BY_TAG, Show.KEYS)).isEqualTo(new ListOutcome.Page(List.of(), null));
     assertThat(asked).singleElement().matches(ListRows::ledOnly);
     assertThat(asked.get(0).ranges()).hasSize(RANGES);
   }
 
   @Test
-  void aBucketThatLiesTogetherIsAskedForInItsRangeAlone() {
+  void singleRangeBucketIsListedFromOnlyThatRange() {
     assertThat(list(Spread.TOGETHER, Show.META)).isInstanceOf(ListOutcome.Page.class);
     assertThat(asked)
         .extracting(ListRows::ranges)
@@ -93,15 +96,17 @@ class StrongListingsTest {
   }
 
   @Test
-  void sizesOfAllBucketsMayGoOnAtAStrongOne() {
+  void sizeListingThatResumesAtAStrongBucketStillQueriesAllRanges() {
     list(Spread.TOGETHER, Show.SIZES);
     assertThat(asked).singleElement().matches(rows -> !rows.ledOnly());
     assertThat(asked.get(0).ranges()).hasSize(RANGES);
   }
 
-  /** Else one that needs a third of the time would never be waited for. */
+  /**
+   * With repeated hedging, a leader that needs a third of the timeout would never get to respond.
+   */
   @Test
-  void aSlowLeaderIsGivenUpOnceAtMost() {
+  void requestToASlowLeaderIsHedgedAtMostOnce() {
     owners = List.of(SILENT, SELF);
     missing = ListRows::ranges;
     timeout = Duration.ofSeconds(1);
@@ -109,12 +114,15 @@ class StrongListingsTest {
     assertThat(asked).hasSizeLessThan(2);
   }
 
-  /** Else a change of the bucket's consistency would keep it closed. */
+  /**
+   * Without a response, a consistency change that waits for this listing would keep the bucket
+   * closed.
+   */
   @Test
-  void listingThatADefectEndsIsAnswered() {
+  void listingRespondsEvenIfItsCoordinatorCrashes() {
     missing =
-        question -> {
-          throw new IllegalStateException("a defect");
+        listRows -> {
+          throw new IllegalStateException("simulated bug");
         };
     assertThat(list(Spread.TOGETHER, Show.KEYS)).isInstanceOf(ListOutcome.Incomplete.class);
   }

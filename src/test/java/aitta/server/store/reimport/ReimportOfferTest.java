@@ -9,9 +9,11 @@ import aitta.core.version.Siblings;
 import aitta.core.version.Version;
 import org.junit.jupiter.api.Test;
 
-/** Tests that orphaned siblings are re-imported unless their delete may be forgotten. */
+/**
+ * Tests that orphaned siblings are re-imported unless a tombstone for them may have been collected.
+ */
 class ReimportOfferTest {
-  private static final long CUT_OFF = 1; // the writer that was removed
+  private static final long CUT_OFF = 1; // writer id of the removed node
   private static final long OTHER = 2;
   private static final long THIRD = 3;
   private static final long KEPT_SINCE = 1_000_000;
@@ -49,15 +51,15 @@ class ReimportOfferTest {
   }
 
   @Test
-  void everythingIsWantedWhereNoTombstoneWasCollected() {
+  void oldVersionIsReimportedIfNoTombstonesWereCollectedSince() {
     Siblings old = written(Siblings.EMPTY, new Dot(CUT_OFF, 1), OLD);
     assertThat(offer(old, Siblings.EMPTY, 3, 3)).isEqualTo(ReimportOffer.WANTED);
     assertThat(offer(old, Siblings.EMPTY, 0, 0)).isEqualTo(ReimportOffer.WANTED);
   }
 
-  /** The owners may have had the version, deleted it, and forgotten the delete. */
+  /** The owners may have stored the version, deleted it, and then collected the tombstone. */
   @Test
-  void oldVersionWhoseDeleteMayBeForgottenIsUnproven() {
+  void oldVersionIsNotReimportedIfItsTombstoneMayHaveBeenCollected() {
     Siblings old = written(Siblings.EMPTY, new Dot(OTHER, 1), OLD);
     assertThat(offer(old, Siblings.EMPTY, 3, 4)).isEqualTo(ReimportOffer.UNPROVEN);
     Siblings againHere = written(Siblings.EMPTY, new Dot(THIRD, 1), YOUNG);
@@ -65,18 +67,18 @@ class ReimportOfferTest {
   }
 
   @Test
-  void versionYoungerThanAnyForgottenDeleteIsWanted() {
+  void versionNewerThanAllCollectedTombstonesIsReimported() {
     Siblings old = written(Siblings.EMPTY, new Dot(OTHER, 1), OLD);
     Siblings overwritten = written(old, new Dot(CUT_OFF, 1), YOUNG);
     assertThat(offer(overwritten, old, 3, 4)).isEqualTo(ReimportOffer.WANTED);
     assertThat(offer(overwritten, Siblings.EMPTY, 3, 4)).isEqualTo(ReimportOffer.WANTED);
-    Siblings beside = old.write(Context.EMPTY, value(new Dot(CUT_OFF, 1), YOUNG));
-    assertThat(offer(beside, old, 3, 4)).isEqualTo(ReimportOffer.WANTED);
-    assertThat(offer(beside, Siblings.EMPTY, 3, 4)).isEqualTo(ReimportOffer.UNPROVEN);
+    Siblings concurrent = old.write(Context.EMPTY, value(new Dot(CUT_OFF, 1), YOUNG));
+    assertThat(offer(concurrent, old, 3, 4)).isEqualTo(ReimportOffer.WANTED);
+    assertThat(offer(concurrent, Siblings.EMPTY, 3, 4)).isEqualTo(ReimportOffer.UNPROVEN);
   }
 
   @Test
-  void tombstonesAreAlwaysWanted() {
+  void tombstonesAreAlwaysSafeToReimport() {
     Siblings old = written(Siblings.EMPTY, new Dot(OTHER, 1), OLD);
     Siblings gone = deleted(old, new Dot(CUT_OFF, 1), OLD);
     assertThat(offer(gone, old, 3, 4)).isEqualTo(ReimportOffer.WANTED);

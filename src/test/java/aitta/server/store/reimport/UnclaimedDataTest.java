@@ -15,7 +15,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests the files of data that is not re-imported. */
+/** Tests the export files for orphaned data that is not safe to re-import. */
 class UnclaimedDataTest {
   @TempDir Path directory;
 
@@ -25,7 +25,7 @@ class UnclaimedDataTest {
   }
 
   @Test
-  void everyBucketHasAFileThatImportReads() throws IOException {
+  void writesOneImportFilePerBucket() throws IOException {
     Path folder = directory.resolve("not-offered");
     UnclaimedData unclaimed = UnclaimedData.begin(folder);
     assertThat(folder).doesNotExist();
@@ -46,7 +46,7 @@ class UnclaimedDataTest {
   }
 
   @Test
-  void interruptedRunBeginsAnew() throws IOException {
+  void newRunDiscardsTheFilesOfAnInterruptedRun() throws IOException {
     Path folder = directory.resolve("not-offered");
     Siblings one = Siblings.EMPTY.write(Context.EMPTY, value(new Dot(1, 1), "a", 0));
     UnclaimedData.begin(folder).add(Map.of(Key.of("barn", "k"), one));

@@ -34,14 +34,14 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 /**
- * Tests deletions with their real actors and a manual clock. The test plays the part of the shard
+ * Tests deletions with their real actors and a manual clock. The test itself acts as the shard
  * region.
  */
 class DeletionsTest {
   private final ActorTestKit kit =
       ActorTestKit.create(PassingTime.config().withFallback(ConfigFactory.load()));
   private final PassingTime time = PassingTime.of(kit.system());
-  private final AtomicLong pausedNanos = new AtomicLong(); // time that passed while no timer fired
+  private final AtomicLong pausedNanos = new AtomicLong(); // simulates a process pause
   private final NodeClock clock =
       new NodeClock(() -> 1, () -> time.nanos() + pausedNanos.get(), Duration.ofDays(1));
   private final FakeBucket bucket = new FakeBucket();
@@ -117,7 +117,7 @@ class DeletionsTest {
   }
 
   @Test
-  void entityThatStartsAfterTheFallbackDeletesNothing() {
+  void entityThatStartsAfterTheLocalFallbackDeletesNothing() {
     entitiesAreReachable = false;
     start();
     bucket.put("p-written-later");
@@ -142,7 +142,7 @@ class DeletionsTest {
   }
 
   @Test
-  void nodeThatWasPausedBeforeItDecidedStartsNothing() {
+  void nodePausedPastTheDeadlineDoesNotStartTheDeletion() {
     entitiesAreReachable = false;
     bucket.put("p1");
     CompletionStage<NodeReply<DeletionReport>> started = deletions.start("b", "p", "b\0q");
@@ -170,7 +170,7 @@ class DeletionsTest {
   }
 
   @Test
-  void acceptingNodeReportsForAnEntityThatOnlyItHearsFrom() {
+  void acceptingNodeServesProgressWhenTheEntityCannotBeQueried() {
     String id = startHeld();
     entitiesAreReachable = false;
     pass(DeletionDispatcher.SILENCE.multipliedBy(2));
@@ -254,7 +254,7 @@ class DeletionsTest {
         .id();
   }
 
-  /** Starts to delete 40 keys. The first deletes stay in flight until {@link #release}. */
+  /** Starts deleting 40 keys. The first deletes stay in flight until {@link #release} is called. */
   private String startHeld() {
     IntStream.range(0, 40).forEach(i -> bucket.put("p" + i));
     bucket.gate = new CompletableFuture<>();
@@ -270,7 +270,7 @@ class DeletionsTest {
     return ((NodeReply.Given<DeletionReport>) result(deletions.progress(id))).value();
   }
 
-  /** Lets time pass until the stage has completed. */
+  /** Advances the manual clock until the stage has completed, and returns its result. */
   private <T> T result(CompletionStage<T> stage) {
     CompletableFuture<T> future = stage.toCompletableFuture();
     time.settle();

@@ -22,7 +22,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 
-/** The keys of bucket {@code b} in memory, with failures and held deletes on request. */
+/** An in-memory bucket named {@code b}, in which a test can inject failures and delay deletes. */
 final class FakeBucket {
   final NavigableSet<String> rows = new ConcurrentSkipListSet<>();
   final AtomicInteger failures = new AtomicInteger();
