@@ -8,7 +8,10 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** A class of tests against real nodes: shows their logs on failure, and never hangs for ever. */
+/**
+ * Marks a test class that runs against real node processes. A failing test prints the logs of the
+ * nodes, and every test times out after 10 minutes.
+ */
 @Target(ElementType.TYPE)
 @Retention(RetentionPolicy.RUNTIME)
 @ExtendWith(ShowLogs.class)

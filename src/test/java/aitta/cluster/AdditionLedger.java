@@ -9,53 +9,64 @@ import java.util.TreeMap;
 import java.util.function.IntFunction;
 
 /**
- * What many writers have added to one object that keeps the order of all additions: a text that
- * grows by words of one length, or a number that grows by one. Each answer tells the place of its
- * addition, from 1 on. Safe for use by many threads.
+ * Records concurrent updates of one object and checks that they are linearizable. The object is
+ * either a string to which clients append fixed-length words, or a counter that they increment. In
+ * both cases, the response reveals the 1-based position of the update in the total order.
+ *
+ * <p>This class is thread-safe.
  */
 final class AdditionLedger {
   private record Addition(String word, long begunNanos, long endedNanos) {}
 
   private final String key;
-  private final Map<Integer, Addition> answered = new TreeMap<>(); // by place
-  private final Set<String> open = new HashSet<>(); // perhaps done
-  private final List<String> wrong = new ArrayList<>();
+  // acknowledged updates by position
+  private final Map<Integer, Addition> answered = new TreeMap<>();
+  private final Set<String> indeterminate = new HashSet<>(); // updates whose outcome is unknown
+  private final List<String> duplicates = new ArrayList<>();
 
   AdditionLedger(String key) {
     this.key = key;
   }
 
-  synchronized void answered(String word, int place, long begunNanos, long endedNanos) {
-    Addition other = answered.put(place, new Addition(word, begunNanos, endedNanos));
+  synchronized void answered(String word, int position, long begunNanos, long endedNanos) {
+    Addition other = answered.put(position, new Addition(word, begunNanos, endedNanos));
     if (other != null) {
-      wrong.add(key + ": " + word + " and " + other.word() + " were both told place " + place);
+      duplicates.add(
+          key
+              + ": "
+              + word
+              + " and "
+              + other.word()
+              + " were both acknowledged with position "
+              + position);
     }
   }
 
-  /** Notes an addition of which nobody knows whether it was done. */
+  /** Records an update whose outcome is unknown: it may or may not have been applied. */
   synchronized void lost(String word) {
-    open.add(word);
+    indeterminate.add(word);
   }
 
   /**
-   * Judges what is there in the end. Additions that were refused must not be.
+   * Compares the final value of the object with the recorded responses, and returns a description
+   * of each violation. Rejected updates must not appear in the value.
    *
-   * @param count of additions
-   * @param words by place; null where the object does not tell
+   * @param count number of updates that the final value contains
+   * @param words returns the word at a position, or null if the object is a counter
    */
   synchronized List<String> violations(int count, IntFunction<String> words) {
-    List<String> all = new ArrayList<>(wrong);
-    Set<String> left = new HashSet<>(open);
+    List<String> all = new ArrayList<>(duplicates);
+    Set<String> unmatched = new HashSet<>(indeterminate);
     int unnamed = 0;
-    for (int place = 1; place <= count; place++) {
-      String word = words.apply(place);
-      Addition told = answered.get(place);
+    for (int position = 1; position <= count; position++) {
+      String word = words.apply(position);
+      Addition acknowledged = answered.get(position);
       boolean isRight =
-          told != null
-              ? word == null || word.equals(told.word())
-              : word == null ? ++unnamed <= open.size() : left.remove(word);
+          acknowledged != null
+              ? word == null || word.equals(acknowledged.word())
+              : word == null ? ++unnamed <= indeterminate.size() : unmatched.remove(word);
       if (!isRight) {
-        all.add(key + " has " + word + " at place " + place + " instead of " + told);
+        all.add(key + " has " + word + " at position " + position + " instead of " + acknowledged);
       }
     }
     Addition latest = null;
@@ -66,7 +77,12 @@ final class AdditionLedger {
       }
       if (latest != null && addition.endedNanos() - latest.begunNanos() < 0) {
         all.add(
-            key + ": " + addition + " was answered before " + latest + " began, and follows it");
+            key
+                + ": "
+                + addition
+                + " was acknowledged before "
+                + latest
+                + " began, but is ordered after it");
       }
       latest =
           latest == null || addition.begunNanos() - latest.begunNanos() > 0 ? addition : latest;

@@ -7,13 +7,13 @@ import org.junit.jupiter.api.Test;
 class AdditionLedgerTest {
   private final AdditionLedger ledger = new AdditionLedger("k");
 
-  private void expect(String text, int wrong) {
-    assertThat(ledger.violations(text.length(), place -> text.substring(place - 1, place)))
-        .hasSize(wrong);
+  private void expect(String text, int expectedViolations) {
+    assertThat(ledger.violations(text.length(), position -> text.substring(position - 1, position)))
+        .hasSize(expectedViolations);
   }
 
   @Test
-  void answeredAdditionsAreWhereTheyWereToldAndOpenOnesAnywhereOnce() {
+  void acknowledgedUpdatesKeepTheirPositionAndIndeterminateOnesAppearAtMostOnce() {
     ledger.answered("a", 1, 0, 9);
     ledger.answered("b", 3, 5, 9);
     ledger.lost("c");
@@ -24,19 +24,19 @@ class AdditionLedgerTest {
     expect("aeb", 1);
     expect("ac", 1);
     expect("bca", 2);
-    assertThat(ledger.violations(4, place -> null)).isEmpty();
-    assertThat(ledger.violations(5, place -> null)).hasSize(1);
+    assertThat(ledger.violations(4, position -> null)).isEmpty();
+    assertThat(ledger.violations(5, position -> null)).hasSize(1);
   }
 
   @Test
-  void noTwoAreToldOnePlace() {
+  void reportsTwoUpdatesAcknowledgedWithTheSamePosition() {
     ledger.answered("a", 1, 0, 9);
     ledger.answered("b", 1, 0, 9);
     expect("b", 1);
   }
 
   @Test
-  void orderIsThatOfRealTime() {
+  void reportsAnOrderThatContradictsRealTime() {
     ledger.answered("a", 1, 5, 9);
     ledger.answered("b", 2, 1, 4);
     expect("ab", 1);

@@ -20,19 +20,21 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * Writers that add to strong objects all the time, on each port of several nodes. A writer has one
- * node and the objects of one range, so that it waits for the leader of no other range. Tells how
- * long after a fault each object takes writes again through each node.
+ * Continuously appends to strings (over Redis) and increments counters (over HTTP) in strong
+ * buckets, and measures how long after a fault each object accepts writes again through each node.
+ *
+ * <p>Each writer uses one node and the objects of one range, so it never waits for the leader of
+ * another range.
  */
 final class AdditionWorkload {
-  /** Ways to a node. */
+  /** The ports through which a client can connect to a node. */
   enum Port {
     REDIS,
     REDIS_CLUSTER,
     HTTP
   }
 
-  /** Object as one node's clients see it. */
+  /** One object, as accessed through one port of one node. */
   record Access(TestNode node, Port port, String key) implements Comparable<Access> {
     @Override
     public int compareTo(Access other) {
@@ -40,28 +42,34 @@ final class AdditionWorkload {
     }
   }
 
-  private static final int RANGES = 16; // of a test cluster
-  private static final int WORD = 6;
+  private static final int RANGES = 16; // number of ranges in a test cluster
+  private static final int WORD_LENGTH = 6;
 
-  /** Length of every second request to Redis: long enough that its replies need their own row. */
+  /**
+   * Number of commands in every second Redis request. The pipeline is long enough that the leader
+   * stores its replies in a separate row.
+   */
   private static final int PIPELINED = 20;
 
-  private static final int UNKNOWN = 0; // place of an addition that may have been done
-  private static final int REFUSED = -1; // of one that was not
+  private static final int UNKNOWN = 0; // position of an update that may have been applied
+  private static final int REFUSED = -1; // position of an update that was rejected
 
   private final String fresh = Paths.fresh("additions");
   private final List<TestNode> nodes;
   private final Map<Port, Map<String, AdditionLedger>> ledgers = new TreeMap<>();
-  private final Map<Access, Long> recovered = new ConcurrentHashMap<>(); // ns
-  private final AtomicInteger words = new AtomicInteger((int) Math.pow(36, WORD - 1));
+  private final Map<Access, Long> recovered = new ConcurrentHashMap<>(); // recovery time in ns
+  private final AtomicInteger words = new AtomicInteger((int) Math.pow(36, WORD_LENGTH - 1));
   private final AtomicInteger answered = new AtomicInteger();
   private final Queue<String> unclear = new ConcurrentLinkedQueue<>();
-  private final AtomicBoolean over = new AtomicBoolean();
+  private final AtomicBoolean stopped = new AtomicBoolean();
   private volatile long faultNanos;
   private volatile boolean isFaulty;
 
   /**
-   * @param nodes that are asked
+   * Creates the workload and its strong bucket.
+   *
+   * @param nodes the nodes that receive the requests
+   * @param objects number of objects to write through each port
    */
   AdditionWorkload(List<TestNode> nodes, Map<Port, Integer> objects) {
     this.nodes = List.copyOf(nodes);
@@ -90,7 +98,10 @@ final class AdditionWorkload {
     return spread.rangeOf(Key.of(bucketOf(port), key), RANGES);
   }
 
-  /** Starts the writers. Every other range is left alone until the fault: nobody leads it then. */
+  /**
+   * Starts the writers. Odd-numbered ranges receive no writes before the fault, so they have no
+   * leader when the fault begins.
+   */
   Work.Running<Integer> start() {
     record Share(TestNode node, Port port, int range, List<String> keys) {}
     List<Share> shares = new ArrayList<>();
@@ -119,8 +130,8 @@ final class AdditionWorkload {
   private int write(TestNode node, Port port, List<String> keys, Predicate<Boolean> isTime)
       throws IOException {
     int count = 0;
-    try (Writer writer = port == Port.HTTP ? new OfHttp(node) : new OfRedis(node, port)) {
-      while (!over.get()) {
+    try (Writer writer = port == Port.HTTP ? new HttpWriter(node) : new RedisWriter(node, port)) {
+      while (!stopped.get()) {
         Work.think();
         if (isTime.test(isFaulty)) {
           int length = port != Port.HTTP && count % 2 == 0 ? PIPELINED : 1;
@@ -164,28 +175,31 @@ final class AdditionWorkload {
     return answered.get();
   }
 
-  /** Replies that told a client of Redis that a command may have been done, or not. */
+  /** Returns the Redis error replies that left it unknown whether the command was applied. */
   List<String> unclearOfRedis() {
     return List.copyOf(unclear);
   }
 
-  /** Notes that the fault begins now. */
+  /** Records that the fault begins now. */
   void disturbed() {
     faultNanos = System.nanoTime();
     isFaulty = true;
   }
 
-  /** Whether the last write to each object through each node was answered. */
+  /** Returns whether the latest write to every object through every node was acknowledged. */
   boolean hasRecovered() {
     return !pauses().containsValue(Long.MAX_VALUE);
   }
 
   void finish(Work.Running<Integer> running) {
-    over.set(true);
+    stopped.set(true);
     running.join();
   }
 
-  /** Milliseconds from the fault until each object took writes again; those that never did last. */
+  /**
+   * Returns the milliseconds from the fault until each object accepted writes again, or {@code
+   * Long.MAX_VALUE} for an object that has not recovered.
+   */
   Map<Access, Long> pauses() {
     Map<Access, Long> pauses = new TreeMap<>();
     ledgers.forEach(
@@ -201,7 +215,10 @@ final class AdditionWorkload {
     return pauses;
   }
 
-  /** What does not fit the answers, by the word of the first node. */
+  /**
+   * Reads every object through the first node, and returns the ways in which the values contradict
+   * the responses that the writers received.
+   */
   List<String> violations() {
     List<String> all = new ArrayList<>();
     for (Port port : ledgers.keySet()) {
@@ -217,13 +234,16 @@ final class AdditionWorkload {
       return ledger.violations(text.isEmpty() ? 0 : Integer.parseInt(text), place -> null);
     }
     return ledger.violations(
-        text.length() / WORD, place -> text.substring((place - 1) * WORD, place * WORD));
+        text.length() / WORD_LENGTH,
+        place -> text.substring((place - 1) * WORD_LENGTH, place * WORD_LENGTH));
   }
 
-  /** Connection of one writer. */
+  /** The connection of one writer to its node. */
   private interface Writer extends AutoCloseable {
     /**
-     * @return for each word the place of its addition, {@link #UNKNOWN} or {@link #REFUSED}
+     * Applies one update per word to the key.
+     *
+     * @return for each word, the position of its update, {@link #UNKNOWN} or {@link #REFUSED}
      */
     List<Integer> add(String key, List<String> words) throws IOException;
 
@@ -231,10 +251,10 @@ final class AdditionWorkload {
     void close() throws IOException;
   }
 
-  private final class OfRedis implements Writer {
+  private final class RedisWriter implements Writer {
     private final RespClient client;
 
-    OfRedis(TestNode node, Port port) {
+    RedisWriter(TestNode node, Port port) {
       client = port == Port.REDIS ? node.redis() : node.redisCluster();
     }
 
@@ -245,7 +265,7 @@ final class AdditionWorkload {
     }
 
     private int placeIn(String reply) {
-      int place = reply.matches("[0-9]+") ? Integer.parseInt(reply) / WORD : refusal(reply);
+      int place = reply.matches("[0-9]+") ? Integer.parseInt(reply) / WORD_LENGTH : refusal(reply);
       if (place == UNKNOWN) {
         unclear.add(reply);
       }
@@ -258,11 +278,11 @@ final class AdditionWorkload {
     }
   }
 
-  private final class OfHttp implements Writer {
+  private final class HttpWriter implements Writer {
     private final Session session = new Session();
     private final TestNode node;
 
-    OfHttp(TestNode node) {
+    HttpWriter(TestNode node) {
       this.node = node;
     }
 

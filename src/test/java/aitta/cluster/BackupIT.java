@@ -31,8 +31,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * A cluster under writes is saved, and restored into empty ones of other sizes: all that was
- * acknowledged before is there, and they take new writes like any other.
+ * Backs up a cluster while clients write to it, and restores the backup into empty clusters of
+ * other sizes. Each restored cluster must contain every write that was acknowledged before the
+ * backup began, and must accept new writes.
  */
 @AcceptanceTest
 class BackupIT {
@@ -41,14 +42,15 @@ class BackupIT {
   private static final Key VISITS = Key.of("sums", "visits");
   private static final Key TODAY = Key.of("sums", "today");
   private static final Key ANN = Key.of("sums", "scores").inRanking("ann");
-  private static final WriteOptions PATIENT = // an addition is not repeated
+  // The timeout is long because the client does not retry increments.
+  private static final WriteOptions LONG_TIMEOUT =
       WriteOptions.DEFAULT.timeout(Duration.ofSeconds(20));
   private static final BigDecimal LARGE = new BigDecimal("9".repeat(40));
   private static final int WRITERS = 3;
 
   private Path folder;
   private final AtomicIntegerArray acknowledged = new AtomicIntegerArray(WRITERS);
-  private String seenTwo;
+  private String contextOfSiblings;
   private ReadResult.Found seatBefore;
   private final int[] before = new int[WRITERS];
 
@@ -69,9 +71,10 @@ class BackupIT {
 
   @Test
   @FaultyCluster(nodes = 3)
-  void whatWasAcknowledgedBeforeIsInAClusterThatIsMadeOfIt(Faults faults) throws IOException {
-    save(faults.cluster());
-    // Each range has one owner: what is gathered from all nodes is there while all are, or not.
+  void restoredClusterContainsEveryWriteAcknowledgedBeforeTheBackup(Faults faults)
+      throws IOException {
+    writeAndBackUp(faults.cluster());
+    // With one replica per range, a cluster-wide listing is complete only while all nodes are up.
     TestCluster other =
         TestCluster.of("restored", 2).with("AITTA_REPLICAS", "1").with("AITTA_RANGES", "32");
     try (TestCluster restored = other.start()) {
@@ -83,8 +86,8 @@ class BackupIT {
   @Test
   @Tag("endurance")
   @FaultyCluster(nodes = 3)
-  void itIsAlsoInOneNodeAndInFour(Faults faults) throws IOException {
-    save(faults.cluster());
+  void backupOfThreeNodesRestoresIntoOneNodeAndIntoFour(Faults faults) throws IOException {
+    writeAndBackUp(faults.cluster());
     try (TestCluster one = TestCluster.of("restore-1", 1).with("AITTA_RANGES", "32").start()) {
       restoreInto(one);
     }
@@ -94,10 +97,10 @@ class BackupIT {
     }
   }
 
-  private void save(TestCluster cluster) throws IOException {
+  private void writeAndBackUp(TestCluster cluster) throws IOException {
     folder = cluster.home().resolve("backups");
     try (AittaClient client = clientOf(cluster)) {
-      fillOddThings(client);
+      writeEdgeCases(client);
       fillNumbers(client);
       AtomicBoolean stop = new AtomicBoolean();
       List<CompletableFuture<Void>> writers = new ArrayList<>();
@@ -157,7 +160,7 @@ class BackupIT {
 
   private static void fillNumbers(AittaClient client) {
     makeStrong(client, "sums");
-    WriteOptions days = PATIENT.ttl(Duration.ofDays(9));
+    WriteOptions days = LONG_TIMEOUT.ttl(Duration.ofDays(9));
     for (int i = 0; i < 3; i++) {
       add(client, VISITS, 2);
       client.add(TODAY, new BigDecimal("0.5"), days);
@@ -170,16 +173,16 @@ class BackupIT {
   }
 
   private static BigDecimal add(AittaClient client, Key key, int number) {
-    return client.add(key, BigDecimal.valueOf(number), PATIENT);
+    return client.add(key, BigDecimal.valueOf(number), LONG_TIMEOUT);
   }
 
-  private void fillOddThings(AittaClient client) {
+  private void writeEdgeCases(AittaClient client) {
     client.buckets().change("clock", BucketChange.nothing().latestWins().w("all"));
     client.buckets().change("reset", BucketChange.nothing().strict(true));
     client.buckets().reset("reset");
     client.put(Key.of("odd", "two"), Value.text("1"), WriteOptions.DEFAULT.beside());
     client.put(Key.of("odd", "two"), Value.text("2"), WriteOptions.DEFAULT.beside());
-    seenTwo = client.get(Key.of("odd", "two")).context();
+    contextOfSiblings = client.get(Key.of("odd", "two")).context();
     byte[] large = new byte[300_000];
     large[7] = 7;
     client.put(
@@ -215,11 +218,12 @@ class BackupIT {
           .untilAsserted(
               () -> assertThat(summary).endsWith(" " + client.buckets().list(null).count()));
       check(client);
-      takeNewWrites(client);
+      checkNewWrites(client);
       exportAndImportNumbers(aitta, client, cluster.home().resolve("sums.ndjson"));
       assertThat(aitta.run("restore " + monday + " --merge --no-verify --from-range 3 -o json"))
           .isZero();
-      assertThat(text(client, Key.of("odd", "two"))).containsExactly("both"); // joined, not put
+      // The restore merged the old versions in, and the newer write supersedes them.
+      assertThat(text(client, Key.of("odd", "two"))).containsExactly("both");
       append(client, 1, "carl");
       assertThat(aitta.run("restore " + monday + " --merge --no-verify --bucket redis-0")).isZero();
       assertThat(aitta.run("restore " + monday + " --no-verify --bucket redis-0 --as queues"))
@@ -231,7 +235,7 @@ class BackupIT {
     }
   }
 
-  /** The import replaces what was added since the export. */
+  /** Checks that importing an export overwrites the increments made since the export. */
   private void exportAndImportNumbers(CommandLineRun aitta, AittaClient client, Path file) {
     assertThat(aitta.run("export sums " + file)).as(aitta.err()).isZero();
     List.of(VISITS, TODAY, ANN).forEach(key -> add(client, key, 100));
@@ -311,10 +315,13 @@ class BackupIT {
         .contains("clock", "many", "odd", "seats", "sums");
   }
 
-  /** With what was seen before, and without: each supersedes what it covers, and none is lost. */
-  private void takeNewWrites(AittaClient client) {
+  /**
+   * Writes to the restored cluster, with and without a context read before the backup. Each write
+   * must supersede exactly the versions that its context covers.
+   */
+  private void checkNewWrites(AittaClient client) {
     Key two = Key.of("odd", "two");
-    client.put(two, Value.text("both"), WriteOptions.DEFAULT.after(seenTwo));
+    client.put(two, Value.text("both"), WriteOptions.DEFAULT.after(contextOfSiblings));
     assertThat(text(client, two)).containsExactly("both");
     Key seat = Key.of("seats", "1a");
     StoredVersion restored = ((ReadResult.Found) client.get(seat)).version();

@@ -16,7 +16,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Requests that HTTP permits and Aitta does not: each is told what was wrong, and does nothing. */
+/**
+ * Sends requests that are valid HTTP but invalid for Aitta. Each must be rejected with a problem
+ * document and have no effect.
+ */
 @AcceptanceTest
 @ExtendWith(SharedCluster.class)
 class BadRequestIT {
@@ -64,7 +67,7 @@ class BadRequestIT {
         "%7B%22%7D",
         "%EF%BF%BD"
       })
-  void everyByteOfAKeyIsKept(String key) throws IOException {
+  void acceptsKeysWithArbitraryBytes(String key) throws IOException {
     String bucket = Paths.fresh("bytes");
     String path = "/v1/buckets/" + bucket + "/keys/" + key;
     try (RawHttpConnection connection = node.connect()) {
@@ -108,7 +111,7 @@ class BadRequestIT {
           .exchange("PUT", "/v1/buckets/b/keys/", new byte[1])
           .expectProblem(400, "invalid-request");
       connection.exchange("GET", "/v1/buckets/b/keys/", null).expectProblem(400, "invalid-request");
-      // A bare slash makes a second segment, which no resource has.
+      // An unencoded slash starts another path segment, which matches no resource.
       assertThat(connection.exchange("PUT", "/v1/buckets/b/keys/a/b", new byte[1]).status())
           .isIn(400, 404);
     }
@@ -116,7 +119,7 @@ class BadRequestIT {
 
   @ParameterizedTest
   @ValueSource(strings = {".hidden", "..", "a%2Fb", "a%20b", "%C3%A4", "a+b", "a%00", "%", "a~b"})
-  void impossibleBucketNamesAreRefused(String bucket) throws IOException {
+  void rejectsInvalidBucketNames(String bucket) throws IOException {
     try (RawHttpConnection connection = node.connect()) {
       connection
           .exchange("PUT", "/v1/buckets/" + bucket + "/keys/k", new byte[1])
@@ -132,7 +135,7 @@ class BadRequestIT {
   }
 
   @Test
-  void contextThatWasDamagedCutOrMadeForAnotherKeyIsRefused() {
+  void rejectsContextThatIsCorruptTruncatedOrForAnotherKey() {
     Random random = Seeds.random("damaged contexts");
     String key = Paths.fresh("context");
     String context = client.put(Paths.key("b", key), "first").expect(204).context();
@@ -165,7 +168,7 @@ class BadRequestIT {
   }
 
   @Test
-  void headersBeyondAllMeasureAreRefused() throws IOException {
+  void rejectsOversizedOrTooManyHeaders() throws IOException {
     try (RawHttpConnection connection = node.connect()) {
       connection.sendInBackground(
           RawHttpConnection.request("GET", "/v1/cluster", null, "X-Long", "x".repeat(100_000)));
@@ -183,7 +186,7 @@ class BadRequestIT {
   }
 
   @Test
-  void uriIsTakenUpTo8KibAndRefusedFarAbove() throws IOException {
+  void acceptsUriOf8KibAndRejectsMuchLongerOnes() throws IOException {
     try (RawHttpConnection connection = node.connect()) {
       String prefix = "/v1/buckets/b/keys?prefix=" + "%41".repeat(1024);
       String longest = prefix + "&after=" + "%41".repeat(1024) + "&limit=";
@@ -209,8 +212,7 @@ class BadRequestIT {
     "POST, /health/live, GET",
     "PATCH, /v1/buckets/b, DELETE GET PUT",
   })
-  void methodThatAResourceHasNotIsRefusedWithThoseItHas(
-      String method, String path, String allowed) {
+  void unsupportedMethodReturns405WithAllowHeader(String method, String path, String allowed) {
     Reply reply = client.send(method, path, new byte[0]);
     reply.expectProblem(405, "method-not-allowed");
     assertThat(Arrays.asList(reply.need("Allow").split("\\s*,\\s*")))
@@ -253,7 +255,7 @@ class BadRequestIT {
         "strict=",
         "explain=perhaps"
       })
-  void impossibleParametersOfAReadAreRefused(String query) throws IOException {
+  void rejectsInvalidReadParameters(String query) throws IOException {
     try (RawHttpConnection connection = node.connect()) {
       connection
           .exchange("GET", Paths.key("b", "parameters") + "?" + query, null)
@@ -280,7 +282,7 @@ class BadRequestIT {
         "ttl=",
         "ttl=99999999999999999999d"
       })
-  void impossibleParametersOfAWriteAreRefusedAndNothingIsWritten(String query) {
+  void rejectsInvalidWriteParametersWithoutWriting(String query) {
     String path = Paths.key("b", Paths.fresh("parameters"));
     client.put(path + "?" + query, "x").expectProblem(400, "invalid-request");
     client.get(path).expectProblem(404, "not-found");
@@ -308,7 +310,7 @@ class BadRequestIT {
         "{\"r\":\"one\"}{}",
         "{\"r\":\"one\",\"ttl\":\"0s\"}"
       })
-  void impossiblePropertiesOfABucketAreRefusedAndChangeNothing(String json) {
+  void rejectsInvalidBucketPropertiesWithoutChangingAny(String json) {
     String path = Paths.bucket(Paths.fresh("properties"));
     JsonNode before = client.get(path).expect(200).json();
     client.putJson(path, json).expectProblem(400, "invalid-request");
@@ -316,7 +318,7 @@ class BadRequestIT {
   }
 
   @Test
-  void propertiesNestedWithoutEndAreRefused() {
+  void rejectsDeeplyNestedOrNonJsonBucketProperties() {
     String path = Paths.bucket(Paths.fresh("properties"));
     client.putJson(path, "{\"r\":" + "[".repeat(20_000)).expectProblem(400, "invalid-request");
     client

@@ -24,13 +24,13 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * Programs that were made for Redis, and know one address. Behind it is a load balancer, which
- * takes them to a node that lives.
+ * Runs third-party Redis client libraries that are configured with a single address. A load
+ * balancer at that address forwards each connection to a live node.
  */
 @AcceptanceTest
 @Tag("external")
 class BalancedProgramsIT {
-  private static final Duration PATIENCE = Duration.ofMinutes(2);
+  private static final Duration TIMEOUT = Duration.ofMinutes(2);
   private static final Path SCRIPTS = Path.of("src/test/resources/aitta/cluster");
 
   private final String fresh = Paths.fresh("balanced");
@@ -38,15 +38,18 @@ class BalancedProgramsIT {
   private DelayRelay balancer;
 
   @AfterEach
-  void endAll() {
+  void closeAll() {
     programs.forEach(LineProcess::close);
     if (balancer != null) {
       balancer.close();
     }
   }
 
-  /** Takes connections to the first node, and to others while that is away. */
-  private void balance(Faults faults) throws IOException {
+  /**
+   * Starts a load balancer that forwards connections to the first node, or to another node while
+   * the first is down.
+   */
+  private void startLoadBalancer(Faults faults) throws IOException {
     balancer =
         new DelayRelay(
             "127.0.0.1",
@@ -68,22 +71,27 @@ class BalancedProgramsIT {
     return program;
   }
 
-  /** Waits until each program has printed more lines that begin so. */
+  /**
+   * Waits until each program has printed {@code more} further lines that begin with {@code start}.
+   */
   private void awaitMore(int more, String start) {
     List<Integer> targets =
         programs.stream().map(program -> program.lines(start).size() + more).toList();
-    await("all programs to go on")
-        .atMost(PATIENCE)
+    await("all programs to make progress")
+        .atMost(TIMEOUT)
         .pollInterval(Duration.ofMillis(50))
-        .failFast("a program has ended", () -> !programs.stream().allMatch(LineProcess::isAlive))
+        .failFast("a program has exited", () -> !programs.stream().allMatch(LineProcess::isAlive))
         .until(
             () ->
                 IntStream.range(0, targets.size())
                     .allMatch(i -> programs.get(i).lines(start).size() >= targets.get(i)));
   }
 
-  /** Kills the node that the programs use, and starts it again; they have to go on all the time. */
-  private void disturb(Faults faults, String progress) {
+  /**
+   * Kills and restarts the node that the programs are connected to. The programs must make progress
+   * in every phase.
+   */
+  private void killAndRestartNode(Faults faults, String progress) {
     awaitMore(20, progress);
     faults.node(0).kill();
     awaitMore(20, progress);
@@ -93,18 +101,18 @@ class BalancedProgramsIT {
 
   @Test
   @FaultyCluster(nodes = 3)
-  void countersLocksAndLimitsHold(Faults faults) throws Exception {
+  void countersLocksAndRateLimitsStayCorrectAcrossANodeFailure(Faults faults) throws Exception {
     Installed.requireFile(
         Path.of("/usr/lib/python3/dist-packages/django_redis"), "python3-django-redis");
     Installed.requireNpmPackage("rate-limit-redis");
-    balance(faults);
+    startLoadBalancer(faults);
     LineProcess counters = start("/usr/bin/python3", "counters.py");
     LineProcess locked = start("/usr/bin/python3", "locked.py");
     LineProcess limits = start("node", "limits.mjs");
-    disturb(faults, "");
+    killAndRestartNode(faults, "");
 
-    await("the limits to be reached, and that of a second to end")
-        .atMost(PATIENCE)
+    await("both rate limits to be reached, and the per-second limit to reset")
+        .atMost(TIMEOUT)
         .until(
             () ->
                 !limits.lines("/hour 429").isEmpty()
@@ -120,19 +128,20 @@ class BalancedProgramsIT {
   @Test
   @Tag("endurance")
   @FaultyCluster(nodes = 3)
-  void cacheOfRailsCountsWhatItSays(Faults faults) throws Exception {
+  void railsCacheCounterKeepsEveryAcknowledgedIncrement(Faults faults) throws Exception {
     Installed.requireProgram("ruby", "ruby");
     assertThatCode(() -> Children.run(List.of("ruby", "-ractive_support", "-e", "0")))
         .as("loading ActiveSupport; on Debian, run `apt-get install ruby-activesupport`")
         .doesNotThrowAnyException();
-    balance(faults);
+    startLoadBalancer(faults);
     LineProcess cached = start("ruby", "cached.rb");
-    disturb(faults, "added");
+    killAndRestartNode(faults, "added");
     counted(faults, cached, fresh);
   }
 
   /**
-   * Reads a counter once its program has ended; it has what was acknowledged, and may have more.
+   * Stops the program and returns the value of its counter, which must be between the numbers of
+   * acknowledged and attempted increments.
    */
   private static int counted(Faults faults, LineProcess adding, String key) throws Exception {
     int tried = Integer.parseInt(adding.end().replace("tried ", ""));
@@ -146,7 +155,7 @@ class BalancedProgramsIT {
   @Test
   @Tag("endurance")
   @FaultyCluster(nodes = 3)
-  void lockOfSpringHasOneHolderAndWakesWhoWaits(Faults faults, @TempDir Path folder)
+  void springLockIsMutuallyExclusiveAndWakesWaiters(Faults faults, @TempDir Path folder)
       throws Exception {
     countUnderALock(LockedCounter.Library.SPRING, faults, folder);
   }
@@ -154,18 +163,18 @@ class BalancedProgramsIT {
   @Test
   @Tag("endurance")
   @FaultyCluster(nodes = 3)
-  void lockOfRedissonHasOneHolderAndWakesWhoWaits(Faults faults, @TempDir Path folder)
+  void redissonLockIsMutuallyExclusiveAndWakesWaiters(Faults faults, @TempDir Path folder)
       throws Exception {
     countUnderALock(LockedCounter.Library.REDISSON, faults, folder);
   }
 
   private void countUnderALock(LockedCounter.Library library, Faults faults, Path folder)
       throws Exception {
-    balance(faults);
+    startLoadBalancer(faults);
     for (int i = 0; i < 2; i++) {
       programs.add(LockedCounter.start(library, "127.0.0.1", balancer.port(), folder));
     }
-    disturb(faults, LockedCounter.FREE);
+    killAndRestartNode(faults, LockedCounter.FREE);
     List<Integer> before = programs.stream().map(one -> LockedCounter.waits(one).size()).toList();
     awaitMore(30, LockedCounter.FREE);
     int counted = 0;
@@ -183,9 +192,9 @@ class BalancedProgramsIT {
   @Test
   @Tag("endurance")
   @FaultyCluster(nodes = 3)
-  void chatGoesOnOnceTheNodeOfItsServersIsBack(Faults faults) throws Exception {
+  void socketIoChatDeliversAllMessagesAfterItsNodeRestarts(Faults faults) throws Exception {
     Installed.requireNpmPackage("socket.io");
-    balance(faults);
+    startLoadBalancer(faults);
     start("node", "chat.mjs");
     start("node", "chat.mjs");
     awaitAll("first");
@@ -208,10 +217,9 @@ class BalancedProgramsIT {
   @EnumSource
   @Tag("endurance")
   @FaultyCluster(nodes = 3)
-  void jobsAreDoneThoughTheNodeOfTheirWorkerEnds(JobProgram program, Faults faults)
-      throws Exception {
+  void jobsCompleteAfterTheWorkersNodeIsKilled(JobProgram program, Faults faults) throws Exception {
     program.requireInstalled();
-    balance(faults);
+    startLoadBalancer(faults);
     LineProcess sender = start(program.sender());
     LineProcess worker = start(program.worker());
     awaitJobs(JobProgram.JOBS / 4);
@@ -225,8 +233,8 @@ class BalancedProgramsIT {
     faults.node(0).startAndAwaitReady();
     sender.end();
     List<String> sent = sender.lines("sent");
-    await("all jobs to be done but for those that are lost with connections")
-        .atMost(PATIENCE)
+    await("all jobs to complete, except those lost with a broken connection")
+        .atMost(TIMEOUT)
         .until(
             () ->
                 lost(sent.subList(early, sent.size())).isEmpty()
@@ -235,7 +243,7 @@ class BalancedProgramsIT {
   }
 
   private void awaitJobs(int count) {
-    await(count + " jobs to be done").atMost(PATIENCE).until(() -> done().size() >= count);
+    await(count + " jobs to be done").atMost(TIMEOUT).until(() -> done().size() >= count);
   }
 
   private Set<String> done() {
@@ -249,12 +257,12 @@ class BalancedProgramsIT {
     return sent.stream().filter(job -> !done.contains(job.replace("sent", "done"))).toList();
   }
 
-  /** Has each say something until all have heard it. */
+  /** Makes each chat server send a message repeatedly until every server has received it. */
   private void awaitAll(String text) {
     for (LineProcess from : programs) {
       String own = text + programs.indexOf(from);
-      await(own + " to be heard by all")
-          .atMost(PATIENCE)
+      await(own + " to reach every server")
+          .atMost(TIMEOUT)
           .until(
               () -> {
                 from.say(own);

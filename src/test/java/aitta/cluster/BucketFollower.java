@@ -13,11 +13,11 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Program that has a bucket of its own, and keeps it like the cluster's by following that. Where
- * its node fails it goes on at the next one, with its last cursor.
+ * A client that maintains a local copy of a bucket's ETags by reading the bucket's change feed. If
+ * its node fails, the client resumes from its last cursor on the next node.
  */
 final class BucketFollower {
-  private static final int PATIENCE_MILLIS = 5_000;
+  private static final int TIMEOUT_MILLIS = 5_000;
   private static final ObjectMapper JSON = new ObjectMapper();
 
   private final List<TestNode> nodes;
@@ -26,10 +26,12 @@ final class BucketFollower {
   private String cursor = "0";
   private int node;
   private int lines;
-  private int begun; // feeds that it has opened
+  private int feedRequests; // number of feed requests sent
 
   /**
-   * @param first index of the node that it asks first
+   * Creates a follower that starts at the beginning of the feed.
+   *
+   * @param first index of the node to connect to first
    */
   BucketFollower(List<TestNode> nodes, String bucket, int first) {
     this.nodes = nodes;
@@ -37,16 +39,19 @@ final class BucketFollower {
     this.node = first;
   }
 
-  /** Follows until a feed has ended in order. Returns whether one has. */
+  /**
+   * Reads one feed response. Returns true if the response ended normally, and false if the
+   * connection failed or the cursor had expired.
+   */
   boolean follow(String wait) {
-    TestNode asked = nodes.get(node % nodes.size());
-    begun++;
+    TestNode target = nodes.get(node % nodes.size());
+    feedRequests++;
     try {
       HttpURLConnection connection =
           (HttpURLConnection)
-              URI.create(asked.url() + path + cursor + "&wait=" + wait).toURL().openConnection();
-      connection.setConnectTimeout(PATIENCE_MILLIS);
-      connection.setReadTimeout(PATIENCE_MILLIS);
+              URI.create(target.url() + path + cursor + "&wait=" + wait).toURL().openConnection();
+      connection.setConnectTimeout(TIMEOUT_MILLIS);
+      connection.setReadTimeout(TIMEOUT_MILLIS);
       if (connection.getResponseCode() == 410) {
         etags.clear();
         cursor = "0";
@@ -56,17 +61,17 @@ final class BucketFollower {
           new BufferedReader(
               new InputStreamReader(connection.getInputStream(), StandardCharsets.UTF_8))) {
         for (String line = feed.readLine(); line != null; line = feed.readLine()) {
-          take(line);
+          applyLine(line);
         }
       }
       return true;
-    } catch (IOException cut) {
+    } catch (IOException failure) {
       node++;
       return false;
     }
   }
 
-  private void take(String line) throws IOException {
+  private void applyLine(String line) throws IOException {
     if (line.isEmpty()) {
       return;
     }
@@ -81,13 +86,13 @@ final class BucketFollower {
     }
   }
 
-  /** What it knows: the entity tag of each key. */
+  /** Returns the latest known ETag of each key. */
   Map<String, String> etags() {
     return etags;
   }
 
   @Override
   public String toString() {
-    return lines + " lines in " + begun + " feeds";
+    return lines + " lines in " + feedRequests + " feeds";
   }
 }

@@ -24,7 +24,7 @@ class BulkDeletionIT {
           .until(() -> delete(origin, cluster.nodes()).endsWith("-sharded"));
     }
 
-    // In a new cluster this is the oldest node, which hosts the shard coordinator.
+    // In a new cluster, node 0 is the oldest node and therefore hosts the shard coordinator.
     cluster.node(0).kill();
     List<TestNode> survivors = cluster.nodes().subList(1, 3);
     for (TestNode origin : survivors) {
@@ -34,8 +34,8 @@ class BulkDeletionIT {
   }
 
   /**
-   * Writes a key, deletes it by its prefix, and waits until all observers report that. Returns the
-   * location of the report.
+   * Writes a key, deletes it by prefix, and waits until all observers report the deletion as done.
+   * Returns the location of the progress report.
    */
   private String delete(TestNode origin, List<TestNode> observers) {
     String key = Paths.key(bucket, "p-1");

@@ -13,24 +13,28 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Many small records on one small node: what is kept is bounded by the disk, not by memory.
+ * Writes many small records to one node with a small heap, to show that capacity is limited by the
+ * disk and not by memory.
  *
- * <p>{@code -Daitta.bulk.records=5000000} is the goal that the node's memory is set for.
+ * <p>The node's memory settings are sized for {@code -Daitta.bulk.records=5000000}.
  */
 @AcceptanceTest
 class BulkIT {
   private static final int RECORDS = Integer.getInteger("aitta.bulk.records", 400_000);
   private static final int CONNECTIONS = 32;
 
-  /** Requests under way on each connection; the next is sent when the first of them is answered. */
-  private static final int UNDER_WAY = 16;
+  /** Maximum number of pipelined requests in flight on each connection. */
+  private static final int MAX_IN_FLIGHT = 16;
 
-  /** After a restart every record is read up to this many, then every second, third, … */
+  /**
+   * Approximate number of records to read back after the restart. A larger data set is sampled at
+   * even intervals.
+   */
   private static final int READ_BACK = 200_000;
 
   @Test
   @Tag("endurance")
-  void manySmallRecordsFitIntoASmallNodeAndOutliveIt() {
+  void nodeWithSmallHeapStoresManyRecordsAndKeepsThemAfterAKill() {
     TestCluster bulk = TestCluster.of("bulk", 1).heap("512m").with("AITTA_RANGES", "128");
     try (TestCluster cluster = bulk.start()) {
       TestNode node = cluster.node(0);
@@ -41,7 +45,7 @@ class BulkIT {
       node.kill();
       start = System.nanoTime();
       node.start();
-      // What was not flushed is replayed, so this does not grow with the number of records.
+      // Only unflushed writes are replayed, so recovery time is independent of the record count.
       node.awaitReady(Duration.ofSeconds(60));
       report("back after kill -9", 1, start);
 
@@ -53,10 +57,13 @@ class BulkIT {
     }
   }
 
-  /** One worker's share of the records, in a window of requests that moves on answer by answer. */
+  /**
+   * Writes or reads one worker's share of the records, using a sliding window of pipelined
+   * requests.
+   */
   private static int exchange(TestNode node, int worker, int stride, boolean write)
       throws IOException {
-    Deque<Integer> underWay = new ArrayDeque<>();
+    Deque<Integer> inFlight = new ArrayDeque<>();
     int done = 0;
     try (RawHttpConnection connection = node.connect()) {
       ByteArrayOutputStream batch = new ByteArrayOutputStream();
@@ -66,20 +73,20 @@ class BulkIT {
             write
                 ? RawHttpConnection.request("PUT", path, value(i))
                 : RawHttpConnection.request("GET", path, null));
-        underWay.add(i);
-        if (underWay.size() == UNDER_WAY) {
+        inFlight.add(i);
+        if (inFlight.size() == MAX_IN_FLIGHT) {
           connection.send(batch.toByteArray());
           batch.reset();
-          // Half of the window stays under way, so that neither side waits for the other.
-          while (underWay.size() > UNDER_WAY / 2) {
-            check(connection.read(), underWay.remove(), write);
+          // Half of the window stays in flight, so that neither client nor server is idle.
+          while (inFlight.size() > MAX_IN_FLIGHT / 2) {
+            check(connection.read(), inFlight.remove(), write);
             done++;
           }
         }
       }
       connection.send(batch.toByteArray());
-      while (!underWay.isEmpty()) {
-        check(connection.read(), underWay.remove(), write);
+      while (!inFlight.isEmpty()) {
+        check(connection.read(), inFlight.remove(), write);
         done++;
       }
     }
@@ -98,7 +105,7 @@ class BulkIT {
     return String.format("record-%09d", i);
   }
 
-  /** 100 bytes that no other record has. */
+  /** Returns a 100-byte value that is unique to record {@code i}. */
   private static byte[] value(int i) {
     byte[] value = new byte[100];
     Arrays.fill(value, (byte) '.');

@@ -9,20 +9,19 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A well-behaved client on one connection that it never gives up: it reads and writes all the time,
- * and remembers the first thing that went wrong. Whatever others do to the node, it must not
- * notice.
+ * A well-behaved client that continuously reads and writes over one connection, and records its
+ * first failure. Tests use it to show that misbehaving clients do not affect other clients.
  */
 final class Bystander implements AutoCloseable {
-  private final ScheduledExecutorService pace = Executors.newSingleThreadScheduledExecutor();
+  private final ScheduledExecutorService scheduler = Executors.newSingleThreadScheduledExecutor();
   private final RawHttpConnection connection;
   private final String path = Paths.key("bystander", Paths.fresh("key"));
-  private volatile Throwable trouble;
+  private volatile Throwable firstFailure;
   private volatile int rounds;
 
   Bystander(TestNode node) throws IOException {
     connection = node.connect();
-    pace.scheduleWithFixedDelay(this::round, 0, 50, TimeUnit.MILLISECONDS);
+    scheduler.scheduleWithFixedDelay(this::round, 0, 50, TimeUnit.MILLISECONDS);
   }
 
   private void round() {
@@ -34,8 +33,8 @@ final class Bystander implements AutoCloseable {
       connection.exchange("GET", "/health/ready", null).expect(200);
       rounds++;
     } catch (IOException | AssertionError e) {
-      trouble = e;
-      pace.shutdown();
+      firstFailure = e;
+      scheduler.shutdown();
     }
   }
 
@@ -44,12 +43,14 @@ final class Bystander implements AutoCloseable {
   }
 
   void assertUntroubled() {
-    assertThat(trouble).as("what a bystander met after %d rounds", rounds).isNull();
+    assertThat(firstFailure)
+        .as("failure of the well-behaved client after %d rounds", rounds)
+        .isNull();
   }
 
   @Override
   public void close() throws IOException {
-    pace.shutdownNow();
+    scheduler.shutdownNow();
     connection.close();
   }
 }

@@ -22,9 +22,9 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
 /**
- * The shopping cart of the paper (Dynamo, section 4.4): clients read, merge what they find, add an
- * item and write back what they have, while nodes die under them and are restarted. No "add to
- * cart" is forgotten, and who uses the Java client does not notice.
+ * Runs the shopping cart of the Dynamo paper (section 4.4) while nodes are killed and restarted.
+ * Each client reads a cart, merges the siblings, adds an item and writes the result back. No
+ * acknowledged item may be lost, and no call of the Java client may fail.
  */
 @AcceptanceTest
 class CartIT {
@@ -32,7 +32,8 @@ class CartIT {
   private static final int CARTS = 2;
 
   /**
-   * Then the clients take the next cart: the cost of an item must not grow with the test's time.
+   * Clients switch to a new cart after this many items, so that requests do not get slower as the
+   * test runs.
    */
   private static final int ITEMS_PER_CART = 200;
 
@@ -45,23 +46,23 @@ class CartIT {
 
   @Test
   @FaultyCluster(nodes = 3)
-  void noAcknowledgedItemIsMissingAndNoneIsInventedWhileNodesGoInTurn(Faults faults) {
+  void cartsKeepAllAcknowledgedItemsAndGainNoOthersWhileNodesRestart(Faults faults) {
     cluster = faults.cluster();
     Random random = faults.random();
     long[] seeds = random.longs(CLIENTS).toArray();
     TestNode killed = cluster.node(random.nextInt(3));
     JsonNode ring = ring();
-    try (AittaClient patient =
+    try (AittaClient javaClient =
             AittaClient.builder().node(killed.url()).deadline(Duration.ofSeconds(30)).build();
-        Work.Running<Integer> calling = Work.start(2, caller -> call(patient, caller));
+        Work.Running<Integer> calling = Work.start(2, caller -> call(javaClient, caller));
         Work.Running<Integer> shopping =
             Work.start(CLIENTS, client -> shop(client, new Random(seeds[client])))) {
-      // Moments are counted in items, not seconds: a slow machine sees the same story.
+      // Faults are triggered by item count, not by time, so a slow machine runs the same scenario.
       awaitItems(shopping, 10 + random.nextInt(40));
       killed.kill();
       awaitItems(shopping, 10 + random.nextInt(40));
       killed.startAndAwaitReady();
-      cluster.awaitAllUp(); // one at a time
+      cluster.awaitAllUp(); // Only one node is down at a time.
 
       TestNode restarted = cluster.node((cluster.nodes().indexOf(killed) + 1) % 3);
       assertThat(restarted.term()).as("exit code of %s after SIGTERM", restarted.id()).isZero();
@@ -71,14 +72,14 @@ class CartIT {
       shopping.join();
       calling.join();
     }
-    assertThat(ring()).as("a restart is not a leave").isEqualTo(ring);
+    assertThat(ring()).as("the ring, which restarts must not change").isEqualTo(ring);
     System.out.println("items acknowledged: " + count);
     for (String cart : attempted.keySet()) {
       for (TestNode node : cluster.nodes()) {
         Collection<String> items = items(RingChecks.answer(node, cart + "?r=quorum&timeout=30s"));
         assertThat(items)
             .as("%s at %s", cart, node.id())
-            .containsAll(named(acknowledged, cart))
+            .containsAll(itemsOf(acknowledged, cart))
             .isSubsetOf(attempted.get(cart));
       }
     }
@@ -88,7 +89,7 @@ class CartIT {
     return cluster.client(0).get("/v1/cluster/ring").expect(200).json();
   }
 
-  /** Calls of which none may fail. */
+  /** Writes and reads through the Java client until the test ends. No call may fail. */
   private int call(AittaClient client, int caller) {
     int number = 0;
     for (; !closing.get(); number++) {
@@ -108,11 +109,11 @@ class CartIT {
         .pollInterval(Duration.ofMillis(5))
         .until(() -> shopping.isDone() || count.get() >= target);
     if (shopping.isDone()) {
-      shopping.join(); // tells why
+      shopping.join(); // rethrows the worker's failure
     }
   }
 
-  /** Adds one item after the other until told to stop; tries each just once. */
+  /** Adds items in a loop until the test ends. A failed attempt is not retried. */
   private int shop(int client, Random random) {
     int group = client % CARTS;
     int number = 0;
@@ -121,8 +122,8 @@ class CartIT {
       int round = tries[group].getAndIncrement() / ITEMS_PER_CART;
       String cart = Paths.key("carts", "cart-" + group + "-" + round);
       String item = "item-" + client + "-" + number++;
-      if (isAdded(cart, item, random)) {
-        named(acknowledged, cart).add(item);
+      if (tryAddItem(cart, item, random)) {
+        itemsOf(acknowledged, cart).add(item);
         count.incrementAndGet();
       }
     }
@@ -130,10 +131,10 @@ class CartIT {
   }
 
   /**
-   * One round of read, merge, write; false where a node on the way was dead, had no quorum, or
-   * refused what had waited too long, as one does that has just started on a busy machine.
+   * Performs one read-merge-write cycle. Returns false if a node was down, had no quorum, or shed
+   * the request, as a newly started node may do on a busy machine.
    */
-  private boolean isAdded(String cart, String item, Random random) {
+  private boolean tryAddItem(String cart, String item, Random random) {
     try {
       Reply found = cluster.client(random.nextInt(3)).trySend("GET", cart, null);
       if (found.status() == 429 || found.status() == 503) {
@@ -141,7 +142,7 @@ class CartIT {
       }
       Set<String> items = new TreeSet<>(items(found));
       items.add(item);
-      named(attempted, cart).add(item);
+      itemsOf(attempted, cart).add(item);
       byte[] body = String.join("\n", items).getBytes(StandardCharsets.UTF_8);
       String context = found.context();
       Reply written =
@@ -149,7 +150,7 @@ class CartIT {
       assertThat(written.status()).as("%s", written).isIn(204, 429, 503);
       return written.status() == 204;
     } catch (IOException e) {
-      return false; // the node was killed; whether the item got in is open
+      return false; // The node was killed, so the item may or may not have been added.
     }
   }
 
@@ -164,7 +165,7 @@ class CartIT {
     return merged;
   }
 
-  private static Set<String> named(Map<String, Set<String>> items, String cart) {
+  private static Set<String> itemsOf(Map<String, Set<String>> items, String cart) {
     return items.computeIfAbsent(cart, name -> ConcurrentHashMap.newKeySet());
   }
 }

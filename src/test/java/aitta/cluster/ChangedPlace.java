@@ -10,14 +10,16 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 
-/** A node is restarted in another zone: its data moves to where it belongs then. */
+/** Restarts a node in another zone and checks that replicas are rebalanced across the zones. */
 final class ChangedPlace {
   private static final int RANGES = 16;
   private static final int REPLICAS = 3;
 
   private ChangedPlace() {}
 
-  /** Moves one of four nodes. */
+  /**
+   * Moves one of four nodes to a new zone, and waits until that node owns a replica of every range.
+   */
   static void move(TestNode observer, TestNode changed, TestCluster cluster) {
     assertThat(changed.term()).as("exit code of %s after SIGTERM", changed.id()).isZero();
     changed.env().put("AITTA_ZONE", "elsewhere");
@@ -25,13 +27,15 @@ final class ChangedPlace {
     cluster.awaitAllUp();
     awaitShares(
         observer,
-        shares ->
-            assertThat(shares).as("one owner of each range").containsEntry(changed.id(), RANGES));
+        shares -> assertThat(shares).as("replicas per node").containsEntry(changed.id(), RANGES));
   }
 
-  /** Waits until nothing is on its way, and so many places of ranges are with each node. */
+  /**
+   * Waits until no range transfer is pending and the number of replicas per node satisfies {@code
+   * expected}.
+   */
   private static void awaitShares(TestNode observer, Consumer<Map<String, Integer>> expected) {
-    await("the shares of the nodes, as " + observer.id() + " sees them")
+    await("the replica counts of the nodes, as " + observer.id() + " sees them")
         .atMost(RingChecks.LIMIT)
         .pollInterval(Duration.ofMillis(250))
         .ignoreExceptionsInstanceOf(UncheckedIOException.class)

@@ -9,11 +9,11 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 
-/** The processes that tests have started; none outlives the test JVM. */
+/** Tracks the child processes that tests start, and kills them when the test JVM exits. */
 final class Children {
   private static final Set<Process> LIVE = ConcurrentHashMap.newKeySet();
 
-  private static final Set<Runnable> AT_END = ConcurrentHashMap.newKeySet();
+  private static final Set<Runnable> SHUTDOWN_ACTIONS = ConcurrentHashMap.newKeySet();
 
   static {
     Runtime.getRuntime().addShutdownHook(new Thread(Children::endAll, "end-children"));
@@ -23,12 +23,15 @@ final class Children {
 
   private static void endAll() {
     LIVE.forEach(Process::destroyForcibly);
-    AT_END.forEach(Runnable::run);
+    SHUTDOWN_ACTIONS.forEach(Runnable::run);
   }
 
-  /** Has something undone after the last process, should the test JVM be told to stop. */
+  /**
+   * Registers a cleanup action that runs at JVM shutdown, after the child processes have been
+   * killed.
+   */
   static void atEnd(Runnable action) {
-    AT_END.add(action);
+    SHUTDOWN_ACTIONS.add(action);
   }
 
   static Process start(ProcessBuilder builder) throws IOException {
@@ -39,10 +42,10 @@ final class Children {
   }
 
   /**
-   * Runs a command of the system to its end.
+   * Runs an operating system command to completion and returns its output.
    *
-   * @throws IOException if it cannot be started, takes over 10 s, or ends with a code other than 0;
-   *     the message holds what it printed
+   * @throws IOException if the command cannot be started, takes over 10 s, or exits with a non-zero
+   *     code; the message contains the command's output
    */
   static String run(List<String> command) throws IOException {
     Path output = Files.createTempFile("aitta-command", ".out");
@@ -56,7 +59,7 @@ final class Children {
       String printed = Files.readString(output, StandardCharsets.UTF_8);
       if (!ended) {
         process.destroyForcibly();
-        throw new IOException(String.join(" ", command) + " did not end: " + printed);
+        throw new IOException(String.join(" ", command) + " did not exit within 10 s: " + printed);
       }
       if (process.exitValue() != 0) {
         throw new IOException(String.join(" ", command) + " failed: " + printed.trim());

@@ -33,7 +33,10 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** What the Java client does beside single keys, and each of its settings, against true nodes. */
+/**
+ * Tests the bucket and cluster operations of the Java client, and each of its settings, against
+ * real nodes.
+ */
 @AcceptanceTest
 @ExtendWith(SharedCluster.class)
 class ClientAdminIT {
@@ -79,7 +82,7 @@ class ClientAdminIT {
   }
 
   @Test
-  void keysAreScannedPagedAndDeletedTogether() {
+  void scansPagesAndBulkDeletesKeys() {
     fill(1000);
     ListOptions some =
         ListOptions.DEFAULT
@@ -107,10 +110,11 @@ class ClientAdminIT {
   }
 
   @Test
-  void allThatIsToBeAskedOfACluster() {
+  void callsRepairMembershipAndBackupOperations() {
     client.cluster().repair(3);
     assertThat(client.cluster().lostRanges().ranges()).isEmpty();
-    assertThat(client.cluster().acceptLoss(5).accepted()).isZero(); // its owners are all well
+    // No range has lost data, so there is no loss to accept.
+    assertThat(client.cluster().acceptLoss(5).accepted()).isZero();
     assertThat(client.cluster().repairs().ranges()).hasSize(16);
     RefusedException refused =
         catchThrowableOfType(RefusedException.class, () -> client.cluster().leave("n2", false));
@@ -130,14 +134,14 @@ class ClientAdminIT {
   }
 
   @Test
-  void timesAndFormsOfSingleValues() {
+  void supportsTimeoutsJsonValuesTombstoneSiblingsAndConflictModes() {
     Key key = Key.of(bucket, "times");
     Value json = Value.json("{\"a\":1}".getBytes(StandardCharsets.UTF_8));
     client.put(key, json, WriteOptions.DEFAULT.timeout(SECONDS));
     ReadResult.Found found =
         (ReadResult.Found) client.get(key, ReadOptions.DEFAULT.timeout(SECONDS).r(3));
     assertThat(found.value().contentType()).isEqualTo("application/json");
-    // A delete beside all there is leaves a tombstone that stands among them.
+    // A delete with an empty context supersedes nothing, so its tombstone becomes a sibling.
     client.delete(key, WriteOptions.DEFAULT.beside());
     ReadResult.Siblings both = (ReadResult.Siblings) client.get(key);
     assertThat(both.versions()).extracting(StoredVersion::isDeleted).containsOnlyOnce(true);
@@ -151,7 +155,7 @@ class ClientAdminIT {
   }
 
   @Test
-  void anAnswerThatIsTooLargeIsRefusedAndMoreCallsThanMayWaitAreToo() {
+  void rejectsOversizedResponseAndQueuesCallsBeyondTheInFlightLimit() {
     Key key = Key.of(bucket, "large");
     client.put(key, Value.of(new byte[200_000]));
     try (AittaClient small =

@@ -38,7 +38,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** The Java client against true nodes: each of its calls does what it says. */
+/** Tests the data operations of the Java client against real nodes. */
 @AcceptanceTest
 @ExtendWith(SharedCluster.class)
 class ClientIT {
@@ -63,7 +63,7 @@ class ClientIT {
   }
 
   @Test
-  void anyBytesComeBackUnderAnyKeyThroughAnyNode() {
+  void arbitraryKeysAndValuesRoundTripThroughEveryNode() {
     byte[] large = new byte[1024 * 1024];
     new Random(5).nextBytes(large);
     List<Key> keys =
@@ -96,7 +96,7 @@ class ClientIT {
   }
 
   @Test
-  void contextsMakeSiblingsAndReconcileThem() {
+  void emptyContextCreatesSiblingsAndReadContextReconcilesThem() {
     Key key = key("siblings");
     WriteResult first = client.put(key, Value.text("one"), PLAIN.beside());
     client.put(key, Value.text("two"), PLAIN.beside());
@@ -119,7 +119,7 @@ class ClientIT {
   }
 
   @Test
-  void eventualBucketRefusesWhatNeedsAStrongBucket() {
+  void eventualBucketRejectsOperationsThatNeedAStrongBucket() {
     Key key = key("plain");
     client.put(key, Value.text("1"));
     List<Runnable> calls =
@@ -142,7 +142,7 @@ class ClientIT {
   }
 
   @Test
-  void conditionsHoldOrFailWithWhatIsThere() {
+  void conditionalWriteSucceedsOrFailsWithTheCurrentEtag() {
     client.buckets().createStrong(bucket);
     Key key = key("conditions");
     WriteResult first = client.put(key, Value.text("1"), PLAIN.ifAbsent());
@@ -160,7 +160,7 @@ class ClientIT {
   }
 
   @Test
-  void timeToLiveIsToldRenewedAndOver() {
+  void ttlIsReportedExtendedByTouchAndExpires() {
     client.buckets().createStrong(bucket);
     Key key = key("brief");
     client.put(key, Value.text("x"), PLAIN.ttl(Duration.ofMinutes(1)));
@@ -179,7 +179,7 @@ class ClientIT {
   }
 
   @Test
-  void cartOfManyWritersLosesNoArticle() {
+  void cartWithConcurrentWritersLosesNoItem() {
     Examples examples = new Examples();
     Key cart = key("cart");
     try (Work.Running<Integer> writing =
@@ -198,11 +198,11 @@ class ClientIT {
   }
 
   @Test
-  void sessionsOfTheDocumentation() {
+  void documentedSessionExampleStoresAndFindsSessions() {
     Examples examples = new Examples();
     examples.prepareSessions(client);
     String id = Paths.fresh("session");
-    await("the properties to have arrived")
+    await("the bucket properties to propagate")
         .until(
             () -> {
               examples.saveSession(client, id, "anna");
@@ -215,7 +215,7 @@ class ClientIT {
   }
 
   @Test
-  void fieldsAreReadByPageAndAllTogether() {
+  void fieldsCanBeReadByPageOrAsOneStream() {
     client.buckets().createStrong(bucket);
     Key scores = key("scores");
     List<BatchOperation> additions = new ArrayList<>();
@@ -242,7 +242,7 @@ class ClientIT {
   }
 
   @Test
-  void compareAndUpdateCountsExactly() {
+  void concurrentCompareAndUpdateLosesNoIncrement() {
     client.buckets().createStrong(bucket);
     Key key = key("exact");
     List<CompletableFuture<WriteResult>> racing = new ArrayList<>();
@@ -262,7 +262,7 @@ class ClientIT {
   }
 
   @Test
-  void strongBucketsDoARepeatedWriteOnce() {
+  void retriedWriteWithIdempotencyKeyIsAppliedOnce() {
     client.buckets().createStrong(bucket);
     WriteOptions once = PLAIN.once("order-7");
     assertThat(client.add(key("sold"), BigDecimal.TEN, once)).isEqualTo(BigDecimal.TEN);
@@ -272,7 +272,7 @@ class ClientIT {
   }
 
   @Test
-  void batchDoesManyAtOnce() {
+  void batchReturnsAResultForEachOperation() {
     List<BatchOperation> puts = new ArrayList<>();
     List<BatchOperation> gets = new ArrayList<>();
     for (int i = 0; i < 300; i++) {
@@ -302,7 +302,7 @@ class ClientIT {
   }
 
   @Test
-  void propertiesOfBuckets() {
+  void changesAndResetsBucketProperties() {
     BucketDocument defaults = client.buckets().properties(bucket);
     BucketChange change =
         BucketChange.nothing().r("one").w("2").strict(true).latestWins().ttl(Duration.ofDays(7));
@@ -318,7 +318,7 @@ class ClientIT {
   }
 
   @Test
-  void reportsOfTheCluster() {
+  void reportsClusterStatusRingAndKeyLocation() {
     cluster.awaitAllUp();
     ClusterReport report = client.cluster().status();
     assertThat(report.nodes())

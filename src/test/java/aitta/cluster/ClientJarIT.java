@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Shows that the client's own jar and Jackson are all that a program needs. */
+/** Shows that an application needs only the client jar and Jackson on its class path. */
 @AcceptanceTest
 @ExtendWith(SharedCluster.class)
 class ClientJarIT {
@@ -45,7 +45,7 @@ class ClientJarIT {
   }
 
   @Test
-  void programRunsWithTheClientsJarAndJacksonAlone() throws IOException {
+  void programRunsWithOnlyTheClientJarAndJackson() throws IOException {
     Path jar = Path.of(System.getProperty("aitta.jar")).resolveSibling("aitta-client.jar");
     assertThat(jar).exists();
     List<String> path = new ArrayList<>(List.of(jar.toAbsolutePath().toString()));

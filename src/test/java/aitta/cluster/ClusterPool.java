@@ -5,26 +5,29 @@ import java.util.Map;
 import java.util.function.Supplier;
 
 /**
- * Clusters that outlive the test that first asked for them, one of each kind. Only the one in use
- * is awake; the others are frozen, and cost no processor time. All end with the JVM.
+ * Keeps one running cluster per configuration, so that tests can reuse it. Only the cluster in use
+ * runs; the others are suspended and use no CPU time. All clusters are stopped when the JVM exits.
  */
 final class ClusterPool {
   private static final Map<Object, Faults> POOL = new HashMap<>();
-  private static Faults awake;
+  private static Faults active;
 
   private ClusterPool() {}
 
-  /** The cluster of that kind, started where there is none; all its nodes take writes. */
+  /**
+   * Resumes the cluster with the configuration {@code kind}, or starts one if there is none, and
+   * suspends the others. When this method returns, all nodes of the cluster accept writes.
+   */
   static synchronized Faults wake(Object kind, Supplier<Faults> start) {
     Faults wanted = POOL.get(kind);
-    if (wanted == null || wanted != awake) {
+    if (wanted == null || wanted != active) {
       freeze();
     }
     if (wanted == null) {
       wanted = start.get();
       POOL.put(kind, wanted);
       Children.atEnd(wanted::close);
-    } else if (wanted != awake) {
+    } else if (wanted != active) {
       try {
         wanted.cluster().thaw();
         wanted.cluster().awaitWhole();
@@ -33,20 +36,20 @@ final class ClusterPool {
         throw e;
       }
     }
-    awake = wanted;
+    active = wanted;
     return wanted;
   }
 
-  /** To be called before anything that needs none of them. */
+  /** Suspends all pooled clusters. Call this before a test that uses none of them. */
   static synchronized void freeze() {
     POOL.values().forEach(one -> one.cluster().freeze());
-    awake = null;
+    active = null;
   }
 
-  /** Ends a cluster that may be harmed for good: the next test gets a new one. */
-  static synchronized void drop(Faults harmed) {
-    POOL.values().remove(harmed);
-    awake = awake == harmed ? null : awake;
-    harmed.close();
+  /** Stops a cluster that may be permanently damaged, so that the next test gets a new one. */
+  static synchronized void drop(Faults damaged) {
+    POOL.values().remove(damaged);
+    active = active == damaged ? null : active;
+    damaged.close();
   }
 }

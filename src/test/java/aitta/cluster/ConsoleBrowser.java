@@ -20,18 +20,18 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * A browser without a screen, Debian's Chromium, that looks at consoles. It keeps whatever a page
- * should not do: errors, violations of its policy, dialogs that a script opens, questions to others
- * than its node.
+ * Drives the web console in headless Chromium, from Debian's package. It records everything that a
+ * page must not do: script errors, Content Security Policy violations, JavaScript dialogs, and
+ * requests to hosts other than the page's node.
  */
 final class ConsoleBrowser implements AutoCloseable {
-  /** Of what the tests have seen, for people to look at. */
-  private static final Path PICTURES = Path.of("target", "console");
+  /** Directory where the tests save screenshots for manual inspection. */
+  private static final Path SCREENSHOTS = Path.of("target", "console");
 
   private static final Path CHROMIUM =
       Path.of(System.getProperty("aitta.chromium", "/usr/bin/chromium"));
 
-  /** The rules by which pages are judged, as {@code .ci/run} installs them. */
+  /** The axe-core accessibility checker, at the path where {@code .ci/run} installs it. */
   private static final Path AXE = Path.of("node_modules", "axe-core", "axe.min.js");
 
   private static final List<String> FLAGS =
@@ -48,7 +48,7 @@ final class ConsoleBrowser implements AutoCloseable {
 
   private final Playwright playwright;
   private final Browser browser;
-  private final List<String> misdeeds = new ArrayList<>();
+  private final List<String> violations = new ArrayList<>();
   private BrowserContext context;
   private boolean ignoresCertificates;
 
@@ -69,13 +69,13 @@ final class ConsoleBrowser implements AutoCloseable {
     return new ConsoleBrowser();
   }
 
-  /** Pages opened from now on take any certificate, as if a person had said that it is good. */
+  /** Makes pages that are opened from now on accept any TLS certificate. */
   ConsoleBrowser ignoringCertificates() {
     ignoresCertificates = true;
     return this;
   }
 
-  /** How wide and dark the screen is. */
+  /** A viewport size and color scheme. */
   enum Look {
     DESKTOP_LIGHT(1280, 800, ColorScheme.LIGHT),
     DESKTOP_DARK(1280, 800, ColorScheme.DARK),
@@ -93,15 +93,16 @@ final class ConsoleBrowser implements AutoCloseable {
     }
   }
 
-  /** A fresh page, of a browser that has kept nothing. */
+  /** Opens a new page in a new browser context, without cookies or local storage. */
   Page open(String base, Look look) {
     if (context != null) {
-      // Else an answer that is made up while the page closes ends whatever is done next.
+      // Remove the routes first: a mocked response sent while the page closes would fail the next
+      // call.
       context.pages().forEach(Page::unrouteAll);
       context.close();
       context = null;
     }
-    misdeeds.clear();
+    violations.clear();
     context =
         browser.newContext(
             new Browser.NewContextOptions()
@@ -117,44 +118,49 @@ final class ConsoleBrowser implements AutoCloseable {
         request -> {
           String url = request.url();
           if (!url.startsWith(base + "/") && !url.startsWith("blob:") && !url.startsWith("data:")) {
-            misdeeds.add("asked " + url);
+            violations.add("asked " + url);
           }
         });
     context.addInitScript(AXE);
     Page page = context.newPage();
     page.onConsoleMessage(
         message -> {
-          // The browser notes each answer of 4xx and 5xx, also those that the page awaits.
-          boolean isAnswer = message.text().startsWith("Failed to load resource");
-          if (!isAnswer && List.of("error", "warning").contains(message.type())) {
-            misdeeds.add(message.type() + " " + message.text());
+          // Chromium logs every 4xx and 5xx response, including those that the page expects.
+          boolean isHttpError = message.text().startsWith("Failed to load resource");
+          if (!isHttpError && List.of("error", "warning").contains(message.type())) {
+            violations.add(message.type() + " " + message.text());
           }
         });
-    page.onPageError(error -> misdeeds.add("thrown " + error));
+    page.onPageError(error -> violations.add("thrown " + error));
     page.onDialog(
         dialog -> {
-          misdeeds.add("dialog " + dialog.message());
+          violations.add("dialog " + dialog.message());
           dialog.dismiss();
         });
     return page;
   }
 
-  /** Checks that nothing has happened that should not, and that everybody can use what is shown. */
+  /**
+   * Checks the page for accessibility and layout problems and for recorded violations, and saves a
+   * screenshot named {@code what}.
+   */
   @SuppressWarnings("unchecked")
   void check(Page page, String what) {
     List<String> faults = (List<String>) page.evaluate(FAULTS);
     picture(page, what);
-    assertThat(faults).as("faults of %s, see %s", what, PICTURES).isEmpty();
+    assertThat(faults)
+        .as("accessibility and layout problems of %s; see the screenshot in %s", what, SCREENSHOTS)
+        .isEmpty();
     expectNoMisdeeds();
   }
 
   void expectNoMisdeeds() {
-    assertThat(misdeeds).isEmpty();
+    assertThat(violations).isEmpty();
   }
 
   void picture(Page page, String name) {
     page.screenshot(
-        new Page.ScreenshotOptions().setPath(PICTURES.resolve(name + ".png")).setFullPage(true));
+        new Page.ScreenshotOptions().setPath(SCREENSHOTS.resolve(name + ".png")).setFullPage(true));
   }
 
   private static String resource(String name) {

@@ -20,12 +20,15 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** Buckets, keys and values in the console, in a real browser, on a cluster that nothing harms. */
+/**
+ * Tests the console's pages for buckets, keys and values in a real browser, against a healthy
+ * cluster.
+ */
 @AcceptanceTest
 @ExtendWith(SharedCluster.class)
 @Tag("external")
 class ConsoleDataIT {
-  /** Markup that would run a script wherever it were taken for markup. */
+  /** An XSS payload, which runs a script if the console renders it as HTML. */
   private static final String HOSTILE = "<img src=x onerror=alert(1)><script>alert(2)</script>";
 
   private static ConsoleBrowser browser;
@@ -47,7 +50,7 @@ class ConsoleDataIT {
   }
 
   @AfterEach
-  void nothingElseHasHappened() {
+  void expectNoBrowserViolations() {
     browser.expectNoMisdeeds();
   }
 
@@ -80,12 +83,12 @@ class ConsoleDataIT {
     return page.getByLabel("Text of the value");
   }
 
-  private void done(String told) {
-    assertThat(page.locator(".done")).hasText(told);
+  private void done(String message) {
+    assertThat(page.locator(".done")).hasText(message);
   }
 
   @Test
-  void keyIsCreatedEditedKeptForATimeAndDeletedWithoutAMouse() {
+  void keyCanBeCreatedEditedGivenATtlAndDeletedByKeyboard() {
     open("#/data");
     page.getByLabel("Open by name").fill(bucket);
     page.keyboard().press("Enter");
@@ -132,7 +135,7 @@ class ConsoleDataIT {
   }
 
   @Test
-  void eventualBucketOffersNothingThatNeedsAStrongOne() {
+  void eventualBucketHidesActionsThatNeedAStrongBucket() {
     client.put(Paths.key(bucket, "visits"), "7", "Content-Type", "text/plain").expect(204);
     open(hash("visits"));
     assertThat(page.locator(".head button")).hasText(new String[] {"Edit", "Download", "Delete"});
@@ -174,7 +177,7 @@ class ConsoleDataIT {
   }
 
   @Test
-  void fieldsAreShownInOrderAddedToAndDeleted() {
+  void sortedSetMembersCanBeSortedIncrementedAndDeleted() {
     client.putJson(Paths.bucket(bucket), "{\"consistency\":\"strong\"}").expect(200);
     String ann = Paths.key(bucket, "scores") + "/ranking/ann";
     client.put(ann + "?ttl=2d", "7").expect(204);
@@ -203,7 +206,7 @@ class ConsoleDataIT {
   }
 
   @Test
-  void writeThatTheEditorHasNotSeenSurvivesAsASibling() {
+  void writeConcurrentWithAnEditSurvivesAsASibling() {
     String path = Paths.key(bucket, "k");
     client.put(path, "first", "Content-Type", "text/plain").expect(204);
     open(hash("k"));
@@ -249,7 +252,8 @@ class ConsoleDataIT {
     page.navigate(base + "/" + hash("cart"));
     assertThat(page.locator("mark")).hasText(new String[] {"  \"oats\": 2", "  \"oats\": 3"});
     button("Write a merge").click();
-    button("Save the merge").click(); // one below the other, which is no JSON
+    // The proposed merge concatenates the siblings, which is not valid JSON.
+    button("Save the merge").click();
     assertThat(page.getByRole(AriaRole.ALERT).last()).containsText("This is not valid JSON");
     client.get(cart).expect(300);
     area.fill("{\"rye\": 1, \"oats\": 5}");
@@ -277,7 +281,7 @@ class ConsoleDataIT {
   }
 
   @Test
-  void nothingInNamesValuesAndTypesRuns() {
+  void scriptsInKeysValuesAndContentTypesAreNotExecuted() {
     String key = HOSTILE + "\u202e\u0000";
     client.put(Paths.key(bucket, key), HOSTILE, "Content-Type", "text/html").expect(204);
     String svg =
@@ -301,7 +305,8 @@ class ConsoleDataIT {
     assertThat(page.locator(".replicas tbody tr:has-text('owner')")).hasCount(3);
     page.navigate(base + "/" + hash("svg"));
     assertThat(page.locator("img.picture")).isVisible();
-    assertThat(page.locator("img.picture")) // it is there before its picture is read
+    // The element appears before its src is loaded, so the assertion waits.
+    assertThat(page.locator("img.picture"))
         .hasAttribute("src", Pattern.compile("^data:image/svg\\+xml.*"));
     page.navigate(base + "/" + hash("lie2"));
     assertThat(
@@ -319,7 +324,7 @@ class ConsoleDataIT {
   }
 
   @Test
-  void valuesAreShownAsWhatTheyAre() throws IOException {
+  void valuesAreRenderedAccordingToTheirContentType() throws IOException {
     String json = "{\"n\":12345678901234567890,\"a\":[1,{}],\"a\":\"ü\"}";
     client.put(Paths.key(bucket, "json"), json, "Content-Type", "application/json").expect(204);
     open(hash("json"));
@@ -388,7 +393,7 @@ class ConsoleDataIT {
   }
 
   @Test
-  void keysOfAnyBytesAreReachedAlsoThoseThatBrowsersFold() {
+  void opensBinaryKeysAndDotSegmentKeysThatBrowsersNormalize() {
     client.put(Paths.key(bucket, new byte[] {0, (byte) 0xff, '/', '%'}), "bytes").expect(204);
     client
         .put("/v1/buckets/" + bucket + "/keys/%2E%2E", "up", "Content-Type", "text/plain")
@@ -420,7 +425,7 @@ class ConsoleDataIT {
   }
 
   @Test
-  void keysAreListedAPageAtATimeAndReachedWithArrows() {
+  void keyListIsPaginatedAndNavigableWithArrowKeys() {
     StringBuilder operations = new StringBuilder();
     for (int i = 0; i < 120; i++) {
       String operation = "{\"op\":\"put\",\"bucket\":\"%s\",\"key\":\"k%03d\",\"value\":\"\"}";
@@ -456,7 +461,7 @@ class ConsoleDataIT {
   }
 
   @Test
-  void propertiesOfABucketAreChangedAndPutBack() {
+  void bucketPropertiesCanBeChangedAndReset() {
     open("#/data/" + bucket);
     page.getByText("Properties of the bucket").click();
     page.getByLabel("When writers").selectOption("latest");
@@ -474,7 +479,7 @@ class ConsoleDataIT {
   }
 
   @Test
-  void pagesShowWhatOthersWrite() {
+  void pagesUpdateLiveWhenOtherClientsWrite() {
     String rye = Paths.key(bucket, "rye");
     open("#/data/" + bucket);
     assertThat(page.locator(".page-place")).containsText("No keys in this bucket.");

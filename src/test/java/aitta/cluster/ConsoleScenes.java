@@ -10,22 +10,25 @@ import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 /**
- * What a page is told instead of what its node would say: clusters that are too large or too short
- * lived to be made for a test.
+ * Mocks API responses in the browser, to show the console cluster states that are too large or too
+ * short-lived to set up with real nodes.
  */
 final class ConsoleScenes {
   private static final List<String> POSTED = new CopyOnWriteArrayList<>();
 
   private ConsoleScenes() {}
 
-  /** What has been posted to {@code /v1/cluster/nodes/n2} since {@link #transfers}. */
+  /**
+   * Returns the URL suffixes of the requests sent to {@code /v1/cluster/nodes/n2} since the last
+   * call of {@link #transfers}.
+   */
   static List<String> posted() {
     return POSTED;
   }
 
   /**
-   * A node n4 that was removed once joins in a zone of its own, eight ranges are being filled, one
-   * of them moves now.
+   * Mocks a cluster that node n4 is joining in a new zone, after having been removed once. Eight
+   * ranges are pending for n4, and one transfer is in progress.
    */
   static void transfers(Page page) {
     POSTED.clear();
@@ -50,7 +53,7 @@ final class ConsoleScenes {
               .put("bytesTotal", 9 << 20)
               .put("bytesPerSecond", 1 << 20)
               .put("etaSeconds", 6);
-          answer(route, 200, cluster);
+          respond(route, 200, cluster);
         });
     page.route(
         "**/v1/cluster/ring",
@@ -59,7 +62,7 @@ final class ConsoleScenes {
           for (int i = 0; i < 8; i++) {
             ((ArrayNode) ring.path("ranges").get(i).path("pending")).add("n4");
           }
-          answer(route, 200, ring);
+          respond(route, 200, ring);
         });
     page.route(
         "**/v1/openapi.json",
@@ -68,7 +71,7 @@ final class ConsoleScenes {
           ((ObjectNode) api.path("paths"))
               .putObject("/v1/cluster/nodes/{id}/leave")
               .putObject("post");
-          answer(route, 200, api);
+          respond(route, 200, api);
         });
     page.route(
         "**/v1/cluster/nodes/n2/**",
@@ -79,12 +82,12 @@ final class ConsoleScenes {
           for (int i = 0; i < 2; i++) {
             moves.addObject().put("range", i).put("from", "n2").put("to", "n4");
           }
-          boolean isTrial = route.request().url().endsWith("dry-run=true");
-          answer(route, isTrial ? 200 : 202, plan);
+          boolean isDryRun = route.request().url().endsWith("dry-run=true");
+          respond(route, isDryRun ? 200 : 202, plan);
         });
   }
 
-  /** 4096 ranges on 24 nodes with long names. */
+  /** Mocks a cluster of 24 nodes with long names and 4096 ranges. */
   static void large(Page page) {
     int ranges = 4096;
     int size = 24;
@@ -102,7 +105,7 @@ final class ConsoleScenes {
                     .put("zone", "zone-" + i % 5)
                     .put("bytes", 7L << 40));
           }
-          answer(route, 200, cluster.put("node", name(0)));
+          respond(route, 200, cluster.put("node", name(0)));
         });
     ObjectNode ring = Reply.JSON.createObjectNode().put("version", 999).put("replicas", 3);
     ArrayNode all = ring.putArray("ranges");
@@ -114,14 +117,17 @@ final class ConsoleScenes {
         owners.add(name((i / 40 + place * 7) % size));
       }
     }
-    page.route("**/v1/cluster/ring", route -> answer(route, 200, ring));
+    page.route("**/v1/cluster/ring", route -> respond(route, 200, ring));
   }
 
   private static String name(int i) {
     return "storehouse-%02d.rack-%d.example".formatted(i, i % 5);
   }
 
-  /** Lets nobody in without {@code token}, and with it everywhere but to a key "forbidden". */
+  /**
+   * Mocks authentication: requests without {@code token} get 401, and requests for the key
+   * "forbidden" get 403.
+   */
   static void guard(Page page, String token) {
     page.route(
         url -> url.contains("/v1/") || url.endsWith("/metrics"),
@@ -138,7 +144,7 @@ final class ConsoleScenes {
   }
 
   private static void refuse(Route route, int status, String detail) {
-    answer(
+    respond(
         route, status, Reply.JSON.createObjectNode().put("status", status).put("detail", detail));
   }
 
@@ -150,7 +156,7 @@ final class ConsoleScenes {
     }
   }
 
-  private static void answer(Route route, int status, JsonNode document) {
+  private static void respond(Route route, int status, JsonNode document) {
     route.fulfill(
         new Route.FulfillOptions()
             .setStatus(status)

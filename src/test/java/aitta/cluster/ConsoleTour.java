@@ -8,20 +8,22 @@ import com.microsoft.playwright.Page;
 import com.microsoft.playwright.options.AriaRole;
 
 /**
- * A way through all pages and dialogs of the console without a mouse: Tab, Enter, Escape and arrows
- * have to be enough. Each stop is checked.
+ * Visits all pages and dialogs of the console using only Tab, Enter, Escape and the arrow keys, and
+ * checks each of them for accessibility.
  */
 final class ConsoleTour {
-  private static final int MOST_STOPS = 300;
+  private static final int MAX_TAB_STOPS = 300;
 
   private final ConsoleBrowser browser;
   private final Page page;
   private final String look;
 
   /**
-   * @param page shows a cluster of three nodes whose only bucket has three keys: the second is one
-   *     value, the third has siblings
-   * @param look ends the names of the pictures
+   * Creates a tour that starts on the cluster page.
+   *
+   * @param page shows a three-node cluster whose only bucket has three keys; the second key has one
+   *     value, and the third has siblings
+   * @param look suffix for the names of the screenshots
    */
   ConsoleTour(ConsoleBrowser browser, Page page, String look) {
     this.browser = browser;
@@ -127,7 +129,7 @@ final class ConsoleTour {
   }
 
   private void tabTo(Locator wanted) {
-    for (int stop = 0; stop < MOST_STOPS; stop++) {
+    for (int stop = 0; stop < MAX_TAB_STOPS; stop++) {
       press("Tab");
       if ((boolean) wanted.evaluate("element => element === document.activeElement")) {
         return;

@@ -25,7 +25,7 @@ final class ConsumerGroupWorkload {
   private final Set<String> added = ConcurrentHashMap.newKeySet();
   private final Map<String, String> consumerById = new ConcurrentHashMap<>();
   private final Set<String> acknowledged = ConcurrentHashMap.newKeySet();
-  private final AtomicBoolean over = new AtomicBoolean();
+  private final AtomicBoolean stopped = new AtomicBoolean();
 
   ConsumerGroupWorkload(List<TestNode> living, TestNode dying) {
     this.living = living;
@@ -64,7 +64,7 @@ final class ConsumerGroupWorkload {
 
   private void produce(TestNode node) {
     try (RespClient client = node.redis()) {
-      while (!over.get()) {
+      while (!stopped.get()) {
         Work.think();
         added.addAll(ids(ask(client, "XADD %s * job x", stream)));
       }
@@ -73,10 +73,11 @@ final class ConsumerGroupWorkload {
 
   private void consume(TestNode node, String name, String options) {
     try (RespClient client = node.redis()) {
-      while (!over.get()) {
+      while (!stopped.get()) {
         Work.think();
         for (String id : read(client, name, options)) {
-          boolean isAbandoned = id.hashCode() % 10 == 0; // as by a consumer that crashed
+          // Some entries are never acknowledged, as if their consumer had crashed.
+          boolean isAbandoned = id.hashCode() % 10 == 0;
           if (!isAbandoned && ask(client, "XACK %s g %s", stream, id).equals("1")) {
             acknowledged.add(id);
           }
@@ -103,7 +104,7 @@ final class ConsumerGroupWorkload {
    * consumer, and no acknowledged entry may have been claimed.
    */
   void finish(Work.Running<Integer> running) {
-    over.set(true);
+    stopped.set(true);
     running.join();
     try (RespClient client = living.get(0).redis()) {
       read(client, "last", "COUNT 1000000");

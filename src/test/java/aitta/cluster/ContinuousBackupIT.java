@@ -26,29 +26,31 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /**
- * A cluster saves what changes every two seconds while it is written to, and a node is killed and
- * comes back, or a new one joins: any moment can be had back, as a ledger of the writes has it.
+ * Tests point-in-time restore. A cluster under write load takes an incremental backup every two
+ * seconds, while a node is killed and restarted or a new node joins. A restore to any point in time
+ * must agree with the recorded history of writes.
  */
 @AcceptanceTest
 class ContinuousBackupIT {
   private static final int KEYS = 40;
-  private static final int MOMENTS = 10;
+  private static final int RESTORE_POINTS = 10;
 
   /**
-   * Write of a key.
+   * One write in the history of a key.
    *
-   * @param value null for a delete
-   * @param acknowledged null if that is not known
+   * @param value the value written, or null for a delete
+   * @param acknowledged when the write was acknowledged, or null if its outcome is unknown
    */
   private record Written(String value, Instant begun, Instant acknowledged) {}
 
   private List<List<Written>> ledger;
-  private String turn = ""; // ends the names of the buckets
-  private Instant surely; // everything acknowledged before is in the last restore
+  private String bucketSuffix = ""; // appended to the bucket names
+  private Instant
+      completeUntil; // The last restore contains every write acknowledged before this time.
 
   @Test
   @FaultyCluster(nodes = 3)
-  void anyMomentIsHadBack(Faults faults) throws IOException {
+  void restoresToAnyPointInTime(Faults faults) throws IOException {
     TestCluster cluster = faults.cluster();
     Path saved = cluster.home().resolve("backups").resolve("always");
     String[] urls = {cluster.node(0).url(), cluster.node(1).url()};
@@ -59,19 +61,19 @@ class ContinuousBackupIT {
     Instant begun = Instant.now();
     try (AittaClient client = AittaClient.of(urls)) {
       Runnable stop = beginWriting(client, WriteOptions.DEFAULT);
-      awaitSaves(aitta, 3);
+      awaitIncrementalBackups(aitta, 3);
       cluster.node(2).kill();
-      awaitSaves(aitta, 3);
-      cluster.node(2).startAndAwaitReady(); // it goes on without being told
+      awaitIncrementalBackups(aitta, 3);
+      cluster.node(2).startAndAwaitReady(); // The restarted node resumes its backups automatically.
       await()
           .atMost(Duration.ofSeconds(60))
           .until(() -> aitta.run("backup") == 0 && !aitta.out().contains("unreachable"));
-      awaitSaves(aitta, 3);
+      awaitIncrementalBackups(aitta, 3);
       Instant end = Instant.now();
-      awaitSaves(aitta, 1);
+      awaitIncrementalBackups(aitta, 1);
       stop.run();
       Random random = faults.random();
-      for (int i = 0; i < MOMENTS; i++) {
+      for (int i = 0; i < RESTORE_POINTS; i++) {
         long span = Duration.between(begun, end).toMillis();
         Instant at = begun.plusMillis((long) (span * random.nextDouble()));
         String bucket = bucketOf(i);
@@ -80,7 +82,8 @@ class ContinuousBackupIT {
       }
       assertThat(client.cluster().backupSchedule()).hasToString("always every 2s keep 1h");
       assertThat(aitta.run("backup always --stop")).as(aitta.err()).isZero();
-      assertThat(client.cluster().stopBackup("always").name()).isEqualTo("always"); // once more
+      // Stopping the backup is idempotent.
+      assertThat(client.cluster().stopBackup("always").name()).isEqualTo("always");
       await().atMost(Duration.ofSeconds(30)).until(() -> aitta.run("backup") == 1);
       TestCluster empty = TestCluster.of("restored-at", 1).with("AITTA_REPLICAS", "2");
       try (TestCluster other = empty.start();
@@ -88,30 +91,35 @@ class ContinuousBackupIT {
         restore(new CommandLineRun(other.node(0).url()), saved, end, "");
         check(restored, 0, "ledger", end);
         check(restored, 1, "decided", end);
-        aNodeJoins(other, random);
+        checkBackupWhileANodeJoins(other, random);
       }
     }
   }
 
-  /** It takes part by itself, and what it has saved is all that there is. */
-  private void aNodeJoins(TestCluster cluster, Random random) throws IOException {
+  /**
+   * Checks that a joining node starts taking backups automatically, and that its backups contain
+   * all data.
+   */
+  private void checkBackupWhileANodeJoins(TestCluster cluster, Random random) throws IOException {
     Path saved = cluster.home().resolve("backups").resolve("grows");
     CommandLineRun aitta = new CommandLineRun(cluster.node(0).url());
     assertThat(aitta.run("backup grows --every 2s --progress none")).as(aitta.err()).isZero();
-    turn = "-2";
+    bucketSuffix = "-2";
     try (AittaClient client = AittaClient.of(cluster.node(0).url())) {
-      // The newcomer is a fallback node at first; what it alone has is saved once an owner has it.
+      // The writes are strict because the joining node is a fallback node at first, and its hints
+      // are backed up only after they reach an owner.
       Runnable stop = beginWriting(client, WriteOptions.DEFAULT.strictly());
-      awaitSaves(aitta, 1);
+      awaitIncrementalBackups(aitta, 1);
       Instant before = Instant.now();
       TestNode second = cluster.addNode("n2");
       second.startAndAwaitReady();
-      RingChecks.awaitAtTarget(second, Set.of("n1", "n2")); // it has a replica of every range
+      // The new node now has a replica of every range.
+      RingChecks.awaitAtTarget(second, Set.of("n1", "n2"));
       cluster.awaitWhole();
       Instant joined = Instant.now();
-      awaitSaves(aitta, 2);
+      awaitIncrementalBackups(aitta, 2);
       Instant after = Instant.now();
-      awaitSaves(aitta, 1);
+      awaitIncrementalBackups(aitta, 1);
       stop.run();
       long span = Duration.between(before, joined).toMillis();
       List<Instant> moments = new ArrayList<>(List.of(before, after));
@@ -131,7 +139,7 @@ class ContinuousBackupIT {
     }
   }
 
-  /** Has clients write into an eventual and a strong bucket until the result is run. */
+  /** Starts writers for an eventual and a strong bucket, and returns an action that stops them. */
   private Runnable beginWriting(AittaClient client, WriteOptions options) {
     client.buckets().change(bucketOf(1), BucketChange.nothing().with("consistency", "strong"));
     ledger = Stream.generate(() -> (List<Written>) new ArrayList<Written>()).limit(KEYS).toList();
@@ -146,8 +154,8 @@ class ContinuousBackupIT {
     };
   }
 
-  /** Waits until every node that can be reached has saved so many times. */
-  private static void awaitSaves(CommandLineRun aitta, int times) throws IOException {
+  /** Waits until every reachable node has taken {@code times} more incremental backups. */
+  private static void awaitIncrementalBackups(CommandLineRun aitta, int times) throws IOException {
     for (int i = 0; i < times; i++) {
       Instant now = Instant.now();
       await()
@@ -156,9 +164,10 @@ class ContinuousBackupIT {
               () -> {
                 aitta.run("backup -o json");
                 for (JsonNode node : Json.MAPPER.readTree(aitta.out()).path("nodes")) {
-                  boolean isAway = node.path("state").asText().equals("unreachable");
-                  String saved = node.path("saved").asText(); // empty just after a start
-                  if (!isAway && (saved.isEmpty() || !Instant.parse(saved).isAfter(now))) {
+                  boolean isUnreachable = node.path("state").asText().equals("unreachable");
+                  // The field is empty just after the node starts.
+                  String saved = node.path("saved").asText();
+                  if (!isUnreachable && (saved.isEmpty() || !Instant.parse(saved).isAfter(now))) {
                     return false;
                   }
                 }
@@ -168,7 +177,8 @@ class ContinuousBackupIT {
   }
 
   private String bucketOf(int number) {
-    return (number % 2 == 0 ? "ledger" : "decided") + turn; // the second is strong
+    // Odd-numbered keys are in the strong bucket.
+    return (number % 2 == 0 ? "ledger" : "decided") + bucketSuffix;
   }
 
   private void write(AittaClient client, WriteOptions options, int first, AtomicBoolean stop) {
@@ -187,7 +197,7 @@ class ContinuousBackupIT {
         }
         acknowledged = Instant.now();
       } catch (AittaException e) {
-        // it may have happened
+        // The write may have been applied; it is recorded as unacknowledged.
       }
       ledger.get(number).add(new Written(value, begun, acknowledged));
     }
@@ -197,26 +207,32 @@ class ContinuousBackupIT {
       throws IOException {
     String command = "restore " + saved + " -o json --progress none --at " + at;
     int code = aitta.run(command + part);
-    if (aitta.err().contains("has no live keys")) { // the ledger must then allow an empty bucket
+    // The restore is empty, which the write history must then allow.
+    if (aitta.err().contains("has no live keys")) {
       code =
           aitta.run(command + " --verify-only" + (part.contains("--partial") ? " --partial" : ""));
     }
     assertThat(code).as(aitta.err()).isZero();
     JsonNode until = Json.MAPPER.readTree(aitta.out()).path("savedUntil");
-    surely = at;
-    for (String node : List.of("n1", "n2")) { // each write is on one of them
+    completeUntil = at;
+    // Every acknowledged write is on at least one of these two nodes.
+    for (String node : List.of("n1", "n2")) {
       Instant one = until.has(node) ? Instant.parse(until.path(node).asText()) : at;
-      surely = one.isBefore(surely) ? one : surely;
+      completeUntil = one.isBefore(completeUntil) ? one : completeUntil;
     }
-    assertThat(surely).isAfter(at.minusSeconds(30));
+    assertThat(completeUntil).isAfter(at.minusSeconds(30));
   }
 
   /**
-   * @param first number of a key in the bucket that was restored
+   * Checks each key of a restored bucket against the write history.
+   *
+   * @param first number of any key in the source bucket: even for the eventual bucket, odd for the
+   *     strong one
    */
   private void check(AittaClient client, int first, String restored, Instant at) {
-    // What a leader has decided last, others decide once more when it dies.
-    Instant until = first % 2 == 1 ? surely.minusSeconds(10) : surely;
+    // A strong bucket gets a margin: after a leader dies, its successor commits the last entries
+    // again, at a later time.
+    Instant until = first % 2 == 1 ? completeUntil.minusSeconds(10) : completeUntil;
     for (int i = first % 2; i < KEYS; i += 2) {
       List<String> found =
           client.get(Key.of(restored, "key-" + i)).values().stream().map(Value::asText).toList();
@@ -227,7 +243,10 @@ class ContinuousBackupIT {
     }
   }
 
-  /** Values of a key that a restore may bring: none that was replaced before, or written later. */
+  /**
+   * Returns the values that a restore may yield for a key, with null for absent. This excludes
+   * values overwritten before {@code until} and values written after {@code at}.
+   */
   private List<String> possible(int key, Instant until, Instant at) {
     List<String> possible = new ArrayList<>();
     possible.add(null);

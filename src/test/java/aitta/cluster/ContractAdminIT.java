@@ -17,7 +17,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /**
- * The contract beside objects: settings, backups, many keys at once, what cannot be done at all.
+ * Tests the HTTP API for administration: settings, backups, bulk operations, metrics and
+ * unsupported requests.
  */
 @AcceptanceTest
 @ExtendWith(SharedCluster.class)
@@ -35,7 +36,7 @@ class ContractAdminIT {
   }
 
   @Test
-  void settingsAreChangedOnAllNodesAndTakenBack() {
+  void settingChangePropagatesToAllNodesAndCanBeReset() {
     JsonNode before = client.get("/v1/cluster/settings").expect(200).json();
     client.putJson("/v1/cluster/settings", "{\"repair.concurrency\":3}").expect(200);
     client
@@ -58,7 +59,7 @@ class ContractAdminIT {
   }
 
   @Test
-  void backupIsBegunOnceAndToldOfAndNoRestoreIsTakenThatIsNone() {
+  void backupReportsItsStatusAndDuplicateNameAndMalformedRestoreAreRejected() {
     String name = Paths.fresh("by-hand");
     String body = "{\"name\":\"" + name + "\"}";
     Reply begun = client.post("/v1/cluster/backup", body, JSON).expect(202);
@@ -86,7 +87,7 @@ class ContractAdminIT {
   }
 
   @Test
-  void manyKeysAreListedInEveryFormAndDeletedTogether() {
+  void keysAreListedInEveryFormatAndDeletedByPrefix() {
     String keys = Paths.bucket(bucket) + "/keys";
     StringBuilder puts = new StringBuilder();
     for (int i = 0; i < 5; i++) {
@@ -114,7 +115,7 @@ class ContractAdminIT {
     assertThat(client.get("/v1/buckets?limit=1&after=" + bucket).json().path("buckets").toString())
         .doesNotContain(bucket + "\"");
     JsonNode page = client.get("/v1/buckets?limit=1").expect(200).json();
-    if (page.has("next")) { // where another test has used a bucket
+    if (page.has("next")) { // There is a next page only if another test has created a bucket.
       client.get("/v1/buckets?limit=1&cursor=" + page.path("next").asText()).expect(200);
     }
 
@@ -125,7 +126,7 @@ class ContractAdminIT {
   }
 
   @Test
-  void whatANodeDoesNotKnowHowToDoItSays() throws IOException {
+  void unsupportedMethodsAndHttpVersionsReturnProblemDocuments() throws IOException {
     client.send("BREW", "/v1/cluster", null).expectProblem(501, "not-implemented");
     List<String> said = new ArrayList<>();
     try (RawHttpConnection connection = cluster.node(0).connect()) {
@@ -140,7 +141,7 @@ class ContractAdminIT {
   }
 
   @Test
-  void theDocumentAndTheConsoleAreServedByEveryNode() {
+  void everyNodeServesTheOpenApiDocumentAndTheConsole() {
     for (TestNode node : cluster.nodes()) {
       JsonNode document = node.client().get("/v1/openapi.json").expect(200).json();
       assertThat(document.path("openapi").asText()).startsWith("3.1");
@@ -154,7 +155,7 @@ class ContractAdminIT {
   }
 
   @Test
-  void documentedMetricsAreTheExistingOnes() throws IOException {
+  void documentedMetricsMatchTheExportedMetrics() throws IOException {
     Map<String, String> existing =
         found(
             "^# TYPE (aitta_[a-z0-9_]+) (counter|gauge|histogram)$",
@@ -165,8 +166,8 @@ class ContractAdminIT {
             Files.readString(Path.of("src/site/markdown/metrics.md")));
     assertThat(documented).containsAllEntriesOf(existing);
     documented.keySet().removeAll(existing.keySet());
-    assertThat(documented.keySet()) // no node was away, so none of these may have a series
-        .isSubsetOf("aitta_hint_held", "aitta_hint_delivered_total");
+    // No node has been down, so the hint metrics may have no series yet.
+    assertThat(documented.keySet()).isSubsetOf("aitta_hint_held", "aitta_hint_delivered_total");
   }
 
   private static Map<String, String> found(String pattern, String text) {

@@ -12,7 +12,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** The contract of batches. */
+/** Tests the HTTP API for batches of operations. */
 @AcceptanceTest
 @ExtendWith(SharedCluster.class)
 class ContractBatchIT {
@@ -35,7 +35,7 @@ class ContractBatchIT {
     return add("put", key).put("value", value.getBytes(StandardCharsets.UTF_8));
   }
 
-  /** Sends what was added, and begins a new batch. */
+  /** Sends the operations added so far, returns their results, and starts a new batch. */
   private JsonNode send(String query) {
     Reply reply = post(query, batch.toString()).expect(200);
     assertThat(reply.need("Content-Type")).startsWith("application/json");
@@ -56,7 +56,7 @@ class ContractBatchIT {
   }
 
   @Test
-  void writesReadsAndDeletesThroughOneNodeAreSeenThroughAll() {
+  void batchSentToOneNodeIsVisibleThroughAllNodes() {
     put("a", "1").put("contentType", "text/plain").put("ttl", "1h");
     put("%2F", "2").put("contentEncoding", "br");
     put("..", "3");
@@ -86,7 +86,7 @@ class ContractBatchIT {
   }
 
   @Test
-  void contextsGoBothWaysBetweenBatchesAndSingleRequests() {
+  void contextsAreInterchangeableBetweenBatchesAndSingleRequests() {
     String path = Paths.key(bucket, "k");
     put("k", "one").put("context", "none");
     put("k", "two").put("context", "");
@@ -120,7 +120,7 @@ class ContractBatchIT {
   }
 
   @Test
-  void whatIsWrongWithOneOperationIsToldInItsPlace() {
+  void invalidOperationFailsWithoutAffectingTheOthers() {
     put("good", "x");
     add("get", "");
     add("put", "k").put("value", "?");
@@ -139,7 +139,7 @@ class ContractBatchIT {
   }
 
   @Test
-  void whatCannotBeRightDoesNothing() {
+  void malformedOrOversizedBatchIsRejectedWithoutEffect() {
     put("k", "x");
     add("peek", "k");
     post("", batch.toString()).expectProblem(400, "invalid-request");
@@ -158,14 +158,16 @@ class ContractBatchIT {
   }
 
   @Test
-  void thousandOperationsAreDone() {
+  void batchOfAThousandWritesSucceedsWithFewJournalEvents() {
     for (int i = 0; i < 1000; i++) {
       put("key-" + i, "value-" + i);
     }
     double before = events();
     assertThat(statuses(send("?timeout=60s"))).containsOnly(204);
-    double alone = 1000.0 * cluster.nodes().size(); // one for each write and owner
-    assertThat(events() - before).isLessThan(alone / 5); // those of a range are one
+    // Without batching, each write would persist one event per owner.
+    double unbatchedEvents = 1000.0 * cluster.nodes().size();
+    // Writes to the same range share one journal event.
+    assertThat(events() - before).isLessThan(unbatchedEvents / 5);
     for (int i = 0; i < 1000; i++) {
       add("get", "key-" + i);
     }
@@ -176,7 +178,7 @@ class ContractBatchIT {
     }
   }
 
-  /** Number of events that all nodes have written. */
+  /** Returns the total number of journal events that the nodes have written. */
   private double events() {
     return cluster.nodes().stream()
         .mapToDouble(

@@ -8,12 +8,15 @@ import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** The contract of buckets: their properties, how conflicts are settled, and what is in them. */
+/** Tests the HTTP API for bucket properties, including default quorums and conflict resolution. */
 @AcceptanceTest
 @ExtendWith(SharedCluster.class)
 class ContractBucketIT {
-  /** "Changes reach every reachable node within 5 s", and a busy machine gets as much again. */
-  private static final Duration SPREAD_LIMIT = Duration.ofSeconds(10);
+  /**
+   * The API promises that a property change reaches every reachable node within 5 s. The test
+   * allows twice as long, for busy machines.
+   */
+  private static final Duration PROPAGATION_TIMEOUT = Duration.ofSeconds(10);
 
   private static final String DEFAULTS =
       "{\"r\":\"quorum\",\"w\":\"quorum\",\"strict\":false,\"conflicts\":\"siblings\",\"ttl\":null,\"consistency\":\"eventual\"}";
@@ -68,7 +71,7 @@ class ContractBucketIT {
   }
 
   @Test
-  void quorumOfTheBucketHoldsWhereTheRequestNamesNone() {
+  void bucketQuorumAppliesUnlessTheRequestOverridesIt() {
     awaitEverywhere(client.putJson(path, "{\"r\":\"all\",\"w\":\"all\"}").expect(200).json());
     assertThat(client.put(key, "x").expect(204).need("Aitta-Quorum")).isEqualTo("3/3");
     assertThat(cluster.client(1).get(key).expect(200).need("Aitta-Quorum")).isEqualTo("3/3");
@@ -76,10 +79,10 @@ class ContractBucketIT {
   }
 
   @Test
-  void latestWriteWinsInABucketThatSaysSo() {
+  void lastWriteWinsBucketReturnsTheLatestWrite() {
     awaitEverywhere(client.putJson(path, "{\"conflicts\":\"latest\"}").expect(200).json());
     for (int i = 0; i < 40; i++) {
-      // Neither knows of the other; what was acknowledged before is older all the same.
+      // The writes have no causal context, but the later one must still win.
       cluster.client(i % 3).put(key, "" + i, "Aitta-Context", "none").expect(204);
       assertThat(cluster.client((i + 1) % 3).get(key).expect(200).text()).isEqualTo("" + i);
     }
@@ -90,7 +93,7 @@ class ContractBucketIT {
   }
 
   @Test
-  void racingWritesOfALatestBucketLeaveOneThatAllNodesAgreeOn() {
+  void concurrentWritesToALastWriteWinsBucketConvergeOnOneValue() {
     awaitEverywhere(client.putJson(path, "{\"conflicts\":\"latest\"}").expect(200).json());
     Work.inParallel(
         12, writer -> cluster.client(writer % 3).put(key, "w" + writer).expect(204).status());
@@ -102,7 +105,7 @@ class ContractBucketIT {
   }
 
   @Test
-  void siblingsFromBeforeAreResolvedByReadsOnceTheBucketSaysLatest() {
+  void readsResolveExistingSiblingsAfterSwitchToLastWriteWins() {
     client.put(key, "older", "Aitta-Context", "none").expect(204);
     cluster.client(1).put(key, "newer", "Aitta-Context", "none").expect(204);
     client.get(key).expect(300);
@@ -115,7 +118,7 @@ class ContractBucketIT {
   private void awaitEverywhere(JsonNode properties) {
     for (TestNode node : cluster.nodes()) {
       await("properties at " + node.id())
-          .atMost(SPREAD_LIMIT)
+          .atMost(PROPAGATION_TIMEOUT)
           .untilAsserted(
               () -> assertThat(node.client().get(path).expect(200).json()).isEqualTo(properties));
     }

@@ -18,11 +18,11 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The contract of what a cluster tells of itself. */
+/** Tests the HTTP API that reports cluster status, the ring and key locations. */
 @AcceptanceTest
 @ExtendWith(SharedCluster.class)
 class ContractClusterIT {
-  private static final int RANGES = 16; // as the cluster was started with
+  private static final int RANGES = 16; // as configured for the shared cluster
 
   private final TestCluster cluster;
   private final TestClient client;
@@ -33,25 +33,25 @@ class ContractClusterIT {
   }
 
   @Test
-  void everyNodeTellsOfAllNodes() {
+  void everyNodeReportsTheStatusOfAllNodes() {
     cluster.awaitAllUp();
     for (TestNode asked : cluster.nodes()) {
-      JsonNode told = asked.client().get("/v1/cluster").expect(200).json();
-      assertThat(told.path("node").asText()).isEqualTo(asked.id());
-      assertThat(told.path("replicas").asInt()).isEqualTo(3);
-      assertThat(told.path("ranges").asInt()).isEqualTo(RANGES);
-      assertThat(told.path("ringVersion").isIntegralNumber()).isTrue();
-      assertThat(told.path("transfers").isArray()).isTrue();
-      assertThat(told.path("nodes").findValuesAsText("id"))
+      JsonNode report = asked.client().get("/v1/cluster").expect(200).json();
+      assertThat(report.path("node").asText()).isEqualTo(asked.id());
+      assertThat(report.path("replicas").asInt()).isEqualTo(3);
+      assertThat(report.path("ranges").asInt()).isEqualTo(RANGES);
+      assertThat(report.path("ringVersion").isIntegralNumber()).isTrue();
+      assertThat(report.path("transfers").isArray()).isTrue();
+      assertThat(report.path("nodes").findValuesAsText("id"))
           .containsExactlyInAnyOrder("n1", "n2", "n3");
-      for (JsonNode node : told.path("nodes")) {
-        TestNode meant = cluster.node(node.path("id").asText().charAt(1) - '1');
+      for (JsonNode node : report.path("nodes")) {
+        TestNode described = cluster.node(node.path("id").asText().charAt(1) - '1');
         assertThat(node.path("status").asText()).isEqualTo("up");
-        assertThat(node.path("address").asText()).contains(meant.peerAddress());
+        assertThat(node.path("address").asText()).contains(described.peerAddress());
         assertThat(node.path("http").asText()).isNotBlank();
         assertThat(node.path("zone").asText()).isEqualTo("default");
         assertThat(node.path("weight").asDouble()).isEqualTo(1.0);
-        // Three nodes, three replicas: everybody owns everything.
+        // With three nodes and three replicas, every node owns every range.
         assertThat(node.path("rangesOwned").asInt()).isEqualTo(RANGES);
         for (String count : List.of("keys", "bytes", "hintsHeld", "catchingUp")) {
           assertThat(node.path(count).isIntegralNumber()).as("%s of %s", count, node).isTrue();
@@ -65,7 +65,7 @@ class ContractClusterIT {
   }
 
   @Test
-  void keysAreCounted() {
+  void statusReportsKeyAndByteCountsPerNode() {
     for (int i = 0; i < 20; i++) {
       client.put(Paths.key("counted", Paths.fresh("key")), "x").expect(204);
     }
@@ -111,7 +111,8 @@ class ContractClusterIT {
     assertThat(firsts).containsExactlyInAnyOrder("n1", "n2", "n3");
   }
 
-  @ParameterizedTest(name = "{index}") // the keys themselves would put a zero byte into the report
+  // The default display name would put a NUL byte from the keys into the test report.
+  @ParameterizedTest(name = "{index}")
   @CsvSource({"plain, plain", "a%2Bb+c%26, 'a+b c&'", "%C3%A4, ä", "%00, '\u0000'"})
   void keyIsLocatedByTheHashOfItsBytes(String query, String key) throws Exception {
     byte[] name = key.getBytes(StandardCharsets.UTF_8);
@@ -124,7 +125,8 @@ class ContractClusterIT {
       JsonNode place =
           node.client().get("/v1/cluster/locate?bucket=located&key=" + query).expect(200).json();
       assertThat(place.path("hash").asText()).isEqualTo(expected);
-      int index = Integer.parseInt(expected.substring(0, 1), 16); // 16 ranges: the first digit
+      // With 16 ranges, the first hex digit of the hash is the range index.
+      int index = Integer.parseInt(expected.substring(0, 1), 16);
       assertThat(place.path("range").asInt()).isEqualTo(index);
       assertThat(place.path("owners")).isEqualTo(ring.path("ranges").get(index).path("owners"));
       assertThat(place.path("standIns").isArray()).isTrue();
@@ -132,7 +134,7 @@ class ContractClusterIT {
   }
 
   @Test
-  void metricsOfTheLastMinutesAreThoseOfTheNamedNode() {
+  void metricsHistoryCanBeRequestedForAnotherNode() {
     String ofAnother = "/v1/cluster/metrics?node=n2&last=1";
     await()
         .atMost(Duration.ofSeconds(30))
@@ -150,7 +152,7 @@ class ContractClusterIT {
   }
 
   @Test
-  void healthAnswersEverywhere() {
+  void healthChecksSucceedOnEveryNode() {
     for (TestNode node : cluster.nodes()) {
       node.client().get("/health/live").expect(200);
       node.client().get("/health/ready").expect(200);

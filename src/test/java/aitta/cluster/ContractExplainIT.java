@@ -9,7 +9,10 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** The contract of explanations: what each copy holds, unmerged. */
+/**
+ * Tests {@code ?explain=true}, which reports the versions that each replica holds without merging
+ * them.
+ */
 @AcceptanceTest
 @ExtendWith(SharedCluster.class)
 class ContractExplainIT {
@@ -24,7 +27,7 @@ class ContractExplainIT {
   }
 
   @Test
-  void everyOwnerTellsItsVersions() {
+  void reportListsTheVersionsOnEveryOwner() {
     String etag = client.put(path + "?w=all&strict=true", "12345").expect(204).etag();
     JsonNode located =
         client.get("/v1/cluster/locate?bucket=" + bucket + "&key=a/b").expect(200).json();
@@ -57,7 +60,10 @@ class ContractExplainIT {
     return names;
   }
 
-  /** Without what a node keeps for others, as one does for a while that found another slow. */
+  /**
+   * Returns the owners in the report. Fallback nodes are omitted, because a node may briefly hold
+   * hints for an owner that it found slow.
+   */
   private static List<JsonNode> owners(JsonNode report) {
     List<JsonNode> owners = new ArrayList<>();
     report
@@ -73,7 +79,7 @@ class ContractExplainIT {
   }
 
   @Test
-  void deletesAndSiblingsAreShownAsTheyLie() {
+  void reportShowsTombstonesAsStored() {
     client.put(path, "one", "Aitta-Context", "none").expect(204);
     client.delete(path + "?w=all&strict=true", "Aitta-Context", "none").expect(204);
     JsonNode report = cluster.client(1).get(path + "?explain=true&timeout=5s").expect(200).json();

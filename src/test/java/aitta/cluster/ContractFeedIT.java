@@ -10,7 +10,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** The contract of feeds, at several nodes at once. */
+/** Tests the HTTP API for change feeds, with writes and feed requests going to different nodes. */
 @AcceptanceTest
 @ExtendWith(SharedCluster.class)
 class ContractFeedIT {
@@ -27,7 +27,7 @@ class ContractFeedIT {
     this.client = cluster.client(0);
   }
 
-  /** Changes since the last call, as any node tells them. */
+  /** Reads the changes since the previous call from the given node, and advances the cursor. */
   private List<JsonNode> changes(int node, String query) throws Exception {
     List<JsonNode> changes = new ArrayList<>();
     String since = cursor == null ? "0" : cursor;
@@ -43,7 +43,7 @@ class ContractFeedIT {
     return changes;
   }
 
-  /** Waits until a change is told that looks like this. */
+  /** Waits until the feed delivers a change whose JSON contains all of {@code parts}. */
   private void awaitChange(String... parts) {
     await("a change with " + List.of(parts))
         .until(
@@ -69,32 +69,35 @@ class ContractFeedIT {
     awaitChange("{\"key\":\"cart\",\"deleted\":true}");
   }
 
-  /** Changes the bucket at the node that is asked for changes: others may know of it later. */
+  /**
+   * Changes the bucket's properties on the node that serves the feed, because other nodes may learn
+   * of the change later.
+   */
   private void change(String properties) {
     cluster.client(1).putJson(Paths.bucket(bucket), properties).expect(200);
   }
 
   @Test
-  void tellsEachKindOfChangeAtAnyNode() {
+  void reportsWritesAndDeletesMadeThroughAnotherNode() {
     reportsChangesOfValues();
   }
 
   @Test
-  void tellsEachKindOfChangeOfAStrongBucket() {
+  void reportsValueAndFieldChangesOfAStrongBucket() {
     change("{\"consistency\":\"strong\"}");
     reportsChangesOfValues();
     reportsAFieldChangeAsAChangeOfItsObject();
   }
 
   @Test
-  void tellsEachKindOfChangeOfABucketWhoseKeysLieTogether() {
+  void reportsValueAndFieldChangesOfASingleRangeBucket() {
     change("{\"consistency\":\"strong\",\"together\":true}");
     reportsChangesOfValues();
     reportsAFieldChangeAsAChangeOfItsObject();
   }
 
   @Test
-  void partsWithAPrefixHaveEachOfItsKeysOnceWithItsValue() {
+  void partitionedFeedDeliversEachKeyWithThePrefixOnce() {
     for (int i = 0; i < 20; i++) {
       client
           .put(Paths.key(bucket, (i % 2 == 0 ? "even-" : "odd-") + i) + "?w=all", "x")
@@ -104,15 +107,15 @@ class ContractFeedIT {
     await("all keys")
         .untilAsserted(
             () -> {
-              String told = client.get(even + "1/2").text() + client.get(even + "2/2").text();
+              String lines = client.get(even + "1/2").text() + client.get(even + "2/2").text();
               List<String> values =
-                  told.lines().filter(line -> line.contains("\"value\":\"eA==\"")).toList();
+                  lines.lines().filter(line -> line.contains("\"value\":\"eA==\"")).toList();
               assertThat(values).hasSize(10).allMatch(line -> line.startsWith("{\"key\":\"even-"));
             });
   }
 
   @Test
-  void browserGoesOnWithTheLastIdThatItHasRead() throws Exception {
+  void eventStreamResumesFromLastEventId() throws Exception {
     changes(0, "");
     client.put(Paths.key(bucket, "k") + "?w=all", "x").expect(204);
     String[] browser = {"Accept", "text/event-stream", "Last-Event-ID", cursor};
@@ -122,7 +125,7 @@ class ContractFeedIT {
   }
 
   @Test
-  void cursorIsOfOneBucketAndOfItsConsistency() throws Exception {
+  void cursorIsValidOnlyForItsBucketPartitionAndConsistency() throws Exception {
     changes(0, "");
     client
         .get(Paths.bucket(Paths.fresh("feed")) + "/changes?since=" + cursor)

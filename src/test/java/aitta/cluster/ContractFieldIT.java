@@ -16,7 +16,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The contract of fields and increments, which need a strong bucket. */
+/** Tests the HTTP API for maps, sets, sorted sets and increments, which need a strong bucket. */
 @AcceptanceTest
 @ExtendWith(SharedCluster.class)
 class ContractFieldIT {
@@ -70,7 +70,7 @@ class ContractFieldIT {
   }
 
   @Test
-  void pagesAreInTheOrderOfTheNames() {
+  void fieldsArePaginatedInNameOrder() {
     for (String kind : List.of("/map", "/set", "/ranking")) {
       String object = Paths.key(bucket, "pages" + kind);
       for (String name : List.of("b", "a", "c", "d")) {
@@ -89,7 +89,7 @@ class ContractFieldIT {
   }
 
   @Test
-  void rankingsAreReadInTheOrderOfTheirNumbers() {
+  void sortedSetsAreReadInScoreOrder() {
     String kind = "/ranking";
     String object = Paths.key(bucket, "scores");
     for (String member : List.of("a=5", "b=-7", "c=10", "d=9.5", "e=0", "f=5")) {
@@ -133,7 +133,7 @@ class ContractFieldIT {
   }
 
   @Test
-  void aConditionOnAnObjectSeesItsFields() {
+  void ifNoneMatchFailsOnAnObjectThatHasFields() {
     client.put(field("map", "a"), "1").expect(204);
     client.put(path, "x", "If-None-Match", "*").expectProblem(412, "precondition-failed");
     assertThat(fields()).containsExactly("a");
@@ -142,7 +142,7 @@ class ContractFieldIT {
   }
 
   @Test
-  void namesAreAnyBytes() {
+  void fieldNamesMayContainArbitraryBytes() {
     List<String> names = List.of("", "\0", "\0\0", "\0a", "%2F", ".", "..", "a/b", "a\0", "ä", "€");
     for (String name : names) {
       client.put(field("map", name), "value of " + name).expect(204);
@@ -171,7 +171,7 @@ class ContractFieldIT {
   }
 
   @Test
-  void kindsDoNotMix() {
+  void operationForAnotherDataTypeIsRejected() {
     client.put(field("map", "a"), "1").expect(204);
     client.put(field("set", "a"), "").expectProblem(409, "wrong-kind");
     client.put(field("ranking", "a"), "1").expectProblem(409, "wrong-kind");
@@ -200,7 +200,7 @@ class ContractFieldIT {
   }
 
   @Test
-  void additionsAddUpThroughAllNodes() {
+  void incrementsThroughDifferentNodesAddUp() {
     String add = "/add?ttl=1h&w=all&strict=true&timeout=10s&number=";
     for (String number : List.of(path, field("map", "a"), field("ranking", "a"))) {
       client.delete(path).expect(204);
@@ -215,7 +215,7 @@ class ContractFieldIT {
   }
 
   @Test
-  void aTimeToLiveIsThatOfTheObject() {
+  void ttlAppliesToTheWholeObjectNotToOneField() {
     client.put(field("map", "a"), "1").expect(204);
     client.post(path + "/touch?ttl=2s", "").expect(204);
     client.put(field("map", "b"), "1").expect(204);
@@ -236,7 +236,7 @@ class ContractFieldIT {
   }
 
   @Test
-  void aConditionalWriteGivesATimeToLiveOnlyIfItIsDone() {
+  void conditionalWriteSetsTheTtlOnlyIfItSucceeds() {
     client.put(field("map", "a"), "1").expect(204);
     client.put(field("map", "a") + "?ttl=1s&timeout=30s", "2", "If-None-Match", "*").expect(412);
     assertThat(client.get(path).expect(200).header("Aitta-Expires")).isEmpty();
@@ -249,7 +249,7 @@ class ContractFieldIT {
   }
 
   @Test
-  void manyWritesAtOnceGiveTheirObjectATimeToLive() {
+  void concurrentFieldWritesSetATtlThatALaterWriteDoesNotShorten() {
     List<Integer> statuses =
         Work.inParallel(
             24,

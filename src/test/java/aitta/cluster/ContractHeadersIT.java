@@ -12,7 +12,10 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The contract of what goes along with a value: its types, its times, and what caches are told. */
+/**
+ * Tests the HTTP headers that accompany a value: content type, encoding, timestamps, ETags and
+ * caching.
+ */
 @AcceptanceTest
 @ExtendWith(SharedCluster.class)
 class ContractHeadersIT {
@@ -44,26 +47,29 @@ class ContractHeadersIT {
   void contentTypeIsKeptWithAllItsParameters(String type) {
     client.put(path, "x", "Content-Type", type).expect(204);
     for (TestNode node : cluster.nodes()) {
-      assertThat(plain(node.client().get(path).expect(200).need("Content-Type")))
-          .isEqualTo(plain(type));
+      assertThat(normalize(node.client().get(path).expect(200).need("Content-Type")))
+          .isEqualTo(normalize(type));
     }
   }
 
-  /** Upper and lower case, blanks and needless quotes may change on the way. */
-  private static String plain(String type) {
+  /**
+   * Normalizes a media type, because the server may change its case, whitespace and optional
+   * quotes.
+   */
+  private static String normalize(String type) {
     return type.toLowerCase(Locale.ROOT).replaceAll("\\s*;\\s*", ";").replace("\"", "");
   }
 
   @Test
-  void valueWithoutTypeIsAStreamOfOctets() {
+  void contentTypeDefaultsToOctetStream() {
     client.put(path, "x").expect(204);
     assertThat(client.get(path).need("Content-Type")).isEqualTo("application/octet-stream");
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"gzip", "br", "deflate", "x-own", "gzip, br"})
-  void contentEncodingIsKeptAndTheBytesAreNotLookedAt(String encoding) {
-    byte[] bytes = {0x1f, (byte) 0x8b, 0, 1, 2, (byte) 0xff}; // no gzip, whatever the header says
+  void contentEncodingIsStoredWithoutDecodingTheBody(String encoding) {
+    byte[] bytes = {0x1f, (byte) 0x8b, 0, 1, 2, (byte) 0xff}; // deliberately not valid gzip data
     client.put(path, bytes, "Content-Encoding", encoding).expect(204);
     Reply read = cluster.client(1).get(path).expect(200);
     assertThat(read.need("Content-Encoding").replace(" ", "")).isEqualTo(encoding.replace(" ", ""));
@@ -73,13 +79,14 @@ class ContractHeadersIT {
   }
 
   @Test
-  void readTellsWhenTheVersionWasWritten() {
+  void lastModifiedIsTheTimeOfTheWrite() {
     Instant before = Instant.now();
     client.put(path, "x").expect(204);
     String text = cluster.client(1).get(path).expect(200).need("Last-Modified");
-    Instant told = ZonedDateTime.parse(text, DateTimeFormatter.RFC_1123_DATE_TIME).toInstant();
-    // HTTP dates are cut to seconds, and the logical clock may run a little ahead.
-    assertThat(told)
+    Instant lastModified =
+        ZonedDateTime.parse(text, DateTimeFormatter.RFC_1123_DATE_TIME).toInstant();
+    // HTTP dates are truncated to seconds, and the logical clock may be slightly ahead.
+    assertThat(lastModified)
         .isBetween(before.minus(Duration.ofSeconds(2)), Instant.now().plus(Duration.ofSeconds(5)));
   }
 
@@ -109,9 +116,9 @@ class ContractHeadersIT {
   }
 
   @Test
-  void everyAnswerTellsCachesToAskAgain() {
+  void everyResponseRequiresCachesToRevalidate() {
     String none = Paths.key("contract", Paths.fresh("none"));
-    Reply[] answers = {
+    Reply[] responses = {
       client.put(path, "a").expect(204),
       client.get(path).expect(200),
       client.get(path, "If-None-Match", client.get(path).etag()).expect(304),
@@ -125,14 +132,14 @@ class ContractHeadersIT {
       client.get("/v1/cluster").expect(200),
       client.get("/v1/nothing").expect(404),
     };
-    for (Reply answer : answers) {
-      assertThat(answer.need("Cache-Control")).as("%s", answer).isEqualTo("no-cache");
-      assertThat(answer.need("Vary")).as("%s", answer).isEqualToIgnoringCase("Accept");
+    for (Reply response : responses) {
+      assertThat(response.need("Cache-Control")).as("%s", response).isEqualTo("no-cache");
+      assertThat(response.need("Vary")).as("%s", response).isEqualToIgnoringCase("Accept");
     }
   }
 
   @Test
-  void valuesRunNothingInABrowser() {
+  void securityHeadersPreventBrowsersFromExecutingValues() {
     client.put(path, "<script>", "Content-Type", "text/html").expect(204);
     Reply read = client.get(path).expect(200);
     assertThat(read.need("X-Content-Type-Options")).isEqualTo("nosniff");
@@ -140,9 +147,9 @@ class ContractHeadersIT {
   }
 
   @Test
-  void contextAndQuorumStandOnEveryAnswerOfAKey() {
+  void everyKeyResponseHasContextAndQuorumHeaders() {
     String none = Paths.key("contract", Paths.fresh("none"));
-    Reply[] answers = {
+    Reply[] responses = {
       client.put(path, "a").expect(204),
       client.get(path).expect(200),
       client.put(path, "b", "Aitta-Context", "none").expect(204),
@@ -151,14 +158,14 @@ class ContractHeadersIT {
       client.get(path).expect(404),
       client.get(none).expect(404),
     };
-    for (Reply answer : answers) {
-      assertThat(answer.context()).as("%s", answer).isNotBlank();
-      assertThat(answer.need("Aitta-Quorum")).as("%s", answer).matches("[23]/3");
+    for (Reply response : responses) {
+      assertThat(response.context()).as("%s", response).isNotBlank();
+      assertThat(response.need("Aitta-Quorum")).as("%s", response).matches("[23]/3");
     }
   }
 
   @Test
-  void etagIsStrongAndNamesTheVersion() {
+  void etagIsStrongAndIdentifiesTheVersion() {
     String first = client.put(path, "x").expect(204).etag();
     assertThat(first).matches("\"[^\"]+\"");
     assertThat(cluster.client(1).get(path).expect(200).etag()).isEqualTo(first);
@@ -167,7 +174,7 @@ class ContractHeadersIT {
   }
 
   @Test
-  void versionThatTheClientHasIsNotSentAgain() {
+  void matchingIfNoneMatchReturnsNotModified() {
     String etag = client.put(path, "x").expect(204).etag();
     for (String tags : new String[] {etag, "W/" + etag, "\"other\", " + etag, "*"}) {
       Reply unchanged = cluster.client(1).get(path, "If-None-Match", tags).expect(304);

@@ -11,7 +11,7 @@ import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** The contract of listings, and of deletes by prefix. */
+/** Tests the HTTP API for listing keys and buckets, and for deleting keys by prefix. */
 @AcceptanceTest
 @ExtendWith(SharedCluster.class)
 class ContractListingIT {
@@ -53,7 +53,7 @@ class ContractListingIT {
   }
 
   @Test
-  void liveKeysComeInByteOrderThroughEveryNode() {
+  void everyNodeListsLiveKeysInByteOrder() {
     put("b", "a", "%FF", "%00", "a%2Fb", "Z", "%2E%2E");
     put("gone");
     client.delete(keys + "/gone?w=all&timeout=10s").expect(204);
@@ -65,7 +65,7 @@ class ContractListingIT {
   }
 
   @Test
-  void pagesTogetherAreEveryKeyOnce() {
+  void paginationReturnsEveryKeyExactlyOnce() {
     TreeSet<String> expected = new TreeSet<>();
     for (int i = 0; i < 250; i++) {
       String name = "key-" + i;
@@ -76,7 +76,7 @@ class ContractListingIT {
     List<String> found = new ArrayList<>();
     String cursor = "";
     int node = 0;
-    do { // each page through another node
+    do { // Each page is requested from a different node.
       TestClient asked = cluster.client(node++ % 3);
       JsonNode page = asked.get(keys + "?limit=37" + cursor).expect(200).json();
       found.addAll(names(page));
@@ -99,8 +99,8 @@ class ContractListingIT {
     awaitKeys("", "a", "b");
     JsonNode meta = client.get(keys + "?include=meta").expect(200).json().path("keys");
     JsonNode a = meta.get(0);
-    Reply alone = client.get(keys + "/a").expect(200);
-    assertThat('"' + a.path("etag").asText() + '"').isEqualTo(alone.etag());
+    Reply single = client.get(keys + "/a").expect(200);
+    assertThat('"' + a.path("etag").asText() + '"').isEqualTo(single.etag());
     assertThat(a.path("contentType").asText()).isEqualTo("text/plain");
     assertThat(a.path("size").asInt()).isEqualTo(3);
     assertThat(a.path("expires").asText()).endsWith("Z");
@@ -147,9 +147,10 @@ class ContractListingIT {
   }
 
   @Test
-  void bucketsExistByBeingUsed() {
+  void bucketIsListedOnceItHasAKey() {
     String other = bucket + ".other";
-    client.get(Paths.bucket(other)).expect(200); // which does not use it
+    // Reading the properties does not create the bucket.
+    client.get(Paths.bucket(other)).expect(200);
     assertThat(buckets("?prefix=" + other)).isEmpty();
     put("k");
     client.put(Paths.key(other, "k") + "?w=all", "v").expect(204);
@@ -196,7 +197,7 @@ class ContractListingIT {
   }
 
   @Test
-  void deleteByPrefixTakesThoseKeysAndNoOthers() {
+  void deleteByPrefixRemovesOnlyMatchingKeys() {
     for (int i = 0; i < 60; i++) {
       client.put(keys + "/p-" + i, "x").expect(204);
     }

@@ -6,7 +6,10 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** The contract of one object: what a write supersedes, what a read finds, what a delete leaves. */
+/**
+ * Tests the HTTP API for a single key of an eventual bucket: reads, writes, deletes, causal
+ * contexts and siblings.
+ */
 @AcceptanceTest
 @ExtendWith(SharedCluster.class)
 class ContractObjectIT {
@@ -19,9 +22,12 @@ class ContractObjectIT {
     this.client = cluster.client(0);
   }
 
-  /** The client of one node after the other: what is said of one node holds for any. */
-  private TestClient any(int turn) {
-    return cluster.client(turn % 3);
+  /**
+   * Returns the client of node {@code index} modulo 3. Tests rotate through the nodes because every
+   * node must behave the same.
+   */
+  private TestClient any(int index) {
+    return cluster.client(index % 3);
   }
 
   @Test
@@ -33,7 +39,7 @@ class ContractObjectIT {
   }
 
   @Test
-  void emptyValueIsAValue() {
+  void emptyValueIsStoredAndReadBack() {
     client.put(path, "").expect(204);
     Reply read = client.get(path).expect(200);
     assertThat(read.body()).isEmpty();
@@ -41,13 +47,13 @@ class ContractObjectIT {
   }
 
   @Test
-  void postIsPut() {
+  void postWritesLikePut() {
     Reply written = client.post(path, "posted").expect(204);
     assertThat(client.get(path).expect(200).etag()).isEqualTo(written.etag());
   }
 
   @Test
-  void plainWritesOneAfterTheOtherThroughWhicheverNodesNeverTurnIntoSiblings() {
+  void sequentialWritesWithoutContextNeverCreateSiblings() {
     for (int i = 0; i < 60; i++) {
       any(i).put(path, "plain " + i).expect(204);
       assertThat(any(i + 1).get(path).expect(200).text()).isEqualTo("plain " + i);
@@ -89,7 +95,7 @@ class ContractObjectIT {
   }
 
   @Test
-  void contextNoneSupersedesNothing() {
+  void writeWithEmptyContextSupersedesNothing() {
     client.put(path, "a").expect(204);
     any(1).put(path, "b", "Aitta-Context", "none").expect(204);
     any(2).put(path, "c", "Aitta-Context", "").expect(204);
@@ -97,7 +103,7 @@ class ContractObjectIT {
   }
 
   @Test
-  void equalValuesWrittenBesideEachOtherAreTwoVersions() {
+  void concurrentWritesOfEqualValuesAreSeparateSiblings() {
     String first = client.put(path, "same", "Aitta-Context", "none").expect(204).etag();
     String second = client.put(path, "same", "Aitta-Context", "none").expect(204).etag();
     assertThat(first).isNotEqualTo(second);
@@ -105,7 +111,7 @@ class ContractObjectIT {
   }
 
   @Test
-  void severalVersionsAreShownWithTheirMetadataAndReconciledWithTheirContext() {
+  void siblingsAreReturnedWithMetadataAndReconciledWithTheirContext() {
     String left =
         client
             .put(path, "left", "Aitta-Context", "none", "Content-Type", "text/plain")
@@ -137,7 +143,7 @@ class ContractObjectIT {
   }
 
   @Test
-  void plainOverwriteReconcilesToo() {
+  void writeWithoutContextReplacesAllSiblings() {
     client.put(path, "a", "Aitta-Context", "none").expect(204);
     client.put(path, "b", "Aitta-Context", "none").expect(204);
     any(1).put(path, "c").expect(204);
@@ -145,7 +151,7 @@ class ContractObjectIT {
   }
 
   @Test
-  void acceptChoosesTheFormOfSeveralVersionsAlone() {
+  void acceptHeaderAppliesOnlyToResponsesWithSiblings() {
     client.put(path, "single").expect(204);
     client.get(path, "Accept", "text/html").expect(200);
     client.put(path, "beside", "Aitta-Context", "none").expect(204);
@@ -155,7 +161,7 @@ class ContractObjectIT {
   }
 
   @Test
-  void returnBodyAnswersWhatAReadOfTheCoordinatorWould() {
+  void writeWithReturnBodyRespondsLikeARead() {
     Reply written =
         client.put(path + "?return=body", "one", "Content-Type", "text/plain").expect(200);
     assertThat(written.text()).isEqualTo("one");
@@ -168,7 +174,7 @@ class ContractObjectIT {
   }
 
   @Test
-  void deleteAnswers204WhetherThereWasSomethingOrNot() {
+  void deleteReturns204WhetherOrNotTheKeyExists() {
     client.delete(path).expect(204);
     client.put(path, "here").expect(204);
     Reply deleted = any(1).delete(path).expect(204);
@@ -181,7 +187,7 @@ class ContractObjectIT {
   }
 
   @Test
-  void writeAfterADeleteIsSeenAlone() {
+  void writeAfterADeleteSupersedesTheTombstone() {
     client.put(path, "first").expect(204);
     any(1).delete(path).expect(204);
     String context = any(2).get(path).expect(404).context();
@@ -193,7 +199,7 @@ class ContractObjectIT {
   }
 
   @Test
-  void versionThatADeleteDidNotCoverSurvivesBesideTheTombstone() {
+  void writeConcurrentWithADeleteSurvivesAsASiblingOfTheTombstone() {
     String seen = client.put(path, "seen").expect(204).context();
     any(1).put(path, "unseen", "Aitta-Context", "none").expect(204);
     any(2).delete(path, "Aitta-Context", seen).expect(204);
@@ -206,14 +212,14 @@ class ContractObjectIT {
   }
 
   @Test
-  void deleteWithContextNoneCoversNothing() {
+  void deleteWithEmptyContextSupersedesNothing() {
     client.put(path, "stays").expect(204);
     any(1).delete(path, "Aitta-Context", "none").expect(204);
     assertThat(any(2).get(path).siblingTexts()).containsExactly("<deleted>", "stays");
   }
 
   @Test
-  void onlyTombstonesLeftReadAsNothing() {
+  void keyWithOnlyTombstonesIsNotFound() {
     String seen = client.put(path, "x").expect(204).context();
     client.delete(path, "Aitta-Context", seen).expect(204);
     any(1).delete(path, "Aitta-Context", seen).expect(204);
@@ -239,7 +245,7 @@ class ContractObjectIT {
   }
 
   @Test
-  void contextOfAnyAgeIsTaken() {
+  void staleContextIsAcceptedAndCreatesASibling() {
     String old = client.put(path, "0").expect(204).context();
     for (int i = 1; i < 20; i++) {
       any(i).put(path, "" + i).expect(204);
@@ -263,7 +269,7 @@ class ContractObjectIT {
   }
 
   @Test
-  void keyBelongsToItsBucket() {
+  void keyIsNotVisibleInAnotherBucket() {
     String key = Paths.fresh("same");
     client.put(Paths.key("contract-a", key), "a").expect(204);
     client.get(Paths.key("contract-b", key)).expect(404);

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The contract of conditional writes, which need a strong bucket. */
+/** Tests the HTTP API for conditional writes, which need a strong bucket. */
 @AcceptanceTest
 @ExtendWith(SharedCluster.class)
 class ContractPreconditionIT {
@@ -29,7 +29,7 @@ class ContractPreconditionIT {
   }
 
   @Test
-  void ifNoneMatchStarWritesOnlyWhereThereIsNoLiveVersion() {
+  void ifNoneMatchWildcardWritesOnlyIfTheKeyIsAbsent() {
     Reply created = client.put(path, "first", "If-None-Match", "*").expect(204);
     for (TestNode node : cluster.nodes()) {
       Reply refused = node.client().put(path, "second", "If-None-Match", "*");
@@ -44,20 +44,20 @@ class ContractPreconditionIT {
   }
 
   @Test
-  void ifMatchWritesOnlyOverTheVersionNamed() {
+  void ifMatchWritesOnlyIfTheEtagIsCurrent() {
     String first = client.put(path, "first").expect(204).etag();
     String second = cluster.client(1).put(path, "second", "If-Match", first).expect(204).etag();
     Reply refused = cluster.client(2).put(path, "third", "If-Match", first);
     refused.expectProblem(412, "precondition-failed");
     assertThat(refused.etag()).isEqualTo(second);
     assertThat(client.get(path).expect(200).text()).isEqualTo("second");
-    // What the refusal tells is enough to go on from.
+    // The 412 response carries the current context, so the client can retry without reading again.
     client.put(path, "third", "Aitta-Context", refused.context()).expect(204);
     assertThat(client.get(path).expect(200).text()).isEqualTo("third");
   }
 
   @Test
-  void ifMatchTakesAListAndAStar() {
+  void ifMatchAcceptsAListOfEtagsOrAWildcard() {
     String etag = client.put(path, "1").expect(204).etag();
     String next = client.put(path, "2", "If-Match", "\"other\", " + etag).expect(204).etag();
     client.put(path, "3", "If-Match", "*").expect(204);
@@ -67,7 +67,7 @@ class ContractPreconditionIT {
   }
 
   @Test
-  void ifMatchFailsWhereThereIsNothing() {
+  void ifMatchFailsOnAMissingKey() {
     for (String tags : List.of("*", "\"any\"")) {
       Reply refused = client.put(path, "x", "If-Match", tags);
       refused.expectProblem(412, "precondition-failed");
@@ -85,7 +85,7 @@ class ContractPreconditionIT {
   }
 
   @Test
-  void deleteTakesConditionsToo() {
+  void deleteHonorsIfMatch() {
     String etag = client.put(path, "x").expect(204).etag();
     client.delete(path, "If-Match", "\"other\"").expectProblem(412, "precondition-failed");
     cluster.client(1).delete(path, "If-Match", etag).expect(204);
@@ -122,7 +122,7 @@ class ContractPreconditionIT {
   }
 
   @Test
-  void ofRacingConditionalWritersExactlyOneWinsEachRound() {
+  void exactlyOneOfConcurrentConditionalWritesSucceeds() {
     Optional<String> etag = Optional.empty();
     for (int round = 0; round < ROUNDS; round++) {
       int now = round;
@@ -149,7 +149,7 @@ class ContractPreconditionIT {
   }
 
   @Test
-  void countersAddedUpByManyWritersLoseNothing() {
+  void concurrentCompareAndSetLoopsLoseNoIncrement() {
     client.put(path, "0").expect(204);
     Work.inParallel(6, this::addFive);
     assertThat(client.get(path).expect(200).text()).isEqualTo("30");

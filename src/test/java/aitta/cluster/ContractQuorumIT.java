@@ -10,33 +10,36 @@ import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** The contract of quorums: how many owners answer, and what happens where too few can. */
+/**
+ * Tests read and write quorums over HTTP: how many replicas must respond, and how a request fails
+ * if too few are available.
+ */
 @AcceptanceTest
 class ContractQuorumIT {
   private final String path = Paths.key("quorum", Paths.fresh("key"));
 
   @Test
   @FaultyCluster(nodes = 3)
-  void numbersAndWordsNameAQuorum(Faults faults) {
+  void quorumCanBeGivenAsANumberOrAsOneQuorumOrAll(Faults faults) {
     TestClient client = faults.node(1).client();
     Map.of("one", 1, "1", 1, "quorum", 2, "2", 2, "all", 3, "3", 3)
-        .forEach((given, atLeast) -> expectAnswers(client, given, atLeast));
+        .forEach((given, atLeast) -> expectResponseCount(client, given, atLeast));
   }
 
-  private void expectAnswers(TestClient client, String given, int atLeast) {
+  private void expectResponseCount(TestClient client, String given, int atLeast) {
     for (String strict : new String[] {"", "&strict=true", "&strict=false"}) {
       Reply written = client.put(path + "?w=" + given + strict, "x").expect(204);
-      assertThat(answered(written)).isBetween(atLeast, 3);
-      // The write before may have reached one owner only: then found or not is both right.
+      assertThat(responseCount(written)).isBetween(atLeast, 3);
+      // The previous write may have reached only one owner, so both 200 and 404 are correct.
       Reply read = client.get(path + "?r=" + given + strict);
       assertThat(read.status()).isIn(200, 404);
-      assertThat(answered(read)).isBetween(atLeast, 3);
-      assertThat(answered(client.delete(path + "?w=" + given + strict).expect(204)))
+      assertThat(responseCount(read)).isBetween(atLeast, 3);
+      assertThat(responseCount(client.delete(path + "?w=" + given + strict).expect(204)))
           .isBetween(atLeast, 3);
     }
   }
 
-  private static int answered(Reply reply) {
+  private static int responseCount(Reply reply) {
     String[] parts = reply.need("Aitta-Quorum").split("/");
     assertThat(parts[1]).isEqualTo("3");
     return Integer.parseInt(parts[0]);
@@ -44,7 +47,7 @@ class ContractQuorumIT {
 
   @Test
   @FaultyCluster(nodes = 3)
-  void quorumThatTheLivingCannotMakeIsRefusedAndAnyOtherIsMet(Faults faults) {
+  void requestSucceedsOnlyIfEnoughLiveNodesRemainForItsQuorum(Faults faults) {
     TestCluster cluster = faults.cluster();
     TestClient client = cluster.client(0);
     client.put(path + "?w=all", "first").expect(204);
@@ -55,7 +58,8 @@ class ContractQuorumIT {
     assertThat(client.get(path + "?strict=true").expect(200).text()).isEqualTo("third");
     awaitQuorumNotMet(() -> client.get(path + "?r=all&strict=true"), 3, 2);
     awaitQuorumNotMet(() -> client.put(path + "?w=all&strict=true", "fourth"), 3, 2);
-    // With three nodes nobody is left to stand in, and a hint beside one's own copy counts once.
+    // With three nodes there is no spare fallback node, and an owner that also stores a hint counts
+    // only once.
     awaitQuorumNotMet(() -> client.put(path + "?w=all", "fifth"), 3, 2);
 
     cluster.node(1).kill();
@@ -71,7 +75,7 @@ class ContractQuorumIT {
     cluster.node(2).startAndAwaitReady();
     cluster.awaitAllUp();
     for (TestNode node : cluster.nodes()) {
-      await("a strict quorum of fit owners, as " + node.id() + " sees it")
+      await("a strict quorum of caught-up owners, as " + node.id() + " sees it")
           .atMost(TestCluster.HEAL_LIMIT)
           .untilAsserted(
               () -> {
@@ -83,7 +87,7 @@ class ContractQuorumIT {
     }
   }
 
-  /** The killed node was the first owner of a third of the keys. */
+  /** Kills one of three nodes, which was the preferred leader for about a third of the keys. */
   @Test
   @FaultyCluster(nodes = 3)
   void conditionalWritesAndTouchNeedOnlyAMajorityOfOwners(Faults faults) {
@@ -126,7 +130,10 @@ class ContractQuorumIT {
     }
   }
 
-  /** A write may be given up before a slow disk has it: that owner is counted the next time. */
+  /**
+   * Retries the request until it fails with the expected quorum counts. A write can fail before a
+   * slow owner has acknowledged it, so an attempt may report a lower count.
+   */
   private static void awaitQuorumNotMet(Supplier<Reply> request, int required, int received) {
     await()
         .untilAsserted(
@@ -139,7 +146,7 @@ class ContractQuorumIT {
 
   @Test
   @FaultyCluster(nodes = 3)
-  void frozenNodeHoldsUpNobodyWhoDoesNotNeedItAndTwoEndARequestByItsTimeout(Faults faults) {
+  void requestsSucceedWithOnePausedNodeAndTimeOutWithTwo(Faults faults) {
     TestCluster cluster = faults.cluster();
     cluster.node(2).pause();
     for (int i = 0; i < 40; i++) {
@@ -152,7 +159,7 @@ class ContractQuorumIT {
     TestClient client = cluster.client(0);
     for (String timeout : new String[] {"1ms", "250ms", "1s"}) {
       client.get(path + "?timeout=" + timeout).expectProblem(503, "quorum-not-met");
-      // A node that stood still a moment ago does not even try.
+      // A node that has just stalled rejects writes without attempting them, so the test retries.
       await()
           .untilAsserted(
               () ->

@@ -7,7 +7,9 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** The contract of several versions: their forms, and each of them alone. */
+/**
+ * Tests the HTTP API for siblings: the response formats, and reading or replacing a single sibling.
+ */
 @AcceptanceTest
 @ExtendWith(SharedCluster.class)
 class ContractSiblingIT {
@@ -20,15 +22,15 @@ class ContractSiblingIT {
     this.other = cluster.client(1);
   }
 
-  private Reply twice() {
+  private Reply writeTwoSiblings() {
     client.put(path, "one", "Aitta-Context", "none", "Content-Type", "text/plain").expect(204);
     other.put(path, "two", "Aitta-Context", "none", "Content-Type", "text/x-two").expect(204);
     return client.get(path).expect(300);
   }
 
   @Test
-  void eachVersionIsAPartOfMultipartMixed() {
-    twice();
+  void multipartResponseHasOnePartPerSibling() {
+    writeTwoSiblings();
     client.delete(path, "Aitta-Context", "none").expect(204);
     Reply json = client.get(path).expect(300);
     Reply mixed = other.get(path, "Accept", "multipart/mixed").expect(300);
@@ -52,30 +54,30 @@ class ContractSiblingIT {
   }
 
   @Test
-  void acceptThatNoFormFitsIs406() {
-    twice();
+  void unsupportedAcceptHeaderReturns406() {
+    writeTwoSiblings();
     client.get(path, "Accept", "text/html").expectProblem(406, "not-acceptable");
     client.get(path, "Accept", "text/html, */*;q=0.1").expect(300);
   }
 
   @Test
-  void oneVersionAloneCanBeSupersededAlone() {
-    Reply both = twice();
+  void singleSiblingCanBeReadAndReplacedWithoutAffectingOthers() {
+    Reply both = writeTwoSiblings();
     Reply.Sibling one =
         both.siblings().stream().filter(s -> s.text().equals("one")).findAny().orElseThrow();
-    Reply alone = other.get(path + "?sibling=" + one.etag()).expect(200);
-    assertThat(alone.text()).isEqualTo("one");
-    assertThat(alone.need("Content-Type")).isEqualTo("text/plain");
-    assertThat(alone.etag()).isEqualTo('"' + one.etag() + '"');
+    Reply single = other.get(path + "?sibling=" + one.etag()).expect(200);
+    assertThat(single.text()).isEqualTo("one");
+    assertThat(single.need("Content-Type")).isEqualTo("text/plain");
+    assertThat(single.etag()).isEqualTo('"' + one.etag() + '"');
     assertThat(client.head(path + "?sibling=" + one.etag()).expect(200).context()).isNotBlank();
-    other.put(path, "instead of one", "Aitta-Context", alone.context()).expect(204);
+    other.put(path, "instead of one", "Aitta-Context", single.context()).expect(204);
     assertThat(client.get(path).siblingTexts()).containsExactly("instead of one", "two");
     assertThat(client.get(path + "?sibling=" + one.etag()).expectProblem(404, "not-found"))
         .satisfies(gone -> assertThat(gone.context()).isNotBlank());
   }
 
   @Test
-  void whatCannotBeATagIsRefused() {
+  void malformedSiblingEtagIsRejected() {
     client.get(path + "?sibling=").expectProblem(400, "invalid-request");
     client.get(path + "?sibling=a%20b").expectProblem(400, "invalid-request");
     client.get(path + "?sibling=1-1").expectProblem(404, "not-found");

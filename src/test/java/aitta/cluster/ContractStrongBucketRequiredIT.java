@@ -13,8 +13,11 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @ExtendWith(SharedCluster.class)
 class ContractStrongBucketRequiredIT {
   /**
+   * An operation that needs a strong bucket.
+   *
    * @param send sends the request, given the path of a key
-   * @param statusIfStrong status in a strong bucket, after the operations before it
+   * @param statusIfStrong the expected status in a strong bucket, after the preceding operations
+   *     have run
    */
   private record Operation(Function<String, Reply> send, int statusIfStrong) {}
 

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The contract of strong buckets, at several nodes at once. */
+/** Tests the HTTP API for strong buckets, with requests going to different nodes. */
 @AcceptanceTest
 @ExtendWith(SharedCluster.class)
 class ContractStrongIT {
@@ -65,7 +65,7 @@ class ContractStrongIT {
   }
 
   @Test
-  void eachAdditionIsToldASumOfItsOwn() {
+  void concurrentIncrementsEachReturnADistinctValue() {
     Set<String> sums = ConcurrentHashMap.newKeySet();
     int additions = 120;
     IntStream.range(0, additions)
@@ -77,7 +77,7 @@ class ContractStrongIT {
   }
 
   @Test
-  void aRepeatedWriteHasTheFirstAnswer() {
+  void retryWithTheSameIdempotencyKeyReturnsTheOriginalResponse() {
     String add = key + "/add?number=2";
     for (int i = 0; i < 6; i++) {
       Reply sum = cluster.client(i % 3).post(add, "", "Idempotency-Key", "a").expect(200);
@@ -91,7 +91,7 @@ class ContractStrongIT {
   }
 
   @Test
-  void whatIsThereCannotBeReplacedUnseen() {
+  void writeWithStaleOrEmptyContextFailsOnAnExistingKey() {
     String context = client.put(key, "one").expect(204).context();
     other.put(key, "two").expect(204);
     client.put(key, "three", "Aitta-Context", context).expect(412);
@@ -101,7 +101,7 @@ class ContractStrongIT {
   }
 
   @Test
-  void anObjectEndsWithAllItsFields() {
+  void deletingAnObjectDeletesAllItsFields() {
     client.put(key + "/map/rye", "12").expect(204);
     other.put(key, "value", "If-None-Match", "*").expect(412);
     client.delete(key).expect(204);
@@ -111,7 +111,7 @@ class ContractStrongIT {
   }
 
   @Test
-  void anObjectWithFieldsEndsAndIsPutInPlaceOfWhatWasSeen() {
+  void mapExpiresAsAWholeAndIsReplacedOnlyWithACurrentContext() {
     client.put(key + "/map/rye?ttl=1h", "12").expect(204);
     Reply shown = other.get(key).expect(200);
     assertThat(shown.json().path("expires").asText()).isNotEmpty();
@@ -125,7 +125,7 @@ class ContractStrongIT {
   }
 
   @Test
-  void explanationShowsWhatEachOwnerHas() {
+  void explainReportsTheValueOnEveryOwner() {
     client.put(key, "sack").expect(204);
     await()
         .atMost(Duration.ofSeconds(15))
@@ -135,7 +135,7 @@ class ContractStrongIT {
   }
 
   @Test
-  void listingsShowWhatWasAcknowledgedBefore() {
+  void listingsReflectEveryAcknowledgedWrite() {
     for (int i = 0; i < 30; i++) {
       String name = "k" + i;
       cluster.client(i % 3).put(Paths.key(bucket, name), "v").expect(204);
@@ -158,7 +158,7 @@ class ContractStrongIT {
   }
 
   @Test
-  void consistencyChangesWhileTheBucketIsEmpty() {
+  void consistencyCanChangeOnlyWhileTheBucketIsEmpty() {
     client.put(key, "here").expect(204);
     client.delete(Paths.bucket(bucket)).expectProblem(409, "bucket-not-empty");
     client.delete(key).expect(204);
@@ -167,7 +167,8 @@ class ContractStrongIT {
         .isEqualTo("eventual");
 
     client.put(key + "?w=all", "here").expect(204);
-    client.delete(key + "?w=all", "Aitta-Context", "none").expect(204); // the value stays beside it
+    // The value survives as a sibling of the tombstone.
+    client.delete(key + "?w=all", "Aitta-Context", "none").expect(204);
     client
         .put(
             Paths.bucket(bucket),
@@ -178,7 +179,7 @@ class ContractStrongIT {
   }
 
   @Test
-  void severalKeysChangeTogetherOrNotAtAll() {
+  void atomicBatchChangesAllKeysOrNone() {
     String put = "{\"op\":\"put\",\"bucket\":\"" + bucket + "\",\"key\":\"{hall}row-7\",";
     String add = "{\"op\":\"add\",\"bucket\":\"" + bucket + "\",\"key\":\"{hall}sold\",";
     String book =
@@ -216,7 +217,7 @@ class ContractStrongIT {
   @ParameterizedTest
   @ValueSource(strings = {"/buckets/locks", "/buckets/stock", "atomic=true"})
   @Tag("external")
-  void documentedExamplePrintsWhatThePageShows(String marker) throws Exception {
+  void shellExamplePrintsTheDocumentedOutput(String marker) throws Exception {
     ShellBlock block =
         ShellBlock.of(Path.of("src/site/markdown/http-api.md")).stream()
             .filter(one -> one.commands().contains(marker))

@@ -11,7 +11,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** The contract of objects that end by themselves. */
+/** Tests the HTTP API for objects with a time to live (TTL). */
 @AcceptanceTest
 @ExtendWith(SharedCluster.class)
 class ContractTimeToLiveIT {
@@ -26,7 +26,7 @@ class ContractTimeToLiveIT {
   }
 
   @Test
-  void expiryIsToldAndCountsFromTheWrite() {
+  void expiresHeaderIsWriteTimePlusTtl() {
     Instant before = Instant.now();
     client.put(path + "?ttl=1h", "x").expect(204);
     assertExpires(before, Duration.ofHours(1));
@@ -49,12 +49,12 @@ class ContractTimeToLiveIT {
   }
 
   @Test
-  void overwriteOutlivesTheVersionThatExpires() {
+  void overwriteWithoutTtlCancelsTheExpiry() {
     client.put(path + "?ttl=1s", "short").expect(204);
     client.put(path, "long").expect(204);
     String other = Paths.key(bucket, "witness");
     client.put(other + "?ttl=1s", "short").expect(204);
-    // Once a later one has expired, the first is past its time too.
+    // Once a key written later with the same TTL has expired, the first TTL has also elapsed.
     await().atMost(Duration.ofSeconds(15)).until(() -> client.get(other).status() == 404);
     for (TestNode node : cluster.nodes()) {
       assertThat(node.client().get(path).expect(200).text()).isEqualTo("long");
@@ -62,7 +62,7 @@ class ContractTimeToLiveIT {
   }
 
   @Test
-  void bucketGivesATimeToLiveToWritesThatNameNone() {
+  void bucketTtlAppliesToWritesWithoutTheirOwn() {
     String properties = Paths.bucket(bucket);
     client.putJson(properties, "{\"ttl\":\"2h\"}").expect(200);
     for (TestNode node : cluster.nodes()) {
@@ -78,7 +78,7 @@ class ContractTimeToLiveIT {
   }
 
   @Test
-  void oneOfSeveralVersionsTellsItsExpiryAndLeavesTheOthersWhenItExpires() {
+  void siblingReportsItsOwnExpiryAndExpiresWithoutAffectingOthers() {
     client.put(path, "stays", "Aitta-Context", "none").expect(204);
     cluster.client(1).put(path + "?ttl=4s", "goes", "Aitta-Context", "none").expect(204);
     Reply both = client.get(path).expect(300);
@@ -89,7 +89,8 @@ class ContractTimeToLiveIT {
         .until(
             () -> {
               Reply left = client.get(path);
-              // It reads as deleted from then on: a tombstone beside a live version is shown.
+              // An expired version reads as a tombstone, which is listed as a sibling of the live
+              // version.
               return left.status() == 200
                   || left.siblingTexts().equals(List.of("<deleted>", "stays"));
             });
@@ -97,8 +98,8 @@ class ContractTimeToLiveIT {
 
   private void assertExpires(Instant before, Duration ttl) {
     String text = client.get(path).expect(200).need("Aitta-Expires");
-    Instant told = ZonedDateTime.parse(text, DateTimeFormatter.RFC_1123_DATE_TIME).toInstant();
-    assertThat(told)
+    Instant expires = ZonedDateTime.parse(text, DateTimeFormatter.RFC_1123_DATE_TIME).toInstant();
+    assertThat(expires)
         .isBetween(
             before.plus(ttl).minus(Duration.ofSeconds(2)),
             Instant.now().plus(ttl).plus(Duration.ofSeconds(5)));

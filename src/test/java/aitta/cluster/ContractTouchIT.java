@@ -13,7 +13,9 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** The contract of touch, which needs a strong bucket. */
+/**
+ * Tests the HTTP API for touch, which sets a new TTL on an existing key and needs a strong bucket.
+ */
 @AcceptanceTest
 @ExtendWith(SharedCluster.class)
 class ContractTouchIT {
@@ -33,7 +35,7 @@ class ContractTouchIT {
   }
 
   @Test
-  void keepsTheObjectAliveWithoutItsBody() {
+  void extendsTheTtlWithoutResendingTheValue() {
     Reply touched =
         await("a touch before the object has expired")
             .until(
@@ -92,7 +94,7 @@ class ContractTouchIT {
   }
 
   @Test
-  void keyNamedTouchIsAKey() {
+  void keyNamedTouchIsTreatedAsAnOrdinaryKey() {
     String bucket = Paths.fresh("touch");
     client.post("/v1/buckets/" + bucket + "/keys/touch", "v").expect(204);
     assertThat(client.get(Paths.key(bucket, "touch")).expect(200).text()).isEqualTo("v");

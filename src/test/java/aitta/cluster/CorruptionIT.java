@@ -20,11 +20,11 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Files of a stopped node are damaged, cut short or gone: it starts, serves nothing wrong and
- * heals, or it ends and says which file is the matter.
+ * Corrupts, truncates or deletes files of a stopped node. The node must then either start, serve no
+ * wrong data and repair itself, or exit with an error that names the damaged file.
  *
- * <p>{@code DataDirectoryTest}, {@code StateDamageTest} and {@code RandomDamageTest} damage all
- * kinds of files in many more places.
+ * <p>{@code DataDirectoryTest}, {@code StateDamageTest} and {@code RandomDamageTest} cover more
+ * file types and many more offsets.
  */
 @AcceptanceTest
 class CorruptionIT {
@@ -32,7 +32,9 @@ class CorruptionIT {
   private static final int VICTIM = 2;
   private static final Duration LIMIT = Duration.ofSeconds(90);
 
-  /** What becomes of a file. */
+  /**
+   * How a file is damaged: bits are flipped, it is truncated to half its size, or it is deleted.
+   */
   enum Damage {
     FLIPPED,
     CUT,
@@ -44,8 +46,8 @@ class CorruptionIT {
   @ParameterizedTest
   @ValueSource(strings = {"FLIPPED state/.*\\.sst", "CUT journal/.*\\.segment"})
   @FaultyCluster(nodes = 3)
-  void damagedNodeHealsOrSaysWhatIsTheMatter(String damageAndKind, Faults faults) {
-    harmAndStart(damageAndKind, faults);
+  void nodeRepairsADamagedSstOrJournalFileOrExitsNamingIt(String damageAndKind, Faults faults) {
+    damageAndRestart(damageAndKind, faults);
   }
 
   @ParameterizedTest
@@ -61,14 +63,17 @@ class CorruptionIT {
       })
   @Tag("endurance")
   @FaultyCluster(nodes = 3)
-  void otherDamageToo(String damageAndKind, Faults faults) {
-    harmAndStart(damageAndKind, faults);
+  void nodeRepairsOtherDamagedFilesOrExitsNamingThem(String damageAndKind, Faults faults) {
+    damageAndRestart(damageAndKind, faults);
   }
 
-  /** The journal stays, but has lost its beginning by then. */
+  /**
+   * Deletes the RocksDB state of a node whose journal has already been truncated, so that replay
+   * cannot rebuild the state.
+   */
   @Test
   @FaultyCluster(nodes = 3)
-  void nodeWithoutItsTablesGetsStrongObjectsAgain(Faults faults) {
+  void nodeThatLostItsStateRecoversStrongObjectsFromPeers(Faults faults) {
     TestCluster cluster = faults.cluster();
     cluster.client(0).putJson(Paths.bucket(bucket), "{\"consistency\":\"strong\"}").expect(200);
     String large = "x".repeat(1_000_000);
@@ -76,14 +81,14 @@ class CorruptionIT {
       cluster.client(i % 3).put(path(i % 10) + "?timeout=30s", large).expect(204);
     }
     TestNode node = cluster.node(VICTIM);
-    await("the journal to be shortened, which a timer does")
+    await("the periodic truncation of the journal")
         .atMost(LIMIT)
         .until(() -> Holdings.metric(node, "aitta_journal_in_use_bytes") <= 64 << 20);
     assertThat(node.term()).isZero();
     TestNode.deleteTree(node.dataDir().resolve("state"));
     node.startAndAwaitReady();
 
-    await("all copies of " + node.id())
+    await("all replicas to be repaired on " + node.id())
         .atMost(LIMIT)
         .pollInterval(Duration.ofMillis(300))
         .untilAsserted(
@@ -97,7 +102,7 @@ class CorruptionIT {
     assertThat(node.logSinceStart()).contains("this node's log, table");
   }
 
-  private void harmAndStart(String damageAndKind, Faults faults) {
+  private void damageAndRestart(String damageAndKind, Faults faults) {
     TestCluster cluster = faults.cluster();
     for (int i = 0; i < KEYS; i++) {
       cluster.client(i % 3).put(path(i) + "?w=all&timeout=30s", value(i)).expect(204);
@@ -105,17 +110,17 @@ class CorruptionIT {
     cluster.client(0).putJson(Paths.bucket(bucket), "{\"r\":\"quorum\"}").expect(200);
     String[] parts = damageAndKind.split(" ");
     TestNode node = cluster.node(VICTIM);
-    assertThat(node.term()).isZero(); // all is in files now
+    assertThat(node.term()).isZero(); // A clean shutdown flushes all data to files.
     DataCopy whole = DataCopy.of(node);
     List<Path> files =
         DataCopy.filesOf(node).stream()
             .filter(file -> node.dataDir().relativize(file).toString().matches(parts[1]))
             .toList();
     assertThat(files).as("files like " + parts[1]).isNotEmpty();
-    files.forEach(file -> harm(file, Damage.valueOf(parts[0]), faults.random()));
+    files.forEach(file -> damageFile(file, Damage.valueOf(parts[0]), faults.random()));
 
     node.start();
-    if (isReadyInTheEnd(node)) {
+    if (awaitReadyOrExit(node)) {
       requireNothingWrong(node);
     } else {
       assertThat(node.awaitExit(LIMIT)).as("exit code").isNotZero();
@@ -127,7 +132,7 @@ class CorruptionIT {
     awaitHealed(node);
   }
 
-  private static void harm(Path file, Damage damage, Random random) {
+  private static void damageFile(Path file, Damage damage, Random random) {
     try {
       if (damage == Damage.GONE) {
         Files.delete(file);
@@ -143,16 +148,19 @@ class CorruptionIT {
     }
   }
 
-  /** False where it ends instead. */
-  private static boolean isReadyInTheEnd(TestNode node) {
-    await(node.id() + " to be ready or to end")
+  /** Waits until the node is ready or has exited, and returns whether it is ready. */
+  private static boolean awaitReadyOrExit(TestNode node) {
+    await(node.id() + " to become ready or to exit")
         .atMost(LIMIT)
         .pollInterval(Duration.ofMillis(100))
         .until(() -> !node.isRunning() || node.isReady());
     return node.isRunning();
   }
 
-  /** By its own word alone it may not know a key yet; what it does tell is right. */
+  /**
+   * Checks that every value that the node returns is correct. With {@code r=one}, the node may
+   * still report a key as missing.
+   */
   private void requireNothingWrong(TestNode node) {
     for (int i = 0; i < KEYS; i++) {
       requireNothingWrong(node, i, "?r=one", 200, 404, 503);
@@ -160,20 +168,21 @@ class CorruptionIT {
     }
   }
 
-  private void requireNothingWrong(TestNode node, int key, String query, Object... right) {
+  private void requireNothingWrong(
+      TestNode node, int key, String query, Object... allowedStatuses) {
     try {
       Reply reply = node.client().get(path(key) + query);
-      assertThat(reply.status()).as("%s", reply).isIn(right);
+      assertThat(reply.status()).as("%s", reply).isIn(allowedStatuses);
       if (reply.status() == 200) {
         assertThat(reply.text()).isEqualTo(value(key));
       }
     } catch (UncheckedIOException e) {
-      // It starts itself anew without what is damaged, and tells nothing meanwhile.
+      // The node is restarting to discard the damaged data, and serves no requests meanwhile.
     }
   }
 
   private void awaitHealed(TestNode node) {
-    await("all copies of " + node.id())
+    await("all replicas to be repaired on " + node.id())
         .atMost(LIMIT.toMillis(), TimeUnit.MILLISECONDS)
         .pollInterval(Duration.ofMillis(300))
         .ignoreExceptionsInstanceOf(UncheckedIOException.class)
@@ -184,7 +193,8 @@ class CorruptionIT {
                 assertThat(one.path("catchingUp").asInt()).as("%s", one).isZero();
               }
               for (int i = 0; i < KEYS; i++) {
-                // A copy that cannot be read is hidden by another owner's: so each is asked alone.
+                // A healthy owner would mask an unreadable replica, so each replica is checked
+                // separately.
                 Reply read = node.client().get(path(i) + "?r=one").expect(200);
                 assertThat(read.text()).isEqualTo(value(i));
                 assertThat(Holdings.of(node, path(i)))
@@ -198,7 +208,10 @@ class CorruptionIT {
     return Paths.key(bucket, "k" + key);
   }
 
-  /** Some of them large enough to lie in files of their own. */
+  /**
+   * Returns the value for a key. Every fourth value is large enough to be stored in a RocksDB blob
+   * file.
+   */
   private static String value(int key) {
     return "v" + key + (key % 4 == 0 ? "x".repeat(6000) : "");
   }

@@ -18,7 +18,10 @@ import java.util.List;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 
-/** A copy of the data directory of a node that was stopped, and ways to harm the original. */
+/**
+ * A copy of the data directory of a stopped node, with helpers to restore or corrupt the original
+ * directory.
+ */
 final class DataCopy {
   private final TestNode node;
   private final Path copy;
@@ -28,7 +31,7 @@ final class DataCopy {
     this.copy = copy;
   }
 
-  /** Copies the directory as it is; the copy is deleted with the cluster. */
+  /** Copies the data directory of a stopped node. The copy is deleted together with the cluster. */
   static DataCopy of(TestNode node) {
     assertThat(node.isRunning()).as("%s is copied while it runs", node.id()).isFalse();
     Path copy = node.home().resolve("copy-" + System.nanoTime());
@@ -40,7 +43,10 @@ final class DataCopy {
     return new DataCopy(node, copy);
   }
 
-  /** Puts the copy in the place of the directory, as a restored backup: every file is a new one. */
+  /**
+   * Replaces the data directory with the copy, as restoring a file-level backup would: every file
+   * is newly created.
+   */
   void replaceOriginal() {
     assertThat(node.isRunning()).as("%s runs", node.id()).isFalse();
     TestNode.deleteTree(node.dataDir());
@@ -51,7 +57,7 @@ final class DataCopy {
     }
   }
 
-  /** Puts the copy where there is nothing yet, such as on another disk. */
+  /** Copies the saved files into an empty directory, for example on another disk. */
   void placeInto(Path folder) {
     try {
       copyTree(copy, folder);
@@ -61,8 +67,8 @@ final class DataCopy {
   }
 
   /**
-   * Turns the directory back into what it was, each file that was there then the same file: a disk
-   * that has been set back as a whole, in which no file tells of it.
+   * Rolls the data directory back in place, as reverting a disk snapshot would. Files that still
+   * exist keep their inodes, so the node cannot detect the rollback from file identity.
    */
   void turnBack() {
     assertThat(node.isRunning()).as("%s runs", node.id()).isFalse();
@@ -73,7 +79,7 @@ final class DataCopy {
         if (!Files.exists(then)) {
           Files.delete(file);
         } else if (Files.isRegularFile(file)) {
-          // Written over, not replaced: it stays the file that it was.
+          // Overwrite the file in place, so that it keeps its inode.
           Files.write(file, Files.readAllBytes(then), StandardOpenOption.TRUNCATE_EXISTING);
         }
       }
@@ -106,7 +112,7 @@ final class DataCopy {
         });
   }
 
-  /** The files of a stopped node that have something in them, in order of their names. */
+  /** Returns the non-empty files in the data directory of a stopped node, sorted by path. */
   static List<Path> filesOf(TestNode node) {
     try (Stream<Path> below = Files.walk(node.dataDir())) {
       List<Path> files = new ArrayList<>();
@@ -121,14 +127,14 @@ final class DataCopy {
     }
   }
 
-  /** Flips one bit in each of some bytes of a file; which ones, chance says. */
+  /** Flips {@code count} randomly chosen bits in the file. */
   static void flipBits(Path file, int count, RandomGenerator random) {
     try (RandomAccessFile bytes = new RandomAccessFile(file.toFile(), "rw")) {
       for (int i = 0; i < count; i++) {
-        long place = random.nextLong(bytes.length());
-        bytes.seek(place);
+        long offset = random.nextLong(bytes.length());
+        bytes.seek(offset);
         int old = bytes.read();
-        bytes.seek(place);
+        bytes.seek(offset);
         bytes.write(old ^ 1 << random.nextInt(8));
       }
     } catch (IOException e) {

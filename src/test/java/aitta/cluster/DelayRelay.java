@@ -19,9 +19,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Passes TCP connections on to the first of its targets that takes them, and lets every byte arrive
- * later than it was sent, in both directions. It does not slow a stream down: what was sent at once
- * arrives at once.
+ * A TCP proxy that forwards each connection to the first target that accepts it, and adds a fixed
+ * latency in both directions. It does not limit bandwidth.
  */
 final class DelayRelay implements AutoCloseable {
   private static final int CHUNK = 1 << 16;
@@ -49,7 +48,7 @@ final class DelayRelay implements AutoCloseable {
     return listening.getLocalPort();
   }
 
-  /** Bytes that have come in to be passed on. */
+  /** Returns the number of bytes received for forwarding, in both directions. */
   long passed() {
     return passed.get();
   }
@@ -60,7 +59,7 @@ final class DelayRelay implements AutoCloseable {
         Socket from = listening.accept();
         start("relay of " + from, () -> connect(from));
       } catch (IOException e) {
-        return; // closed
+        return; // The listening socket was closed.
       }
     }
   }
@@ -88,7 +87,7 @@ final class DelayRelay implements AutoCloseable {
       close(to);
       return false;
     }
-    if (closed) { // while this was being connected
+    if (closed) { // The proxy was closed while this connection was being set up.
       close(from);
       close(to);
     }
@@ -98,37 +97,37 @@ final class DelayRelay implements AutoCloseable {
   private void pump(Socket from, Socket to) throws IOException {
     InputStream in = from.getInputStream();
     OutputStream out = to.getOutputStream();
-    DelayQueue<Chunk> underWay = new DelayQueue<>();
-    start("relay from " + from, () -> take(in, underWay));
+    DelayQueue<Chunk> inFlight = new DelayQueue<>();
+    start("relay from " + from, () -> take(in, inFlight));
     start(
         "relay to " + to,
         () -> {
-          give(underWay, out);
+          writeWhenDue(inFlight, out);
           close(from);
           close(to);
         });
   }
 
-  private void take(InputStream in, DelayQueue<Chunk> underWay) {
+  private void take(InputStream in, DelayQueue<Chunk> inFlight) {
     byte[] buffer = new byte[CHUNK];
     try {
       for (int n = in.read(buffer); n >= 0; n = in.read(buffer)) {
         passed.addAndGet(n);
-        underWay.add(new Chunk(Arrays.copyOf(buffer, n), System.nanoTime() + delay.toNanos()));
+        inFlight.add(new Chunk(Arrays.copyOf(buffer, n), System.nanoTime() + delay.toNanos()));
       }
     } catch (IOException e) {
-      // The end of the stream is its news, whatever brought it about.
+      // A read error is forwarded as the end of the stream.
     }
-    underWay.add(new Chunk(null, System.nanoTime() + delay.toNanos()));
+    inFlight.add(new Chunk(null, System.nanoTime() + delay.toNanos()));
   }
 
-  private static void give(DelayQueue<Chunk> underWay, OutputStream out) {
+  private static void writeWhenDue(DelayQueue<Chunk> inFlight, OutputStream out) {
     try {
-      for (Chunk chunk = underWay.take(); chunk.bytes != null; chunk = underWay.take()) {
+      for (Chunk chunk = inFlight.take(); chunk.bytes != null; chunk = inFlight.take()) {
         out.write(chunk.bytes);
       }
     } catch (IOException e) {
-      // The other side is gone; the caller closes both.
+      // The peer has disconnected; the caller closes both sockets.
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
@@ -156,7 +155,7 @@ final class DelayRelay implements AutoCloseable {
     Set.copyOf(open).forEach(this::close);
   }
 
-  /** Bytes on their way; none at the end of the stream. */
+  /** Bytes that are waiting for their delay to elapse. Null bytes mark the end of the stream. */
   private static final class Chunk implements Delayed {
     private final byte[] bytes;
     private final long dueNanos;

@@ -21,7 +21,8 @@ class DelayRelayTest {
             new DelayRelay(
                 "127.0.0.1",
                 List.of(
-                    new InetSocketAddress("127.0.0.1", FreeTestPorts.free()), // nobody is there
+                    // Nothing listens on the first target.
+                    new InetSocketAddress("127.0.0.1", FreeTestPorts.free()),
                     new InetSocketAddress("127.0.0.1", echo.getLocalPort())),
                 DELAY)) {
       Thread answering = new Thread(() -> echoOne(echo), "echo");
@@ -48,7 +49,8 @@ class DelayRelayTest {
     try (Socket socket = echo.accept()) {
       socket.getInputStream().transferTo(socket.getOutputStream());
     } catch (IOException e) {
-      System.out.println("the echo ended: " + e); // the test says what that means
+      // The test's assertions report any resulting failure.
+      System.out.println("the echo ended: " + e);
     }
   }
 }

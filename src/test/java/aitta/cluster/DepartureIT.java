@@ -25,8 +25,8 @@ import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Nodes that require tokens leave through the command line and the Java client, and no data is
- * lost.
+ * Removes nodes from a cluster that requires tokens, using the command line and the Java client,
+ * and checks that no data is lost.
  */
 @AcceptanceTest
 @TestMethodOrder(OrderAnnotation.class)
@@ -90,12 +90,12 @@ class DepartureIT {
   private static void expectGone(String id) {
     TestNode node = cluster.node(id.charAt(1) - '1');
     assertThat(node.awaitExit(LIMIT)).as("exit code of %s", id).isZero();
-    expectEverything(id);
+    expectRemovedWithoutDataLoss(id);
   }
 
-  private static void expectEverything(String gone) {
+  private static void expectRemovedWithoutDataLoss(String gone) {
     try (AittaClient client = client()) {
-      await(gone + " to be no member any more")
+      await(gone + " to be removed from the membership")
           .atMost(LIMIT)
           .until(
               () -> client.cluster().status().nodes().stream().noneMatch(n -> n.id().equals(gone)));
@@ -108,7 +108,7 @@ class DepartureIT {
 
   @Order(1)
   @Test
-  void theCommandLineShowsWhatWouldMoveThenWaitsUntilTheNodeIsGone() {
+  void leaveCommandPreviewsTransfersAndWaitsUntilTheNodeHasLeft() {
     CommandLineRun aitta = aitta();
     assertThat(run(aitta, "leave n3 --dry-run -o raw")).as(aitta.err()).isZero();
     assertThat(aitta.out()).contains("n3\t");
@@ -121,7 +121,7 @@ class DepartureIT {
 
   @Order(2)
   @Test
-  void theClientIsToldWhatWouldMoveAndWhatMayNotBe() {
+  void clientPreviewsALeaveAndCannotRemoveALiveNodeWithoutForce() {
     try (AittaClient client = client()) {
       assertThat(client.cluster().planLeave("n2", true).moves())
           .isNotNull()
@@ -136,12 +136,12 @@ class DepartureIT {
 
   @Order(3)
   @Test
-  void aDeadOneIsRemovedForGoodWhereThatIsForced() {
+  void removingOneOfTwoOwnersRequiresForceAndAcceptingDataLoss() {
     TestNode dead = cluster.node(1);
     dead.kill();
     CommandLineRun aitta = aitta();
     try (AittaClient client = client()) {
-      await("n1 to notice")
+      await("n1 to mark n2 as unreachable")
           .atMost(LIMIT)
           .until(
               () ->
@@ -160,13 +160,14 @@ class DepartureIT {
     assertThat(aitta.err()).contains("aitta: ", "--force");
     assertThat(run(aitta, "remove n2 --dry-run --force")).as(aitta.err()).isZero();
     assertThat(run(aitta, "remove n2 --force --wait 2m --progress none")).as(aitta.err()).isZero();
-    assertThat(run(aitta, "leave n1 --no-wait")).isEqualTo(1); // nobody would be left
-    expectEverything("n2");
+    assertThat(run(aitta, "leave n1 --no-wait")).isEqualTo(1); // The last node cannot leave.
+    expectRemovedWithoutDataLoss("n2");
     try (AittaClient client = client()) {
-      // One node is left, which now has every range alone.
+      // The remaining node is now the only owner of every range.
       client.put(Key.of("barn", "k0"), Value.text("v0"));
       assertThat(client.cluster().status().nodes()).hasSize(1);
-      // Strict reads fail until an operator accepts the loss of what only the other node had.
+      // Strict reads fail until an operator accepts the loss of writes that only the removed node
+      // had.
       String strictRead = Paths.key("barn", "k0") + "?strict=true&timeout=500ms";
       cluster.client(0).get(strictRead, bearer()).expectProblem(503, "quorum-not-met");
       assertThat(run(aitta, "repair --accept-loss --no-wait")).as(aitta.err()).isZero();

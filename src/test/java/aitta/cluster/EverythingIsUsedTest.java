@@ -32,13 +32,13 @@ import picocli.CommandLine;
 import picocli.CommandLine.Model.OptionSpec;
 
 /**
- * Whatever programs and people can call is called by a test against real nodes: looked for, by its
- * name, in the statements of those tests. This says that nothing was forgotten, not that it is
- * right.
+ * Checks that the multi-process tests use every HTTP endpoint, problem type, subcommand and client
+ * method. It searches the source text of those tests for each name, so it shows only that nothing
+ * was forgotten, not that the behavior is correct.
  */
 class EverythingIsUsedTest {
-  /** Which paths stand in the tests under another name. */
-  private static final Map<String, String> SPELT =
+  /** Search patterns for the API paths that the tests build with helpers or variables. */
+  private static final Map<String, String> PATH_PATTERNS =
       Map.ofEntries(
           entry("/v1/buckets/{bucket}/keys/{key}", "Paths\\.key\\(|/keys/|key\\(|path"),
           entry("/v1/buckets/{bucket}/keys/{key}/map/{field}", "field\\(kind"),
@@ -57,14 +57,17 @@ class EverythingIsUsedTest {
           entry("/docs/{file}", "client\\.get\\(path\\)"),
           entry("/", "\"/\""));
 
-  /** No test can ask a node for these: what is said of them is held by tests of its parts. */
-  private static final Set<ProblemType> NOT_TO_BE_ASKED_FOR =
+  /** Problem types that a test cannot provoke on a real node. Unit tests cover them instead. */
+  private static final Set<ProblemType> UNPROVOKABLE_PROBLEMS =
       Set.of(
-          ProblemType.INTERNAL_ERROR, // a defect: ObjectRoutesTest
-          ProblemType.OVERLOADED); // takes more load than a test's machine has: OverloadTest
+          ProblemType.INTERNAL_ERROR, // requires a bug; see ObjectRoutesTest
+          ProblemType.OVERLOADED); // requires too much load; see OverloadTest
 
-  /** Tests that put a verb's words together piece by piece. */
-  private static final Map<String, String> PIECEWISE =
+  /**
+   * Subcommands whose arguments are assembled over several statements, each with the class whose
+   * whole source is searched.
+   */
+  private static final Map<String, String> ASSEMBLED_SUBCOMMANDS =
       Map.of(
           "token", "SecureClusterIT",
           "secret", "RealClusterIT",
@@ -73,15 +76,16 @@ class EverythingIsUsedTest {
           "export", "ListVerbsIT",
           "import", "ListVerbsIT");
 
-  /** Of every verb: looked for once. */
-  private static final Set<String> COMMON =
+  /** Options that every subcommand has. One use with any subcommand is enough. */
+  private static final Set<String> COMMON_OPTIONS =
       Set.of("--url", "--token", "--ca", "--deadline", "--output");
 
   /**
-   * Read by the client itself, or of records that tests compare as a whole; what {@code restore}
-   * sends, only the verb of that name can make.
+   * Client methods that need no direct call in a test. The client calls them itself, or they belong
+   * to records that tests compare as a whole. Only the {@code restore} subcommand can produce the
+   * input of the {@code restore} method.
    */
-  private static final Set<String> INNER =
+  private static final Set<String> EXEMPT_METHODS =
       Set.of(
           "basis",
           "etags",
@@ -100,7 +104,9 @@ class EverythingIsUsedTest {
   @BeforeAll
   static void read() throws IOException {
     try (Stream<Path> files = Files.list(Path.of("src/test/java/aitta/cluster"))) {
-      files.filter(file -> !file.endsWith("EverythingIsUsedTest.java")).forEach(SOURCES::add);
+      files
+          .filter(file -> !file.endsWith(EverythingIsUsedTest.class.getSimpleName() + ".java"))
+          .forEach(SOURCES::add);
     }
     SOURCES.add(Path.of("src/test/java/aitta/cli/CommandLineIT.java"));
     SOURCES.add(Path.of("src/test/java/aitta/client/Examples.java"));
@@ -120,18 +126,19 @@ class EverythingIsUsedTest {
   }
 
   @Test
-  void everyEndpointAndItsParametersAndHeaders() throws IOException {
+  void everyEndpointParameterAndHeaderIsUsedByATest() throws IOException {
     TreeSet<String> unused = new TreeSet<>();
     JsonNode document;
     try (InputStream in = AittaClient.class.getResourceAsStream("/aitta/http/openapi.json")) {
       document = Json.MAPPER.readTree(in);
     }
     for (Map.Entry<String, JsonNode> path : document.path("paths").properties()) {
-      List<String> about = statements(SPELT.getOrDefault(path.getKey(), tail(path.getKey())));
+      List<String> about =
+          statements(PATH_PATTERNS.getOrDefault(path.getKey(), tail(path.getKey())));
       for (Map.Entry<String, JsonNode> operation : path.getValue().properties()) {
         String method = operation.getKey();
         if (method.equals("head")) {
-          continue; // a GET without its body, everywhere by the same few lines
+          continue; // HEAD shares the handler of GET on every route.
         }
         String call = "\\." + method + "(Json)?\\(|\"" + method.toUpperCase(Locale.ROOT) + "[ \"]";
         if (!any(about, call)) {
@@ -180,11 +187,11 @@ class EverythingIsUsedTest {
   }
 
   @Test
-  void everyProblem() {
+  void everyProblemTypeIsExpectedByATest() {
     List<ProblemType> unused = new ArrayList<>();
     for (ProblemType type : ProblemType.values()) {
       String name = type.uri().substring("/problems/".length());
-      if (!NOT_TO_BE_ASKED_FOR.contains(type) && !any(STATEMENTS, "[\"/]" + name + "\"")) {
+      if (!UNPROVOKABLE_PROBLEMS.contains(type) && !any(STATEMENTS, "[\"/]" + name + "\"")) {
         unused.add(type);
       }
     }
@@ -192,10 +199,10 @@ class EverythingIsUsedTest {
   }
 
   @Test
-  void everyVerbAndItsFlags() throws IOException {
+  void everySubcommandAndOptionIsUsedByATest() throws IOException {
     TreeSet<String> unused = new TreeSet<>();
-    verbs(AittaCommand.commandLine(Console.ofProcess()), "", unused);
-    for (String flag : COMMON) {
+    collectUnusedSubcommands(AittaCommand.commandLine(Console.ofProcess()), "", unused);
+    for (String flag : COMMON_OPTIONS) {
       if (!any(STATEMENTS, flag + "\\b|-o json")) {
         unused.add(flag);
       }
@@ -203,29 +210,29 @@ class EverythingIsUsedTest {
     assertThat(unused).isEmpty();
   }
 
-  private static void verbs(CommandLine parent, String words, Set<String> unused)
+  private static void collectUnusedSubcommands(CommandLine parent, String words, Set<String> unused)
       throws IOException {
-    for (CommandLine verb : parent.getSubcommands().values()) {
-      String name = (words + " " + verb.getCommandName()).strip();
+    for (CommandLine subcommand : parent.getSubcommands().values()) {
+      String name = (words + " " + subcommand.getCommandName()).strip();
       List<String> about =
-          PIECEWISE.containsKey(name)
-              ? List.of(source(PIECEWISE.get(name)))
+          ASSEMBLED_SUBCOMMANDS.containsKey(name)
+              ? List.of(source(ASSEMBLED_SUBCOMMANDS.get(name)))
               : statements("\"" + name + "[ \"]");
       if (about.isEmpty()) {
         unused.add(name);
       }
-      for (OptionSpec option : verb.getCommandSpec().options()) {
+      for (OptionSpec option : subcommand.getCommandSpec().options()) {
         boolean used =
-            option.hidden() // between a node and what starts it
+            option.hidden() // Hidden options are internal to a node and its launcher.
                 || option.usageHelp()
                 || option.versionHelp()
-                || Arrays.stream(option.names()).anyMatch(COMMON::contains)
+                || Arrays.stream(option.names()).anyMatch(COMMON_OPTIONS::contains)
                 || Arrays.stream(option.names()).anyMatch(one -> any(about, "[ \"]" + one + "\\b"));
         if (!used) {
           unused.add(name + " " + option.longestName());
         }
       }
-      verbs(verb, name, unused);
+      collectUnusedSubcommands(subcommand, name, unused);
     }
   }
 
@@ -234,14 +241,14 @@ class EverythingIsUsedTest {
   }
 
   @Test
-  void everyMethodOfTheClient() throws Exception {
+  void everyPublicClientMethodIsCalledByATest() throws Exception {
     TreeSet<String> unused = new TreeSet<>();
     for (Class<?> type : clientTypes()) {
       for (Method method : type.getDeclaredMethods()) {
         boolean isCalled =
             !Modifier.isPublic(method.getModifiers())
                 || method.isSynthetic()
-                || INNER.contains(method.getName())
+                || EXEMPT_METHODS.contains(method.getName())
                 || any(STATEMENTS, "[.:]" + method.getName() + "\\b");
         if (!isCalled) {
           unused.add(type.getSimpleName() + "." + method.getName());

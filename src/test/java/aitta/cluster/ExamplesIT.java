@@ -47,7 +47,7 @@ class ExamplesIT {
   private final long firstMinute = Instant.now().getEpochSecond() / 60;
   private final AtomicIntegerArray rounds = new AtomicIntegerArray(WORKERS);
 
-  private final AtomicBoolean over = new AtomicBoolean();
+  private final AtomicBoolean stopped = new AtomicBoolean();
 
   @Test
   @FaultyCluster(nodes = 3)
@@ -64,7 +64,7 @@ class ExamplesIT {
         awaitRounds(working, 10);
         killed.startAndAwaitReady();
         awaitRounds(working, 10);
-        over.set(true);
+        stopped.set(true);
         working.join();
       }
       expectExactCounts(client);
@@ -75,12 +75,12 @@ class ExamplesIT {
   @Test
   @Tag("external")
   @FaultyCluster(nodes = 3)
-  void shellExamplesPrintWhatThePageShowsWhileANodeIsDown(Faults faults) throws Exception {
+  void shellExamplesPrintTheDocumentedOutputWhileANodeIsDown(Faults faults) throws Exception {
     TestCluster cluster = faults.cluster();
     TestNode killed = cluster.node(faults.random().nextInt(3));
     List<TestNode> others = cluster.nodes().stream().filter(node -> node != killed).toList();
     List<ShellBlock> blocks = ShellBlock.of(Path.of("src/site/markdown/examples.md"));
-    createBuckets(blocks.get(0), killed); // This step needs all nodes.
+    createBuckets(blocks.get(0), killed); // Creating the buckets requires all nodes to be up.
 
     killed.kill();
     others.forEach(node -> TestCluster.awaitUnreachable(node, List.of(killed)));
@@ -128,7 +128,7 @@ class ExamplesIT {
       awaitRounds(working, 10);
       cluster.network().heal();
       awaitRounds(working, 5);
-      over.set(true);
+      stopped.set(true);
       working.join();
     }
     expectFullCart(cluster);
@@ -142,7 +142,7 @@ class ExamplesIT {
 
   /** Runs the rounds of one worker, numbered from 1, until the test is over. */
   private int repeat(int worker, IntConsumer round) {
-    while (!over.get()) {
+    while (!stopped.get()) {
       Work.think();
       round.accept(rounds.get(worker) + 1);
       rounds.incrementAndGet(worker);
@@ -180,7 +180,7 @@ class ExamplesIT {
           .pollInterval(Duration.ofMillis(20))
           .until(() -> working.isDone() || rounds.get(one) >= target);
       if (working.isDone()) {
-        working.join(); // tells why
+        working.join(); // rethrows the worker's failure
       }
     }
   }

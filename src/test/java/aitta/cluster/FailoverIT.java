@@ -16,14 +16,14 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * A node that leads strong objects goes, and all others soon take writes on all objects again. What
- * was acknowledged is there, once, in one order.
+ * Tests Raft failover. After a leader fails, all remaining nodes must soon accept writes to all
+ * objects again, and every acknowledged write must be applied exactly once, in a single order.
  */
 @AcceptanceTest
 class FailoverIT {
   private static final int NODES = 4;
 
-  /** For a machine that is busy with all nodes at once. */
+  /** Extra time allowed because all nodes share one machine. */
   private static final Duration SLACK = Duration.ofSeconds(1);
 
   private static final Map<Port, Integer> OBJECTS =
@@ -31,34 +31,35 @@ class FailoverIT {
 
   @Test
   @FaultyCluster(nodes = NODES, config = FaultyCluster.LONG_TIMEOUT)
-  void othersTakeOverAfterAKill(Faults faults) {
+  void writesResumeAndStayLinearizableAfterTheLeaderIsKilled(Faults faults) {
     AdditionWorkload work = workload(faults);
-    takeOver(faults, work, Duration.ofSeconds(2), TestNode::kill);
-    assertThat(work.unclearOfRedis()).isEmpty(); // the next leader knows what was done
+    failOver(faults, work, Duration.ofSeconds(2), TestNode::kill);
+    // The new leader knows the outcome of every command, so no reply may be indeterminate.
+    assertThat(work.unclearOfRedis()).isEmpty();
   }
 
   @Test
   @Tag("endurance")
   @Tag("external")
   @FaultyCluster(nodes = NODES, separate = true)
-  void othersTakeOverWithinTwoSecondsOfAKill(Faults faults) {
-    expectTakenOver(faults, Duration.ofSeconds(2), TestNode::kill);
+  void writesResumeWithinTwoSecondsOfKillingTheLeader(Faults faults) {
+    expectFailoverWithin(faults, Duration.ofSeconds(2), TestNode::kill);
   }
 
   @Test
   @Tag("endurance")
   @Tag("external")
   @FaultyCluster(nodes = NODES, separate = true)
-  void othersTakeOverWithinFiveSecondsOfAFreeze(Faults faults) {
-    expectTakenOver(faults, Duration.ofSeconds(5), TestNode::pause);
+  void writesResumeWithinFiveSecondsOfPausingTheLeader(Faults faults) {
+    expectFailoverWithin(faults, Duration.ofSeconds(5), TestNode::pause);
   }
 
   @Test
   @Tag("endurance")
   @Tag("external")
   @FaultyCluster(nodes = NODES, separate = true)
-  void othersTakeOverWithinFiveSecondsOfACut(Faults faults) {
-    expectTakenOver(
+  void writesResumeWithinFiveSecondsOfIsolatingTheLeader(Faults faults) {
+    expectFailoverWithin(
         faults,
         Duration.ofSeconds(5),
         node -> faults.network().cutOff(faults.cluster().nodes().indexOf(node)));
@@ -66,7 +67,7 @@ class FailoverIT {
 
   @Test
   @FaultyCluster(nodes = NODES, config = FaultyCluster.LONG_TIMEOUT)
-  void workersAtOtherNodesHaveJobsAgainAndNoneIsLost(Faults faults) {
+  void queueWorkersResumeAndLoseNoJobAfterTheLeaderIsKilled(Faults faults) {
     workWhileTheLeaderIsKilled(faults);
   }
 
@@ -74,18 +75,19 @@ class FailoverIT {
   @Tag("endurance")
   @Tag("external")
   @FaultyCluster(nodes = NODES, separate = true)
-  void workersAtOtherNodesHaveJobsWithinTwoSecondsOfAKill(Faults faults) {
+  void queueWorkersResumeWithinTwoSecondsOfKillingTheLeader(Faults faults) {
     assertThat(workWhileTheLeaderIsKilled(faults))
         .isLessThan(Duration.ofSeconds(2).plus(SLACK).toMillis());
   }
 
   /**
-   * Checks that no job in a list or a consumer group is lost or delivered twice.
+   * Kills the leader and checks that no job in a list or a consumer group is lost or delivered
+   * twice.
    *
-   * @return longest time in ms for which workers had none
+   * @return the longest time in ms for which the workers received no job
    */
   private static long workWhileTheLeaderIsKilled(Faults faults) {
-    TestNode leader = leaderOfPlainPort(faults.cluster());
+    TestNode leader = leaderOfRedisDatabaseZero(faults.cluster());
     List<TestNode> others =
         faults.cluster().nodes().stream().filter(node -> node != leader).limit(2).toList();
     JobWorkload work = new JobWorkload(others, leader);
@@ -107,34 +109,35 @@ class FailoverIT {
     return work.longestMillis();
   }
 
-  private static void expectTakenOver(Faults faults, Duration limit, Consumer<TestNode> fault) {
-    assertThat(takeOver(faults, workload(faults), limit, fault))
+  private static void expectFailoverWithin(
+      Faults faults, Duration limit, Consumer<TestNode> fault) {
+    assertThat(failOver(faults, workload(faults), limit, fault))
         .allSatisfy(
             (access, millis) -> assertThat(millis).isLessThan(limit.plus(SLACK).toMillis()));
   }
 
-  /** Clients of all nodes but the one that will fail. */
+  /** Creates a workload with clients on every node except the leader that will fail. */
   private static AdditionWorkload workload(Faults faults) {
-    TestNode leader = leaderOfPlainPort(faults.cluster());
+    TestNode leader = leaderOfRedisDatabaseZero(faults.cluster());
     return new AdditionWorkload(
         faults.cluster().nodes().stream().filter(node -> node != leader).toList(), OBJECTS);
   }
 
   /**
-   * Has a fault happen under load, and waits until all objects take writes again.
+   * Injects a fault into the leader under load, and waits until all objects accept writes again.
    *
-   * @param usual time that this should take
-   * @return ms for which each object took none
+   * @param usual the expected failover time
+   * @return for each object, the time in ms for which it accepted no writes
    */
-  private static Map<Access, Long> takeOver(
+  private static Map<Access, Long> failOver(
       Faults faults, AdditionWorkload work, Duration usual, Consumer<TestNode> fault) {
-    TestNode leader = leaderOfPlainPort(faults.cluster());
+    TestNode leader = leaderOfRedisDatabaseZero(faults.cluster());
     try (Work.Running<Integer> running = work.start()) {
       await("additions").until(() -> running.isDone() || work.answered() > 2_000);
       work.disturbed();
       fault.accept(leader);
       Faults.pass(usual);
-      await("all objects to take writes").until(() -> running.isDone() || work.hasRecovered());
+      await("all objects to accept writes").until(() -> running.isDone() || work.hasRecovered());
       work.finish(running);
     }
     Map<Access, Long> pauses = work.pauses();
@@ -143,7 +146,7 @@ class FailoverIT {
     return pauses;
   }
 
-  private static TestNode leaderOfPlainPort(TestCluster cluster) {
+  private static TestNode leaderOfRedisDatabaseZero(TestCluster cluster) {
     JsonNode place =
         cluster.client(0).get("/v1/cluster/locate?bucket=redis-0&key=any").expect(200).json();
     String first = place.path("owners").get(0).asText();

@@ -13,9 +13,9 @@ import java.nio.file.Path;
 import java.util.concurrent.Executors;
 
 /**
- * A process that starts, is found ready and dies like a node, for the tests of the fixture itself.
- * It answers every other path with the path as it was sent, keeps one file, and tells whether it
- * reaches a peer. Its class path has the tests' own classes alone.
+ * A lightweight process that starts, reports readiness and exits like a node, for testing the
+ * cluster fixtures. It stores one file at {@code /kept}, probes a peer at {@code /reach/}, and
+ * echoes the URI of any other request. Its class path contains only the test classes.
  */
 final class FakeNode {
   private FakeNode() {}
@@ -25,11 +25,12 @@ final class FakeNode {
       System.out.println("refused: AITTA_CLUSTER is set");
       System.exit(3);
     }
-    // Without it a JVM that is told to stop ends with code 143.
+    // Without this hook, the JVM would exit with code 143 on SIGTERM.
     Runtime.getRuntime().addShutdownHook(new Thread(() -> Runtime.getRuntime().halt(0)));
     InetAddress host = InetAddress.getByName(System.getenv("AITTA_HOST"));
     int peerPort = Integer.parseInt(System.getenv("AITTA_PORT"));
-    ServerSocket peers = new ServerSocket(peerPort, 50, host); // listens; never accepts
+    // The peer port listens but never accepts a connection.
+    ServerSocket peers = new ServerSocket(peerPort, 50, host);
     int httpPort = Integer.parseInt(System.getenv("AITTA_HTTP_PORT"));
     HttpServer server = HttpServer.create(new InetSocketAddress(host, httpPort), 50);
     server.setExecutor(Executors.newCachedThreadPool());
@@ -41,7 +42,7 @@ final class FakeNode {
   }
 
   private static void echo(HttpExchange exchange) throws IOException {
-    answer(exchange, 200, exchange.getRequestURI().toString());
+    respond(exchange, 200, exchange.getRequestURI().toString());
   }
 
   private static void kept(HttpExchange exchange) throws IOException {
@@ -49,9 +50,9 @@ final class FakeNode {
     if (exchange.getRequestMethod().equals("PUT")) {
       Files.createDirectories(file.getParent());
       Files.write(file, exchange.getRequestBody().readAllBytes());
-      answer(exchange, 204, "");
+      respond(exchange, 204, "");
     } else {
-      answer(exchange, Files.exists(file) ? 200 : 404, Files.exists(file) ? read(file) : "none");
+      respond(exchange, Files.exists(file) ? 200 : 404, Files.exists(file) ? read(file) : "none");
     }
   }
 
@@ -59,18 +60,21 @@ final class FakeNode {
     return Files.readString(file, StandardCharsets.UTF_8);
   }
 
-  /** {@code /reach/host:port}: whether a connection opens within half a second. */
+  /**
+   * Handles {@code /reach/host:port}, which reports whether a TCP connection to that address opens
+   * within 500 ms.
+   */
   private static void reach(HttpExchange exchange) throws IOException {
     String[] peer = exchange.getRequestURI().getPath().substring("/reach/".length()).split(":");
     try (Socket socket = new Socket()) {
       socket.connect(new InetSocketAddress(peer[0], Integer.parseInt(peer[1])), 500);
-      answer(exchange, 200, "reached");
+      respond(exchange, 200, "reached");
     } catch (IOException e) {
-      answer(exchange, 503, e.toString());
+      respond(exchange, 503, e.toString());
     }
   }
 
-  private static void answer(HttpExchange exchange, int status, String text) throws IOException {
+  private static void respond(HttpExchange exchange, int status, String text) throws IOException {
     byte[] body = text.getBytes(StandardCharsets.UTF_8);
     exchange.sendResponseHeaders(status, body.length == 0 ? -1 : body.length);
     exchange.getResponseBody().write(body);

@@ -10,12 +10,18 @@ import org.junit.jupiter.api.extension.ExtensionContext.Namespace;
 import org.junit.jupiter.api.extension.ParameterContext;
 import org.junit.jupiter.api.extension.ParameterResolver;
 
-/** Finds or starts the cluster of a {@link FaultyCluster}, and mends or ends it after the test. */
+/**
+ * The JUnit extension behind {@link FaultyCluster}. It starts or reuses a cluster before the test,
+ * and repairs or stops the cluster afterwards.
+ */
 final class FaultInjection implements ParameterResolver, AfterEachCallback {
   private static final Namespace NAMESPACE = Namespace.create(FaultInjection.class);
 
-  /** Past so few hints the rest of what a node missed is left to the exchanges between owners. */
-  private static final List<String> SOON =
+  /**
+   * Settings for fast tombstone collection and a small hint store. Once the hint store is full,
+   * anti-entropy must repair the remaining writes that a node missed.
+   */
+  private static final List<String> BASE_CONFIG =
       List.of("aitta.tombstone.settle-time = 1s", "aitta.hint.max-size = 1MiB");
 
   @Override
@@ -38,13 +44,14 @@ final class FaultInjection implements ParameterResolver, AfterEachCallback {
   private static Faults start(FaultyCluster wanted) {
     TestCluster cluster =
         TestCluster.of(Paths.fresh("faulty-" + FreeTestPorts.FORK), wanted.nodes());
-    // Healing and forgetting within seconds, unless the test says otherwise.
+    // Anti-entropy and tombstone collection run within seconds, unless the test overrides these
+    // settings.
     cluster.with("AITTA_REPAIR_INTERVAL", "2s").with("AITTA_TOMBSTONE_GRACE", "1s");
     for (String setting : wanted.settings()) {
       String[] parts = setting.split("=", 2);
       cluster.with(parts[0], parts[1]);
     }
-    List<String> config = new ArrayList<>(SOON);
+    List<String> config = new ArrayList<>(BASE_CONFIG);
     config.addAll(List.of(wanted.config()));
     cluster.config(config.toArray(String[]::new));
     StallableDisk disk = null;
@@ -64,7 +71,7 @@ final class FaultInjection implements ParameterResolver, AfterEachCallback {
       cluster.awaitAllUp();
       return faults;
     } catch (RuntimeException | Error e) {
-      ShowLogs.print("the start of a cluster for faults");
+      ShowLogs.print("starting a cluster for fault injection");
       faults.close();
       throw e;
     }
@@ -84,7 +91,7 @@ final class FaultInjection implements ParameterResolver, AfterEachCallback {
     try {
       faults.undo();
     } catch (RuntimeException | Error e) {
-      ShowLogs.print("mending the cluster after " + context.getDisplayName());
+      ShowLogs.print("repairing the cluster after " + context.getDisplayName());
       ClusterPool.drop(faults);
       throw e;
     }

@@ -10,26 +10,26 @@ import java.util.TreeSet;
 import java.util.random.RandomGenerator;
 
 /**
- * Which faults begin and end when, all of it decided before the first one: the same seed is the
- * same story. Every fault has ended by the end of the schedule.
+ * A timeline of faults that is generated in advance, so the same seed always yields the same
+ * schedule. Every fault ends before the schedule does.
  *
- * @param steps in order of time
+ * @param steps the start and the end of each fault, in chronological order
  */
 record FaultSchedule(List<Step> steps) {
   FaultSchedule {
     steps = List.copyOf(steps);
   }
 
-  /** Something wrong with processes or links, for a while. Nodes are counted from 0. */
+  /** A temporary process or network fault. Node indexes start at 0. */
   sealed interface Fault {}
 
-  /** {@code kill -9}; it is started again at the end. */
+  /** The node is killed with SIGKILL, and restarted when the fault ends. */
   record Killed(int node) implements Fault {}
 
-  /** Frozen, with open sockets. */
+  /** The node's process is suspended, and its sockets stay open. */
   record Paused(int node) implements Fault {}
 
-  /** Two groups that do not reach each other; a group of one is a node cut off. */
+  /** A network partition between two groups of nodes. A group of one is an isolated node. */
   record Split(Set<Integer> left, Set<Integer> right) implements Fault {
     Split {
       left = Set.copyOf(left);
@@ -37,25 +37,28 @@ record FaultSchedule(List<Step> steps) {
     }
   }
 
-  /** What the one sends does not reach the other. */
+  /** An asymmetric partition: packets from node {@code from} to node {@code to} are dropped. */
   record OneWay(int from, int to) implements Fault {}
 
   /**
-   * One end of a fault.
+   * The start or the end of a fault.
    *
-   * @param atMillis since the schedule began
-   * @param begins whether the fault begins or ends
+   * @param atMillis time since the start of the schedule
+   * @param begins true if the fault starts, false if it ends
    */
   record Step(long atMillis, Fault fault, boolean begins) {}
 
   /**
-   * How fast one fault follows another.
+   * Determines how often faults occur and how long they last.
    *
-   * @param noticed how long it takes the nodes to find one of them unreachable; faults last from a
-   *     fraction of it, so that they come unnoticed, to a multiple, so that all nodes go by it
+   * @param noticed the failure detection time; faults last from a fraction of it, so that some go
+   *     undetected, to a multiple of it, so that all nodes react
    */
   record Pace(Duration noticed) {
-    /** Of the default settings: a heartbeat every 0.5 s, a pause of 2.5 s, and the checks. */
+    /**
+     * The pace for the default failure detector: a heartbeat every 0.5 s, an acceptable pause of
+     * 2.5 s, and time for the periodic checks.
+     */
     static final Pace DEFAULT = new Pace(Duration.ofSeconds(4));
 
     long gap(RandomGenerator random) {
@@ -68,9 +71,10 @@ record FaultSchedule(List<Step> steps) {
   }
 
   /**
-   * Faults by chance. At most one of links at a time, and at most {@code nodes - 1} nodes down.
+   * Generates a random schedule with at most one network fault and at most {@code nodes - 1} nodes
+   * down at any time.
    *
-   * @param links whether links can be cut
+   * @param links whether to include network faults
    */
   static FaultSchedule random(
       RandomGenerator random, int nodes, Duration length, Pace pace, boolean links) {
@@ -80,21 +84,21 @@ record FaultSchedule(List<Step> steps) {
     for (long at = pace.gap(random); at < length.toMillis(); at += pace.gap(random)) {
       long end = Math.min(at + pace.length(random), length.toMillis());
       long now = at;
-      List<Integer> well = new ArrayList<>();
+      List<Integer> healthy = new ArrayList<>();
       for (int node = 0; node < nodes; node++) {
         if (busyUntil[node] <= now) {
-          well.add(node);
+          healthy.add(node);
         }
       }
       Fault fault;
-      if (links && linksBusyUntil <= now && (well.size() < 2 || random.nextBoolean())) {
+      if (links && linksBusyUntil <= now && (healthy.size() < 2 || random.nextBoolean())) {
         fault = linkFault(random, nodes);
         linksBusyUntil = end + 1;
-      } else if (well.size() >= 2) {
-        int node = well.get(random.nextInt(well.size()));
+      } else if (healthy.size() >= 2) {
+        int node = healthy.get(random.nextInt(healthy.size()));
         fault = random.nextInt(3) > 0 ? new Killed(node) : new Paused(node);
         busyUntil[node] =
-            end + pace.noticed().toMillis(); // it comes to itself before it goes again
+            end + pace.noticed().toMillis(); // The node gets time to recover before its next fault.
       } else {
         continue;
       }

@@ -19,12 +19,12 @@ class FaultScheduleTest {
   private static final Duration LENGTH = Duration.ofSeconds(60);
 
   @Test
-  void theSameSeedIsTheSameStory() {
+  void sameSeedYieldsTheSameSchedule() {
     assertThat(schedule(7, true)).isEqualTo(schedule(7, true)).isNotEqualTo(schedule(8, true));
   }
 
   @Test
-  void everyFaultEndsInTimeAndNoneMeetsItsLike() {
+  void everyFaultEndsAndConcurrentFaultsStayWithinLimits() {
     Set<Class<?>> kinds = new HashSet<>();
     for (int seed = 0; seed < 200; seed++) {
       FaultSchedule schedule = schedule(seed, true);
@@ -39,19 +39,19 @@ class FaultScheduleTest {
             .as("seed %d, %s", seed, step)
             .isTrue();
         assertThat(open.stream().filter(f -> f instanceof Split || f instanceof OneWay))
-            .as("faults of links, seed %d", seed)
+            .as("active network faults, seed %d", seed)
             .hasSizeLessThan(2);
         assertThat(open.stream().filter(f -> f instanceof Killed || f instanceof Paused))
             .as("nodes down, seed %d", seed)
             .hasSizeLessThan(5);
       }
-      assertThat(open).as("what is left open, seed %d", seed).isEmpty();
+      assertThat(open).as("faults that never ended, seed %d", seed).isEmpty();
     }
     assertThat(kinds).containsExactlyInAnyOrder(Fault.class.getPermittedSubclasses());
   }
 
   @Test
-  void linksAreLeftAloneWhereTheyCannotBeCut() {
+  void generatesOnlyProcessFaultsIfNetworkFaultsAreDisabled() {
     for (int seed = 0; seed < 50; seed++) {
       assertThat(schedule(seed, false).steps())
           .allMatch(step -> step.fault() instanceof Killed || step.fault() instanceof Paused);
@@ -59,7 +59,7 @@ class FaultScheduleTest {
   }
 
   @Test
-  void bothSidesOfASplitHaveNodesAndAllHaveASide() {
+  void partitionDividesAllNodesIntoAMinorityAndAMajority() {
     for (int seed = 0; seed < 50; seed++) {
       for (Step step : schedule(seed, true).steps()) {
         if (step.fault() instanceof Split split) {

@@ -13,11 +13,12 @@ import java.util.Objects;
 import java.util.Random;
 
 /**
- * A cluster of real nodes and what can be done to it; a test that is annotated with {@link
- * FaultyCluster} is given one. What it started it ends, however the test ends.
+ * A cluster of real nodes together with the means to inject faults into it. A test annotated with
+ * {@link FaultyCluster} receives an instance, and the cluster is cleaned up whether the test passes
+ * or fails.
  *
- * <p>Nodes are ended, frozen and wiped through {@link TestNode}, their directories changed through
- * {@link DataCopy}, their links cut and made lossy through {@link TestNetwork}.
+ * <p>Use {@link TestNode} to kill, pause or wipe a node, {@link DataCopy} to change its data
+ * directory, and {@link TestNetwork} for partitions and packet loss.
  */
 final class Faults {
   private final TestCluster cluster;
@@ -25,14 +26,16 @@ final class Faults {
   private Random random;
 
   /**
-   * @param disk of the last node; null where it has none of its own
+   * Wraps a cluster for fault injection.
+   *
+   * @param disk the dedicated disk of the last node, or null if it has none
    */
   Faults(TestCluster cluster, StallableDisk disk) {
     this.cluster = cluster;
     this.disk = disk;
   }
 
-  /** Gives the next test chance of its own. */
+  /** Sets the random generator for the next test. */
   void begin(Random own) {
     random = own;
   }
@@ -54,16 +57,19 @@ final class Faults {
     return Objects.requireNonNull(disk, "the cluster needs separate = true");
   }
 
-  /** Chance that the seed repeats. Used by one thread; others take a seed of their own from it. */
+  /**
+   * Returns the test's seeded random generator. Only one thread may use it; other threads should
+   * derive their own seeds from it.
+   */
   Random random() {
     return random;
   }
 
-  /** Lets the faults take place, each at its time. Returns when all have ended. */
+  /** Injects each fault of the schedule at its time, and returns when all faults have ended. */
   void play(FaultSchedule schedule) {
     long start = System.nanoTime();
     for (Step step : schedule.steps()) {
-      // Times make the story here: the faults do not wait for what the nodes make of them.
+      // Faults follow the clock; they do not wait for the nodes to react.
       await("the next fault")
           .atMost(Duration.ofMinutes(10))
           .pollInterval(Duration.ofMillis(5))
@@ -79,7 +85,9 @@ final class Faults {
     }
   }
 
-  /** Lets time pass that belongs to the story, and waits for nothing in particular. */
+  /**
+   * Sleeps for a duration that is part of the scenario. Do not use this to wait for a condition.
+   */
   static void pass(Duration time) {
     long start = System.nanoTime();
     await("time to pass")
@@ -88,7 +96,10 @@ final class Faults {
         .until(() -> System.nanoTime() - start >= time.toNanos());
   }
 
-  /** Undoes what a test has done to nodes and links, and waits until nothing is left of it. */
+  /**
+   * Heals the network, resumes or restarts all nodes, and waits until the cluster has fully
+   * recovered.
+   */
   void undo() {
     if (network() != null) {
       network().heal();
@@ -117,11 +128,14 @@ final class Faults {
     } else if (fault instanceof Paused paused) {
       node(paused.node()).resume();
     } else {
-      network().heal(); // at most one fault of links at a time
+      network().heal(); // At most one network fault is active, so healing all links is safe.
     }
   }
 
-  /** Ends it all. Not what JUnit would call by itself after a test: others may go on with it. */
+  /**
+   * Stops the cluster and releases its disk. This class is deliberately not {@code AutoCloseable},
+   * so that JUnit does not close a cluster that later tests reuse.
+   */
   void close() {
     cluster.close();
     if (disk != null) {

@@ -7,11 +7,12 @@ import java.lang.annotation.Target;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /**
- * Gives a test method a cluster to be harmed, as a parameter of type {@link Faults}: all nodes run,
- * see each other and have all that they should. The next test with the same annotation gets the
- * same cluster, mended; so keys have to be a test's own, and members have to be at the end what
- * they were at the beginning. Its seed is printed with the failure, and {@code -Daitta.seed=}
- * repeats it.
+ * Gives a test method a cluster for fault injection, as a parameter of type {@link Faults}. At the
+ * start of the test, all nodes are running, reachable and caught up.
+ *
+ * <p>The cluster is repaired afterwards and reused by the next test with an equal annotation. A
+ * test must therefore use unique keys and leave the membership unchanged. A failing test prints its
+ * random seed, which {@code -Daitta.seed=} reproduces.
  */
 @Target(ElementType.METHOD)
 @Retention(RetentionPolicy.RUNTIME)
@@ -29,10 +30,10 @@ import org.junit.jupiter.api.extension.ExtendWith;
    */
   boolean separate() default false;
 
-  /** Whether the cluster ends with the test, as others could not go on with what is left of it. */
+  /** Whether to discard the cluster after the test, because the test leaves it unfit for reuse. */
   boolean spoilt() default false;
 
-  /** Environment variables of all nodes, {@code NAME=value}. */
+  /** Environment variables for all nodes, each as {@code NAME=value}. */
   String[] settings() default {};
 
   /** Lines of a configuration file that all nodes read. */

@@ -12,7 +12,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 
 /**
- * Programs that follow a bucket while nodes come and go: each has at the end what a listing has.
+ * Reads the change feed of a bucket while nodes are killed and paused. At the end, the state that
+ * each reader built from the feed must equal a listing of the bucket.
  */
 @AcceptanceTest
 class FeedIT {
@@ -42,13 +43,13 @@ class FeedIT {
     for (int i = 0; i < READERS; i++) {
       readers.add(new BucketFollower(cluster.nodes(), bucket, i));
     }
-    AtomicBoolean isOver = new AtomicBoolean();
+    AtomicBoolean stopped = new AtomicBoolean();
     SteadyWorkload work = new SteadyWorkload(bucket, cluster.nodes());
     try (Work.Running<Integer> writing = work.start(4, faults.random());
-        Work.Running<Boolean> reading = Work.start(READERS, i -> follow(readers.get(i), isOver))) {
+        Work.Running<Boolean> reading = Work.start(READERS, i -> follow(readers.get(i), stopped))) {
       awaitMore(work, writing);
       TestNode killed = cluster.node(2);
-      work.avoid(killed); // else its clients would do nothing but wait
+      work.avoid(killed); // Otherwise the writers would spend their time waiting for the dead node.
       killed.kill();
       awaitMore(work, writing);
       killed.startAndAwaitReady();
@@ -62,7 +63,7 @@ class FeedIT {
       awaitMore(work, writing);
       work.finish(writing);
       cluster.awaitWhole();
-      isOver.set(true);
+      stopped.set(true);
       reading.join();
     }
     Map<String, String> listed = listed(cluster.client(0), bucket);
@@ -74,8 +75,8 @@ class FeedIT {
     }
   }
 
-  private static boolean follow(BucketFollower reader, AtomicBoolean isOver) {
-    while (!isOver.get()) {
+  private static boolean follow(BucketFollower reader, AtomicBoolean stopped) {
+    while (!stopped.get()) {
       Work.think();
       reader.follow("2s");
     }

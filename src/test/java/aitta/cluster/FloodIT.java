@@ -20,8 +20,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * A timeout is a promise also where fresh nodes are asked for far more than their machine can do.
- * All clients share one thread: with one each, the test would measure its own pauses.
+ * Checks that requests complete within their timeout even when newly started nodes are heavily
+ * overloaded. All clients share one thread, because with a thread per client the test would measure
+ * its own scheduling delays.
  */
 @AcceptanceTest
 class FloodIT {
@@ -31,7 +32,7 @@ class FloodIT {
   private static final Duration SLACK = Duration.ofSeconds(1);
   private static final Pattern LENGTH = Pattern.compile("\nContent-Length: (\\d+)");
 
-  /** Request that waits for its answer. */
+  /** A request in flight, with the part of its response received so far. */
   private record Sent(long atNanos, StringBuilder answer) {}
 
   private final String bucket = Paths.fresh("flood");
@@ -39,12 +40,12 @@ class FloodIT {
   private final ByteBuffer buffer = ByteBuffer.allocateDirect(1 << 16);
   private Random random;
   private long longestNanos;
-  private volatile boolean isOver;
+  private volatile boolean stopped;
 
   @Test
   @Tag("endurance")
   @FaultyCluster(nodes = 3, spoilt = true)
-  void nobodyWaitsPastTheTimeoutBesideBusyLoopsAndAFrozenNode(Faults faults) {
+  void responsesArriveWithinTheTimeoutUnderOverloadWithAPausedNode(Faults faults) {
     random = faults.random();
     try (Work.Running<Integer> loops =
             Work.start(Runtime.getRuntime().availableProcessors(), loop -> spin());
@@ -54,7 +55,7 @@ class FloodIT {
         faults.node(2).pause();
         Faults.pass(Duration.ofSeconds(10));
       } finally {
-        isOver = true;
+        stopped = true;
       }
       loops.join();
       clients.join();
@@ -68,13 +69,13 @@ class FloodIT {
   }
 
   private int spin() {
-    while (!isOver) {
-      // takes the processor from the nodes
+    while (!stopped) {
+      // Busy-wait to compete with the nodes for CPU time.
     }
     return 0;
   }
 
-  /** Reads and writes through two nodes without a pause, whatever {@code Retry-After} says. */
+  /** Sends reads and writes to two nodes as fast as possible, ignoring {@code Retry-After}. */
   private int flood(Faults faults) throws IOException {
     Selector selector = Selector.open();
     try {
@@ -82,11 +83,11 @@ class FloodIT {
         URI node = URI.create(faults.node(client % 2).url());
         connect(selector, new InetSocketAddress(node.getHost(), node.getPort()));
         selector.selectNow();
-        takeAnswers(selector);
+        readResponses(selector);
       }
       while (selector.keys().stream().anyMatch(SelectionKey::isValid)) {
         selector.select(1000);
-        takeAnswers(selector);
+        readResponses(selector);
       }
       return 0;
     } finally {
@@ -114,20 +115,22 @@ class FloodIT {
     client.attach(new Sent(System.nanoTime(), new StringBuilder()));
   }
 
-  private void takeAnswers(Selector selector) throws IOException {
+  private void readResponses(Selector selector) throws IOException {
     long foundNanos = System.nanoTime();
     for (SelectionKey client : selector.selectedKeys()) {
       SocketChannel channel = (SocketChannel) client.channel();
       Sent sent = (Sent) client.attachment();
-      assertThat(channel.read(buffer.clear())).as("bytes before the end").isPositive();
+      assertThat(channel.read(buffer.clear()))
+          .as("bytes read; the node must not close the connection early")
+          .isPositive();
       StringBuilder answer =
           sent.answer().append(StandardCharsets.ISO_8859_1.decode(buffer.flip()));
-      if (!isWhole(answer)) {
+      if (!isComplete(answer)) {
         continue;
       }
       longestNanos = Math.max(longestNanos, foundNanos - sent.atNanos());
       statuses.merge(Integer.valueOf(answer.substring(9, 12)), 1, Integer::sum);
-      if (isOver) {
+      if (stopped) {
         channel.close();
       } else if (answer.indexOf("\nConnection: close") > 0) {
         InetSocketAddress node = (InetSocketAddress) channel.getRemoteAddress();
@@ -140,7 +143,7 @@ class FloodIT {
     selector.selectedKeys().clear();
   }
 
-  private static boolean isWhole(StringBuilder answer) {
+  private static boolean isComplete(StringBuilder answer) {
     int end = answer.indexOf("\r\n\r\n");
     if (end < 0) {
       return false;

@@ -10,11 +10,11 @@ import java.util.Set;
 import java.util.stream.IntStream;
 
 /**
- * Hands out TCP ports of the loopback address that nobody uses.
+ * Allocates unused TCP ports on the loopback address.
  *
- * <p>They lie below the range from which the system takes ports for outgoing connections: a node
- * that is down for a while must find its port free again, whatever connections were made meanwhile.
- * For the same reason each JVM that runs tests beside others has ports of its own.
+ * <p>The ports are below the ephemeral range, so that an outgoing connection cannot take the port
+ * of a node that is temporarily down. For the same reason, each concurrent test JVM has its own
+ * block of ports.
  */
 public final class FreeTestPorts {
   private static final int FIRST = 15_000;
@@ -22,10 +22,11 @@ public final class FreeTestPorts {
   private static final int FORKS = 4;
   private static final int SHARE = (END - FIRST) / FORKS;
 
-  /** The number of this JVM among those that run tests at the same time. */
+  /** The index of this JVM among the test JVMs that run concurrently. */
   static final int FORK = Integer.getInteger("aitta.fork", 0) % FORKS;
 
-  private static final Random CHOICE = new Random(); // two test runs at once must differ
+  // Unseeded, so that concurrent test runs pick different ports.
+  private static final Random CHOICE = new Random();
   private static final Set<Integer> TAKEN = new HashSet<>();
 
   private FreeTestPorts() {}
@@ -40,7 +41,7 @@ public final class FreeTestPorts {
     throw new IllegalStateException("no free port from " + FIRST + " to " + END);
   }
 
-  /** The first of some ports in a row. */
+  /** Allocates {@code count} consecutive ports and returns the first. */
   public static synchronized int freeRow(int count) {
     for (int tries = 0; tries < 1000; tries++) {
       int first = free();
@@ -60,7 +61,7 @@ public final class FreeTestPorts {
       probe.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
       return true;
     } catch (IOException e) {
-      return false; // in use: that is the question
+      return false; // The port is in use.
     }
   }
 }

@@ -8,7 +8,10 @@ import java.time.Duration;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** A node whose disk is full takes no copy of anything new, and goes on with all else. */
+/**
+ * Checks that a node with a full disk stores no new writes, but continues to coordinate requests
+ * and serve reads.
+ */
 @AcceptanceTest
 class FullDiskIT {
   private static final int KEYS = 40;
@@ -21,7 +24,7 @@ class FullDiskIT {
   @Test
   @Tag("external")
   @FaultyCluster(nodes = 4, separate = true)
-  void nodeWithAFullDiskServesTheOthersAndGetsWhatItMissedOnceThereIsSpace(Faults faults) {
+  void nodeWithAFullDiskKeepsCoordinatingAndCatchesUpOnceSpaceIsFreed(Faults faults) {
     StallableDisk disk = faults.disk();
     TestCluster cluster = faults.cluster();
     TestNode full = cluster.node(3);
@@ -37,28 +40,29 @@ class FullDiskIT {
 
     disk.fill(RESERVE / 2);
     awaitDiskFull(cluster, true);
-    writeAll(cluster, "meanwhile", "w=quorum"); // through every node, the full one too
+    // The writes go through every node, including the one whose disk is full.
+    writeAll(cluster, "meanwhile", "w=quorum");
     for (TestNode node : cluster.nodes()) {
       for (int i = 0; i < KEYS; i++) {
         assertThat(node.client().get(path(i)).expect(200).text()).isEqualTo("meanwhile");
       }
     }
-    writeStrongly(cluster); // others lead in its place
-    int its = 0;
-    while (!Holdings.owners(full, bucket, "k" + its).contains(full.id())) {
-      its++;
+    writeStrongly(cluster); // Other owners take over as Raft leaders.
+    int ownedKey = 0;
+    while (!Holdings.owners(full, bucket, "k" + ownedKey).contains(full.id())) {
+      ownedKey++;
     }
-    String context = full.client().get(path(its)).expect(200).context();
+    String context = full.client().get(path(ownedKey)).expect(200).context();
     full.client()
-        .put(path(its) + "?w=all&strict=true&timeout=10s", "x", "Aitta-Context", context)
+        .put(path(ownedKey) + "?w=all&strict=true&timeout=10s", "x", "Aitta-Context", context)
         .expectProblem(503, "quorum-not-met");
     String metrics = full.client().get("/metrics").expect(200).text();
     assertThat(metrics).containsPattern("(?m)^aitta_storage_disk_full\\S* 1");
 
     disk.empty();
     awaitDiskFull(cluster, false);
-    cluster.client(0).put(path(its) + "?timeout=30s", "meanwhile").expect(204);
-    await("what it missed, by its own word")
+    cluster.client(0).put(path(ownedKey) + "?timeout=30s", "meanwhile").expect(204);
+    await("the node to return the missed writes with r=one")
         .atMost(LIMIT)
         .pollInterval(Duration.ofMillis(500))
         .untilAsserted(

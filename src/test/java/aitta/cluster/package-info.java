@@ -1,26 +1,27 @@
 /**
- * Acceptance tests: Aitta as its users meet it, real JVMs that are killed, cut off and fed with
- * rubbish, judged by the HTTP contract alone. Nothing in here imports the product.
+ * Acceptance tests, which run Aitta as real JVM processes and subject them to crashes, partitions
+ * and malformed input. The tests observe the nodes through the public interfaces: HTTP, the Redis
+ * protocol, the Java client, the command line and the console.
  *
- * <p>{@link aitta.cluster.TestCluster} runs {@code sh ${aitta.jar} node} once per node (the system
- * property {@code aitta.jar} defaults to {@code target/aitta.jar}) and keeps each node's output in
- * {@code target/cluster-logs/<cluster>/<node>.log}; {@link aitta.cluster.TestNetwork} gives each
- * node a network namespace of its own, so that nodes can be cut off from each other while the test
- * still reaches all of them. Every child process is ended by its process id when its cluster is
- * closed, and at the latest when the test JVM ends.
+ * <p>{@link aitta.cluster.TestCluster} starts one process per node from the jar named by the system
+ * property {@code aitta.jar} (default {@code target/aitta.jar}), and writes each node's output to
+ * {@code target/cluster-logs/<cluster>/<node>.log}. {@link aitta.cluster.TestNetwork} gives each
+ * node its own network namespace, so that a test can partition the nodes and still reach all of
+ * them. Every child process is killed by its process id when its cluster is closed, or at the
+ * latest when the test JVM exits.
  *
- * <p>A start of a node costs seconds of processor time, so tests share clusters: {@link
- * aitta.cluster.SharedCluster} is for those that harm nobody, {@link aitta.cluster.FaultyCluster}
- * for those that kill, freeze and cut off, and mends what they leave. Two test JVMs run at a time,
- * each with clusters and ports of its own. Tests with the tag {@code external} need other software
- * or root, and tests with the tag {@code endurance} take minutes. They run only in the Maven
- * profiles with these names.
+ * <p>Starting a node costs seconds of CPU time, so tests share clusters. {@link
+ * aitta.cluster.SharedCluster} serves tests that inject no faults. {@link
+ * aitta.cluster.FaultyCluster} serves tests that kill, pause or partition nodes, and repairs the
+ * cluster afterwards. Two test JVMs run concurrently, each with its own clusters and ports. Tests
+ * tagged {@code external} need other software or root, and tests tagged {@code endurance} take
+ * minutes. They run only in the Maven profiles with these names.
  *
- * <p>Invariants: all traffic stays on loopback or in namespaces made here; random choices come from
- * a printed seed ({@code -Daitta.seed=} repeats one); a wait ends with a state that was observed,
- * never because time has passed.
+ * <p>Invariants: all traffic stays on loopback or in namespaces that the tests create. Random
+ * choices come from a printed seed, which {@code -Daitta.seed=} reproduces. A test waits for an
+ * observed state rather than for a fixed time.
  *
- * <p>One class alone: {@code mvn -q verify -Dit.test=CartIT -Dtest=none
+ * <p>To run a single class: {@code mvn -q verify -Dit.test=CartIT -Dtest=none
  * -Dsurefire.failIfNoSpecifiedTests=false}.
  */
 package aitta.cluster;
