@@ -6,13 +6,13 @@ import aitta.core.strong.row.Layout;
 import aitta.core.strong.row.Transaction;
 
 /**
- * Answers to clients that may have had to wait, and ask again when they hear nothing: the last one
- * of each, which has one request at a time. So what was taken from a queue for a client reaches it
- * although the leader has died, and nothing is taken twice, unless clocks of leaders differ by more
- * than {@link #KEPT_MILLIS}.
+ * Stores the last reply to each client that uses blocking commands. Such a client has one request
+ * in flight, and the request is retried if no reply arrives. An element popped for the client
+ * therefore reaches it even after a leader failover, and is never popped twice, unless the leaders'
+ * clocks differ by more than {@link #KEPT_MILLIS}.
  */
 public final class BlockingReplies {
-  /** Time for which an answer is known at least: that of several elections. */
+  /** Minimum time for which a reply is retained. It covers several leader elections. */
   static final long KEPT_MILLIS = 60_000;
 
   private static final byte[] NOTHING = new byte[0];
@@ -24,11 +24,11 @@ public final class BlockingReplies {
   }
 
   /**
-   * Finds the answer to a request.
+   * Looks up the stored reply to a request.
    *
-   * @param client its id
-   * @param number of the request among those of the client
-   * @return null for none
+   * @param client the client's id
+   * @param number the client's sequence number for the request
+   * @return null if no reply is stored
    */
   public byte[] find(long client, long number) {
     byte[] row = rows.get(Layout.numbered(Layout.WAITERS, client));
@@ -40,7 +40,10 @@ public final class BlockingReplies {
     return in.getVarint() == number ? in.getBytes() : null;
   }
 
-  /** Number of the client's last request that has an answer; 0 for none. */
+  /**
+   * Returns the sequence number of the client's last request that has a stored reply, or 0 if there
+   * is none.
+   */
   public long lastOf(long client) {
     byte[] row = rows.get(Layout.numbered(Layout.WAITERS, client));
     if (row == null) {
@@ -51,25 +54,26 @@ public final class BlockingReplies {
     return in.getVarint();
   }
 
-  /** Keeps an answer in place of the client's last one. */
-  public void keep(long client, long number, byte[] answer) {
+  /** Stores a reply, which replaces the client's previous one. */
+  public void keep(long client, long number, byte[] reply) {
     byte[] name = Layout.numbered(Layout.WAITERS, client);
     byte[] before = rows.get(name);
     long endBefore = before == null ? 0 : new Input(before).getVarint();
     long end = keepUntil(rows, name, endBefore, KEPT_MILLIS);
-    Output out = new Output(answer.length + 24);
-    rows.put(name, out.putVarint(end).putVarint(number).putBytes(answer).toBytes());
+    Output out = new Output(reply.length + 24);
+    rows.put(name, out.putVarint(end).putVarint(number).putBytes(reply).toBytes());
   }
 
   /**
-   * Lets a row with answers end some time from now.
+   * Schedules the expiry of a row that holds replies.
    *
-   * @param endBefore when it was to end, ms since 1970; 0 if there was none
-   * @param keptMillis time until then, at least
-   * @return when it ends
+   * @param endBefore the row's previous expiry time in epoch milliseconds, or 0 if the row is new
+   * @param keptMillis the minimum time to retain the row
+   * @return the new expiry time
    */
   static long keepUntil(Transaction rows, byte[] name, long endBefore, long keptMillis) {
-    long end = (rows.millis() / keptMillis + 2) * keptMillis; // so that it seldom changes
+    // Rounding up keeps the expiry index from changing on every write.
+    long end = (rows.millis() / keptMillis + 2) * keptMillis;
     if (end != endBefore) {
       if (endBefore != 0) {
         rows.put(Layout.end(endBefore, name), null);

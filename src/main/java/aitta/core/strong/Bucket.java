@@ -6,7 +6,7 @@ import aitta.core.strong.row.Rows;
 import aitta.core.strong.row.Scan;
 import java.util.random.RandomGenerator;
 
-/** The objects of a bucket in this range. */
+/** A view of the objects that one strong bucket has in one range. */
 public final class Bucket {
   private static final byte[] NOTHING = new byte[0];
 
@@ -18,21 +18,24 @@ public final class Bucket {
     this.name = name;
   }
 
-  /** Number and size of the objects. One row is read. What has just ended may still be counted. */
+  /**
+   * Returns the number and size of the objects by reading one row. Recently expired objects may
+   * still be counted.
+   */
   public BucketSize size() {
     return BucketSize.decode(store.rows().get(Layout.size(name)));
   }
 
-  /** All objects in the order of their names. They may be changed while one goes through them. */
+  /** Returns all objects in key order. Objects may be modified during the iteration. */
   public Iterable<StoredObject> objects() {
     return objects(NOTHING, null);
   }
 
   /**
-   * Objects with names in a range, in their order.
+   * Returns the objects whose names are within the bounds, in key order.
    *
-   * @param from included
-   * @param to excluded; null for the end
+   * @param from the inclusive lower bound
+   * @param to the exclusive upper bound, or null for no bound
    */
   public Iterable<StoredObject> objects(byte[] from, byte[] to) {
     byte[] all = Layout.objects(name);
@@ -45,7 +48,7 @@ public final class Bucket {
         row -> store.live(Layout.keyOf(row.name()), row.value()));
   }
 
-  /** Draws an object, each about as likely as any other; null if there are none. */
+  /** Returns an object chosen approximately uniformly at random, or null if the bucket is empty. */
   public StoredObject draw(RandomGenerator random) {
     while (size().keys() > 0) {
       Rows.Row row = RandomRow.from(store.rows(), Layout.objects(name), size().keys(), random);
@@ -58,12 +61,12 @@ public final class Bucket {
   }
 
   /**
-   * Deletes objects whose names have a prefix.
+   * Deletes the objects whose names start with a prefix.
    *
-   * @param prefix empty for all
-   * @param max most objects, as far as they fit into half an entry; {@link Integer#MAX_VALUE} for
-   *     all
-   * @return whether there may be more
+   * @param prefix empty to match all objects
+   * @param max the maximum number of objects to delete. The call also stops when the log entry is
+   *     half full, unless {@code max} is {@link Integer#MAX_VALUE}
+   * @return whether matching objects may remain
    */
   public boolean delete(byte[] prefix, int max) {
     int left = max;

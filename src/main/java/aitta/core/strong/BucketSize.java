@@ -4,15 +4,15 @@ import aitta.core.codec.Input;
 import aitta.core.codec.Output;
 
 /**
- * Number and size of a bucket's objects in a range, also a change of them.
+ * The number and total size of a bucket's objects in one range.
  *
- * @param bytes of values, and of fields with their names
- * @param expiring number of objects that have a time to live
+ * @param bytes the size of all values and fields, including the field names
+ * @param expiring the number of objects that have a TTL
  */
 public record BucketSize(long keys, long bytes, long expiring) {
   static final BucketSize NONE = new BucketSize(0, 0, 0);
 
-  /** Reads the row of a bucket; null is an empty one. */
+  /** Decodes a bucket's size row. A null row stands for an empty bucket. */
   public static BucketSize decode(byte[] row) {
     if (row == null) {
       return NONE;

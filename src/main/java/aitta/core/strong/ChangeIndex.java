@@ -16,31 +16,35 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Index of the last change of each object, for readers that follow a bucket. An object with fields
- * has one, too. Deleted objects stay in it for a while, since nothing else is left of them.
+ * Indexes each object by its last change, for change feeds and incremental backups. An object with
+ * fields has a single index entry. A deleted object stays in the index for a grace period, because
+ * no other record of the deletion exists.
  */
 public final class ChangeIndex {
-  /** Deleted objects of a range that are remembered, however short a time; some 20 MB. */
+  /**
+   * Maximum number of deletions that a range retains, about 20 MB. Beyond it, the oldest are
+   * dropped even within the grace period.
+   */
   static final int MAX_DELETED = 100_000;
 
-  /** Stands for all places from before the first change. */
+  /** The feed history of a range that has had no change yet. */
   private static final KnownPlaces UNCHANGED = KnownPlaces.NONE.started(1, 0);
 
   /**
-   * An object that has changed, as it is now.
+   * The current state of an object that has changed.
    *
-   * @param number of its last change
-   * @param entry null if it is deleted
+   * @param number the id of the object's last change
+   * @param entry null if the object was deleted
    */
   public record Changed(long number, Key key, ListEntry entry) {}
 
   private ChangeIndex() {}
 
   /**
-   * Notes that an object has changed.
+   * Updates the index after an object has changed.
    *
-   * @param before null for none
-   * @param after null for none
+   * @param before the old state, or null if the object is new
+   * @param after the new state, or null if the object was deleted
    */
   static void note(Transaction rows, Key key, StoredObject before, StoredObject after) {
     if (before != null) {
@@ -63,13 +67,15 @@ public final class ChangeIndex {
     }
   }
 
-  /** Number of the change that has deleted an object; 0 if that is not remembered. */
+  /**
+   * Returns the id of the change that deleted an object, or 0 if the index has no such deletion.
+   */
   static long deletion(Rows rows, Key key) {
     byte[] last = rows.get(Layout.deleted(key));
     return last == null ? 0 : new Input(last).getVarint();
   }
 
-  /** Number of deleted objects that are remembered. */
+  /** Returns the number of deleted objects in the index. */
   private static long deleted(Rows rows) {
     byte[] row = rows.get(Layout.DELETES);
     return row == null ? 0 : new Input(row).getVarint();
@@ -86,11 +92,12 @@ public final class ChangeIndex {
   }
 
   /**
-   * Forgets objects that were deleted long ago.
+   * Removes old deletions from the index.
    *
-   * @param graceMillis time for which they are remembered, unless there are too many
-   * @param max most objects
-   * @return whether there may be more to forget now
+   * @param graceMillis the time for which a deletion is retained, unless there are more than {@link
+   *     #MAX_DELETED}
+   * @param max the maximum number of deletions to remove
+   * @return whether more deletions may be due for removal
    */
   public static boolean forget(Transaction rows, long graceMillis, int max) {
     KnownPlaces places = places(rows);
@@ -116,55 +123,67 @@ public final class ChangeIndex {
     return left == 0 || count > 0 && rows.isHalfFull();
   }
 
-  /** When a deleted object is to be forgotten next; {@link ObjectStore#NEVER} if there is none. */
+  /**
+   * Returns the time at which the grace period of the oldest deletion is over, or {@link
+   * ObjectStore#NEVER} if there is no deletion.
+   */
   public static long nextEnd(Rows rows, long graceMillis) {
     Row first = rows.first(Layout.DELETED_LAST);
     return first != null ? new Input(first.value()).getVarint() + graceMillis : ObjectStore.NEVER;
   }
 
   /**
-   * Records that an entry has the first changes of a leader. After a rollback or an accepted loss,
-   * readers may know other changes with the same numbers, so each leader has its own start id.
+   * Records that a log entry holds the first changes of a new leader. After a rollback or an
+   * accepted data loss, feed readers may have seen other changes with the same ids, so each leader
+   * marks its changes with an id of its own.
    *
-   * @param leader fresh random id of its term
+   * @param leader a fresh random id for the leader's term
    */
   public static void begin(Transaction entry, long leader) {
     KnownPlaces places = places(entry).started(leader, next(entry, entry.beforeFirst()));
     entry.putAnyway(Layout.PLACES, places.encode());
   }
 
-  /** Records the end of an entry's changes. To be called last, after {@link #begin}. */
+  /**
+   * Records the id that follows a log entry's last change. Call this method after all changes and
+   * after {@link #begin}.
+   */
   public static void end(Transaction entry) {
     entry.putAnyway(Layout.NEXT_CHANGE, new Output(10).putVarint(entry.lastChange() + 1).toBytes());
   }
 
   /**
-   * Returns the number after the last change. Unlike the log index, it does not grow with the empty
-   * entries of elections, which would hide that a rollback has removed changes.
+   * Returns the id that follows the last change. Unlike the log index, it does not grow with the
+   * empty entries of elections, which would hide that a rollback has removed changes.
    *
-   * @param otherwise returned if no entry has recorded its end
+   * @param otherwise returned if no entry has called {@link #end} yet
    */
   public static long next(Rows rows, long otherwise) {
     byte[] row = rows.get(Layout.NEXT_CHANGE);
     return row == null ? otherwise : new Input(row).getVarint();
   }
 
-  /** Returns the row that makes all readers from before a change begin again. */
+  /**
+   * Returns a row that expires all feed cursors from before the given change, so that their readers
+   * start over.
+   */
   public static Row forgetBefore(long change) {
     return new Row(Layout.PLACES, UNCHANGED.forgotten(change - 1).encode());
   }
 
-  /** What is known of readers' places, the same at every owner. */
+  /**
+   * Returns the history against which feed cursors are validated. It is the same on every owner.
+   */
   public static KnownPlaces places(Rows rows) {
     byte[] row = rows.get(Layout.PLACES);
     return row == null ? UNCHANGED : KnownPlaces.decode(row);
   }
 
   /**
-   * Objects of a bucket in the order of their last changes. Those whose time is over are there
-   * until an entry has deleted them.
+   * Returns a bucket's objects in the order of their last changes. Expired objects are included
+   * until a log entry has deleted them.
    *
-   * @param from number of the first change
+   * @param from the id of the first change to return
    */
   public static Iterable<Changed> of(Rows rows, String bucket, long from, Show show) {
     return new Scan<>(
@@ -176,11 +195,12 @@ public final class ChangeIndex {
   }
 
   /**
-   * Lists the objects of all buckets that have changed since some change, or were deleted.
+   * Lists the keys of all buckets that were changed or deleted since a given change.
    *
-   * @param from number of the first change
-   * @param max longest list
-   * @return null if it would be longer, or deletes are forgotten that belong to it
+   * @param from the id of the first change to include
+   * @param max the maximum number of keys
+   * @return null if there are more than {@code max} keys, or if deletions since {@code from} have
+   *     been dropped from the index
    */
   public static List<Key> since(Rows rows, long from, int max) {
     if (from < places(rows).highestFloor()) {
@@ -212,7 +232,7 @@ public final class ChangeIndex {
     return new Changed(Layout.changeOf(row.name()), key, entry);
   }
 
-  /** Objects that an entry has changed. */
+  /** Returns the keys of the objects that a log entry has changed. */
   public static List<Key> in(EntryEffects effects) {
     List<Key> keys = new ArrayList<>();
     for (Row row : effects.rows()) {

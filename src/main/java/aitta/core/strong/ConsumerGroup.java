@@ -44,7 +44,7 @@ public final class ConsumerGroup {
   }
 
   /**
-   * Sets the position after which entries count as new.
+   * Sets the group's last delivered id. Entries after it count as undelivered.
    *
    * @param entriesRead see {@link Group}
    */
@@ -52,7 +52,7 @@ public final class ConsumerGroup {
     rows.put(state().at(lastDelivered, entriesRead));
   }
 
-  /** Entries that the group has not delivered yet. */
+  /** Returns the entries that the group has not delivered yet. */
   public Iterable<Entry> undelivered() {
     StreamId delivered = state().lastDelivered();
     return delivered.compareTo(stream.head().last()) >= 0
@@ -67,7 +67,10 @@ public final class ConsumerGroup {
     moveTo(id, isExact ? read + 1 : entriesUpTo(id));
   }
 
-  /** Number of undelivered entries as Redis 7.0 derives it. Deleted entries can hide it. */
+  /**
+   * Returns the number of undelivered entries, computed as in Redis 7.0. The result is empty if
+   * deleted entries make the number unknown.
+   */
   public OptionalLong lag() {
     Group group = state();
     long added = stream.head().added();
@@ -80,7 +83,9 @@ public final class ConsumerGroup {
     return read == Group.UNKNOWN ? OptionalLong.empty() : OptionalLong.of(added - read);
   }
 
-  /** Whether an entry with this or a higher id was deleted from the middle of the stream. */
+  /**
+   * Returns whether an entry with this or a higher id was deleted from the middle of the stream.
+   */
   private boolean mayHaveGapsFrom(StreamId id) {
     return hasGaps() && id.compareTo(stream.head().deleted()) <= 0;
   }
@@ -90,7 +95,10 @@ public final class ConsumerGroup {
     return stream.count() > 0 && head.first().compareTo(head.deleted()) <= 0;
   }
 
-  /** Number of entries ever added up to an id. It is known only at the ends of the stream. */
+  /**
+   * Returns the number of entries ever added up to an id. Except at the two ends of the stream, the
+   * result is {@link Group#UNKNOWN}.
+   */
   private long entriesUpTo(StreamId id) {
     StreamHead head = stream.head();
     int toLast = id.compareTo(head.last());
@@ -104,12 +112,12 @@ public final class ConsumerGroup {
     return head.added() - stream.count() + (toFirst == 0 ? 1 : 0);
   }
 
-  /** Finds a consumer, or returns null. */
+  /** Returns the named consumer, or null if it does not exist. */
   public Consumer consumer(byte[] consumer) {
     return (Consumer) rows.get(Layout.joined(Consumer.prefix(name), consumer));
   }
 
-  /** All consumers, in the order of their names. */
+  /** Returns all consumers, ordered by name. */
   public Iterable<Consumer> consumers() {
     return rows.scan(
         Consumer.prefix(name), state().consumers(), row -> (Consumer) ConsumerGroups.decode(row));
@@ -152,12 +160,15 @@ public final class ConsumerGroup {
     store.wake(stream.object().key());
   }
 
-  /** Finds a pending entry, or returns null. */
+  /** Returns the pending entry with this id, or null if the entry is not pending. */
   public Pending pending(StreamId id) {
     return (Pending) rows.get(Pending.partName(name, id));
   }
 
-  /** Pending entries in an inclusive range of ids. They may be changed during the iteration. */
+  /**
+   * Returns the pending entries in an inclusive range of ids. They may be modified during the
+   * iteration.
+   */
   public Iterable<Pending> pending(StreamId from, StreamId to) {
     return scan(byId(), state().pending(), from, to, row -> (Pending) ConsumerGroups.decode(row));
   }
@@ -167,7 +178,7 @@ public final class ConsumerGroup {
     return scan(byConsumer(consumer), consumer.pending(), from, to, row -> pending(idOf(row)));
   }
 
-  /** Highest pending id. There must be a pending entry. */
+  /** Returns the highest pending id. At least one entry must be pending. */
   public StreamId lastPending() {
     Backlog backlog = state().pending();
     byte[] prefix = byId();
@@ -179,9 +190,9 @@ public final class ConsumerGroup {
   }
 
   /**
-   * Makes an entry pending for an existing consumer, and takes it from any other consumer.
+   * Makes an entry pending for an existing consumer, and removes it from any other consumer.
    *
-   * @param deliveredMillis in ms since 1970
+   * @param deliveredMillis the delivery time in epoch milliseconds
    */
   public void assign(StreamId id, byte[] consumer, long deliveredMillis, long deliveries) {
     Pending before = pending(id);
@@ -200,7 +211,7 @@ public final class ConsumerGroup {
     rows.put(owner.with(owner.pending().plus(id)));
   }
 
-  /** Ends the pending state of an entry. Returns false if the entry was not pending. */
+  /** Removes an entry from the pending list. Returns false if the entry was not pending. */
   public boolean acknowledge(StreamId id) {
     Pending entry = pending(id);
     if (entry == null) {
@@ -223,7 +234,10 @@ public final class ConsumerGroup {
     store.rows().put(entry.indexRow(stream.object().generation()), null);
   }
 
-  /** Returns a backlog without an entry whose row under {@code prefix} has been deleted. */
+  /**
+   * Returns the backlog after the removal of one entry. The entry's row under {@code prefix} must
+   * already be deleted.
+   */
   private Backlog minus(Backlog backlog, StreamId id, byte[] prefix) {
     if (backlog.count() == 1) {
       return Backlog.EMPTY;

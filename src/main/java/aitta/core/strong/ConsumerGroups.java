@@ -60,15 +60,15 @@ public final class ConsumerGroups {
     return new ConsumerGroup(store, stream, this, name);
   }
 
-  /** All groups, in the order of their names. */
+  /** Returns all groups, ordered by name. */
   public Iterable<ConsumerGroup> all() {
     return scan(Group.prefix(), count(), row -> open(decode(row).group()));
   }
 
   /**
-   * Creates a group, and an empty stream if there is none.
+   * Creates a group. If the stream does not exist, it is created empty.
    *
-   * @param name not in use, and at most {@link GroupRecord#MAX_NAME_BYTES} long
+   * @param name an unused name of at most {@link GroupRecord#MAX_NAME_BYTES} bytes
    * @param entriesRead see {@link Group}
    */
   public ConsumerGroup create(byte[] name, StreamId lastDelivered, long entriesRead) {
@@ -137,13 +137,19 @@ public final class ConsumerGroups {
     return GroupRecord.decode(Layout.restOf(row.name()), StoredValue.decode(row.value()).bytes());
   }
 
-  /** Scans the {@code count} parts whose names have a prefix. */
+  /**
+   * Scans the stream's rows whose names start with {@code prefix}. The caller knows that there are
+   * exactly {@code count} of them.
+   */
   <T> Iterable<T> scan(byte[] prefix, long count, Function<Row, T> decoder) {
     byte[] from = count == 0 ? prefix : rowName(Layout.FIELDS, prefix);
     return limit(count, new Scan<>(store.rows(), from, Layout.behind(from), false, decoder));
   }
 
-  /** Ends a scan after {@code count} rows, which saves the search through deleted rows after it. */
+  /**
+   * Stops a scan after {@code count} rows, which avoids searching through the deleted rows that
+   * follow.
+   */
   static <T> Iterable<T> limit(long count, Iterable<T> scan) {
     return () ->
         new Iterator<>() {

@@ -4,10 +4,11 @@ import java.math.BigDecimal;
 import java.nio.charset.StandardCharsets;
 
 /**
- * Reads and writes the decimal numbers of counters and rankings, which are stored as ASCII text.
+ * Parses and formats the decimal numbers of counters and sorted sets, which are stored as ASCII
+ * text.
  */
 public final class DecimalText {
-  /** Media type of a number. */
+  /** The media type with which numbers are stored. */
   public static final String TYPE = "text/plain";
 
   /** Maximum length of a number that a client sends, in characters. */
@@ -21,7 +22,7 @@ public final class DecimalText {
   /**
    * Parses a decimal number: an optional minus sign, digits, and an optional fraction.
    *
-   * @return null if the value is anything else
+   * @return null if the value has any other form
    */
   public static BigDecimal parse(byte[] value) {
     boolean digit = false;

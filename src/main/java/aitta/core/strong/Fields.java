@@ -43,7 +43,7 @@ public class Fields {
     this.kind = kind;
   }
 
-  /** The object as it is now; null if there are no fields. */
+  /** Returns the current state of the object, or null if it has no fields. */
   public StoredObject object() {
     return store.find(key, kind);
   }
@@ -53,7 +53,7 @@ public class Fields {
     return object == null ? 0 : object.count();
   }
 
-  /** Finds a field; null for none. */
+  /** Returns the value of a field, or null if the field does not exist. */
   public StoredValue find(byte[] name) {
     StoredObject object = object();
     return object == null ? null : find(object, name);
@@ -64,7 +64,7 @@ public class Fields {
     return row == null ? null : StoredValue.decode(row);
   }
 
-  /** Returns the field with a sort key, or null. */
+  /** Returns the field with the given sort key, or null if there is none. */
   public Field withSortKey(byte[] sortKey) {
     StoredObject object = object();
     if (object == null) {
@@ -84,7 +84,7 @@ public class Fields {
     return FieldNames.isLong(name) ? Layout.joined(encoded, FieldNames.suffix(name)) : encoded;
   }
 
-  /** Returns the bytes of a field's value; null for none. */
+  /** Returns the bytes of a field's value, or null if the field does not exist. */
   public byte[] get(byte[] name) {
     StoredValue found = find(name);
     return found == null ? null : found.bytes();
@@ -94,7 +94,7 @@ public class Fields {
     return find(name) != null;
   }
 
-  /** Adds a member without a value. Returns whether it is new; changes nothing if it is not. */
+  /** Adds a member without a value, unless it already exists. Returns whether the member is new. */
   public boolean add(byte[] name) {
     return !has(name) && put(name, NOTHING);
   }
@@ -115,7 +115,7 @@ public class Fields {
     return before == null;
   }
 
-  /** Removes a field. Returns false if there was none. */
+  /** Removes a field. Returns false if the field did not exist. */
   public boolean remove(byte[] name) {
     StoredObject object = object();
     StoredValue before = object == null ? null : find(object, name);
@@ -144,23 +144,24 @@ public class Fields {
   }
 
   /**
-   * Changes what else is stored for a field; a value is null where there is none.
+   * Lets a subclass update its secondary indexes after a field has changed. {@code before} is null
+   * for a new field, and {@code after} is null for a removed field.
    *
-   * @param count of all fields afterwards
+   * @param count the number of fields after the change
    */
   void index(long generation, byte[] name, StoredValue before, StoredValue after, long count) {}
 
-  /** All fields in the order of their names. They may be changed while one goes through them. */
+  /** Returns all fields, ordered by sort key. Fields may be modified during the iteration. */
   public Iterable<Field> all() {
     return range(NOTHING, null, false);
   }
 
   /**
-   * Returns the fields whose sort keys are in a range.
+   * Returns the fields whose sort keys are within the bounds.
    *
-   * @param from included
-   * @param to excluded; null for the end
-   * @param reversed whether to begin with the last
+   * @param from the inclusive lower bound
+   * @param to the exclusive upper bound, or null for no bound
+   * @param reversed whether to iterate in descending order
    */
   public Iterable<Field> range(byte[] from, byte[] to, boolean reversed) {
     StoredObject object = object();
@@ -172,10 +173,10 @@ public class Fields {
     return new Scan<>(store.rows(), Layout.joined(all, from), end, reversed, Field::of);
   }
 
-  /** Rows that a {@link #draw} reads, about. */
+  /** The approximate number of rows that one call of {@link #draw} reads. */
   public static final int ROWS_A_DRAW = RandomRow.COUNTED / 2;
 
-  /** Draws a field, each about as likely as any other; null if there are none. */
+  /** Returns a field chosen approximately uniformly at random, or null if there are no fields. */
   public Field draw(RandomGenerator random) {
     StoredObject object = object();
     return object == null
@@ -188,7 +189,10 @@ public class Fields {
                 random));
   }
 
-  /** Lowest name behind this one: the begin of a range without it, or the end of one with it. */
+  /**
+   * Returns the smallest name greater than {@code name}. As a lower bound it excludes {@code name},
+   * and as an upper bound it includes {@code name}.
+   */
   public static byte[] behind(byte[] name) {
     return Layout.next(name);
   }

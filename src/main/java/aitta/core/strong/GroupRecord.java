@@ -14,22 +14,22 @@ import java.util.Arrays;
  * consumers may repeat a delivery but never skips one.
  */
 public sealed interface GroupRecord {
-  /** Longest name of a group or consumer. Both together must fit into the name of a part. */
+  /** Maximum length of a group or consumer name. Both names together must fit into one row name. */
   int MAX_NAME_BYTES = 500;
 
-  /** Name of the group that this row belongs to. */
+  /** Returns the name of the group that this row belongs to. */
   byte[] group();
 
-  /** Name of this row among the parts of the stream. */
+  /** Returns the name that identifies this row within its stream. */
   byte[] partName();
 
   byte[] encode();
 
   /**
-   * Summary of the pending entries of a group or consumer. A restore recomputes it.
+   * Summarizes the pending entries of a group or consumer. A restore recomputes it.
    *
-   * @param first lowest pending id, or zero if there is none. Scans start here, so they do not pass
-   *     the deleted rows of the entries that were acknowledged earlier
+   * @param first the lowest pending id, or zero if there is none. Scans start here to skip the
+   *     deleted rows of entries that were acknowledged earlier
    */
   record Backlog(long count, StreamId first) {
     public static final Backlog EMPTY = new Backlog(0, StreamId.ZERO);
@@ -102,7 +102,8 @@ public sealed interface GroupRecord {
   /**
    * A consumer of a group.
    *
-   * @param seenMillis log time at which it last read or claimed entries, in ms since 1970
+   * @param seenMillis the log time at which the consumer last read or claimed entries, in epoch
+   *     milliseconds
    */
   record Consumer(byte[] group, byte[] name, long seenMillis, Backlog pending)
       implements GroupRecord {
@@ -142,7 +143,10 @@ public sealed interface GroupRecord {
       implements GroupRecord {
     private static final byte TAG = 'p';
 
-    /** Time since the last delivery. A delivery restored from a faster clock counts as just now. */
+    /**
+     * Returns the time since the last delivery. The result is 0 if a restored delivery time is in
+     * the future.
+     */
     public long idleMillis(long nowMillis) {
       return Math.max(0, nowMillis - deliveredMillis);
     }
@@ -151,7 +155,9 @@ public sealed interface GroupRecord {
       return prefixOf(TAG, group);
     }
 
-    /** Returns the name of the part for an entry that is pending in a group. */
+    /**
+     * Returns the name, within the stream, of the row that marks an entry as pending in a group.
+     */
     public static byte[] partName(byte[] group, StreamId id) {
       return Layout.joined(prefix(group), id.bytes());
     }
@@ -161,7 +167,7 @@ public sealed interface GroupRecord {
       return partName(group, id);
     }
 
-    /** Start of the names of a consumer's rows in the index of pending entries by consumer. */
+    /** Returns the prefix of a consumer's rows in the index of pending entries by consumer. */
     static byte[] indexPrefix(byte[] group, byte[] consumer) {
       return Layout.joined(withLength(group), withLength(consumer));
     }
@@ -180,12 +186,15 @@ public sealed interface GroupRecord {
     }
   }
 
-  /** Whether a part of a stream is one of these rows, rather than an entry or the head. */
+  /**
+   * Returns whether a name within a stream denotes a consumer group row, rather than an entry or
+   * the stream head.
+   */
   static boolean isNamedBy(byte[] partName) {
     return partName.length > StreamId.BYTES;
   }
 
-  /** Decodes a part whose name satisfies {@link #isNamedBy}. */
+  /** Decodes a consumer group row. Its name must satisfy {@link #isNamedBy}. */
   static GroupRecord decode(byte[] partName, byte[] value) {
     ByteBuffer name = ByteBuffer.wrap(partName).position(StreamId.BYTES);
     ByteBuffer in = ByteBuffer.wrap(value);
@@ -202,9 +211,13 @@ public sealed interface GroupRecord {
     };
   }
 
-  /** Decodes only the name of a part. The components that come from its value are zero. */
+  /**
+   * Decodes only the name of a consumer group row. The components that come from the row's value
+   * are zero.
+   */
   static GroupRecord named(byte[] partName) {
-    return decode(partName, new byte[Group.BYTES]); // no other row has more fixed bytes
+    // A Group has the largest fixed size, so this buffer fits every row type.
+    return decode(partName, new byte[Group.BYTES]);
   }
 
   private static byte[] prefixOf(byte tag, byte[] group) {

@@ -35,13 +35,16 @@ final class LongKeyMap {
 
   private static final byte[] EMPTY = {};
   private static final byte[] BRANCH = {0};
-  private static final byte[] LEAF = {1}; // followed by the value
+  private static final byte[] LEAF = {1}; // The value follows this tag byte.
 
   private final Transaction rows;
   private final long generation;
   private final byte[] root;
 
-  /** Opens the map of one object whose root node is stored under a {@link Layout} prefix. */
+  /**
+   * Opens the map of one object. The map's root node is stored under the given {@link Layout}
+   * prefix.
+   */
   LongKeyMap(Transaction rows, byte[] prefix, long generation) {
     this.rows = rows;
     this.generation = generation;
@@ -115,7 +118,8 @@ final class LongKeyMap {
   }
 
   /**
-   * Returns the entries with {@code from <= key < to}. The current entry may be removed meanwhile.
+   * Returns the entries with {@code from <= key < to}. The current entry may be removed during the
+   * iteration.
    *
    * @param to null for no upper bound
    */
@@ -123,7 +127,7 @@ final class LongKeyMap {
     return () -> new Walk(from, to, reversed);
   }
 
-  /** Whether a key continues beyond the chunk that starts at {@code offset}. */
+  /** Returns whether a key continues beyond the chunk that starts at {@code offset}. */
   private static boolean isLong(byte[] key, int offset) {
     return key.length - offset > CHUNK_BYTES;
   }
@@ -138,8 +142,8 @@ final class LongKeyMap {
   }
 
   /**
-   * Returns the child node of a branch, which for a leaf is the row with the rest of its key. The
-   * hash leaves out the generation, so that an object can be copied row by row.
+   * Returns the child node of a branch link, or the row that holds the rest of a leaf link's key.
+   * The hash omits the object's generation, so that an object can be copied row by row.
    */
   private byte[] child(byte[] link) {
     byte[] withoutGeneration = link.clone();
@@ -155,12 +159,15 @@ final class LongKeyMap {
     return Arrays.copyOfRange(link, LEAF.length, link.length);
   }
 
-  /** A plain row or a link. A caller only sees plain rows and leaves, which stand for one key. */
+  /**
+   * One row of a trie node: a plain row or a link. Callers see only plain rows and leaf links, each
+   * of which represents one key.
+   */
   final class Entry {
-    private final Entry parent; // the branch that leads here; null in the root
+    private final Entry parent; // The branch that leads to this node; null in the root.
     private final Row row;
     private final int nodeLength;
-    private final int offset; // of this row's chunk within the key
+    private final int offset; // The offset of this row's chunk within the key.
 
     private Entry(Entry parent, Row row, int nodeLength) {
       this.parent = parent;
@@ -199,10 +206,10 @@ final class LongKeyMap {
   }
 
   /**
-   * The rows of one node that a walk visits.
+   * The rows of one trie node that a traversal visits.
    *
-   * @param fromRow the row of the lower bound, or null if that bound is outside of this node
-   * @param toRow the same for the upper bound
+   * @param fromRow the row of the lower bound, or null if that bound is outside this node
+   * @param toRow the row of the upper bound, or null if that bound is outside this node
    */
   private record Level(
       Entry branch, byte[] node, byte[] fromRow, byte[] toRow, Iterator<Row> rows) {}

@@ -18,16 +18,17 @@ import java.util.Set;
 import java.util.function.Supplier;
 
 /**
- * Objects of strong buckets within one transaction. Whoever asks sees all changes made before.
+ * Reads and modifies the objects of strong buckets within one transaction. Each call sees all
+ * earlier changes.
  *
- * <p>What has ended by the time of the entry is deleted by whoever meets it, so also a read may
- * change something: its answer is true once the entry is decided.
+ * <p>Any call that encounters an expired object deletes it. Even a read can therefore change rows,
+ * and its result is then valid only once the log entry is committed.
  *
- * <p>Any call may throw {@link EntryFullException}, and then has done a part of its work: run
- * requests {@link #atomically}.
+ * <p>Any call may throw {@link EntryFullException} after doing part of its work, so run requests
+ * {@link #atomically}.
  */
 public final class ObjectStore {
-  /** Expiry of what does not end by itself. */
+  /** The expiry time of an object that has no TTL. */
   public static final long NEVER = 0;
 
   private static final byte[] NOTHING = new byte[0];
@@ -36,10 +37,11 @@ public final class ObjectStore {
   private final Transaction rows;
   private final List<Key> ended = new ArrayList<>();
   private List<Notice> notices = new ArrayList<>();
-  private final Set<Key> changed = new LinkedHashSet<>(); // that blocked clients may wait for
+  // Changed keys that clients may be blocked on.
+  private final Set<Key> changed = new LinkedHashSet<>();
   private final Set<Key> deletedStreams = new HashSet<>();
   private byte[] lastRow;
-  private StoredObject last; // decoded from lastRow
+  private StoredObject last; // Caches the decoded form of lastRow.
 
   public ObjectStore(Transaction rows) {
     this.rows = rows;
@@ -49,19 +51,25 @@ public final class ObjectStore {
     return rows;
   }
 
-  /** Whether nothing has changed yet: whatever does not fit now never will. */
+  /**
+   * Returns whether the transaction is still empty. A change that does not fit into an empty
+   * transaction never will.
+   */
   public boolean isUnchanged() {
     return rows.isEmpty();
   }
 
-  /** Number that rises with each change, also with those that are undone later. */
+  /**
+   * Returns a counter that increases with each change, including changes that are rolled back
+   * later.
+   */
   public long changes() {
     return rows.lastChange();
   }
 
   /**
-   * Objects that were made or changed since the last call: somebody may wait for that. Perhaps some
-   * whose changes were undone.
+   * Returns the keys created or changed since the last call, so that clients blocked on them can be
+   * woken. The result may include keys whose changes were rolled back.
    */
   public List<Key> takeChanged() {
     List<Key> taken = List.copyOf(changed);
@@ -75,14 +83,17 @@ public final class ObjectStore {
   }
 
   /**
-   * Whether the clients blocked on a key may get a reply now: its object exists, or it was a stream
-   * whose deletion must be reported to its consumers.
+   * Returns whether the clients blocked on a key may get a reply now: either its object exists, or
+   * it was a stream whose deletion must be reported to its consumers.
    */
   public boolean mayUnblock(Key key) {
     return find(key) != null || deletedStreams.contains(key);
   }
 
-  /** Number of the last change of an object, which may be its delete; 0 if none is known. */
+  /**
+   * Returns the id of an object's last change, which may be its deletion, or 0 if no change is
+   * known.
+   */
   public long lastChange(Key key) {
     if (!key.isStorable()) {
       return 0;
@@ -91,24 +102,27 @@ public final class ObjectStore {
     return found == null ? ChangeIndex.deletion(rows, key) : found.change();
   }
 
-  /** Last answers to clients that wait. */
+  /** Returns the stored replies to blocking commands. */
   public BlockingReplies answers() {
     return new BlockingReplies(rows);
   }
 
-  /** Last answers to changes that may come again. */
+  /** Returns the stored replies that deduplicate retried writes. */
   public RetryReplies recent() {
     return new RetryReplies(rows);
   }
 
-  /** Time of the entry, ms since 1970: what "now" means for all that is done here. */
+  /**
+   * Returns the log entry's timestamp in epoch milliseconds. All operations of this transaction use
+   * it as the current time.
+   */
   public long millis() {
     return rows.millis();
   }
 
   /**
-   * Does all of some work, or, if it throws, nothing. Such work may lie within other such work.
-   * What has ended stays deleted, since the failure may rest on that.
+   * Runs {@code work} and rolls back its changes if it throws. Calls may be nested. Objects that
+   * expired during the work stay deleted, because the failure may depend on their absence.
    */
   public <T> T atomically(Supplier<T> work) {
     int endedBefore = ended.size();
@@ -128,22 +142,28 @@ public final class ObjectStore {
     }
   }
 
-  /** Notes what others are to be told of, unless this work is undone. */
+  /**
+   * Queues a notification for subscribers. It is discarded if the enclosing {@link #atomically}
+   * call is rolled back.
+   */
   public void note(Notice notice) {
     notices.add(notice);
   }
 
-  /** Notes it before what was noted at a place, see {@link #noted}. */
+  /** Inserts a notification at a queue index that {@link #noted} returned earlier. */
   public void note(int place, Notice notice) {
     notices.add(place, notice);
   }
 
-  /** Place of the next notice. */
+  /** Returns the queue index that the next notification will have. */
   public int noted() {
     return notices.size();
   }
 
-  /** Takes what was noted since the last time. Not within {@link #atomically}. */
+  /**
+   * Removes and returns the queued notifications. Do not call this method within {@link
+   * #atomically}.
+   */
   public List<Notice> takeNotices() {
     if (notices.isEmpty()) {
       return List.of();
@@ -153,13 +173,16 @@ public final class ObjectStore {
     return taken;
   }
 
-  /** Finds an object of any kind; null for none. One or two rows are read. */
+  /**
+   * Returns the object with this key, whatever its type, or null if there is none. Reads one or two
+   * rows.
+   */
   public StoredObject find(Key key) {
     byte[] row = key.isStorable() ? rows.get(Layout.object(key)) : null;
     return row == null ? null : live(key, row);
   }
 
-  /** Decodes an object; deletes it if it has ended, and returns null. */
+  /** Decodes an object's row. If the object has expired, deletes it and returns null. */
   public StoredObject live(Key key, byte[] row) {
     StoredObject found = row == lastRow ? last : StoredObject.decode(key, row);
     if (!found.hasEndedBy(rows.millis())) {
@@ -172,9 +195,9 @@ public final class ObjectStore {
   }
 
   /**
-   * Finds an object of one kind; null for none.
+   * Returns the object with this key, or null if there is none.
    *
-   * @throws WrongTypeException if it is of another kind
+   * @throws WrongTypeException if the object is not of the given type
    */
   public StoredObject find(Key key, ObjectType kind) {
     StoredObject found = find(key);
@@ -185,9 +208,9 @@ public final class ObjectStore {
   }
 
   /**
-   * Returns the bytes of a value; null if there is no object.
+   * Returns the bytes of a plain value, or null if the key does not exist.
    *
-   * @throws WrongTypeException if the object is no value
+   * @throws WrongTypeException if the object is not a plain value
    */
   public byte[] value(Key key) {
     StoredObject found = find(key, ObjectType.VALUE);
@@ -195,10 +218,10 @@ public final class ObjectStore {
   }
 
   /**
-   * Sets a value, whatever was there before.
+   * Sets a plain value, replacing an existing object of any type.
    *
-   * @param expiresAtMillis ms since 1970, or {@link #NEVER}; if that has passed, there is no object
-   *     afterwards
+   * @param expiresAtMillis the expiry time in epoch milliseconds, or {@link #NEVER}. A time in the
+   *     past deletes the key
    */
   public void setValue(Key key, byte[] value, long expiresAtMillis) {
     setValue(key, value, Version.DEFAULT_TYPE, "", expiresAtMillis);
@@ -213,9 +236,10 @@ public final class ObjectStore {
   }
 
   /**
-   * Changes the bytes of a value, and keeps its expiry and type. Without an object makes one.
+   * Replaces the bytes of a value, and keeps its expiry and content type. Creates the value if the
+   * key does not exist.
    *
-   * @throws WrongTypeException if the object is no value
+   * @throws WrongTypeException if the object is not a plain value
    */
   public void changeValue(Key key, byte[] bytes) {
     StoredObject found = find(key, ObjectType.VALUE);
@@ -227,7 +251,7 @@ public final class ObjectStore {
     }
   }
 
-  /** Deletes an object of any kind, however large, by changing a few rows. */
+  /** Deletes an object of any type. Only a few rows change, however large the object is. */
   public boolean delete(Key key) {
     StoredObject found = find(key);
     if (found != null) {
@@ -237,10 +261,11 @@ public final class ObjectStore {
   }
 
   /**
-   * Sets when an object ends.
+   * Sets an object's expiry time.
    *
-   * @param millis ms since 1970; a time that has passed deletes it; {@link #NEVER} lets it stay
-   * @return false if there is no object
+   * @param millis the time in epoch milliseconds. A time in the past deletes the object, and {@link
+   *     #NEVER} removes its TTL
+   * @return false if the object does not exist
    */
   public boolean expireAt(Key key, long millis) {
     StoredObject found = find(key);
@@ -251,9 +276,9 @@ public final class ObjectStore {
   }
 
   /**
-   * Gives an object another name, however large it is. Replaces what had that name.
+   * Renames an object in constant time, replacing any object at the target key.
    *
-   * @return false if there is no object
+   * @return false if the source object does not exist
    */
   public boolean rename(Key from, Key to) {
     StoredObject found = find(from);
@@ -266,9 +291,10 @@ public final class ObjectStore {
   }
 
   /**
-   * Copies an object with its fields and its expiry, each field by itself. Replaces what was there.
+   * Copies an object with its fields and expiry, replacing any object at the target key. The cost
+   * grows with the number of fields.
    *
-   * @return false if there is no object
+   * @return false if the source object does not exist
    */
   public boolean copy(Key from, Key to) {
     StoredObject found = find(from);
@@ -286,9 +312,9 @@ public final class ObjectStore {
   }
 
   /**
-   * Opens the fields of an object, which need not exist yet.
+   * Returns a view of the fields of an object, which need not exist yet.
    *
-   * @throws WrongTypeException if it is of another kind
+   * @throws WrongTypeException if the object is not of the given type
    */
   public Fields fields(Key key, ObjectType kind) {
     find(key, kind);
@@ -297,29 +323,40 @@ public final class ObjectStore {
         : new Fields(this, key, kind);
   }
 
-  /** Opens a ranking, as {@link #fields}. */
+  /**
+   * Returns a view of a sorted set, which need not exist yet.
+   *
+   * @throws WrongTypeException if the key holds another type
+   */
   public StoredSortedSet sortedSet(Key key) {
     return (StoredSortedSet) fields(key, ObjectType.SORTED_SET);
   }
 
-  /** Opens a list, as {@link #fields}. */
+  /**
+   * Returns a view of a list, which need not exist yet.
+   *
+   * @throws WrongTypeException if the key holds another type
+   */
   public StoredList list(Key key) {
     find(key, ObjectType.LIST);
     return new StoredList(this, key);
   }
 
-  /** Opens a stream, as {@link #fields}. */
+  /**
+   * Returns a view of a stream, which need not exist yet.
+   *
+   * @throws WrongTypeException if the key holds another type
+   */
   public StreamEntries stream(Key key) {
     find(key, ObjectType.STREAM);
     return new StreamEntries(this, key);
   }
 
-  /** Opens a bucket. */
   public Bucket bucket(String name) {
     return new Bucket(this, name);
   }
 
-  /** Makes a value by a change of now. */
+  /** Creates a value with a new change id and the log entry's timestamp. */
   StoredValue changed(byte[] bytes, String contentType, String contentEncoding) {
     long change = rows.nextChange();
     return new StoredValue(
@@ -327,13 +364,14 @@ public final class ObjectStore {
   }
 
   /**
-   * Gives the value or part that was just written the dot and time that it had in a backup. An
-   * object with parts keeps its own new dot, because it passes through states that no client saw.
+   * Gives the value or field that was just written the dot and modification time that it had in a
+   * backup. A collection itself keeps its new dot, because it passes through intermediate states
+   * that no client saw.
    */
   public void restoreVersion(Key key, Dot dot, long millis) {
     StoredObject object = find(key.object());
     if (object == null) {
-      return; // it has already expired
+      return; // The object has already expired.
     }
     if (!key.isPart()) {
       StoredValue value = object.value().restoredAs(dot, millis);
@@ -346,7 +384,7 @@ public final class ObjectStore {
             ? StoredList.row(object, ByteBuffer.wrap(key.part()).getLong())
             : Fields.rowName(object, key.part());
     byte[] part = rows.get(row);
-    if (part != null) { // the head of a stream has no row of its own
+    if (part != null) { // The head of a stream has no row of its own.
       rows.put(row, Fields.rowValue(key.part(), StoredValue.decode(part).restoredAs(dot, millis)));
     }
   }
@@ -364,10 +402,12 @@ public final class ObjectStore {
   }
 
   /**
-   * Puts an object in the place of another one, and lets the fields of that be cleared.
+   * Replaces one object with another, and schedules the cleanup of fields that no longer belong to
+   * an object.
    *
-   * @param before null for none
-   * @param after null for none; there is none either if it has ended, or has lost its last field
+   * @param before the old object, or null if the key is new
+   * @param after the new object, or null to delete the key. The key is also deleted if the new
+   *     object has expired or lost its last field
    */
   void replace(StoredObject before, StoredObject after) {
     boolean isGone =
@@ -395,7 +435,10 @@ public final class ObjectStore {
     }
   }
 
-  /** Changes an object's row, and what the indexes say of it. */
+  /**
+   * Writes or deletes an object's row, and updates the expiry index, the bucket size and the change
+   * index.
+   */
   private void put(StoredObject before, StoredObject after) {
     Key key = before == null ? after.key() : before.key();
     if (!key.isStorable()) {

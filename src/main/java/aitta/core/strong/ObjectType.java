@@ -5,21 +5,21 @@ import aitta.core.model.PartKind;
 import java.util.Locale;
 
 /**
- * What an object is. A kind with fields is stored by {@link Fields}; one that needs an index of
- * them extends that, as {@link StoredSortedSet} does.
+ * The data type of an object in a strong bucket. Types with fields are stored by {@link Fields}. A
+ * type that needs a secondary index extends that class, as {@link StoredSortedSet} does.
  */
 public enum ObjectType {
-  /** Bytes, whole. */
+  /** An opaque byte string. */
   VALUE('v', null),
-  /** Fields with values. */
+  /** Named fields, each with a value. */
   MAP('m', PartKind.MAP),
-  /** Members. */
+  /** Unique members without values. */
   SET('s', PartKind.SET),
-  /** Members with scores, also in the order of these. */
+  /** Unique members that are ordered by a numeric score. */
   SORTED_SET('r', PartKind.RANKING),
-  /** Elements with places instead of names, stored by {@link StoredList}. */
+  /** A sequence of elements that are addressed by index, stored by {@link StoredList}. */
   LIST('l', PartKind.LIST),
-  /** Entries with ids, stored by {@link StreamEntries}. */
+  /** A sequence of entries that are ordered by id, stored by {@link StreamEntries}. */
   STREAM('e', PartKind.STREAM);
 
   private final char code;
@@ -30,7 +30,9 @@ public enum ObjectType {
     this.part = part;
   }
 
-  /** Kind of its fields, as requests name them; null for none. */
+  /**
+   * Returns the kind by which requests address the fields of this type, or null for a plain value.
+   */
   public PartKind part() {
     return part;
   }
@@ -40,7 +42,7 @@ public enum ObjectType {
     return (part == null ? name() : part.name()).toLowerCase(Locale.ROOT);
   }
 
-  /** Whether an object ends with its last field. */
+  /** Returns whether an object of this type is deleted when its last field is removed. */
   boolean endsEmpty() {
     return this != VALUE && this != STREAM;
   }
@@ -51,7 +53,7 @@ public enum ObjectType {
         return kind;
       }
     }
-    throw new IllegalArgumentException("no object has fields of kind " + part);
+    throw new IllegalArgumentException("no object type has fields of kind " + part);
   }
 
   byte code() {

@@ -6,29 +6,31 @@ import aitta.core.strong.row.Rows.Row;
 import java.util.Arrays;
 import java.util.random.RandomGenerator;
 
-/** Draws one of many rows by chance, without reading them all. */
+/** Picks a random row under a prefix without reading all rows. */
 final class RandomRow {
-  /** Rows among which one is drawn by counting. */
+  /** The size of the window of consecutive rows from which one row is picked uniformly. */
   static final int COUNTED = 128;
 
-  /** Tries to find a byte that occurs. */
+  /**
+   * Maximum number of attempts to pick a random byte that some row name has at the current offset.
+   */
   private static final int TRIES = 16;
 
   private RandomRow() {}
 
   /**
-   * Draws a row: one of the {@link #COUNTED} that follow some place, and the first follows the
-   * last. So among few it is exactly fair, and among many no row has more than one chance in that
-   * number, however its name stands out.
+   * Picks one of the {@link #COUNTED} rows that follow a random position, wrapping around at the
+   * end. With at most that many rows, the choice is exactly uniform. With more, no row has a
+   * probability above 1 / {@code COUNTED}, however unusual its name is.
    *
-   * @param count number of rows with the prefix
-   * @return null if there are none
+   * @param count the number of rows with the prefix
+   * @return null if there are no such rows
    */
   static Row from(Rows rows, byte[] prefix, long count, RandomGenerator random) {
     if (count < 1) {
       return null;
     }
-    Row row = count <= COUNTED ? rows.first(prefix) : somewhere(rows, prefix, random);
+    Row row = count <= COUNTED ? rows.first(prefix) : randomStart(rows, prefix, random);
     byte[] end = Layout.behind(prefix);
     for (int i = random.nextInt((int) Math.min(count, COUNTED)); i > 0; i--) {
       Row next = rows.first(Layout.next(row.name()), end);
@@ -38,10 +40,11 @@ final class RandomRow {
   }
 
   /**
-   * Draws each byte in which the rows differ by itself: fair for names that are as dense
-   * everywhere, as those that end with numbers or random letters.
+   * Picks a starting row by choosing, at random, each byte in which the row names differ. The
+   * choice is uniform for evenly distributed names, such as names that end in numbers or random
+   * letters.
    */
-  private static Row somewhere(Rows rows, byte[] prefix, RandomGenerator random) {
+  private static Row randomStart(Rows rows, byte[] prefix, RandomGenerator random) {
     byte[] at = prefix;
     while (true) {
       byte[] first = rows.first(at).name();
@@ -50,17 +53,21 @@ final class RandomRow {
       if (same < 0) {
         return last;
       }
-      at = below(rows, first, last.name(), same, random);
+      at = extendPrefix(rows, first, last.name(), same, random);
       if (at.length == same) {
         return rows.first(at);
       }
     }
   }
 
-  /** Draws the beginning of some of the rows from the first to the last, one byte longer. */
-  private static byte[] below(
+  /**
+   * Extends the common prefix of the rows {@code first} to {@code last} by one random byte that
+   * occurs among those rows.
+   */
+  private static byte[] extendPrefix(
       Rows rows, byte[] first, byte[] last, int same, RandomGenerator random) {
-    int lowest = first.length == same ? -1 : first[same] & 0xff; // a name may end here
+    // -1 stands for a name that has no further byte.
+    int lowest = first.length == same ? -1 : first[same] & 0xff;
     int highest = last[same] & 0xff;
     byte[] drawn = Arrays.copyOf(last, same + 1);
     for (int i = 0; i < TRIES; i++) {

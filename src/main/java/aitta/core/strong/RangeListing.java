@@ -10,24 +10,28 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 
 /**
- * Makes the entries of listings. Rows of buckets and of objects are in the order of the text by
- * which a {@link ListRequest} names them.
+ * Converts the rows of strong buckets into listing entries. Bucket rows and object rows sort in the
+ * same order as the names in a {@link ListRequest}.
  */
 public final class RangeListing {
 
-  /** Start of the rows of objects; what follows is the name of a {@link ListEntry}. */
+  /** The prefix of object rows. The rest of the row name is the name of a {@link ListEntry}. */
   public static final String OBJECTS = text(Layout.OBJECTS);
 
-  /** Start of the rows of buckets; what follows is the name of a {@link ListEntry}. */
+  /**
+   * The prefix of bucket size rows. The rest of the row name is the name of a {@link ListEntry}.
+   */
   public static final String SIZES = text(Layout.SIZES);
 
   private RangeListing() {}
 
   /**
-   * Makes the entry of a row without a transaction, as the table has it; null if that has ended.
+   * Builds a listing entry directly from a stored row, without a transaction.
    *
-   * @param name of the row without {@link #OBJECTS}, or {@link #SIZES} for that show
-   * @param millis time of the range's log
+   * @param name the row name without its prefix, which is {@link #OBJECTS} or, when listing sizes,
+   *     {@link #SIZES}
+   * @param millis the current time of the range's Raft log
+   * @return null if the object has expired
    */
   public static ListEntry entry(String name, byte[] value, Show show, long millis) {
     if (show == Show.SIZES) {
@@ -42,7 +46,7 @@ public final class RangeListing {
     return new ListEntry(name, List.of(), List.of(size.keys(), size.bytes(), 0L, 0L));
   }
 
-  /** Name of an object in a listing. */
+  /** Returns the name that an object has in a listing. */
   static String nameOf(Key key) {
     return text(Layout.object(key)).substring(OBJECTS.length());
   }

@@ -17,7 +17,7 @@ final class RankIndex {
   /** Maximum number of members in a segment. A sorted set that was never larger has no segments. */
   static final int MOST = 1024;
 
-  /** Number of members at which a shrinking sorted set loses its segments. */
+  /** A shrinking sorted set drops its segments when it reaches this number of members. */
   static final int LEAST = MOST / 4;
 
   private static final byte[] START = {};
@@ -31,9 +31,9 @@ final class RankIndex {
   }
 
   /**
-   * Counts a member that was just added.
+   * Updates the segment counts after a member was added.
    *
-   * @param count the number of all members afterwards
+   * @param count the size of the sorted set, including the new member
    */
   void added(byte[] position, long count) {
     Entry segment = count <= LEAST ? null : segmentOf(position);
@@ -49,9 +49,9 @@ final class RankIndex {
   }
 
   /**
-   * Stops counting a member that was just removed.
+   * Updates the segment counts after a member was removed.
    *
-   * @param count the number of all members afterwards
+   * @param count the size of the sorted set after the removal
    */
   void removed(byte[] position, long count) {
     if (count == LEAST) {
@@ -79,7 +79,10 @@ final class RankIndex {
     return rank;
   }
 
-  /** Returns the position of the member with a rank, which is less than the number of members. */
+  /**
+   * Returns the position of the member with the given rank. The rank must be less than the number
+   * of members.
+   */
   byte[] at(long rank) {
     long left = rank;
     for (Entry segment : segments.all()) {

@@ -9,35 +9,37 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
 /**
- * Answers to changes that come again, as their node cannot know whether a leader that died has done
- * them: the last one of each {@link Place}. Places share rows, and most answers are short, so this
- * costs four bytes for a change where many are done at once.
+ * Stores the replies that deduplicate retried writes. A node retries a write after a failover,
+ * because it cannot know whether the old leader committed it. The last reply is kept for each of
+ * the node's request slots ({@link Place}). Slots share rows and most replies are short, so this
+ * costs about four bytes per write under load.
  */
 public final class RetryReplies {
-  /** What is known of a change that was done, but for its answer, which was too long. */
+  /** Stands for the reply to a write that was applied, if the reply was too long to store. */
   public static final byte[] FORGOTTEN = new byte[0];
 
   /**
-   * Time for which the last answers to a node are known at least. Clocks of leaders may differ by
-   * less, or a change might be done twice; and a node that has ended leaves a few rows for so long.
+   * Minimum time for which a node's last replies are retained. If the leaders' clocks differ by
+   * more, a write may be applied twice. The rows of a node that has exited expire after this time.
    */
   private static final long KEPT_MILLIS = 24 * 3_600_000L;
 
   /**
-   * Longest reply that is stored. It exceeds the default limit for values, because a popped job
-   * exists only in its reply.
+   * Maximum length of a stored reply. It exceeds the default limit for values, because a job that
+   * was popped from a queue exists only in its reply.
    */
   public static final int MAX_STORED_BYTES = 2 << 20;
 
   /**
-   * Longest reply in a shared row. A longer one has its own row, so that shared rows stay small.
+   * Maximum length of a reply in a shared row. A longer reply gets its own row, so that shared rows
+   * stay small.
    */
   private static final int MAX_SHARED_BYTES = 100;
 
-  /** Places that share a row. */
-  private static final int TOGETHER = 16;
+  /** Number of request slots that share one row. */
+  private static final int SLOTS_PER_ROW = 16;
 
-  /** The most frequent answer, of which the row has only that it is this one. */
+  /** The most frequent reply. A row stores it as a one-byte code. */
   private static final byte[] OK = "+OK\r\n".getBytes(StandardCharsets.US_ASCII);
 
   private static final int IS_FORGOTTEN = 0;
@@ -52,15 +54,15 @@ public final class RetryReplies {
   }
 
   private static byte[] nameOf(Place place) {
-    int block = place.number() / TOGETHER;
+    int block = place.number() / SLOTS_PER_ROW;
     return Layout.numbered(Layout.RECENT, place.node(), new Output(3).putVarint(block).toBytes());
   }
 
   /**
-   * Finds the answer to a change.
+   * Looks up the stored reply to a write.
    *
-   * @return {@link #FORGOTTEN} also for one that is older than the last of its place: nobody waits
-   *     for it any more; null if it was not done
+   * @return null if the write has not been applied; {@link #FORGOTTEN} if its reply was too long,
+   *     or if a newer write has reused the slot so that no caller waits for the reply
    */
   public byte[] find(Place place) {
     byte[] row = rows.get(nameOf(place));
@@ -69,21 +71,21 @@ public final class RetryReplies {
     }
     Input in = new Input(row);
     in.getVarint();
-    for (int i = place.number() % TOGETHER; i > 0 && in.remaining() > 0; i--) {
+    for (int i = place.number() % SLOTS_PER_ROW; i > 0 && in.remaining() > 0; i--) {
       if (in.getVarint() != 0) {
-        readAnswer(in);
+        readReply(in);
       }
     }
     long turn = in.remaining() == 0 ? 0 : in.getVarint();
     if (turn != place.turn()) {
       return turn < place.turn() ? null : FORGOTTEN;
     }
-    byte[] reply = readAnswer(in);
+    byte[] reply = readReply(in);
     return reply == FORGOTTEN ? findLong(place) : reply;
   }
 
   private static byte[] ownRowOf(Place place) {
-    return Layout.joined(nameOf(place), new byte[] {(byte) (place.number() % TOGETHER)});
+    return Layout.joined(nameOf(place), new byte[] {(byte) (place.number() % SLOTS_PER_ROW)});
   }
 
   private byte[] findLong(Place place) {
@@ -92,7 +94,7 @@ public final class RetryReplies {
       return FORGOTTEN;
     }
     Input in = new Input(row);
-    in.getVarint(); // the expiry
+    in.getVarint(); // Skip the expiry time.
     return in.getVarint() == place.turn() ? in.getBytes() : FORGOTTEN;
   }
 
@@ -105,7 +107,10 @@ public final class RetryReplies {
     rows.put(name, out.putVarint(end).putVarint(place.turn()).putBytes(reply).toBytes());
   }
 
-  /** Deletes the long reply that a newer one has replaced, so that it takes no space for a day. */
+  /**
+   * Deletes a long reply that a newer reply has replaced, instead of waiting a day for it to
+   * expire.
+   */
   private void dropLong(Place place) {
     byte[] name = ownRowOf(place);
     byte[] row = rows.get(name);
@@ -115,12 +120,12 @@ public final class RetryReplies {
     }
   }
 
-  private static byte[] readAnswer(Input in) {
+  private static byte[] readReply(Input in) {
     int code = (int) in.getVarint();
     return code == IS_FORGOTTEN ? FORGOTTEN : code == IS_OK ? OK : in.getRaw(code - FIRST_LENGTH);
   }
 
-  /** Keeps an answer instead of the last one of its place. */
+  /** Stores a reply, which replaces the previous reply in the same request slot. */
   public void keep(Place place, byte[] answer) {
     byte[] name = nameOf(place);
     byte[] row = rows.get(name);
@@ -128,11 +133,11 @@ public final class RetryReplies {
     long end = BlockingReplies.keepUntil(rows, name, row == null ? 0 : in.getVarint(), KEPT_MILLIS);
     Output out = new Output((row == null ? 0 : row.length) + MAX_SHARED_BYTES);
     out.putVarint(end);
-    int own = place.number() % TOGETHER;
+    int own = place.number() % SLOTS_PER_ROW;
     boolean wasLong = false;
     for (int i = 0; i <= own || in.remaining() > 0; i++) {
       long turn = in.remaining() == 0 ? 0 : in.getVarint();
-      byte[] kept = turn == 0 ? null : readAnswer(in);
+      byte[] kept = turn == 0 ? null : readReply(in);
       if (i == own) {
         wasLong = kept == FORGOTTEN;
         write(out.putVarint(place.turn()), answer);

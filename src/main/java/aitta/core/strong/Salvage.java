@@ -16,9 +16,12 @@ import java.util.List;
 import java.util.function.Predicate;
 
 /**
- * Copies the readable objects of damaged rows, each whole or not at all, and makes their indexes
- * anew. Nobody knows where damage ends, so the objects, and the index of their changes, are each
- * read from both ends. What has been copied is passed over, so it may begin again. For one thread.
+ * Copies the readable objects out of a damaged table and rebuilds their indexes. Each object is
+ * copied completely or not at all.
+ *
+ * <p>The extent of the damage is unknown, so both the objects and the change index are scanned from
+ * both ends. Objects that are already in the copy are skipped, so an interrupted salvage can be
+ * restarted. Not thread-safe.
  */
 public final class Salvage {
   private static final int PART_STEPS = 1_000;
@@ -27,12 +30,14 @@ public final class Salvage {
   private final Rows damaged;
   private final Predicate<RuntimeException> isDamage;
   private final Deque<Iterator<Key>> names = new ArrayDeque<>();
-  private StoredObject object; // being copied; null for none
-  private Iterator<Row> fields; // of the object
-  private long copied; // of its fields
+  private StoredObject object; // The object being copied, or null.
+  private Iterator<Row> fields; // The remaining field rows of that object.
+  private long copied; // The number of its fields copied so far.
 
   /**
-   * @param isDamage whether a failure says that some of these rows cannot be read
+   * Prepares to copy the given rows.
+   *
+   * @param isDamage tests whether an exception means that some of the rows are unreadable
    */
   public Salvage(Rows damaged, Predicate<RuntimeException> isDamage) {
     this.damaged = damaged;
@@ -56,16 +61,16 @@ public final class Salvage {
   }
 
   /**
-   * Returns the next changes of the copy, in their order; perhaps none.
+   * Returns the next batch of row changes to apply to the copy, in order. The batch may be empty.
    *
-   * @param copy has all earlier ones
+   * @param copy the target, to which all earlier batches have been applied
    */
   public List<Row> next(Rows copy) {
     Overlay rows = new Overlay(copy);
     List<Row> part = new ArrayList<>();
     long bytes = 0;
     for (int steps = 0; steps < PART_STEPS && bytes < PART_BYTES && !isOver(); steps++) {
-      Transaction step = new Transaction(rows, 0, 0); // at a time when nothing has ended
+      Transaction step = new Transaction(rows, 0, 0); // At time 0, no object has expired.
       if (object == null) {
         findObject(rows);
       } else {
@@ -97,11 +102,15 @@ public final class Salvage {
     }
   }
 
-  /** The object's own row comes last. Until then its fields count as those of a deleted one. */
+  /**
+   * Copies the next row of the current object. The object's own row is copied last. Until then its
+   * fields are marked as garbage, so that an incomplete copy is cleaned up.
+   */
   private void copyRow(Transaction step) {
     byte[] ended = Layout.numbered(Layout.ENDED, object.generation());
     try {
-      // By the count, since a scan finds its end in the row behind it, which may be damaged.
+      // Check the count first: to detect its end, the scan would read the following row, which may
+      // be damaged.
       if (copied < object.rows() && fields.hasNext()) {
         step.put(ended, new byte[0]);
         copyField(step, fields.next());
@@ -119,7 +128,8 @@ public final class Salvage {
   private void copyField(Transaction step, Row row) {
     copied++;
     if (object.kind() == ObjectType.SORTED_SET
-        && step.get(row.name()) == null) { // else counted before
+        // An earlier attempt has indexed any member that is already copied.
+        && step.get(row.name()) == null) {
       Fields.Field member = Fields.Field.of(row);
       new StoredSortedSet(new ObjectStore(step), object.key())
           .index(object.generation(), member.name(), null, member.value(), copied);

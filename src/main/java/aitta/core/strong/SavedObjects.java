@@ -11,14 +11,17 @@ import aitta.core.strong.row.Scan;
 import aitta.core.version.Dot;
 import aitta.core.version.Siblings;
 
-/** Shows all objects of a range as a client would write them: each field by itself. */
+/**
+ * Exports the objects of a range for backups, in the form in which a client would write them: one
+ * key per value or field.
+ */
 public final class SavedObjects {
-  /** Receives objects and fields. */
+  /** Receives the exported values and fields. */
   public interface Visitor<E extends Exception> {
     /**
-     * Visits an object, or a field of one.
+     * Visits a value, or one field of an object.
      *
-     * @param version the one that there is, with the expiry of the object
+     * @param version the single current version, with the object's expiry time
      */
     void visit(Key key, Siblings version) throws E;
   }
@@ -26,9 +29,10 @@ public final class SavedObjects {
   private SavedObjects() {}
 
   /**
-   * Finds an object, whether it has ended or not. One with fields has a version without a value.
+   * Returns an object's version, even if the object has expired. The version of a collection does
+   * not include its fields.
    *
-   * @return empty for none
+   * @return empty siblings if the object does not exist
    */
   public static Siblings find(Rows rows, Key key) {
     byte[] row = rows.get(Layout.object(key));
@@ -40,7 +44,7 @@ public final class SavedObjects {
   }
 
   /**
-   * Visits all that has not ended by some time.
+   * Visits all objects that have not expired at the time {@code millis}.
    *
    * @throws aitta.core.codec.MalformedException if a row is damaged
    */
@@ -75,18 +79,19 @@ public final class SavedObjects {
   }
 
   /**
-   * Visits an object so that states of different times can be joined. First comes the object
-   * itself, with a context that names its last change, also if it has fields or is deleted. The
-   * contexts of its fields name the same change: whatever has another one was deleted meanwhile.
+   * Exports an object so that its states from different incremental backups can be merged. The
+   * object itself is visited first, even if it has fields or is deleted, with a context that holds
+   * its last change id. The contexts of its fields hold the same id, so a saved field with an older
+   * id is known to be deleted.
    *
-   * @param object that has changed, see {@link ChangeIndex}
+   * @param object the key of a changed object; see {@link ChangeIndex}
    */
   public static <E extends Exception> void visitForJoin(Rows rows, Key object, Visitor<E> visitor)
       throws E {
     byte[] row = rows.get(Layout.object(object));
     if (row == null) {
       byte[] deleted = rows.get(Layout.deleted(object));
-      if (deleted != null) { // else it has ended long ago
+      if (deleted != null) { // Null means that the deletion is past its grace period.
         visitor.visit(object, marker(new Input(deleted).getVarint()));
       }
       return;
@@ -120,15 +125,15 @@ public final class SavedObjects {
   }
 
   /**
-   * Returns the later of two states from {@link #visitForJoin}. They are not joined as siblings
-   * are: an element keeps its dot when it moves to another place, and a field when the expiry
-   * changes.
+   * Returns the newer of two states from {@link #visitForJoin}. They cannot be merged as siblings,
+   * because a list element keeps its dot when its index changes, and a field keeps its dot when the
+   * expiry changes.
    */
   public static Siblings newer(Siblings one, Siblings other) {
     return lastChange(one) > lastChange(other) ? one : other;
   }
 
-  /** Number of the last change in a context from {@link #visitForJoin}. */
+  /** Returns the change id in a context that {@link #visitForJoin} produced. */
   public static long lastChange(Siblings siblings) {
     return siblings.context().highestOf(Dot.DECIDED);
   }

@@ -11,17 +11,24 @@ import java.util.SortedSet;
 import java.util.stream.LongStream;
 
 /**
- * Elements of a list, at places from 0 on. The object begins with its first element and ends with
- * its last. Unless said otherwise, a call costs a few rows, however many elements there are.
+ * A list whose elements are indexed from 0. The object is created by its first element and deleted
+ * with its last. Unless stated otherwise, a call touches a few rows, regardless of the list's
+ * length.
  *
- * <p>Each element has a row for its position. Positions have no gaps, and the object knows the
- * first: so no call searches for an end, which would pass all that was taken from a queue before.
+ * <p>Each element is stored in a row named by its position. Positions are contiguous, and the
+ * object stores the first one. No call therefore has to search for the head or tail, which would
+ * scan the deleted rows of all elements popped earlier.
  */
 public final class StoredList {
-  /** Position of the first element ever: there is room for 2^62 on both sides. */
+  /**
+   * The position of a new list's first element. It leaves room for 2^62 elements on either side.
+   */
   private static final long START = 1L << 62;
 
-  /** Elements of a saved list that may come before one that belongs in front of them. */
+  /**
+   * During a restore, elements may arrive out of order, but at most this far beyond the end of the
+   * list.
+   */
   private static final long MAX_AHEAD = 100_000;
 
   private static final byte[] NOTHING = new byte[0];
@@ -34,7 +41,7 @@ public final class StoredList {
     this.key = key;
   }
 
-  /** The object as it is now; null if there are no elements. */
+  /** Returns the current state of the list's object, or null if the list is empty. */
   public StoredObject object() {
     return store.find(key, ObjectType.LIST);
   }
@@ -44,14 +51,14 @@ public final class StoredList {
     return object == null ? 0 : object.count();
   }
 
-  /** Returns an element; null if there are fewer. */
-  public byte[] get(long place) {
+  /** Returns the element at an index, or null if the index is out of bounds. */
+  public byte[] get(long index) {
     StoredObject object = object();
-    return object == null || place < 0 || place >= object.count() ? null : get(object, place);
+    return object == null || index < 0 || index >= object.count() ? null : get(object, index);
   }
 
-  private byte[] get(StoredObject object, long place) {
-    return StoredValue.decode(store.rows().get(row(object, place))).bytes();
+  private byte[] get(StoredObject object, long index) {
+    return StoredValue.decode(store.rows().get(row(object, index))).bytes();
   }
 
   public void addFirst(byte[] element) {
@@ -76,51 +83,57 @@ public final class StoredList {
     change(object, owner, first, owner.count() + 1, element.length);
   }
 
-  /** Replaces an element that is there. */
-  public void set(long place, byte[] element) {
+  /** Replaces the element at an index, which must be within bounds. */
+  public void set(long index, byte[] element) {
     StoredObject object = object();
-    int before = get(place).length;
-    put(object, place, element);
+    int before = get(index).length;
+    put(object, index, element);
     change(object, object, first(object), object.count(), element.length - before);
   }
 
-  private void put(StoredObject object, long place, byte[] element) {
+  private void put(StoredObject object, long index, byte[] element) {
     StoredValue value = store.changed(element, Version.DEFAULT_TYPE, "");
-    store.rows().put(row(object, place), value.encode());
+    store.rows().put(row(object, index), value.encode());
   }
 
   /**
-   * Sets an element that may come before others that belong in front of it: until then, empty ones
-   * have their places.
+   * Restores an element from a backup. Elements may arrive out of order, so any gap before the
+   * index is filled with empty placeholders.
    *
-   * @param name of the place, as {@link #placeOf} has it
+   * @param name the index, encoded as by {@link #placeOf}
    */
   public void restore(byte[] name, byte[] element) {
-    long place = ByteBuffer.wrap(name).getLong();
-    while (count() <= place) {
+    long index = ByteBuffer.wrap(name).getLong();
+    while (count() <= index) {
       addLast(NOTHING);
     }
-    set(place, element);
+    set(index, element);
   }
 
-  /** Whether too much is missing before a place for an element to be {@link #restore restored}. */
+  /**
+   * Returns whether an encoded index is too far beyond the end of the list to be {@link #restore
+   * restored}.
+   */
   public boolean isTooShortFor(byte[] name) {
     return ByteBuffer.wrap(name).getLong() > count() + MAX_AHEAD;
   }
 
-  /** Finds an element by the name of its place; null for none. */
+  /**
+   * Returns the element at an index that is encoded as 8 bytes, or null if there is no such
+   * element.
+   */
   public StoredValue find(byte[] name) {
     StoredObject object = object();
-    long place = name.length == Long.BYTES ? ByteBuffer.wrap(name).getLong() : -1;
-    return object == null || place < 0 || place >= object.count()
+    long index = name.length == Long.BYTES ? ByteBuffer.wrap(name).getLong() : -1;
+    return object == null || index < 0 || index >= object.count()
         ? null
-        : StoredValue.decode(store.rows().get(row(object, place)));
+        : StoredValue.decode(store.rows().get(row(object, index)));
   }
 
   /**
-   * Elements in their order, named by their places.
+   * Returns the elements in order, as fields whose names are their encoded indexes.
    *
-   * @param from name of the first, or any text behind that of the one before
+   * @param from the inclusive lower bound on those names
    */
   public Iterable<Field> parts(byte[] from) {
     StoredObject object = object();
@@ -131,29 +144,29 @@ public final class StoredList {
     long first = from.length > Long.BYTES ? name + 1 : name;
     return () ->
         LongStream.range(first, object.count())
-            .mapToObj(place -> new Field(encoded(place), find(encoded(place))))
+            .mapToObj(index -> new Field(encoded(index), find(encoded(index))))
             .iterator();
   }
 
   /**
-   * Puts an element between others, and moves those on the shorter side.
+   * Inserts an element, and shifts the elements on the shorter side to make room.
    *
-   * @param place that it will have, up to their number
+   * @param index the new element's index, from 0 to the length of the list
    */
-  public void insert(long place, byte[] element) {
+  public void insert(long index, byte[] element) {
     long count = count();
-    if (place < count / 2) {
+    if (index < count / 2) {
       addFirst(element);
-      for (long i = 0; i < place; i++) {
+      for (long i = 0; i < index; i++) {
         move(i + 1, i);
       }
     } else {
       addLast(element);
-      for (long i = count; i > place; i--) {
+      for (long i = count; i > index; i--) {
         move(i - 1, i);
       }
     }
-    put(object(), place, element);
+    put(object(), index, element);
   }
 
   private void move(long from, long to) {
@@ -161,41 +174,45 @@ public final class StoredList {
     store.rows().put(row(object, to), store.rows().get(row(object, from)));
   }
 
-  /** Removes and returns the first element; null if there is none. */
+  /** Removes and returns the first element, or returns null if the list is empty. */
   public byte[] removeFirst() {
     StoredObject object = object();
     return object == null ? null : removeEnd(object, 0, first(object) + 1);
   }
 
-  /** Removes and returns the last element; null if there is none. */
+  /** Removes and returns the last element, or returns null if the list is empty. */
   public byte[] removeLast() {
     StoredObject object = object();
     return object == null ? null : removeEnd(object, object.count() - 1, first(object));
   }
 
-  private byte[] removeEnd(StoredObject object, long place, long first) {
-    byte[] element = get(object, place);
-    store.rows().put(row(object, place), null);
+  private byte[] removeEnd(StoredObject object, long index, long first) {
+    byte[] element = get(object, index);
+    store.rows().put(row(object, index), null);
     change(object, object, first, object.count() - 1, -element.length);
     return element;
   }
 
-  /** Removes the elements at some places, and moves those behind or before them: the fewer. */
-  public void remove(SortedSet<Long> places) {
-    if (places.isEmpty()) {
+  /**
+   * Removes the elements at the given indexes, and closes the gaps from the side on which fewer
+   * elements have to move.
+   */
+  public void remove(SortedSet<Long> indexes) {
+    if (indexes.isEmpty()) {
       return;
     }
     StoredObject object = object();
     long bytes = 0;
-    for (long place : places) {
-      bytes += get(place).length;
+    for (long index : indexes) {
+      bytes += get(index).length;
     }
     long count = object.count();
-    boolean fromEnd = count - 1 - places.first() < places.last(); // fewer are behind
+    // Fewer elements move if the tail is shifted.
+    boolean fromEnd = count - 1 - indexes.first() < indexes.last();
     long step = fromEnd ? 1 : -1;
-    long to = fromEnd ? places.first() : places.last();
+    long to = fromEnd ? indexes.first() : indexes.last();
     for (long from = to; from >= 0 && from < count; from += step) {
-      if (!places.contains(from)) {
+      if (!indexes.contains(from)) {
         move(from, to);
         to += step;
       }
@@ -203,15 +220,15 @@ public final class StoredList {
     for (; to >= 0 && to < count; to += step) {
       store.rows().put(row(object, to), null);
     }
-    long first = first(object) + (fromEnd ? 0 : places.size());
-    change(object, object, first, count - places.size(), -bytes);
+    long first = first(object) + (fromEnd ? 0 : indexes.size());
+    change(object, object, first, count - indexes.size(), -bytes);
   }
 
   /**
-   * Removes all elements but those from one place to another. Costs as many rows as are removed, or
-   * as stay if these are fewer.
+   * Trims the list to a range of indexes. The cost is the smaller of the number of elements removed
+   * and the number kept.
    *
-   * @param to excluded
+   * @param to the exclusive upper bound
    */
   public void keep(long from, long to) {
     StoredObject object = object();
@@ -228,9 +245,9 @@ public final class StoredList {
       }
       return;
     }
-    store.delete(key); // its rows are cleared by a later entry
-    for (long place = from; place < to; place++) {
-      addLast(get(object, place));
+    store.delete(key); // A later log entry cleans up the old rows.
+    for (long index = from; index < to; index++) {
+      addLast(get(object, index));
     }
     store.expireAt(key, object.expiresAtMillis());
   }
@@ -252,15 +269,15 @@ public final class StoredList {
     return ByteBuffer.wrap(list.value().bytes()).getLong();
   }
 
-  static byte[] row(StoredObject list, long place) {
-    return rowAt(list, first(list) + place);
+  static byte[] row(StoredObject list, long index) {
+    return rowAt(list, first(list) + index);
   }
 
   private static byte[] rowAt(StoredObject list, long position) {
     return Layout.numbered(Layout.FIELDS, list.generation(), encoded(position));
   }
 
-  /** Names an element by its place, given the rest of its row's name. */
+  /** Converts an element's stored position into its encoded index in the list. */
   static byte[] placeOf(StoredObject list, byte[] position) {
     return encoded(ByteBuffer.wrap(position).getLong() - first(list));
   }

@@ -5,15 +5,15 @@ import aitta.core.codec.Output;
 import aitta.core.model.Key;
 
 /**
- * An object, but for its fields.
+ * The main row of an object in a strong bucket. Fields are stored in separate rows.
  *
- * @param value the value; of an object with fields no bytes, but the last change of any of them; of
- *     a list the position of its first element, of a stream its {@link StreamHead}
- * @param expiresAtMillis time from which on it does not exist, ms since 1970; 0 for never
- * @param generation under which its fields are stored: that of no other object, before or after; 0
- *     for a value
- * @param count number of its fields
- * @param bytes size of the value, or of all fields with their names
+ * @param value the object's value. For an object with fields it records the last change of any
+ *     field, and its bytes are a list's first position, a stream's {@link StreamHead}, or empty
+ * @param expiresAtMillis the expiry time in epoch milliseconds, or 0 for no TTL
+ * @param generation the id under which the fields are stored, which no other object ever uses; 0
+ *     for a plain value
+ * @param count the number of fields
+ * @param bytes the size of the value, or of all fields including their names
  */
 public record StoredObject(
     Key key,
@@ -24,12 +24,15 @@ public record StoredObject(
     long count,
     long bytes) {
 
-  /** Id of its last change, that of its fields and its expiry included. */
+  /** Returns the id of the object's last change, including changes to its fields or expiry. */
   public long change() {
     return value.change();
   }
 
-  /** Number of its rows in {@link aitta.core.strong.row.Layout#FIELDS}. */
+  /**
+   * Returns the number of rows that the object has under {@link
+   * aitta.core.strong.row.Layout#FIELDS}.
+   */
   public long rows() {
     return kind == ObjectType.STREAM ? count + ConsumerGroups.Totals.of(this).rows() : count;
   }
@@ -48,7 +51,6 @@ public record StoredObject(
     return out.toBytes();
   }
 
-  /** Decodes an object's row. */
   static StoredObject decode(Key key, byte[] row) {
     Input in = new Input(row);
     ObjectType kind = ObjectType.of(in.getByte());

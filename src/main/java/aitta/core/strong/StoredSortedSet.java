@@ -10,26 +10,29 @@ import java.util.List;
 import java.util.stream.StreamSupport;
 
 /**
- * Members with scores, in the order of these, too; of equal ones the lower name comes first. Scores
- * are compared as doubles, and stored as they are written.
+ * A sorted set: its members are indexed both by name and by score, with ties broken by name. Scores
+ * are compared as doubles, but stored as the text that was written.
  */
 public final class StoredSortedSet extends Fields {
   private static final byte[] NOTHING = new byte[0];
 
-  /** Below it, all doubles without a fraction are written as integers. */
+  /** Whole-number scores below this magnitude are formatted as integers. */
   private static final double INTEGERS = 1e17;
 
   StoredSortedSet(ObjectStore store, Key key) {
     super(store, key, ObjectType.SORTED_SET);
   }
 
-  /** Score of a member; null if there is none. */
+  /** Returns the score of a member, or null if the member does not exist. */
   public Double score(byte[] name) {
     StoredValue member = find(name);
     return member == null ? null : scoreOf(member);
   }
 
-  /** Sets the score of a member, which is any number or infinite. Returns whether it is new. */
+  /**
+   * Sets the score of a member and returns whether the member is new. The score may be infinite,
+   * but not NaN.
+   */
   public boolean put(byte[] name, double score) {
     return put(name, text(score), DecimalText.TYPE, "");
   }
@@ -57,11 +60,12 @@ public final class StoredSortedSet extends Fields {
   }
 
   /**
-   * Members between two places in the order of scores.
+   * Returns the members between two bounds, in score order.
    *
-   * @param from {@link #before} or {@link #behind} a score, or the {@link #position} of a member
-   * @param to excluded, the same; null for the end
-   * @param reversed whether to begin with the highest
+   * @param from the inclusive lower bound: a result of {@link #before}, {@link #behind} or {@link
+   *     #position}
+   * @param to the exclusive upper bound in the same form, or null for no bound
+   * @param reversed whether to start with the highest score
    */
   public Iterable<Field> byScore(byte[] from, byte[] to, boolean reversed) {
     StoredObject object = object();
@@ -78,14 +82,16 @@ public final class StoredSortedSet extends Fields {
             .iterator();
   }
 
-  /** All members, lowest score first. */
+  /**
+   * Returns all members in ascending order of score, or in descending order if {@code reversed}.
+   */
   public Iterable<Field> byScore(boolean reversed) {
     return byScore(NOTHING, null, reversed);
   }
 
   /**
-   * Returns the number of members before one, lowest score first; -1 if there is no such member.
-   * Reads up to some 1000 rows, and one more for each 1000 members.
+   * Returns a member's zero-based rank by ascending score, or -1 if the member does not exist.
+   * Reads up to about 1,000 rows, plus one row per 1,000 members.
    */
   public long rank(byte[] name) {
     Double score = score(name);
@@ -93,8 +99,8 @@ public final class StoredSortedSet extends Fields {
   }
 
   /**
-   * Counts the members between two places, both as in {@link #byScore}. Costs as much as two {@link
-   * #rank}.
+   * Counts the members between two bounds, which have the same form as in {@link #byScore}. Costs
+   * as much as two calls of {@link #rank}.
    */
   public long count(byte[] from, byte[] to) {
     StoredObject object = object();
@@ -106,9 +112,10 @@ public final class StoredSortedSet extends Fields {
   }
 
   /**
-   * Members from a rank on. Finding the first costs as much as {@link #rank}.
+   * Returns the members starting at a rank. Finding the first one costs as much as a call of {@link
+   * #rank}.
    *
-   * @param rank from 0 on; of the lowest score, or of the highest if {@code reversed}
+   * @param rank zero-based, counted from the lowest score, or from the highest if {@code reversed}
    */
   public Iterable<Field> fromRank(long rank, boolean reversed) {
     long count = count();
@@ -126,22 +133,22 @@ public final class StoredSortedSet extends Fields {
     return new RankIndex(store.rows(), object().generation());
   }
 
-  /** Place before all members with a score. */
+  /** Returns a bound that sorts before all members with the given score. */
   public static byte[] before(double score) {
     return PartOrder.LOWEST.from(score);
   }
 
-  /** Place behind all members with a score. */
+  /** Returns a bound that sorts after all members with the given score. */
   public static byte[] behind(double score) {
     return PartOrder.LOWEST.behind(score);
   }
 
-  /** Place of a member with a score. */
+  /** Returns the key under which a member sorts in the score index. */
   public static byte[] position(double score, byte[] name) {
     return PartOrder.ofMember(score, name);
   }
 
-  /** Score of a member, as it is compared. */
+  /** Parses a member's stored score into the double by which it is ordered. */
   public static double scoreOf(StoredValue member) {
     String text = new String(member.bytes(), StandardCharsets.US_ASCII);
     return switch (text) {

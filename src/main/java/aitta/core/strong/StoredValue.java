@@ -7,30 +7,30 @@ import aitta.core.version.Dot;
 import aitta.core.version.Version;
 
 /**
- * A value, or that of a field, with its metadata.
+ * The value of an object or field, with its metadata.
  *
- * @param bytes shared; must not be written to
+ * @param bytes a shared array that must not be modified
  * @param contentType as given by the client
- * @param contentEncoding as given by the client; empty for none
- * @param change id of the change that made it so; of two changes the later has the higher one
+ * @param contentEncoding as given by the client, or empty
+ * @param change the id of the change that wrote the value. Later changes have higher ids
  * @param dot identifies the version to clients, in ETags and contexts. It consists of the leader's
  *     writer id and {@code change}, unless the value was restored from a backup with its old dot
- * @param millis time of the write that created the version, ms since 1970
+ * @param millis the time of the write that created the version, in epoch milliseconds
  */
 public record StoredValue(
     byte[] bytes, String contentType, String contentEncoding, long change, Dot dot, long millis) {
 
   private static final byte[] NOTHING = new byte[0];
 
-  /** Most bytes of the metadata, but for type and encoding. */
+  /** Maximum encoded size of the metadata in bytes, excluding the content type and encoding. */
   static final int MAX_METADATA = 50;
 
-  /** Returns the same change of nothing. */
+  /** Returns a copy with the same change id, dot and time, but with empty content. */
   public StoredValue without() {
     return new StoredValue(NOTHING, Version.DEFAULT_TYPE, "", change, dot, millis);
   }
 
-  /** Returns the same change with the dot and time of a version from a backup. */
+  /** Returns a copy with the dot and modification time of a version from a backup. */
   StoredValue restoredAs(Dot saved, long savedMillis) {
     return new StoredValue(bytes, contentType, contentEncoding, change, saved, savedMillis);
   }
@@ -42,7 +42,8 @@ public record StoredValue(
         .putString(contentEncoding)
         .putBytes(bytes)
         .putLong(dot.writer())
-        .putVarint(dot.counter() == change ? 0 : dot.counter()) // 0 stands for the change id
+        // 0 means that the counter equals the change id.
+        .putVarint(dot.counter() == change ? 0 : dot.counter())
         .endRecord();
   }
 

@@ -16,18 +16,18 @@ import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 
 /**
- * Entries of a stream, in the order of their ids. Each has a row, so a call costs as many rows as
- * it changes, however many there are. The object begins with its first entry, and stays without
- * any, as it knows which ids there were.
+ * The entries of a stream, ordered by id. Each entry is one row, so the cost of a call depends only
+ * on the number of entries that it changes. The stream is created by its first entry. It continues
+ * to exist when empty, because it must remember its highest id.
  */
 public final class StreamEntries {
   private final ObjectStore store;
   private final Key key;
 
   /**
-   * An entry.
+   * One entry of a stream.
    *
-   * @param fields names and values in turns
+   * @param fields alternating field names and values
    */
   public record Entry(StreamId id, List<byte[]> fields) {
     static Entry of(Row row) {
@@ -35,7 +35,7 @@ public final class StreamEntries {
           StreamId.of(Layout.restOf(row.name())), decode(StoredValue.decode(row.value()).bytes()));
     }
 
-    /** Decodes fields from the value of a saved entry. */
+    /** Decodes an entry's stored value into alternating field names and values. */
     public static List<byte[]> decode(byte[] bytes) {
       Input in = new Input(bytes);
       List<byte[]> fields = new ArrayList<>();
@@ -55,7 +55,7 @@ public final class StreamEntries {
       return fields.stream().mapToLong(field -> field.length).sum();
     }
 
-    /** Size of the fields with the id. */
+    /** Returns the size of the entry's fields and id in bytes. */
     public long bytes() {
       return StreamId.BYTES + sizeOf(fields);
     }
@@ -66,7 +66,7 @@ public final class StreamEntries {
     this.key = key;
   }
 
-  /** The object as it is now; null if there is none. */
+  /** Returns the current state of the stream's object, or null if the stream does not exist. */
   public StoredObject object() {
     return store.find(key, ObjectType.STREAM);
   }
@@ -76,7 +76,7 @@ public final class StreamEntries {
     return object == null ? 0 : object.count();
   }
 
-  /** What is known beside the entries; of a stream that is not there, that of an empty one. */
+  /** Returns the stream's metadata. A stream that does not exist is treated as empty. */
   public StreamHead head() {
     StoredObject object = object();
     return object == null ? StreamHead.EMPTY : headOf(object);
@@ -90,13 +90,13 @@ public final class StreamEntries {
     return new ConsumerGroups(store, this);
   }
 
-  /** Finds an entry, or returns null. */
+  /** Returns the entry with this id, or null if there is none. */
   public Entry entry(StreamId id) {
     StoredValue found = find(id.bytes());
     return found == null ? null : new Entry(id, Entry.decode(found.bytes()));
   }
 
-  /** Adds an entry, whose id is higher than {@link StreamHead#last}. */
+  /** Appends an entry. Its id must be higher than {@link StreamHead#last}. */
   public void add(StreamId id, List<byte[]> fields) {
     StreamHead head = head();
     put(
@@ -107,28 +107,30 @@ public final class StreamEntries {
   private void put(Entry entry, StreamHead head) {
     StoredObject object = object();
     StoredValue value = store.changed(Entry.encode(entry.fields()), Version.DEFAULT_TYPE, "");
-    StoredObject owner = object == null ? begun(value) : object;
+    StoredObject owner = object == null ? newStream(value) : object;
     store.rows().put(row(owner, entry.id()), value.encode());
     change(object, owner, head, 1, entry.bytes());
   }
 
-  private StoredObject begun(StoredValue first) {
+  private StoredObject newStream(StoredValue first) {
     return new StoredObject(key, ObjectType.STREAM, first, ObjectStore.NEVER, first.change(), 0, 0);
   }
 
-  /** Changes what is known beside the entries; the first id stays. Begins a stream without any. */
+  /**
+   * Updates the stream's metadata, except for the first id. Creates an empty stream if none exists.
+   */
   public void set(StreamId last, StreamId deleted, long added) {
     StoredObject object = object();
     StoredObject owner =
-        object == null ? begun(store.changed(new byte[0], Version.DEFAULT_TYPE, "")) : object;
+        object == null ? newStream(store.changed(new byte[0], Version.DEFAULT_TYPE, "")) : object;
     change(object, owner, new StreamHead(head().first(), last, deleted, added), 0, 0);
   }
 
   /**
-   * Sets a part of a saved stream. They may come in any order, and again.
+   * Restores one row of a stream from a backup. Rows may arrive in any order and more than once.
    *
-   * @param name id of an entry; empty for the {@link StreamHead}; or that of a {@link GroupRecord}
-   * @param value as the row of that part has it
+   * @param name an entry id, the name of a {@link GroupRecord}, or empty for the {@link StreamHead}
+   * @param value the row's stored value
    */
   public void restore(byte[] name, byte[] value) {
     if (GroupRecord.isNamedBy(name)) {
@@ -154,7 +156,10 @@ public final class StreamEntries {
             Math.max(head.added(), count + 1)));
   }
 
-  /** Finds a part by its name; null for none. */
+  /**
+   * Returns the value of the named entry or consumer group row, or null if there is none. The empty
+   * name denotes the stream's metadata.
+   */
   public StoredValue find(byte[] name) {
     StoredObject object = object();
     if (object == null || name.length == 0) {
@@ -165,9 +170,10 @@ public final class StreamEntries {
   }
 
   /**
-   * All parts in their order, the {@link StreamHead} first and the consumer groups last.
+   * Returns the stream's rows in order: the {@link StreamHead}, the entries, and then the consumer
+   * groups.
    *
-   * @param from name of the first, or any text behind that of the one before
+   * @param from the inclusive lower bound on the row names
    */
   public Iterable<Field> parts(byte[] from) {
     StoredObject object = object();
@@ -187,7 +193,7 @@ public final class StreamEntries {
     return StreamSupport.stream(fields.spliterator(), false);
   }
 
-  /** Deletes an entry. Returns false if there is none with this id. */
+  /** Deletes an entry. Returns false if no entry has this id. */
   public boolean remove(StreamId id) {
     StoredObject object = object();
     byte[] row = object == null ? null : store.rows().get(row(object, id));
@@ -197,7 +203,7 @@ public final class StreamEntries {
     StreamHead head = headOf(object);
     Entry entry = new Entry(id, Entry.decode(StoredValue.decode(row).bytes()));
     store.rows().put(row(object, id), null);
-    StreamId first = id.equals(head.first()) ? firstBehind(object, id) : head.first();
+    StreamId first = id.equals(head.first()) ? firstAfter(object, id) : head.first();
     StreamId deleted = id.compareTo(head.deleted()) > 0 ? id : head.deleted();
     change(
         object,
@@ -208,18 +214,18 @@ public final class StreamEntries {
     return true;
   }
 
-  private StreamId firstBehind(StoredObject object, StreamId id) {
+  private StreamId firstAfter(StoredObject object, StreamId id) {
     Iterator<Entry> behind = scan(object, id.next(), StreamId.MAX, false).iterator();
     return object.count() > 1 && behind.hasNext() ? behind.next().id() : StreamId.ZERO;
   }
 
   /**
-   * Deletes the first entries.
+   * Deletes the oldest entries.
    *
-   * @param kept number of entries that stay at least
-   * @param before only entries with lower ids
-   * @param most number of entries
-   * @return number of those deleted
+   * @param kept the minimum number of entries to keep
+   * @param before only entries with lower ids are deleted
+   * @param most the maximum number of entries to delete
+   * @return the number of entries deleted
    */
   public long trim(long kept, StreamId before, long most) {
     StoredObject object = object();
@@ -230,7 +236,7 @@ public final class StreamEntries {
     long left = Math.min(most, object.count() - kept);
     long removed = 0;
     long bytes = 0;
-    StreamId first = StreamId.ZERO; // of those that stay
+    StreamId first = StreamId.ZERO; // The id of the first entry that is kept.
     for (Entry entry : scan(object, head.first(), StreamId.MAX, false)) {
       if (removed == left || entry.id().compareTo(before) >= 0) {
         first = entry.id();
@@ -248,10 +254,9 @@ public final class StreamEntries {
   }
 
   /**
-   * Entries with ids in a range.
+   * Returns the entries with ids from {@code from} to {@code to}, both inclusive.
    *
-   * @param from included, as is {@code to}
-   * @param reversed whether to begin with the last
+   * @param reversed whether to iterate in descending order
    */
   public Iterable<Entry> range(StreamId from, StreamId to, boolean reversed) {
     StoredObject object = object();

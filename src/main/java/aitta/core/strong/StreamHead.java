@@ -3,20 +3,20 @@ package aitta.core.strong;
 import java.nio.ByteBuffer;
 
 /**
- * What a stream knows beside its entries.
+ * The metadata of a stream.
  *
- * @param first id of the first entry, {@link StreamId#ZERO} for none: who searched for it would
- *     pass the rows of all that were deleted before it
- * @param last highest id ever, which the next entry has to exceed
- * @param deleted highest id of an entry that was deleted by its id
- * @param added entries that there ever were
+ * @param first the id of the first entry, or {@link StreamId#ZERO} if the stream is empty. It is
+ *     stored because a search for it would scan the rows of all deleted entries
+ * @param last the highest id ever added, which the next entry must exceed
+ * @param deleted the highest id of an entry that was deleted by its id rather than by trimming
+ * @param added the number of entries ever added
  */
 public record StreamHead(StreamId first, StreamId last, StreamId deleted, long added) {
   static final int BYTES = 3 * StreamId.BYTES + Long.BYTES;
 
   static final StreamHead EMPTY = new StreamHead(StreamId.ZERO, StreamId.ZERO, StreamId.ZERO, 0);
 
-  /** Decodes the value of the part that has no name. */
+  /** Decodes the result of {@link #encode}. */
   public static StreamHead decode(byte[] bytes) {
     ByteBuffer in = ByteBuffer.wrap(bytes);
     return new StreamHead(

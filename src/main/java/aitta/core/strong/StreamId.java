@@ -3,18 +3,18 @@ package aitta.core.strong;
 import java.nio.ByteBuffer;
 
 /**
- * Id of an entry of a stream.
+ * The id of a stream entry. Both components are unsigned.
  *
- * @param millis time, ms since 1970; like the next one without a sign
- * @param sequence tells entries of the same time apart
+ * @param millis a timestamp in epoch milliseconds
+ * @param sequence distinguishes entries with the same timestamp
  */
 public record StreamId(long millis, long sequence) implements Comparable<StreamId> {
-  /** Before that of any entry. */
+  /** Sorts before the id of every entry. */
   public static final StreamId ZERO = new StreamId(0, 0);
 
   public static final StreamId MAX = new StreamId(-1, -1);
 
-  /** Number of bytes of an id. */
+  /** The size of an encoded id. */
   static final int BYTES = 2 * Long.BYTES;
 
   public static StreamId of(byte[] bytes) {
@@ -25,17 +25,17 @@ public record StreamId(long millis, long sequence) implements Comparable<StreamI
     return new StreamId(in.getLong(), in.getLong());
   }
 
-  /** Bytes in whose order ids are. */
+  /** Encodes the id so that unsigned byte order matches id order. */
   public byte[] bytes() {
     return ByteBuffer.allocate(BYTES).putLong(millis).putLong(sequence).array();
   }
 
-  /** Next higher id; that behind {@link #MAX} is {@link #ZERO}. */
+  /** Returns the next higher id. {@link #MAX} wraps around to {@link #ZERO}. */
   public StreamId next() {
     return sequence == -1 ? new StreamId(millis + 1, 0) : new StreamId(millis, sequence + 1);
   }
 
-  /** Next lower id; that before {@link #ZERO} is {@link #MAX}. */
+  /** Returns the next lower id. {@link #ZERO} wraps around to {@link #MAX}. */
   public StreamId previous() {
     return sequence == 0 ? new StreamId(millis - 1, -1) : new StreamId(millis, sequence - 1);
   }

@@ -8,7 +8,10 @@ import aitta.core.version.Siblings;
 import aitta.core.version.Version;
 import java.util.List;
 
-/** Shows decided values in the form of versions, as the HTTP API knows them. */
+/**
+ * Converts the values of strong buckets into the versions and siblings that the HTTP API works
+ * with.
+ */
 public final class Versions {
   private Versions() {}
 
@@ -28,7 +31,7 @@ public final class Versions {
     return Siblings.of(version(value, expiresAtMillis));
   }
 
-  /** No version, but a context that names a dot. */
+  /** Returns siblings that have no version, only a causal context that covers the given dot. */
   public static Siblings without(Dot dot) {
     return new Siblings(Context.upTo(dot.writer(), dot.counter()), List.of(), Newest.NONE);
   }

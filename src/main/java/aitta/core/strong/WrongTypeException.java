@@ -1,6 +1,8 @@
 package aitta.core.strong;
 
-/** The object is of another kind than the one asked for. */
+/**
+ * Thrown when an operation expects one type of object, such as a list, but the key holds another.
+ */
 public final class WrongTypeException extends RuntimeException {
 
   private final ObjectType kind;
@@ -10,7 +12,7 @@ public final class WrongTypeException extends RuntimeException {
     this.kind = kind;
   }
 
-  /** What the object is. */
+  /** Returns the object's actual type. */
   public ObjectType kind() {
     return kind;
   }

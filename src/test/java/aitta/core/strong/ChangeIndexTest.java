@@ -54,7 +54,7 @@ class ChangeIndexTest {
   }
 
   @Test
-  void aDeletedObjectIsListedUntilTheGraceTimeIsOver() {
+  void deletedObjectIsListedUntilTheGracePeriodExpires() {
     set(RYE);
     set(OATS);
     decided.run(objects -> objects.delete(RYE));
@@ -76,9 +76,9 @@ class ChangeIndexTest {
     return ChangeIndex.places(decided).highestFloor();
   }
 
-  /** The empty entry of an election takes the index of the entry that was lost. */
+  /** The empty log entry of a new leader's election reuses the index of the entry that was lost. */
   @Test
-  void positionAfterALostEntryIsNotInTheHistory() {
+  void feedPositionAfterALostLogEntryIsInvalid() {
     lead(7);
     Place kept = end();
     TreeMap<byte[], byte[]> snapshot = new TreeMap<>(decided.rows);
@@ -117,7 +117,7 @@ class ChangeIndexTest {
   }
 
   @Test
-  void anObjectThatComesAndGoesWithinAnEntryLeavesNoOtherTrace() {
+  void repeatedDeleteAndSetInOneEntryLeavesOneIndexRow() {
     set(RYE);
     Transaction entry = new Transaction(decided, ++decided.entry, decided.millis);
     ObjectStore objects = new ObjectStore(entry);
@@ -132,7 +132,7 @@ class ChangeIndexTest {
 
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3, 4})
-  void readersOfAnyPlaceKnowWhatThereIsOrAreTold(long seed) {
+  void feedReaderSeesEveryChangeOrLearnsThatItsCursorExpired(long seed) {
     Random random = new Random(seed);
     TreeMap<String, Boolean> known = new TreeMap<>();
     long place = 0;

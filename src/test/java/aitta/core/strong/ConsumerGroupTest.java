@@ -20,7 +20,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The rows of consumer groups. Transcripts compare the commands with Redis. */
+/**
+ * Tests how consumer groups are stored. Separate transcript tests compare the commands with Redis.
+ */
 class ConsumerGroupTest {
   private static final Key KEY = Key.of("b", "stream");
   private static final Key COPY = Key.of("b", "copy");
@@ -60,7 +62,10 @@ class ConsumerGroupTest {
         });
   }
 
-  /** Everything that a client can learn about the groups of a stream, through both indexes. */
+  /**
+   * Lists all client-visible state of a stream's groups, read through both indexes of pending
+   * entries.
+   */
   private static List<String> describe(DecidedRows rows, Key key) {
     List<GroupRecord> all = new ArrayList<>();
     rows.run(
@@ -80,7 +85,7 @@ class ConsumerGroupTest {
   }
 
   @Test
-  void bothIndexesFollowRandomClaimsAndAcknowledgements() {
+  void pendingIndexesStayConsistentUnderRandomClaimsAndAcknowledgements() {
     long seed = Long.getLong("aitta.seed", System.nanoTime());
     Random random = new Random(seed);
     fill(0);
@@ -141,7 +146,7 @@ class ConsumerGroupTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"delete", "expire", "overwrite", "destroy"})
-  void noRowIsLeftOfAStreamThatHasOnlyGroups(String end) {
+  void removingAnEmptyStreamRemovesAllRowsOfItsGroups(String end) {
     fill(9);
     rows.run(
         objects -> {
@@ -164,7 +169,7 @@ class ConsumerGroupTest {
   }
 
   @Test
-  void savedPartsRestoreTheGroupsInAnyOrder() {
+  void groupsAreRestoredFromBackupRowsInAnyOrder() {
     fill(9);
     List<Row> parts = new ArrayList<>();
     SavedObjects.<RuntimeException>visit(

@@ -13,11 +13,13 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
-/** Rows in memory, changed by entries alone, as they come from the log. */
+/**
+ * In-memory committed rows for tests. As on a replica, they change only by applying log entries.
+ */
 public final class DecidedRows implements Rows {
   final TreeMap<byte[], byte[]> rows = new TreeMap<>(Arrays::compareUnsigned);
   long entry;
-  long sought; // rows that were looked for by their place
+  long sought; // Counts the seeks, that is, the calls of first and last.
   public long millis = 1_000_000;
   private final long writer;
 
@@ -26,18 +28,20 @@ public final class DecidedRows implements Rows {
   }
 
   /**
-   * @param writer writer id of the leader
+   * Creates an empty table.
+   *
+   * @param writer the leader's writer id
    */
   public DecidedRows(long writer) {
     this.writer = writer;
   }
 
-  /** Lets time pass, if it is later now. */
+  /** Advances the log time to {@code now}. The time never moves backwards. */
   public void passTo(long now) {
     millis = Math.max(millis, now);
   }
 
-  /** Does something in an entry, and applies it. */
+  /** Runs {@code work} in a new log entry and applies the entry. */
   public <T> T decide(Function<ObjectStore, T> work) {
     Transaction transaction = new Transaction(this, ++entry, millis, writer);
     T result = work.apply(new ObjectStore(transaction));
@@ -88,7 +92,7 @@ public final class DecidedRows implements Rows {
         : new Row(entry.getKey(), entry.getValue());
   }
 
-  /** Rows of the objects that there are, without the index of their changes. */
+  /** Returns the names of all rows except those of the change index. */
   public List<byte[]> ofObjects() {
     return rows.keySet().stream().filter(row -> "dekxy".indexOf(row[2]) < 0).toList();
   }

@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
-/** Tests of streams; those of commands compare them with a real Redis. */
+/** Tests how streams are stored. Separate tests compare the stream commands with a real Redis. */
 class EntriesTest {
   private static final Key KEY = Key.of("b", "stream");
   private static final Key COPY = Key.of("b", "copy");
@@ -35,9 +35,12 @@ class EntriesTest {
         });
   }
 
-  /** Also behind many rows that were deleted, which a search for the first one would pass. */
+  /**
+   * The cost must also stay constant after many entries were trimmed, although a search for the
+   * first entry would scan their deleted rows.
+   */
   @Test
-  void anEntryCostsTheSameInALongStream() {
+  void appendAndTrimCostDoesNotGrowWithStreamLength() {
     decided.run(objects -> add(objects.stream(KEY), 1));
     long rows = costOfAnother(2);
     decided.run(
@@ -62,7 +65,7 @@ class EntriesTest {
   }
 
   @Test
-  void aStreamStaysWithoutEntriesAndEndsWithAllItsRows() {
+  void emptyStreamStillExistsAndDeletingItRemovesAllRows() {
     decided.run(
         objects -> {
           add(objects.stream(KEY), 1);
@@ -80,7 +83,7 @@ class EntriesTest {
   }
 
   @Test
-  void savedPartsMakeTheSameStreamInAnyOrder() {
+  void streamIsRestoredFromBackupRowsInAnyOrder() {
     decided.run(
         objects -> {
           for (int i = 1; i < 9; i++) {

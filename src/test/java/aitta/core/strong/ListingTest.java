@@ -30,7 +30,7 @@ class ListingTest {
   }
 
   @Test
-  void pagesOfKeysFollowEachOther() {
+  void paginationReturnsEachKeyOnceInOrder() {
     List<String> names = new ArrayList<>();
     ListOutcome.Page page = list(Show.KEYS, "b\0", "b\u0001", 1);
     while (page.next() != null) {
@@ -43,7 +43,7 @@ class ListingTest {
   }
 
   @Test
-  void entriesShowValuesKindsAndExpiries() {
+  void entriesIncludeValueTypeAndExpiry() {
     List<ListEntry> entries = list(Show.VALUES, "b\0", "b\u0001", 10).entries();
     assertThat(entries.get(0).versions().get(0).value()).hasSize(5);
     assertThat(entries.get(1).kind()).isEqualTo(PartKind.MAP);
@@ -61,7 +61,7 @@ class ListingTest {
   }
 
   @Test
-  void whatHasEndedIsNeitherListedNorThere() {
+  void expiredObjectsAreNeitherListedNorCounted() {
     decided.millis += 10;
     assertThat(list(Show.KEYS, "b\0l", "", 10).entries()).isEmpty();
     assertThat(list(Show.SIZES, "b", "", 10).entries().get(0).sizes())

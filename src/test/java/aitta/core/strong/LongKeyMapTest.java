@@ -75,7 +75,7 @@ class LongKeyMapTest {
                     .toList());
   }
 
-  /** Returns a key that ends, and differs from other keys, close to the boundaries of chunks. */
+  /** Returns a random key whose length and non-zero bytes are near chunk boundaries. */
   private static byte[] key(Random random) {
     byte[] key = new byte[nearBoundary(random)];
     for (int changes = random.nextInt(3); changes > 0; changes--) {

@@ -21,7 +21,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Members that share their score and their first 3,000 bytes, as the jobs of a queue can. */
+/**
+ * Tests sorted set members that share their score and their first 3,000 bytes, as the jobs in a
+ * queue can.
+ */
 class LongMembersTest {
   private static final Key KEY = Key.of("b", "jobs");
   private static final String COMMON = "j".repeat(3_000);
@@ -64,7 +67,7 @@ class LongMembersTest {
 
   @ParameterizedTest
   @EnumSource(names = {"LOWEST", "HIGHEST"})
-  void pageAfterARemovedMemberMissesNoOther(PartOrder order) {
+  void paginationSkipsNoMemberAfterTheCursorMemberIsRemoved(PartOrder order) {
     add(11);
     PartPage first = page(order, new byte[0]);
     decided.run(objects -> objects.sortedSet(KEY).remove(first.parts().get(9).key().part()));
@@ -90,7 +93,7 @@ class LongMembersTest {
   }
 
   @Test
-  void backupShowsTheWholeNameOfAMemberWithARestoredVersion() {
+  void restoredLongMemberKeepsItsFullNameInABackup() {
     add(1);
     Key member = KEY.inRanking(COMMON + "0000000");
     Dot dot = new Dot(42, 7);

@@ -16,7 +16,10 @@ import org.openjdk.jmh.annotations.Setup;
 import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.Warmup;
 
-/** Measures what a command costs the leader, with the decided rows in memory: 20 in an entry. */
+/**
+ * Measures the leader's cost per command, with the committed rows in memory and 20 commands per log
+ * entry.
+ */
 @State(Scope.Benchmark)
 @BenchmarkMode(Mode.AverageTime)
 @OutputTimeUnit(TimeUnit.NANOSECONDS)

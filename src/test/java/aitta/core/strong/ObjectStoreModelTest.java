@@ -16,14 +16,17 @@ import java.util.TreeMap;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Does random work on a store and on a simple model of it, and compares all that both show. */
+/**
+ * Applies random operations to an {@link ObjectStore} and to a simple model, and compares their
+ * visible state.
+ */
 class ObjectStoreModelTest {
   private static final List<String> NAMES = List.of("a", "a\0", "aa", "b", "\u00ff");
   private static final double[] SCORES = {
     -0.0, 0, 1, -1, 2.5, 1e300, Double.POSITIVE_INFINITY, Double.NEGATIVE_INFINITY
   };
 
-  /** An object of the model; a value is a field without a name. */
+  /** An object in the model. A plain value is represented as one field with an empty name. */
   private record Model(ObjectType kind, TreeMap<String, String> fields, long expires) {
     Model copy() {
       return new Model(kind, new TreeMap<>(fields), expires);
@@ -37,7 +40,7 @@ class ObjectStoreModelTest {
 
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8})
-  void showsWhatAModelShows(long seed) {
+  void matchesTheModelUnderRandomOperations(long seed) {
     random = new Random(seed);
     for (int entry = 1; entry <= 1500; entry++) {
       decided.millis += random.nextInt(4);
@@ -63,7 +66,7 @@ class ObjectStoreModelTest {
           assertThat(cleaner.clear(1_000_000)).isFalse();
           assertThat(cleaner.forget(0, 1_000_000)).isFalse();
         });
-    assertThat(decided.rows).hasSize(1); // no row is left behind, but a note of what is forgotten
+    assertThat(decided.rows).hasSize(1); // Only the row with the feed history remains.
   }
 
   private void act(ObjectStore store) {
@@ -145,10 +148,10 @@ class ObjectStoreModelTest {
     Model object = now != null ? now : new Model(kind, new TreeMap<>(), 0);
     if (random.nextInt(3) == 0) {
       assertThat(fields.remove(bytes(field))).isEqualTo(object.fields().remove(field) != null);
-    } else if (fields instanceof StoredSortedSet ranking) {
+    } else if (fields instanceof StoredSortedSet sortedSet) {
       double score = SCORES[random.nextInt(SCORES.length)];
       boolean isNew = object.fields().put(field, Double.toString(score)) == null;
-      assertThat(ranking.put(bytes(field), score)).isEqualTo(isNew);
+      assertThat(sortedSet.put(bytes(field), score)).isEqualTo(isNew);
     } else {
       String value = kind == ObjectType.SET ? "" : "w".repeat(random.nextInt(5));
       boolean isNew = object.fields().put(field, value) == null;
@@ -194,17 +197,17 @@ class ObjectStoreModelTest {
     fields.range(new byte[0], null, true).forEach(field -> shown.add(text(field.name())));
     assertThat(shown).containsExactlyElementsOf(expected.fields().descendingKeySet());
     assertThat(shown).contains(text(fields.draw(random).name()));
-    if (fields instanceof StoredSortedSet ranking) {
+    if (fields instanceof StoredSortedSet sortedSet) {
       List<String> byScore = new ArrayList<>();
-      ranking.byScore(false).forEach(member -> byScore.add(text(member.name())));
+      sortedSet.byScore(false).forEach(member -> byScore.add(text(member.name())));
       Comparator<String> order =
           Comparator.comparing(member -> Double.parseDouble(expected.fields().get(member)) + 0.0);
       assertThat(byScore)
           .containsExactlyElementsOf(expected.fields().keySet().stream().sorted(order).toList());
       for (String member : byScore) {
-        assertThat(ranking.score(bytes(member)))
+        assertThat(sortedSet.score(bytes(member)))
             .isEqualTo(Double.valueOf(expected.fields().get(member)));
-        assertThat(ranking.rank(bytes(member))).isEqualTo(byScore.indexOf(member));
+        assertThat(sortedSet.rank(bytes(member))).isEqualTo(byScore.indexOf(member));
       }
     } else {
       fields

@@ -23,7 +23,7 @@ class ObjectStoreTest {
   private final DecidedRows decided = new DecidedRows();
 
   @Test
-  void requestsOfOneEntrySeeEachOther() {
+  void operationsSeeEarlierWritesOfTheSameLogEntry() {
     decided.run(
         objects -> {
           objects.setValue(KEY, bytes("1"), ObjectStore.NEVER);
@@ -37,7 +37,7 @@ class ObjectStoreTest {
   }
 
   @Test
-  void changesHaveRisingIdsAcrossEntries() {
+  void changeIdsIncreaseAcrossLogEntries() {
     decided.run(objects -> objects.setValue(KEY, bytes("1"), ObjectStore.NEVER));
     long first = decided.decide(objects -> objects.find(KEY).change());
     decided.run(objects -> objects.expireAt(KEY, decided.millis + 1));
@@ -64,18 +64,19 @@ class ObjectStoreTest {
     }
     assertThat(steps).isEqualTo(4);
     decided.run(objects -> assertThat(objects.fields(KEY, ObjectType.MAP).all()).hasSize(1));
-    assertThat(decided.ofObjects()).hasSize(3); // object, field, size of the bucket
+    // The rows are the object, its field and the bucket size.
+    assertThat(decided.ofObjects()).hasSize(3);
   }
 
   @Test
-  void anObjectEndsWithItsLastField() {
+  void removingTheLastFieldDeletesTheObject() {
     decided.run(objects -> objects.fields(KEY, ObjectType.SET).add(bytes("member")));
     decided.run(objects -> objects.fields(KEY, ObjectType.SET).remove(bytes("member")));
-    assertThat(decided.ofObjects()).isEmpty(); // nothing to clear either
+    assertThat(decided.ofObjects()).isEmpty(); // No row is left for the background cleanup either.
   }
 
   @Test
-  void othersAreToldOfWhatHasEndedAndOfNothingThatWasUndone() {
+  void rollbackDiscardsNotificationsExceptForExpiry() {
     decided.run(objects -> objects.setValue(KEY, bytes("1"), decided.millis + 10));
     decided.millis += 10;
     Notice message = new Notice.Published("b", false, bytes("channel"), bytes("message"));
@@ -97,7 +98,7 @@ class ObjectStoreTest {
   }
 
   @Test
-  void whatHasEndedIsDeletedEvenByARequestThatFails() {
+  void expiredObjectIsDeletedEvenByARequestThatFails() {
     decided.run(objects -> objects.setValue(KEY, bytes("1"), decided.millis + 10));
     decided.run(
         objects -> assertThat(new Cleaner(objects).nextEnd(GRACE)).isEqualTo(decided.millis + 10));
@@ -117,7 +118,7 @@ class ObjectStoreTest {
   }
 
   @Test
-  void whatIsTooLargeForAnEntryLeavesNothing() {
+  void writeThatOverflowsTheLogEntryIsRolledBack() {
     Transaction entry = new Transaction(decided, 1, decided.millis);
     ObjectStore objects = new ObjectStore(entry);
     objects.setValue(KEY, new byte[9 << 20], ObjectStore.NEVER);
@@ -138,7 +139,7 @@ class ObjectStoreTest {
   }
 
   @Test
-  void takingMembersFromBothEndsDoesNotPassThoseThatAreGone() {
+  void poppingFromBothEndsDoesNotRescanDeletedMembers() {
     int members = 2000;
     decided.run(
         objects -> {
@@ -159,7 +160,7 @@ class ObjectStoreTest {
   }
 
   @Test
-  void everyFieldAndObjectIsDrawnAboutAsOften() {
+  void randomFieldsAndObjectsAreRoughlyUniform() {
     Random random = new Random(5);
     decided.run(
         objects -> {
@@ -185,7 +186,7 @@ class ObjectStoreTest {
   }
 
   @Test
-  void aNameThatStandsOutIsHardlyDrawnMoreOften() {
+  void randomSelectionDoesNotFavorAnOutlierName() {
     Random random = new Random(5);
     decided.run(
         objects -> {
@@ -199,7 +200,7 @@ class ObjectStoreTest {
   }
 
   @Test
-  void longNamesAreDeletedAndForgottenInSeveralEntries() {
+  void deletingManyLongKeysIsSplitAcrossLogEntries() {
     for (int entry = 0; entry < 5; entry++) {
       String prefix = entry + "x".repeat(1_000);
       decided.run(
@@ -217,7 +218,9 @@ class ObjectStoreTest {
     decided.run(
         objects -> {
           objects.setValue(KEY, new byte[Transaction.MAX_BYTES - 10_000], ObjectStore.NEVER);
-          assertThat(new Cleaner(objects).forget(0, 1000)).as("the rest comes later").isTrue();
+          assertThat(new Cleaner(objects).forget(0, 1000))
+              .as("cleanup continues in a later log entry")
+              .isTrue();
         });
   }
 

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Lists show what plain lists show. */
+/** Tests stored lists, mainly by comparing them with an {@link ArrayList}. */
 class StoredListTest {
   private static final Key JOBS = Key.of("b", "jobs");
   private static final Key OTHER = Key.of("b", "other");
@@ -27,7 +27,7 @@ class StoredListTest {
 
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8})
-  void showsWhatAPlainListShows(long seed) {
+  void matchesAnArrayListUnderRandomOperations(long seed) {
     random = new Random(seed);
     for (int entry = 0; entry < 800; entry++) {
       decided.run(
@@ -116,7 +116,7 @@ class StoredListTest {
   }
 
   @Test
-  void theEndsOfALongListCostAFewRows() {
+  void pushAndPopOnALongListChangeOnlyAFewRows() {
     decided.run(
         store -> {
           for (int i = 0; i < 50_000; i++) {
@@ -128,11 +128,12 @@ class StoredListTest {
     list.addFirst(bytes("first"));
     list.removeLast();
     assertThat(entry.effects().rows())
-        .hasSize(6); // the object and its last change, the size of all, two elements
+        // The rows are the object, two change index rows, the bucket size and two elements.
+        .hasSize(6);
   }
 
   @Test
-  void aListIsOfNoOtherKind() {
+  void accessWithTheWrongTypeThrows() {
     decided.run(
         store -> {
           store.list(JOBS).addLast(bytes("a"));
@@ -144,7 +145,7 @@ class StoredListTest {
   }
 
   @Test
-  void restoredElementsComeInAnyOrder() {
+  void elementsCanBeRestoredInAnyOrder() {
     decided.run(
         store -> {
           for (String element : List.of("a", "b", "c", "d")) {

@@ -29,7 +29,7 @@ class StoredSortedSetTest {
   private final Random random = new Random(3);
   private String prefix;
 
-  /** Parts of the order are split, emptied and given up on the way. */
+  /** The sizes are chosen so that segments of the rank index are split, emptied and dropped. */
   @ParameterizedTest
   @ValueSource(ints = {1, 1_500})
   void ranksAreRightWhileASortedSetGrowsAndShrinks(int prefixBytes) {
@@ -45,22 +45,22 @@ class StoredSortedSetTest {
     assertThat(decided.ofObjects()).isEmpty();
   }
 
-  private void step(StoredSortedSet ranking, int size) {
+  private void step(StoredSortedSet sortedSet, int size) {
     for (int i = 0; i < 50 && scores.size() != size; i++) {
       String name = prefix + random.nextInt(8000);
       if (scores.size() < size || random.nextInt(4) == 0 && scores.containsKey(name)) {
         double score = random.nextInt(200);
-        ranking.put(bytes(name), score);
+        sortedSet.put(bytes(name), score);
         scores.put(name, score);
       } else {
         String next = scores.ceilingKey(name) == null ? scores.firstKey() : scores.ceilingKey(name);
-        ranking.remove(bytes(next));
+        sortedSet.remove(bytes(next));
         scores.remove(next);
       }
     }
   }
 
-  private void compare(StoredSortedSet ranking) {
+  private void compare(StoredSortedSet sortedSet) {
     TreeSet<Member> sorted = new TreeSet<>();
     scores.forEach((name, score) -> sorted.add(new Member(score, name)));
     List<Member> members = new ArrayList<>(sorted);
@@ -68,17 +68,17 @@ class StoredSortedSetTest {
       int rank = random.nextInt(members.size());
       Member member = members.get(rank);
       byte[] name = bytes(member.name());
-      assertThat(ranking.rank(name)).isEqualTo(rank);
-      assertThat(ranking.fromRank(rank, false).iterator().next().name()).isEqualTo(name);
+      assertThat(sortedSet.rank(name)).isEqualTo(rank);
+      assertThat(sortedSet.fromRank(rank, false).iterator().next().name()).isEqualTo(name);
       int reversed = members.size() - 1 - rank;
-      assertThat(ranking.fromRank(reversed, true).iterator().next().name()).isEqualTo(name);
+      assertThat(sortedSet.fromRank(reversed, true).iterator().next().name()).isEqualTo(name);
       long same = members.stream().filter(one -> one.score() == member.score()).count();
       assertThat(
-              ranking.count(
+              sortedSet.count(
                   StoredSortedSet.before(member.score()), StoredSortedSet.behind(member.score())))
           .isEqualTo(same);
     }
-    assertThat(ranking.fromRank(members.size(), false)).isEmpty();
+    assertThat(sortedSet.fromRank(members.size(), false)).isEmpty();
   }
 
   private static byte[] bytes(String name) {

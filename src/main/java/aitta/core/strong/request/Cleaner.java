@@ -7,7 +7,10 @@ import aitta.core.strong.row.Rows.Row;
 import aitta.core.strong.row.Scan;
 import aitta.core.strong.row.Transaction;
 
-/** Work that waits for an entry with room for it: a bounded part of it at a time. */
+/**
+ * Removes expired objects, old deletions and orphaned fields in the background. Each call does a
+ * bounded amount of work, so that it fits into one Raft log entry.
+ */
 public final class Cleaner {
   private final ObjectStore store;
   private final Transaction rows;
@@ -18,10 +21,10 @@ public final class Cleaner {
   }
 
   /**
-   * Deletes what has ended by the time of the entry.
+   * Deletes the objects and stored replies that have expired by the log entry's time.
    *
-   * @param max most objects
-   * @return whether there may be more
+   * @param max the maximum number to delete
+   * @return whether more may have expired
    */
   public boolean expire(int max) {
     int left = max;
@@ -42,19 +45,20 @@ public final class Cleaner {
   }
 
   /**
-   * Forgets objects that were deleted.
+   * Removes old deletions from the change index.
    *
-   * @param graceMillis time after which readers of changes need not be told of them any more
-   * @param max most objects
-   * @return whether there may be more
+   * @param graceMillis the time for which change feeds must still report a deletion
+   * @param max the maximum number of deletions to remove
+   * @return whether more deletions may be due for removal
    */
   public boolean forget(long graceMillis, int max) {
     return ChangeIndex.forget(rows, graceMillis, max);
   }
 
   /**
-   * When the next object or kept answer ends, or a deleted object is to be forgotten, ms since
-   * 1970; {@link ObjectStore#NEVER} if none is.
+   * Returns the next time at which cleanup is due, in epoch milliseconds, or {@link
+   * ObjectStore#NEVER}. Cleanup is due when an object, a stored reply or a deletion's grace period
+   * expires.
    *
    * @param graceMillis see {@link #forget}
    */
@@ -68,10 +72,10 @@ public final class Cleaner {
   }
 
   /**
-   * Deletes rows of fields whose objects are gone.
+   * Deletes the field rows of objects that no longer exist.
    *
-   * @param max most rows
-   * @return whether there may be more
+   * @param max the maximum number of rows to delete
+   * @return whether more such rows may remain
    */
   public boolean clear(int max) {
     int left = max;

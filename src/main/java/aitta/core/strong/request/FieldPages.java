@@ -59,7 +59,10 @@ final class FieldPages {
     };
   }
 
-  /** All fields from the beginning of a range on, in its order. */
+  /**
+   * Returns the object's fields from the range's lower bound onwards, in the order that the range
+   * requests.
+   */
   private static Iterable<Field> from(PartRange range, ObjectStore objects, StoredObject object) {
     byte[] from = range.from();
     if (range.order() == PartOrder.NAME) {
@@ -77,14 +80,14 @@ final class FieldPages {
       return List.of();
     }
     Fields fields = objects.fields(object.key(), object.kind());
-    if (!(fields instanceof StoredSortedSet ranking)) {
+    if (!(fields instanceof StoredSortedSet sortedSet)) {
       return List.of();
     }
     return range.order() == PartOrder.LOWEST
-        ? ranking.byScore(withFullName(ranking, from, true), null, false)
-        : ranking.byScore(
+        ? sortedSet.byScore(withFullName(sortedSet, from, true), null, false)
+        : sortedSet.byScore(
             NOTHING,
-            from.length == 0 ? null : withFullName(ranking, endOfLowest(from), false),
+            from.length == 0 ? null : withFullName(sortedSet, endOfLowest(from), false),
             true);
   }
 
@@ -110,10 +113,10 @@ final class FieldPages {
   }
 
   /**
-   * Returns where members end, lowest number first, that do not come before a position with the
-   * highest number first.
+   * Converts a page's start position in descending score order into an exclusive upper bound in the
+   * ascending score index.
    *
-   * @param from a number alone, or the lowest position behind that of a member
+   * @param from either an encoded score, or the successor of a member's position
    */
   private static byte[] endOfLowest(byte[] from) {
 

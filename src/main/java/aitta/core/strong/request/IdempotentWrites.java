@@ -13,18 +13,21 @@ import aitta.core.version.Siblings;
 import aitta.core.version.Version;
 
 /**
- * Answers of writes that a client may repeat, of those alone that were done: what was refused is
- * judged again.
+ * Stores the responses to writes that carry a request id, so that a retry returns the original
+ * response. Only successful writes are stored. A rejected write is evaluated again.
  */
-record IdempotentWrites(ObjectRequestExecutor judge) {
-  /** Time for which an answer is known at least. */
+record IdempotentWrites(ObjectRequestExecutor executor) {
+  /** Minimum time for which a response is retained. */
   static final long KEPT_MILLIS = 600_000;
 
   private static final byte[] NOTHING = new byte[0];
 
-  /** Finds the answer to the same write; null for none. */
+  /**
+   * Returns the stored response to an earlier write with the same request id and key, or null if
+   * there is none.
+   */
   Outcome.WriteDone find(Request.Write write) {
-    byte[] row = judge.objects().rows().get(Layout.request(write.id(), write.key()));
+    byte[] row = executor.objects().rows().get(Layout.request(write.id(), write.key()));
     if (row == null) {
       return null;
     }
@@ -37,13 +40,13 @@ record IdempotentWrites(ObjectRequestExecutor judge) {
     Request.Content content = write.content();
     if (content == null || content.isPresent()) {
       Siblings without = Versions.without(kept.dot());
-      return judge.done(
+      return executor.done(
           without, kept.dot(), content == null ? ClientContext.NOTHING : without.seen());
     }
     StoredValue value =
         write.adds()
             ? kept
-            : new StoredValue( // the client has sent it again
+            : new StoredValue( // The value was not stored, because the retry contains it.
                 content.value(),
                 content.contentType(),
                 content.contentEncoding(),
@@ -51,13 +54,13 @@ record IdempotentWrites(ObjectRequestExecutor judge) {
                 kept.dot(),
                 kept.millis());
     Siblings siblings = Versions.of(value, expires);
-    return judge.done(siblings, kept.dot(), siblings.seen());
+    return executor.done(siblings, kept.dot(), siblings.seen());
   }
 
   void remember(Request.Write write, Outcome.WriteDone done) {
     Version version = done.siblings().find(done.dot());
     boolean isSum = write.adds() && version != null;
-    ObjectStore objects = judge.objects();
+    ObjectStore objects = executor.objects();
     StoredValue kept =
         new StoredValue(
             isSum ? version.value() : NOTHING,

@@ -22,20 +22,20 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Carries out the requests of the HTTP API, each against what all before it have left. A key has
- * one version at most; contexts and entity tags name its dot.
+ * Executes the requests of the HTTP API on a strong bucket. Each request sees the effects of all
+ * earlier ones. A key has at most one version, whose dot appears in contexts and ETags.
  *
- * @param n owners of the range: outcomes say that a majority of them has answered
+ * @param n the number of owners of the range. Outcomes report that a majority of them responded
  */
 public record ObjectRequestExecutor(ObjectStore objects, int n) {
-  /** Most bytes of the values that several requests read together. */
+  /** Maximum total size of the values that one batch of requests may read. */
   static final long MAX_READ_BYTES = 12L << 20;
 
-  /** Fields that are shown of an object that is read as one of several. */
+  /** The page of fields that is returned when a batch reads a collection. */
   private static final PartRange FIRST_PAGE =
       new PartRange(PartOrder.NAME, new byte[0], new byte[0], 1_000);
 
-  /** Undoes several requests because of one. */
+  /** Rolls back a batch because one of its requests was rejected. */
   private static final class RefusedException extends RuntimeException {
 
     private final transient Outcome.OneRefused outcome;
@@ -71,7 +71,7 @@ public record ObjectRequestExecutor(ObjectStore objects, int n) {
     }
   }
 
-  /** Reads a value, or the first fields of an object that has these. */
+  /** Reads a plain value, or the first page of fields if the object is a collection. */
   private Outcome readWhole(Request.Read read) {
     Outcome outcome = run(read);
     return outcome instanceof Outcome.ReadDone done && done.hasFields()
@@ -89,8 +89,8 @@ public record ObjectRequestExecutor(ObjectStore objects, int n) {
   }
 
   /**
-   * Carries out a request. A write with an id that was done within {@link
-   * IdempotentWrites#KEPT_MILLIS} is not done again, and has the first answer.
+   * Executes a request. If a write with the same request id succeeded within the last {@link
+   * IdempotentWrites#KEPT_MILLIS}, the original response is returned and nothing is written.
    */
   public Outcome run(Request request) {
     if (request instanceof Request.Several several) {
@@ -115,14 +115,14 @@ public record ObjectRequestExecutor(ObjectStore objects, int n) {
           if (write.id().isEmpty()) {
             return write(write);
           }
-          IdempotentWrites answers = new IdempotentWrites(this);
-          Outcome.WriteDone first = answers.find(write);
+          IdempotentWrites responses = new IdempotentWrites(this);
+          Outcome.WriteDone first = responses.find(write);
           if (first != null) {
             return first;
           }
           Outcome outcome = write(write);
           if (outcome instanceof Outcome.WriteDone done) {
-            answers.remember(write, done);
+            responses.remember(write, done);
           }
           return outcome;
         });
@@ -139,7 +139,10 @@ public record ObjectRequestExecutor(ObjectStore objects, int n) {
     return new Outcome.ReadDone(shown, majority(), n, hasFields);
   }
 
-  /** What a precondition sees: of an object with fields a version without a value. */
+  /**
+   * Returns the current version of a key or field, against which preconditions are checked. A
+   * collection appears as a version with an empty value.
+   */
   private Siblings present(Key key, StoredObject object) {
     if (object == null) {
       return Siblings.EMPTY;
@@ -176,10 +179,11 @@ public record ObjectRequestExecutor(ObjectStore objects, int n) {
     Siblings present = present(key, object);
     ClientView view = ClientView.of(present, true, objects.millis());
     if (write.precondition() != null && !write.precondition().holds(view)
-        || !isSeen(write, present)) {
+        || !contextMatches(write, present)) {
       return new Outcome.PreconditionFailed(present);
     }
-    // By the clock of a node that is behind, a lock would have ended before it is taken.
+    // The TTL counts from the log's time. By the slow clock of a coordinating node, a lock could
+    // expire before it is acquired.
     Request.Content content =
         write.content() == null ? null : write.content().from(objects.millis());
     if (write.adds()) {
@@ -208,8 +212,8 @@ public record ObjectRequestExecutor(ObjectStore objects, int n) {
   }
 
   /**
-   * Whether a write from a backup replaces another version or a recent delete. It then becomes a
-   * new version, so that the key's modification time does not move backwards.
+   * Returns whether a write from a backup replaces another version or a recent delete. The write
+   * then becomes a new version, so that the key's modification time does not move backwards.
    */
   private boolean hasOtherHistory(Request.Write write, StoredObject object, Siblings present) {
     if (!(write.supersedes() instanceof Request.Supersedes.Restored saved)) {
@@ -218,7 +222,7 @@ public record ObjectRequestExecutor(ObjectStore objects, int n) {
     if (object == null) {
       return objects.lastChange(write.key().object()) != 0;
     }
-    // Elements that arrive out of order replace placeholders.
+    // List elements are exempt, because they replace placeholders when they arrive out of order.
     return write.key().kind() != PartKind.LIST && !present.isEmpty() && !present.has(saved.dot());
   }
 
@@ -240,7 +244,7 @@ public record ObjectRequestExecutor(ObjectStore objects, int n) {
     } else if (key.isPart()) {
       putPart(key, content);
       long expires = object == null ? ObjectStore.NEVER : object.expiresAtMillis();
-      if (content.expiresAtMillis() > expires) { // the fields of an object end together
+      if (content.expiresAtMillis() > expires) { // All fields of an object share one expiry time.
         objects.expireAt(key.object(), content.expiresAtMillis());
       }
     } else {
@@ -265,14 +269,18 @@ public record ObjectRequestExecutor(ObjectStore objects, int n) {
     }
   }
 
-  /** Whether the client knows what it replaces, as far as it says so. */
-  private static boolean isSeen(Request.Write write, Siblings present) {
+  /**
+   * Returns whether the write's causal context matches the current version. A write that requires
+   * no context always matches.
+   */
+  private static boolean contextMatches(Request.Write write, Siblings present) {
     if (write.supersedes() == Request.Supersedes.Nothing.INSTANCE) {
       return present.isEmpty();
     }
     if (write.supersedes() instanceof Request.Supersedes.Exactly exactly) {
       Context seen = exactly.seen().context();
-      // What it saw may be gone: a value would bring it back, a delete does no harm.
+      // If the version that the client saw was deleted, a put would resurrect it, but another
+      // delete is harmless.
       if (present.isEmpty()) {
         return seen.isEmpty() || write.content() == null;
       }
@@ -284,8 +292,10 @@ public record ObjectRequestExecutor(ObjectStore objects, int n) {
   }
 
   /**
-   * Returns the sum as content; null if there is something that is no number. It ends with the
-   * number that was there; a field may make its object live longer.
+   * Computes the result of an increment. An existing counter keeps its expiry, but incrementing a
+   * field may extend the TTL of the field's object.
+   *
+   * @return null if the current value is not a number
    */
   private static Request.Content sum(
       Key key, Request.Content added, StoredObject object, ClientView present) {

@@ -11,20 +11,20 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * Runs requests on strong buckets, at the leader of their range. What they change is decided as one
- * entry, together with what others change.
+ * Executes requests on strong buckets, at the leader of their range. The changes of several
+ * requests are committed together as one Raft log entry.
  */
 @FunctionalInterface
 public interface RequestExecutor {
-  /** Longest time for a request in a thread of its own. */
+  /** Maximum run time of a request on a worker thread. */
   Duration LONGEST = Duration.ofSeconds(5);
 
   /**
-   * Runs a request. Looks at nothing but the objects and their time.
+   * Executes a request. The result may depend only on the objects and the log's time.
    *
-   * @param n owners of the range
-   * @return the answer, given once all that it rests on is decided
-   * @throws TakesLongException if it has to be run {@link #runAside}
+   * @param n the number of owners of the range
+   * @return the response, which is sent once all changes that it depends on are committed
+   * @throws TakesLongException if the request must be run with {@link #runAside} instead
    */
   Outcome run(Request request, ObjectStore objects, int n);
 
@@ -40,11 +40,12 @@ public interface RequestExecutor {
   }
 
   /**
-   * Runs a request in a thread of its own, as soon as there is one.
+   * Executes a long-running request on a worker thread, as soon as one is free.
    *
-   * @param objects which that thread alone uses until the end
-   * @param around given the work in that thread; does it, or undoes it and has another outcome
-   * @param done called once by that thread, in any case; the outcome is null after {@link
+   * @param objects used exclusively by the worker thread until the request finishes
+   * @param around wraps the execution on the worker thread. It may roll the request back and return
+   *     another outcome
+   * @param done always called exactly once on the worker thread. The outcome is null after {@link
    *     Aside#stop}
    */
   default Aside runAside(
@@ -55,23 +56,28 @@ public interface RequestExecutor {
     throw new UnsupportedOperationException("no request takes long here");
   }
 
-  /** Request in a thread of its own. Safe for use by many threads. */
+  /** A handle to a request that runs on a worker thread. Implementations are thread-safe. */
   interface Aside {
-    /** Whether it has got its thread. */
+    /** Returns whether a worker thread has started to execute the request. */
     boolean hasBegun();
 
-    /** Stops it, whatever it has done: its changes will not be decided. */
+    /** Aborts the request. None of its changes will be committed. */
     void stop();
 
-    /** Answers another request if that is about this one, and need not wait for it; else null. */
+    /**
+     * Responds to a request that concerns the running request and need not wait for it, such as
+     * {@code SCRIPT KILL}. Returns null for any other request.
+     */
     Outcome answer(Request other);
   }
 
   /**
-   * Tells others of what was decided. Called in the order of the decisions; must not block.
+   * Publishes the notifications of a committed log entry. It is called in commit order and must not
+   * block.
    *
-   * @param notices perhaps none
-   * @param then answers who asked for it; to be called once, soon, by any thread
+   * @param notices may be empty
+   * @param then sends the responses to the clients. It must be called once and promptly, from any
+   *     thread
    */
   default void tell(List<Notice> notices, Runnable then) {
     then.run();

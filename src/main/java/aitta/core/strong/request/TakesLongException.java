@@ -1,8 +1,8 @@
 package aitta.core.strong.request;
 
 /**
- * Ends a request that may not hold up the thread of its log any longer, or whose outcome nobody
- * wants any more. Nothing was done.
+ * Aborts a request that has occupied the Raft leader's thread for too long, or whose result is no
+ * longer needed. The request has no effect.
  */
 public final class TakesLongException extends RuntimeException {
   private static final long serialVersionUID = 1L;

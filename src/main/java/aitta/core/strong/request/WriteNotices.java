@@ -6,14 +6,15 @@ import aitta.core.strong.ObjectStore;
 import aitta.core.strong.StoredObject;
 import aitta.core.strong.row.Notice;
 
-/** Names what a write of the HTTP API has changed as clients of Redis know it. */
+/** Translates the writes of the HTTP API into Redis keyspace notifications. */
 final class WriteNotices {
   private WriteNotices() {}
 
   /**
-   * Notes a write that was done. What an import writes in many steps is not told.
+   * Queues the notifications for a completed write. List elements and stream entries, which an
+   * import writes one by one, produce none.
    *
-   * @param before the object as it was; null for none
+   * @param before the object before the write, or null if it did not exist
    */
   static void add(ObjectStore objects, Key key, Request.Content content, StoredObject before) {
     Key object = key.object();

@@ -7,11 +7,12 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * What an entry of the log does, whoever applies it: rows get these values, and the time is so
- * late.
+ * The effects of one Raft log entry, which every replica applies: the changed rows and the new log
+ * time.
  *
- * @param millis time of the entry, ms since 1970; never before that of an earlier one
- * @param rows in their order; a value of null deletes the row
+ * @param millis the entry's timestamp in epoch milliseconds, never lower than that of an earlier
+ *     entry
+ * @param rows the changed rows in sorted order. A null value deletes the row
  */
 public record EntryEffects(long millis, List<Row> rows) {
   private static final int FORMAT = 1;
@@ -41,7 +42,7 @@ public record EntryEffects(long millis, List<Row> rows) {
   }
 
   /**
-   * Decodes effects.
+   * Decodes the result of {@link #encode}.
    *
    * @throws aitta.core.codec.MalformedException if the bytes are damaged
    */

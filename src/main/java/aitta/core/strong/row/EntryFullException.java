@@ -1,15 +1,16 @@
 package aitta.core.strong.row;
 
 /**
- * One entry of the log cannot hold all these changes. What was undone by it can be tried again in
- * an entry of its own; if it was alone in this one, it is too large for ever.
+ * Thrown when the changes exceed the capacity of one Raft log entry. The rolled-back request can be
+ * retried in an entry of its own. If it already had the entry to itself, it is too large to ever
+ * succeed.
  */
 public final class EntryFullException extends RuntimeException {
 
   EntryFullException() {
     super(
-        "more than "
+        "the request changes more than "
             + (Transaction.MAX_BYTES >> 20)
-            + " MiB or a million changes at once; do it in smaller steps");
+            + " MiB or a million items at once; split it into smaller steps");
   }
 }

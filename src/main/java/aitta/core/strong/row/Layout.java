@@ -9,38 +9,39 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * Names of the rows of strong buckets. All begin with a zero byte and an S, which no other row of a
- * replica's table does; then:
+ * Defines the row names of strong buckets. Every name starts with a zero byte and the letter S,
+ * unlike any other row in a replica's table. The list shows the rest of each name, with lengths in
+ * bytes, and what the row holds:
  *
  * <ul>
- *   <li>b, bucket, a zero byte: number and size of its objects
- *   <li>c, generation (8), position: number of members of a ranking from there on, see {@link
- *       aitta.core.strong.RankIndex}
- *   <li>d, bucket, a zero byte, name: a deleted object, with the number of its last change; see
- *       {@link aitta.core.strong.ChangeIndex}
- *   <li>e, number of a change (8): the object that was deleted by it, and when
+ *   <li>b, bucket, a zero byte: the number and size of the bucket's objects
+ *   <li>c, generation (8), position: the number of members in the sorted set segment that starts
+ *       there, see {@link aitta.core.strong.RankIndex}
+ *   <li>d, bucket, a zero byte, name: the id of the change that deleted an object, see {@link
+ *       aitta.core.strong.ChangeIndex}
+ *   <li>e, change id (8): the time and key of a deletion
  *   <li>f, generation (8), {@linkplain FieldNames sort key}: the value of a field, then the suffix
- *       of its name; of a list the position (8) of an element, of a stream the id (16) of an entry
- *       or the name of a {@link aitta.core.strong.GroupRecord}
- *   <li>g, generation (8): its fields belong to no object any more
- *   <li>k, bucket, a zero byte, number of a change (8): the object whose last change that is
+ *       of its name. A list uses the element's position (8) as the sort key, and a stream uses the
+ *       entry's id (16) or the name of a {@link aitta.core.strong.GroupRecord}
+ *   <li>g, generation (8): marks the generation's fields as garbage
+ *   <li>k, bucket, a zero byte, change id (8): the name of the object whose last change has this id
  *   <li>l, generation (8), hash (32), chunk: the continuation of a long position in rows c or n,
  *       see {@code LongKeyMap}
- *   <li>n, generation (8), position: a member of a ranking, in the order of {@link
+ *   <li>n, generation (8), position: a member of a sorted set, in the order of {@link
  *       aitta.core.quorum.PartOrder#LOWEST}; for a stream, a pending entry by group and consumer
  *   <li>o, bucket, a zero byte, name: an object
- *   <li>p, id of a node (8), places: its last changes there, see {@link
+ *   <li>p, node id (8), block of request slots: the replies to the node's last writes, see {@link
  *       aitta.core.strong.RetryReplies}
- *   <li>q, id of a request, key: the answer to it
- *   <li>t, time (8), the rest of another row's name: that row ends then
- *   <li>w, id of a client (8): the last answer to one that waits, see {@link
+ *   <li>q, request id, key: the response to an idempotent write
+ *   <li>t, time (8), the rest of another row's name: marks that row to expire at this time
+ *   <li>w, client id (8): the reply to the client's last blocking command, see {@link
  *       aitta.core.strong.BlockingReplies}
- *   <li>x: number of deleted objects in rows d
- *   <li>y: what is known of readers' places
- *   <li>z: number after the last change, see {@link aitta.core.strong.ChangeIndex#next}
+ *   <li>x: the number of d rows
+ *   <li>y: the history against which feed cursors are validated
+ *   <li>z: the id that follows the last change, see {@link aitta.core.strong.ChangeIndex#next}
  * </ul>
  *
- * <p>What earlier versions of Aitta could not read gets another letter.
+ * <p>A row format that earlier versions of Aitta cannot read must get a new letter.
  */
 public final class Layout {
   public static final byte[] OBJECTS = {0, 'S', 'o'};
@@ -61,10 +62,13 @@ public final class Layout {
   private static final byte[] DELETED = {0, 'S', 'd'};
   public static final byte[] WAITERS = {0, 'S', 'w'};
 
-  /** Prefixes of the rows that belong to a generation. */
+  /**
+   * The prefixes of the rows that hold an object's fields and indexes, all of which are keyed by
+   * the object's generation.
+   */
   public static final List<byte[]> OF_GENERATIONS = List.of(FIELDS, NUMBERS, COUNTS, TRIE_NODES);
 
-  /** Bytes that all names begin with. */
+  /** The length of the namespace prefix that all row names share. */
   private static final int SPACE = 2;
 
   private static final int PREFIX = 3;
@@ -75,18 +79,18 @@ public final class Layout {
     return joined(objects(key.bucket()), key.name());
   }
 
-  /** Start of the rows of a bucket's objects. */
+  /** Returns the prefix of a bucket's object rows. */
   public static byte[] objects(String bucket) {
     return joined(OBJECTS, (bucket + '\0').getBytes(StandardCharsets.US_ASCII));
   }
 
-  /** Decodes the key from its object's row. */
+  /** Decodes the key from the name of an object's row. */
   public static Key keyOf(byte[] row) {
     String bucket = bucketOf(row);
     return new Key(bucket, Arrays.copyOfRange(row, PREFIX + bucket.length() + 1, row.length));
   }
 
-  /** Decodes the bucket from rows that begin with one. */
+  /** Decodes the bucket from a row name in which the bucket follows the prefix. */
   public static String bucketOf(byte[] row) {
     int zero = PREFIX;
     while (row[zero] != 0) {
@@ -105,7 +109,7 @@ public final class Layout {
     return row;
   }
 
-  /** Start of the rows that list a bucket's changes. */
+  /** Returns the prefix of a bucket's rows in the change index. */
   public static byte[] changes(String bucket) {
     return joined(CHANGES, (bucket + '\0').getBytes(StandardCharsets.US_ASCII));
   }
@@ -114,17 +118,17 @@ public final class Layout {
     return numbered(changes(bucket), number);
   }
 
-  /** Decodes the number of a change, which ends the name of a row. */
+  /** Decodes the change id in the last 8 bytes of a row name. */
   public static long changeOf(byte[] row) {
     return ByteBuffer.wrap(row).getLong(row.length - Long.BYTES);
   }
 
-  /** Whether a row names a change, and so is there once at most. */
+  /** Returns whether a row is named by a change id. Such a row is created at most once. */
   static boolean isOfChange(byte[] row) {
     return row[PREFIX - 1] == CHANGES[PREFIX - 1] || row[PREFIX - 1] == DELETED_LAST[PREFIX - 1];
   }
 
-  /** Row with the answer to a write that may be repeated. */
+  /** Returns the name of the row that stores the response to an idempotent write. */
   public static byte[] request(String id, Key key) {
     Key bounded = key.isPart() ? key.part(key.kind(), FieldNames.sortKey(key.part())) : key;
     Output out = new Output(64 + key.name().length + bounded.part().length);
@@ -132,7 +136,7 @@ public final class Layout {
     return out.toBytes();
   }
 
-  /** Joins a number and the rest of a name to a prefix. */
+  /** Builds a row name from a prefix, an 8-byte number and a suffix. */
   public static byte[] numbered(byte[] prefix, long number, byte[] rest) {
     return ByteBuffer.allocate(prefix.length + Long.BYTES + rest.length)
         .put(prefix)
@@ -149,17 +153,17 @@ public final class Layout {
     return ByteBuffer.wrap(row).getLong(PREFIX);
   }
 
-  /** Decodes what stands behind the number. */
+  /** Returns the suffix that follows the prefix and the 8-byte number in a row name. */
   public static byte[] restOf(byte[] row) {
     return Arrays.copyOfRange(row, PREFIX + Long.BYTES, row.length);
   }
 
-  /** Row that says when another one ends. */
+  /** Returns the name of the expiry index row that makes {@code row} expire at the given time. */
   public static byte[] end(long millis, byte[] row) {
     return numbered(TIMES, millis, Arrays.copyOfRange(row, SPACE, row.length));
   }
 
-  /** Decodes which row ends. */
+  /** Returns the name of the row that an expiry index row refers to. */
   public static byte[] endingRow(byte[] end) {
     return joined(Arrays.copyOf(end, SPACE), restOf(end));
   }
@@ -170,12 +174,15 @@ public final class Layout {
     return row;
   }
 
-  /** Lowest row behind this one. */
+  /** Returns the smallest row name that is greater than {@code row}. */
   public static byte[] next(byte[] row) {
     return Arrays.copyOf(row, row.length + 1);
   }
 
-  /** Lowest row behind all that begin with a prefix, which has a byte below 255. */
+  /**
+   * Returns the smallest row name that is greater than all names with this prefix. The prefix must
+   * contain a byte below 255.
+   */
   public static byte[] behind(byte[] prefix) {
     int length = prefix.length;
     while (prefix[length - 1] == -1) {

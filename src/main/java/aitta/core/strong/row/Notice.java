@@ -2,14 +2,16 @@ package aitta.core.strong.row;
 
 import aitta.core.model.Key;
 
-/** What others are told of once a request is decided. Nothing of it is stored. */
+/**
+ * A notification that subscribers receive once a request is committed. Notifications are never
+ * persisted.
+ */
 public sealed interface Notice {
   /**
-   * A key has changed.
+   * A keyspace notification: a key has changed.
    *
-   * @param kind letter for the kind of event, as the setting {@code notify-keyspace-events} of
-   *     Redis has them
-   * @param event as Redis names it
+   * @param kind the event's class, as a letter of the Redis setting {@code notify-keyspace-events}
+   * @param event the event's name in Redis
    */
   record Changed(Key key, char kind, String event) implements Notice {
     public static Changed expired(Key key) {
@@ -18,10 +20,10 @@ public sealed interface Notice {
   }
 
   /**
-   * A message to those who listen to a channel.
+   * A pub/sub message for the subscribers of a channel.
    *
-   * @param bucket database to which the channel belongs
-   * @param isSharded whether it is a channel of a slot, as clients of a Redis cluster know them
+   * @param bucket the database to which the channel belongs
+   * @param isSharded whether the channel is a shard channel, as in Redis Cluster
    */
   record Published(String bucket, boolean isSharded, byte[] channel, byte[] message)
       implements Notice {}

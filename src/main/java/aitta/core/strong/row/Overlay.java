@@ -6,9 +6,12 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** Changed rows, over others that stay as they are. Reads see the changes. For one thread. */
+/**
+ * An in-memory layer of row changes on top of other rows, which it never modifies. Reads see the
+ * changes. Not thread-safe.
+ */
 public final class Overlay implements Rows {
-  static final byte[] DELETED = new byte[0]; // by identity
+  static final byte[] DELETED = new byte[0]; // A sentinel that is compared by identity.
 
   private final Rows below;
   private final TreeMap<byte[], byte[]> changed = new TreeMap<>(Arrays::compareUnsigned);
@@ -18,16 +21,16 @@ public final class Overlay implements Rows {
     this.below = below;
   }
 
-  /** Takes in what an entry does. */
+  /** Applies the row changes of a log entry to this overlay. */
   public void apply(EntryEffects effects) {
     effects.rows().forEach(row -> put(row.name(), row.value() == null ? DELETED : row.value()));
   }
 
   /**
-   * Changes a row.
+   * Sets or deletes a row.
    *
-   * @param value {@link #DELETED} to delete it
-   * @return its earlier change; null for none
+   * @param value {@link #DELETED} to delete the row
+   * @return the row's previous value in this overlay, or null if the row was unchanged
    */
   byte[] put(byte[] row, byte[] value) {
     if (value != DELETED) {
@@ -37,9 +40,9 @@ public final class Overlay implements Rows {
   }
 
   /**
-   * Takes the last change of a row back.
+   * Rolls a row back to an earlier value.
    *
-   * @param before the one before it; null for none
+   * @param before the row's earlier value in this overlay, or null if the row was unchanged
    */
   void restore(byte[] row, byte[] before) {
     gaps.clear();
@@ -50,7 +53,7 @@ public final class Overlay implements Rows {
     }
   }
 
-  /** Changed rows, each with its value or {@link #DELETED}. */
+  /** Returns the changed rows, each with its value or {@link #DELETED}. */
   SortedMap<byte[], byte[]> changes() {
     return Collections.unmodifiableSortedMap(changed);
   }
@@ -111,25 +114,31 @@ public final class Overlay implements Rows {
   }
 
   /**
-   * Key ranges in which a search has found only deleted rows. Without them, each pop from a queue
-   * would pass all rows that earlier pops in this overlay have deleted.
+   * Caches the key ranges in which a search has found only deleted rows. Without this cache, each
+   * pop from a queue would scan all rows that earlier pops have deleted in this overlay.
    */
   private static final class Gaps {
     private final TreeMap<byte[], byte[]> ends = new TreeMap<>(Arrays::compareUnsigned);
 
-    /** First row from this one on that may be there. */
+    /**
+     * Returns the end of the gap that contains {@code row}, or {@code row} itself if it is in no
+     * gap.
+     */
     byte[] skip(byte[] row) {
       Map.Entry<byte[], byte[]> gap = ends.floorEntry(row);
       return gap != null && Arrays.compareUnsigned(row, gap.getValue()) < 0 ? gap.getValue() : row;
     }
 
-    /** Row before which all rows lie that lie before this one. */
+    /**
+     * Lowers an exclusive upper bound to the start of the gap that precedes it, if there is such a
+     * gap.
+     */
     byte[] skipBack(byte[] row) {
       Map.Entry<byte[], byte[]> gap = ends.lowerEntry(row);
       return gap != null && Arrays.compareUnsigned(row, gap.getValue()) <= 0 ? gap.getKey() : row;
     }
 
-    /** Remembers that there is no row from one on, and before another one. */
+    /** Records that no row exists with {@code from <= name < to}. */
     void add(byte[] from, byte[] to) {
       byte[] first = skipBack(from);
       byte[] end = skip(to);

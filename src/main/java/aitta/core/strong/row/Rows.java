@@ -2,9 +2,12 @@ package aitta.core.strong.row;
 
 import java.util.Arrays;
 
-/** Rows in the order of their unsigned bytes. The arrays are shared and must not be written to. */
+/**
+ * A read-only view of key-value rows, sorted by name in unsigned byte order. The arrays are shared
+ * and must not be modified.
+ */
 public interface Rows {
-  /** A row with its value. */
+  /** A key-value pair, whose key is called the row's name. */
   record Row(byte[] name, byte[] value) {
     public boolean startsWith(byte[] prefix) {
       return name.length >= prefix.length
@@ -12,7 +15,7 @@ public interface Rows {
     }
   }
 
-  /** Value of the row; null if there is none. */
+  /** Returns the value of a row, or null if the row does not exist. */
   byte[] get(byte[] row);
 
   /** Returns the first row with {@code from <= name < to}, or null. */

@@ -6,18 +6,18 @@ import java.util.NoSuchElementException;
 import java.util.function.Function;
 
 /**
- * Rows of a part of the order, one after the other. Rows may change meanwhile: those ahead are
- * shown as they are when it comes to them.
+ * A lazy scan over a range of rows. Rows may change during the scan, and each row is read only when
+ * the scan reaches it.
  *
- * @param from included
- * @param to excluded
- * @param reversed whether to begin with the last
- * @param shown what a row stands for; null leaves it out
+ * @param from the inclusive lower bound
+ * @param to the exclusive upper bound
+ * @param reversed whether to scan in descending order
+ * @param shown maps a row to its result, or to null to skip the row
  */
 public record Scan<T>(Rows rows, byte[] from, byte[] to, boolean reversed, Function<Row, T> shown)
     implements Iterable<T> {
 
-  /** Scans all rows with a prefix. */
+  /** Scans all rows whose names start with {@code prefix}. */
   public static Scan<Row> of(Rows rows, byte[] prefix) {
     return new Scan<>(rows, prefix, Layout.behind(prefix), false, row -> row);
   }

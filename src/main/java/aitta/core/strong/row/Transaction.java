@@ -9,21 +9,23 @@ import java.util.List;
 import java.util.TreeMap;
 
 /**
- * Changes that will be decided together, as one entry of the log, over rows that are decided. Reads
- * see the changes. For one thread.
+ * Buffers row changes on top of the committed rows, to be committed together as one Raft log entry.
+ * Reads see the buffered changes. Not thread-safe.
  */
 public final class Transaction implements Rows {
-  /** Most bytes that an entry changes, names of rows included. */
+  /** Maximum size of the changes in one log entry, including the row names. */
   public static final int MAX_BYTES = 16 << 20;
 
   private static final int CHANGES_BITS = 20;
-  private static final byte[] UNCHANGED = new byte[0]; // by identity, in savepoints
+  // A sentinel in savepoints that is compared by identity.
+  private static final byte[] UNCHANGED = new byte[0];
 
   private final Overlay rows;
   private final long millis;
   private final long writer;
-  private final Deque<TreeMap<byte[], byte[]>> savepoints = new ArrayDeque<>(); // what was there
-  private final long beforeFirst; // id of a change
+  // The previous values of changed rows.
+  private final Deque<TreeMap<byte[], byte[]>> savepoints = new ArrayDeque<>();
+  private final long beforeFirst; // The id just below this entry's first change.
   private long lastChange;
   private final long maxChange;
   private long bytes;
@@ -35,11 +37,15 @@ public final class Transaction implements Rows {
   }
 
   /**
-   * @param decided rows as all earlier entries left them; they stay so until the end
-   * @param entry number of the entry, higher than all before; below 2^43
-   * @param millis time of the entry, ms since 1970; not before that of an earlier one
-   * @param writer writer id for new versions, unique to this range and leader term. It keeps dots
-   *     unique when entry numbers are reused, as in a restored cluster
+   * Starts the transaction for one log entry.
+   *
+   * @param decided the rows as all earlier entries left them. They must not change during the
+   *     transaction
+   * @param entry the entry's number, which is higher than all earlier ones and below 2^43
+   * @param millis the entry's timestamp in epoch milliseconds, not lower than that of an earlier
+   *     entry
+   * @param writer the writer id for new versions, unique to this range and leader term. It keeps
+   *     dots unique when entry numbers are reused, as in a restored cluster
    */
   public Transaction(Rows decided, long entry, long millis, long writer) {
     this.rows = new Overlay(decided);
@@ -50,12 +56,14 @@ public final class Transaction implements Rows {
     this.maxChange = lastChange + (1 << CHANGES_BITS) - 1;
   }
 
-  /** Time of the entry, ms since 1970: the only clock there is. */
+  /**
+   * Returns the log entry's timestamp in epoch milliseconds. Requests must not use any other clock.
+   */
   public long millis() {
     return millis;
   }
 
-  /** Makes an id for a change: higher than all before, in this entry and in earlier ones. */
+  /** Allocates a change id that is higher than all ids in this and earlier log entries. */
   public long nextChange() {
     if (lastChange == maxChange) {
       throw new EntryFullException();
@@ -63,12 +71,12 @@ public final class Transaction implements Rows {
     return ++lastChange;
   }
 
-  /** Id of the last change made. */
+  /** Returns the most recently allocated change id. */
   public long lastChange() {
     return lastChange;
   }
 
-  /** Dot of the last change made. */
+  /** Returns the dot (writer id and change id) of the most recent change. */
   public Dot lastDot() {
     return new Dot(writer, lastChange);
   }
@@ -79,10 +87,10 @@ public final class Transaction implements Rows {
   }
 
   /**
-   * Changes a row.
+   * Sets or deletes a row.
    *
-   * @param value null to delete it
-   * @throws EntryFullException if that is too much for one entry
+   * @param value null to delete the row
+   * @throws EntryFullException if the changes now exceed {@link #MAX_BYTES}
    */
   public void put(byte[] row, byte[] value) {
     byte[] after = value == null ? Overlay.DELETED : value;
@@ -96,7 +104,7 @@ public final class Transaction implements Rows {
     }
   }
 
-  /** Id below which there is no change of this entry. */
+  /** Returns the id just below this log entry's first change id. */
   public long beforeFirst() {
     return beforeFirst;
   }
@@ -111,7 +119,7 @@ public final class Transaction implements Rows {
     }
   }
 
-  /** Changes a small row for which every entry has room. */
+  /** Writes a small bookkeeping row, bypassing the size limit and the savepoints. */
   public void putAnyway(byte[] row, byte[] value) {
     rows.put(row, value);
   }
@@ -126,12 +134,18 @@ public final class Transaction implements Rows {
     return rows.last(from, to);
   }
 
-  /** Begins a part that may be undone by itself. Parts lie in each other. */
+  /**
+   * Opens a savepoint, which must be closed by {@link #keep} or {@link #undo}. Savepoints may be
+   * nested.
+   */
   public void begin() {
     savepoints.push(new TreeMap<>(Arrays::compareUnsigned));
   }
 
-  /** Ends the innermost part; its changes stay, as long as those of the part around it do. */
+  /**
+   * Releases the innermost savepoint. Its changes remain unless an enclosing savepoint is rolled
+   * back.
+   */
   public void keep() {
     TreeMap<byte[], byte[]> before = savepoints.pop();
     if (!savepoints.isEmpty()) {
@@ -139,7 +153,7 @@ public final class Transaction implements Rows {
     }
   }
 
-  /** Ends the innermost part and undoes its changes. */
+  /** Rolls back to the innermost savepoint and releases it. */
   public void undo() {
     savepoints
         .pop()
@@ -156,22 +170,25 @@ public final class Transaction implements Rows {
             });
   }
 
-  /** Whether nothing has changed. Answers may then be given without an entry. */
+  /** Returns whether no row has changed, in which case the responses need no log entry. */
   public boolean isEmpty() {
     return rows.changes().isEmpty();
   }
 
-  /** Size of the changes. */
+  /** Returns the size of the buffered changes, including the row names. */
   public long bytes() {
     return bytes;
   }
 
-  /** Whether work that can go on in a later entry should stop, while one more row still fits. */
+  /**
+   * Returns whether the log entry is half full. Resumable work should then stop, while there is
+   * still room for any single row.
+   */
   public boolean isHalfFull() {
     return bytes > MAX_BYTES / 2;
   }
 
-  /** All changes, for the log. */
+  /** Returns all changes, in the form that is replicated through the Raft log. */
   public EntryEffects effects() {
     List<Row> all = new ArrayList<>(rows.changes().size());
     rows.changes()
@@ -180,7 +197,8 @@ public final class Transaction implements Rows {
               if (value != Overlay.DELETED) {
                 all.add(new Row(row, value));
               } else if (!Layout.isOfChange(row) || Layout.changeOf(row) <= beforeFirst) {
-                all.add(new Row(row, null)); // others have come and gone within this entry
+                // Deletes of index rows that this entry itself created are omitted.
+                all.add(new Row(row, null));
               }
             });
     return new EntryEffects(millis, all);

@@ -21,10 +21,10 @@ import java.util.SortedMap;
 import java.util.function.Supplier;
 
 /**
- * The data of this node that backups save.
+ * Gives backups access to this node's data.
  *
- * @param checkReplayed throws while the tables lack events of the journal, because a backup would
- *     then miss acknowledged writes
+ * @param checkReplayed throws if the journal has not been fully replayed into the state store,
+ *     because a backup would then miss acknowledged writes
  */
 public record BackupSource(
     StateStore store, DataDirectory directory, Supplier<ClusterView> views, Runnable checkReplayed)

@@ -28,16 +28,16 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.AskPattern;
 
 /**
- * The entry point for backups and restores. It starts them for operators, and takes part in those
- * that other nodes coordinate. Thread-safe.
+ * The entry point for backups and restores. It starts them on an operator's request, and takes part
+ * in the backups that other nodes coordinate. This class is thread-safe.
  */
 public final class Backups {
-  private static final Duration KEEPER_ANSWERS = Duration.ofSeconds(5);
+  private static final Duration KEEPER_TIMEOUT = Duration.ofSeconds(5);
 
   private final SettingsClient settings;
   private final NodeBackup backup;
   private final ContinuousBackup continuous;
-  private final BackupCoordinator lead;
+  private final BackupCoordinator coordinator;
   private final RestoreIntake intake;
   private volatile boolean isStarted;
 
@@ -56,7 +56,7 @@ public final class Backups {
     continuous =
         new ContinuousBackup(
             root, identity, settings.current()::backupSchedule, source, Clock.systemUTC());
-    lead =
+    coordinator =
         new BackupCoordinator(
             control,
             (wait, look) -> system.scheduler().scheduleOnce(wait, look, system.executionContext()));
@@ -73,8 +73,9 @@ public final class Backups {
   }
 
   /**
-   * Begins to save. Not before the journal is replayed: after a crash the tables are older than
-   * what was acknowledged, and perhaps than the last save.
+   * Enables backups on this node. Call this method only after the journal has been replayed: after
+   * a crash, the state store lacks acknowledged writes and may even be older than the last
+   * incremental backup.
    */
   public void start() {
     isStarted = true;
@@ -82,9 +83,10 @@ public final class Backups {
   }
 
   /**
-   * Stores the secrets of another ring. Never blocks.
+   * Stores another cluster's secrets, so that this node accepts the context tokens of restored
+   * keys. Never blocks.
    *
-   * @return {@code {}} once they are on disk, else the reason why they are not
+   * @return {@code {}} once the secrets are on disk, or otherwise the reason for the failure
    */
   public static CompletionStage<String> takeSecrets(
       ActorSystem<?> system, ActorRef<RingKeeper.Command> keeper, String document) {
@@ -97,7 +99,7 @@ public final class Backups {
     return AskPattern.<RingKeeper.Command, String>ask(
             keeper,
             replyTo -> new RingKeeper.AddSecrets(secrets, replyTo),
-            KEEPER_ANSWERS,
+            KEEPER_TIMEOUT,
             system.scheduler())
         .thenApply(problem -> problem.isEmpty() ? "{}" : problem)
         .exceptionally(Throwable::toString);
@@ -108,42 +110,47 @@ public final class Backups {
     return share != null ? share : backup.report(name);
   }
 
-  /** Whether a backup still needs the tombstones of a range. */
+  /**
+   * Returns whether a backup still needs the range's tombstones, so that their garbage collection
+   * has to wait.
+   */
   public boolean needs(RangeMessage.ApproveCollection approve) {
     return backup.isRunning() || !continuous.mayCollect(approve.range(), approve.number());
   }
 
-  /** This node's part of the continuous backup, if there is one. */
   public ContinuousBackup continuous() {
     return continuous;
   }
 
-  /** Writes restored and re-imported data into this cluster. */
+  /** Returns the component that writes restored and re-imported data into this cluster. */
   public RestoreIntake intake() {
     return intake;
   }
 
   public CompletionStage<BackupCoordinator.Started> startBackup(String name) {
-    return lead.begin(name);
+    return coordinator.begin(name);
   }
 
   public CompletionStage<BackupCoordinator.Started> schedule(String name, BackupSchedule schedule) {
     BackupSchedule now = settings.current().backupSchedule();
     if (now != null && !now.name().equals(name)) {
       String other =
-          "backup '" + now.name() + "' is saved every " + DurationText.format(now.every());
+          "continuous backup '"
+              + now.name()
+              + "' already runs every "
+              + DurationText.format(now.every());
       return CompletableFuture.completedStage(
           new BackupCoordinator.Started(null, other + "; stop it first"));
     }
     String value = schedule == null ? "" : schedule.toString();
     return settings
         .change(Map.of(RuntimeSetting.BACKUP_SCHEDULE.key(), value))
-        .thenCompose(done -> lead.report(name))
+        .thenCompose(done -> coordinator.report(name))
         .thenApply(report -> BackupCoordinator.started(name, report));
   }
 
   public CompletionStage<BackupReport> backup(String name) {
-    return lead.report(name);
+    return coordinator.report(name);
   }
 
   public CompletionStage<RestoreIntake.Outcome> restore(RestoreBatch batch, boolean merge) {

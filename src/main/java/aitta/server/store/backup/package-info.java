@@ -1,35 +1,38 @@
 /**
- * Backup of a running cluster, and restore into the same or another cluster. Not in Dynamo.
+ * Backs up a running cluster, and restores a backup into the same or another cluster. The Dynamo
+ * paper has no counterpart. The files that one node contributes to a backup are called its
+ * <em>share</em>.
  *
- * <p>The node that receives the request coordinates. Each node prepares, makes a checkpoint of its
- * state, and once all have done so makes a second one. {@link
- * aitta.server.store.backup.full.NodeBackup} makes a node's share, {@link
- * aitta.server.store.backup.full.BackupCoordinator} leads the nodes. Checkpoints are hard links and
- * cost little more than a flush; on another disk the files are copied, which may take hours. A node
- * drops out once its copy stands still.
+ * <p>A full backup is coordinated by the node that receives the request. Each node prepares and
+ * takes a checkpoint of its state. Once all nodes have done so, each takes a second checkpoint.
+ * {@link aitta.server.store.backup.full.NodeBackup} writes a node's share, and {@link
+ * aitta.server.store.backup.full.BackupCoordinator} drives the steps. Checkpoints are hard links
+ * and cost little more than a flush. If the backup is on another disk, the files are copied, which
+ * may take hours. A node drops out of the backup if its copy stalls.
  *
- * <p>A continuous backup needs no coordinator: {@link
- * aitta.server.store.backup.continuous.ContinuousBackup} saves what a node's replicas list as
- * changed since the last time, into a file that is never changed. Everything in it joins, like
- * replicas, so files of any times and nodes are merged by the same code: to fold old ones, and to
- * restore.
+ * <p>A continuous backup needs no coordinator. At each interval, {@link
+ * aitta.server.store.backup.continuous.ContinuousBackup} writes the keys that changed on the node
+ * to an immutable file, an incremental backup. These files merge in the same way as replicas, so
+ * compaction and restore use the same code for files from any time and any node.
  *
  * <p>Invariants:
  *
  * <ul>
- *   <li>A backup has everything acknowledged before it began. Data that moves between nodes during
- *       the backup is in the first checkpoint of the old node or the second one of the new node.
- *       The first is deleted if nothing can have left.
- *   <li>No tombstones are collected during a backup, so saved replicas differ by one collection at
- *       most. While a continuous one goes on, a range has its next collection once all owners have
- *       saved the last. What a collection has deleted is saved, too, and deletes it in the replicas
- *       that miss it. Those that miss two are left out.
- *   <li>A restore joins what all nodes have of a range before it sends anything: a delete that one
- *       of them knows meets the value that another has.
+ *   <li>A backup contains every write that was acknowledged before the backup began. Data that
+ *       moves between nodes during the backup is in the old node's first checkpoint or in the new
+ *       node's second checkpoint. A node deletes its first checkpoint if no data can have left the
+ *       node.
+ *   <li>No tombstones are garbage-collected during a full backup, so the saved replicas differ by
+ *       at most one collection. During a continuous backup, a range starts its next collection only
+ *       after all owners have backed up the previous one. The list of collected keys is backed up
+ *       too, and removes those keys from a replica that missed the collection. A restore skips a
+ *       replica that missed two collections.
+ *   <li>A restore merges all nodes' replicas of a range before it sends any key, so a tombstone on
+ *       one node supersedes the value on another.
  *   <li>A share gets its final name only once it is complete and on disk.
  *   <li>A restored key keeps its versions if it is new to the cluster. Otherwise its values become
  *       new versions, unless the operator asks for a merge; see {@link
- *       aitta.server.store.backup.restore.KeyRestorer}. Repeating a restore does no harm.
+ *       aitta.server.store.backup.restore.KeyRestorer}. Restoring is idempotent.
  *   <li>Reading a backup never writes to its folder.
  * </ul>
  */

@@ -39,7 +39,7 @@ class ObjectRequestExecutorTest {
   private final DecidedRows decided = new DecidedRows();
 
   @Test
-  void writeReplacesWhatIsThereAndItsDotNamesTheVersion() {
+  void writeReplacesTheValueAndReturnsTheNewVersionsDot() {
     put(KEY, "one");
     Outcome.WriteDone done = (Outcome.WriteDone) put(KEY, "two");
     Outcome.ReadDone read = read(KEY);
@@ -50,7 +50,7 @@ class ObjectRequestExecutorTest {
   }
 
   @Test
-  void contextMustNameTheLastChangeOfTheObject() {
+  void writeWithAStaleContextIsRejected() {
     ClientContext nothing = read(KEY).siblings().seen();
     ClientContext first = ((Outcome.WriteDone) put(KEY, "one")).seen();
     assertRefused(write(KEY, "two", new Supersedes.Exactly(nothing), null), "one");
@@ -61,7 +61,7 @@ class ObjectRequestExecutorTest {
   }
 
   @Test
-  void contextOfAFieldDoesNotCoverAnOlderOneThatARenamingHasBrought() {
+  void fieldContextIsRejectedAfterARenameBringsInAnOlderVersion() {
     Key other = Key.of("b", "next cart");
     put(other.inMap("rye"), "older");
     ClientContext seen = ((Outcome.WriteDone) put(KEY.inMap("rye"), "newer")).seen();
@@ -70,17 +70,18 @@ class ObjectRequestExecutorTest {
   }
 
   @Test
-  void contextOfWhatAnotherHasDeletedDoesNotBringItBack() {
+  void staleContextDoesNotResurrectADeletedKey() {
     ClientContext seen = ((Outcome.WriteDone) put(KEY, "one")).seen();
     ClientContext deleted = ((Outcome.WriteDone) write(KEY, null, ALL, null)).seen();
     assertThat(write(KEY, "two", new Supersedes.Exactly(seen), null))
         .isInstanceOf(Outcome.PreconditionFailed.class);
-    assertDone(write(KEY, null, new Supersedes.Exactly(seen), null)); // it is gone anyway
+    // A delete succeeds, because the key is already absent.
+    assertDone(write(KEY, null, new Supersedes.Exactly(seen), null));
     assertDone(write(KEY, "two", new Supersedes.Exactly(deleted), null));
   }
 
   @Test
-  void changesAreNamedAsClientsOfRedisKnowThem() {
+  void writesEmitRedisKeyspaceNotifications() {
     Key field = KEY.part(PartKind.MAP, new byte[] {'f'});
     List<Request> requests =
         List.of(
@@ -102,7 +103,7 @@ class ObjectRequestExecutorTest {
   }
 
   @Test
-  void aListIsShownAndKeepsItsKind() {
+  void listIsReadableAndRejectsMapWrites() {
     decided.run(store -> store.list(KEY).addLast(new byte[] {1}));
     Outcome.WrongKind aList = new Outcome.WrongKind("a list");
     Request.ReadParts parts =
@@ -128,7 +129,7 @@ class ObjectRequestExecutorTest {
   }
 
   @Test
-  void aSavedListIsWrittenElementByElement() {
+  void listIsRestoredElementByElement() {
     decided.run(
         store -> {
           store.list(KEY).addLast(new byte[] {'b'});
@@ -151,7 +152,7 @@ class ObjectRequestExecutorTest {
   }
 
   @Test
-  void conditionsSeeFieldsAndAContextNamesTheirLastChange() {
+  void fieldWritesAffectThePreconditionsAndContextOfTheirObject() {
     put(KEY.inMap("a"), "1");
     ClientContext seen = read(KEY).siblings().seen();
     assertThat(read(KEY).hasFields()).isTrue();
@@ -174,7 +175,7 @@ class ObjectRequestExecutorTest {
   }
 
   @Test
-  void fieldsOfAnotherKindAreRefusedButNotTheirDelete() {
+  void wrongTypeFieldWriteIsRejectedButDeleteIsANoOp() {
     put(KEY.inSet("a"), "");
     assertThat(put(KEY.inMap("a"), "1")).isEqualTo(new Outcome.WrongKind("a set"));
     assertDone(write(KEY.inMap("a"), null, ALL, null));
@@ -183,7 +184,7 @@ class ObjectRequestExecutorTest {
   }
 
   @Test
-  void additionIsToldItsExactSumAndARepetitionTheSame() {
+  void incrementReturnsTheExactSumAndItsRetryIsIdempotent() {
     assertThat(text(add(KEY, "0.1", ""))).isEqualTo("0.1");
     Outcome first = add(KEY, "0.2", "id");
     assertThat(text(first)).isEqualTo("0.3");
@@ -195,7 +196,7 @@ class ObjectRequestExecutorTest {
   }
 
   @Test
-  void repeatedWritesHaveTheFirstAnswerForTenMinutes() {
+  void retriedWriteReturnsTheOriginalResponseForTenMinutes() {
     Request.Write write = request(KEY, content("one", 0), ALL, null).withId("id");
     Request.Write delete = request(KEY, null, ALL, null).withId("other");
     Outcome first = run(write);
@@ -214,7 +215,7 @@ class ObjectRequestExecutorTest {
   }
 
   @Test
-  void touchChangesOnlyWhenTheObjectEnds() {
+  void touchChangesOnlyTheExpiry() {
     Precondition exists = Precondition.SomethingLive.INSTANCE;
     long end = decided.millis + 100;
     assertThat(run(request(KEY, Content.present(end), ALL, exists)))
@@ -225,11 +226,11 @@ class ObjectRequestExecutorTest {
     assertThat(read(KEY).siblings().versions().get(0).expiresAtMillis()).isEqualTo(end);
     decided.millis = end;
     assertThat(read(KEY).siblings().isEmpty()).isTrue();
-    assertThat(decided.ofObjects()).isEmpty(); // a read deletes what it says is gone
+    assertThat(decided.ofObjects()).isEmpty(); // The read has deleted the expired object.
   }
 
   @Test
-  void fieldsProlongTheLifeOfTheirObject() {
+  void fieldWriteExtendsButNeverShortensTheObjectsTtl() {
     long end = decided.millis + 100;
     run(request(KEY.inMap("a"), content("1", end), ALL, null));
     run(request(KEY.inMap("b"), content("2", end - 50), ALL, null));
@@ -238,7 +239,7 @@ class ObjectRequestExecutorTest {
   }
 
   @Test
-  void additionToAFieldProlongsTheLifeOfItsObject() {
+  void fieldIncrementSetsTheObjectsTtl() {
     long end = decided.millis + 100;
     put(KEY.inMap("a"), "1");
     Content number = content("2", end);
@@ -248,7 +249,7 @@ class ObjectRequestExecutorTest {
   }
 
   @Test
-  void pageOfFieldsHasAContextThatNamesTheLastChange() {
+  void contextFromAPageOfFieldsIsValidUntilTheObjectChanges() {
     put(KEY.inMap("a"), "1");
     ClientContext first = pageOfFields().object();
     write(KEY.inMap("b"), null, ALL, null);
@@ -266,7 +267,7 @@ class ObjectRequestExecutorTest {
   }
 
   @Test
-  void severalRequestsAreDoneTogetherOrNot() {
+  void batchIsAtomic() {
     Key other = Key.of("b", "other");
     Request.Write put = request(KEY, content("one", 0), ALL, null);
     Request.Write fails =
@@ -285,7 +286,7 @@ class ObjectRequestExecutorTest {
   }
 
   @Test
-  void eachOfSeveralRequestsSeesThoseBeforeIt() {
+  void requestInABatchSeesEarlierRequests() {
     put(KEY, "old");
     Key cart = Key.of("b", "cart");
     Request.Write add =
@@ -299,7 +300,7 @@ class ObjectRequestExecutorTest {
   }
 
   @Test
-  void severalRequestsReadNoMoreThanOneAnswerHolds() {
+  void batchThatReadsTooManyBytesIsRejected() {
     put(KEY, "x".repeat((int) ObjectRequestExecutor.MAX_READ_BYTES / 3));
     Request.Write write = request(Key.of("b", "other"), content("two", 0), ALL, null);
     Request read = reading(KEY);
@@ -339,7 +340,7 @@ class ObjectRequestExecutorTest {
   }
 
   @Test
-  void lockLastsByTheTimeOfTheLogWhateverTheClockOfTheNodeThatWasAsked() {
+  void lockTtlUsesLogTimeDespiteASlowCoordinatorClock() {
     Content behind = content("mine", 0).lasting(Duration.ofSeconds(30), decided.millis - 600_000);
     assertDone(run(request(KEY, behind, Supersedes.Nothing.INSTANCE, null)));
     assertRefused(run(request(KEY, behind, Supersedes.Nothing.INSTANCE, null)), "mine");

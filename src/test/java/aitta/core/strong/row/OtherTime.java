@@ -4,16 +4,16 @@ import aitta.core.strong.ObjectStore;
 import aitta.core.strong.row.Rows.Row;
 import java.util.function.Function;
 
-/** Runs requests as if their entry had another time. */
+/** Lets tests run a request with a timestamp other than that of its log entry. */
 public final class OtherTime {
   private static final int MOST_IN_ENTRY = 1_000;
 
   private OtherTime() {}
 
   /**
-   * Runs a request on objects.
+   * Runs {@code work} at the time {@code millis} and copies its changes into {@code objects}.
    *
-   * @param number of the request within its entry
+   * @param number the request's index within its log entry
    */
   public static <T> T run(
       ObjectStore objects, int number, long millis, Function<ObjectStore, T> work) {

@@ -11,22 +11,21 @@ import aitta.core.strong.row.Rows.Row;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Lists a range within a transaction, as a node lists its table. */
+/** Lists a range within a transaction for tests, in the same way as a node lists its table. */
 public final class RangePages {
-  /** Most bytes that are read for a page: values count also where only names are wanted. */
+  /** Maximum number of bytes read for one page. Values count even if only names are requested. */
   private static final long MAX_READ_BYTES = 16L << 20;
 
   private RangePages() {}
 
   /**
-   * Lists a page.
-   *
-   * @return shorter than asked for where it would read too much, and empty then at times
+   * Lists one page. The page is shorter than requested, or even empty, if it reaches {@link
+   * #MAX_READ_BYTES}.
    */
   public static ListOutcome.Page page(ObjectStore objects, ListRequest request) {
     List<ListEntry> entries = new ArrayList<>();
     if (request.show() == Show.CONFLICTS) {
-      return new ListOutcome.Page(entries, null); // there are never any
+      return new ListOutcome.Page(entries, null); // Strong buckets have no conflicts.
     }
     boolean ofBuckets = request.show() == Show.BUCKETS || request.show() == Show.SIZES;
     byte[] index = ofBuckets ? Layout.SIZES : Layout.OBJECTS;
@@ -69,7 +68,7 @@ public final class RangePages {
     return RangeListing.entry(name, row.value(), show, 0);
   }
 
-  /** Makes the entry of an object; null if it has just ended. */
+  /** Builds the listing entry of an object, or returns null if the object has expired. */
   private static ListEntry object(String name, Row row, ObjectStore objects, Show show) {
     StoredObject object = objects.live(Layout.keyOf(row.name()), row.value());
     return object == null ? null : RangeListing.of(name, object, show);

@@ -51,7 +51,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Writes and reads the shares of two nodes, with real stores. */
+/** Writes and reads full backups of two nodes that have real state stores. */
 class BackupTest {
   private static final Key KEY = Key.of("barn", "rye");
   private static final Dot ONE = new Dot(-5, 1);
@@ -130,9 +130,12 @@ class BackupTest {
     }
   }
 
-  /** A restore that wrote the replica's value as a new version would undo the delete. */
+  /**
+   * If the restore wrote the replica's value as a new version, it would undo the delete that only
+   * the hint holds.
+   */
   @Test
-  void aDeleteInAHintIsJoinedWithTheReplicas() throws IOException {
+  void tombstoneInAHintIsMergedWithTheReplicas() throws IOException {
     n1.put(KEY, siblings(ONE));
     Siblings deleted =
         siblings(ONE).write(siblings(ONE).context(), Version.tombstone(TWO, 1L << 41, false));
@@ -153,7 +156,8 @@ class BackupTest {
     Key odd = new Key("barn", new byte[] {0, -1});
     n1.put(odd, siblings(ONE));
     save("monday");
-    n1.put(Key.of("barn", "later"), siblings(ONE)); // written after the backup, so not in it
+    // This write comes after the backup and must not appear in it.
+    n1.put(Key.of("barn", "later"), siblings(ONE));
     assertThat(read("monday"))
         .isEqualTo(
             Map.of(
@@ -169,7 +173,7 @@ class BackupTest {
   }
 
   @Test
-  void strongObjectsAreThoseOfTheNewestLogWithAllItsEntries() throws IOException {
+  void strongObjectsComeFromTheNewestRaftLogIncludingUnappliedEntries() throws IOException {
     byte[] old = {1};
     byte[] acknowledged = {2};
     Key fields = Key.of("strong", "map");
@@ -179,7 +183,8 @@ class BackupTest {
       log.append(objects -> objects.setValue(KEY, old, 0));
       log.append(objects -> objects.fields(fields, ObjectType.MAP).put(old, old));
     }
-    two.append(objects -> objects.setValue(KEY, acknowledged, 0)); // on disk, not yet applied
+    // This entry is on disk but not yet applied.
+    two.append(objects -> objects.setValue(KEY, acknowledged, 0));
     one.append(objects -> objects.setValue(KEY, acknowledged, 0));
     two.append(objects -> objects.delete(Key.of("strong", "none")));
     two.append(objects -> objects.setValue(Key.of("strong", "over"), old, 1_001));
@@ -190,7 +195,7 @@ class BackupTest {
   }
 
   @Test
-  void partsOfStrongObjectsThatWereOnTheirWayAreNotTakenForAll() throws IOException {
+  void partiallyTransferredStrongReplicaIsNotTreatedAsComplete() throws IOException {
     byte[] value = {1};
     new WrittenRaftLog(n1.store(), 5).append(objects -> objects.setValue(KEY, value, 0));
     WrittenRaftLog copying = new WrittenRaftLog(n2.store(), 5);
@@ -206,7 +211,7 @@ class BackupTest {
   }
 
   @Test
-  void aRangeThatLeavesBetweenTheCheckpointsIsSaved() throws IOException {
+  void rangeHandedOffBetweenTheCheckpointsIsBackedUp() throws IOException {
     n1.put(KEY, siblings(ONE));
     n1.backup.prepare("monday");
     n1.backup.firstCheckpoint("monday");
@@ -233,7 +238,7 @@ class BackupTest {
   }
 
   @Test
-  void aBackupWhoseCopyHangsCanBeGivenUp() throws IOException {
+  void backupWhoseCopyHangsCanBeAborted() throws IOException {
     n1.duringCheckpoint =
         meanwhile -> {
           meanwhile.run();
@@ -266,14 +271,15 @@ class BackupTest {
   }
 
   @Test
-  void aFolderThatHangsHoldsUpNoOtherStep() throws Exception {
+  void hangingFolderDoesNotBlockOtherSteps() throws Exception {
     n1.save("monday", "n1");
     Path manifest = backups.resolve("monday/n1").resolve(Manifest.FILE);
     byte[] content = Files.readAllBytes(manifest);
     Files.delete(manifest);
     assertThat(new ProcessBuilder("mkfifo", manifest.toString()).start().waitFor()).isZero();
     CompletableFuture<String> hanging = ask(BackupSteps.REPORT, "monday");
-    try (OutputStream pipe = Files.newOutputStream(manifest)) { // opens once the other reads
+    // Opening the pipe blocks until the report step opens it for reading.
+    try (OutputStream pipe = Files.newOutputStream(manifest)) {
       assertThat(ask(BackupSteps.PREPARE, "tuesday").join()).isEqualTo("{}");
       assertThat(ask(BackupSteps.REPORT, "tuesday").join()).contains("\"running\"");
       assertThat(hanging).isNotDone();
@@ -291,7 +297,7 @@ class BackupTest {
   }
 
   @Test
-  void anAbandonedBackupEnds() throws IOException {
+  void backupTimesOutWithoutItsCoordinator() throws IOException {
     n1.backup.prepare("monday");
     now = now.plus(Duration.ofMinutes(11));
     assertThat(n1.backup.isRunning()).isFalse();
@@ -302,7 +308,7 @@ class BackupTest {
   }
 
   @Test
-  void remainsOfACrashAreReportedAndDeleted() throws IOException {
+  void unfinishedFolderAfterACrashIsReportedAndDeleted() throws IOException {
     n1.put(KEY, siblings(ONE));
     n1.backup.prepare("monday");
     n1.backup.firstCheckpoint("monday");
@@ -334,7 +340,7 @@ class BackupTest {
   }
 
   @Test
-  void everyTruncatedOrMissingFileIsNamed() throws IOException {
+  void errorNamesEachTruncatedOrMissingFile() throws IOException {
     n1.put(KEY, siblings(ONE, new byte[100_000]));
     n1.save("monday", "n1");
     Path share = backups.resolve("monday/n1");
@@ -356,7 +362,7 @@ class BackupTest {
     assertThat(read("monday")).hasSize(1);
   }
 
-  /** Whether the file is a log of RocksDB, which has no data. */
+  /** Returns whether the file is a RocksDB log file, which holds none of the backup's data. */
   private static boolean isLog(Path file) {
     String name = file.getFileName().toString();
     return name.startsWith("LOG") || name.endsWith(".log");
@@ -369,7 +375,7 @@ class BackupTest {
   }
 
   @Test
-  void aFlippedBitInAnyDataFileIsFoundAndTheFileNamed() throws IOException {
+  void verificationNamesTheFileWithAFlippedBit() throws IOException {
     n1.put(KEY, siblings(ONE, new byte[100_000]));
     for (int i = 0; i < 200; i++) {
       n1.put(Key.of("barn", "k" + i), siblings(ONE));
@@ -419,7 +425,7 @@ class BackupTest {
   }
 
   @Test
-  void sharesOfDifferentBackupsAreRefusedAndMissingOnesNamed() throws IOException {
+  void rejectsMixedBackupsAndReportsMissingNodes() throws IOException {
     save("monday");
     save("tuesday");
     assertThatThrownBy(
@@ -438,12 +444,12 @@ class BackupTest {
   }
 
   @Test
-  void aReplicaThatMissesTwoCollectionsIsSkipped() throws IOException {
+  void skipsReplicaThatMissedTwoTombstoneCollections() throws IOException {
     TableId table = SavedNode.table(KEY);
     Siblings dead = dead();
     n1.put(KEY, dead);
     n1.collected(table, 4, List.of(new DeadKey(KEY, dead.digest())));
-    n2.put(KEY, siblings(ONE)); // without the delete
+    n2.put(KEY, siblings(ONE)); // n2 has missed the delete.
     n2.collected(table, 2, List.of());
     n2.put(TableId.inEpoch((KEY.range(16) + 1) % 16, 1), KEY, siblings(ONE));
     save("monday");
@@ -456,7 +462,7 @@ class BackupTest {
   }
 
   @Test
-  void whatTheLastCollectionDeletedIsNotBroughtBackByAReplicaThatMissesIt() throws IOException {
+  void replicaThatMissedOneTombstoneCollectionDoesNotResurrectKeys() throws IOException {
     TableId table = SavedNode.table(KEY);
     Siblings dead = dead();
     for (Siblings held : List.of(dead, siblings(ONE))) {
@@ -467,7 +473,7 @@ class BackupTest {
       save(name);
       assertThat(read(name)).isEmpty();
     }
-    n2.put(KEY, dead.join(siblings(THREE))); // written later
+    n2.put(KEY, dead.join(siblings(THREE))); // A new version is written after the delete.
     save("later");
     assertThat(read("later").get(KEY).versions())
         .hasSize(1)

@@ -41,7 +41,10 @@ class EarlierFormatTest {
         .hasMessageContainingAll(file.toString(), "format 1", "aitta export", "aitta import");
   }
 
-  /** A new base in the same folder would make compaction delete the old files. */
+  /**
+   * The folder holds a backup in an old format. A new base in the same folder would make compaction
+   * delete those files.
+   */
   @Test
   void continuousBackupDoesNotWriteIntoTheFolder() throws IOException {
     Path file = copy(INCREMENT);

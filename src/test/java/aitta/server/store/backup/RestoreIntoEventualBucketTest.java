@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The backup of a strong bucket is merged into an eventual bucket that already has keys. */
+/** Tests merging the backup of a strong bucket into an eventual bucket that already has keys. */
 class RestoreIntoEventualBucketTest {
   @RegisterExtension static final RunningEdge EDGE = RunningEdge.start();
 
@@ -76,7 +76,7 @@ class RestoreIntoEventualBucketTest {
   }
 
   @Test
-  void aRefusalByTheNodeIsReportedInTheSameWay() {
+  void reportsWhenTheNodeRequiresAStrongBucket() {
     EDGE.backend.administration.intake =
         batch ->
             CompletableFuture.completedStage(

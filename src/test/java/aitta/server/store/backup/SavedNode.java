@@ -30,7 +30,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.function.Consumer;
 
-/** Node with a real store, to be backed up. */
+/** A test node with a real state store, which serves as the source of backups. */
 public final class SavedNode implements ContinuousBackup.Source, AutoCloseable {
   public static final int RANGES = 16;
   private static final byte[] PLACES = {0, 'p'};
@@ -41,10 +41,13 @@ public final class SavedNode implements ContinuousBackup.Source, AutoCloseable {
   private final String name;
   public volatile boolean diskFull;
 
-  /** Called with what ends the copy by throwing. */
+  /**
+   * A hook that runs during each checkpoint. It receives the progress callback, which throws if the
+   * backup was aborted.
+   */
   volatile Consumer<Runnable> duringCheckpoint = meanwhile -> {};
 
-  /** Starts of the replicas' logs. */
+  /** The feed history that is stored with each replica. A test changes it to simulate a restart. */
   public KnownPlaces places = KnownPlaces.NONE.started(7, 0);
 
   private long events;
@@ -80,7 +83,10 @@ public final class SavedNode implements ContinuousBackup.Source, AutoCloseable {
         RowChange.put(change.toBytes(), row));
   }
 
-  /** Row of a collection; the replica has a record with the same components. */
+  /**
+   * The stored form of a tombstone garbage collection. It mirrors the record that the real replica
+   * uses.
+   */
   private record Collection(long number, long proposal, List<DeadKey> keys) {}
 
   /**

@@ -29,30 +29,33 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Takes part in the cluster's continuous backup: saves what has changed on this node, again and
- * again, and folds what is old. Whatever fails, the node goes on serving, and the next save has it.
+ * Runs this node's side of the continuous backup: it periodically writes an incremental backup of
+ * the keys that changed, and compacts old files. If an incremental backup fails, the node keeps
+ * serving requests, and the next one includes the missed changes.
  *
- * <p>The folder may be on a network disk that hangs for good, so saving and folding have a thread
- * each, for which nobody waits.
+ * <p>The backup folder may be on a network disk that hangs forever. Backup and compaction therefore
+ * each have a dedicated thread, which no other thread waits for.
  */
 public final class ContinuousBackup implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ContinuousBackup.class);
 
-  /** Longest time until a new schedule is seen. */
-  private static final long LOOK_MILLIS = 2_000;
+  /** Interval at which the backup schedule is polled for changes. */
+  private static final long POLL_MILLIS = 2_000;
 
-  private static final long FOLD_SECONDS = 60;
-
-  /** For so long tombstones wait for a node that can't save them. */
-  private static final Duration PATIENCE = Duration.ofDays(1);
+  private static final long COMPACTION_INTERVAL_SECONDS = 60;
 
   /**
-   * What this node has done for the backup.
+   * The longest time for which tombstone garbage collection waits for a node whose backups fail.
+   */
+  private static final Duration MAX_COLLECTION_DELAY = Duration.ofDays(1);
+
+  /**
+   * This node's progress in the continuous backup.
    *
-   * @param savedUntil null before the first save
-   * @param number of the last save that has a file
-   * @param bytes size of the last save
-   * @param failure why the last save failed; null if it did not
+   * @param savedUntil the time of the last incremental backup, or null before the first
+   * @param number the sequence number of the last incremental backup that wrote a file
+   * @param bytes the size of the last incremental backup
+   * @param failure the reason why the last incremental backup failed, or null if it succeeded
    */
   private record Progress(
       String name,
@@ -62,19 +65,19 @@ public final class ContinuousBackup implements AutoCloseable {
       long bytes,
       Map<Integer, SavedPlace> places,
       String failure) {
-    /** Time from which on something may not be saved. */
+    /** Returns the time after which writes may be missing from the backup. */
     Instant unsavedFrom() {
       return savedUntil == null ? begun : savedUntil;
     }
   }
 
-  /** Data of this node that the backup saves. */
+  /** The node's data, as a continuous backup reads it. */
   public interface Source extends NodeBackup.Source {
     SortedMap<TableId, TableMark> marks();
 
     RowStore rows();
 
-    /** Nodes of the ring. */
+    /** Returns the names of the ring's members. */
     List<String> members();
   }
 
@@ -83,25 +86,32 @@ public final class ContinuousBackup implements AutoCloseable {
   private final Supplier<BackupSchedule> schedules;
   private final Source source;
   private final Clock clock;
-  private final ScheduledExecutorService saving = thread("aitta-backup-saving");
-  private final ScheduledExecutorService folding = thread("aitta-backup-folding");
+  private final ScheduledExecutorService backupThread = thread("aitta-backup-saving");
+  private final ScheduledExecutorService compactionThread = thread("aitta-backup-compaction");
   private final Instant started;
-  private volatile Progress progress; // null while there is no backup
+  private volatile Progress progress; // Null while no continuous backup is scheduled.
 
-  /** Damage that compaction has found and the saving thread has not handled yet. */
+  /** Damage that compaction has found and the backup thread has not handled yet. */
   private final AtomicReference<BackupDamagedException> damage = new AtomicReference<>();
 
-  /** Describes the last loss of files for the operator; null if there was none. */
+  /**
+   * Describes the most recent loss of backup files for the operator, or is null if no file was
+   * lost.
+   */
   private volatile String loss;
 
-  private String foldedName; // of the backup that was folded last
-  private long folded; // number of the last save then; for the folding thread
-  private IncrementSaver saver; // null until the folder was read; for the saving thread, as below
+  private String compactedName; // The name of the backup that was compacted last.
+  // The backup's sequence number at the last compaction. Only the compaction thread uses it.
+  private long compacted;
+  // Null until the folder has been read. Only the backup thread uses saver and due.
+  private IncrementSaver saver;
   private Instant due = Instant.EPOCH;
 
   /**
-   * @param root folder of all backups
-   * @param schedules the present schedule; null for none
+   * Creates the service, which stays idle until {@link #start} is called.
+   *
+   * @param root the folder that holds all backups
+   * @param schedules supplies the current schedule, or null if there is none
    */
   public ContinuousBackup(
       Path root,
@@ -121,25 +131,26 @@ public final class ContinuousBackup implements AutoCloseable {
     return Executors.newSingleThreadScheduledExecutor(Daemons.named(name));
   }
 
-  /** Begins to look for work, until {@link #close}. */
+  /** Starts the periodic backups and compactions, which run until {@link #close} is called. */
   public void start() {
-    lookAgain();
-    folding.scheduleWithFixedDelay(this::fold, FOLD_SECONDS, FOLD_SECONDS, TimeUnit.SECONDS);
+    scheduleNextPoll();
+    compactionThread.scheduleWithFixedDelay(
+        this::fold, COMPACTION_INTERVAL_SECONDS, COMPACTION_INTERVAL_SECONDS, TimeUnit.SECONDS);
   }
 
-  private void lookAgain() {
+  private void scheduleNextPoll() {
     long wait = Duration.between(clock.instant(), due).toMillis();
-    boolean isSoon = progress != null && wait < LOOK_MILLIS;
-    saving.schedule(
+    boolean isSoon = progress != null && wait < POLL_MILLIS;
+    backupThread.schedule(
         () -> {
           saveIfDue();
-          lookAgain();
+          scheduleNextPoll();
         },
-        isSoon ? Math.max(1, wait) : LOOK_MILLIS,
+        isSoon ? Math.max(1, wait) : POLL_MILLIS,
         TimeUnit.MILLISECONDS);
   }
 
-  /** Saves what has changed, if it is time to. For one thread. */
+  /** Writes an incremental backup if one is due. Only one thread may call this method. */
   public void saveIfDue() {
     BackupSchedule schedule = schedules.get();
     Instant now = clock.instant();
@@ -162,8 +173,11 @@ public final class ContinuousBackup implements AutoCloseable {
       save(schedule.name());
     } catch (IOException | RuntimeException | LinkageError e) {
       failure = e instanceof BackupDamagedException ? e.getMessage() : e.toString();
-      if (!saving.isShutdown()) {
-        LOG.error("this node can't save for backup '{}': {}", schedule.name(), failure);
+      if (!backupThread.isShutdown()) {
+        LOG.error(
+            "incremental backup failed for '{}' and will be retried at the next interval: {}",
+            schedule.name(),
+            failure);
       }
     }
     Progress before = progress;
@@ -208,36 +222,40 @@ public final class ContinuousBackup implements AutoCloseable {
     return new IncrementFolder(new ShareFolder(root, name, identity.node()).finished());
   }
 
-  /** Folds what is old. For one thread. */
+  /**
+   * Compacts old backup files once enough new ones have accumulated. Only one thread may call this
+   * method.
+   */
   void fold() {
     BackupSchedule schedule = schedules.get();
     Progress now = progress;
-    if (now != null && !now.name().equals(foldedName)) {
-      foldedName = now.name();
-      folded = 0;
+    if (now != null && !now.name().equals(compactedName)) {
+      compactedName = now.name();
+      compacted = 0;
     }
-    boolean isWorthIt = now != null && now.number() >= folded + IncrementFolding.USUAL_WIDTH;
+    boolean isWorthIt = now != null && now.number() >= compacted + IncrementFolding.USUAL_WIDTH;
     if (schedule != null && isWorthIt) {
       try {
         IncrementFolder folder = folder(now.name());
         new IncrementFolding(
                 folder, identity.ranges(), schedule.keep(), IncrementFolding.USUAL_WIDTH)
             .run(now.number(), clock.instant());
-        folded = now.number();
+        compacted = now.number();
       } catch (BackupDamagedException e) {
         damage.set(e);
-        folded = now.number() + 1;
+        compacted = now.number() + 1;
       } catch (IOException | RuntimeException | LinkageError e) {
-        LOG.error("this node can't fold backup '{}': {}", now.name(), e.toString());
+        LOG.error(
+            "compaction of backup '{}' failed and will be retried: {}", now.name(), e.toString());
       }
     }
   }
 
   /**
-   * Whether a replica may delete tombstones. A restore knows of one collection that no file has
-   * yet, and not of two. Never blocks.
+   * Returns whether a replica may garbage-collect tombstones. A restore can cope with one
+   * collection that has not been backed up yet, but not with two. Never blocks.
    *
-   * @param collection number that it would have
+   * @param collection the sequence number that the new collection would have
    */
   public boolean mayCollect(int range, long collection) {
     if (schedules.get() == null) {
@@ -247,16 +265,22 @@ public final class ContinuousBackup implements AutoCloseable {
     Instant last = now == null ? started : now.unsavedFrom();
     SavedPlace saved = now == null ? null : now.places().get(SavedPlace.part(range, false));
     return saved != null && saved.collections() >= collection - 1
-        || clock.instant().isAfter(last.plus(PATIENCE));
+        || clock.instant().isAfter(last.plus(MAX_COLLECTION_DELAY));
   }
 
-  /** Time since everything was saved; null while there is no backup. */
+  /**
+   * Returns the time since the last successful incremental backup, or null if no continuous backup
+   * is scheduled.
+   */
   public Duration age() {
     Progress now = progress;
     return now == null ? null : Duration.between(now.unsavedFrom(), clock.instant());
   }
 
-  /** State of this node's share of a continuous backup; null if it is none. */
+  /**
+   * Returns the state of this node's share of the named continuous backup, or null if there is no
+   * such backup.
+   */
   public BackupReport.Node report(String name) throws IOException {
     IncrementFolder folder = folder(name);
     BackupSchedule schedule = schedules.get();
@@ -271,7 +295,9 @@ public final class ContinuousBackup implements AutoCloseable {
   }
 
   /**
-   * @param now null if nothing is known of the last save
+   * Builds this node's entry in the backup report.
+   *
+   * @param now the current progress, or null if it is unknown
    */
   private BackupReport.Node share(IncrementFolder folder, State state, Progress now) {
     boolean isSaved = now != null && now.savedUntil() != null;
@@ -287,7 +313,7 @@ public final class ContinuousBackup implements AutoCloseable {
 
   @Override
   public void close() {
-    saving.shutdownNow();
-    folding.shutdownNow();
+    backupThread.shutdownNow();
+    compactionThread.shutdownNow();
   }
 }

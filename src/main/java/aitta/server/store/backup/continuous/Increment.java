@@ -15,18 +15,19 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * File of a node's running backup, by its name: what has changed on the node after its save {@code
- * from}, as of its save {@code to}. The first save has everything, so what is {@code from} 0 is a
- * base.
+ * Identifies one file of a node's continuous backup. A node numbers its incremental backups from 1.
+ * The file holds the changes made after backup {@code from}, up to and including backup {@code to}.
+ * A file with {@code from == 0} holds all data and is called a base.
  *
- * @param until time of that save, by the node's clock: it has all from before, and nothing later
+ * @param until the time of backup {@code to} by the node's clock. The file covers the writes before
+ *     that time and no later ones
  */
 record Increment(long from, long to, Instant until) {
   private static final DateTimeFormatter TIME =
       DateTimeFormatter.ofPattern("uuuuMMdd'T'HHmmss.SSS'Z'").withZone(ZoneOffset.UTC);
   private static final Pattern NAME = Pattern.compile("([0-9]{10})-([0-9]{10})-([0-9T.]+Z)\\.zst");
 
-  /** Parses a file's name; empty for other files. */
+  /** Parses a file name. The result is empty if the name is not that of an incremental backup. */
   static Optional<Increment> parse(String fileName) {
     Matcher parts = NAME.matcher(fileName);
     if (!parts.matches()) {
@@ -41,7 +42,10 @@ record Increment(long from, long to, Instant until) {
     }
   }
 
-  /** Whether it is an empty file that says that nothing has changed up to its time. */
+  /**
+   * Returns whether this is an empty marker file, which records that nothing changed up to its
+   * time.
+   */
   boolean isMark() {
     return from == to;
   }
@@ -51,11 +55,12 @@ record Increment(long from, long to, Instant until) {
   }
 
   /**
-   * Finds the fewest files that follow each other and have everything after a save, up to a time.
+   * Finds the shortest chain of consecutive files that covers the changes after backup {@code
+   * from}, up to the time {@code until}.
    *
-   * @param byStart files by {@link #from}
-   * @param from number of that save; 0 for a base and what follows it
-   * @param to number of the last save that may be in them
+   * @param byStart the files, grouped by {@link #from}
+   * @param from the sequence number to start after; 0 to start with a base
+   * @param to the highest sequence number that the chain may include
    */
   static List<Increment> path(
       Map<Long, List<Increment>> byStart, long from, long to, Instant until) {

@@ -17,12 +17,15 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Reads files of a node that follow each other as one. For one thread. */
+/**
+ * Reads a chain of one node's consecutive backup files as if they were a single file. Not
+ * thread-safe.
+ */
 final class IncrementChain implements AutoCloseable {
   private final Path folder;
-  private final List<IncrementReader> readers = new ArrayList<>(); // the newest first
+  private final List<IncrementReader> readers = new ArrayList<>(); // Newest file first.
 
-  /** What the files have of a replica, like one file that was written with the last of them. */
+  /** The merged state of one replica across all files of the chain, as of the newest file. */
   record Replica(Path folder, Section section, SavedRows rows) implements SavedReplica {
     @Override
     public long collections() {
@@ -36,11 +39,11 @@ final class IncrementChain implements AutoCloseable {
   }
 
   /**
-   * Opens the files.
+   * Opens the files of a chain.
    *
-   * @param path from {@link Increment#path}, not empty
-   * @throws aitta.server.store.backup.format.BackupDamagedException if one is missing or damaged;
-   *     names it
+   * @param path a non-empty result of {@link Increment#path}
+   * @throws aitta.server.store.backup.format.BackupDamagedException naming the file, if a file is
+   *     missing or damaged
    */
   IncrementChain(Path folder, List<Increment> path) throws IOException {
     this.folder = folder;
@@ -54,12 +57,12 @@ final class IncrementChain implements AutoCloseable {
     }
   }
 
-  /** Header of the newest file. */
+  /** Returns the header of the newest file. */
   IncrementHeader header() {
     return readers.get(0).header();
   }
 
-  /** Header of a file that has all that these have. */
+  /** Returns the header for the file that results from compacting this chain. */
   IncrementHeader header(String fileName) {
     Manifest since = readers.get(readers.size() - 1).header().manifest();
     return new IncrementHeader(
@@ -67,8 +70,8 @@ final class IncrementChain implements AutoCloseable {
   }
 
   /**
-   * Parts of which the node had a replica with the first or the last file. Others have had new
-   * owners for long, who have saved them.
+   * Returns the parts that the node replicated at the time of the first or the last file. Any other
+   * part moved to new owners long ago, and their backups contain it.
    */
   Set<Integer> held() {
     return Stream.of(readers.get(0), readers.get(readers.size() - 1))
@@ -78,8 +81,8 @@ final class IncrementChain implements AutoCloseable {
   }
 
   /**
-   * Returns what there is of a part; null for nothing. To be called with rising parts; what was
-   * returned before can't be read any more then.
+   * Returns the merged replica of a part, or null if no file contains the part. Parts must be
+   * requested in ascending order, and each call invalidates the previous result.
    */
   Replica replica(int part) throws IOException {
     List<IncrementReader> found = new ArrayList<>();
@@ -121,16 +124,16 @@ final class IncrementChain implements AutoCloseable {
   }
 
   /**
-   * Leaves out of merged objects what was deleted meanwhile: fields that the newest state of their
-   * object lacks, and objects of which nothing is left.
+   * Filters deleted data out of merged strong objects. It drops the fields that are not in their
+   * object's newest state, and the objects that have no field left.
    */
   private static final class StrongRows implements SavedRows {
     private record Found(byte[] row, Siblings siblings) {}
 
     private final SavedRows merged;
-    private long lastChange; // of the present object
-    private Found object; // not shown yet, as it may have nothing
-    private Found field; // to be shown after its object
+    private long lastChange; // The id of the current object's last change.
+    private Found object; // Held back until one of its fields turns out to be live.
+    private Found field; // Returned by the next call, after its object.
     private Found shown;
 
     StrongRows(SavedRows merged) {

@@ -19,21 +19,24 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * Folder of a node's continuous backup: {@code <folder>/<backup>/<node>}. It may be a mounted
- * object store: files are written once, under their final name, and deleted; never renamed or
- * changed.
+ * The folder of one node's continuous backup: {@code <folder>/<backup>/<node>}. It may be a mounted
+ * object store, so files are written once under their final name, and are never renamed or
+ * modified.
  */
 public record IncrementFolder(Path path) {
-  /** Frame that readers of zstd skip, with the length of the file before it. */
+  /**
+   * The start of the trailer that ends each file: a skippable zstd frame, whose payload is the
+   * length of the preceding data.
+   */
   private static final byte[] END = {0x50, 0x2a, 0x4d, 0x18, 8, 0, 0, 0};
 
-  /** Whether a folder has files of a continuous backup. */
+  /** Returns whether a folder contains files of a continuous backup. */
   public static boolean isOne(Path folder) throws IOException {
     return Files.isDirectory(folder) && !new IncrementFolder(folder).list().isEmpty();
   }
 
   void create() throws IOException {
-    Folders.create(path); // it contains secrets
+    Folders.create(path); // The folder holds secrets, so its permissions are restricted.
   }
 
   Path file(Increment one) {
@@ -44,7 +47,7 @@ public record IncrementFolder(Path path) {
     Files.deleteIfExists(file(one));
   }
 
-  /** Names of all files. */
+  /** Lists all incremental backup files in the folder. */
   List<Increment> list() throws IOException {
     try (Stream<Path> files = Files.list(path)) {
       return files
@@ -55,9 +58,10 @@ public record IncrementFolder(Path path) {
   }
 
   /**
-   * Finds the fewest files that have everything up to a time.
+   * Finds the shortest chain of complete files that restores the state at time {@code at}.
    *
-   * @param all names of all files; those that a crash has cut short are removed
+   * @param all all files in the folder. Files that turn out to be truncated are removed from this
+   *     collection
    */
   List<Increment> path(Collection<Increment> all, Instant at) throws IOException {
     while (true) {
@@ -76,15 +80,16 @@ public record IncrementFolder(Path path) {
   }
 
   /**
-   * Returns the most recent span in which any time can be restored. For example, if the files 0-1,
-   * 2-3, 0-4 and 4-5 exist, the span starts with 0-4, because 2-3 is useless without 1-2.
+   * Returns the most recent span in which every point in time can be restored. For example, if the
+   * files 0-1, 2-3, 0-4 and 4-5 exist, the span starts with 0-4, because 2-3 is useless without
+   * 1-2.
    *
    * @return null if nothing can be restored
    */
   TimeSpan span() throws IOException {
     List<Increment> all = new ArrayList<>(list());
     all.sort(Comparator.comparingLong(Increment::to));
-    NavigableMap<Long, Instant> restorable = new TreeMap<>(); // by Increment.to
+    NavigableMap<Long, Instant> restorable = new TreeMap<>(); // Keyed by Increment.to.
     for (Increment one : all) {
       boolean hasPredecessor = one.from() == 0 || restorable.containsKey(one.from());
       if (!one.isMark() && hasPredecessor && isComplete(one)) {
@@ -114,15 +119,15 @@ public record IncrementFolder(Path path) {
   }
 
   /**
-   * Last bytes of a file that was written to its end.
+   * Returns the trailer that marks a file as completely written.
    *
-   * @param length of what is before them
+   * @param length the number of bytes before the trailer
    */
   static ByteBuffer end(long length) {
     return ByteBuffer.allocate(END.length + Long.BYTES).put(END).putLong(length).flip();
   }
 
-  /** Whether a file exists and was written to its end. */
+  /** Returns whether a file exists and ends with a valid trailer. */
   boolean isComplete(Increment one) throws IOException {
     try (SeekableByteChannel channel = Files.newByteChannel(file(one))) {
       long length = channel.size() - END.length - Long.BYTES;
@@ -132,7 +137,7 @@ public record IncrementFolder(Path path) {
       ByteBuffer end = ByteBuffer.allocate(END.length + Long.BYTES);
       channel.position(length);
       while (end.hasRemaining() && channel.read(end) >= 0) {
-        // the rest comes with the next read
+        // Keep reading until the buffer is full.
       }
       return end.flip().equals(end(length));
     } catch (NoSuchFileException e) {

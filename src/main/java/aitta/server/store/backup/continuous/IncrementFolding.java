@@ -12,31 +12,36 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Merges files of a continuous backup, so that a restore has few to read, and replaces those older
- * than what is kept by a new base. Reads nothing but the folder.
+ * Compacts the files of a continuous backup. It merges consecutive files so that a restore has few
+ * to read, and replaces the files older than the retention period with a new base. It reads only
+ * the backup folder.
  *
- * @param keep how far back a restore can go
- * @param width number of files that are merged to one, and of such ones again
+ * @param keep the retention period: how far back a restore can go
+ * @param width the number of files that are merged into one, at each of the two levels
  */
 record IncrementFolding(IncrementFolder folder, int ranges, Duration keep, int width) {
   static final int USUAL_WIDTH = 32;
 
-  /** Bases are written anew when this part of what is kept could be in them. */
-  private static final int PARTS_OF_KEPT = 7;
+  /**
+   * The base is rewritten once that would move it forward by at least the retention period divided
+   * by this number.
+   */
+  private static final int BASES_PER_RETENTION = 7;
 
   /**
-   * Does all that there is to do.
+   * Runs all compactions that are due.
    *
-   * @throws aitta.server.store.backup.format.BackupDamagedException if a file is damaged: then a
-   *     new base is needed
-   * @param saved number of the last save that is complete
+   * @param saved the sequence number of the last complete incremental backup
+   * @throws aitta.server.store.backup.format.BackupDamagedException if a file is damaged, in which
+   *     case a new base is needed
    */
   void run(long saved, Instant now) throws IOException {
     List<Increment> some = next(complete(saved), now.minus(keep));
     while (!some.isEmpty()) {
       Increment merged = merge(some);
       if (merged.from() == 0) {
-        IncrementReader.verify(folder.file(merged)); // nothing else will have what is in it
+        // The new base is about to become the only copy of this data.
+        IncrementReader.verify(folder.file(merged));
         for (Increment old : complete(merged.to())) {
           if (!old.equals(merged)) {
             folder.delete(old);
@@ -51,10 +56,14 @@ record IncrementFolding(IncrementFolder folder, int ranges, Duration keep, int w
     return folder.list().stream().filter(one -> one.to() <= saved && !one.isMark()).toList();
   }
 
-  /** Finds files to merge, after a base or with it; none if there is nothing to do. */
+  /**
+   * Returns the next files to merge, or an empty list if no compaction is due. The files are either
+   * a run of incremental backups, or the base with the files older than the retention period.
+   */
   List<Increment> next(List<Increment> all, Instant kept) {
     Map<Long, List<Increment>> byStart = Increment.byStart(all);
-    // Where there are several bases, a file before the last one is damaged.
+    // Several bases exist only if an older file was damaged, so compaction starts at the newest
+    // base.
     long base =
         byStart.getOrDefault(0L, List.of()).stream().mapToLong(Increment::to).max().orElse(0);
     for (long saves = width; saves <= (long) width * width; saves *= width) {
@@ -73,7 +82,7 @@ record IncrementFolding(IncrementFolder folder, int ranges, Duration keep, int w
     if (old.size() < 2 || old.get(0).to() != base) {
       return List.of();
     }
-    Instant worthIt = old.get(0).until().plus(keep.dividedBy(PARTS_OF_KEPT));
+    Instant worthIt = old.get(0).until().plus(keep.dividedBy(BASES_PER_RETENTION));
     return old.get(old.size() - 1).until().isBefore(worthIt) ? List.of() : old;
   }
 
@@ -103,7 +112,8 @@ record IncrementFolding(IncrementFolder folder, int ranges, Duration keep, int w
     SavedRows rows = replica.rows();
     for (byte[] row = rows.next(); row != null; row = rows.next()) {
       Siblings siblings = rows.siblings();
-      if (!hasNothingBefore || !siblings.versions().isEmpty()) { // else it is forgotten for good
+      // A full copy needs no record of garbage-collected keys.
+      if (!hasNothingBefore || !siblings.versions().isEmpty()) {
         writer.write(row, siblings);
       }
     }

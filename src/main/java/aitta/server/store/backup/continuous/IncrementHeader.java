@@ -7,14 +7,14 @@ import aitta.server.store.backup.format.Manifest;
 import java.util.List;
 
 /**
- * Beginning of an {@link Increment}.
+ * The header of an {@link Increment} file.
  *
- * @param manifest names the file itself as its only one
- * @param places where the next save goes on
+ * @param manifest lists this file as its only file
+ * @param places the position in each replica from which the next incremental backup continues
  */
 public record IncrementHeader(Manifest manifest, ClusterSecrets secrets, List<SavedPlace> places) {
 
-  /** Places as they are written. */
+  /** The serialized form of the header's replica positions. */
   record Places(List<SavedPlace> places) {
     Places {
       places = List.copyOf(places);
@@ -22,13 +22,14 @@ public record IncrementHeader(Manifest manifest, ClusterSecrets secrets, List<Sa
   }
 
   /**
-   * What a file has of one replica; its keys follow.
+   * The header of one replica's section in a backup file. The replica's keys follow it.
    *
    * @param part see {@link SavedPlace#part(int, boolean)}
-   * @param isWhole whether it has all keys of the replica, and earlier files do not matter
-   * @param collections number of tombstone garbage collections that the replica had applied; for
-   *     strong buckets that of the next change: they have none
-   * @param forgotten keys that the last of them has deleted; none if an earlier file has them
+   * @param isWhole whether the section holds all keys of the replica, so that earlier files are not
+   *     needed
+   * @param collections the number of tombstone garbage collections that the replica had applied.
+   *     Strong buckets have none and store the id of their next change here
+   * @param forgotten the keys that the last collection deleted; empty if an earlier file lists them
    */
   record Section(int part, boolean isWhole, long collections, List<DeadKey> forgotten) {
     Section {

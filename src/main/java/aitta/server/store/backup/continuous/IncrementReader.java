@@ -26,12 +26,12 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.List;
 
-/** Reads a file of {@link IncrementWriter} from its beginning to its end. For one thread. */
+/** Sequentially reads a file that {@link IncrementWriter} wrote. Not thread-safe. */
 final class IncrementReader implements AutoCloseable {
-  /** A longer block is damaged: no key with all its versions is this large. */
+  /** A larger block length indicates damage, because no key with all its versions is this large. */
   private static final int MAX_BLOCK_BYTES = 72 << 20;
 
-  /** Reads what a file has; damage is reported with its name. */
+  /** A read operation whose failure is reported as damage to the file. */
   private interface Reading<T> {
     T read() throws IOException;
   }
@@ -40,15 +40,16 @@ final class IncrementReader implements AutoCloseable {
   private final InputStream raw;
   private final IncrementHeader header;
   private DataInputStream in;
-  private Section section; // null behind the last one
+  private Section section; // Null after the last section.
   private boolean isInSection;
-  private Input entry; // behind the name of the current key's row
+  private Input entry; // The current block, positioned after the row name.
 
   /**
-   * Opens a file.
+   * Opens a file and reads its header.
    *
-   * @throws BackupDamagedException if it is missing, damaged, or another one than its name says
-   * @throws BackupFormatException if this version cannot read it
+   * @throws BackupDamagedException if the file is missing or damaged, or its header does not match
+   *     its name
+   * @throws BackupFormatException if this version cannot read the file
    */
   IncrementReader(Path file) throws IOException {
     NativeLibrary.ZSTD.load();
@@ -68,16 +69,16 @@ final class IncrementReader implements AutoCloseable {
   }
 
   /**
-   * Reads a whole file.
+   * Reads a whole file to check its integrity.
    *
-   * @throws BackupDamagedException if it is damaged
+   * @throws BackupDamagedException if the file is damaged
    */
   static void verify(Path file) throws IOException {
     try (IncrementReader reader = new IncrementReader(file)) {
       while (reader.section() != null) {
         SavedRows rows = reader.rows();
         while (rows.next() != null) {
-          // which decodes them
+          // Advancing decodes each row, which detects damage.
         }
         reader.nextSection();
       }
@@ -89,7 +90,8 @@ final class IncrementReader implements AutoCloseable {
     Manifest manifest = Manifest.decode(block(in.readInt()), file);
     String name = manifest.files().get(0).path();
     if (!name.equals(file.getFileName().toString())) {
-      throw new BackupDamagedException(file + " is not what its name says, but " + name);
+      throw new BackupDamagedException(
+          file + " has been renamed; restore its original name, " + name);
     }
     ClusterSecrets secrets = ClusterSecrets.decode(block(in.readInt()));
     Places places = ColdFormat.RECORDS.decode(block(in.readInt()), Places.class);
@@ -98,7 +100,7 @@ final class IncrementReader implements AutoCloseable {
 
   private byte[] block(int length) throws IOException {
     if (length <= 0 || length > MAX_BLOCK_BYTES) {
-      throw new MalformedException("a block of " + length + " bytes");
+      throw new MalformedException("invalid block length " + length);
     }
     byte[] block = in.readNBytes(length);
     if (block.length < length) {
@@ -113,7 +115,7 @@ final class IncrementReader implements AutoCloseable {
     } catch (BackupDamagedException | BackupFormatException e) {
       throw e;
     } catch (EOFException e) {
-      throw new BackupDamagedException(file + " is damaged: it is cut short");
+      throw new BackupDamagedException(file + " is damaged: it is truncated");
     } catch (IOException | MalformedException e) {
       throw new BackupDamagedException(file + " is damaged: " + e.getMessage());
     }
@@ -123,15 +125,15 @@ final class IncrementReader implements AutoCloseable {
     return header;
   }
 
-  /** The section that comes next, or is being read; null behind the last one. */
+  /** Returns the current section, or null after the last one. */
   Section section() {
     return section;
   }
 
-  /** Goes on to the next section, whatever is left of this one. */
+  /** Skips the rest of the current section and advances to the next one. */
   void nextSection() throws IOException {
     while (nextRow() != null) {
-      // nobody wants it
+      // Skip the remaining rows.
     }
     section = reading(this::readSection);
     isInSection = section != null;
@@ -142,8 +144,8 @@ final class IncrementReader implements AutoCloseable {
     if (length != 0) {
       return ColdFormat.RECORDS.decode(block(length), Section.class);
     }
-    if (in.read() >= 0) { // reading on to the end checks all
-      throw new MalformedException("there is more behind its end");
+    if (in.read() >= 0) { // Reading to the end of the stream verifies the zstd checksum.
+      throw new MalformedException("unexpected data after the last section");
     }
     return null;
   }
@@ -159,7 +161,10 @@ final class IncrementReader implements AutoCloseable {
     return isInSection ? entry.getBytes() : null;
   }
 
-  /** The keys of this section, and those that its collection has deleted. To be read once. */
+  /**
+   * Returns the keys of the current section, including those that its tombstone garbage collection
+   * deleted. They can be read only once.
+   */
   SavedRows rows() {
     SavedRows keys =
         new SavedRows() {
@@ -174,7 +179,7 @@ final class IncrementReader implements AutoCloseable {
           }
 
           @Override
-          public void close() {} // the next section goes on
+          public void close() {} // The stream stays open for the next section.
         };
     return new MergedRows(List.of(keys, MemoryRows.forgotten(section.forgotten())));
   }

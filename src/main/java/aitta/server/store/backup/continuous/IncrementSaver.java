@@ -22,73 +22,80 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Saves what has changed on this node since its last save, into the folder of one continuous
- * backup. For one thread.
+ * Writes this node's incremental backups into the folder of one continuous backup. Each holds the
+ * changes since the previous one. Not thread-safe.
  */
 final class IncrementSaver {
   private static final Logger LOG = LoggerFactory.getLogger(IncrementSaver.class);
 
-  /** Number of incremental backups after which {@link #chain} is shortened to compacted files. */
-  private static final int SAVES_PER_LISTING = 64;
+  /**
+   * Number of incremental backups after which {@link #chain} is reread from the folder, so that it
+   * refers to compacted files.
+   */
+  private static final int BACKUPS_PER_LISTING = 64;
 
-  /** Data of this node. */
+  /** The node's replicas, as an incremental backup reads them. */
   interface Source {
     /**
-     * Opens the replicas as they are now. Those that have not changed since their place may be left
-     * out.
+     * Opens the current state of the replicas. A replica that has not changed since its position in
+     * {@code saved} may be omitted.
      */
     List<LiveReplica> changed(Map<Integer, SavedPlace> saved) throws IOException;
 
-    /** Parts of which there is a replica. */
+    /**
+     * Returns the parts that this node replicates. A part is the eventual or the strong data of one
+     * range.
+     */
     Set<Integer> parts();
 
     ClusterSecrets secrets();
 
     /**
-     * Describes a file.
+     * Builds the manifest of a new backup file.
      *
-     * @param since time up to which earlier files have everything
+     * @param since the time up to which the earlier files are complete
      */
     Manifest manifest(String fileName, Instant since);
   }
 
   /**
-   * What a replica has that no file has yet.
+   * The changes of a replica that have not been backed up yet.
    *
-   * @param saved place from which on it is saved; null for everything
+   * @param saved the position after which changes are written, or null to write all keys
    */
   private record Change(LiveReplica replica, Section section, SavedPlace saved) {}
 
   private final IncrementFolder folder;
   private final Source source;
   private final Clock clock;
-  private long number; // of the last save that has a file
-  private Map<Integer, SavedPlace> places = Map.of(); // by part
-  private Instant savedUntil; // time of the last save: the files have nothing later
-  private Instant lookedAt; // when that began: they have everything from before
-  private boolean hasBase; // else the next save has everything
-  private long bytes; // of the last save
-  private Increment mark; // says that nothing has changed since; null for none
+  private long number; // The sequence number of the last backup that wrote a file.
+  private Map<Integer, SavedPlace> places = Map.of(); // The backed-up position of each part.
+  private Instant savedUntil; // The time of the last backup. The files contain no later write.
+  // The start time of the last backup. The files contain every earlier write.
+  private Instant startedAt;
+  private boolean hasBase; // If false, the next backup writes all data.
+  private long bytes; // The size of the last backup.
+  private Increment mark; // The marker file that records that nothing has changed, or null.
 
   /** The files from which the latest state is restored, starting with a base. */
   private List<Increment> chain;
 
-  private long listedAt; // the value of number when chain was read from the folder
+  private long listedAt; // The sequence number at which the chain was last read from the folder.
 
   /**
-   * Goes on after the last save in a folder.
+   * Opens a backup folder and resumes after its last incremental backup.
    *
-   * @throws IOException if the folder is of another backup
+   * @throws IOException if the folder belongs to another backup
    */
   IncrementSaver(IncrementFolder folder, Source source, Clock clock) throws IOException {
     this.folder = folder;
     this.source = source;
     this.clock = clock;
     this.savedUntil = clock.instant();
-    this.lookedAt = savedUntil;
+    this.startedAt = savedUntil;
     folder.create();
     if (Files.exists(folder.path().resolve(Manifest.FILE))) {
-      throw new IOException(folder.path() + " has another backup: take another name");
+      throw new IOException(folder.path() + " already holds another backup; choose another name");
     }
     List<Increment> all = new ArrayList<>(folder.list());
     checkOwnFolder(all);
@@ -102,7 +109,7 @@ final class IncrementSaver {
       if (one.isMark() && mark == null) {
         mark = one;
       } else if (one.isMark() || !all.contains(one)) {
-        folder.delete(one); // what a crash has left
+        folder.delete(one); // The file is left over from a crash.
       }
     }
   }
@@ -125,12 +132,12 @@ final class IncrementSaver {
         continue;
       } catch (BackupFormatException e) {
         throw new IOException(
-            folder.path() + " holds a backup of another version of Aitta: take another name", e);
+            folder.path() + " holds a backup of another version of Aitta; choose another name", e);
       }
       Manifest mine = source.manifest(one.fileName(), one.until());
       if (!found.ring().equals(mine.ring()) || !found.node().equals(mine.node())) {
         throw new IOException(
-            "%s is of node %s of ring %s: take another name"
+            "%s belongs to node %s of ring %s; choose another name for this backup"
                 .formatted(folder.path(), found.node(), found.ring()));
       }
       return;
@@ -141,10 +148,12 @@ final class IncrementSaver {
     try (IncrementReader reader = new IncrementReader(folder.file(last))) {
       places = byPart(reader.header().places());
       savedUntil = last.until();
-      lookedAt = savedUntil;
+      startedAt = savedUntil;
       hasBase = true;
     } catch (BackupDamagedException e) {
-      LOG.error("the next save has everything, as the last one is of no use: {}", e.getMessage());
+      LOG.error(
+          "the last incremental backup is unusable, so the next one will write all data: {}",
+          e.getMessage());
     }
   }
 
@@ -154,39 +163,39 @@ final class IncrementSaver {
     return places;
   }
 
-  /** Time of the last save; null before the first save. */
+  /** Returns the time of the last incremental backup, or null if there is no usable base yet. */
   Instant savedUntil() {
     return hasBase ? savedUntil : null;
   }
 
-  /** Number of the last save that has a file. */
+  /** Returns the sequence number of the last incremental backup that wrote a file. */
   long number() {
     return number;
   }
 
-  /** Size of the last save. */
+  /** Returns the size of the last incremental backup. */
   long bytes() {
     return bytes;
   }
 
-  /** What is saved, by part. */
+  /** Returns the position up to which each part has been backed up. */
   Map<Integer, SavedPlace> places() {
     return places;
   }
 
-  /** Has everything saved once more, as an earlier file is of no use. */
+  /** Makes the next backup a new base with all data, because an earlier file is unusable. */
   void beginAnew() {
     hasBase = false;
   }
 
   /**
-   * Checks that the latest state can still be restored: each file that it needs exists and has its
-   * full length. The contents are not read.
+   * Checks that the latest state can still be restored: each required file exists and has its full
+   * length. The contents are not read.
    *
    * @throws BackupDamagedException if a file is lost, so that a new base is needed
    */
   void checkChain() throws IOException {
-    boolean isIntact = chainEnd() == number && number < listedAt + SAVES_PER_LISTING;
+    boolean isIntact = chainEnd() == number && number < listedAt + BACKUPS_PER_LISTING;
     for (Increment one : chain) {
       isIntact = isIntact && folder.isComplete(one);
     }
@@ -207,15 +216,16 @@ final class IncrementSaver {
     return chain.isEmpty() ? 0 : chain.get(chain.size() - 1).to();
   }
 
-  /** Saves what has changed. Whatever fails, the next save has it. */
+  /** Writes an incremental backup. If it fails, the next one includes its changes. */
   void save() throws IOException {
-    // Where the clock was set back, a base is found by its own time alone.
+    // If the clock moved back, start a new base: a restore can find a base without consulting the
+    // times of earlier files.
     hasBase &= !clock.instant().isBefore(savedUntil);
     Map<Integer, SavedPlace> before = hasBase ? places : Map.of();
-    Instant begun = clock.instant(); // all from before is in them, however long opening takes
+    Instant begun = clock.instant(); // The replicas contain every write before this time.
     List<LiveReplica> replicas = source.changed(before);
     try {
-      Instant now = clock.instant(); // nothing that was written later is in the replicas
+      Instant now = clock.instant(); // The replicas contain no write after this time.
       Map<Integer, SavedPlace> next = new TreeMap<>(before);
       next.keySet().retainAll(source.parts());
       List<Change> changes = new ArrayList<>();
@@ -236,14 +246,17 @@ final class IncrementSaver {
       }
       places = next;
       savedUntil = now;
-      lookedAt = begun;
+      startedAt = begun;
       hasBase = true;
     } finally {
       replicas.forEach(LiveReplica::close);
     }
   }
 
-  /** Notes that nothing has changed since the last save. Only the last such note stays. */
+  /**
+   * Creates a marker file that records that nothing has changed since the last backup, and deletes
+   * the previous marker.
+   */
   private void mark(Instant now) throws IOException {
     Increment next = new Increment(number, number, now);
     Files.createFile(folder.file(next));
@@ -254,9 +267,10 @@ final class IncrementSaver {
   }
 
   /**
-   * Finds what to save: everything where keys may be forgotten that no file says to be deleted.
+   * Determines what to back up of a replica. The whole replica is needed if it is new, or if it may
+   * have garbage-collected keys whose deletion no file records.
    *
-   * @return null for nothing
+   * @return null if the replica has not changed
    */
   private static Change change(LiveReplica replica, SavedPlace saved) {
     SavedPlace now = replica.place();
@@ -278,13 +292,14 @@ final class IncrementSaver {
     Increment file = new Increment(hasBase ? number : 0, number + 1, now);
     IncrementHeader header =
         new IncrementHeader(
-            source.manifest(file.fileName(), lookedAt),
+            source.manifest(file.fileName(), startedAt),
             source.secrets(),
             List.copyOf(next.values()));
     try (IncrementWriter writer = new IncrementWriter(folder.file(file), header)) {
       for (Change change : changes) {
         writer.begin(change.section());
-        // Names are looked up once more, since those of all replicas could be too many.
+        // The changed keys are looked up again, because those of all replicas together might not
+        // fit in memory.
         change
             .replica()
             .visit(

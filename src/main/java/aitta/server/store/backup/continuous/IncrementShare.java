@@ -21,9 +21,9 @@ import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 
-/** A node's share of a continuous backup, as it was at some time. */
+/** Reads one node's share of a continuous backup as of a given point in time. */
 public final class IncrementShare implements NodeShare {
-  /** Time within which what is acknowledged reaches the tables that are saved. */
+  /** The time allowed for an acknowledged write to reach the tables that the backup reads. */
   private static final Duration DELAY = Duration.ofSeconds(1);
 
   private final IncrementFolder folder;
@@ -40,10 +40,10 @@ public final class IncrementShare implements NodeShare {
   }
 
   /**
-   * Opens a share.
+   * Opens a node's share as of the time {@code at}.
    *
-   * @return null if the node had not saved anything by then
-   * @throws BackupDamagedException if a file that is needed is missing or damaged
+   * @return null if the node had written no backup by then
+   * @throws BackupDamagedException if a required file is missing or damaged
    */
   public static IncrementShare open(Path share, Instant at) throws IOException {
     IncrementFolder folder = new IncrementFolder(share);
@@ -61,7 +61,10 @@ public final class IncrementShare implements NodeShare {
     return new IncrementShare(folder, path, until.isAfter(at) ? at : until);
   }
 
-  /** Describes a node's first save; null if it is merged with later ones by now. */
+  /**
+   * Returns the manifest of a node's first backup file, or null if that file has been compacted
+   * away.
+   */
   public static Manifest first(Path share) throws IOException {
     IncrementFolder folder = new IncrementFolder(share);
     for (Increment one : folder.list()) {
@@ -75,8 +78,9 @@ public final class IncrementShare implements NodeShare {
   }
 
   /**
-   * Finds out up to when a file has everything. Its name says when the replicas were all open; what
-   * follows it says when the node began to look, that time or a later one that found nothing.
+   * Returns the time up to which a file contains every write. The time in the file's name is only
+   * an upper bound, taken after all replicas were opened. The next file or marker records when that
+   * backup, or a later one without changes, started.
    */
   private static Instant savedUntil(IncrementFolder folder, List<Increment> all, Increment last)
       throws IOException {
@@ -87,7 +91,7 @@ public final class IncrementShare implements NodeShare {
         try (IncrementReader reader = new IncrementReader(folder.file(next))) {
           looked = Instant.parse(reader.header().manifest().started());
         } catch (BackupDamagedException e) {
-          continue; // it is not needed
+          continue; // This restore does not need the damaged file.
         }
       }
       until = until == null || looked.isAfter(until) ? looked : until;

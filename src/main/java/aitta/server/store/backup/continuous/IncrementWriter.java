@@ -19,15 +19,19 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 
 /**
- * Writes a file of a continuous backup, from its beginning to its end. The file is of no use until
- * {@link #finish} has written its last bytes: no other name has to be given to it then.
+ * Sequentially writes one file of a continuous backup. Readers ignore the file until {@link
+ * #finish} has written its trailer, so no rename is needed.
  *
- * <p>The manifest states the format. The file is one frame of zstd with a checksum, of blocks that
- * begin with their length (4 bytes): manifest, secrets, places; for each replica a section, its
- * keys, and an empty block; another empty block. {@link IncrementFolder} knows the end of the file.
+ * <p>The file is one checksummed zstd frame of blocks, each prefixed by its 4-byte length. The
+ * manifest, which states the format version, comes first, then the secrets and the replica
+ * positions. Each replica follows with a section header, its keys and an empty block. Another empty
+ * block ends the frame. {@link IncrementFolder} defines the trailer.
  */
 final class IncrementWriter implements AutoCloseable {
-  /** Readers hold so much of each file that they merge; see {@code ZSTD_c_windowLog}. */
+  /**
+   * The base-2 logarithm of the compression window ({@code ZSTD_c_windowLog}). A reader holds one
+   * window in memory for each file that it merges.
+   */
   private static final int WINDOW_LOG = 19;
 
   private final Path file;
@@ -37,9 +41,9 @@ final class IncrementWriter implements AutoCloseable {
   private boolean isFinished;
 
   /**
-   * Creates the file.
+   * Creates the file and writes its header.
    *
-   * @throws java.nio.file.FileAlreadyExistsException if there is one
+   * @throws java.nio.file.FileAlreadyExistsException if the file exists
    */
   IncrementWriter(Path file, IncrementHeader header) throws IOException {
     NativeLibrary.ZSTD.load();
@@ -63,12 +67,14 @@ final class IncrementWriter implements AutoCloseable {
     out.write(block);
   }
 
-  /** Begins what the file has of a replica. They come in the order of their parts. */
+  /**
+   * Starts the section of a replica. Sections must be written in ascending order of their parts.
+   */
   void begin(Section section) throws IOException {
     write(ColdFormat.RECORDS.encode(section, Section.class));
   }
 
-  /** Writes a key. */
+  /** Appends a key with its siblings to the current section. */
   void write(byte[] row, Siblings siblings) throws IOException {
     Output block = new Output(row.length + 8 + SiblingsFormat.sizeBound(siblings));
     block.putBytes(row);
@@ -76,12 +82,12 @@ final class IncrementWriter implements AutoCloseable {
     write(block.toBytes());
   }
 
-  /** Ends what {@link #begin} has begun. */
+  /** Closes the section that {@link #begin} started. */
   void end() throws IOException {
     out.writeInt(0);
   }
 
-  /** Completes the file and forces it to disk. */
+  /** Writes the trailer and fsyncs the file. */
   void finish() throws IOException {
     out.writeInt(0);
     out.flush();
@@ -93,11 +99,11 @@ final class IncrementWriter implements AutoCloseable {
     try {
       Folders.force(file.toAbsolutePath().getParent());
     } catch (IOException e) {
-      // Mounted object stores know no such thing, and have the file.
+      // Mounted object stores cannot fsync a directory, and have already stored the file.
     }
   }
 
-  /** Deletes the file unless it is finished. */
+  /** Deletes the file unless {@link #finish} has completed it. */
   @Override
   public void close() throws IOException {
     if (!isFinished) {

@@ -17,17 +17,17 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * All replicas of a running node, for its part of a continuous backup.
+ * Gives a continuous backup access to all replicas of a running node.
  *
- * @param name of the backup
+ * @param name the name of the backup
  */
 record StoredReplicas(ContinuousBackup.Source node, NodeBackup.Identity identity, String name)
     implements IncrementSaver.Source {
 
-  /** Tables by part; the newest where there are several. */
+  /** Maps each part (the eventual or the strong data of a range) to its newest table. */
   private static Map<Integer, TableId> tables(Set<TableId> all) {
     Map<Integer, TableId> newest = new TreeMap<>();
-    for (TableId table : all) { // in their order
+    for (TableId table : all) { // The tables are sorted, so a newer table replaces an older one.
       if (table.kind() != TableId.HINTS) {
         newest.put(SavedPlace.part(table.range(), table.kind() == TableId.LOG), table);
       }

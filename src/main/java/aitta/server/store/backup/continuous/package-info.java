@@ -1,9 +1,10 @@
 /**
- * Saves the changes of a node at regular intervals, and compacts and reads the resulting files.
- * Each node works without a coordinator, and reads both engines through {@link
- * aitta.server.cluster.engine.LiveReplica}.
+ * Writes incremental backups of a node at regular intervals, and compacts and reads the resulting
+ * files. Each node works without a coordinator, and reads both engines through {@link
+ * aitta.server.cluster.engine.LiveReplica}. A <em>part</em> is the eventual or the strong data of
+ * one range. A <em>base</em> is a file with all of the node's data.
  *
- * <p>Invariants: a finished file never changes. A failed save does not affect requests, and the
- * next save includes its changes. See also {@link aitta.server.store.backup}.
+ * <p>Invariants: a finished file never changes. A failed incremental backup does not affect
+ * requests, and the next one includes its changes. See also {@link aitta.server.store.backup}.
  */
 package aitta.server.store.backup.continuous;

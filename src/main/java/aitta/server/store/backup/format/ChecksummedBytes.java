@@ -5,11 +5,11 @@ import aitta.core.codec.Input;
 import aitta.core.codec.MalformedException;
 import aitta.core.codec.Output;
 
-/** Adds and checks the CRC-32C at the end of formats that begin with a version. */
+/** Appends and verifies the trailing CRC-32C of binary formats that start with a version byte. */
 public final class ChecksummedBytes {
   private ChecksummedBytes() {}
 
-  /** Content of {@code out}, followed by its checksum. */
+  /** Returns the content of {@code out}, followed by its checksum. */
   public static byte[] seal(Output out) {
     byte[] content = out.toBytes();
     return new Output(content.length + Long.BYTES)
@@ -19,11 +19,11 @@ public final class ChecksummedBytes {
   }
 
   /**
-   * Verifies the checksum and the version.
+   * Verifies the checksum and the format version.
    *
-   * @param format expected version
-   * @return content after the version
-   * @throws MalformedException if checksum or version are wrong
+   * @param format the expected version
+   * @return the content after the version byte
+   * @throws MalformedException if the checksum or the version is wrong
    */
   public static Input open(byte[] bytes, int format) {
     int length = Math.max(0, bytes.length - Long.BYTES);

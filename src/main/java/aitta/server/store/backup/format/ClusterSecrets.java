@@ -10,13 +10,14 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Secrets and bucket settings of the cluster, saved with each node's share of a backup.
+ * The cluster's secrets and settings, which are stored with each node's share of a backup.
  *
- * <p>File format 1: version byte, number of secrets, each with its length, settings with their
- * length, CRC-32C of all before.
+ * <p>Format 1 consists of a version byte, the number of secrets, the length-prefixed secrets, the
+ * length-prefixed settings, and a CRC-32C of all preceding bytes.
  *
- * @param secrets keys for context tokens, the current signing key first
- * @param settings runtime and bucket settings in their stored format; empty for none
+ * @param secrets the keys that sign context tokens, with the current signing key first
+ * @param settings the runtime and bucket settings in their stored format, or an empty array if
+ *     there are none
  */
 public record ClusterSecrets(List<byte[]> secrets, byte[] settings) {
   public static final String FILE = "cluster";

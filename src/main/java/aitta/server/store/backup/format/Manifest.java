@@ -14,20 +14,22 @@ import java.util.List;
 import java.util.Objects;
 
 /**
- * Describes a node's share of a backup. Written last: a share without it is incomplete.
+ * Describes one node's share of a backup. The manifest is written last, so a share without one is
+ * incomplete.
  *
- * <p>The file has the JSON in one line, then a line with {@code crc32c} and the checksum of the
- * first.
+ * <p>The file has two lines: the JSON document, and the word {@code crc32c} with the checksum of
+ * the first line.
  *
- * @param format version of the whole share, including the rows and siblings in its other files
- * @param cluster name of the cluster
- * @param ring id of the ring
- * @param node node that made the share
- * @param started start of the backup, RFC 3339
- * @param members nodes of the ring
- * @param missing members without a share, as known when this one was completed
+ * @param format the format version of the whole share, including the rows and siblings in its other
+ *     files
+ * @param cluster the name of the cluster
+ * @param ring the id of the ring
+ * @param node the node that wrote the share
+ * @param started the start time of the backup, in RFC 3339 format
+ * @param members the members of the ring
+ * @param missing the members known to have no share when this share was completed
  * @param files all files except the manifest
- * @param level what a version of Aitta has to know to read it
+ * @param level the feature level that a version of Aitta must support to read the share
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record Manifest(
@@ -48,7 +50,7 @@ public record Manifest(
   private static final String CHECKSUM = "crc32c ";
 
   /**
-   * File of a share.
+   * One file of a node's backup, with its size.
    *
    * @param path relative to the share's folder
    */
@@ -61,7 +63,10 @@ public record Manifest(
     Objects.requireNonNull(level, "level");
   }
 
-  /** Describes a file that has the same and more. */
+  /**
+   * Returns a copy of this manifest for a compacted file, which has another name and an earlier
+   * start time.
+   */
   public Manifest as(String file, String since) {
     return new Manifest(
         format,
@@ -88,9 +93,9 @@ public record Manifest(
   }
 
   /**
-   * Reads the manifest of a share.
+   * Reads the manifest in a share's folder.
    *
-   * @throws BackupDamagedException if it is missing or damaged
+   * @throws BackupDamagedException if the manifest is missing or damaged
    * @throws BackupFormatException if this version cannot read the share
    */
   public static Manifest read(Path share) throws IOException {
@@ -105,7 +110,7 @@ public record Manifest(
   /**
    * Decodes the result of {@link #encode}.
    *
-   * @param file where it was, for messages
+   * @param file the source of the bytes, for error messages
    */
   public static Manifest decode(byte[] bytes, Path file) throws IOException {
     String text = new String(bytes, StandardCharsets.UTF_8);
@@ -147,9 +152,9 @@ public record Manifest(
   }
 
   /**
-   * Checks that all files exist with their full length.
+   * Checks that all listed files exist and have the recorded size.
    *
-   * @throws BackupDamagedException names the first file that does not
+   * @throws BackupDamagedException naming the first file that is missing or has another size
    */
   void checkFiles(Path share) throws IOException {
     for (SavedFile file : files) {

@@ -10,14 +10,15 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 
-/** Keys of eventual buckets that are collected in memory and then read once, in order. */
+/** Collects keys of eventual buckets in memory, so that they can be read once, in row order. */
 public final class MemoryRows implements SavedRows {
   private final NavigableMap<byte[], Siblings> rows = new TreeMap<>(Arrays::compareUnsigned);
   private Map.Entry<byte[], Siblings> current;
 
   /**
-   * Returns the keys that a tombstone garbage collection has deleted, as siblings without versions.
-   * Joining them with a replica that was saved earlier deletes the keys there, too.
+   * Returns the keys that a tombstone garbage collection has deleted, each with a causal context
+   * but no versions. Merging them into a replica that was saved earlier deletes the keys there,
+   * too.
    */
   public static MemoryRows forgotten(List<DeadKey> keys) {
     MemoryRows rows = new MemoryRows();

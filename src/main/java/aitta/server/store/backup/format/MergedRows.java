@@ -9,13 +9,17 @@ import java.util.List;
 import java.util.PriorityQueue;
 import java.util.function.BinaryOperator;
 
-/** Joins what several sources have of the same range: each key once, one at a time in memory. */
+/**
+ * Merges several sorted sources of the same range into one iterator that returns each key once.
+ * Only the current key is held in memory.
+ */
 public final class MergedRows implements SavedRows {
   private record Head(byte[] row, SavedRows rows) {}
 
   private final BinaryOperator<Siblings> merge;
   private final List<SavedRows> sources;
-  private final List<SavedRows> taken; // those whose present key was merged last
+  // The sources that supplied the current key and must be advanced next.
+  private final List<SavedRows> taken;
   private final PriorityQueue<Head> heads =
       new PriorityQueue<>((one, other) -> Arrays.compareUnsigned(one.row, other.row));
   private Siblings siblings;
@@ -25,7 +29,9 @@ public final class MergedRows implements SavedRows {
   }
 
   /**
-   * @param merge makes one of two states of a key
+   * Creates an iterator with a custom merge function.
+   *
+   * @param merge combines two states of the same key
    */
   public MergedRows(Collection<? extends SavedRows> sources, BinaryOperator<Siblings> merge) {
     this.merge = merge;

@@ -9,49 +9,50 @@ import java.time.Instant;
 import java.util.List;
 import java.util.function.BiConsumer;
 
-/** Read-only access to one node's share of a backup. For one thread. */
+/** Read-only access to one node's share of a backup. Not thread-safe. */
 public interface NodeShare extends AutoCloseable {
   Manifest manifest();
 
   ClusterSecrets secrets();
 
   /**
-   * Returns the replicas of a part, to be read before the next one. Parts have to come in their
-   * order.
+   * Returns the saved replicas of a part, which is the eventual or the strong data of one range.
+   * Parts must be requested in ascending order, and each must be read before the next is requested.
    *
    * @param part see {@link aitta.server.cluster.engine.SavedPlace#part(int, boolean)}
    */
   List<? extends SavedReplica> replicas(int part) throws IOException;
 
-  /** Logs of all ranges, with the objects of strong buckets. */
+  /** Returns the saved Raft logs of all ranges, which hold the objects of strong buckets. */
   List<SavedRaftLog> logs();
 
-  /** Visits the objects of a log that have not ended. */
+  /** Visits the unexpired objects in a saved Raft log. */
   void visit(SavedRaftLog log, SavedObjects.Visitor<IOException> visitor) throws IOException;
 
   /** Visits the hints that the node stored for the keys of a range. */
   void hints(int range, BiConsumer<Key, Siblings> visitor) throws IOException;
 
   /**
-   * Reads the whole share to check it.
+   * Reads the whole share to check its integrity.
    *
-   * @throws BackupDamagedException if a file is damaged; names it
+   * @throws BackupDamagedException naming the file, if a file is damaged
    */
   void verify() throws IOException;
 
   /**
-   * Reads the files that only other times in the {@link #span} need.
+   * Checks the files that are needed only to restore other points in time within the {@link #span}.
    *
-   * @throws BackupDamagedException if a file is damaged; names it
+   * @throws BackupDamagedException naming the file, if a file is damaged
    */
   void verifyOtherTimes() throws IOException;
 
   /**
-   * The most recent span in which any time can be restored, according to file names and lengths.
+   * Returns the most recent time span in which every point in time can be restored. Only file names
+   * and lengths are checked.
    */
   TimeSpan span() throws IOException;
 
-  /** Time up to which the share has everything. */
+  /** Returns the time up to which the share contains all of the node's writes. */
   Instant savedUntil();
 
   @Override

@@ -2,14 +2,14 @@ package aitta.server.store.backup.format;
 
 import java.io.IOException;
 
-/** Replica of a range in a backup. */
+/** One node's replica of a range, as stored in a backup. */
 public interface SavedReplica {
-  /** Number of tombstone garbage collections that the replica has applied. */
+  /** Returns the number of tombstone garbage collections that the replica has applied. */
   long collections();
 
   /**
-   * Reads its keys, with those that its last collection has deleted. To be called once, before the
-   * next range is read.
+   * Returns the replica's keys, including those that its last tombstone garbage collection deleted.
+   * Call this method only once, and before the next range is read.
    */
   SavedRows rows() throws IOException;
 }

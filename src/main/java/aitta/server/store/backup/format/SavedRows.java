@@ -3,16 +3,19 @@ package aitta.server.store.backup.format;
 import aitta.core.version.Siblings;
 import java.io.IOException;
 
-/** Iterates over saved keys in the order of their rows. For one thread. */
+/** Iterates over the keys in a backup, in row order. Not thread-safe. */
 public interface SavedRows extends AutoCloseable {
   /**
-   * Goes to the next key. The first call goes to the first one.
+   * Advances to the next key. The first call advances to the first key.
    *
-   * @return name of its row; null behind the last one
+   * @return the key's row name, or null after the last key
    */
   byte[] next() throws IOException;
 
-  /** Siblings of the current key; without versions if all that is known is what was forgotten. */
+  /**
+   * Returns the siblings of the current key. They have no versions if the backup only records that
+   * the key was garbage-collected.
+   */
   Siblings siblings() throws IOException;
 
   @Override

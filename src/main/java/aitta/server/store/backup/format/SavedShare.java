@@ -29,14 +29,16 @@ import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.stream.Collectors;
 
-/** A node's share that consists of checkpoints. For one thread. */
+/**
+ * Reads one node's share of a full backup, which consists of RocksDB checkpoints. Not thread-safe.
+ */
 public final class SavedShare implements NodeShare {
-  /** Read that may find damage. */
+  /** A read operation that may run into a damaged file. */
   private interface Reading<T> {
     T read() throws IOException;
   }
 
-  /** Replica of a range in a checkpoint. */
+  /** The replica of one range in a checkpoint. */
   record Replica(
       SavedShare share, SavedState state, TableId table, long collections, List<DeadKey> forgotten)
       implements SavedReplica {
@@ -84,10 +86,10 @@ public final class SavedShare implements NodeShare {
   }
 
   /**
-   * Opens a share.
+   * Opens the share of a full backup in the given folder.
    *
-   * @throws BackupDamagedException if a file is missing, has another length, or is unreadable;
-   *     names it
+   * @throws BackupDamagedException naming the file, if a file is missing, has the wrong length or
+   *     is unreadable
    */
   public static SavedShare open(Path folder) throws IOException {
     if (ShareFolder.isUnfinished(folder)) {
@@ -159,7 +161,7 @@ public final class SavedShare implements NodeShare {
   }
 
   @Override
-  public void verifyOtherTimes() {} // a full backup has only one time
+  public void verifyOtherTimes() {} // A full backup covers only one point in time.
 
   @Override
   public List<Replica> replicas(int part) {
@@ -223,7 +225,10 @@ public final class SavedShare implements NodeShare {
     }
   }
 
-  /** Names of all blob files, since RocksDB does not say which one is damaged. */
+  /**
+   * Lists all blob files for an error message, because RocksDB does not report which one is
+   * damaged.
+   */
   private String blobs() {
     return manifest.files().stream()
         .map(Manifest.SavedFile::path)

@@ -10,8 +10,9 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * Folder of a node's share: {@code <folder>/<backup>/<node>}, with the suffix {@code .unfinished}
- * until it is complete. Nodes may use a common folder.
+ * The folder that holds one node's share of a backup: {@code <folder>/<backup>/<node>}. It has the
+ * suffix {@code .unfinished} until the share is complete. Several nodes may use the same root
+ * folder.
  */
 public final class ShareFolder {
   public static final String STATE = "state";
@@ -52,17 +53,17 @@ public final class ShareFolder {
   public void begin() throws IOException {
     Folders.delete(unfinished);
     Files.createDirectories(whole);
-    Folders.create(unfinished); // it contains secrets
+    Folders.create(unfinished); // The folder holds secrets, so its permissions are restricted.
   }
 
-  /** Writes a file and forces it to disk. */
+  /** Writes a file into the unfinished folder and fsyncs it. */
   public void write(String name, byte[] content) throws IOException {
     Path file = unfinished.resolve(name);
     Files.write(file, content);
     Folders.force(file);
   }
 
-  /** Files written so far, with their lengths. */
+  /** Returns the files written so far, with their lengths. */
   public List<Manifest.SavedFile> files() throws IOException {
     try (Stream<Path> paths = Files.walk(unfinished)) {
       List<Path> files = paths.filter(Files::isRegularFile).sorted().toList();
@@ -74,7 +75,7 @@ public final class ShareFolder {
     }
   }
 
-  /** Writes the manifest, forces the folder to disk and gives it its final name. */
+  /** Writes the manifest, fsyncs the folder and renames the folder to its final name. */
   public void finish(Manifest manifest) throws IOException {
     write(Manifest.FILE, manifest.encode());
     Folders.force(unfinished);

@@ -2,9 +2,9 @@ package aitta.server.store.backup.format;
 
 import java.time.Instant;
 
-/** The times to which a backup can be restored, both ends included. */
+/** The interval of times to which a backup can be restored. Both bounds are inclusive. */
 public record TimeSpan(Instant from, Instant until) {
-  /** Returns the shortest span that contains both. */
+  /** Returns the shortest span that contains this span and {@code other}. */
   public TimeSpan union(TimeSpan other) {
     return new TimeSpan(
         from.isBefore(other.from) ? from : other.from,

@@ -26,25 +26,32 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Leads all nodes through a backup. Never blocks. Keeps no state: progress is read from the nodes,
- * so any node can report it, even after this one has stopped.
+ * Coordinates the steps of a full backup across all nodes. Its methods never block. It keeps no
+ * state: progress is read from the nodes, so any node can report it, even after the coordinating
+ * node has stopped.
  */
 public final class BackupCoordinator {
   private static final Logger LOG = LoggerFactory.getLogger(BackupCoordinator.class);
   private static final int PREPARE_MILLIS = 5_000;
   private static final int REPORT_MILLIS = 2_000;
 
-  /** No limit, since a checkpoint on another disk copies all data. Checks find who is not at it. */
+  /**
+   * Checkpoints have no timeout, because a checkpoint on another disk copies all data. Periodic
+   * progress checks detect the nodes that have failed.
+   */
   private static final int CHECKPOINT_MILLIS = Integer.MAX_VALUE;
 
-  /** Far below the time that nodes wait for the coordinator. */
+  /**
+   * Interval between progress checks. It is far shorter than the time for which nodes wait for the
+   * coordinator.
+   */
   private static final Duration CHECK_INTERVAL = Duration.ofSeconds(30);
 
   /**
-   * Result of starting a backup.
+   * The result of starting a backup.
    *
-   * @param report null if it did not start
-   * @param conflict reason why it did not start
+   * @param report the backup's initial state, or null if it did not start
+   * @param conflict the reason why the backup did not start, or null if it started
    */
   public record Started(BackupReport report, String conflict) {}
 
@@ -52,7 +59,9 @@ public final class BackupCoordinator {
   private final BiConsumer<Duration, Runnable> later;
 
   /**
-   * @param later runs a task after a delay
+   * Creates a coordinator.
+   *
+   * @param later schedules a task to run after a delay
    */
   public BackupCoordinator(ControlRequests nodes, BiConsumer<Duration, Runnable> later) {
     this.nodes = nodes;
@@ -60,8 +69,8 @@ public final class BackupCoordinator {
   }
 
   /**
-   * Starts a backup on all reachable nodes. It contains everything acknowledged before, and
-   * continues after the stage has completed.
+   * Starts a backup on all reachable nodes. The backup contains every write acknowledged before
+   * this call, and continues in the background after the returned stage completes.
    */
   public CompletionStage<Started> begin(String name) {
     Set<NodeId> members = new TreeSet<>(nodes.members());
@@ -85,7 +94,10 @@ public final class BackupCoordinator {
             });
   }
 
-  /** Converts the first report; null means that no node could start. */
+  /**
+   * Builds the result from the backup's first report. A null report means that no node could start
+   * the backup.
+   */
   public static Started started(String name, BackupReport report) {
     return new Started(
         report == null ? new BackupReport(name, State.FAILED, null, 0, List.of()) : report, null);
@@ -116,7 +128,10 @@ public final class BackupCoordinator {
     askAll(some, BackupSteps.ABORT, new Step(name, null, null), REPORT_MILLIS);
   }
 
-  /** Progress of a backup, from all reachable nodes; null if none knows it. */
+  /**
+   * Collects the progress of a backup from all reachable nodes. The result is null if no node knows
+   * the backup.
+   */
   public CompletionStage<BackupReport> report(String name) {
     return report(name, new TreeSet<>(nodes.members()));
   }
@@ -192,8 +207,10 @@ public final class BackupCoordinator {
   }
 
   /**
-   * @param unreachable nodes unreachable at the last check; a node must be so twice before it is
-   *     given up
+   * Schedules the next progress check, unless all nodes have responded.
+   *
+   * @param unreachable the nodes that were unreachable at the last check. A node is dropped from
+   *     the backup after two such checks in a row
    */
   private void checkLater(
       String name, Map<NodeId, CompletableFuture<Answer>> answers, Set<NodeId> unreachable) {
@@ -215,7 +232,8 @@ public final class BackupCoordinator {
     waiting.removeAll(atWork);
     Step step = new Step(name, null, null);
     askAll(reachable(waiting), BackupSteps.STILL_RUNNING, step, REPORT_MILLIS);
-    // These are not told to go on: one whose question or answer was lost must end by itself.
+    // Nodes that have not responded yet get no keep-alive. If a node's request or response was
+    // lost, its backup must time out.
     ask(reachable(atWork), BackupSteps.REPORT, step, REPORT_MILLIS)
         .forEach(
             (node, report) ->
@@ -228,7 +246,7 @@ public final class BackupCoordinator {
     checkLater(name, answers, unreachableNow);
   }
 
-  /** Whether a node that was asked for its report takes no part in the backup any more. */
+  /** Returns whether a node's report shows that the node is no longer running the backup. */
   private static boolean hasEnded(Answer answer) {
     return answer.failure() == null
         && (answer.report() == null || answer.report().state() != State.RUNNING);
@@ -236,12 +254,12 @@ public final class BackupCoordinator {
 
   private static Answer outcome(BackupReport.Node share) {
     if (share == null) {
-      return BackupSteps.failed("the node does not know the backup any more");
+      return BackupSteps.failed("the node no longer has a record of the backup; start it again");
     }
     return share.state() == State.DONE ? Answer.DONE : BackupSteps.failed(share.detail());
   }
 
-  /** Answers of the nodes that reply in time. */
+  /** Sends a step to the nodes, and collects the responses that arrive within the timeout. */
   private CompletionStage<Map<NodeId, Answer>> askAll(
       Collection<NodeId> some, String topic, Step step, int millis) {
     return Stages.given(ask(some, topic, step, millis));

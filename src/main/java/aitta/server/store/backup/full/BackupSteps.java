@@ -8,9 +8,12 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import java.io.IOException;
 import java.util.List;
 
-/** Steps of a backup, as messages from the coordinating node to all nodes, and their execution. */
+/**
+ * Defines the requests that the coordinating node sends for each step of a backup, and executes
+ * them on the receiving node.
+ */
 public final class BackupSteps {
-  /** Topics of the messages. */
+  /** The control-plane topics of the requests, one per step. */
   public static final String PREPARE = "backup-prepare";
 
   public static final String FIRST_CHECKPOINT = "backup-first";
@@ -22,19 +25,20 @@ public final class BackupSteps {
       List.of(PREPARE, FIRST_CHECKPOINT, SECOND_CHECKPOINT, STILL_RUNNING, ABORT, REPORT);
 
   /**
-   * Request for a step.
+   * A request to run one step of a backup.
    *
-   * @param members nodes of the ring; null except for the second checkpoint
-   * @param missing nodes without a share; null except for the second checkpoint
+   * @param members the members of the ring; set only for the second checkpoint
+   * @param missing the members that have no share in the backup; set only for the second checkpoint
    */
   @JsonInclude(JsonInclude.Include.NON_NULL)
   record Step(String name, List<String> members, List<String> missing) {}
 
   /**
-   * Result of a step; all fields are null on success.
+   * A node's response to a backup step. All fields are null if the step succeeded.
    *
-   * @param conflict reason why another backup prevents this one
-   * @param report state of the node's share, if asked for; null if there is none
+   * @param conflict the reason why another backup prevents this one
+   * @param report the state of the node's share, in response to a report request; null if the node
+   *     has no share
    */
   @JsonInclude(JsonInclude.Include.NON_NULL)
   record Answer(String conflict, String failure, BackupReport.Node report) {
@@ -43,16 +47,19 @@ public final class BackupSteps {
 
   private BackupSteps() {}
 
-  /** Finds this node's share of a backup. */
+  /** Looks up the state of this node's share of a backup. */
   public interface Reports {
-    /** Returns null if there is none. */
+    /**
+     * Returns the state of this node's share of the named backup, or null if there is no such
+     * share.
+     */
     BackupReport.Node of(String backup) throws IOException;
   }
 
   /**
-   * Runs a step on this node. Blocks.
+   * Runs a backup step on this node and blocks until the step has finished.
    *
-   * @return result in JSON
+   * @return the response as JSON
    */
   public static String answer(NodeBackup backup, Reports reports, String topic, String document) {
     Answer answer;
@@ -61,7 +68,7 @@ public final class BackupSteps {
       answer =
           BackupName.isLegal(step.name())
               ? run(backup, reports, topic, step)
-              : failed("illegal name of a backup");
+              : failed("the backup name is invalid");
     } catch (IOException e) {
       answer = failed(e.getMessage());
     }
@@ -78,7 +85,7 @@ public final class BackupSteps {
       case SECOND_CHECKPOINT ->
           backup.secondCheckpoint(step.name(), step.members(), step.missing());
       case STILL_RUNNING -> backup.keepWaiting(step.name());
-      case ABORT -> backup.abort(step.name(), "the coordinating node gave it up");
+      case ABORT -> backup.abort(step.name(), "the coordinating node aborted the backup");
       default -> {
         return new Answer(null, null, reports.of(step.name()));
       }
@@ -86,9 +93,9 @@ public final class BackupSteps {
     return Answer.DONE;
   }
 
-  /** Answer of a node that has not read all of its data yet. */
+  /** Returns the failure response of a node that has not finished loading its data. */
   public static String starting() {
-    return Json.text(failed("it is still starting; try again in a moment"));
+    return Json.text(failed("the node is still starting; try again in a moment"));
   }
 
   static Answer failed(String why) {

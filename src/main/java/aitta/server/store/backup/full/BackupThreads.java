@@ -12,14 +12,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /**
- * Runs the steps of backups. The folder of backups may be on a network disk that hangs for good,
- * and a thread with it, so nothing else may depend on these threads.
+ * A dedicated thread pool for the steps of backups. The backup folder may be on a network disk that
+ * blocks a thread forever, so nothing else may depend on these threads.
  */
 public final class BackupThreads {
   static final int MOST = 16;
   private static final int IDLE_SECONDS = 10;
 
-  // Nothing waits for a thread, as it might do so forever.
+  // The pool has no queue, because a queued step could wait forever for a thread.
   private final Executor threads =
       new ThreadPoolExecutor(
           0,
@@ -30,9 +30,9 @@ public final class BackupThreads {
           Daemons.named("aitta-backup"));
 
   /**
-   * Runs a step, or answers at once that there is no thread for it.
+   * Runs a step, or responds immediately with a failure if all threads are busy.
    *
-   * @param step returns the answer of {@link BackupSteps}
+   * @param step returns the JSON response of {@link BackupSteps}
    */
   public CompletionStage<String> answer(Supplier<String> step) {
     try {
@@ -43,7 +43,7 @@ public final class BackupThreads {
               BackupSteps.failed(
                   "all "
                       + MOST
-                      + " threads for backups are busy: does the folder of backups hang?")));
+                      + " backup threads are busy; check whether the backup folder is responding")));
     }
   }
 }

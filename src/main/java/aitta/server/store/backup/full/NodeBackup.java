@@ -22,45 +22,52 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Makes this node's share of a backup: prepare, first checkpoint, second checkpoint. One backup
- * runs at a time. All calls may come from any thread.
+ * Writes this node's share of a full backup in three steps: prepare, first checkpoint and second
+ * checkpoint. Only one backup runs at a time. This class is thread-safe.
  *
- * <p>The folder may be on a network disk that hangs for good. So nobody works there while holding
- * this object's monitor, and a backup that hangs can be given up; only its thread is lost.
+ * <p>The backup folder may be on a network disk that hangs forever. No thread therefore accesses
+ * the folder while it holds this object's monitor. A backup that hangs can be aborted, and only its
+ * thread is lost.
  */
 public final class NodeBackup {
   private static final Logger LOG = LoggerFactory.getLogger(NodeBackup.class);
 
-  /** Time after which a backup ends that neither a copy nor the coordinating node moves on. */
-  private static final long STANDSTILL_MILLIS = 10 * 60_000L;
+  /**
+   * A backup is aborted after this time without progress in its copy and without a message from the
+   * coordinating node.
+   */
+  private static final long STALL_TIMEOUT_MILLIS = 10 * 60_000L;
 
   private static final int MAX_FAILURES = 100;
 
-  /** Data of this node that a backup saves. */
+  /** The node's data, as a full backup reads it. */
   public interface Source {
     /**
-     * Writes a checkpoint with everything applied so far.
+     * Writes a checkpoint that contains every event applied so far.
      *
-     * @param meanwhile called before each piece that is copied; ends the copy by throwing
+     * @param meanwhile called before each chunk is copied; it aborts the copy by throwing
      */
     void checkpoint(Path target, Runnable meanwhile);
 
     Set<TableId> tables();
 
-    /** Whether hints are stored for other nodes. */
+    /** Returns whether this node stores hints for other nodes. */
     boolean holdsHints();
 
     ClusterSecrets secrets();
 
-    /** Feature level of the cluster, which a restore needs. */
+    /**
+     * Returns the cluster's feature level. A version of Aitta must support this level to restore
+     * the backup.
+     */
     FeatureLevel level();
 
     boolean isDiskFull();
   }
 
-  /** Identity of this node and its cluster. */
+  /** Identifies this node and its cluster in the manifests of backups. */
   public record Identity(String cluster, String ring, String node, int ranges, int replicas) {
-    /** Describes a share of this node; see {@link Manifest}. */
+    /** Builds the {@link Manifest} for this node's share of a backup. */
     public Manifest manifest(
         String backup,
         String started,
@@ -107,8 +114,8 @@ public final class NodeBackup {
   private final Identity identity;
   private final Source source;
   private final Clock clock;
-  // Guarded by this, as are the failures: backups with a thread at work in their folder, which may
-  // hang there long after the backup was given up.
+  // The backups whose folder a thread is currently using. That thread may hang long after its
+  // backup was aborted. Both busy and failures are guarded by this.
   private final Set<String> busy = new HashSet<>();
   private final Map<String, BackupReport.Node> failures = BoundedMap.ofLastAdded(MAX_FAILURES);
   private volatile Running running;
@@ -120,20 +127,23 @@ public final class NodeBackup {
     this.clock = clock;
   }
 
-  /** Whether a backup is running. Tombstones must not be collected meanwhile. Never blocks. */
+  /**
+   * Returns whether a backup is running. Tombstones must not be collected during a backup. Never
+   * blocks.
+   */
   public boolean isRunning() {
     Running now = running;
     return now != null && clock.millis() <= now.deadlineMillis;
   }
 
   /**
-   * Prepares a backup with this name.
+   * Reserves this node for the named backup and creates the backup's folder.
    *
-   * @return reason if another backup prevents it; null on success
-   * @throws IOException if this node cannot write it
+   * @return null on success, or the reason why another backup prevents this one
+   * @throws IOException if this node cannot write the backup
    */
   public String prepare(String name) throws IOException {
-    endStandstill();
+    abortIfStalled();
     Running mine = new Running(name, folder(name), clock.instant().toString());
     synchronized (this) {
       if (running != null) {
@@ -142,11 +152,11 @@ public final class NodeBackup {
       if (!busy.add(name)) {
         return "an earlier attempt at backup '"
             + name
-            + "' has not ended yet at node "
+            + "' is still in progress on node "
             + identity.node()
-            + "; take another name";
+            + "; choose another name";
       }
-      mine.deadlineMillis = clock.millis() + STANDSTILL_MILLIS;
+      mine.deadlineMillis = clock.millis() + STALL_TIMEOUT_MILLIS;
       running = mine;
     }
     if (mine.folder.isFinished()) {
@@ -165,7 +175,10 @@ public final class NodeBackup {
     return null;
   }
 
-  /** Makes the first checkpoint. */
+  /**
+   * Takes the first of the backup's two checkpoints, which preserves data that leaves this node
+   * before the second.
+   */
   public void firstCheckpoint(String name) throws IOException {
     Running mine = enter(name);
     work(
@@ -179,10 +192,10 @@ public final class NodeBackup {
   }
 
   /**
-   * Makes the second checkpoint, which completes the share.
+   * Takes the second checkpoint, which completes this node's share of the backup.
    *
-   * @param members nodes of the ring
-   * @param missing members without a share
+   * @param members the members of the ring
+   * @param missing the members that have no share
    */
   public void secondCheckpoint(String name, List<String> members, List<String> missing)
       throws IOException {
@@ -219,7 +232,8 @@ public final class NodeBackup {
   }
 
   /**
-   * Keeps the backup running, as the coordinating node still waits for others. Never blocks.
+   * Extends the backup's deadline, because the coordinating node is still waiting for other nodes.
+   * Never blocks.
    *
    * @throws IOException if this node no longer takes part in the backup
    */
@@ -227,17 +241,17 @@ public final class NodeBackup {
     extend(running(name));
   }
 
-  /** Gives up the backup. A copy that is being made ends at its next piece. */
+  /** Aborts the backup. A copy in progress stops before its next chunk. */
   public void abort(String name, String why) {
     Running now = running;
     if (now != null && now.name.equals(name)) {
-      giveUp(now, why);
+      markFailed(now, why);
     }
   }
 
-  /** State of this node's share of a backup; null if there is none. */
+  /** Returns the state of this node's share of a backup, or null if the node has no such share. */
   public BackupReport.Node report(String name) throws IOException {
-    endStandstill();
+    abortIfStalled();
     BackupReport.Node known = known(name);
     if (known != null) {
       return known;
@@ -250,14 +264,17 @@ public final class NodeBackup {
     if (!folder.isAbandoned()) {
       return null;
     }
-    known = known(name); // it may have begun meanwhile
+    known = known(name); // The backup may have started since the first check.
     return known != null
         ? known
         : node(
             State.FAILED, null, 0, folder.unfinished(), "the node was stopped during the backup");
   }
 
-  /** What this node knows of a backup without a look at its folder. */
+  /**
+   * Returns the state of a running or failed backup from memory, without accessing its folder, or
+   * null.
+   */
   private synchronized BackupReport.Node known(String name) {
     return running != null && running.name.equals(name)
         ? node(State.RUNNING, running.started, 0, running.folder.unfinished(), null)
@@ -285,22 +302,25 @@ public final class NodeBackup {
     return running;
   }
 
-  /** Gives the backup more time, unless it has ended: then tombstones may be gone. */
+  /**
+   * Extends the backup's deadline. Fails if the backup has already stopped or timed out, because
+   * tombstones may have been collected since then.
+   */
   private synchronized void extend(Running mine) throws IOException {
     if (running != mine || !isRunning()) {
       throw notRunning(mine.name);
     }
-    mine.deadlineMillis = clock.millis() + STANDSTILL_MILLIS;
+    mine.deadlineMillis = clock.millis() + STALL_TIMEOUT_MILLIS;
   }
 
-  /** Begins work in the folder, to be ended by {@link #leave} or {@link #finished}. */
+  /** Marks the backup's folder as in use until {@link #leave} or {@link #finished} is called. */
   private Running enter(String name) throws IOException {
-    endStandstill();
+    abortIfStalled();
     synchronized (this) {
       Running mine = running(name);
       extend(mine);
       if (!busy.add(name)) {
-        throw new IOException("backup '" + name + "' is at another step");
+        throw new IOException("backup '" + name + "' is still busy with an earlier step");
       }
       return mine;
     }
@@ -317,31 +337,37 @@ public final class NodeBackup {
     busy.remove(mine.name);
   }
 
-  /** Works in the folder. The backup ends if this fails. */
+  /**
+   * Runs a task that accesses the backup's folder. If the task fails, the backup is aborted and the
+   * folder is deleted.
+   */
   private void work(Running mine, Work work) throws IOException {
     try {
       work.run();
     } catch (IOException | RuntimeException e) {
       String why = e instanceof FileSystemException ? e.toString() : e.getMessage();
-      endStandstill();
-      giveUp(mine, why);
+      abortIfStalled();
+      markFailed(mine, why);
       discard(mine);
       throw new IOException(why, e);
     }
   }
 
-  private void endStandstill() {
+  private void abortIfStalled() {
     Running now = running;
     if (now != null && !isRunning()) {
-      giveUp(
+      markFailed(
           now,
-          "it stood still for 10 minutes: the coordinating node did not continue it, or the folder"
-              + " does not answer");
+          "no progress for 10 minutes: the coordinating node has failed or the backup folder is"
+              + " not responding; check both and start the backup again");
     }
   }
 
-  /** Ends a backup. Who is at work in its folder deletes it, else this call does. */
-  private void giveUp(Running mine, String why) {
+  /**
+   * Marks a backup as failed and deletes its folder. If another thread is still using the folder,
+   * that thread deletes it instead.
+   */
+  private void markFailed(Running mine, String why) {
     synchronized (this) {
       if (running != mine) {
         return;
@@ -360,7 +386,10 @@ public final class NodeBackup {
     try {
       mine.folder.discard();
     } catch (IOException | UncheckedIOException e) {
-      LOG.error("{} is no longer needed, but cannot be deleted: {}", mine.folder.unfinished(), e);
+      LOG.error(
+          "cannot delete the unfinished backup {}; delete it manually: {}",
+          mine.folder.unfinished(),
+          e);
     } finally {
       synchronized (this) {
         busy.remove(mine.name);

@@ -1,7 +1,7 @@
 /**
  * Takes a full backup as two checkpoints on every node. {@link
- * aitta.server.store.backup.full.BackupCoordinator} leads the nodes through the steps, and {@link
- * aitta.server.store.backup.full.NodeBackup} executes them on one node. The invariants are listed
- * in {@link aitta.server.store.backup}.
+ * aitta.server.store.backup.full.BackupCoordinator} drives the nodes through the steps, and {@link
+ * aitta.server.store.backup.full.NodeBackup} executes the steps on one node. The invariants are
+ * listed in {@link aitta.server.store.backup}.
  */
 package aitta.server.store.backup.full;

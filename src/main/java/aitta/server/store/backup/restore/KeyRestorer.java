@@ -22,18 +22,19 @@ import java.util.function.Function;
 /**
  * Restores the keys of one batch. Repeating a batch is harmless.
  *
- * <p>A key that is new to the cluster keeps its versions, and so its ETag, modification time and
- * contexts. Otherwise its values are written as a client would write them, because a tombstone here
- * may cover the saved versions. In the cluster that made the backup, no key counts as new: its
- * tombstone may have been collected, and later backups would still apply it to the old versions.
+ * <p>A key that is new to the cluster keeps its versions, and therefore its ETag, modification time
+ * and contexts. Otherwise its values are written as a client would write them, because a tombstone
+ * in this cluster may supersede the saved versions. In the cluster that made the backup, no key
+ * counts as new: its tombstone may have been collected, and later backups would still apply that
+ * tombstone to the old versions.
  *
  * @param buckets returns the properties of a bucket
  * @param requests runs an ordinary request
  * @param join merges siblings into the replicas of a key in an eventual bucket
  * @param isOwnBackup whether this cluster made the backup
- * @param merge whether keys of eventual buckets are always joined, so that newer versions and
+ * @param merge whether keys of eventual buckets are always merged, so that newer versions and
  *     tombstones win
- * @param nowMillis the time by which saved values have expired
+ * @param nowMillis the current time, which decides whether a saved value has expired
  */
 record KeyRestorer(
     Function<String, BucketProperties> buckets,
@@ -42,7 +43,10 @@ record KeyRestorer(
     boolean isOwnBackup,
     boolean merge,
     long nowMillis) {
-  /** Number of keys in progress at once, low enough that clients are served meanwhile. */
+  /**
+   * Maximum number of keys restored concurrently. It is low enough to leave capacity for client
+   * requests.
+   */
   private static final int MAX_CONCURRENT = 100;
 
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
@@ -73,7 +77,10 @@ record KeyRestorer(
         : restoreEventual(entry.key(), entry.siblings(), bucket.latest());
   }
 
-  /** A strong bucket has no siblings, so the saved value replaces the present one. */
+  /**
+   * Restores a key of a strong bucket. Such a key has no siblings, so the saved value replaces the
+   * current one.
+   */
   private CompletionStage<RestoreIntake.Outcome> restoreStrong(Key key, Siblings saved) {
     List<Version> values = values(saved, true);
     if (values.isEmpty()) {
@@ -81,7 +88,8 @@ record KeyRestorer(
     }
     Version value = values.get(0);
     Supersedes supersedes =
-        isOwnBackup || value.dot().writer() == Dot.DECIDED // such a dot is not unique
+        // A dot with this writer id is not unique.
+        isOwnBackup || value.dot().writer() == Dot.DECIDED
             ? Supersedes.AllKnown.INSTANCE
             : new Supersedes.Restored(value.dot(), value.lastModifiedMillis());
     return write(key, value, supersedes, false);
@@ -95,7 +103,7 @@ record KeyRestorer(
           ? CompletableFuture.completedStage(RESTORED)
           : join.apply(key, saved);
     }
-    // All owners are read, because a tombstone on any of them would cover the saved versions.
+    // Read from all owners, because a tombstone on any of them would supersede the saved versions.
     return requests
         .apply(new Request.Read(key, ConsistencyLevel.ALL, false, TIMEOUT))
         .thenCompose(
@@ -116,7 +124,8 @@ record KeyRestorer(
 
   /**
    * Writes saved values as new versions that supersede the key's tombstones. Values that an earlier
-   * attempt has written are skipped, and a key that a client has written since is left alone.
+   * attempt has written are skipped, and a key that a client has written since the backup stays
+   * unchanged.
    */
   private CompletionStage<RestoreIntake.Outcome> rewrite(
       Key key, List<Version> saved, Siblings present, boolean latest) {

@@ -11,23 +11,24 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Keys with their siblings to restore into a cluster: the body of {@code POST /v1/cluster/restore}.
+ * A batch of keys, with their siblings, to restore into a cluster. It is the body of {@code POST
+ * /v1/cluster/restore}.
  *
- * <p>Format 2: version byte; number of secrets, each with its length; number of keys, each with
- * bucket, name and siblings with their length; CRC-32C of all before.
+ * <p>Format 2 consists of a version byte; the number of secrets and the length-prefixed secrets;
+ * the number of keys and, for each key, its bucket, name and length-prefixed siblings; and a
+ * CRC-32C of all preceding bytes.
  *
- * @param secrets keys for context tokens of the original cluster, the signing key first; sent with
- *     each batch, so that batches are independent
+ * @param secrets the original cluster's keys for context tokens, with the signing key first. Every
+ *     batch carries them, so that batches are independent
  */
 public record RestoreBatch(List<byte[]> secrets, List<Entry> entries) {
-  /** Size of the largest batch accepted; more than the siblings of one key can take. */
+  /** Maximum size of a batch. It exceeds the maximum size of one key's siblings. */
   public static final int MAX_BYTES = 72 << 20;
 
   private static final int FORMAT = 2;
 
-  /** Key with its siblings. */
   public record Entry(Key key, Siblings siblings) {
-    /** Upper bound of the bytes that the entry takes in a batch. */
+    /** Returns an upper bound on the entry's encoded size in bytes. */
     public int sizeBound() {
       int names = key.bucket().length() + key.name().length + key.part().length;
       return 40 + names + SiblingsFormat.sizeBound(siblings);
@@ -54,7 +55,7 @@ public record RestoreBatch(List<byte[]> secrets, List<Entry> entries) {
   /**
    * Decodes the result of {@link #encode}.
    *
-   * @throws MalformedException if the bytes do not begin with one
+   * @throws MalformedException if the bytes are not a valid batch
    */
   public static RestoreBatch decode(byte[] bytes) {
     Input in = ChecksummedBytes.open(bytes, FORMAT);
@@ -62,12 +63,12 @@ public record RestoreBatch(List<byte[]> secrets, List<Entry> entries) {
     for (int left = in.getCount(17); left > 0; left--) {
       byte[] secret = in.getBytes();
       if (secret.length < 16) {
-        throw new MalformedException("a secret of " + secret.length + " bytes");
+        throw new MalformedException("a secret must have at least 16 bytes, not " + secret.length);
       }
       secrets.add(secret);
     }
     if (secrets.isEmpty()) {
-      throw new MalformedException("a batch without secrets");
+      throw new MalformedException("a restore batch must contain the cluster's secrets");
     }
     List<Entry> entries = new ArrayList<>();
     try {

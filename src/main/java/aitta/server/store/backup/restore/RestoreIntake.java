@@ -27,9 +27,9 @@ import java.util.function.Supplier;
 
 /**
  * Receives the batches of a restore. A batch succeeds once each key is on disk at a majority of its
- * owners. {@link KeyRestorer} decides how each key is written. Never blocks.
+ * owners. {@link KeyRestorer} decides how each key is written. The methods never block.
  *
- * @param secrets keys for context tokens of this cluster, the signing key first
+ * @param secrets supplies this cluster's keys for context tokens, with the signing key first
  * @param buckets returns the properties of a bucket
  * @param requests runs an ordinary request
  */
@@ -40,12 +40,15 @@ public record RestoreIntake(
     Supplier<List<byte[]>> secrets,
     Function<String, BucketProperties> buckets,
     Function<Request, CompletionStage<aitta.core.quorum.Outcome>> requests) {
-  /** Topic of the request to accept further secrets for context tokens. */
+  /**
+   * The control-plane topic of the request that makes a node accept another cluster's secrets for
+   * context tokens.
+   */
   public static final String SECRETS = "restore-secrets";
 
   private static final int TIMEOUT_MILLIS = 10_000;
 
-  /** Result of a batch. */
+  /** The result of restoring a batch. */
   public sealed interface Outcome {
     /** Combines the outcomes of two sets of keys. The first failure wins. */
     default Outcome and(Outcome other) {
@@ -62,7 +65,7 @@ public record RestoreIntake(
      */
     record Done(int covered) implements Outcome {}
 
-    /** The batch is not completely restored. */
+    /** The batch was not restored completely. */
     sealed interface Failed extends Outcome {
       String detail();
     }
@@ -73,7 +76,10 @@ public record RestoreIntake(
     /** Only {@code received} of the {@code required} owners have stored one of the keys. */
     record QuorumNotMet(String detail, int required, int received) implements Failed {}
 
-    /** The batch has a field, list or stream for an eventual bucket; nothing was written. */
+    /**
+     * The batch contains a field, list or stream for an eventual bucket, which stores only plain
+     * values. Nothing was written.
+     */
     record StrongBucketRequired(String bucket) implements Failed {
       @Override
       public String detail() {
@@ -82,12 +88,12 @@ public record RestoreIntake(
     }
   }
 
-  /** JSON document of {@link #SECRETS}. */
+  /** The JSON body of a {@link #SECRETS} request. */
   public record Secrets(List<byte[]> secrets) {}
 
   /**
-   * Restores keys that were written in this cluster, but for those of buckets that are strong by
-   * now: their ranges have decided everything without the node that brings these.
+   * Merges keys that a node of this cluster wrote back into their replicas. Keys of buckets that
+   * have since become strong are skipped, because their Raft logs have moved on without that node.
    */
   public CompletionStage<Outcome> restoreOwn(List<RestoreBatch.Entry> entries) {
     return all(
@@ -102,7 +108,7 @@ public record RestoreIntake(
   }
 
   /**
-   * Restores a batch.
+   * Restores a batch, after distributing any of its secrets that this cluster does not know yet.
    *
    * @param merge see {@link KeyRestorer#merge}
    */
@@ -128,7 +134,9 @@ public record RestoreIntake(
     return all.stream().anyMatch(one -> Arrays.equals(one, secret));
   }
 
-  /** Sends secrets to every node: all must accept the contexts of restored keys. */
+  /**
+   * Sends secrets to every node, because all nodes must accept the context tokens of restored keys.
+   */
   private CompletionStage<String> sendSecrets(List<byte[]> more) {
     String document = Json.text(new Secrets(more));
     List<CompletableFuture<String>> problems = new ArrayList<>();
@@ -150,7 +158,7 @@ public record RestoreIntake(
         .thenApply(all -> all.stream().filter(Objects::nonNull).findFirst().orElse(null));
   }
 
-  /** Parses the document of {@link #SECRETS}. */
+  /** Parses the JSON body of a {@link #SECRETS} request. */
   public static List<byte[]> secretsOf(String document) throws IOException {
     return BackupSteps.read(document, Secrets.class).secrets();
   }
@@ -196,7 +204,7 @@ public record RestoreIntake(
                 done
                     ? new Outcome.Done(0)
                     : new Outcome.QuorumNotMet(
-                        "key " + key + " is not on disk at enough of its owners " + all,
+                        "key " + key + " was not stored by a majority of its owners " + all,
                         required,
                         storedBy.size()));
   }

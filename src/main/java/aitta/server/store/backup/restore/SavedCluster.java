@@ -31,11 +31,14 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
-/** Read-only access to a backup: the shares of all its nodes. For one thread. */
+/** Read-only access to a whole backup, which consists of one share per node. Not thread-safe. */
 public final class SavedCluster implements AutoCloseable {
   private final List<NodeShare> shares = new ArrayList<>();
 
-  /** When nodes that had just joined began to save, by their names. */
+  /**
+   * The nodes that had joined but not yet written a backup at the restore time, each with the time
+   * at which it started its first one.
+   */
   private final Map<String, Instant> newcomers = new TreeMap<>();
 
   private SavedCluster() {}
@@ -43,9 +46,10 @@ public final class SavedCluster implements AutoCloseable {
   /**
    * Opens a backup.
    *
-   * @param folders each a node's share, or a folder with shares
-   * @param at time of which a running backup is wanted; null for the last one
-   * @throws BackupDamagedException if a share is unreadable, or they are of different backups
+   * @param folders each is either one node's share or a folder that contains shares
+   * @param at the point in time to restore from a continuous backup, or null for the latest
+   * @throws BackupDamagedException if a share is unreadable, or the shares belong to different
+   *     backups
    * @throws aitta.server.store.backup.format.BackupFormatException if another version of Aitta is
    *     needed to read a share
    */
@@ -74,7 +78,7 @@ public final class SavedCluster implements AutoCloseable {
         throw new BackupDamagedException(message.toString());
       }
       cluster.checkSameBackup();
-      // What all nodes know is taken from the newest share.
+      // Cluster-wide metadata is read from the newest share, so that share comes first.
       cluster.shares.sort(Comparator.comparing(NodeShare::savedUntil).reversed());
       return cluster;
     } catch (IOException | RuntimeException e) {
@@ -89,14 +93,14 @@ public final class SavedCluster implements AutoCloseable {
     }
     if (at != null) {
       throw new BackupDamagedException(
-          "%s has one time only, %s, and not %s; restore it without --at"
+          "%s is a full backup taken at %s and cannot be restored to %s; omit --at"
               .formatted(share, Manifest.read(share).started(), at));
     }
     return SavedShare.open(share);
   }
 
   private void addNewcomer(Manifest first, Instant at) {
-    if (first != null) { // else what it had then is not kept any more
+    if (first != null) { // Null means that the node's first backup has been compacted away.
       Instant begun = Instant.parse(first.started());
       newcomers.put(first.node(), begun.isBefore(at) ? begun : at);
     }
@@ -136,7 +140,8 @@ public final class SavedCluster implements AutoCloseable {
       if (!other.ring().equals(one.ring()) || !other.name().equals(one.name())) {
         throw new BackupDamagedException(
             String.format(
-                "%s is of backup '%s' of ring %s, and %s of '%s' of ring %s",
+                "%s belongs to backup '%s' of ring %s, but %s belongs to backup '%s' of ring %s;"
+                    + " give only the folders of one backup",
                 share, other.name(), other.ring(), shares.get(0), one.name(), one.ring()));
       }
       if (!nodes.add(other.node())) {
@@ -157,7 +162,7 @@ public final class SavedCluster implements AutoCloseable {
     return first().ranges();
   }
 
-  /** Members of the ring without a share here. */
+  /** Returns the members of the ring whose shares are missing from the opened folders. */
   public List<String> missing() {
     TreeSet<String> missing = new TreeSet<>();
     shares.forEach(share -> missing.addAll(share.manifest().members()));
@@ -170,7 +175,10 @@ public final class SavedCluster implements AutoCloseable {
     return shares.size();
   }
 
-  /** RFC 3339 time up to which each node's share has everything; without nodes that had left. */
+  /**
+   * Returns, for each node, the RFC 3339 time up to which its share is complete. Nodes that had
+   * left the ring are omitted.
+   */
   public Map<String, String> savedUntil() {
     Map<String, String> all = new TreeMap<>();
     newcomers.forEach((node, until) -> all.put(node, until.toString()));
@@ -182,7 +190,7 @@ public final class SavedCluster implements AutoCloseable {
     return all;
   }
 
-  /** The most recent span in which any time can be restored, by the name of the node. */
+  /** Returns, for each node, the most recent span in which every point in time can be restored. */
   public Map<String, TimeSpan> spans() throws IOException {
     Map<String, TimeSpan> spans = new TreeMap<>();
     for (NodeShare share : shares) {
@@ -191,12 +199,15 @@ public final class SavedCluster implements AutoCloseable {
     return spans;
   }
 
-  /** The span from the earliest to the latest time in {@link #spans}. */
+  /** Returns the span from the earliest to the latest time in {@link #spans}. */
   public TimeSpan span() throws IOException {
     return spans().values().stream().reduce(TimeSpan::union).orElseThrow();
   }
 
-  /** Ranges whose strong objects every node with a share here was still copying. */
+  /**
+   * Returns the ranges for which no share has a complete copy of the strong buckets, because each
+   * node was still receiving them.
+   */
   public Set<Integer> incompleteRanges() {
     List<SavedRaftLog> logs = shares.stream().flatMap(share -> share.logs().stream()).toList();
     Set<Integer> ranges = new TreeSet<>();
@@ -205,12 +216,12 @@ public final class SavedCluster implements AutoCloseable {
     return ranges;
   }
 
-  /** Keys for context tokens, the signing key first. */
+  /** Returns the keys that sign context tokens, with the current signing key first. */
   public List<byte[]> secrets() {
     return shares.get(0).secrets().secrets();
   }
 
-  /** Properties of buckets that differ from the defaults. */
+  /** Returns the properties of the buckets that do not use the defaults. */
   public Map<String, BucketProperties> buckets() throws IOException {
     try {
       return BucketSnapshot.of(shares.stream().map(share -> share.secrets().settings()).toList())
@@ -221,18 +232,18 @@ public final class SavedCluster implements AutoCloseable {
   }
 
   /**
-   * Reads a whole share to check it.
+   * Reads a whole share to check its integrity.
    *
-   * @throws BackupDamagedException if a file is damaged; names it
+   * @throws BackupDamagedException naming the file, if a file is damaged
    */
   public void verify(int share) throws IOException {
     shares.get(share).verify();
   }
 
   /**
-   * Reads the files of a share that only other times in its span need.
+   * Checks the files of a share that are needed only to restore other points in time.
    *
-   * @throws BackupDamagedException if a file is damaged; names it
+   * @throws BackupDamagedException naming the file, if a file is damaged
    */
   public void verifyOtherTimes(int share) throws IOException {
     shares.get(share).verifyOtherTimes();
@@ -291,11 +302,11 @@ public final class SavedCluster implements AutoCloseable {
       warnings.accept(
           "objects of strong buckets in range "
               + range
-              + " are missing: no share has them whole, as its node was still copying them");
+              + " are missing: every backed-up replica was still receiving them");
     }
   }
 
-  /** Receives the keys. */
+  /** Receives each key that is read from the backup. */
   public interface Visitor {
     void visit(RestoreBatch.Entry entry) throws IOException;
   }

@@ -14,10 +14,11 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * Merges all saved replicas of one range: each key once, with the siblings of all.
+ * Merges all saved replicas of one range, so that each key appears once with the siblings of all
+ * replicas.
  *
- * <p>A replica that misses more than the last tombstone garbage collection is skipped, since it
- * could bring deleted values back. All acknowledged writes are in the others.
+ * <p>A replica that has missed more than one tombstone garbage collection is skipped, because it
+ * could resurrect deleted values. The other replicas hold all acknowledged writes.
  */
 final class SavedRange {
 
@@ -25,7 +26,9 @@ final class SavedRange {
   private final MemoryRows hints = new MemoryRows();
 
   /**
-   * @param all saved replicas of the range
+   * Selects the replicas that are recent enough to be merged.
+   *
+   * @param all all saved replicas of the range
    * @param warnings receives a message for each skipped replica
    */
   SavedRange(List<? extends SavedReplica> all, Consumer<String> warnings) {
@@ -35,7 +38,8 @@ final class SavedRange {
         replicas.add(replica);
       } else {
         warnings.accept(
-            replica + " is skipped: it is older than deletes that were collected since");
+            replica
+                + " is skipped: it missed several tombstone collections and could resurrect deleted keys");
       }
     }
   }
@@ -59,7 +63,8 @@ final class SavedRange {
         }
       }
     } catch (IndexOutOfBoundsException | IllegalArgumentException e) {
-      throw new MalformedException("a row whose name is not a key: " + e.getMessage());
+      throw new MalformedException(
+          "the backup contains a row with an invalid key: " + e.getMessage());
     }
   }
 

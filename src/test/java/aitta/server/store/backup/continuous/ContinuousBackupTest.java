@@ -34,7 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** A node with a real store takes part in a continuous backup. */
+/** Tests the continuous backup of a node that has a real state store. */
 class ContinuousBackupTest {
   private static final Key KEY = Key.of("barn", "rye");
 
@@ -83,7 +83,7 @@ class ContinuousBackupTest {
   }
 
   @Test
-  void savesWhenItIsTimeTo() throws IOException {
+  void writesIncrementalBackupsOnSchedule() throws IOException {
     passes(Duration.ZERO);
     assertThat(backup.age()).isNull();
     assertThat(backup.report("shop")).isNull();
@@ -108,7 +108,7 @@ class ContinuousBackupTest {
   }
 
   @Test
-  void aNodeThatCannotSaveSaysSoAndCatchesUp() throws IOException {
+  void failedBackupIsReportedAndTheNextOneCatchesUp() throws IOException {
     schedule = BackupSchedule.parse("shop every 1m keep 7d");
     Path folder = home.resolve("b/shop");
     Files.createDirectories(home.resolve("b"));
@@ -130,9 +130,11 @@ class ContinuousBackupTest {
     assertThat(saved(null)).containsExactly(siblings(2));
   }
 
-  /** Its machine forgot the last events, and the next ones have their numbers. */
+  /**
+   * A crash loses events that were already backed up, and new events reuse their sequence numbers.
+   */
   @Test
-  void whatIsWrittenUnderNumbersThatWereSavedBeforeACrashIsSaved() throws IOException {
+  void backsUpWritesThatReuseSequenceNumbersAfterACrash() throws IOException {
     schedule = BackupSchedule.parse("shop every 1m keep 7d");
     node.put(KEY, siblings(1));
     node.put(KEY, siblings(2));
@@ -148,7 +150,7 @@ class ContinuousBackupTest {
   }
 
   @Test
-  void damageAmongOldFilesIsFollowedByANewBase() throws IOException {
+  void startsANewBaseAfterCompactionFindsADamagedFile() throws IOException {
     schedule = BackupSchedule.parse("shop every 1m keep 7d");
     for (int i = 1; i <= 70; i++) {
       node.put(KEY, siblings(i));
@@ -183,7 +185,7 @@ class ContinuousBackupTest {
     "delete,0,true",
     "delete,2,true"
   })
-  void aLostFileIsReportedAndFollowedByANewBase(String loss, int from, boolean restart)
+  void reportsALostFileAndStartsANewBase(String loss, int from, boolean restart)
       throws IOException {
     schedule = BackupSchedule.parse("shop every 1m keep 7d");
     for (int i = 1; i <= 3; i++) {
@@ -215,7 +217,7 @@ class ContinuousBackupTest {
   }
 
   @Test
-  void filesThatCompactionHasReplacedAreNotALoss() throws IOException {
+  void filesReplacedByCompactionAreNotReportedAsLost() throws IOException {
     schedule = BackupSchedule.parse("shop every 1m keep 5m");
     for (int i = 1; i <= 40; i++) {
       node.put(KEY, siblings(i));
@@ -229,7 +231,7 @@ class ContinuousBackupTest {
   }
 
   @Test
-  void aFolderWithAnotherBackupIsLeftAlone() throws IOException {
+  void refusesAFolderThatHoldsAnotherBackup() throws IOException {
     node.save("shop", "n1");
     schedule = BackupSchedule.parse("shop every 1m keep 7d");
     passes(Duration.ZERO);
@@ -237,7 +239,7 @@ class ContinuousBackupTest {
   }
 
   @Test
-  void tombstonesWaitUntilTheCollectionBeforeIsSavedButForADayAtMost() {
+  void tombstoneCollectionWaitsUpToADayForThePreviousOneToBeBackedUp() {
     TableId table = SavedNode.table(KEY);
     assertThat(backup.mayCollect(table.range(), 2)).isTrue();
     schedule = BackupSchedule.parse("shop every 1m keep 7d");

@@ -25,7 +25,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Files that are damaged, missing or foreign are named, and what a crash has left does no harm. */
+/**
+ * Tests that damaged, missing and foreign backup files are reported by name, and that files left by
+ * a crash are harmless.
+ */
 class IncrementFilesTest {
   private static final Instant START = Instant.parse("2026-12-21T10:00:00Z");
 
@@ -69,7 +72,7 @@ class IncrementFilesTest {
   }
 
   @Test
-  void eachMinuteIsAFileAndOneWithoutChangesAnEmptyOne() throws IOException {
+  void writesOneFilePerBackupAndAnEmptyMarkerIfNothingChanged() throws IOException {
     assertThat(files())
         .containsExactly(
             "0000000000-0000000001-20261221T100000.000Z.zst",
@@ -92,14 +95,14 @@ class IncrementFilesTest {
   }
 
   @Test
-  void aTimeBeforeTheFirstSaveIsRefused() {
+  void refusesRestoreTimeBeforeTheFirstBackup() {
     assertThatThrownBy(() -> keys(START.minusSeconds(1)))
         .isInstanceOf(BackupDamagedException.class)
         .hasMessageContainingAll(home.toString(), "before 2026-12-21T09:59:59Z");
   }
 
   @Test
-  void aNodeThatJoinedLaterIsNotAskedFor() throws IOException {
+  void restoreIgnoresANodeThatJoinedAfterTheRestoreTime() throws IOException {
     SavedOwner later = new SavedOwner("n2");
     later.saver(home, Clock.fixed(START.plusSeconds(90), ZoneOffset.UTC)).save();
     try (SavedCluster cluster = SavedCluster.open(List.of(home), START.plusSeconds(60))) {
@@ -108,7 +111,7 @@ class IncrementFilesTest {
   }
 
   @Test
-  void damageIsFoundAndNamed() throws IOException {
+  void errorNamesTheDamagedFile() throws IOException {
     Path file = folder.resolve(files().get(1));
     byte[] bytes = Files.readAllBytes(file);
     for (int i = 0; i < bytes.length - 16; i += 7) {
@@ -124,7 +127,7 @@ class IncrementFilesTest {
   }
 
   @Test
-  void missingAndRenamedFilesAreNamed() throws IOException {
+  void errorNamesMissingAndRenamedFiles() throws IOException {
     Path second = folder.resolve(files().get(1));
     byte[] bytes = Files.readAllBytes(second);
     Files.delete(second);
@@ -136,7 +139,7 @@ class IncrementFilesTest {
   }
 
   @Test
-  void whatACrashHasCutShortIsLeftOutAndSavedAgain() throws IOException {
+  void truncatedLastFileIsIgnoredAndItsChangesAreBackedUpAgain() throws IOException {
     Path last = folder.resolve(files().get(2));
     Files.write(last, Arrays.copyOf(Files.readAllBytes(last), 99));
     assertThat(keys(null)).containsExactly("key-0", "key-1");
@@ -146,7 +149,7 @@ class IncrementFilesTest {
   }
 
   @Test
-  void aLastSaveThatIsDamagedIsFollowedByANewBase() throws IOException {
+  void startsANewBaseIfTheLastFileIsDamaged() throws IOException {
     Path last = folder.resolve(files().get(2));
     byte[] bytes = Files.readAllBytes(last);
     bytes[30] ^= 1;
@@ -157,7 +160,7 @@ class IncrementFilesTest {
   }
 
   @Test
-  void filesAreMergedByGroupsAndOldOnesWithTheBase() throws IOException {
+  void compactionMergesFilesInGroupsAndOldFilesIntoTheBase() throws IOException {
     IncrementFolder files = new IncrementFolder(folder);
     Duration keep = Duration.ofMinutes(7);
     for (int i = 3; i < 14; i++) {
@@ -180,16 +183,16 @@ class IncrementFilesTest {
     List<String> before = List.of(home.resolve("n2").toFile().list());
     IncrementFolder other = new IncrementFolder(home.resolve("n2"));
     assertThatThrownBy(() -> new IncrementSaver(other, new SavedOwner("n2"), Clock.systemUTC()))
-        .hasMessageContainingAll("is of node n1", "another name");
+        .hasMessageContainingAll("belongs to node n1", "another name");
     assertThat(home.resolve("n2").toFile().list()).containsExactlyInAnyOrderElementsOf(before);
   }
 
   @Test
-  void aBackupOfOneMomentHasNoOther() throws IOException {
+  void fullBackupRefusesPointInTimeRestore() throws IOException {
     try (SavedNode node = new SavedNode(home, home.resolve("b"), "n1", Clock.systemUTC())) {
       node.save("monday", "n1");
     }
     assertThatThrownBy(() -> SavedCluster.open(List.of(home.resolve("b/monday")), START))
-        .hasMessageContainingAll("monday/n1", "one time only");
+        .hasMessageContainingAll("monday/n1", "is a full backup");
   }
 }

@@ -31,7 +31,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Three owners of a range are saved while they change: any moment can be had back. */
+/**
+ * Backs up three owners of a range during random writes, and checks that every point in time can be
+ * restored.
+ */
 class IncrementTest {
   private static final int KEYS = 30;
   private static final Duration KEEP = Duration.ofMinutes(60);
@@ -42,7 +45,7 @@ class IncrementTest {
   private final List<IncrementSaver> savers = new ArrayList<>();
   private final long[] savedCollections = new long[3];
 
-  /** What the replicas that were saved last had, by time. */
+  /** The expected result of a restore at each point in time. */
   private final NavigableMap<Instant, Map<Key, List<Version>>> moments = new TreeMap<>();
 
   private final List<Map<Key, Siblings>> saved = new ArrayList<>();
@@ -75,7 +78,7 @@ class IncrementTest {
 
   @ParameterizedTest
   @MethodSource("seeds")
-  void anyMomentIsWhatTheReplicasHadWhenTheyWereSaved(long seed) throws IOException {
+  void restoreToAnyTimeMatchesTheReplicasAtTheirLastBackup(long seed) throws IOException {
     RandomGenerator random = new SplittableRandom(seed);
     for (SavedOwner owner : owners) {
       savers.add(owner.saver(home, time));
@@ -90,7 +93,7 @@ class IncrementTest {
         collect();
       }
       for (int i = 0; i < 3; i++) {
-        if (random.nextInt(10) > 0) { // else it cannot save
+        if (random.nextInt(10) > 0) { // One backup in ten is skipped to simulate a failure.
           save(i, random);
         }
       }
@@ -105,7 +108,7 @@ class IncrementTest {
   }
 
   @Test
-  void aNodeThatJoinsIsNotMissedBeforeItsFirstSave() throws IOException {
+  void newNodeIsNotReportedMissingBeforeItsFirstBackup() throws IOException {
     IncrementSaver first = owners.get(0).saver(home, time);
     first.save();
     time.now = time.now.plusSeconds(60);
@@ -116,13 +119,13 @@ class IncrementTest {
     Instant at = first.savedUntil();
     second.save();
     try (SavedCluster cluster = SavedCluster.open(List.of(home), at)) {
-      assertThat(cluster.missing()).containsExactly("n2"); // which never saves
+      assertThat(cluster.missing()).containsExactly("n2"); // n2 never writes a backup.
       assertThat(cluster.savedUntil()).containsEntry("n1", begun.toString());
     }
   }
 
   @Test
-  void aSaveThatIsSlowToBeginClaimsNothingOfThatTime() throws IOException {
+  void slowBackupOnlyClaimsWritesFromBeforeItStarted() throws IOException {
     IncrementSaver saver = owners.get(0).saver(home, time);
     Instant begun = time.now;
     owners.get(0).whileOpening = () -> time.now = time.now.plusSeconds(5);
@@ -172,7 +175,10 @@ class IncrementTest {
     }
   }
 
-  /** Forgets all that is dead, as far as backups allow. */
+  /**
+   * Garbage-collects all deleted keys, provided that every owner has backed up the previous
+   * collection.
+   */
   private void collect() {
     for (int i = 0; i < 3; i++) {
       if (savedCollections[i] < owners.get(i).collections()) {
@@ -195,7 +201,7 @@ class IncrementTest {
 
   private void save(int i, RandomGenerator random) throws IOException {
     if (random.nextInt(20) == 0) {
-      savers.set(i, owners.get(i).saver(home, time)); // started again
+      savers.set(i, owners.get(i).saver(home, time)); // Simulate a restart.
     }
     savers.get(i).save();
     savedCollections[i] = owners.get(i).collections();

@@ -26,7 +26,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What {@code aitta restore} reports about a full and a continuous backup of the same data. */
+/**
+ * Tests what {@code aitta restore} reports about a full and a continuous backup of the same data.
+ */
 class RestoreCommandTest {
   @RegisterExtension static final RunningEdge EDGE = RunningEdge.start();
 
@@ -65,14 +67,17 @@ class RestoreCommandTest {
     }
   }
 
-  /** The continuous backup lacks the share of n2, which is a member of the ring. */
+  /**
+   * Runs the restore command. The continuous backup needs {@code --partial}, because it lacks the
+   * share of ring member n2.
+   */
   private int restore(String backup, String options) {
     String partial = backup.equals("always") ? " --partial " : " ";
     return aitta.run(("restore " + home.resolve(backup) + partial + options).strip());
   }
 
   @Test
-  void aSelectionWithoutLiveKeysFailsAndNamesTheContents() {
+  void failsAndListsTheBucketsIfNoLiveKeyMatches() {
     for (String backup : new String[] {"once", "always"}) {
       for (String selection : new String[] {"cartz", "gone", "carts --prefix x", "cartz --merge"}) {
         assertThat(restore(backup, "--bucket " + selection)).as(selection).isOne();
@@ -83,13 +88,13 @@ class RestoreCommandTest {
   }
 
   @Test
-  void aTimeOrRangeThatTheBackupLacksFails() {
+  void failsIfTheBackupLacksTheRequestedTimeOrRange() {
     assertThat(restore("always", "--at 2026-12-21T10:00:59Z")).isOne();
     assertThat(aitta.err()).contains(SPAN);
     assertThat(restore("always", "--at 2026-12-21T10:04:02Z")).isOne();
     assertThat(aitta.err()).contains(SPAN);
     assertThat(restore("once", "--at 2026-12-21T10:00:00Z")).isOne();
-    assertThat(aitta.err()).contains("one time only, 2026-12-21T10:04:00Z");
+    assertThat(aitta.err()).contains("full backup taken at 2026-12-21T10:04:00Z");
     assertThat(restore("once", "--from-range 16")).isOne();
     assertThat(aitta.err()).contains("the ranges 0 to 15");
     assertThat(restore("copying", "")).isOne();
@@ -98,7 +103,7 @@ class RestoreCommandTest {
   }
 
   @Test
-  void aMergeReportsCoveredKeys() {
+  void mergeReportsKeysSupersededByNewerVersions() {
     cluster.restore = new RestoreIntake.Outcome.Done(1);
     assertThat(restore("once", "--bucket carts --prefix k2 --merge -o json")).isZero();
     assertThat(cluster.merged).isTrue();
@@ -107,7 +112,7 @@ class RestoreCommandTest {
   }
 
   @Test
-  void verificationShowsTheSpanAndNeedsNoCluster() {
+  void verificationShowsRestorableTimesAndNeedsNoCluster() {
     CommandLineRun offline = new CommandLineRun("http://127.0.0.1:1");
     assertThat(offline.run("restore --verify-only --partial " + home.resolve("always"))).isZero();
     assertThat(offline.out()).containsPattern("n1 +" + SPAN.replace(" to ", " +"));
@@ -116,11 +121,11 @@ class RestoreCommandTest {
   }
 
   @Test
-  void verificationFindsDamageThatOnlyOtherTimesWouldMeet() throws IOException {
+  void verificationFindsDamageInFilesAfterTheRequestedTime() throws IOException {
     IncrementFolder folder = new IncrementFolder(home.resolve("always/n1"));
     Increment third = folder.list().stream().filter(one -> one.from() == 2).findAny().orElseThrow();
     byte[] bytes = Files.readAllBytes(folder.file(third));
-    bytes[bytes.length - 18] ^= 1; // the checksum of the compressed frame
+    bytes[bytes.length - 18] ^= 1; // Corrupt the checksum of the compressed frame.
     Files.write(folder.file(third), bytes);
     assertThat(restore("always", "--verify-only --at 2026-12-21T10:01:00Z")).isOne();
     assertThat(aitta.err()).contains(third.fileName() + " is damaged");

@@ -20,7 +20,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 
-/** Owner of one range in memory, which is saved again and again. */
+/** An in-memory owner of one range, which serves as the source of incremental backups. */
 public final class SavedOwner implements IncrementSaver.Source {
   Runnable whileOpening = () -> {};
 
@@ -46,7 +46,7 @@ public final class SavedOwner implements IncrementSaver.Source {
     return row == null ? Siblings.EMPTY : row.siblings();
   }
 
-  /** Siblings with the context of all that was ever forgotten. */
+  /** Returns a key's siblings, merged with the causal context of its garbage-collected versions. */
   Siblings everKnown(Key key) {
     return graves.getOrDefault(key, Siblings.EMPTY).join(get(key));
   }
@@ -70,7 +70,7 @@ public final class SavedOwner implements IncrementSaver.Source {
     next++;
   }
 
-  /** Goes on with another table, as after damage, filled from another owner. */
+  /** Replaces this owner's table with a copy from another owner, as happens after disk damage. */
   void replaceTable(SavedOwner by) {
     taken++;
     start++;

@@ -31,15 +31,15 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Two owners of a range save its strong buckets, one of them seldom: any moment has each object as
- * one decided entry left it.
+ * Backs up the strong buckets of two owners, one of which does so rarely. A restore to any point in
+ * time must return the state after some committed log entry.
  */
 class StrongIncrementTest {
   private static final int RANGE = 5;
 
   @TempDir Path home;
 
-  /** What there is, as a restore has it. */
+  /** The model: the keys and values that a restore should return. */
   private final Map<Key, String> objects = new TreeMap<>();
 
   private final NavigableMap<Instant, Map<Key, String>> moments = new TreeMap<>();
@@ -50,7 +50,7 @@ class StrongIncrementTest {
 
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3, 4})
-  void anyMomentIsThatOfADecidedEntry(long seed) throws IOException {
+  void restoreToAnyTimeMatchesACommittedState(long seed) throws IOException {
     RandomGenerator random = new SplittableRandom(seed);
     Instant now = Instant.parse("2026-12-21T10:00:00Z");
     try (SavedNode n1 = new SavedNode(home, home, "n1", Clock.systemUTC());
@@ -63,7 +63,8 @@ class StrongIncrementTest {
           Consumer<ObjectStore> change = change(random);
           logs.forEach(log -> log.append(change));
         }
-        logs.forEach(log -> log.append(store -> {})); // which applies the one before
+        // An empty entry causes the previous entry to be applied.
+        logs.forEach(log -> log.append(store -> {}));
         save(n1, now);
         moments.put(now, new TreeMap<>(objects));
         if (random.nextInt(8) == 0) {
@@ -77,9 +78,11 @@ class StrongIncrementTest {
     }
   }
 
-  /** Neither gives its parts new versions. */
+  /**
+   * Shifting list elements and removing a TTL do not create new versions of the elements or fields.
+   */
   @Test
-  void elementsThatHaveMovedAndAnExpiryThatWasTakenAwayAreAsTheyAreNow() throws IOException {
+  void restoreReflectsShiftedListElementsAndARemovedTtl() throws IOException {
     Key list = Key.of("strong", "jobs");
     Key map = Key.of("strong", "cart");
     List<Consumer<ObjectStore>> changes =

@@ -25,9 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/**
- * Tests that the formats of backups are read as written, and that damage to any byte is noticed.
- */
+/** Tests that the backup formats survive a round trip, and that damage to any byte is detected. */
 class FormatsTest {
   private static final byte[] SECRET = "sixteen bytes !!".getBytes(StandardCharsets.US_ASCII);
   private static final Siblings SIBLINGS =
@@ -48,7 +46,7 @@ class FormatsTest {
   }
 
   @Test
-  void batchesAreReadAsWritten() {
+  void restoreBatchRoundTripsAndDetectsDamage() {
     RestoreBatch batch =
         new RestoreBatch(
             List.of(SECRET), List.of(new RestoreBatch.Entry(Key.of("barn", "rye"), SIBLINGS)));
@@ -60,7 +58,7 @@ class FormatsTest {
   }
 
   @Test
-  void secretsAreReadAsWritten() {
+  void secretsRoundTripAndDetectDamage() {
     ClusterSecrets secrets = new ClusterSecrets(List.of(SECRET), new byte[] {1, 2});
     byte[] bytes = secrets.encode();
     assertThat(ClusterSecrets.decode(bytes)).usingRecursiveComparison().isEqualTo(secrets);
@@ -76,7 +74,7 @@ class FormatsTest {
   }
 
   @Test
-  void manifestsAreReadAsWritten() throws IOException {
+  void manifestRoundTripsAndDetectsDamage() throws IOException {
     Manifest manifest =
         new Manifest(
             Manifest.FORMAT,
@@ -108,7 +106,7 @@ class FormatsTest {
   }
 
   @Test
-  void aBackupOfAHigherFeatureLevelIsRefusedByName() throws IOException {
+  void refusesHigherFeatureLevelAndNamesTheRequiredVersion() throws IOException {
     FeatureLevel later = new FeatureLevel(99, "9.1.0", "objects with songs");
     Manifest manifest =
         new Manifest(
@@ -137,7 +135,7 @@ class FormatsTest {
   }
 
   @Test
-  void namesHaveUpTo128Characters() {
+  void backupNamesHaveUpTo128Characters() {
     assertThat(BackupName.isLegal("2026-11-27_a.b")).isTrue();
     assertThat(BackupName.isLegal("x".repeat(128))).isTrue();
     assertThat(BackupName.isLegal("x".repeat(129))).isFalse();

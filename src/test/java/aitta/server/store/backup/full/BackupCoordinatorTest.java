@@ -51,7 +51,7 @@ class BackupCoordinatorTest {
   private final Map<NodeId, Consumer<Runnable>> duringCheckpoint = new HashMap<>();
   private final Set<NodeId> cutOff = new HashSet<>();
   private final Set<NodeId> older = new HashSet<>();
-  private final Set<String> lostAnswersOfN3 = new HashSet<>();
+  private final Set<String> lostResponsesOfN3 = new HashSet<>();
   private final BackupCoordinator coordinator =
       new BackupCoordinator(new Network(), this::onCoordinator);
   private Instant now = Instant.parse("2026-11-27T10:00:00Z");
@@ -83,8 +83,9 @@ class BackupCoordinatorTest {
               return;
             }
             String said = BackupSteps.answer(asked, asked::report, topic, document);
-            boolean isLost = node.equals(N3) && lostAnswersOfN3.contains(topic);
-            if (running.get(node) == asked && !isLost) { // the node has not failed meanwhile
+            boolean isLost = node.equals(N3) && lostResponsesOfN3.contains(topic);
+            // The node responds only if it has not failed during the step.
+            if (running.get(node) == asked && !isLost) {
               onCoordinator(Duration.ofMillis(1), () -> answer.complete(said));
             }
           });
@@ -92,7 +93,7 @@ class BackupCoordinatorTest {
     }
   }
 
-  /** Source with empty checkpoints. */
+  /** A backup source whose checkpoints are empty folders. */
   private record Source(Consumer<Runnable> duringCheckpoint) implements NodeBackup.Source {
     @Override
     public void checkpoint(Path target, Runnable meanwhile) {
@@ -157,7 +158,10 @@ class BackupCoordinatorTest {
         });
   }
 
-  /** Runs all events due within {@code time}. An event may call this itself, to take that long. */
+  /**
+   * Advances the simulated clock and runs all events that are due. An event may call this method to
+   * simulate slow work.
+   */
   private void pass(Duration time) {
     Instant end = now.plus(time);
     while (!events.isEmpty() && !events.peek().at().isAfter(end)) {
@@ -172,7 +176,7 @@ class BackupCoordinatorTest {
     pass(Duration.ofMinutes(minutes));
   }
 
-  /** Checkpoint that takes long, piece by piece. */
+  /** Simulates a slow checkpoint that reports progress once a minute. */
   private Consumer<Runnable> copy(int minutes) {
     return meanwhile -> {
       for (int i = 0; i < minutes; i++) {
@@ -211,7 +215,7 @@ class BackupCoordinatorTest {
   }
 
   @Test
-  void aCopyThatHangsIsNotWaitedFor() {
+  void otherNodesFinishWhenOneCopyHangs() {
     duringCheckpoint.put(
         N2,
         meanwhile -> {
@@ -227,15 +231,15 @@ class BackupCoordinatorTest {
   }
 
   @Test
-  void aNodeWhoseAnswerIsLostIsNotWaitedForLong() {
-    lostAnswersOfN3.add(BackupSteps.FIRST_CHECKPOINT);
+  void nodeWhoseResponseIsLostTimesOut() {
+    lostResponsesOfN3.add(BackupSteps.FIRST_CHECKPOINT);
     coordinator.begin("monday");
     passMinutes(12);
     assertThat(states(report())).containsExactly(State.DONE, State.DONE, State.FAILED);
   }
 
   @Test
-  void aFailedNodeIsNotWaitedFor() throws IOException {
+  void backupFinishesWithoutAFailedNode() throws IOException {
     duringCheckpoint.put(N3, meanwhile -> running.remove(N3));
     coordinator.begin("monday");
     passMinutes(2);
@@ -245,7 +249,7 @@ class BackupCoordinatorTest {
   }
 
   @Test
-  void aRestartedNodeIsNotWaitedFor() {
+  void backupFinishesWithoutARestartedNode() {
     duringCheckpoint.put(N3, meanwhile -> start(N3));
     coordinator.begin("monday");
     passMinutes(2);
@@ -263,7 +267,7 @@ class BackupCoordinatorTest {
   }
 
   @Test
-  void aNodeWithoutTheStillRunningStepTakesPart() {
+  void olderNodeThatIgnoresKeepAlivesStillCompletesItsBackup() {
     older.add(N3);
     duringCheckpoint.put(N2, copy(5));
     coordinator.begin("monday");
@@ -272,7 +276,7 @@ class BackupCoordinatorTest {
   }
 
   @Test
-  void aFailedCoordinatorEndsTheBackup() throws IOException {
+  void nodesAbortTheBackupAfterTheCoordinatorFails() throws IOException {
     duringCheckpoint.put(N2, copy(30));
     coordinator.begin("monday");
     after(Duration.ofMinutes(15), () -> coordinatorStopped = true);

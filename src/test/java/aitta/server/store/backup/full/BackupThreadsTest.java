@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 
 class BackupThreadsTest {
   @Test
-  void aStepWithoutAThreadIsAnsweredAtOnce() {
+  void stepFailsImmediatelyWhenAllThreadsAreBusy() {
     BackupThreads threads = new BackupThreads();
     CompletableFuture<String> hang = new CompletableFuture<>();
     List<CompletableFuture<String>> hanging =
@@ -17,7 +17,7 @@ class BackupThreadsTest {
             .limit(BackupThreads.MOST)
             .toList();
     assertThat(threads.answer(() -> "{}").toCompletableFuture().getNow(""))
-        .contains("failure", "does the folder of backups hang?");
+        .contains("failure", "check whether the backup folder is responding");
     hang.complete("{}");
     assertThat(hanging).allSatisfy(step -> assertThat(step.join()).isEqualTo("{}"));
   }

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A restore that breaks off in the middle of a list. */
+/** Tests a restore that is interrupted in the middle of a list. */
 class BrokenRestoreTest {
   @RegisterExtension
   static final RunningEdge EDGE =
@@ -42,7 +42,7 @@ class BrokenRestoreTest {
   private volatile boolean isBroken = true;
 
   @Test
-  void doingAsItSaysCompletesTheList(@TempDir Path home) throws IOException {
+  void suggestedCommandResumesTheRestoreAndCompletesTheList(@TempDir Path home) throws IOException {
     try (SavedNode node = new SavedNode(home, home.resolve("backups"), "n1", Clock.systemUTC())) {
       new WrittenRaftLog(node.store(), 5)
           .append(objects -> JOBS.forEach(job -> objects.list(SAVED).addLast(Key.utf8(job))));
@@ -53,7 +53,8 @@ class BrokenRestoreTest {
     EDGE.backend.script = this::run;
     EDGE.backend.administration.intake =
         batch ->
-            isBroken && batch.entries().size() < JOBS.size() / 2 // the last one
+            // Only the last batch is this small.
+            isBroken && batch.entries().size() < JOBS.size() / 2
                 ? CompletableFuture.failedStage(new IllegalStateException("the break"))
                 : restorer.restore(batch.entries());
     CommandLineRun aitta = new CommandLineRun("http://127.0.0.1:" + EDGE.edge.address().getPort());
@@ -61,7 +62,8 @@ class BrokenRestoreTest {
 
     assertThat(aitta.run(command)).isNotZero();
     assertThat(copied()).isEqualTo(JOBS.subList(0, 500));
-    // Without --bucket and --as it would replace what clients use, and leave the copy as it is.
+    // The advice must keep --bucket and --as. Otherwise the retry would overwrite the original
+    // bucket and leave the copy incomplete.
     assertThat(aitta.err())
         .contains("at least 500 keys were written", "the same command with --from-range 5");
 

@@ -24,7 +24,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** One key of an eventual bucket is restored into a replica in memory. */
+/** Tests restoring one key of an eventual bucket into an in-memory replica. */
 class RestoredEventualKeysTest {
   private static final Key KEY = Key.of("carts", "k");
   private static final Supersedes ALL = Supersedes.AllKnown.INSTANCE;
@@ -48,7 +48,7 @@ class RestoredEventualKeysTest {
   }
 
   @Test
-  void aCollectedTombstoneDoesNotCoverTheRestoredValue() {
+  void collectedTombstoneDoesNotSupersedeTheRestoredValue() {
     Siblings saved = put("v", ALL);
     Siblings deleted = put(null, ALL);
     replica = Siblings.EMPTY;
@@ -84,7 +84,7 @@ class RestoredEventualKeysTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  void aNewerValueStaysAndIsCounted(boolean merge) {
+  void restoreKeepsANewerValueAndCountsTheSkippedKey(boolean merge) {
     Siblings saved = put("old", ALL);
     put("new", ALL);
     assertThat(restore(saved, merge)).isEqualTo(new RestoreIntake.Outcome.Done(1));

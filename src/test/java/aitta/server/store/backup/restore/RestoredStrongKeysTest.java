@@ -27,7 +27,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** A strong bucket is restored into a new cluster, whose Raft log reuses the entry numbers. */
+/**
+ * Tests restoring a strong bucket into a new cluster, whose Raft log reuses the old entry numbers.
+ */
 class RestoredStrongKeysTest {
   private static final Key KEY = Key.of("locks", "door");
   private static final long LATER = 2_000_000;
@@ -73,7 +75,7 @@ class RestoredStrongKeysTest {
   }
 
   @Test
-  void versionsKeepTheirEtagTimeAndExpiryInAnyOrderAndWhenRepeated() {
+  void reorderedAndRepeatedRestorePreservesEtagTimestampAndExpiry() {
     old.run(
         objects -> {
           objects.setValue(KEY, new byte[] {1}, "text/plain", "", 2 * LATER);
@@ -92,7 +94,7 @@ class RestoredStrongKeysTest {
   }
 
   @Test
-  void aValueThatReplacesAWriteOrADeleteIsANewVersion() {
+  void restoreOverAWriteOrDeleteCreatesANewVersion() {
     put(old, KEY, "saved");
     put(fresh, KEY, "other");
     restore(fresh, backup(), false);
@@ -105,7 +107,7 @@ class RestoredStrongKeysTest {
   }
 
   @Test
-  void anExpiredValueDoesNotDeleteThePresentOne() {
+  void restoringAnExpiredValueKeepsTheCurrentValue() {
     old.run(objects -> objects.setValue(KEY, new byte[] {1}, LATER));
     put(fresh, KEY, "other");
     restore(fresh, backup(), false);
