@@ -7,7 +7,10 @@ import java.util.SplittableRandom;
 import java.util.function.BiConsumer;
 import java.util.stream.IntStream;
 
-/** Plans in which some nodes are away for a long time while clients continue at the others. */
+/**
+ * Plans in which some nodes are unavailable for a long time while clients keep using the other
+ * nodes.
+ */
 final class AbsenceScenarios {
   private final SplittableRandom random;
   private final Script script;
@@ -19,7 +22,7 @@ final class AbsenceScenarios {
 
   static Plan allIsolated(long seed, SplittableRandom random) {
     Scenario.skipDraws(random, 2);
-    return plan(seed, random, "beside", AbsenceScenarios::everyoneAlone);
+    return plan(seed, random, "beside", AbsenceScenarios::isolateAllNodes);
   }
 
   static Plan suspendedWriter(long seed, SplittableRandom random) {
@@ -44,15 +47,17 @@ final class AbsenceScenarios {
   }
 
   /**
-   * @param kind what clients do with the whole bucket after the owner has returned
+   * Returns a planner for whole-bucket requests that follow a long outage of one owner.
+   *
+   * @param kind the listing or deletion that clients send after the owner has returned
    */
   static Scenario.Planner afterAbsence(Kind kind) {
     return (seed, random) -> listings(seed, random, kind);
   }
 
   /**
-   * An owner is away for longer than hints are kept. Keys written meanwhile are listed soon after
-   * its return, or deleted.
+   * Plans an outage of one owner that lasts longer than hints are kept. Soon after the owner
+   * returns, clients list or delete the keys that were written during the outage.
    */
   private static Plan listings(long seed, SplittableRandom random, Kind kind) {
     Scenario.skipDraws(random, 1);
@@ -79,9 +84,7 @@ final class AbsenceScenarios {
     return new Plan(seed, nodes, nodes, 3, keys, script.actions());
   }
 
-  /**
-   * Clients write through a node that stops at once, or send their writes while it stands still.
-   */
+  /** Adds writes through a node that is suspended just before or just after it receives them. */
   private void suspendWriters(int nodes) {
     for (int times = 1 + random.nextInt(3); times > 0; times--) {
       int node = Plan.itself(random.nextInt(nodes));
@@ -104,7 +107,7 @@ final class AbsenceScenarios {
     }
   }
 
-  private void everyoneAlone(int nodes) {
+  private void isolateAllNodes(int nodes) {
     script.strictWrites(0, 1);
     script.after(100);
     for (int node = 0; node < nodes; node++) {

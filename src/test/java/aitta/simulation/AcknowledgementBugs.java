@@ -10,7 +10,7 @@ import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.random.RandomGenerator;
 
-/** Planted bugs in what is acknowledged and counted. */
+/** Planted bugs in how requests are acknowledged and counted towards a quorum. */
 final class AcknowledgementBugs {
   private AcknowledgementBugs() {}
 
@@ -38,24 +38,24 @@ final class AcknowledgementBugs {
 
   static BugHooks firstAttemptSurvives() {
     return BugHooks.asked(
-        (node, question, reply) ->
-            question instanceof PeerMessage.Forward forward
+        (node, request, reply) ->
+            request instanceof PeerMessage.Forward forward
                 ? new PeerMessage.Forward(
                     forward.id(), forward.write(), forward.patienceMillis(), ClientContext.NOTHING)
-                : question);
+                : request);
   }
 
   static BugHooks joinRefusedAtClientLimit() {
     return BugHooks.asked(
-        (node, question, reply) -> {
+        (node, request, reply) -> {
           long max = node.limits().maxSiblingsBytes();
           boolean large =
-              question instanceof PeerMessage.Store store
+              request instanceof PeerMessage.Store store
                   ? store.siblings().valueBytes() > max
-                  : question instanceof RangeMessage.StoreSiblings several
+                  : request instanceof RangeMessage.StoreSiblings several
                       && several.siblings().stream()
                           .anyMatch(one -> one.siblings().valueBytes() > max);
-          return large ? null : question;
+          return large ? null : request;
         });
   }
 
@@ -84,18 +84,18 @@ final class AcknowledgementBugs {
 
   static BugHooks earlyAcknowledgement() {
     return BugHooks.asked(
-        (node, question, reply) -> {
-          if (question instanceof PeerMessage.Store store) {
+        (node, request, reply) -> {
+          if (request instanceof PeerMessage.Store store) {
             reply.tell(new PeerMessage.Stored(store.id(), 0));
             return new PeerMessage.Store(0, store.key(), store.siblings(), store.epoch());
           }
-          return question;
+          return request;
         });
   }
 
   static BugHooks siblingNotReported() {
     return BugHooks.answered(
-        (node, question, reply) ->
+        (node, request, reply) ->
             reply instanceof PeerMessage.Stored stored
                 ? new PeerMessage.Stored(
                     stored.id(),
@@ -117,9 +117,9 @@ final class AcknowledgementBugs {
 
   static BugHooks refusalCounts() {
     return BugHooks.answered(
-        (node, question, reply) -> {
+        (node, request, reply) -> {
           boolean refused = reply instanceof PeerMessage.Refused;
-          return refused && question instanceof PeerMessage.Store
+          return refused && request instanceof PeerMessage.Store
               ? new PeerMessage.Stored(reply.id(), 0)
               : reply;
         });
@@ -132,7 +132,7 @@ final class AcknowledgementBugs {
         return false;
       }
 
-      // Once the others know the newest ring, hardly any offers it a hint.
+      // Stop early, because nodes that know the newest ring rarely send hints to a leaving node.
       @Override
       boolean leavesUnheard() {
         return true;
@@ -151,32 +151,31 @@ final class AcknowledgementBugs {
 
   static BugHooks droppedDelete() {
     return BugHooks.asked(
-        (node, question, reply) -> {
-          if (question instanceof PeerMessage.Store store
+        (node, request, reply) -> {
+          if (request instanceof PeerMessage.Store store
               && store.siblings().versions().stream().allMatch(Version::deleted)) {
             reply.tell(new PeerMessage.Stored(store.id(), 0));
             return null;
           }
-          return question;
+          return request;
         });
   }
 
   static BugHooks earlyHintAcknowledgement() {
     return BugHooks.asked(
-        (node, question, reply) -> {
-          if (question instanceof PeerMessage.StoreHint keep) {
+        (node, request, reply) -> {
+          if (request instanceof PeerMessage.StoreHint keep) {
             reply.tell(new PeerMessage.HintStored(keep.id(), keep.targets()));
             return new PeerMessage.StoreHint(0, keep.key(), keep.targets(), keep.siblings());
           }
-          return question;
+          return request;
         });
   }
 
   static BugHooks hintCountsForAnyOwner() {
     return BugHooks.answered(
-        (node, question, reply) ->
-            question instanceof PeerMessage.StoreHint hint
-                    && reply instanceof PeerMessage.HintStored
+        (node, request, reply) ->
+            request instanceof PeerMessage.StoreHint hint && reply instanceof PeerMessage.HintStored
                 ? new PeerMessage.HintStored(
                     reply.id(),
                     Set.copyOf(
@@ -198,11 +197,14 @@ final class AcknowledgementBugs {
     };
   }
 
-  /** Lets an owner continue a forwarded write as if its sender had approved. */
+  /**
+   * Returns hooks that let an owner execute a forwarded write without waiting for the forwarding
+   * node to confirm that the write is still wanted.
+   */
   private static BugHooks approvingForwards() {
     return BugHooks.answered(
-        (node, question, reply) -> {
-          if (question instanceof PeerMessage.Forward
+        (node, request, reply) -> {
+          if (request instanceof PeerMessage.Forward
               && reply instanceof PeerMessage.Underway underway
               && underway.back() != 0) {
             node.process().peers().tell(node.id, new PeerMessage.GoOn(underway.back()));
@@ -214,14 +216,14 @@ final class AcknowledgementBugs {
 
   private static BugHooks acknowledging(Class<?> type) {
     return BugHooks.asked(
-        (node, question, reply) -> {
-          if (!type.isInstance(question)) {
-            return question;
+        (node, request, reply) -> {
+          if (!type.isInstance(request)) {
+            return request;
           }
           reply.tell(
-              question instanceof PeerMessage.StoreHint keep
+              request instanceof PeerMessage.StoreHint keep
                   ? new PeerMessage.HintStored(keep.id(), keep.targets())
-                  : new PeerMessage.Stored(question.id(), 0));
+                  : new PeerMessage.Stored(request.id(), 0));
           return null;
         });
   }

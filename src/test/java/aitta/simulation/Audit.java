@@ -23,7 +23,7 @@ final class Audit {
     this.trace = trace;
   }
 
-  /** Evaluates a check, and records a finding unless it holds. */
+  /** Counts one evaluation of the check, and records a finding if {@code holds} is false. */
   void require(Check check, boolean holds, Supplier<String> message) {
     evaluations.merge(check, 1L, Long::sum);
     if (!holds && findings.size() < MAX_FINDINGS) {

@@ -10,8 +10,8 @@ import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 
 /**
- * Injects the faults under which requests must still succeed, and verifies that they do. A plan has
- * at most one of these faults, and no other.
+ * Injects the network faults under which requests must still succeed, and verifies that the
+ * requests do succeed. A plan that contains one of these faults contains no other fault.
  */
 final class Availability {
   /** How long each fault lasts, unless the plan ends earlier. */
@@ -19,27 +19,35 @@ final class Availability {
 
   private static final long MILLI = 1_000_000;
 
-  /** Time after a link fails from which every node must serve all requests again. */
+  /**
+   * Time that nodes have to route around a failed link. After that, requests must succeed again.
+   */
   private static final long BYPASSED_NANOS = 10_000 * MILLI;
 
-  /** The requests that must succeed now, by the node that receives them. */
-  private record Promise(Check check, BiPredicate<SimulatedNode, Request> covers) {}
+  /**
+   * An availability requirement: every request that {@code covers} matches must succeed, or {@code
+   * check} fails.
+   */
+  private record Requirement(Check check, BiPredicate<SimulatedNode, Request> covers) {}
 
   private final SimulatedCluster cluster;
-  private Promise promise; // null for none
+  private Requirement requirement; // null while no requirement is in force
 
   Availability(SimulatedCluster cluster) {
     this.cluster = cluster;
   }
 
-  /** Called when a client sends a request. Returns the check of its outcome. */
+  /**
+   * Registers a request that a client is sending. Returns a callback that checks the outcome, if
+   * the request is required to succeed.
+   */
   Consumer<Outcome> asked(SimulatedNode node, Request request) {
-    Promise made = promise;
+    Requirement made = requirement;
     if (made == null || !made.covers().test(node, request)) {
       return outcome -> {};
     }
     return outcome -> {
-      if (promise == made) {
+      if (requirement == made) {
         boolean isServed =
             outcome instanceof Outcome.ReadDone
                 || outcome instanceof Outcome.WriteDone
@@ -55,9 +63,9 @@ final class Availability {
   }
 
   /**
-   * Cuts random links in one or both directions, as long as every node keeps a direct link to a
-   * majority of the owners. Sometimes a node that is not an owner also suspects all others, as an
-   * overloaded one does.
+   * Cuts random links in one or both directions, but leaves every node a direct link to a majority
+   * of the owners. Sometimes one non-owner also reports all other nodes as unreachable, as an
+   * overloaded node would.
    */
   void cutLinks(int range, SplittableRandom random) {
     List<SimulatedNode> nodes = cluster.nodes();
@@ -78,9 +86,10 @@ final class Availability {
     cluster
         .timeline()
         .after(SimulatedCluster.DETECTION_NANOS, () -> suspicious.forEach(this::suspectAll));
-    promiseAfter(
+    requireAfter(
         BYPASSED_NANOS,
-        new Promise(Check.SERVES_DESPITE_FAILED_LINKS, (node, any) -> !suspicious.contains(node)));
+        new Requirement(
+            Check.SERVES_DESPITE_FAILED_LINKS, (node, any) -> !suspicious.contains(node)));
   }
 
   private boolean keepsMajority(
@@ -100,8 +109,8 @@ final class Availability {
   }
 
   /**
-   * Separates an owner that has just been sealed from the other owners, so that it cannot learn the
-   * decision. Every other node ends up on a random side.
+   * Partitions a sealed owner (one that has just voted for the next replica set) from the other
+   * owners, so that it cannot learn the result of the vote. Each non-owner is put on a random side.
    */
   void isolateSealed(SimulatedNode sealed, List<SimulatedNode> owners, SplittableRandom random) {
     List<SimulatedNode> with = new ArrayList<>();
@@ -118,9 +127,9 @@ final class Availability {
       }
     }
     cluster.detect();
-    promiseAfter(
+    requireAfter(
         SimulatedCluster.DETECTION_NANOS,
-        new Promise(
+        new Requirement(
             Check.SLOPPY_DESPITE_SEAL,
             (node, request) ->
                 isSloppyWithin(
@@ -140,14 +149,14 @@ final class Availability {
     cluster.network().cut(from.id, to.id);
   }
 
-  private void promiseAfter(long nanos, Promise next) {
-    cluster.timeline().after(nanos, () -> promise = next);
+  private void requireAfter(long nanos, Requirement next) {
+    cluster.timeline().after(nanos, () -> requirement = next);
     cluster.timeline().after(FAULT_MILLIS * MILLI, this::heal);
   }
 
   private void heal() {
     cluster.tell(() -> "links are repaired");
-    promise = null;
+    requirement = null;
     cluster.network().calm();
     cluster.detect();
   }

@@ -5,7 +5,7 @@ import aitta.server.eventual.replica.ReplicaStatistics;
 import java.util.function.BiPredicate;
 import java.util.stream.IntStream;
 
-/** Planted bugs that fail requests although enough nodes are within reach. */
+/** Planted bugs that make requests fail although enough nodes are reachable. */
 final class AvailabilityBugs {
   private AvailabilityBugs() {}
 

@@ -7,7 +7,10 @@ import java.util.List;
 import java.util.Set;
 import java.util.SplittableRandom;
 
-/** Plans with partial partitions and lasting seals. See {@link Availability}. */
+/**
+ * Plans with partial partitions, and with owners that stay sealed because they cannot learn the
+ * result of an ownership change. See {@link Availability}.
+ */
 final class AvailabilityScenarios {
   private AvailabilityScenarios() {}
 

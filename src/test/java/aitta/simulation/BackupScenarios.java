@@ -17,7 +17,10 @@ final class BackupScenarios {
     return BasicScenarios.anyOf(others, seed, random).with(Option.BACKUP);
   }
 
-  /** A key is deleted and collected several times, while its owners cannot always save that. */
+  /**
+   * Plans repeated deletes of one key and waits for each tombstone to be collected, while the
+   * owners' backups sometimes fail.
+   */
   static Plan deletes(long seed, SplittableRandom random) {
     List<Key> keys = List.of(Key.of("beside", "k" + random.nextInt(24)));
     Script script = new Script(random, keys);
@@ -25,7 +28,8 @@ final class BackupScenarios {
       script.strictWrites(0, 1);
       script.after(500);
       script.add(Kind.STRICT_DELETE, 0, Plan.ANY, 0);
-      script.after(18_000 + random.nextLong(12_000)); // as long as a collection takes
+      // long enough for the tombstone to be collected
+      script.after(18_000 + random.nextLong(12_000));
     }
     return new Plan(seed, 3, 3, 3, keys, script.actions()).with(Option.BACKUP);
   }

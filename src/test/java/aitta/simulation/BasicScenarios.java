@@ -10,7 +10,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
-/** Plans for eventual buckets in a cluster whose members do not change. */
+/** Plans for eventual buckets in a cluster with fixed membership. */
 final class BasicScenarios {
   private BasicScenarios() {}
 
@@ -23,8 +23,7 @@ final class BasicScenarios {
   }
 
   static Plan undeliveredHint(long seed, SplittableRandom random) {
-    nodes(random); // The story needs exactly one fallback node, but recorded seeds expect these
-    // draws.
+    nodes(random); // The result is unused, but recorded seeds depend on these random draws.
     return plan(seed, random, 4, Plan::keys, Script::storedHint);
   }
 
@@ -33,8 +32,9 @@ final class BasicScenarios {
   }
 
   /**
-   * No replica has caught up after the copy, and none is known to have been further. That must not
-   * need an operator.
+   * Plans another scenario and restarts all nodes from copies of their disks halfway through. No
+   * replica then counts as caught up, but none is known to have lost data, so the cluster must
+   * recover without an operator.
    */
   static Plan copiedDisks(long seed, SplittableRandom random) {
     return anyOf(EnumSet.range(Scenario.AMNESIA, Scenario.RANDOM_FAULTS), seed, random)
@@ -42,8 +42,9 @@ final class BasicScenarios {
   }
 
   /**
-   * A long outage exceeds the maximum age of hints, so new writes join old hints. In a short one,
-   * both owners are silent before either is suspected.
+   * Plans writes while one owner is down and another is paused. A long outage exceeds the maximum
+   * age of hints, so new writes are merged into old hints. In a short outage, both owners stop
+   * responding before the failure detector suspects either.
    */
   static Plan slowOwner(long seed, SplittableRandom random) {
     List<Key> keys = List.of(Key.of("plain", "k" + random.nextInt(24)));
@@ -70,7 +71,10 @@ final class BasicScenarios {
     return new Plan(seed, nodes, nodes, 3, keys, script.actions());
   }
 
-  /** All keys are in one bucket and one range, so that a feed has several pages. */
+  /**
+   * Plans writes to four keys in the same bucket and range, so that their change feed spans several
+   * pages.
+   */
   static Plan feedPages(long seed, SplittableRandom random) {
     int range = random.nextInt(SimulatedCluster.RANGES);
     List<Key> keys =
@@ -98,7 +102,7 @@ final class BasicScenarios {
     return new Plan(seed, 3, 3, 3, keys, script.actions());
   }
 
-  /** Returns the plan of one of the scenarios. */
+  /** Returns the plan of a randomly chosen scenario from the set. */
   static Plan anyOf(Set<Scenario> scenarios, long seed, SplittableRandom random) {
     return List.copyOf(scenarios).get(random.nextInt(scenarios.size())).plan(seed);
   }

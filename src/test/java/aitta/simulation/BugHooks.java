@@ -17,22 +17,24 @@ import java.util.random.RandomGenerator;
 import org.apache.pekko.actor.typed.ActorRef;
 
 /**
- * The places at which a {@link PlantedBug} can change the behavior of a node. This base class
+ * The hooks through which a {@link PlantedBug} changes the behavior of a node. This base class
  * changes nothing. Each run has its own instance.
  */
 class BugHooks {
   static final Supplier<BugHooks> NONE = BugHooks::new;
 
-  /** Replaces a question to a part of the node; null drops it. */
+  /**
+   * Rewrites a peer request before the receiving node handles it. Returning null drops the request.
+   */
   interface Asked {
     PeerMessage.Question instead(
-        SimulatedNode node, PeerMessage.Question question, ActorRef<PeerMessage.Reply> reply);
+        SimulatedNode node, PeerMessage.Question request, ActorRef<PeerMessage.Reply> reply);
   }
 
-  /** Replaces a reply. */
+  /** Rewrites a node's response to a peer request before the response is sent. */
   interface Answered {
     PeerMessage.Reply instead(
-        SimulatedNode node, PeerMessage.Question question, PeerMessage.Reply reply);
+        SimulatedNode node, PeerMessage.Question request, PeerMessage.Reply reply);
   }
 
   static BugHooks asked(Asked change) {
@@ -41,9 +43,9 @@ class BugHooks {
       PeerMessage.Question question(
           SimulatedNode node,
           NodeId from,
-          PeerMessage.Question question,
+          PeerMessage.Question request,
           ActorRef<PeerMessage.Reply> reply) {
-        return change.instead(node, question, reply);
+        return change.instead(node, request, reply);
       }
     };
   }
@@ -52,8 +54,8 @@ class BugHooks {
     return new BugHooks() {
       @Override
       PeerMessage.Reply reply(
-          SimulatedNode node, NodeId to, PeerMessage.Question question, PeerMessage.Reply reply) {
-        return change.instead(node, question, reply);
+          SimulatedNode node, NodeId to, PeerMessage.Question request, PeerMessage.Reply reply) {
+        return change.instead(node, request, reply);
       }
     };
   }
@@ -62,9 +64,9 @@ class BugHooks {
     return random;
   }
 
-  /** Runs requests on strong buckets. */
-  RequestExecutor judge(SimulatedNode node, RequestExecutor judge) {
-    return judge;
+  /** Returns the executor that the node uses for requests on strong buckets. */
+  RequestExecutor judge(SimulatedNode node, RequestExecutor executor) {
+    return executor;
   }
 
   /** Called for each message that a node sends to another one. */
@@ -78,27 +80,29 @@ class BugHooks {
     return request;
   }
 
-  /** Whether nodes know which of them lacks something. */
+  /** Whether listings take into account which owners are reported to be missing writes. */
   boolean knowsWhoLacks() {
     return true;
   }
 
-  /** Owners of each range that a listing asks. */
+  /** Returns the consistency level that a listing uses when the client has requested {@code r}. */
   ConsistencyLevel asked(ConsistencyLevel r) {
     return r;
   }
 
-  /** Changes a page that a deletion of all keys works on. */
+  /** Rewrites a page of listed keys before a bulk deletion deletes them. */
   ListOutcome page(ListOutcome page) {
     return page;
   }
 
-  /** Says whether a client still waits. */
+  /** Wraps the test for whether a client is still waiting for its response. */
   BooleanSupplier connection(BooleanSupplier isWaiting) {
     return isWaiting;
   }
 
-  /** Number of acknowledged events that a crash loses. */
+  /**
+   * Returns the number of acknowledged journal events that each persistent actor loses in a crash.
+   */
   int eventsLostAtCrash() {
     return 0;
   }
@@ -107,27 +111,32 @@ class BugHooks {
     return isFresh;
   }
 
-  /** Changes which logs know that they may have forgotten something. */
+  /** Rewrites the node's record of which Raft logs may have lost data. */
   LostRaftLogs lostLogs(LostRaftLogs lost) {
     return lost;
   }
 
-  /** Changes who votes in a log. */
+  /** Rewrites the set of voting members of a Raft group. */
   Members members(Members members) {
     return members;
   }
 
-  /** Whether an owner votes for the next epoch only once its log has an entry of this one. */
+  /**
+   * Whether an owner votes for the next epoch only after its Raft log has an entry of the current
+   * epoch.
+   */
   boolean waitsForLogs() {
     return true;
   }
 
-  /** Whether a log is noted as lost on the disk before its damaged table is dropped. */
+  /**
+   * Whether a node records on disk that a Raft log is lost before it drops the log's damaged table.
+   */
   boolean recordsDamage() {
     return true;
   }
 
-  /** Chooses the first request id after a start. */
+  /** Returns the random generator that chooses the first request id after the node starts. */
   RandomGenerator numbers(RandomGenerator random) {
     return random;
   }
@@ -141,7 +150,7 @@ class BugHooks {
     return true;
   }
 
-  /** Whether tombstones wait for the continuous backup. */
+  /** Whether tombstones are collected only after the continuous backup has saved them. */
   boolean savesDeletesFirst() {
     return true;
   }
@@ -159,12 +168,12 @@ class BugHooks {
     return false;
   }
 
-  /** Whether a leaving node stops although others may not know the newest ring. */
+  /** Whether a leaving node stops without making sure that the other nodes know the newest ring. */
   boolean leavesUnheard() {
     return false;
   }
 
-  /** Whether a node that leaves sends the others its ring once more. */
+  /** Whether a leaving node sends its final ring to the other nodes before it stops. */
   boolean saysGoodbye() {
     return true;
   }
@@ -178,21 +187,21 @@ class BugHooks {
   }
 
   /**
-   * Replaces a question to a part of the node.
+   * Rewrites a peer request before the receiving node handles it.
    *
-   * @return null to drop the question
+   * @return the request to handle, or null to drop it
    */
   PeerMessage.Question question(
       SimulatedNode node,
       NodeId from,
-      PeerMessage.Question question,
+      PeerMessage.Question request,
       ActorRef<PeerMessage.Reply> reply) {
-    return question;
+    return request;
   }
 
-  /** Replaces a reply. */
+  /** Rewrites a node's response to a peer request before the response is sent. */
   PeerMessage.Reply reply(
-      SimulatedNode node, NodeId to, PeerMessage.Question question, PeerMessage.Reply reply) {
+      SimulatedNode node, NodeId to, PeerMessage.Question request, PeerMessage.Reply reply) {
     return reply;
   }
 }

@@ -15,9 +15,10 @@ import java.util.SplittableRandom;
 import java.util.TreeSet;
 
 /**
- * Clients that each put one item into a cart: they read it, merge its siblings, and write it back
- * with the context. A version that replaces another has all its items, so no acknowledged item may
- * ever be missing. DeCandia et al., 2007, section 4.4.
+ * Clients that each add one item to a shopping cart: they read the cart, merge its siblings, and
+ * write it back with the causal context. A new version contains all items of the versions that it
+ * replaces, so no acknowledged item may ever be missing. See Dynamo (DeCandia et al., 2007),
+ * section 4.4.
  */
 final class CartClients {
   private static final Duration TIMEOUT = Duration.ofSeconds(3);
@@ -35,7 +36,7 @@ final class CartClients {
   }
 
   void act(SimulatedNode node, SplittableRandom random) {
-    if (random.nextInt(3) == 0) { // The client has read the cart long ago.
+    if (random.nextInt(3) == 0) { // Simulate a client that writes on the basis of an old read.
       write(node, shown.get(random.nextInt(shown.size())), random);
       return;
     }

@@ -5,7 +5,7 @@ import aitta.simulation.Plan.Kind;
 import java.util.List;
 import java.util.SplittableRandom;
 
-/** Plans in which the writes of a cart often reach only some of its owners. */
+/** Plans in which writes to a shopping cart often reach only some of its owners. */
 final class CartScenarios {
   static final Key CART = Key.of("carts", "cart");
   private static final Kind[] FAULTS = {

@@ -2,48 +2,69 @@ package aitta.simulation;
 
 import java.util.List;
 
-/** What the simulation verifies, and for which guarantees. */
+/**
+ * The properties that the simulation verifies, each with the guarantees that it supports. "At rest"
+ * means after all faults have healed and all background work has finished.
+ */
 enum Check {
   /** A successful request reports at least r or w responses. */
   QUORUM_SIZE(Guarantee.DURABILITY, Guarantee.QUORUM_INTERSECTION),
   /** When a write is acknowledged, w different nodes have it on disk. */
   COPIES_ON_DISK(Guarantee.DURABILITY, Guarantee.HINTS_ARE_KEPT),
   /**
-   * An acknowledged version stays on as many disks as were promised, also after its hints are
+   * An acknowledged version stays on as many disks as its quorum required, even after its hints are
    * delivered.
    */
   COPIES_KEPT(Guarantee.DURABILITY, Guarantee.HINTS_ARE_KEPT),
-  /** At rest, the owners have each acknowledged version or one that was allowed to replace it. */
+  /**
+   * At the end of a run, the owners have each acknowledged version or a version that was allowed to
+   * replace it.
+   */
   NO_LOST_WRITE(Guarantee.DURABILITY, Guarantee.HINTS_ARE_KEPT),
   /** A cart whose siblings are merged by its clients keeps every acknowledged item. */
   CART_ITEMS(Guarantee.DURABILITY, Guarantee.CONVERGENCE),
-  /** After all faults have healed, the owners become equal and no work is left. */
+  /** After all faults have healed, the replicas converge and no background work is left. */
   COMES_TO_REST(Guarantee.CONVERGENCE),
-  /** Every version that is shown or acknowledged was assigned to a write, with that value. */
+  /**
+   * Every version that is read or acknowledged belongs to a client's write and has that write's
+   * value.
+   */
   WRITTEN_VERSIONS(Guarantee.CONVERGENCE),
   /** No two versions of a key have the same dot. */
   DOT_USED_ONCE(Guarantee.UNIQUE_DOTS),
-  /** A context that the cluster has issued is never refused. */
+  /** A causal context that the cluster has issued is never rejected as invalid. */
   CONTEXT_ACCEPTED(Guarantee.UNIQUE_DOTS),
   /** No actor fails with an unexpected exception. */
   NO_ACTOR_FAILURE(Guarantee.ALWAYS_WRITABLE),
-  /** A sloppy request succeeds with r or w reachable nodes, even if the only owner is sealed. */
+  /**
+   * A sloppy-quorum request succeeds with r or w reachable nodes, even if the only reachable owner
+   * is sealed for an ownership change.
+   */
   SLOPPY_DESPITE_SEAL(Guarantee.ALWAYS_WRITABLE),
   /**
-   * Ten seconds after links fail, a node that reaches a majority of the owners serves everything.
+   * Ten seconds after links fail, a node that reaches a majority of the owners serves all requests.
    */
   SERVES_DESPITE_FAILED_LINKS(Guarantee.ALWAYS_WRITABLE, Guarantee.LINEARIZABILITY),
   /** A strict read includes every version that a strict quorum acknowledged before it began. */
   STRICT_READ(Guarantee.QUORUM_INTERSECTION),
-  /** Every quorum that could serve a strict read knows what a strict quorum has acknowledged. */
+  /**
+   * Every quorum that could serve a strict read has all versions that a strict quorum has
+   * acknowledged.
+   */
   QUORUM_OVERLAP(Guarantee.QUORUM_INTERSECTION),
   /**
    * A strict overwrite replaces every version that a strict quorum acknowledged before it began.
    */
   OVERWRITE(Guarantee.QUORUM_INTERSECTION, Guarantee.NO_RESURRECTION),
-  /** In a {@code latest} bucket, a strict write wins over those acknowledged before it began. */
+  /**
+   * In a last-write-wins bucket, a strict write wins over all strict writes that were acknowledged
+   * before it began.
+   */
   LATEST_WINS(Guarantee.QUORUM_INTERSECTION),
-  /** The only client of a key, using strict quorums, reads what a single copy would return. */
+  /**
+   * A client that is the only user of a key and uses strict quorums reads what an unreplicated
+   * store would return.
+   */
   SINGLE_COPY(Guarantee.QUORUM_INTERSECTION, Guarantee.NO_RESURRECTION),
   /** A listing includes every key that was written before it began and never deleted. */
   LISTING(Guarantee.QUORUM_INTERSECTION),
@@ -51,9 +72,11 @@ enum Check {
   DELETE_ALL(Guarantee.QUORUM_INTERSECTION),
   /** A version does not reappear after an acknowledged write whose client had seen it. */
   REPLACED_STAYS_GONE(Guarantee.NO_RESURRECTION),
-  /** At rest, every node can save its continuous backup, and the backup can be read. */
+  /** At the end of a run, every node can save its continuous backup, and the backup can be read. */
   BACKUP_SAVES(Guarantee.DURABILITY),
-  /** A restore of the continuous backup has what the owners have, deletes included. */
+  /**
+   * Restoring the continuous backup yields the same data that the owners have, including deletes.
+   */
   BACKUP_RESTORES(Guarantee.DURABILITY, Guarantee.NO_RESURRECTION),
   /** A write takes no further effect after it was acknowledged or its client gave up. */
   NO_LATE_WRITE(Guarantee.NO_LATE_WRITES),
@@ -63,35 +86,44 @@ enum Check {
   STRONG_RESPONSE(Guarantee.LINEARIZABILITY),
   /** A strong write is executed at most once, and never if it was refused. */
   EXECUTED_ONCE(Guarantee.LINEARIZABILITY),
-  /** The time of a Raft log never moves back, so an expired object stays expired. */
+  /** The clock of a Raft log never moves back, so an expired object stays expired. */
   LOG_TIME(Guarantee.LINEARIZABILITY),
-  /** At rest, a strong read through any node reaches a leader in time. */
+  /** At the end of a run, a strong read through any node reaches a leader before it times out. */
   LEADER_AT_REST(Guarantee.LINEARIZABILITY),
-  /** An acknowledged job is given to exactly one worker or is still in its list. */
+  /** An acknowledged job is either delivered to exactly one worker or still in its list. */
   JOB_DELIVERY(Guarantee.LINEARIZABILITY),
-  /** At rest, no worker waits while its list has a job. */
+  /** After all faults have healed, no worker stays blocked while its list has a job. */
   JOB_WAKEUP(Guarantee.LINEARIZABILITY),
   /** At most one replica set is decided for each epoch of a range. */
   ONE_REPLICA_SET(Guarantee.EXPLICIT_MEMBERSHIP),
-  /** A reader that resumes from any cursor at any owner ends up knowing what the owners have. */
+  /**
+   * A feed reader that resumes from any cursor at any owner ends up with the same data as the
+   * owners.
+   */
   FEED_COMPLETE(Guarantee.COMPLETE_FEEDS),
-  /** An owner reports the end of a feed only when it has the writes from before its start. */
+  /**
+   * An owner reports the end of a change feed only after it has the writes that were acknowledged
+   * before its process started.
+   */
   FEED_CAUGHT_UP(Guarantee.COMPLETE_FEEDS),
-  /** At rest, a reader gets responses and reaches the end of its feed. */
+  /** After all faults have healed, a feed reader gets responses and reaches the end of its feed. */
   FEED_PROGRESS(Guarantee.COMPLETE_FEEDS),
-  /** While a leader serves a strong range, its connected readers catch up within seconds. */
+  /** While a strong range has a leader, connected feed readers catch up within seconds. */
   FEED_KEEPS_UP(Guarantee.COMPLETE_FEEDS),
-  /** A strong range reports a rollback only if an operator has accepted a loss. */
+  /**
+   * The feed of a strong range rejects a cursor as rolled back only if an operator has accepted
+   * data loss.
+   */
   FEED_CURSOR_KEPT(Guarantee.COMPLETE_FEEDS),
-  /** Each key has exactly one entry in the index of changes. */
+  /** Each key has exactly one entry in the change feed's index. */
   FEED_INDEX(Guarantee.COMPLETE_FEEDS),
   /** A request gets at most one response. */
   ONE_RESPONSE(Guarantee.BOUNDED_RESOURCES),
-  /** A stored context grows by only a few entries for each start of a node. */
+  /** A stored causal context grows by only a few entries per node restart. */
   CONTEXT_SIZE(Guarantee.BOUNDED_RESOURCES),
   /** A leader whose disk is full refuses writes that need more space. */
   FULL_DISK(Guarantee.BOUNDED_RESOURCES),
-  /** Every permit to replay events is returned. */
+  /** Every recovery permit of Pekko Persistence is released. */
   REPLAY_PERMITS(Guarantee.BOUNDED_RESOURCES);
 
   final List<Guarantee> guarantees;

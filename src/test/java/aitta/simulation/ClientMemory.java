@@ -12,13 +12,13 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SplittableRandom;
 
-/** Remembers the contexts that clients have received, so that they can write with them later. */
+/** Remembers the causal contexts that clients have received, so that later writes can send them. */
 final class ClientMemory {
   /**
-   * A context, and what it stands for according to the {@link WriteLedger}.
+   * A causal context, and the versions that it covers according to the {@link WriteLedger}.
    *
-   * @param shown versions that the client was shown
-   * @param history versions that those had replaced
+   * @param shown the versions that the client received
+   * @param history the earlier versions that the received ones had replaced
    */
   record Session(ClientContext seen, Set<Dot> shown, Set<Dot> history) {}
 
@@ -47,7 +47,10 @@ final class ClientMemory {
     }
   }
 
-  /** Chooses what a client has seen; null for a client that has seen nothing. */
+  /**
+   * Chooses a random remembered session for the key, usually the newest. Returns null to simulate a
+   * client without a context.
+   */
   Session someOf(Key key, SplittableRandom random) {
     List<Session> known = sessions.get(key);
     if (known == null || random.nextInt(4) == 0) {

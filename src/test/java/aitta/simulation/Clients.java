@@ -18,13 +18,13 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * Clients of eventual buckets. The bucket of a key decides how they write it: {@code beside} only
- * with contexts, {@code register} only by strict overwrites, {@code plain} in both ways, and {@code
- * latest} by overwrites where the last write wins.
+ * Simulated clients of eventual buckets. A key's bucket determines how the clients write it: {@code
+ * beside} only with causal contexts, {@code register} only by strict overwrites, {@code plain} in
+ * both ways, and {@code latest} by last-write-wins overwrites.
  */
 final class Clients {
-  /** Request without an answer yet. */
-  private record Open(
+  /** A request that has not received its response yet. */
+  private record PendingRequest(
       SimulatedNode node, SimulatedProcess process, long asked, Supplier<String> what) {}
 
   private static final Duration TIMEOUT = Duration.ofSeconds(3);
@@ -40,8 +40,8 @@ final class Clients {
   private final List<Key> keys;
   private final ClientMemory memory;
   private int written;
-  private final List<Open> waiting = new ArrayList<>();
-  private final Set<Open> givenUp = new HashSet<>();
+  private final List<PendingRequest> waiting = new ArrayList<>();
+  private final Set<PendingRequest> givenUp = new HashSet<>();
 
   Clients(SimulatedCluster cluster, Plan plan) {
     this.cluster = cluster;
@@ -54,8 +54,8 @@ final class Clients {
     this.memory = new ClientMemory(cluster);
   }
 
-  /** Sends a request. Returns null if the node is down. */
-  private Open submit(
+  /** Sends a client request. Returns the pending request, or null if the chosen node is down. */
+  private PendingRequest submit(
       Plan.Action action,
       SplittableRandom random,
       Request request,
@@ -65,7 +65,7 @@ final class Clients {
     if (!node.isUp()) {
       return null;
     }
-    Open open = new Open(node, node.process(), cluster.timeline().now(), what);
+    PendingRequest open = new PendingRequest(node, node.process(), cluster.timeline().now(), what);
     waiting.add(open);
     Consumer<Outcome> promised = cluster.availability().asked(node, request);
     cluster.tell(() -> "client of " + node.id + ": " + what.get());
@@ -93,11 +93,14 @@ final class Clients {
     return open;
   }
 
-  /** Sends a write. Some clients close their connection soon, and write something newer. */
-  private Open send(Plan.Action action, SplittableRandom random, Request.Write write) {
+  /**
+   * Sends a write. With {@link Option#IMPATIENT_CLIENTS}, some clients disconnect soon afterwards
+   * and write a newer value.
+   */
+  private PendingRequest send(Plan.Action action, SplittableRandom random, Request.Write write) {
     long asked = cluster.timeline().now();
     List<SimulatedNode> owners = cluster.ownersOf(write.key());
-    Open open =
+    PendingRequest open =
         submit(
             action,
             random,
@@ -114,7 +117,7 @@ final class Clients {
     return open;
   }
 
-  private void giveUp(Open open, Request.Write write, SplittableRandom random) {
+  private void giveUp(PendingRequest open, Request.Write write, SplittableRandom random) {
     if (waiting.remove(open)) {
       givenUp.add(open);
       cluster.tell(() -> "  " + open.what().get() + ": the client gives up");
@@ -136,7 +139,10 @@ final class Clients {
         : outcome.getClass().getSimpleName();
   }
 
-  /** Checks that as many replicas answered as the consistency level needs. */
+  /**
+   * Checks that a successful request had as many replica responses as its consistency level
+   * requires.
+   */
   private void requireQuorum(Request request, Outcome outcome) {
     boolean enough =
         outcome instanceof Outcome.ReadDone read
@@ -173,7 +179,7 @@ final class Clients {
       case LONE_REQUEST -> lone.act(random);
       case LIST, LIST_STRICTLY, DELETE_ALL -> listings.act(action, random, key.bucket());
       case STRICT_READ -> read(action, random, key, ConsistencyLevel.QUORUM, true);
-      default -> throw new IllegalArgumentException(action.kind() + " is not an action of clients");
+      default -> throw new IllegalArgumentException(action.kind() + " is not a client action");
     }
   }
 
@@ -235,15 +241,15 @@ final class Clients {
       supersedes = new Request.Supersedes.Exactly(session.seen());
       cluster.ledger().writesWith(key, session);
     }
-    Open open =
+    PendingRequest open =
         send(
             action,
             random,
             new Request.Write(
                 key, delete ? null : content(), supersedes, null, w, strict, latest, TIMEOUT));
     if (register && open != null) {
-      // This starts the range's Raft log, which then has to survive the faults of eventual
-      // scenarios too.
+      // A strong read starts the range's Raft log, so that it is exposed to this scenario's faults
+      // too.
       readFromLeader(open.node(), key, outcome -> {});
     }
   }
@@ -280,14 +286,18 @@ final class Clients {
     }
   }
 
-  /** Chooses a register; {@code other} if the run has none. */
+  /**
+   * Returns a random key of the {@code register} bucket, or {@code other} if the run has no such
+   * key.
+   */
   private Key register(SplittableRandom random, Key other) {
     List<Key> registers = keys.stream().filter(k -> k.bucket().equals("register")).toList();
     return registers.isEmpty() ? other : registers.get(random.nextInt(registers.size()));
   }
 
   /**
-   * Merges siblings that are too large to be joined: owners refuse them until a client does that.
+   * Reads and overwrites a key whose siblings together exceed the limits. Replicas refuse to merge
+   * such siblings, so they cannot converge until a client resolves them.
    */
   void mergeCrowd(Key key) {
     Siblings all =
@@ -302,7 +312,8 @@ final class Clients {
       submit(
           read,
           random,
-          new Request.Read(key, ConsistencyLevel.ALL, false, TIMEOUT), // one may be catching up
+          // sloppy, as an owner may be catching up
+          new Request.Read(key, ConsistencyLevel.ALL, false, TIMEOUT),
           () -> "read of the siblings of " + key,
           outcome -> {
             if (outcome instanceof Outcome.ReadDone done) {
@@ -324,7 +335,8 @@ final class Clients {
   }
 
   /**
-   * Checks that the leader of each range responds in time, through whichever node a client asks.
+   * Checks that a strong read of each range, sent through each node, reaches the leader before it
+   * times out.
    */
   void requireLeaders(List<SimulatedNode> nodes) {
     askLeaders(nodes)
@@ -339,7 +351,8 @@ final class Clients {
   }
 
   /**
-   * Sends a strong read for each range through each node, and returns the outcomes by description.
+   * Sends a strong read for each range through each node. Returns the outcomes, keyed by a
+   * description of the read.
    */
   Map<String, Outcome> askLeaders(List<SimulatedNode> nodes) {
     Map<String, Outcome> outcomes = new TreeMap<>();
@@ -362,12 +375,12 @@ final class Clients {
   }
 
   /**
-   * Describes an unanswered request; null if there is none. Requests to killed processes do not
-   * count.
+   * Describes a request that still has no response, or returns null if there is none. Requests to
+   * killed processes are ignored.
    */
   String whoWaits() {
     waiting.removeIf(open -> open.node().process() != open.process());
-    return waiting.isEmpty() ? null : waiting.get(0).what().get() + " was never answered";
+    return waiting.isEmpty() ? null : waiting.get(0).what().get() + " never received a response";
   }
 
   void checkAtRest(Key key, Siblings held) {

@@ -18,16 +18,19 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Clients that stay connected to the feed of a strong bucket, through the production {@link Feeds}
- * actor of each node. They must catch up while a node is still down, not only at rest.
+ * Clients that stay connected to the change feed of a strong bucket, through each node's production
+ * {@link Feeds} actor. They must catch up even while a node is down, not only after all faults have
+ * healed.
  */
 final class ConnectedReaders {
   private static final long SECOND = 1_000_000_000;
 
-  /** Time within which a reader must receive what the leader serves. */
+  /** Time within which a reader must receive the changes that the leader has. */
   private static final long CATCH_UP_NANOS = 8 * SECOND;
 
-  /** The version of each key, and the position from which that knowledge continues. */
+  /**
+   * A feed position, and the version of each key that the reader had received up to that position.
+   */
   private record Cursor(Place place, Map<Key, String> known) {
     static final Cursor BEGINNING = new Cursor(Place.BEGINNING, Map.of());
   }
@@ -37,8 +40,8 @@ final class ConnectedReaders {
   private final int range;
   private final SplittableRandom random;
   private final List<Client> clients = new ArrayList<>();
-  private Map<Key, String> served = Map.of(); // by the leader
-  private long servedSinceNanos; // without a change or an interruption
+  private Map<Key, String> served = Map.of(); // the leader's versions
+  private long servedSinceNanos; // since when the leader has served them unchanged
   private long lastServedNanos;
   private boolean isOver;
 
@@ -55,7 +58,8 @@ final class ConnectedReaders {
   }
 
   /**
-   * Lets the clients read until this time. They disconnect then, so the cluster can come to rest.
+   * Lets the clients read until {@code endNanos}. They then disconnect, so that the cluster can
+   * become idle.
    */
   void runUntil(long endNanos) {
     cluster
@@ -131,18 +135,21 @@ final class ConnectedReaders {
     }
   }
 
-  /** A client of one node. It reconnects with its last cursor when its feed has ended. */
+  /** A feed client of one node. When its feed closes, it reconnects with its last cursor. */
   private final class Client {
     private final SimulatedNode node;
     private final boolean goesBack;
     private final List<Cursor> cursors = new ArrayList<>(List.of(Cursor.BEGINNING));
     private Map<Key, String> known = new TreeMap<>();
-    private SimulatedProcess process; // that it is connected or connecting to; null for none
-    private Feed feed; // null until it is open
-    private long startedNanos; // since when it could have been reading
+    private SimulatedProcess process; // the process that it connects to; null if disconnected
+    private Feed feed; // null until the feed is open
+    private long startedNanos; // since when the client has been able to read
 
     /**
-     * @param goesBack whether it sometimes returns with an older cursor, or starts over
+     * Creates a disconnected client.
+     *
+     * @param goesBack whether the client sometimes reconnects with an older cursor or from the
+     *     beginning
      */
     Client(SimulatedNode node, boolean goesBack) {
       this.node = node;
@@ -209,7 +216,8 @@ final class ConnectedReaders {
         return;
       }
       process = null;
-      if (outcome == FeedOutcome.Expired.INSTANCE) { // deletes are collected within seconds here
+      // expected: tombstones are collected within seconds
+      if (outcome == FeedOutcome.Expired.INSTANCE) {
         cursors.subList(1, cursors.size()).clear();
       }
     }

@@ -18,13 +18,13 @@ import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 
 /**
- * Verifies that an acknowledged write has w copies. It tracks where hints were sent, so that it can
- * explain a missing copy.
+ * Verifies that an acknowledged write has w copies on disk. This class tracks where hints were
+ * sent, so that it can tell whether a missing copy is legitimate.
  */
 final class CopiesOnDisk {
   private static final long SAMPLE_NANOS = 100_000_000;
 
-  /** Time in which a hint is delivered if its target is reachable. */
+  /** Time within which a hint is delivered if its target is reachable. */
   private static final long DELIVERY_NANOS = 2_500_000_000L;
 
   private record Hint(SimulatedNode holder, Key key, Collection<NodeId> targets, Context context) {}
@@ -41,20 +41,24 @@ final class CopiesOnDisk {
   }
 
   /**
-   * Checks a write at the moment of its acknowledgement. A sloppy write is checked again later,
-   * since delivering its hints must not reduce its copies.
+   * Checks the copies of a write at the moment of its acknowledgement. A sloppy write is checked
+   * again later, since delivering its hints must not reduce the number of copies.
    *
-   * @param asked when the client sent it, in ns
-   * @param ownersBefore owners of the key at that time
+   * @param sentNanos when the client sent the write
+   * @param ownersBefore the owners of the key at that time
    */
   void check(
-      Request.Write write, Outcome.WriteDone done, long asked, List<SimulatedNode> ownersBefore) {
-    require(Check.COPIES_ON_DISK, write, done, asked, ownersBefore);
+      Request.Write write,
+      Outcome.WriteDone done,
+      long sentNanos,
+      List<SimulatedNode> ownersBefore) {
+    require(Check.COPIES_ON_DISK, write, done, sentNanos, ownersBefore);
     if (!write.strict()) {
       cluster
           .timeline()
           .after(
-              DELIVERY_NANOS, () -> require(Check.COPIES_KEPT, write, done, asked, ownersBefore));
+              DELIVERY_NANOS,
+              () -> require(Check.COPIES_KEPT, write, done, sentNanos, ownersBefore));
     }
   }
 
@@ -62,7 +66,7 @@ final class CopiesOnDisk {
       Check check,
       Request.Write write,
       Outcome.WriteDone done,
-      long asked,
+      long sentNanos,
       List<SimulatedNode> ownersBefore) {
     Key key = write.key();
     int w = write.w().of(done.n());
@@ -85,7 +89,7 @@ final class CopiesOnDisk {
             && !cluster.lostDisks().contains(node.disk())) {
           reasons.add(Exemption.FORMER_OWNER);
         } else if (!write.strict()) {
-          whyHintIsGone(node, key, done, asked).ifPresent(reasons::add);
+          whyHintIsGone(node, key, done, sentNanos).ifPresent(reasons::add);
         }
       }
       reasons.stream()
@@ -107,7 +111,7 @@ final class CopiesOnDisk {
   }
 
   private Optional<Exemption> whyHintIsGone(
-      SimulatedNode holder, Key key, Outcome.WriteDone done, long asked) {
+      SimulatedNode holder, Key key, Outcome.WriteDone done, long sentNanos) {
     List<NodeId> targets =
         hints.stream()
             .filter(
@@ -130,9 +134,9 @@ final class CopiesOnDisk {
     }
     long expiry =
         HybridTime.millis(done.siblings().highestTimestamp()) + cluster.hintMaxAge().toMillis();
-    // The holder's clock may have jumped forward and back again during the write.
+    // The clock of the node with the hint may have jumped forward and back during the write.
     boolean hasExpired =
-        LongStream.iterate(cluster.timeline().now(), at -> at >= asked, at -> at - SAMPLE_NANOS)
+        LongStream.iterate(cluster.timeline().now(), at -> at >= sentNanos, at -> at - SAMPLE_NANOS)
             .anyMatch(at -> holder.wallMillisAt(at) > expiry);
     return hasExpired ? Optional.of(Exemption.EXPIRED_HINT) : Optional.empty();
   }

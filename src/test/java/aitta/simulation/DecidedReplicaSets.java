@@ -8,8 +8,8 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /**
- * Checks that at most one replica set is decided per range and epoch. Collects every set that any
- * node takes for decided.
+ * Checks that at most one replica set is decided per range and epoch, by collecting every replica
+ * set that any node considers decided.
  */
 final class DecidedReplicaSets {
   private final Map<Integer, TreeMap<Integer, ReplicaSet>> decided = new TreeMap<>();
@@ -17,8 +17,10 @@ final class DecidedReplicaSets {
   private final Consumer<ReplicaSet> onDecision;
 
   /**
-   * @param ranges ranges with keys of the run
-   * @param onDecision receives each newly decided replica set
+   * Starts from the replica sets of the initial ring.
+   *
+   * @param ranges the ranges that contain the run's keys
+   * @param onDecision called with each newly decided replica set
    */
   DecidedReplicaSets(
       int[] ranges, Ring bootstrapped, Audit audit, Consumer<ReplicaSet> onDecision) {
@@ -54,7 +56,7 @@ final class DecidedReplicaSets {
     return decided.get(range).lastEntry().getValue();
   }
 
-  /** Number of replica sets decided since the beginning. */
+  /** Returns the number of replica sets decided since the run began. */
   int changes() {
     return decided.values().stream().mapToInt(byEpoch -> byEpoch.size() - 1).sum();
   }

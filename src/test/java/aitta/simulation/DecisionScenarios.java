@@ -6,15 +6,16 @@ import java.util.List;
 import java.util.SplittableRandom;
 
 /**
- * Plans with one change of owners, and faults at the moment of its decision. See {@link
- * DecisionTrigger}.
+ * Plans with one ownership change, and faults at the moment when the new replica set is decided.
+ * See {@link DecisionTrigger}.
  */
 final class DecisionScenarios {
   private DecisionScenarios() {}
 
   static Plan plan(long seed, SplittableRandom random) {
     String bucket =
-        random.nextInt(3) == 0 ? "plain" : "beside"; // buckets whose writes need no version round
+        // writes to these buckets need no preliminary read
+        random.nextInt(3) == 0 ? "plain" : "beside";
     List<Key> keys = List.of(Key.of(bucket, "k" + random.nextInt(24)));
     Script script = new Script(random, keys);
     int founders = random.nextInt(3) == 0 ? 3 : 4;

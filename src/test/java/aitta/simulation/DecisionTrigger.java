@@ -12,8 +12,8 @@ import java.util.SplittableRandom;
 import java.util.function.Consumer;
 
 /**
- * Runs actions at the moment when the owners of a range decide on a new replica set. Decisions are
- * few, so an action at a fixed time would seldom meet one.
+ * Injects faults at the moment when the owners of a range decide on a new replica set. Such
+ * decisions are rare, so a fault at a fixed time would seldom coincide with one.
  */
 final class DecisionTrigger {
   private static final long MILLI = 1_000_000;
@@ -21,10 +21,12 @@ final class DecisionTrigger {
   private final SimulatedCluster cluster;
   private final SimulatedFaults faults;
   private final Consumer<Action> act;
-  private final Map<Integer, Action> waiting = new HashMap<>(); // by range, the newest only
+  private final Map<Integer, Action> waiting = new HashMap<>(); // the latest action for each range
 
   /**
-   * @param act runs an action of a plan
+   * Creates a trigger with no pending actions.
+   *
+   * @param act executes an action of a plan
    */
   DecisionTrigger(SimulatedCluster cluster, SimulatedFaults faults, Consumer<Action> act) {
     this.cluster = cluster;
@@ -36,7 +38,10 @@ final class DecisionTrigger {
     waiting.put(range, action);
   }
 
-  /** Called when {@code voter} tells {@code rebalancer} that it has accepted this replica set. */
+  /**
+   * Called when {@code voter} responds to {@code rebalancer} that it has accepted the proposed
+   * replica set {@code next}.
+   */
   void accepted(SimulatedNode voter, NodeId rebalancer, ReplicaSet next) {
     Action action = waiting.get(next.range());
     ReplicaSet before = cluster.decidedSets().newest(next.range());
@@ -62,7 +67,8 @@ final class DecisionTrigger {
   }
 
   /**
-   * Called when {@code by} is the first to know that {@code next} was decided after {@code before}.
+   * Called when node {@code by} is the first to learn that {@code next} was decided as the
+   * successor of {@code before}.
    */
   void decided(SimulatedNode by, ReplicaSet before, ReplicaSet next) {
     Action action = waiting.get(next.range());
@@ -78,7 +84,7 @@ final class DecisionTrigger {
       return;
     }
     List<SimulatedNode> others = new ArrayList<>();
-    int part = 0; // the node that decided, and new owners
+    int part = 0; // bit mask of the deciding node and the new owners
     for (SimulatedNode node : cluster.nodes()) {
       if (node == by || next.isOwner(node.id) && !before.isOwner(node.id)) {
         part |= bit(node);
@@ -110,8 +116,8 @@ final class DecisionTrigger {
   }
 
   /**
-   * Delays messages so that an owner that voted for the next replica set receives, late, a write
-   * from an owner that does not know of it.
+   * Delays messages so that {@code voter}, which has voted for the next replica set, then receives
+   * writes from {@code late}, an owner that has not heard of the vote.
    */
   private void straggle(Action action, SimulatedNode late, SimulatedNode voter, NodeId rebalancer) {
     SplittableRandom random = new SplittableRandom(action.number());
@@ -141,8 +147,8 @@ final class DecisionTrigger {
   }
 
   /**
-   * Cuts the network between the owners that know the next replica set and those that do not, and
-   * sends requests to both sides. New owners are on the first side, or reachable by all.
+   * Partitions the owner that knows the next replica set from the owners that do not, and sends
+   * requests to both sides. New owners are either on the first side or reachable from both.
    */
   private void split(Action action, int part, SimulatedNode by, List<SimulatedNode> others) {
     SplittableRandom random = new SplittableRandom(action.number());
@@ -174,8 +180,8 @@ final class DecisionTrigger {
   }
 
   /**
-   * Removes one of two remaining owners by force, while the other cannot reach the nodes that have
-   * the writes it missed.
+   * Forcibly removes one of the two remaining owners, while the other one cannot reach the nodes
+   * that have the writes it missed.
    */
   private void forcedReconfiguration(Action action, ReplicaSet before, ReplicaSet next) {
     SplittableRandom random = new SplittableRandom(action.number());
@@ -195,7 +201,10 @@ final class DecisionTrigger {
     }
   }
 
-  /** Removes the node that knows the decision, and restarts all others. */
+  /**
+   * Isolates and removes the only node that knows the decided replica set, and restarts the other
+   * previous owners.
+   */
   private void startAgain(Action action, SimulatedNode by, List<SimulatedNode> others) {
     SplittableRandom random = new SplittableRandom(action.number());
     faults.cut(bit(by), random.nextLong(8_000, 14_000) * MILLI, false);

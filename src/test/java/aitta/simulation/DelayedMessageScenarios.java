@@ -13,8 +13,8 @@ final class DelayedMessageScenarios {
   private DelayedMessageScenarios() {}
 
   /**
-   * A client writes through an isolated node, which is connected again before the write times out.
-   * If the node is not an owner, it coordinates as a fallback node.
+   * Plans writes through an isolated node that is reconnected before the write times out. If the
+   * node is not an owner, it coordinates the write as a fallback node.
    */
   static Plan throughAnyNode(long seed, SplittableRandom random) {
     List<Key> keys = List.of(Key.of("plain", "k" + random.nextInt(24)));
@@ -33,8 +33,9 @@ final class DelayedMessageScenarios {
   }
 
   /**
-   * Messages to an isolated owner arrive long after others have applied them. The sender has just
-   * restarted, and these are the first messages that the owner receives from it since.
+   * Plans writes that reach an isolated owner long after the other owners have applied them. The
+   * sender has just restarted, so they are the first messages that the owner receives from the new
+   * process.
    */
   static Plan toAnOwner(long seed, SplittableRandom random) {
     String bucket = random.nextInt(4) == 0 ? "latest" : random.nextBoolean() ? "plain" : "beside";

@@ -5,7 +5,10 @@ import aitta.simulation.Plan.Kind;
 import java.util.List;
 import java.util.SplittableRandom;
 
-/** Plans in which clients write through a leaving node up to its end, while owners are away. */
+/**
+ * Plans in which clients write through a leaving node until it stops, while some owners are
+ * unreachable.
+ */
 final class DepartureScenarios {
   private DepartureScenarios() {}
 

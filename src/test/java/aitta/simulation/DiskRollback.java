@@ -8,14 +8,14 @@ import java.util.List;
 import java.util.stream.IntStream;
 
 /**
- * Decides what must hold after a disk was restored to an earlier state. If the node knows that,
- * everything must. If not, its peers notice only if they have on disk that its replicas were
- * further ahead; they may not know of the last event.
+ * Decides whether restoring a node's disk from a backup is a fault that the guarantees cover. It is
+ * covered if the node knows that its disk is a copy. Otherwise the peers must detect the rollback,
+ * which they can do only if they have recorded on disk that the node's replicas were further ahead.
  */
 final class DiskRollback {
   private DiskRollback() {}
 
-  /** Whether all peers would notice that the node's replicas went back. */
+  /** Whether all peers would detect the rollback if the node were restored from its backup now. */
   static boolean isFoundOut(SimulatedCluster cluster, SimulatedNode node) {
     SimulatedDisk backup = node.backup();
     if (backup == null || !node.isUp() || backup.hasHints || cluster.isMoving()) {
@@ -65,9 +65,9 @@ final class DiskRollback {
   }
 
   /**
-   * Whether a node started from its backup asks another owner before it serves. It does not if the
-   * backup has a range with this node as the only owner, since it cannot know of later owners; nor
-   * if the backup has no ring.
+   * Whether the node would consult another owner before serving requests after a restore from its
+   * backup. It would not if the backup has no ring, or has a range whose only owner is this node,
+   * since it cannot know of later owners.
    */
   static boolean asksOthers(SimulatedCluster cluster, SimulatedNode node) {
     SimulatedDisk backup = node.backup();
@@ -80,7 +80,10 @@ final class DiskRollback {
             .noneMatch(replicaSet -> replicaSet.n() == 1 && replicaSet.isOwner(node.id));
   }
 
-  /** Whether the backup has no hints whose age depends on differing clocks. */
+  /**
+   * Whether the node's backup is safe from clock skew: either it has no hints, whose age the
+   * restored node would have to compute, or the clocks agree.
+   */
   static boolean isExact(SimulatedNode node) {
     return node.backup() == null || !node.backup().hasHints || node.clocksAgree();
   }

@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * Drops tables that are no longer needed. As in production, their events are deleted only once the
- * drop is on disk.
+ * Drops tables that are no longer needed. As in production, their journal events are deleted only
+ * after the drop has been flushed to disk.
  */
 final class DroppedTablesCheck {
   private static final long LOOK_NANOS = 1_000_000_000;

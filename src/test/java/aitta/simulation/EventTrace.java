@@ -3,7 +3,7 @@ package aitta.simulation;
 import java.util.List;
 import java.util.function.Supplier;
 
-/** Trace of a run. Its texts are made only when asked for. */
+/** The trace of a run. Its lines are formatted lazily, only when they are requested. */
 record EventTrace(List<Told> told) {
   record Told(long atNanos, Supplier<String> what) {}
 

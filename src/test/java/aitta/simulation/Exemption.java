@@ -1,23 +1,21 @@
 package aitta.simulation;
 
 /**
- * The cases in which a failed {@link Check} is not a finding. Each one applies only to the key and
- * version, or the range, that its reason concerns.
+ * The cases in which a failed {@link Check} is legitimate and therefore not reported. Each
+ * exemption applies only to the key and version, or the range, that its reason concerns.
  */
 enum Exemption {
-  /**
-   * The copies of this version that are missing were on a disk that was lost, rolled back or
-   * removed.
-   */
+  /** The missing copies of this version were on a disk that was lost, rolled back or removed. */
   LOST_COPY,
   /**
-   * An overwrite has missed this version, of which one copy was lost. For example, A and B
-   * acknowledge it, B loses its disk, and A is unreachable while B and C accept the overwrite.
+   * An overwrite missed this version because one of its copies was lost. For example, A and B
+   * acknowledge the version, B loses its disk, and A is unreachable while B and C accept the
+   * overwrite.
    */
   OVERWRITE_AFTER_LOST_COPY,
   /**
-   * A node acknowledged this version after its removal by force. The re-import of its data is not
-   * simulated.
+   * A node acknowledged this version after it had been forcibly removed. Production would re-import
+   * that node's data, which is not simulated.
    */
   REMOVED_NODE,
   /**
@@ -26,13 +24,13 @@ enum Exemption {
    */
   FORMER_OWNER,
   /**
-   * A hint of this version went to another node than its target, because the target or the holder
-   * has left.
+   * A hint of this version was not delivered to its original target, because the target or the node
+   * that stored the hint has left.
    */
   REROUTED_HINT,
   /**
-   * A hint of this version exceeded its maximum age during or just after the write, after a long
-   * pause or by a wrong clock.
+   * A hint of this version exceeded its maximum age during or just after the write, because of a
+   * long pause or clock skew.
    */
   EXPIRED_HINT,
   /**
@@ -41,33 +39,38 @@ enum Exemption {
    */
   COLLECTED_VERSION,
   /**
-   * No owner supplied this version as the history of an abbreviated context. A stale owner shows it
-   * until it is repaired.
+   * A write had an abbreviated context, and no owner could tell that this version belonged to its
+   * history. A stale owner returns the version until it is repaired.
    */
   MISSING_HISTORY,
   /**
-   * An operator has accepted the state of a replica of this range that too few owners could verify.
+   * An operator has accepted possible data loss for a replica of this range, because too few owners
+   * were left to verify the replica.
    */
   OPERATOR_ACCEPTS_REPLICA,
   /**
-   * An operator has accepted the state of this range's Raft log, because its other copies are gone.
+   * An operator has accepted possible data loss for this range's Raft log, because its other copies
+   * are gone.
    */
   OPERATOR_ACCEPTS_LOG,
-  /** The replica that the operator accepted lacked this version. */
+  /** This version was missing from a replica for which an operator accepted data loss. */
   ACCEPTED_LOSS,
-  /** A feed has delivered this version, which was then lost with its only disk. */
+  /** A change feed delivered this version, and then the only disk that held it was lost. */
   FEED_OF_LOST_VERSION,
   /**
-   * This key has more than three owners, so a comparison with one peer may not find its version.
+   * This key has more than three owners, so a restarted owner that has synchronized with only one
+   * peer may still lack it.
    */
   FEED_OF_MANY_OWNERS,
-  /** An owner of this key became unreachable during a listing that asks only one owner. */
+  /**
+   * An owner of this key became unreachable during a listing that reads only one owner per range.
+   */
   PARTITIONED_LISTING,
   /** The backup has this version from a disk that no longer belongs to an owner of the key. */
   BACKUP_OF_FORMER_OWNER,
   /**
-   * The only client of this key cannot know its value, because a request failed or overlapped the
-   * expiry.
+   * The only client of this key cannot know its value, because a request failed or was in flight
+   * when the value expired.
    */
   UNKNOWN_VALUE
 }

@@ -15,7 +15,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.UnaryOperator;
 import org.apache.pekko.actor.typed.ActorRef;
 
-/** Planted bugs about where a reader of changes goes on. */
+/** Planted bugs in the position at which a reader resumes a change feed. */
 final class FeedBugs {
   private FeedBugs() {}
 
@@ -25,8 +25,8 @@ final class FeedBugs {
 
   static BugHooks swappedFeedPositions() {
     return BugHooks.asked(
-        (node, question, reply) ->
-            question instanceof RangeMessage.Compare compare
+        (node, request, reply) ->
+            request instanceof RangeMessage.Compare compare
                 ? new RangeMessage.Compare(
                     compare.id(),
                     compare.range(),
@@ -34,13 +34,13 @@ final class FeedBugs {
                     compare.root(),
                     new Place(compare.at().start(), compare.had().number()),
                     new Place(compare.had().start(), compare.at().number()))
-                : question);
+                : request);
   }
 
   static BugHooks emptyFeedWhileCatchingUp() {
     return BugHooks.answered(
-        (node, question, reply) ->
-            question instanceof RangeMessage.FetchChanges fetch
+        (node, request, reply) ->
+            request instanceof RangeMessage.FetchChanges fetch
                     && reply instanceof PeerMessage.Refused refused
                     && refused.reason() == Reason.NOT_CAUGHT_UP
                 ? new RangeMessage.Changes(fetch.id(), List.of(), fetch.after(), false)
@@ -48,21 +48,20 @@ final class FeedBugs {
   }
 
   static BugHooks laggingCursorMoves() {
-    return BugHooks.asked(
-        (node, question, reply) -> after(question, at -> at.movedTo(at.number())));
+    return BugHooks.asked((node, request, reply) -> after(request, at -> at.movedTo(at.number())));
   }
 
   static BugHooks expiredCursorAccepted() {
     return BugHooks.asked(
-        (node, question, reply) ->
+        (node, request, reply) ->
             after(
-                question,
+                request,
                 at -> new Place(at.start(), at.number(), Long.MAX_VALUE, at.provisional())));
   }
 
   static BugHooks signalsOfFirstOwnerOnly() {
     return BugHooks.answered(
-        (node, question, reply) ->
+        (node, request, reply) ->
             reply instanceof FeedMessage.Noticed noticed
                     && noticed.changes().length > 0
                     && !isFirstOwner(node, (int) noticed.changes()[0])
@@ -75,8 +74,8 @@ final class FeedBugs {
     return node.process().state().replicaSetOf(range).owners().get(0).equals(node.id);
   }
 
-  private static Question after(Question question, UnaryOperator<Place> change) {
-    return question instanceof RangeMessage.FetchChanges fetch && fetch.after().start() != 0
+  private static Question after(Question request, UnaryOperator<Place> change) {
+    return request instanceof RangeMessage.FetchChanges fetch && fetch.after().start() != 0
         ? new RangeMessage.FetchChanges(
             fetch.id(),
             fetch.range(),
@@ -88,27 +87,28 @@ final class FeedBugs {
             fetch.max(),
             fetch.latest(),
             fetch.values())
-        : question;
+        : request;
   }
 
   private static final class AnyStart extends BugHooks {
-    private final Map<SimulatedNode, Map<Integer, Long>> starts = new WeakHashMap<>(); // by range
+    // by node and range
+    private final Map<SimulatedNode, Map<Integer, Long>> starts = new WeakHashMap<>();
 
     @Override
-    Question question(SimulatedNode node, NodeId from, Question question, ActorRef<Reply> reply) {
+    Question question(SimulatedNode node, NodeId from, Question request, ActorRef<Reply> reply) {
       return after(
-          question,
+          request,
           at -> {
-            int range = ((RangeMessage.FetchChanges) question).range();
+            int range = ((RangeMessage.FetchChanges) request).range();
             long start = of(node).getOrDefault(range, at.start());
             return new Place(start, at.number(), at.began());
           });
     }
 
     @Override
-    Reply reply(SimulatedNode node, NodeId to, Question question, Reply reply) {
+    Reply reply(SimulatedNode node, NodeId to, Question request, Reply reply) {
       if (reply instanceof RangeMessage.Changes changes) {
-        of(node).put(((RangeMessage.FetchChanges) question).range(), changes.at().start());
+        of(node).put(((RangeMessage.FetchChanges) request).range(), changes.at().start());
       }
       return reply;
     }

@@ -14,7 +14,10 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 
-/** The production parts with which a node serves feeds to clients, and signals to other nodes. */
+/**
+ * The production components with which a node serves change feeds to clients and sends change
+ * notifications to other nodes.
+ */
 record FeedParts(ActorRef<Feeds.Command> feeds, Watchers watchers) {
   private static final Duration LOOK = Duration.ofMillis(500);
 

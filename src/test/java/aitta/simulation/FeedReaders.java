@@ -22,17 +22,18 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
- * Readers that follow buckets. Each goes on from any cursor that it ever had, at any owner. At rest
- * it knows what the owners have, or was told to begin anew.
+ * Simulated readers of change feeds. Each reader resumes from a random earlier cursor at a random
+ * owner. At the end of a run it must have the same data as the owners, restarting from the
+ * beginning if its cursor is rejected.
  */
 final class FeedReaders {
   private static final int MAX_SAVED = 8;
   private static final int ALL = 1000;
 
-  /** More than any reader needs to come to the end of a range. */
-  private static final int MAX_ANSWERS = 20;
+  /** Upper bound on the responses that a reader needs to reach the end of a range's feed. */
+  private static final int MAX_RESPONSES = 20;
 
-  /** Where a reader is, and what it knows there. */
+  /** A reader's feed position, and the keys that it had received up to that position. */
   private record Cursor(Place place, Map<Key, ListEntry> known) {
     static final Cursor BEGINNING = new Cursor(Place.BEGINNING, Map.of());
   }
@@ -62,7 +63,7 @@ final class FeedReaders {
   private final SplittableRandom random;
   private final List<Reader> readers = new ArrayList<>();
   private boolean isAtRest;
-  private int leader; // counts through the owners of strong objects; stays at one that answers
+  private int leader; // round-robin index into the owners; stops at the one that responds as leader
 
   FeedReaders(SimulatedCluster cluster, Plan plan) {
     this.cluster = cluster;
@@ -108,7 +109,7 @@ final class FeedReaders {
         reader,
         1 + random.nextInt(3),
         next -> {
-          if (reader.cursor == asked && random.nextInt(8) > 0) { // else the answer is lost
+          if (reader.cursor == asked && random.nextInt(8) > 0) { // 1 in 8 responses is lost
             reader.cursor = next;
             save(reader);
           }
@@ -123,16 +124,16 @@ final class FeedReaders {
   }
 
   /**
-   * Asks an owner for what comes behind the reader's cursor.
+   * Requests the changes after the reader's cursor from an owner.
    *
-   * @param then given the next cursor, unless the owner cannot answer now
+   * @param then called with the next cursor; not called if the owner cannot serve the feed now
    */
   private void ask(SimulatedNode owner, Reader reader, int max, Consumer<Cursor> then) {
     if (!owner.isUp()) {
       return;
     }
     Cursor cursor = reader.cursor;
-    RangeMessage.FetchChanges question =
+    RangeMessage.FetchChanges request =
         new RangeMessage.FetchChanges(
             1,
             reader.range,
@@ -148,10 +149,10 @@ final class FeedReaders {
         .process()
         .answer(
             owner.id,
-            question,
+            request,
             reply -> {
               if (reader.isStrong) {
-                checkIsKept(reader, cursor, reply);
+                checkCursorAccepted(reader, cursor, reply);
               }
               if (reply instanceof RangeMessage.Changes changes) {
                 cluster.tell(
@@ -159,19 +160,20 @@ final class FeedReaders {
 
                 Cursor next = new Cursor(changes.at(), known(cursor.known(), changes));
                 if (!changes.more()) {
-                  checkIsNew(owner, reader, next);
+                  checkCaughtUp(owner, reader, next);
                 }
                 then.accept(next);
               } else if (reply instanceof PeerMessage.Refused refused
                   && (refused.reason() == Reason.FORGOTTEN
                       || refused.reason() == Reason.ROLLED_BACK)) {
-                cluster.tell(() -> reader + " at " + owner.id + ": has to begin anew");
+                cluster.tell(
+                    () -> reader + " at " + owner.id + ": must restart from the beginning");
                 then.accept(Cursor.BEGINNING);
               }
             });
   }
 
-  private void checkIsKept(Reader reader, Cursor cursor, PeerMessage.Reply reply) {
+  private void checkCursorAccepted(Reader reader, Cursor cursor, PeerMessage.Reply reply) {
     boolean isRolledBack =
         reply instanceof PeerMessage.Refused refused && refused.reason() == Reason.ROLLED_BACK;
     cluster
@@ -184,10 +186,10 @@ final class FeedReaders {
   }
 
   /**
-   * Checks that who is told that there is nothing more knows what was there before the owner was
-   * started: it has compared its data since.
+   * Checks that a reader that has reached the end of the feed has every key that was written before
+   * the owner's process started. The owner must have synchronized with a peer since then.
    */
-  private void checkIsNew(SimulatedNode owner, Reader reader, Cursor cursor) {
+  private void checkCaughtUp(SimulatedNode owner, Reader reader, Cursor cursor) {
     for (Key key : keysOf(reader)) {
       if (cluster.ledger().mustBeListed(key, owner.process().startedNanos())) {
         cluster
@@ -198,7 +200,12 @@ final class FeedReaders {
                     || cluster
                         .audit()
                         .exempts(Exemption.FEED_OF_MANY_OWNERS, cluster.ownersOf(key).size() > 3),
-                () -> owner.id + " has nothing more for a " + reader + " that lacks " + key);
+                () ->
+                    owner.id
+                        + " reports the end of the feed to a "
+                        + reader
+                        + " that lacks "
+                        + key);
       }
     }
   }
@@ -223,7 +230,7 @@ final class FeedReaders {
         known.keySet().removeIf(other -> other.isPart() && other.object().equals(key));
       }
       if (key.isPart() && !changed.isDeleted()) {
-        known.remove(key.object()); // it has fields now
+        known.remove(key.object()); // the object now consists of fields
       }
       known.put(key, changed.entry());
       if (changed.isDeleted()) {
@@ -235,14 +242,17 @@ final class FeedReaders {
 
   // Checks
 
-  /** Checks that whoever goes on from any cursor at any owner knows the same in the end. */
+  /**
+   * Checks that a reader ends up with the same data, whichever saved cursor and owner it resumes
+   * from.
+   */
   void checkAtRest() {
     isAtRest = true;
     for (Reader reader : readers) {
       List<SimulatedNode> owners = cluster.ownersOf(reader.range);
       for (SimulatedNode owner : reader.isStrong ? owners.subList(0, 1) : owners) {
         Map<Key, List<Dot>> all = readAll(owner, reader, Cursor.BEGINNING);
-        checkIsWhole(owner, reader, all);
+        checkHasAllLiveKeys(owner, reader, all);
         for (Cursor saved : reader.saved) {
           Map<Key, List<Dot>> known = readAll(owner, reader, saved);
           // A strong object may expire between the two reads.
@@ -257,7 +267,7 @@ final class FeedReaders {
                   Check.FEED_COMPLETE,
                   isComplete,
                   () ->
-                      "%s knows %s from %s on, but %s has %s"
+                      "%s received %s after resuming from %s, but %s has %s"
                           .formatted(
                               reader,
                               known,
@@ -270,8 +280,8 @@ final class FeedReaders {
   }
 
   /**
-   * Whether each key that a reader knows differently has a lost version that the feed may have
-   * delivered.
+   * Whether every difference between the two results is explained by a version that the feed may
+   * have delivered before it was lost with a disk.
    */
   private boolean differsByLostVersions(Map<Key, List<Dot>> known, Map<Key, List<Dot>> all) {
     return Stream.concat(known.keySet().stream(), all.keySet().stream())
@@ -299,8 +309,8 @@ final class FeedReaders {
   }
 
   /**
-   * Asks the owners in turn until one leads, then all at once: also at rest a better one may take
-   * over, each time just before or after its turn.
+   * Reads from the leader of a strong range. Tries the owners one by one, then all at once, because
+   * leadership can be transferred even without faults and so evade the one-by-one attempts.
    */
   private void askLeader(Reader reader) {
     List<SimulatedNode> owners = cluster.ownersOf(reader.range);
@@ -313,19 +323,23 @@ final class FeedReaders {
     cluster.audit().fail(Check.FEED_PROGRESS, "no owner responds to a " + reader);
   }
 
-  /** Asks owners, and says whether one has answered. */
+  /**
+   * Requests changes from the given owners and advances the reader's cursor. Returns whether any
+   * owner responded.
+   */
   private boolean ask(List<SimulatedNode> owners, Reader reader) {
     Cursor[] answered = new Cursor[1];
     owners.forEach(owner -> ask(owner, reader, ALL, next -> answered[0] = next));
     cluster.timeline().drain();
-    for (int i = 0; reader.isStrong && answered[0] == null && i < 20; i++) { // it has to lead
+    // wait for the leader to confirm
+    for (int i = 0; reader.isStrong && answered[0] == null && i < 20; i++) {
       cluster.timeline().runUntil(cluster.timeline().now() + 50_000_000);
     }
     reader.cursor = answered[0] == null ? reader.cursor : answered[0];
     return answered[0] != null;
   }
 
-  /** Keys with their versions, as a reader knows them once an owner has nothing new. */
+  /** Reads the feed from a cursor to its end, and returns the live keys with their versions. */
   private Map<Key, List<Dot>> readAll(SimulatedNode owner, Reader reader, Cursor from) {
     Reader copy = new Reader(reader.range, reader.bucket);
     copy.cursor = from;
@@ -335,9 +349,9 @@ final class FeedReaders {
           .audit()
           .require(
               Check.FEED_PROGRESS,
-              i < MAX_ANSWERS,
+              i < MAX_RESPONSES,
               () -> reader + " does not reach the end at " + owner.id + ", from " + from);
-      if (i == MAX_ANSWERS) {
+      if (i == MAX_RESPONSES) {
         return Map.of();
       }
       before = copy.cursor;
@@ -363,7 +377,10 @@ final class FeedReaders {
     return known;
   }
 
-  /** Time of the owner whose clock is ahead: it may have told that a key has expired. */
+  /**
+   * Returns the latest wall-clock time among the owners, since that owner may already have reported
+   * a key as expired.
+   */
   private long latestMillis(Reader reader) {
     return cluster.ownersOf(reader.range).stream()
         .mapToLong(owner -> owner.clock.millis())
@@ -371,7 +388,7 @@ final class FeedReaders {
         .orElseThrow();
   }
 
-  private void checkIsWhole(SimulatedNode owner, Reader reader, Map<Key, List<Dot>> known) {
+  private void checkHasAllLiveKeys(SimulatedNode owner, Reader reader, Map<Key, List<Dot>> known) {
     for (Key key : keysOf(reader)) {
       Siblings held = owner.process().state().held(key);
       boolean isLive =
@@ -387,13 +404,16 @@ final class FeedReaders {
     }
   }
 
-  /** Says which owner nobody can follow; null if all can be followed, and their indexes agree. */
+  /**
+   * Describes an owner that cannot serve its feed yet, or returns null if all owners can. Also
+   * checks each owner's feed index.
+   */
   String whatIsUnsettled() {
     for (Reader reader : readers) {
       for (SimulatedNode owner :
           reader.isStrong ? List.<SimulatedNode>of() : cluster.ownersOf(reader.range)) {
         if (!ask(List.of(owner), new Reader(reader.range, reader.bucket))) {
-          return reader + " cannot follow " + owner.id;
+          return reader + " cannot read the feed of " + owner.id;
         }
         String wrong =
             ChangeEntries.wrong(

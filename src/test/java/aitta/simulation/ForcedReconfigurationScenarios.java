@@ -6,9 +6,9 @@ import java.util.List;
 import java.util.SplittableRandom;
 
 /**
- * Plans with a forced reconfiguration soon after a decision. Of three owners one leaves, another is
- * removed by force, and the remaining one has missed writes that these two acknowledged. It must
- * not answer strict reads until an operator accepts the loss.
+ * Plans with a forced reconfiguration soon after an ownership change. Of three owners, one leaves,
+ * another is forcibly removed, and the third has missed writes that those two acknowledged. The
+ * third owner must not serve strict reads until an operator accepts the loss.
  */
 final class ForcedReconfigurationScenarios {
   private ForcedReconfigurationScenarios() {}

@@ -6,7 +6,7 @@ enum Guarantee {
   DURABILITY,
   /** All replicas reach the same state, in whatever order they merge. */
   CONVERGENCE,
-  /** A dot is never issued twice, and a version never travels without its causal history. */
+  /** A dot is never issued twice, and a version is never replicated without its causal history. */
   UNIQUE_DOTS,
   /** A sloppy request needs only r or w reachable nodes. */
   ALWAYS_WRITABLE,
@@ -20,7 +20,10 @@ enum Guarantee {
   NO_LATE_WRITES,
   /** All responses of a strong bucket fit one order that agrees with real time. */
   LINEARIZABILITY,
-  /** Owners change only by a decision of the previous owners, or by an operator's force. */
+  /**
+   * The owners of a range change only by a decision of the previous owners, or when an operator
+   * forces the change.
+   */
   EXPLICIT_MEMBERSHIP,
   /** A change feed delivers every change, or reports that the cursor has expired. */
   COMPLETE_FEEDS,

@@ -4,9 +4,12 @@ import aitta.core.quorum.Outcome;
 import aitta.core.quorum.Request;
 import aitta.core.strong.request.RequestExecutor;
 
-/** Planted bugs with clients that wait for jobs. */
+/** Planted bugs that affect workers blocked on a job list. */
 final class JobBugs {
-  /** Time in ms from looking for a job until a client counts as waiting. */
+  /**
+   * Length in ms of the planted race window between a worker finding the list empty and being
+   * registered as blocked.
+   */
   private static final long LATE = 5;
 
   private JobBugs() {}
@@ -16,9 +19,9 @@ final class JobBugs {
       private long lookedMillis;
 
       @Override
-      RequestExecutor judge(SimulatedNode node, RequestExecutor judge) {
+      RequestExecutor judge(SimulatedNode node, RequestExecutor executor) {
         return (request, objects, n) -> {
-          Outcome outcome = judge.run(request, objects, n);
+          Outcome outcome = executor.run(request, objects, n);
           if (outcome instanceof Outcome.NothingYet) {
             lookedMillis = objects.millis();
           } else if (isOfProducer(request) && objects.millis() - lookedMillis < LATE) {

@@ -20,14 +20,15 @@ import java.util.SplittableRandom;
 import java.util.stream.Stream;
 
 /**
- * Clients that push jobs to a list at any node, and workers that wait for them. No job is given
- * twice, and each that was acknowledged is given or still there, unless its worker has gone.
+ * Producers that push jobs to a Redis list through any node, and workers that take them with BLPOP.
+ * No job may be delivered twice. Each acknowledged job must be delivered or still be in the list,
+ * unless it was taken for a worker that never received the response.
  */
 final class JobClients {
   /**
-   * A worker's turn to wait.
+   * Identifies one blocking pop of a worker.
    *
-   * @param number of the turn among those of the worker
+   * @param number the sequence number of the pop among that worker's requests
    */
   record Turn(long worker, long number) {
     static Turn of(Request.Waiter waiter) {
@@ -72,13 +73,13 @@ final class JobClients {
   private final Set<String> acknowledged = new LinkedHashSet<>();
   private final Set<String> refused = new HashSet<>();
   private final Map<String, Worker> given = new HashMap<>();
-  private final Set<Turn> answered = new HashSet<>(); // with a job, or with the word that none was
+  private final Set<Turn> answered = new HashSet<>(); // pops that returned a job or timed out
   private int pushed;
-  private boolean hasBegunLast;
+  private boolean hasStartedFinalRound;
 
-  JobClients(SimulatedCluster cluster, Key beside) {
+  JobClients(SimulatedCluster cluster, Key sameRangeKey) {
     this.cluster = cluster;
-    this.list = StrongScenarios.jobs(beside);
+    this.list = StrongScenarios.jobs(sameRangeKey);
   }
 
   void act(SimulatedNode node, SplittableRandom random) {
@@ -105,7 +106,7 @@ final class JobClients {
 
   private void release(Worker worker, boolean isGone) {
     worker.isGone = isGone;
-    cluster.tell(() -> worker + (isGone ? " goes" : " is to wait no longer"));
+    cluster.tell(() -> worker + (isGone ? " disconnects" : " is unblocked"));
     worker.node.run(() -> worker.process.release(worker.id, isGone));
   }
 
@@ -119,7 +120,8 @@ final class JobClients {
   }
 
   /**
-   * The jobs of a pipeline that have no reply must never be pushed: their client sends them again.
+   * Records which jobs were acknowledged and which were refused. Commands of a pipeline that got no
+   * reply must never be executed, because their client would send them again.
    */
   private void pushed(List<String> jobs, Outcome outcome) {
     cluster.tell(() -> "  " + String.join(" ", jobs) + ": " + outcome.getClass().getSimpleName());
@@ -134,7 +136,9 @@ final class JobClients {
   }
 
   /**
-   * @param millis 0 for no end
+   * Sends a blocking pop for the worker.
+   *
+   * @param millis the timeout, or 0 to wait forever
    */
   private void await(Worker worker, long millis) {
     worker.isWaiting = true;
@@ -156,10 +160,10 @@ final class JobClients {
         .require(
             Check.ONE_RESPONSE,
             worker.isWaiting && turn.number() == worker.turn,
-            () -> worker + " was answered twice");
+            () -> worker + " received two responses");
     worker.isWaiting = false;
     if (job == null || worker.isGone) {
-      return; // something may have been taken for it
+      return; // outcome unknown: a job may have been taken for this worker
     }
     answered.add(turn);
     if (!job.equals(NOTHING)) {
@@ -169,7 +173,11 @@ final class JobClients {
           .require(
               Check.JOB_DELIVERY,
               other == null && !refused.contains(job),
-              () -> job + " was given to " + worker + (other == null ? "" : " and " + other));
+              () ->
+                  job
+                      + " was delivered twice, or despite a refused push, to "
+                      + worker
+                      + (other == null ? "" : " and " + other));
       await(worker, 0);
     }
   }
@@ -190,13 +198,16 @@ final class JobClients {
     return new Request.RunCommands(list, commands, false, TIMEOUT, waiter);
   }
 
-  /** Returns the job that a worker is given. */
+  /** Returns the job in a BLPOP reply, or {@link #NOTHING} if the pop timed out. */
   static String jobIn(Outcome.CommandsDone done) {
     String[] lines = new String(done.reply(), StandardCharsets.US_ASCII).split("\r\n");
     return lines.length == 5 ? lines[4] : NOTHING;
   }
 
-  /** Describes what is not settled yet; null if nothing. In the end some more jobs are done. */
+  /**
+   * Describes the outstanding work, or returns null if there is none. The first call that finds
+   * nothing outstanding starts a final round of jobs.
+   */
   String whatIsUnsettled() {
     if (workers.isEmpty() && pushed == 0) {
       return null;
@@ -205,24 +216,27 @@ final class JobClients {
     Worker idle =
         workers.stream().filter(one -> one.isAlive() && one.isWaiting).findAny().orElse(null);
     boolean isStuck = idle != null && !left.isEmpty();
-    String waits = idle + " waits, although there are " + left;
-    if (hasBegunLast) {
+    String waits = idle + " is blocked although the list contains " + left;
+    if (hasStartedFinalRound) {
       cluster.audit().require(Check.JOB_WAKEUP, !isStuck, () -> waits);
     }
     if (isStuck) {
       return waits;
     }
-    if (!hasBegunLast) {
-      hasBegunLast = true;
-      beginLast();
-      return "the last jobs have begun just now";
+    if (!hasStartedFinalRound) {
+      hasStartedFinalRound = true;
+      startFinalRound();
+      return "the final round of jobs has just started";
     }
     checkThatNoneIsLost(left);
     return null;
   }
 
-  /** Has all nodes push and wait at about the same time, without any fault. */
-  private void beginLast() {
+  /**
+   * Starts a final, fault-free round in which clients push and pop at random nodes at about the
+   * same time.
+   */
+  private void startFinalRound() {
     SplittableRandom random = new SplittableRandom(cluster.seed());
     List<SimulatedNode> up = cluster.nodes().stream().filter(SimulatedNode::isUp).toList();
     for (int i = 0; i < LAST_REQUESTS; i++) {
@@ -244,7 +258,7 @@ final class JobClients {
           .require(
               Check.JOB_DELIVERY,
               left.add(job) && !refused.contains(job),
-              () -> job + " was pushed twice, or although it was refused");
+              () -> job + " is in the list twice, or its push was refused");
     }
     return left;
   }
@@ -263,8 +277,8 @@ final class JobClients {
               () ->
                   job
                       + (isGiven
-                          ? " was given, and is there again"
-                          : " is lost, taken for " + turns));
+                          ? " was delivered but is still in the list"
+                          : " is lost; it was popped by " + turns));
     }
   }
 }

@@ -13,11 +13,11 @@ import scala.concurrent.Future;
 import scala.concurrent.Promise;
 
 /**
- * Journal of one process. Events are on disk after a delay. If the process is killed during a
- * write, its events may be on disk or not.
+ * The simulated event journal of one process. Events reach the disk after a delay. If the process
+ * is killed during a write, that write may or may not reach the disk.
  */
 final class JournalWrites {
-  /** Whether an event is on disk although its write was reported as failed. */
+  /** Whether a journal write that is reported as failed has nevertheless reached the disk. */
   enum Failure {
     NOT_WRITTEN,
     WRITTEN
@@ -93,9 +93,11 @@ final class JournalWrites {
   }
 
   /**
-   * Ends the journal as its process is killed.
+   * Closes the journal because its process is killed. Each pending write reaches the disk with
+   * probability 1/2.
    *
-   * @param lost number of acknowledged events to lose, for each writer
+   * @param lost the number of acknowledged events that each persistent actor loses; 0 unless a bug
+   *     is planted
    */
   void kill(SplittableRandom random, int lost) {
     closed = true;

@@ -7,8 +7,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * Executor that replaces the threads of one node and passes all tasks to the timeline. While frozen
- * it holds them back, like a suspended process or a long garbage collection.
+ * An executor that replaces the threads of one node and passes all tasks to the {@link Timeline}.
+ * While frozen, it queues the tasks instead, which simulates a suspended process or a long garbage
+ * collection pause.
  */
 final class Lane extends AbstractExecutorService {
   private final Consumer<Runnable> ready;
@@ -45,7 +46,7 @@ final class Lane extends AbstractExecutorService {
 
   @Override
   public void shutdown() {
-    // there is no thread to stop
+    // There is no thread to stop.
   }
 
   @Override

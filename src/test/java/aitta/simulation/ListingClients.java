@@ -17,11 +17,14 @@ import java.util.Optional;
 import java.util.SplittableRandom;
 import org.apache.pekko.actor.typed.ActorRef;
 
-/** Clients that list or delete all keys of a bucket, and check that none is missing, or left. */
+/**
+ * Clients that list or delete all keys of a bucket. They check that a listing misses no key and
+ * that a deletion leaves none.
+ */
 final class ListingClients {
   private static final Duration TIMEOUT = Duration.ofSeconds(3);
 
-  /** Time after which each node has a new report of all others. */
+  /** Time within which each node receives a new status report from every other node. */
   private static final long REPORTED_NANOS = 2_500_000_000L;
 
   private static final long POLL_NANOS = 50_000_000;
@@ -35,9 +38,9 @@ final class ListingClients {
   }
 
   /**
-   * Lists or deletes a bucket. As single owners have it, it is listed once the nodes had the time
-   * to report what they lack, and only while the cluster is not divided: each part lists what it
-   * has.
+   * Lists or deletes all keys of a bucket. A listing that reads one owner per range is delayed
+   * until the nodes have reported which owners are missing writes. It is skipped during a
+   * partition, in which each side would list only its own keys.
    */
   void act(Plan.Action action, SplittableRandom random, String bucket) {
     if (action.kind() == Plan.Kind.LIST) {
@@ -70,7 +73,7 @@ final class ListingClients {
         DirectRef.of(
             response -> {
               if (response
-                  instanceof DeletionDispatcher.Started) { // otherwise too many are running
+                  instanceof DeletionDispatcher.Started) { // else too many deletions are running
                 awaitEnd(node, process, job.id(), () -> checkDeleted(node, bucket, began));
               }
             });
@@ -110,7 +113,7 @@ final class ListingClients {
             });
   }
 
-  /** Checks that nothing is left of what was acknowledged before the deletion began. */
+  /** Checks that no version acknowledged before the deletion began is left. */
   private void checkDeleted(SimulatedNode node, String bucket, long began) {
     cluster.tell(() -> node.id + " has deleted all keys of " + bucket);
     for (Key key : keys) {

@@ -38,8 +38,9 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 
 /**
- * Lists and deletes keys as in production, and sends the reports from which nodes know who lacks
- * something. Only in runs with listings.
+ * The production actors for listings and bulk deletions on one node. This class also sends the
+ * status reports from which nodes learn which owners are missing writes. It exists only in runs
+ * with listings.
  */
 final class ListingParts {
   private final SimulatedNode node;
@@ -107,7 +108,10 @@ final class ListingParts {
     return IntStream.of(cluster.ranges()).anyMatch(used -> used == range);
   }
 
-  /** Ranges without keys, which no node owns, are listed here as empty. */
+  /**
+   * Returns the table to list for a range. Ranges that the run does not use have no real owner, so
+   * they get an empty table.
+   */
   private TableId table(int range) {
     return isUsed(range) ? parts.statistics().tableOf(range, node.id) : TableId.inEpoch(range, 1);
   }
@@ -164,12 +168,12 @@ final class ListingParts {
 
   void answer(
       NodeId from,
-      PeerMessage.Question question,
+      PeerMessage.Question request,
       long deadlineNanos,
       ActorRef<PeerMessage.Reply> reply) {
-    if (question instanceof NodeReport report) {
+    if (request instanceof NodeReport report) {
       reports.put(from, report);
-    } else if (question instanceof ListingMessage.ListRows rows) {
+    } else if (request instanceof ListingMessage.ListRows rows) {
       lister.tell(new RowLister.ReadRows(rows, deadlineNanos, reply));
     }
   }

@@ -4,7 +4,7 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Turns logs off, since simulated nodes crash by the million. */
+/** Turns logging off, since a search crashes simulated nodes millions of times. */
 final class LogSilencer {
   private LogSilencer() {}
 

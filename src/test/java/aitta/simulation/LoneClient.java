@@ -16,10 +16,10 @@ import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * The only client of a key. It sends one request at a time, each with a strict quorum, through any
- * node. Nothing is concurrent, so every read must return what a single copy would, whichever owner
- * has missed a write. The client stops as soon as it cannot know the value, see {@link
- * Exemption#UNKNOWN_VALUE}.
+ * A client that is the only user of its key. It sends one request at a time, each with a strict
+ * quorum, through any node. No requests are concurrent, so every read must return what an
+ * unreplicated store would, whichever owner has missed a write. The client stops as soon as it
+ * cannot know the value; see {@link Exemption#UNKNOWN_VALUE}.
  */
 final class LoneClient {
   static final Key KEY = Key.of("lone", "value");
@@ -31,21 +31,24 @@ final class LoneClient {
   /** Upper bound of the difference between two clocks. */
   private static final long SKEW = 101 * MILLI;
 
-  /** Time before a possible expiry in which no request begins. */
+  /** The client starts no ordinary request within this time before the value may expire. */
   private static final long MARGIN = 400 * MILLI;
 
-  /** Time around an expiry in which the clocks often disagree on it. */
+  /**
+   * Time before and after an expiry in which the nodes often disagree on whether the value has
+   * expired.
+   */
   private static final long CLOSE = 40 * MILLI;
 
   private final SimulatedCluster cluster;
   private final Queue<SplittableRandom> waiting = new ArrayDeque<>();
   private final StaleOwner stale;
-  private String value; // as a single copy would have it; null for none
-  private long expiry = NEVER; // of that value, in ns on the timeline
+  private String value; // the expected value; null if the key is absent
+  private long expiry = NEVER; // when the value expires, in simulated ns
   private boolean latest;
   private boolean isBusy; // stays true once the client has stopped
   private int written;
-  private SimulatedNode node; // of the current request
+  private SimulatedNode node; // receives the current request
 
   LoneClient(SimulatedCluster cluster) {
     this.cluster = cluster;
@@ -53,7 +56,7 @@ final class LoneClient {
     this.latest = new SplittableRandom(cluster.seed()).split().nextBoolean();
   }
 
-  /** Sends a request as soon as the earlier ones have their responses. */
+  /** Queues a request, which is sent as soon as all earlier requests have completed. */
   void act(SplittableRandom random) {
     waiting.add(random);
     if (!isBusy) {
@@ -85,7 +88,7 @@ final class LoneClient {
     return nanos + SKEW >= expiry;
   }
 
-  /** Removes the value from the model and returns its expiry. */
+  /** Marks the expected value as expired, and returns its expiry time. */
   private long expire() {
     long at = expiry;
     value = null;
@@ -104,8 +107,8 @@ final class LoneClient {
   }
 
   /**
-   * Overwrites the value while the clocks disagree on whether it has expired; the result is the
-   * same either way. The next request follows at once, often at an owner that has missed the
+   * Overwrites the value while the nodes disagree on whether it has expired; the result must be the
+   * same either way. The next request follows immediately, often at an owner that has missed the
    * overwrite.
    */
   private CompletableFuture<?> replaceAtExpiry(SplittableRandom random) {
@@ -147,7 +150,7 @@ final class LoneClient {
     if (!chooseNode(random)) {
       return CompletableFuture.completedFuture(null);
     }
-    latest ^= random.nextInt(50) == 0; // The bucket gets the other conflict policy.
+    latest ^= random.nextInt(50) == 0; // Occasionally switch the bucket's conflict policy.
     boolean isDelete = random.nextInt(4) == 0;
     long ttlMillis =
         isDelete || random.nextBoolean()
@@ -163,7 +166,10 @@ final class LoneClient {
     };
   }
 
-  /** Chooses a node that reaches a quorum, and returns whether there is one. */
+  /**
+   * Chooses a node that can reach a quorum for the next request. Returns false if there is no such
+   * node.
+   */
   private boolean chooseNode(SplittableRandom random) {
     List<SimulatedNode> fit = cluster.nodes().stream().filter(this::reachesQuorum).toList();
     if (!fit.isEmpty()) {
@@ -182,7 +188,9 @@ final class LoneClient {
   }
 
   /**
-   * @param ttlMillis 0 for none
+   * Writes or deletes the key, and updates the expected value on success.
+   *
+   * @param ttlMillis the time to live, or 0 if the value never expires
    */
   private CompletableFuture<?> write(
       boolean isDelete, long ttlMillis, Request.Supersedes supersedes) {
@@ -238,7 +246,10 @@ final class LoneClient {
             });
   }
 
-  /** The result never completes unless the outcome has the expected type. That stops the client. */
+  /**
+   * Sends a request. The returned future completes only if the outcome has the expected type, so
+   * any other outcome stops the client.
+   */
   private <T> CompletableFuture<T> submit(Request request, String description, Class<T> expected) {
     SimulatedNode asked = node;
     CompletableFuture<T> response = new CompletableFuture<>();

@@ -8,7 +8,7 @@ import java.util.SplittableRandom;
 final class LoneClientScenarios {
   private LoneClientScenarios() {}
 
-  /** One owner after another fails while the client continues. */
+  /** Plans a series of owner failures, during which the client keeps sending requests. */
   static Plan faults(long seed, SplittableRandom random) {
     Kind[] faults = {Kind.CRASH, Kind.FREEZE, Kind.ISOLATE, Kind.ISOLATE, Kind.CUT, Kind.SUSPECT};
     Script script = new Script(random, List.of(LoneClient.KEY));
@@ -28,7 +28,10 @@ final class LoneClientScenarios {
     return plan(seed, 3 + random.nextInt(2), script);
   }
 
-  /** The plan has only requests. A {@link StaleOwner} comes and goes between them. */
+  /**
+   * Plans only client requests. The {@link StaleOwner} disconnects and reconnects an owner between
+   * them.
+   */
   static Plan staleOwner(long seed, SplittableRandom random) {
     Script script = new Script(random, List.of(LoneClient.KEY));
     for (int requests = 8 + random.nextInt(30); requests > 0; requests--) {

@@ -31,7 +31,7 @@ public final class LongRun {
       Set.of("--minutes", "--seed", "--threads", "--scenarios", "--bug");
 
   private final Map<String, String> options = new HashMap<>();
-  private final PlantedBug planted; // null for none
+  private final PlantedBug planted; // null if no bug is planted
   private final Supplier<BugHooks> bug;
   private volatile boolean isCaught;
 
@@ -157,7 +157,7 @@ public final class LongRun {
     world.close();
   }
 
-  /** Prints the first finding of each check. */
+  /** Prints the first finding of each check, and stops the search if the planted bug was caught. */
   private void report(Schedule schedule, Simulation.Result result) {
     Set<Check> printed = EnumSet.noneOf(Check.class);
     for (Finding finding : result.findings()) {

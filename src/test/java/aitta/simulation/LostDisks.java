@@ -6,12 +6,14 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The disks whose contents the cluster has lost. Exemptions use them to find out which versions had
- * a copy there.
+ * The disks whose contents the cluster has lost. Checks use them to find out whether a missing
+ * version had a copy on a lost disk.
  */
 final class LostDisks {
   /**
-   * @param backup the disk that has replaced {@code disk}; null if an empty one has
+   * A lost disk.
+   *
+   * @param backup the backup that replaced {@code disk}, or null if no backup was restored
    */
   private record Loss(SimulatedDisk disk, SimulatedDisk backup) {}
 
@@ -23,8 +25,8 @@ final class LostDisks {
   }
 
   /**
-   * Records that a node restarts from a backup. It keeps the replicas of that backup, but may drop
-   * its hints.
+   * Records that a node restarts from a backup. The node keeps the replicas in the backup, but may
+   * drop the hints in it.
    */
   void replaced(SimulatedDisk disk, SimulatedDisk backup) {
     losses.add(new Loss(disk, backup));

@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.WeakHashMap;
 import org.apache.pekko.actor.typed.ActorRef;
 
-/** Planted bugs of range logs that show in {@link LostEntryScenarios}. */
+/** Planted Raft bugs that {@link LostEntryScenarios} expose. */
 final class LostEntryBugs {
   private LostEntryBugs() {}
 
@@ -46,14 +46,17 @@ final class LostEntryBugs {
     };
   }
 
-  /** Changes an owner's answer to the entries that a leader has sent it last. */
-  private abstract static class OfAnswers extends BugHooks {
+  /**
+   * Base class of bugs that rewrite a follower's response to the entries that the leader last sent
+   * it.
+   */
+  private abstract static class RewritesAppendResponses extends BugHooks {
     private record Link(NodeId to, int range, long term) {}
 
-    /** By the sender, which is another object in each run. */
+    /** The last entries sent on each link, by sending node. */
     private final Map<SimulatedNode, Map<Link, Message.Append>> sent = new WeakHashMap<>();
 
-    abstract Message.Body instead(Message.Append append, Message answer);
+    abstract Message.Body instead(Message.Append append, Message response);
 
     private Map<Link, Message.Append> sentBy(SimulatedNode node) {
       return sent.computeIfAbsent(node, any -> new HashMap<>());
@@ -73,36 +76,41 @@ final class LostEntryBugs {
     PeerMessage.Question question(
         SimulatedNode node,
         NodeId from,
-        PeerMessage.Question question,
+        PeerMessage.Question request,
         ActorRef<PeerMessage.Reply> reply) {
-      if (!(question instanceof PeerMessage.OfRaft ofLog)) {
-        return question;
+      if (!(request instanceof PeerMessage.OfRaft ofLog)) {
+        return request;
       }
-      Message answer = RaftMessages.of(ofLog);
-      Message.Append append = sentBy(node).get(new Link(from, ofLog.range(), answer.term()));
-      return append == null ? question : RaftMessages.with(ofLog, instead(append, answer));
+      Message response = RaftMessages.of(ofLog);
+      Message.Append append = sentBy(node).get(new Link(from, ofLog.range(), response.term()));
+      return append == null ? request : RaftMessages.with(ofLog, instead(append, response));
     }
   }
 
   /**
-   * An owner that lacks the entry before those that it gets acknowledges them, and asks for none.
+   * Makes a follower acknowledge entries although it lacks the preceding entry, so the leader never
+   * fills the gap.
    */
-  private static final class AcknowledgesAfterGap extends OfAnswers {
+  private static final class AcknowledgesAfterGap extends RewritesAppendResponses {
     @Override
-    Message.Body instead(Message.Append append, Message answer) {
-      return answer.body() instanceof Message.AppendRejected lacks
+    Message.Body instead(Message.Append append, Message response) {
+      return response.body() instanceof Message.AppendRejected lacks
               && lacks.index() >= append.before().index()
           ? new Message.Appended(StrongBugs.last(append))
-          : answer.body();
+          : response.body();
     }
   }
 
   /**
-   * Entries of earlier terms arrive alone, as they do where they fill a message. The leader takes
-   * their acknowledgement for that of its own empty entry, and so counts them as decided.
+   * Makes a leader commit entries of earlier terms by counting replicas. The old entries are
+   * delivered without the leader's no-op entry, as if they filled a message, and their
+   * acknowledgement is rewritten to include the no-op entry.
    */
-  private static final class CountsOldTerms extends OfAnswers {
-    /** Entries that come with the empty one of a term, and with no later one. */
+  private static final class CountsOldTerms extends RewritesAppendResponses {
+    /**
+     * Returns the entries of earlier terms if exactly one entry of the current term, the no-op,
+     * follows them. Otherwise returns an empty list.
+     */
     private static List<Entry> older(Message.Append append, long term) {
       List<Entry> all = append.entries();
       List<Entry> older = all.stream().filter(entry -> entry.at().term() < term).toList();
@@ -110,43 +118,46 @@ final class LostEntryBugs {
     }
 
     @Override
-    Message.Body instead(Message.Append append, Message answer) {
-      int older = older(append, answer.term()).size();
-      return answer.body() instanceof Message.Appended appended
+    Message.Body instead(Message.Append append, Message response) {
+      int older = older(append, response.term()).size();
+      return response.body() instanceof Message.Appended appended
               && older > 0
               && appended.index() == append.before().index() + older
           ? new Message.Appended(appended.index() + 1)
-          : answer.body();
+          : response.body();
     }
 
     @Override
     PeerMessage.Question question(
         SimulatedNode node,
         NodeId from,
-        PeerMessage.Question question,
+        PeerMessage.Question request,
         ActorRef<PeerMessage.Reply> reply) {
-      if (question instanceof PeerMessage.OfRaft ofLog
+      if (request instanceof PeerMessage.OfRaft ofLog
           && RaftMessages.of(ofLog).body() instanceof Message.Append append) {
         List<Entry> older = older(append, RaftMessages.of(ofLog).term());
         return older.isEmpty()
-            ? question
+            ? request
             : RaftMessages.with(
                 ofLog,
                 new Message.Append(append.before(), older, append.decided(), append.everywhere()));
       }
-      return super.question(node, from, question, reply);
+      return super.question(node, from, request, reply);
     }
   }
 
-  /** An owner that has gone on to the next epoch still answers the leader of the last one. */
+  /**
+   * Makes an owner that has moved to the next epoch still acknowledge entries from the leader of
+   * the previous epoch.
+   */
   private static final class AcknowledgesSealed extends BugHooks {
     @Override
     PeerMessage.Question question(
         SimulatedNode node,
         NodeId from,
-        PeerMessage.Question question,
+        PeerMessage.Question request,
         ActorRef<PeerMessage.Reply> reply) {
-      if (question instanceof PeerMessage.OfRaft ofLog
+      if (request instanceof PeerMessage.OfRaft ofLog
           && RaftMessages.of(ofLog).body() instanceof Message.Append append
           && RaftMessages.of(ofLog).epoch()
               < node.process().state().replicaSetOf(ofLog.range()).epoch()) {
@@ -154,7 +165,7 @@ final class LostEntryBugs {
         node.process().peers().ask(from, RaftMessages.with(ofLog, appended), 0);
         return null;
       }
-      return question;
+      return request;
     }
   }
 }

@@ -7,8 +7,8 @@ import java.util.SplittableRandom;
 import java.util.function.ToIntFunction;
 
 /**
- * Plans in which owners of a strong bucket miss entries, and then the leader or the owners change.
- * A, B and C are the owners at the start, and A leads.
+ * Plans in which followers miss Raft entries, and then the leader or the owners change. A, B and C
+ * are the initial owners, and A is the initial leader.
  */
 final class LostEntryScenarios {
   private static final int A = 0;
@@ -24,6 +24,8 @@ final class LostEntryScenarios {
   }
 
   /**
+   * Returns a planner that surrounds a fault sequence with strong requests.
+   *
    * @param story adds its actions and returns the number of nodes that it needs
    */
   static Scenario.Planner of(ToIntFunction<LostEntryScenarios> story) {
@@ -39,7 +41,10 @@ final class LostEntryScenarios {
     };
   }
 
-  /** C misses entries. B leads after A, and is away in turn when A is back. */
+  /**
+   * C misses entries. A crashes and B becomes leader; when A is back, B crashes. Returns the number
+   * of nodes.
+   */
   int gap() {
     loseEntries(C, 300);
     requests(A, 4, 60);
@@ -50,7 +55,10 @@ final class LostEntryScenarios {
     return 3;
   }
 
-  /** B misses entries. Then A leaves, and of five nodes C too, while nobody gets any. */
+  /**
+   * B misses entries. Then A leaves (with five nodes, C leaves too) while all messages that carry
+   * entries are lost. Returns the number of nodes.
+   */
   int ownersLeave(int nodes) {
     loseEntries(B, 10_000);
     requests(A, 4, 60);
@@ -66,7 +74,10 @@ final class LostEntryScenarios {
     return nodes;
   }
 
-  /** B leads in place of A. It is busy, and cut off from A, while an owner is replaced. */
+  /**
+   * B takes over from A as leader. While an owner is being replaced, B is busy with requests and
+   * cut off from A. Returns the number of nodes.
+   */
   int lateLeader() {
     loseEntries(A, 3_000 + random.nextLong(2_000));
     script.add(Kind.CRASH, 0, A, 1_200);
@@ -80,8 +91,9 @@ final class LostEntryScenarios {
   }
 
   /**
-   * Raft, figure 3.7: A alone has an entry, then B alone has another in its place. A leads again
-   * and is read, for a moment, before B does.
+   * Reproduces figure 3.7 of Ongaro, 2014: only A has an entry, then only B has a different entry
+   * at the same index. A briefly leads again and serves reads before B is re-elected. Returns the
+   * number of nodes.
    */
   int overwritten() {
     long withoutA = 3_200 + random.nextLong(500);
@@ -106,7 +118,7 @@ final class LostEntryScenarios {
     script.add(Kind.LOSE_ENTRIES, 0, owner, millis);
   }
 
-  /** Requests at an owner, up to so many milliseconds apart. */
+  /** Adds {@code count} strong requests to an owner, at most {@code apart} ms apart. */
   private void requests(int owner, int count, int apart) {
     for (int i = 0; i < count; i++) {
       script.add(Kind.STRONG, 0, owner, 0);

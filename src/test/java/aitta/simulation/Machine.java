@@ -19,14 +19,14 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.persistence.Persistence;
 
 /**
- * Actor system with simulated threads, timers and journal, used by one node of each run. Reused
- * between runs, since making one costs more than a whole run.
+ * An actor system with simulated threads, timers and journal, which hosts one node in each run.
+ * Machines are reused between runs, since creating an actor system takes longer than a whole run.
  */
 final class Machine {
   static final String TIMELINE = "aitta.simulation.timeline";
   static final String NAME = "aitta.simulation.node";
 
-  /** Passes the machine to parts that Pekko creates. */
+  /** Makes the machine available to plugins that Pekko instantiates, such as the journal. */
   static final class MachineSetup extends Setup {
     private final Machine machine;
 
@@ -39,7 +39,7 @@ final class Machine {
     }
   }
 
-  /** Task for the guardian actor. */
+  /** A task that the guardian actor runs with its own context. */
   record Order(Consumer<ActorContext<Order>> what) {}
 
   private final String name;
@@ -122,7 +122,7 @@ final class Machine {
     return lane;
   }
 
-  /** Runs a task in the guardian actor before this returns. */
+  /** Runs a task in the guardian actor, and returns after the task has run. */
   void order(Consumer<ActorContext<Order>> what) {
     system.tell(new Order(what));
     timeline.drain();
@@ -138,21 +138,21 @@ final class Machine {
     return open;
   }
 
-  /** Journal of the running process; null if none runs. */
+  /** Returns the journal of the running process, or null if the node is down. */
   JournalWrites writes() {
     return writes;
   }
 
   /**
-   * Gives Pekko back all permits to replay events, as a new process has them.
+   * Releases all recovery permits of Pekko Persistence, as a real process restart would.
    *
-   * @return how many were in use
+   * @return the number of permits that were in use
    */
   int resetPermits() {
     var permitter = (ActorRefWithCell) Persistence.get(system).recoveryPermitter();
     Actor actor = permitter.underlying() instanceof ActorCell cell ? cell.actor() : null;
     if (actor == null) {
-      return 0; // nothing has replayed yet
+      return 0; // no actor has recovered yet
     }
     try {
       Field field =
@@ -164,7 +164,9 @@ final class Machine {
       field.setInt(actor, 0);
       return used;
     } catch (ReflectiveOperationException e) {
-      throw new IllegalStateException("Pekko counts its permits elsewhere now", e);
+      throw new IllegalStateException(
+          "Pekko's RecoveryPermitter no longer has the field usedPermits; update resetPermits()",
+          e);
     }
   }
 

@@ -21,6 +21,8 @@ final class Names {
   }
 
   /**
+   * Returns the enum constant with this command-line name.
+   *
    * @throws IllegalArgumentException if no constant has this name; the message lists all names
    */
   static <E extends Enum<E>> E parse(Class<E> type, String name) {

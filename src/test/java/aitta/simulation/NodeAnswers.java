@@ -11,7 +11,10 @@ import aitta.testing.DirectRef;
 import java.util.function.BooleanSupplier;
 import org.apache.pekko.actor.typed.ActorRef;
 
-/** Answers questions to a node like production, changed by the run's {@link BugHooks}. */
+/**
+ * Handles a node's incoming peer requests with the production handlers, after applying message loss
+ * and the run's {@link BugHooks}.
+ */
 final class NodeAnswers implements LocalHandlers {
   private final SimulatedNode node;
   private final SimulatedCluster cluster;
@@ -25,7 +28,7 @@ final class NodeAnswers implements LocalHandlers {
     this.dead = dead;
   }
 
-  /** Sets the parts that answer. To be called once. */
+  /** Sets the components that handle requests. Must be called exactly once. */
   void by(PeerRequests.DataParts parts, ListingParts lists) {
     listings = lists;
     all.open(parts, this::answerOther);
@@ -33,25 +36,28 @@ final class NodeAnswers implements LocalHandlers {
 
   private void answerOther(
       NodeId from,
-      PeerMessage.Question question,
+      PeerMessage.Question request,
       long deadlineNanos,
       ActorRef<PeerMessage.Reply> reply) {
-    if (question instanceof FeedMessage.Watch watch) {
+    if (request instanceof FeedMessage.Watch watch) {
       node.process().watchers().answer(from, watch, reply);
     } else if (listings != null) {
-      listings.answer(from, question, deadlineNanos, reply);
+      listings.answer(from, request, deadlineNanos, reply);
     }
   }
 
-  /** The ledger hears of it all the same: it may still come as a hint. */
-  private boolean isLostVersion(PeerMessage.Question question) {
-    return question instanceof PeerMessage.Store
+  /**
+   * Whether this request is a replica write that the node must drop. The ledger still records the
+   * version as sent, since it may arrive later as a hint.
+   */
+  private boolean isLostVersion(PeerMessage.Question request) {
+    return request instanceof PeerMessage.Store
         && cluster.timeline().now() < node.losesVersionsUntil;
   }
 
-  private boolean isLost(PeerMessage.Question question) {
+  private boolean isLost(PeerMessage.Question request) {
     return cluster.timeline().now() < node.losesEntriesUntil
-        && question instanceof PeerMessage.OfRaft ofLog
+        && request instanceof PeerMessage.OfRaft ofLog
         && RaftMessages.of(ofLog).body() instanceof Message.Append append
         && !append.entries().isEmpty();
   }
@@ -66,17 +72,17 @@ final class NodeAnswers implements LocalHandlers {
       return;
     }
     cluster.asked(node, asked);
-    PeerMessage.Question question = cluster.bug().question(node, from, asked, replied);
-    if (question != null && !isLostVersion(question)) {
+    PeerMessage.Question request = cluster.bug().question(node, from, asked, replied);
+    if (request != null && !isLostVersion(request)) {
       all.answer(
           from,
-          question,
+          request,
           deadlineNanos,
           DirectRef.of(
               answer -> {
                 if (!dead.getAsBoolean()) {
-                  cluster.answered(node, from, question, answer);
-                  replied.tell(cluster.bug().reply(node, from, question, answer));
+                  cluster.answered(node, from, request, answer);
+                  replied.tell(cluster.bug().reply(node, from, request, answer));
                 }
               }));
     }

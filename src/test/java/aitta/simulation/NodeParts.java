@@ -67,9 +67,12 @@ import org.apache.pekko.actor.typed.Terminated;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 
-/** Starts the actors of one process, the same as in production and wired the same way. */
+/**
+ * Starts the actors of one simulated process. They are the production actors, wired as in
+ * production.
+ */
 final class NodeParts {
-  /** Message type of the root actor, which receives none. */
+  /** The message type of the root actor, which receives no messages. */
   enum Nothing {
     INSTANCE
   }
@@ -101,6 +104,8 @@ final class NodeParts {
   private ListingParts listings; // null in runs without listings
 
   /**
+   * Prepares the components of a process without starting any actor.
+   *
    * @param dropped receives tables that are no longer needed
    */
   NodeParts(
@@ -127,8 +132,8 @@ final class NodeParts {
   /**
    * Starts all actors.
    *
-   * @param answers receives the parts that answer questions to the node
-   * @return root actor; stopping it stops all others
+   * @param answers called with the components that handle peer requests
+   * @return the root actor; stopping it stops all other actors
    */
   ActorRef<Nothing> start(
       ActorContext<Machine.Order> guardian,
@@ -149,7 +154,7 @@ final class NodeParts {
             new Engines.Setup(SimulatedCluster::isStrong, bucket -> false, 1000, 1),
             coordination(),
             new Leaders(SimulatedCluster.RANGES));
-    startHealing(context);
+    startRepair(context);
     if (cluster.isMoving()) {
       startMoving(context, shared);
     }
@@ -182,7 +187,7 @@ final class NodeParts {
         hints,
         engines::accept,
         new RepairAnswers(repairs, collector, localReplicas, local.peerPositions(), logs),
-        ownerAnswers == null ? (question, reply) -> false : ownerAnswers::to,
+        ownerAnswers == null ? (request, reply) -> false : ownerAnswers::to,
         new ServedTransfers(
             () -> Long.MAX_VALUE, node.clock::nanos, (wait, answer) -> answer.run()),
         () -> {},
@@ -204,12 +209,15 @@ final class NodeParts {
     return part;
   }
 
-  /** Reports a failed part. Production would restart it; here a failure is a bug. */
+  /**
+   * Reports a failed actor as a finding. Production would restart the actor, but in the simulation
+   * a failure indicates a bug.
+   */
   private Behavior<Nothing> failed(Throwable cause) {
     if (!disk.isClosed()) {
       cluster
           .audit()
-          .fail(Check.NO_ACTOR_FAILURE, "a part of " + node.id + " has failed: " + cause);
+          .fail(Check.NO_ACTOR_FAILURE, "an actor of " + node.id + " has failed: " + cause);
     }
     return Behaviors.same();
   }
@@ -237,7 +245,7 @@ final class NodeParts {
         new LogStarts(node.id, random.nextLong()));
   }
 
-  /** Starts the replicas of ranges that this node owns, and of those with tables on its disk. */
+  /** Starts a replica for each range that this node owns or still has a table for. */
   private void startReplicas(ActorContext<Nothing> context, ReplicaSetup shared) {
     SimulatedDisk directory = disk.disk();
     boolean isFresh = !directory.isNew && !directory.isCopied && !directory.hasMadeRanges;
@@ -258,8 +266,8 @@ final class NodeParts {
   }
 
   /**
-   * Starts the logs that have a table or events, as production does; the others start when they are
-   * needed.
+   * Starts the Raft replicas that have a table or journal events, as production does. The other
+   * Raft replicas start on demand.
    */
   private void startLogs(ActorContext<Nothing> context) {
     RaftStates states = new RaftStates();
@@ -309,7 +317,7 @@ final class NodeParts {
     return logs;
   }
 
-  /** Tells the logs which nodes can be reached. */
+  /** Notifies the Raft replicas of the nodes that are currently reachable. */
   void tellReachable() {
     Set<NodeId> reachable =
         owners.ring().members().keySet().stream()
@@ -368,7 +376,7 @@ final class NodeParts {
     return new RepairScheduler.Lane(limiter, () -> 2);
   }
 
-  private void startHealing(ActorContext<Nothing> context) {
+  private void startRepair(ActorContext<Nothing> context) {
     RepairScheduler.Setup exchanging =
         new RepairScheduler.Setup(
             lane(), lane(), localReplicas, comparedEpochs, SimulatedCluster.REPAIR_INTERVAL);
@@ -440,7 +448,7 @@ final class NodeParts {
     if (!disk.isClosed()) {
       cluster.learned(node, replicaSet);
       replicaSupervisor.tell(new ReplicaSupervisor.Learn(replicaSet));
-      tellLog(replicaSet.range());
+      notifyRaftReplica(replicaSet.range());
       node.register().decided(replicaSet);
       if (cluster.bug().dropsOldReplicas() && !replicaSet.isOwner(node.id)) {
         drop(replicaSet.range());
@@ -448,7 +456,7 @@ final class NodeParts {
     }
   }
 
-  private void tellLog(int range) {
+  private void notifyRaftReplica(int range) {
     Members members = RaftSetup.membersOf(owners, range);
     Members told = cluster.bug().members(members);
 
@@ -459,7 +467,9 @@ final class NodeParts {
     }
   }
 
-  /** Planted bug: drops a replica without asking whether the owners have its data. */
+  /**
+   * Drops a replica without checking that the new owners have its data. Used only by a planted bug.
+   */
   private void drop(int range) {
     ActorRef<ReplicaGuardian.Command> replica = local.replicas().remove(range);
     if (replica != null) {
@@ -469,7 +479,9 @@ final class NodeParts {
 
   // Accessors
 
-  /** Whether any node runs a log, as their reports would say. */
+  /**
+   * Whether any node runs a Raft replica. In production, a node learns this from status reports.
+   */
   private boolean haveLogs() {
     return cluster.has(Option.STRONG_BUCKET)
         || cluster.nodes().stream().anyMatch(one -> one.isUp() && one.process().runsLogs());
@@ -511,7 +523,7 @@ final class NodeParts {
     return comparedEpochs;
   }
 
-  /** Null in runs without listings. */
+  /** Returns the listing components, or null in runs without listings. */
   ListingParts listings() {
     return listings;
   }

@@ -14,7 +14,7 @@ import aitta.server.persistence.state.table.TableId;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
-/** Read-only view of a process for the checks of the simulation. */
+/** A read-only view of a simulated process, for use by the checks. */
 final class NodeState {
   private final SimulatedNode node;
   private final NodeParts parts;
@@ -53,19 +53,22 @@ final class NodeState {
         .isPresent();
   }
 
-  /** Number of tables of a range on disk. */
+  /** Returns the number of replica tables that the disk has for a range. */
   long tables(int range) {
     return disk.tables().stream()
         .filter(table -> table.kind() == TableId.RANGE && table.range() == range)
         .count();
   }
 
-  /** Newest replica set that this node knows. */
+  /** Returns the newest replica set of the range that this node knows. */
   ReplicaSet replicaSetOf(int range) {
     return parts.owners().replicaSet(range);
   }
 
-  /** Newest replica set that the node's replica knows; null if no replica is running. */
+  /**
+   * Returns the newest replica set that the node's replica actor knows, or null if no replica of
+   * the range is running.
+   */
   ReplicaSet replicaSetOfReplica(int range) {
     return statistics().of(range).map(ReplicaStatistics.ReplicaSummary::replicaSet).orElse(null);
   }
@@ -102,7 +105,7 @@ final class NodeState {
     return text.toString();
   }
 
-  /** Siblings of a key on disk in this node's replica. */
+  /** Returns the siblings of a key that this node's replica has stored. */
   Siblings held(Key key) {
     byte[] row =
         statistics()
@@ -112,7 +115,9 @@ final class NodeState {
     return row == null ? Siblings.EMPTY : SiblingsFormat.decode(row);
   }
 
-  /** Siblings of a key on disk here, in the replica and in hints. */
+  /**
+   * Returns the siblings of a key that this node has stored, merged from its replica and its hints.
+   */
   Siblings all(Key key) {
     Siblings all = hasReplica(key.range(SimulatedCluster.RANGES)) ? held(key) : Siblings.EMPTY;
     byte[] row = RowNames.of(key);
@@ -131,7 +136,7 @@ final class NodeState {
     return from > 0 && Arrays.equals(row, from, row.length, end, 0, end.length);
   }
 
-  /** Decodes the siblings of a hint: after a format byte and a timestamp. */
+  /** Decodes the siblings in a stored hint. They follow a format byte and a timestamp. */
   static Siblings hinted(byte[] hint) {
     Input in = new Input(hint);
     in.getByte();
@@ -154,7 +159,7 @@ final class NodeState {
     return text.toString();
   }
 
-  /** Describes what the node still has to do; null if nothing. */
+  /** Describes the node's outstanding work, or returns null if it is idle. */
   String whatIsUnsettled() {
     if (!areAllCaughtUp()) {
       return "a replica of " + node.id + " is not caught up: " + statuses();
@@ -164,7 +169,7 @@ final class NodeState {
     }
     int open = parts.peers().openCount() - node.process().awaiting();
     if (open > 0) {
-      return node.id + " waits for " + open + " answers";
+      return node.id + " is waiting for " + open + " responses";
     }
     if (parts.unwrittenBytes() != 0) {
       return node.id + " has " + parts.unwrittenBytes() + " bytes to write";

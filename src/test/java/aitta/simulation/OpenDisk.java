@@ -14,11 +14,14 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** {@link SimulatedDisk} as opened by a process. Unflushed rows are only in memory. */
+/**
+ * A {@link SimulatedDisk} as opened by a process. Unflushed rows exist only in memory and are lost
+ * in a crash.
+ */
 final class OpenDisk implements RowStore {
   private final SimulatedDisk disk;
   private final Map<TableId, SimulatedDisk.Table> tables = new TreeMap<>();
-  private final Set<TableId> read = new HashSet<>(); // logs whose rows a scan may still show
+  private final Set<TableId> read = new HashSet<>(); // tables that an open scan may be reading
   private boolean closed;
 
   OpenDisk(SimulatedDisk disk) {
@@ -30,7 +33,7 @@ final class OpenDisk implements RowStore {
     return disk;
   }
 
-  /** Closes the disk when its process ends. */
+  /** Closes the disk when its process exits. Later reads and writes fail. */
   void close() {
     closed = true;
   }
@@ -41,7 +44,7 @@ final class OpenDisk implements RowStore {
 
   private void checkOpen() {
     if (closed) {
-      throw new IllegalStateException("the process has ended");
+      throw new IllegalStateException("the disk is closed because its process has exited");
     }
   }
 
@@ -66,7 +69,7 @@ final class OpenDisk implements RowStore {
     read.add(table);
     return new RowScan() {
       private Map.Entry<byte[], byte[]> at;
-      private byte[] place = from; // no row between it and the current one
+      private byte[] place = from; // the scan resumes at the first row at or after this name
 
       @Override
       public void seek(byte[] row) {
@@ -138,7 +141,7 @@ final class OpenDisk implements RowStore {
     tables.put(id, new SimulatedDisk.Table(rows, new TableMark(seqNr, note)));
   }
 
-  /** Removes a row without an event, for planted bugs only. */
+  /** Removes a row without writing a journal event. Used only by planted bugs. */
   void remove(TableId table, byte[] row) {
     table(table).rows().remove(row);
   }
@@ -149,7 +152,7 @@ final class OpenDisk implements RowStore {
     return Optional.ofNullable(table(table).mark());
   }
 
-  /** Flushes all rows and deletes the events that they include. */
+  /** Flushes all rows to the disk, and deletes the journal events that the rows already reflect. */
   @Override
   public void flush() {
     checkOpen();

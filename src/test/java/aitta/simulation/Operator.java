@@ -7,14 +7,17 @@ import aitta.core.ring.Ring;
 import java.util.List;
 import java.util.SplittableRandom;
 
-/** Operator who adds and removes members, by requests to any running node. */
+/**
+ * A simulated operator, who adds and removes cluster members by sending requests to any running
+ * node.
+ */
 final class Operator {
   private static final long MILLI = 1_000_000;
   private static final int MAX_ATTEMPTS = 60;
 
   private final SimulatedCluster cluster;
   private final SimulatedFaults faults;
-  private SimulatedNode toRemove; // lost, and the operator will try to remove it; null if none
+  private SimulatedNode toRemove; // a lost node whose removal is pending, or null
 
   Operator(SimulatedCluster cluster, SimulatedFaults faults) {
     this.cluster = cluster;
@@ -29,8 +32,7 @@ final class Operator {
       case LEAVE_BY_FORCE -> leave(node, random, true);
       case REMOVE -> remove(node, random);
       case EXPEL -> expel(node, random);
-      default ->
-          throw new IllegalArgumentException(action.kind() + " is not an action of operators");
+      default -> throw new IllegalArgumentException(action.kind() + " is not an operator action");
     }
   }
 
@@ -50,7 +52,7 @@ final class Operator {
   private void leave(SimulatedNode node, SplittableRandom random, boolean byForce) {
     SimulatedNode asked = anyNodeExcept(null, random);
     boolean force = random.nextInt(6) == 0 || byForce;
-    if (asked == null || node.isAbsent() || !someoneStays(node)) {
+    if (asked == null || node.isAbsent() || !hasRemainingMember(node)) {
       return;
     }
     Ring before = asked.register().ring();
@@ -75,7 +77,7 @@ final class Operator {
     }
   }
 
-  /** Chooses a running node to ask; null if there is none. Removed nodes are left out. */
+  /** Returns a random running member other than {@code one}, or null if there is none. */
   private SimulatedNode anyNodeExcept(SimulatedNode one, SplittableRandom random) {
     List<SimulatedNode> up =
         cluster.nodes().stream()
@@ -87,21 +89,24 @@ final class Operator {
 
   private void remove(SimulatedNode node, SplittableRandom random) {
     if (mayBeLost(node)) {
-      cluster.tell(() -> node.id + " is lost for good");
+      cluster.tell(() -> node.id + " fails permanently");
       node.leave();
       cluster.detect();
       later(node, random, 1);
     }
   }
 
-  /** Whether the node may be lost: once per run at most, and only if others have its data. */
+  /**
+   * Records the node's disk as lost and returns true, if the cluster can tolerate that. A run may
+   * lose only one disk, and only if other nodes have its data.
+   */
   private boolean mayBeLost(SimulatedNode node) {
     boolean may =
         !faults.hasLostDisk()
             && faults.isHeldTwice()
             && !node.isAbsent()
             && cluster.ring().members().size() > 2
-            && someoneStays(node);
+            && hasRemainingMember(node);
     if (may) {
       faults.loseWhatOneHas();
       node.writeOffDisk();
@@ -109,8 +114,8 @@ final class Operator {
     return may;
   }
 
-  /** Whether another member stays that can take over the data. */
-  private boolean someoneStays(SimulatedNode but) {
+  /** Whether a member other than {@code but} stays in the cluster and can take over the data. */
+  private boolean hasRemainingMember(SimulatedNode but) {
     Ring ring = cluster.ring();
     return cluster.nodes().stream()
         .anyMatch(
@@ -148,7 +153,7 @@ final class Operator {
     }
     Ring ring = cluster.withoutUnused(asked.register().ring(), asked.id);
     boolean alive = asked.believesReachable(node.id);
-    // As if all others were there, since they may go the moment after.
+    // Treat all other nodes as reachable, since they could fail just after the check anyway.
     DeparturePlan.Verdict verdict =
         DeparturePlan.judgeRemoval(ring, node.id, id -> alive || !id.equals(node.id), force);
     if (verdict instanceof DeparturePlan.Granted granted) {
@@ -174,7 +179,7 @@ final class Operator {
     return verdict == DeparturePlan.Unknown.INSTANCE || verdict instanceof DeparturePlan.Granted;
   }
 
-  /** Removes members that stopped without telling the others. */
+  /** Removes members that have stopped before the other nodes learned of their departure. */
   void tidy() {
     SplittableRandom random = new SplittableRandom(cluster.timeline().now());
     Ring ring = cluster.ring();
@@ -183,9 +188,9 @@ final class Operator {
         .forEach(node -> declareGone(node, random, false));
   }
 
-  /** Describes an unfinished change of members or owners; null if there is none. */
+  /** Describes an unfinished membership or ownership change, or returns null if there is none. */
   String whatIsOnItsWay() {
-    if (toRemove != null) { // also if it has come back meanwhile
+    if (toRemove != null) { // even if the node has rejoined meanwhile
       return toRemove.id + " is still to be removed";
     }
     Ring ring = cluster.ring();
@@ -209,7 +214,7 @@ final class Operator {
       }
       for (SimulatedNode node : cluster.nodes()) {
         if (node.isUp() && !isSettled(node.process().state(), replicaSet, node.id)) {
-          return node.id + " has not finished " + replicaSet;
+          return node.id + " has not finished the change to " + replicaSet;
         }
       }
     }

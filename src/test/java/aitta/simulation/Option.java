@@ -4,17 +4,22 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** A property of a whole run. The seed selects the first six, and the scenario sets the others. */
+/**
+ * A setting that applies to a whole run. The seed selects the first six options, and the scenario
+ * sets the others.
+ */
 enum Option {
-  /** Messages on a cut link arrive when it is repaired. */
+  /**
+   * Messages sent over a cut link are delivered when the link is repaired, instead of being lost.
+   */
   HELD_MESSAGES,
-  /** A frozen node is a suspended machine, whose monotonic clock stops. */
+  /** The monotonic clock of a frozen node stops, as on a suspended machine. */
   STOPPED_CLOCKS,
-  /** Some clients close their connection before the response, and write something newer. */
+  /** Some clients disconnect before they get a response, and then write a newer value. */
   IMPATIENT_CLIENTS,
-  /** A key may have only three siblings, with eight bytes in all. */
+  /** A key may have at most three siblings, with at most eight bytes in total. */
   NARROW_LIMITS,
-  /** Wall clocks that differ by hours also jump every few seconds. */
+  /** In runs with hours of clock skew, the wall clocks also jump every few seconds. */
   CLOCK_JUMPS,
   /** Every second read returns an abbreviated context, as a key with many writers would. */
   ABBREVIATED_CONTEXTS,
@@ -23,13 +28,17 @@ enum Option {
   /** No wall clock is off by more than 2 s. */
   MODERATE_SKEW,
   /**
-   * Nodes hear each other's reports and use relays, see {@link SimulatedReachability}. Otherwise
-   * each node follows only its own failure detector, so that a scenario controls who reaches whom.
+   * Nodes exchange reachability reports and relay messages; see {@link SimulatedReachability}.
+   * Without this option, each node uses only its own failure detector, so that the scenario
+   * controls which nodes communicate.
    */
   RELAYS,
   /** All nodes save a continuous backup. */
   BACKUP,
-  /** A {@link StaleOwner} comes and goes between the requests of the {@link LoneClient}. */
+  /**
+   * The {@link StaleOwner} disconnects and reconnects an owner between the requests of the {@link
+   * LoneClient}.
+   */
   STALE_OWNER,
   /**
    * The {@link LoneClient} replaces its value while the clocks disagree on whether it has expired.
@@ -37,7 +46,7 @@ enum Option {
   WRITE_AT_EXPIRY,
   /** Clients write to a strong bucket. */
   STRONG_BUCKET,
-  /** Raft logs have little memory, and restart when they meet a damaged table. */
+  /** Raft replicas have little memory, and restart when they read a damaged table. */
   RAFT_STORAGE_FAULTS,
   /** Strong writes carry a time to live instead of an absolute expiry. */
   STRONG_TTLS,

@@ -14,12 +14,13 @@ import java.util.function.Predicate;
 import java.util.stream.IntStream;
 
 /**
- * Planted bugs during a change of owners.
+ * Planted bugs in ownership changes.
  *
- * <p>A sealed replica that accepts plain writes is not among them, since it does no harm: a new
- * owner catches up from enough owners, after they were sealed, to get every write of a quorum. Only
- * reads from a sealed replica are wrong. Nor is a replica set that is decided before its new owner
- * has the data: that owner is catching up, and counts for nothing until it has them.
+ * <p>Two changes that look like bugs are harmless and therefore not planted. A sealed replica (one
+ * that has voted for the next replica set) may accept writes, because a new owner catches up from
+ * enough sealed owners to get every quorum write; only reads from a sealed replica are wrong. A
+ * replica set may also be decided before its new owner has the data, because that owner does not
+ * count towards quorums until it has caught up.
  */
 final class OwnerBugs {
   private OwnerBugs() {}
@@ -49,7 +50,7 @@ final class OwnerBugs {
 
   static BugHooks newOwnerVerifiesNobody() {
     return BugHooks.answered(
-        (node, question, reply) ->
+        (node, request, reply) ->
             reply instanceof RangeMessage.Confirmed said
                 ? new RangeMessage.Confirmed(
                     said.id(), ofCaughtUp(node, said.confirmed()), ofCaughtUp(node, said.denied()))
@@ -76,17 +77,17 @@ final class OwnerBugs {
 
   static BugHooks formerOwnerHidesReplica() {
     return BugHooks.answered(
-        (node, question, reply) ->
-            question instanceof RangeMessage.Compare compare
+        (node, request, reply) ->
+            request instanceof RangeMessage.Compare compare
                     && !node.process().state().replicaSetOf(compare.range()).isOwner(node.id)
-                ? new PeerMessage.Refused(question.id(), PeerMessage.Reason.NOT_OWNER, "by mistake")
+                ? new PeerMessage.Refused(request.id(), PeerMessage.Reason.NOT_OWNER, "by mistake")
                 : reply);
   }
 
   static BugHooks sealedReplicaRead() {
     return BugHooks.asked(
-        (node, question, reply) -> {
-          if (question instanceof PeerMessage.Fetch fetch
+        (node, request, reply) -> {
+          if (request instanceof PeerMessage.Fetch fetch
               && fetch.epoch() != PeerMessage.OfReplica.ANY_EPOCH
               && isOf(
                   node,
@@ -95,7 +96,7 @@ final class OwnerBugs {
             return new PeerMessage.Fetch(
                 fetch.id(), fetch.key(), fetch.maxBytes(), PeerMessage.OfReplica.ANY_EPOCH);
           }
-          return question;
+          return request;
         });
   }
 
@@ -105,7 +106,7 @@ final class OwnerBugs {
 
   static BugHooks acceptedSetHidden() {
     return BugHooks.answered(
-        (node, question, reply) ->
+        (node, request, reply) ->
             reply instanceof OwnerMessage.Voted voted && voted.reply() instanceof Acceptor.Promised
                 ? new OwnerMessage.Voted(voted.id(), new Acceptor.Promised(null))
                 : reply);
@@ -115,7 +116,7 @@ final class OwnerBugs {
     return ReplicaBugs.forgetting((byte) 0, (byte) 'o');
   }
 
-  /** Counts a replica started in a later epoch than the first as caught up at once. */
+  /** Marks every replica that was created after the first epoch as caught up immediately. */
   private static LocalReplicas caughtUpWhenBegun(LocalReplicas replicas) {
     return caughtUpWhere(
         replicas, replica -> replica.table().taken() >= 2 * TableId.TABLES_PER_EPOCH);
@@ -153,19 +154,22 @@ final class OwnerBugs {
 
   private static boolean isOf(
       SimulatedNode node,
-      PeerMessage.OfReplica question,
+      PeerMessage.OfReplica request,
       Predicate<ReplicaStatistics.ReplicaSummary> is) {
-    int range = question.key().range(SimulatedCluster.RANGES);
+    int range = request.key().range(SimulatedCluster.RANGES);
     return node.process().state().statistics().of(range).filter(is).isPresent();
   }
 
-  /** Makes replicas ignore the epoch of a write, where {@code where} holds. */
+  /**
+   * Returns a hook that makes replicas ignore the epoch of a write if {@code where} matches the
+   * replica and that epoch.
+   */
   private static BugHooks.Asked takingWrites(
       BiPredicate<ReplicaStatistics.ReplicaSummary, Integer> where) {
-    return (node, question, reply) -> {
-      if (!(question instanceof PeerMessage.Store store)
+    return (node, request, reply) -> {
+      if (!(request instanceof PeerMessage.Store store)
           || store.epoch() == PeerMessage.OfReplica.ANY_EPOCH) {
-        return question;
+        return request;
       }
       boolean taken = isOf(node, store, replica -> where.test(replica, store.epoch()));
       return taken
@@ -176,7 +180,7 @@ final class OwnerBugs {
               store.incarnation(),
               store.seqNr(),
               PeerMessage.OfReplica.ANY_EPOCH)
-          : question;
+          : request;
     };
   }
 }

@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.SplittableRandom;
 
 /**
- * Plans with many requests and faults around one change of owners: writes in transit, owners that
- * do not know of it yet or miss a write, restarts during the vote.
+ * Plans with many requests and faults around one ownership change: writes in flight, owners that
+ * learn of the change late or miss a write, and restarts during the vote.
  */
 final class OwnerChangeScenarios {
   private final SplittableRandom random;
@@ -34,14 +34,17 @@ final class OwnerChangeScenarios {
     return new Plan(seed, founders, founders + 1, 3, keys, change.script.actions());
   }
 
-  /** Waits until shortly before most replica sets are decided, without faults. */
+  /**
+   * Advances the script to shortly before the time at which a fault-free run usually decides the
+   * new replica set.
+   */
   private void untilItIsDecided() {
     script.after(300 + random.nextLong(500));
   }
 
   /**
-   * Writes and reads while the replica set is decided. Some owners learn of it late, and some miss
-   * a write.
+   * Adds writes and reads while the replica set is being decided. Some owners learn the decision
+   * late, and some miss a write.
    */
   private void late(int key, int variant) {
     untilItIsDecided();
@@ -61,7 +64,7 @@ final class OwnerChangeScenarios {
     }
   }
 
-  /** Starts competing changes, while owners vote, crash and restart in any order. */
+  /** Adds crashes, partitions and possibly a competing membership change while the owners vote. */
   private void votes(int key, int founders) {
     untilItIsDecided();
     if (random.nextBoolean()) {

@@ -11,12 +11,12 @@ import java.util.SplittableRandom;
 import java.util.stream.IntStream;
 
 /**
- * The nodes, requests and faults of a run. Any part of a plan is a valid plan too, so a failing
- * plan can be shrunk.
+ * The nodes, requests and faults of a run. Any subset of a plan's actions is also a valid plan, so
+ * a failing plan can be shrunk.
  *
- * @param seed determines the delays of messages and disks, and the clocks
- * @param founders number of nodes present from the beginning
- * @param keys keys that clients use; the bucket decides how a key is written
+ * @param seed determines message delays, disk latencies and clock skew
+ * @param founders the number of nodes that are members from the beginning
+ * @param keys the keys that clients use; a key's bucket determines how it is written
  */
 record Plan(
     long seed,
@@ -26,19 +26,25 @@ record Plan(
     int replicas,
     List<Key> keys,
     List<Action> actions) {
-  /** Kinds of actions, with their weight in random plans. */
+  /** The kinds of actions, each with its relative frequency in random plans. */
   enum Kind {
     WRITE(60),
     READ(30),
-    /** Overwrites a register with a strict quorum; for other keys, the same as {@link #WRITE}. */
+    /**
+     * Overwrites a key of the {@code register} bucket with a strict quorum. For other keys, this is
+     * the same as {@link #WRITE}.
+     */
     OVERWRITE(25),
-    /** Strict requests count owners only. */
+    /** A client writes with a strict quorum, which counts only owners and no fallback nodes. */
     STRICT_WRITE(0),
     STRICT_DELETE(0),
     STRICT_READ(0),
     CRASH(5),
     FREEZE(3),
-    /** Cuts the link between an owner and the next one; for any node, between two random parts. */
+    /**
+     * Cuts the link between an owner and the next owner. If the action names no owner, splits the
+     * cluster into two random parts.
+     */
     CUT(5),
     /** Cuts one node off from all others. */
     ISOLATE(1),
@@ -59,11 +65,11 @@ record Plan(
     COPY_DISKS(0),
     /** A client lists all keys of a bucket. */
     LIST(0),
-    /** A client lists them as quorums have them. */
+    /** A client lists all keys of a bucket, reading a quorum of each range. */
     LIST_STRICTLY(0),
     /** A client deletes all keys of a bucket. */
     DELETE_ALL(0),
-    /** A client writes with a sloppy quorum of all replicas. */
+    /** A client writes with w=all and a sloppy quorum. */
     WRITE_TO_ALL(0),
     /** The {@link LoneClient} sends its next request. */
     LONE_REQUEST(0),
@@ -73,39 +79,49 @@ record Plan(
     STRONG(0),
     /** A client pushes a job to a list of a strong bucket, or waits for one. */
     JOB(0),
-    /** A block of the table of a log cannot be read any more. */
+    /** A block in the table of a Raft log becomes unreadable. */
     DAMAGE_LOG(0),
-    /** The logs of a node, or of all, find the disk full. */
+    /** The disk of one node, or of all nodes, becomes full for its Raft replicas. */
     FILL_DISK(0),
-    /** Messages that bring entries of logs to a node are lost; all others arrive. */
+    /** A node loses incoming messages that carry Raft entries. All other messages arrive. */
     LOSE_ENTRIES(0),
-    /** The same for messages that bring it versions of eventual buckets. */
+    /** A node loses incoming replica writes of eventual buckets. All other messages arrive. */
     LOSE_VERSIONS(0),
     /** Links fail, but every node still reaches a majority of the owners. */
     CUT_LINKS(0),
-    /** An absent node joins. */
+    /** A node that is not a member joins the cluster. */
     JOIN(0),
     /** A member hands off its data and leaves. */
     LEAVE(0),
-    /** A member leaves, however few are left. */
+    /** A member leaves even if too few members remain. */
     LEAVE_BY_FORCE(0),
-    /** A member is lost for good, and an operator removes it. */
+    /** A member fails permanently, and an operator removes it. */
     REMOVE(0),
-    /** An operator removes a member that is not lost. */
+    /** An operator forcibly removes a member that may still be running. */
     EXPEL(0),
     /**
-     * At the next decision, the node that decides and the new owners are cut off from all others.
+     * When the next replica set is decided, the deciding node and the new owners are cut off from
+     * all other nodes.
      */
     SPLIT(0),
-    /** At the next decision, one of the voting owners is late, and its messages too. */
+    /**
+     * During the next vote on a replica set, one owner does not hear of the vote, and its messages
+     * are delayed.
+     */
     STRAGGLE(0),
-    /** At the next decision, a sealed owner is cut off from the other owners. */
+    /**
+     * During the next vote on a replica set, an owner that has voted is cut off from the other
+     * owners.
+     */
     ISOLATE_SEALED(0),
-    /** After the next decision, all nodes that voted restart without the one that decided. */
+    /**
+     * After the next replica set is decided, the deciding node is removed and the other previous
+     * owners restart.
+     */
     START_AGAIN(0),
     /**
-     * After the next decision, one of two remaining owners is removed by force while the other is
-     * isolated.
+     * After the next replica set is decided, one of two remaining owners is forcibly removed while
+     * the other is isolated.
      */
     FORCED_RECONFIGURATION(0);
 
@@ -125,29 +141,35 @@ record Plan(
           || this == JOB;
     }
 
-    /** Whether the action is for all keys of a bucket. */
+    /** Whether the action applies to all keys of a bucket. */
     boolean isOfBucket() {
       return this == LIST || this == LIST_STRICTLY || this == DELETE_ALL;
     }
 
-    /** Whether the action changes the members. */
+    /** Whether the action changes the cluster's membership. */
     boolean isMove() {
       return ordinal() >= JOIN.ordinal() && !waitsForDecision();
     }
 
-    /** Whether the action waits for the next decision of owners. */
+    /** Whether the action is deferred until the owners next vote on a replica set. */
     boolean waitsForDecision() {
       return ordinal() >= SPLIT.ordinal();
     }
   }
 
-  /** Leaves key, node or duration open. */
+  /** Stands for a randomly chosen key, node or duration in an {@link Action}. */
   static final int ANY = -1;
 
-  /** Owner that stands for the last node. */
+  /**
+   * A value of {@link Action#owner} that selects the last node, which is typically one that joins
+   * later.
+   */
   static final int NEWCOMER = -2;
 
-  /** Base for naming a certain node, see {@link #itself}. */
+  /**
+   * The base of the {@link Action#owner} values that select a node by its index in the cluster; see
+   * {@link #itself}.
+   */
   static final int NODES = -10;
 
   static int itself(int node) {
@@ -155,12 +177,12 @@ record Plan(
   }
 
   /**
-   * Action of a plan.
+   * One request or fault of a plan.
    *
-   * @param number seed for everything left open
-   * @param key index of the key, or {@link #ANY}
-   * @param owner index among the key's owners; any node for {@link #ANY}
-   * @param lastsMillis duration of faults that end by themselves, or {@link #ANY}
+   * @param number the seed for the action's random choices
+   * @param key the index of the key, or {@link #ANY}
+   * @param owner the index of the node among the key's owners, or {@link #ANY} for a random node
+   * @param lastsMillis the duration of a temporary fault, or {@link #ANY}
    */
   record Action(long atMillis, Kind kind, long number, int key, int owner, long lastsMillis) {
     Action(long atMillis, Kind kind, long number) {
@@ -175,7 +197,7 @@ record Plan(
       return new Action(millis, kind, number, key, owner, lastsMillis);
     }
 
-    /** The same, with all that is left open drawn from another number. */
+    /** Returns a copy of this action with another seed for its random choices. */
     Action drawn(long other) {
       return new Action(atMillis, kind, other, key, owner, lastsMillis);
     }
@@ -195,17 +217,17 @@ record Plan(
     this(seed, Option.selectedBy(seed), founders, nodes, replicas, keys, actions);
   }
 
-  /** Draws one or two keys. */
+  /** Returns one or two random keys. */
   static List<Key> keys(SplittableRandom random) {
     return keys(1 + random.nextInt(2), random.nextInt(BUCKETS.length), random.nextInt(24));
   }
 
-  /** Draws up to four keys. */
+  /** Returns one to four random keys. */
   static List<Key> manyKeys(SplittableRandom random) {
     return keys(1 + random.nextInt(4), random.nextInt(BUCKETS.length), random.nextInt(24));
   }
 
-  /** Draws one or two keys, of which the first is a register. */
+  /** Returns one or two random keys, of which the first is in the {@code register} bucket. */
   static List<Key> keysWithRegister(SplittableRandom random) {
     return keys(1 + random.nextInt(2), 1, random.nextInt(24));
   }
@@ -238,7 +260,10 @@ record Plan(
     return new Plan(seed, options, founders, nodes, replicas, keys, some);
   }
 
-  /** Copies all disks halfway; no disk is lost or restored to an earlier state. */
+  /**
+   * Returns a copy of this plan in which all nodes restart from copies of their disks halfway
+   * through. Actions that lose or restore a disk are removed.
+   */
   Plan withCopiedDisks() {
     List<Action> more = new ArrayList<>(actions);
     more.removeIf(each -> each.kind() == Kind.LOSE_DISK || each.kind() == Kind.RESTORE);
@@ -259,14 +284,15 @@ record Plan(
         actions);
   }
 
-  /** Number of parts that can be left out. */
+  /** Returns the total number of actions, nodes and keys, which the {@link Shrinker} minimizes. */
   int size() {
     return actions.size() + nodes + keys.size();
   }
 
   /**
-   * Whether a log may have to be told that nothing more will come of what it misses: members were
-   * removed with what they knew, or all disks are copies, some from before the log began.
+   * Whether an operator may have to accept data loss before a Raft log can continue. That is so if
+   * members are removed together with their data, or if all disks are replaced by copies, some of
+   * which may predate the log.
    */
   boolean mayNeedOperator() {
     Set<Kind> kinds =
@@ -288,20 +314,23 @@ record Plan(
     return actions.stream().anyMatch(action -> action.kind().isOfBucket());
   }
 
-  /** Whether there are only actions of clients. */
+  /** Whether the plan has only client requests, and no faults or membership changes. */
   boolean isQuiet() {
     return actions.stream().allMatch(action -> action.kind().isOfClient());
   }
 
-  /** Time when everything begins to heal: soon after the last action, sometimes much later. */
+  /**
+   * Returns the time at which all faults are healed: 0.3 to 5.2 s after the last action, depending
+   * on the seed.
+   */
   long endMillis() {
     long last = actions.isEmpty() ? 0 : actions.get(actions.size() - 1).atMillis();
     return last + 300 + (seed & 7) * (seed & 7) * 100;
   }
 
   /**
-   * Whether the run continues until all tombstones are collected. Not with clocks that differ by
-   * hours.
+   * Whether the run continues until all tombstones are collected. Runs with hours of clock skew
+   * never do.
    */
   boolean waitsForCollections() {
     return has(Option.SMALL_SKEW)
@@ -311,7 +340,10 @@ record Plan(
                 || actions.stream().anyMatch(action -> action.kind() == Kind.STRICT_DELETE));
   }
 
-  /** Returns the offset of a node's wall clock, which is hours in some runs. */
+  /**
+   * Returns the skew of a node's wall clock at the given time. In some runs the skew is up to two
+   * hours.
+   */
   long skewMillis(int node, long nowMillis) {
     long max = maxSkewMillis();
     long jumps = has(Option.CLOCK_JUMPS) && max > 2_000 ? nowMillis / (3_000 + 700L * node) : 0;

@@ -18,7 +18,10 @@ enum PlantedBug implements Supplier<BugHooks> {
       AcknowledgementBugs::forwardWithoutApproval,
       Check.NO_LATE_WRITE,
       "suspended-writer:1000000048"),
-  /** The next owner does not replace the version that a silent owner has prepared. */
+  /**
+   * When a write is forwarded to a second owner, that owner does not replace the version that the
+   * unresponsive first owner has prepared.
+   */
   FIRST_ATTEMPT_SURVIVES(
       AcknowledgementBugs::firstAttemptSurvives,
       Check.NO_LATE_WRITE,
@@ -28,10 +31,10 @@ enum PlantedBug implements Supplier<BugHooks> {
       AcknowledgementBugs::joinRefusedAtClientLimit,
       Check.COMES_TO_REST,
       "delayed-to-owner:1000000011"),
-  /** A strict write counts fallback nodes. */
+  /** A strict write counts fallback nodes towards its quorum. */
   STRICT_WRITE_COUNTS_HINTS(
       AcknowledgementBugs::strictWriteCountsHints, Check.COPIES_ON_DISK, "fallbacks:3574"),
-  /** A strict read counts fallback nodes. */
+  /** A strict read counts fallback nodes towards its quorum. */
   STRICT_READ_COUNTS_HINTS(
       AcknowledgementBugs::strictReadCountsHints,
       Check.STRICT_READ,
@@ -48,12 +51,12 @@ enum PlantedBug implements Supplier<BugHooks> {
   DROPPED_WRITE(AcknowledgementBugs::droppedWrite, Check.COPIES_ON_DISK, "no-faults:1"),
   /** A fallback node acknowledges a hint and drops it. */
   DROPPED_HINT(AcknowledgementBugs::droppedHint, Check.COPIES_ON_DISK, "fallbacks:5956"),
-  /** A refusal counts as an acknowledgement. */
+  /** A replica's refusal of a write counts as an acknowledgement. */
   REFUSAL_COUNTS(
       AcknowledgementBugs::refusalCounts,
       Check.COPIES_ON_DISK,
       "lost-dots:859,-stopped-clocks,-clock-jumps"),
-  /** A node accepts hints although it is about to stop for good. */
+  /** A leaving node accepts hints although it is about to stop permanently. */
   HINT_AFTER_DECOMMISSION(
       AcknowledgementBugs::hintAfterDecommission,
       Check.NO_LOST_WRITE,
@@ -72,32 +75,42 @@ enum PlantedBug implements Supplier<BugHooks> {
       AcknowledgementBugs::hintCountsForAnyOwner, Check.COPIES_KEPT, "slow-owner:399"),
   /** A quorum read waits for only one replica. */
   QUORUM_OF_ONE(AcknowledgementBugs::quorumOfOne, Check.QUORUM_SIZE, "stale-replica:1"),
-  /** A node that misses no member itself believes every report that one is unreachable. */
+  /**
+   * A node believes other nodes' reports that a member is unreachable, although it receives
+   * heartbeats from all members.
+   */
   GOSSIP_BELIEVED(
       AvailabilityBugs::gossipBelieved, Check.SERVES_DESPITE_FAILED_LINKS, "failed-links:1"),
-  /** A node that cannot reach the leader does not go through a node that can. */
+  /** A node that cannot reach the leader does not relay its messages through a node that can. */
   NO_RELAY(AvailabilityBugs::noRelay, Check.SERVES_DESPITE_FAILED_LINKS, "failed-links:1"),
-  /** A sealed owner does not store a sloppy write as a hint for itself. */
+  /**
+   * An owner that is sealed for an ownership change refuses a sloppy write instead of storing it as
+   * a hint for itself.
+   */
   SEALED_OWNER_REFUSES_HINT(
       AvailabilityBugs::sealedOwnerRefusesHint, Check.SLOPPY_DESPITE_SEAL, "lasting-seal:1"),
-  /** A sealed owner refuses sloppy reads like strict ones. */
+  /**
+   * An owner that is sealed for an ownership change refuses sloppy reads as well as strict ones.
+   */
   SEALED_OWNER_REFUSES_SLOPPY_READ(
       AvailabilityBugs::sealedOwnerRefusesSloppyRead,
       Check.SLOPPY_DESPITE_SEAL,
       "lasting-seal:795"),
-  /** An owner uses the position in a cursor that another owner has issued. */
+  /** An owner treats the position in another owner's feed cursor as a position in its own feed. */
   CURSOR_OF_ANOTHER_OWNER(FeedBugs::cursorOfAnotherOwner, Check.FEED_COMPLETE, "stale-replica:1"),
-  /** Two owners record their matching feed positions the wrong way round. */
+  /**
+   * When two owners record which of their feed positions correspond, they swap the two positions.
+   */
   SWAPPED_FEED_POSITIONS(FeedBugs::swappedFeedPositions, Check.FEED_COMPLETE, "stale-replica:1"),
   /** An owner that is catching up reports the end of the feed. */
   EMPTY_FEED_WHILE_CATCHING_UP(
       FeedBugs::emptyFeedWhileCatchingUp, Check.FEED_CAUGHT_UP, "amnesia:2383"),
-  /** A lagging reader resumes at another owner as if it had reached the end. */
+  /** A lagging feed reader resumes at another owner as if it had reached the end of the feed. */
   LAGGING_CURSOR_MOVES(FeedBugs::laggingCursorMoves, Check.FEED_COMPLETE, "feed-pages:1987"),
   /** A cursor stays valid although the tombstones after it were collected. */
   EXPIRED_CURSOR_ACCEPTED(
       FeedBugs::expiredCursorAccepted, Check.FEED_COMPLETE, "membership:1000022346"),
-  /** A feed of a strong bucket ignores the signals of a new leader. */
+  /** The change feed of a strong bucket ignores change notifications from a new leader. */
   SIGNALS_OF_FIRST_OWNER_ONLY(
       FeedBugs::signalsOfFirstOwnerOnly, Check.FEED_KEEPS_UP, "strong-feeds:398"),
   /** A job that arrives just as a worker starts to wait does not wake it. */
@@ -117,7 +130,7 @@ enum PlantedBug implements Supplier<BugHooks> {
   /** The first leader of an epoch does not consult the previous owners. */
   PREVIOUS_OWNERS_IGNORED(
       LostEntryBugs::previousOwnersIgnored, Check.ONE_WRITE_ORDER, "raft-owner-leaves:5500000006"),
-  /** The owners change twice without a leader in between. */
+  /** The owners of a range change twice without a Raft leader being elected in between. */
   EPOCH_WITHOUT_LEADER(
       LostEntryBugs::epochWithoutLeader, Check.ONE_WRITE_ORDER, "raft-two-owners-leave:5500000007"),
   /** A new owner counts as caught up immediately. */
@@ -130,12 +143,17 @@ enum PlantedBug implements Supplier<BugHooks> {
       OwnerBugs::silentDeparture,
       Check.COMES_TO_REST,
       "membership:1000033413,-abbreviated-contexts"),
-  /** A new owner refuses to verify its peers although it has lost nothing. */
-  NEW_OWNER_VERIFIES_NOBODY(
+  /**
+   * A new owner that is still catching up refuses to confirm that its peers' replicas are intact.
+   */
+  NEW_OWNER_VERIFIES_NONEXISTENT_NODE(
       OwnerBugs::newOwnerVerifiesNobody,
       Check.COMES_TO_REST,
       "membership:22149,-held-messages,-stopped-clocks,-impatient-clients"),
-  /** The owner that remains after a forced removal is trusted before an operator agrees. */
+  /**
+   * The owner that remains after a forced removal counts as caught up before an operator accepts
+   * the data loss.
+   */
   FORCED_OWNER_TRUSTED(
       OwnerBugs::forcedOwnerTrusted,
       Check.QUORUM_OVERLAP,
@@ -165,22 +183,25 @@ enum PlantedBug implements Supplier<BugHooks> {
       OwnerBugs::voteLostInRestart,
       Check.ONE_REPLICA_SET,
       "fault-at-decision:89,-stopped-clocks,-narrow-limits,-abbreviated-contexts"),
-  /** A listing asks an owner that has just returned like any other. */
+  /**
+   * A listing reads from an owner that has just returned from an outage and is still missing
+   * writes.
+   */
   STALE_OWNER_LISTED(
       ReplicaBugs::staleOwnerListed, Check.LISTING, "listing:1000000580,-abbreviated-contexts"),
-  /** A quorum listing asks only one owner. */
+  /** A quorum listing reads from only one owner. */
   QUORUM_LISTING_OF_ONE(
       ReplicaBugs::quorumListingOfOne, Check.LISTING, "quorum-listing:1000000034"),
   /** A deletion of all keys skips the last key of each page. */
   DELETE_ALL_SKIPS_KEY(ReplicaBugs::deleteAllSkipsKey, Check.DELETE_ALL, "delete-all:1000000328"),
-  /** A replica on a replaced disk counts as that of a new cluster. */
+  /** An empty replica on a replaced disk counts as caught up, as it would in a new cluster. */
   LOST_REPLICA_TRUSTED(ReplicaBugs::lostReplicaTrusted, Check.QUORUM_OVERLAP, "amnesia:3971"),
-  /** Peers verify every replica, even one that was rolled back. */
+  /** Peers confirm every replica as intact, even one that was rolled back. */
   ROLLBACK_UNNOTICED(
       ReplicaBugs::rollbackUnnoticed,
       Check.STRICT_READ,
       "amnesia:441,-impatient-clients,-abbreviated-contexts"),
-  /** An unverified replica claims all its events. */
+  /** A replica that its peers have not verified yet reports all its events as verified. */
   UNVERIFIED_EVENTS_CLAIMED(
       ReplicaBugs::unverifiedEventsClaimed,
       Check.QUORUM_OVERLAP,
@@ -198,12 +219,12 @@ enum PlantedBug implements Supplier<BugHooks> {
       ReplicaBugs::catchingUpTimestamp,
       Check.LATEST_WINS,
       "amnesia:50007075,-held-messages,-impatient-clients,-narrow-limits,-clock-jumps,-abbreviated-contexts"),
-  /** A replica declares itself caught up without an exchange. */
+  /** A replica declares itself caught up without an anti-entropy exchange. */
   CAUGHT_UP_TOO_EARLY(ReplicaBugs::caughtUpTooEarly, Check.QUORUM_OVERLAP, "amnesia:3971"),
   /** Anti-entropy acknowledges versions and drops them. */
   EXCHANGE_STORES_NOTHING(
       ReplicaBugs::exchangeStoresNothing, Check.COMES_TO_REST, "random-faults:1589"),
-  /** A replica draws the same writer id after a crash. */
+  /** A replica chooses the same writer id again after a crash. */
   REUSED_DOT(SiblingsBugs::reusedDot, Check.DOT_USED_ONCE, "lost-dots:9529"),
   /**
    * An abbreviated context is completed from a digest with a version that the client has not seen.
@@ -232,7 +253,7 @@ enum PlantedBug implements Supplier<BugHooks> {
   /** A merge keeps only one sibling. */
   MERGE_KEEPS_ONE_SIBLING(
       SiblingsBugs::mergeKeepsOneSibling, Check.NO_LOST_WRITE, "no-faults:1192"),
-  /** A replica replaces its siblings instead of merging them. */
+  /** A replica overwrites its siblings with the incoming ones instead of merging the two sets. */
   STORE_WITHOUT_MERGE(SiblingsBugs::storeWithoutMerge, Check.NO_LOST_WRITE, "random-faults:1"),
   /** An overwrite discards the context that it has read from other owners. */
   OVERWRITE_WITHOUT_CONTEXT(
@@ -261,17 +282,19 @@ enum PlantedBug implements Supplier<BugHooks> {
       StrongBugs::refusalBeforeCommit, Check.ONE_WRITE_ORDER, "strong:5000003210"),
   /** Expiry follows the leader's wall clock. */
   EXPIRY_BY_LEADER_CLOCK(StrongBugs::expiryByLeaderClock, Check.LOG_TIME, "strong:795"),
-  /** A Raft log trusts a damaged table that a crash has brought back. */
+  /** A Raft replica trusts a damaged table that reappears after a crash. */
   DAMAGE_NOT_RECORDED(
       StrongBugs::damageNotRecorded,
       Check.NO_ACTOR_FAILURE,
       "raft-storage-faults:8000000008,-abbreviated-contexts"),
-  /** An owner that has lost its disk votes like a new one. */
+  /** A Raft replica that has lost its disk votes as if it were a new member. */
   LOST_LOG_VOTES(StrongBugs::lostLogVotes, Check.ONE_WRITE_ORDER, "strong-lost-disks:795"),
-  /** An owner that has lost its disk recovers the term, but not the position of its log. */
+  /**
+   * A Raft replica that has lost its disk recovers its term, but not how far its log had reached.
+   */
   LOST_LOG_RECOVERS_ONLY_TERM(
       StrongBugs::lostLogRecoversOnlyTerm, Check.ONE_WRITE_ORDER, "strong-lost-disks:795"),
-  /** A restored disk delivers its old hints. */
+  /** A node that was restored from a backup delivers its outdated hints. */
   OLD_HINTS_DELIVERED(
       TombstoneBugs::oldHintsDelivered,
       Check.REPLACED_STAYS_GONE,
@@ -279,7 +302,9 @@ enum PlantedBug implements Supplier<BugHooks> {
   /** A tombstone is collected before the continuous backup has saved it. */
   COLLECTED_BEFORE_BACKUP(
       TombstoneBugs::collectedBeforeBackup, Check.BACKUP_RESTORES, "backup-of-deletes:6750"),
-  /** Replicas do not compare the numbers of their tombstone collections. */
+  /**
+   * Replicas exchange data without checking that they have applied the same tombstone collections.
+   */
   COLLECTIONS_NOT_COMPARED(
       TombstoneBugs::collectionsNotCompared, Check.REPLACED_STAYS_GONE, "deletes:398"),
   /** A tombstone is collected because of its age alone. */

@@ -6,11 +6,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Shows that the checks of the simulation can fail. */
+/** Verifies that the simulation's checks catch every {@link PlantedBug}. */
 class PlantedBugsTest extends SimulationTestBase {
   @ParameterizedTest
   @EnumSource
-  void isCaughtByItsCheck(PlantedBug bug) {
+  void eachPlantedBugIsCaughtByItsCheck(PlantedBug bug) {
     Plan plan = Schedule.parse(bug.schedule).plan();
     assertThat(Simulation.run(world, plan, bug).findings())
         .as(

@@ -13,9 +13,9 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Checks during a run that quorums overlap. Any quorum of owners that could answer a strict read,
- * in any epoch, must know every version that a strict quorum acknowledged. Also checks that as many
- * disks still have it as acknowledged it.
+ * Checks throughout a run that quorums intersect. Any quorum of owners that could serve a strict
+ * read, in any epoch, must have every version that a strict quorum acknowledged. This class also
+ * checks that such a version stays on a quorum of disks.
  */
 final class QuorumWatch {
   private record KeyVersion(Key key, Dot dot) {}
@@ -23,7 +23,7 @@ final class QuorumWatch {
   private final SimulatedCluster cluster;
   private final WriteLedger ledger;
   private final Map<KeyVersion, Integer> least =
-      new HashMap<>(); // smallest quorum since the version exists
+      new HashMap<>(); // smallest quorum size since the write
   private final Set<KeyVersion> acceptedLosses = new HashSet<>();
 
   QuorumWatch(SimulatedCluster cluster, WriteLedger ledger) {
@@ -31,7 +31,10 @@ final class QuorumWatch {
     this.ledger = ledger;
   }
 
-  /** Records the versions that a replica lacks when an operator accepts it. */
+  /**
+   * Records which acknowledged versions a replica lacks at the moment when an operator accepts its
+   * data loss.
+   */
   void acceptLoss(SimulatedNode node, int range) {
     for (Key key : ledger.keys()) {
       if (key.range(SimulatedCluster.RANGES) == range) {
@@ -49,7 +52,7 @@ final class QuorumWatch {
     }
   }
 
-  /** Checks the keys of a range. */
+  /** Checks quorum intersection for all keys of a range. */
   void look(int range) {
     for (Key key : ledger.keys()) {
       if (key.range(SimulatedCluster.RANGES) == range) {
@@ -65,9 +68,8 @@ final class QuorumWatch {
     }
     int range = key.range(SimulatedCluster.RANGES);
     Map<NodeId, Context> known = new HashMap<>();
-    Map<ReplicaSet, List<NodeId>> caughtUp =
-        new HashMap<>(); // by the replica set in whose epoch they answer
-    List<SimulatedDisk> closed = new ArrayList<>(); // of nodes that are down or recovering
+    Map<ReplicaSet, List<NodeId>> caughtUp = new HashMap<>(); // by the replica set that they know
+    List<SimulatedDisk> closed = new ArrayList<>(); // disks of nodes that are down or recovering
     for (SimulatedNode node : cluster.nodes()) {
       NodeState state = node.isUp() && node.process().hasStarted() ? node.process().state() : null;
       if (state != null && state.statistics().of(range).isPresent()) {
@@ -84,7 +86,7 @@ final class QuorumWatch {
     for (Dot dot : sure) {
       caughtUp.forEach(
           (replicaSet, answering) -> requireOverlap(key, dot, replicaSet, answering, known));
-      // After a forced reconfiguration to fewer owners, more have it only once they caught up.
+      // Use the smallest quorum since the write, as additional owners need time to catch up.
       int quorum =
           Math.min(
               least.merge(new KeyVersion(key, dot), now, Math::min), ledger.quorumOf(key, dot));
@@ -110,7 +112,10 @@ final class QuorumWatch {
     }
   }
 
-  /** Checks one replica set: only its owners in the same epoch answer together. */
+  /**
+   * Checks that every majority of one replica set has the version. Only owners in the same epoch
+   * can form a quorum, so each replica set is checked separately.
+   */
   private void requireOverlap(
       Key key, Dot dot, ReplicaSet replicaSet, List<NodeId> answering, Map<NodeId, Context> known) {
     List<NodeId> unaware = answering.stream().filter(node -> !known.get(node).covers(dot)).toList();

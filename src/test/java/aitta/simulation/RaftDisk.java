@@ -13,29 +13,37 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** {@link OpenDisk} as the logs of ranges see it, with its faults. Checks read past them. */
+/**
+ * The view of an {@link OpenDisk} that Raft replicas use. It injects damaged blocks and full disks.
+ * The simulation's checks read the underlying disk and so bypass these faults.
+ */
 final class RaftDisk implements RowStore {
-  /** Room on a disk. */
+  /** How much free space a disk has. */
   enum Room {
     ENOUGH,
-    /** The node says that its disk is full, and writes out of its reserve. */
+    /** The node reports its disk as full, but can still write to reserved space. */
     RESERVE,
-    /** The journal has its room before it is needed; tables take nothing. */
+    /** Writes to tables fail. The journal still works, because its space is preallocated. */
     NONE
   }
 
-  /** Rows that cannot be read, from a name up to another. */
+  /**
+   * A damaged block: the rows from {@code from} (inclusive) to {@code to} (exclusive) cannot be
+   * read.
+   */
   record Block(byte[] from, byte[] to) {
     boolean has(byte[] row) {
       return Arrays.compareUnsigned(row, from) >= 0 && Arrays.compareUnsigned(row, to) < 0;
     }
   }
 
-  /** What is wrong with a disk. It outlasts crashes, and is in no copy. */
+  /**
+   * The current faults of a disk. They survive crashes, but are not included in copies of the disk.
+   */
   static final class Faults {
     final Map<TableId, Block> damaged = new HashMap<>();
     Room room = Room.ENOUGH;
-    Runnable atStep = () -> {}; // told of each step in which a table is replaced
+    Runnable atStep = () -> {}; // runs at each step of replacing a damaged table
   }
 
   private final OpenDisk disk;
@@ -43,7 +51,10 @@ final class RaftDisk implements RowStore {
   private final Faults faults;
 
   /**
-   * @param recordsDamage false for a bug: a table that replaces another one is not put on disk
+   * Wraps a disk.
+   *
+   * @param recordsDamage false only for a planted bug, in which the replacement of a damaged table
+   *     is not flushed
    */
   RaftDisk(OpenDisk disk, boolean recordsDamage) {
     this.recordsDamage = recordsDamage;

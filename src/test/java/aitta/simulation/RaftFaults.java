@@ -8,11 +8,14 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.function.BiConsumer;
 
-/** Damages the tables of logs, and fills the disks under them. */
+/** Injects storage faults into Raft replicas: damaged tables and full disks. */
 final class RaftFaults {
   private static final long MILLI = 1_000_000;
 
-  /** All rows, entries, the log's state, all objects, and some of their rows. */
+  /**
+   * The row ranges that can be damaged: the whole table, the log entries, the Raft state, all
+   * objects, and two subsets of the objects' rows.
+   */
   private static final List<RaftDisk.Block> BLOCKS =
       List.of(
           new RaftDisk.Block(new byte[] {0}, new byte[] {1}),
@@ -22,33 +25,40 @@ final class RaftFaults {
           new RaftDisk.Block(new byte[] {0, 'S', 'b'}, new byte[] {0, 'S', 'o'}),
           new RaftDisk.Block(new byte[] {0, 'S', 'o'}, new byte[] {0, 'S', 'p'}));
 
-  /** Most milliseconds from a step of a replacement to a crash. */
+  /**
+   * Possible upper bounds, in ms, of the delay between a step of replacing a table and the crash
+   * that interrupts it.
+   */
   private static final int[] UNTIL_CRASH = {1, 1, 5, 30, 300, 1_500};
 
   private final SimulatedCluster cluster;
   private final BiConsumer<SimulatedNode, Long> crash;
-  private int damagedRange = -1; // of the last damage
+  private int damagedRange = -1; // the range that was damaged last, or -1
 
   /**
-   * @param crash kills a node for so many nanoseconds
+   * Creates the fault injector.
+   *
+   * @param crash kills a node and restarts it after the given number of nanoseconds
    */
   RaftFaults(SimulatedCluster cluster, BiConsumer<SimulatedNode, Long> crash) {
     this.cluster = cluster;
     this.crash = crash;
   }
 
-  /** Whether a damaged table is not replaced and filled yet. */
+  /** Whether a damaged table has yet to be replaced and refilled. */
   boolean isMending() {
-    return damagedRange >= 0 && !isSound(damagedRange);
+    return damagedRange >= 0 && !canTolerateLoss(damagedRange);
   }
 
   /**
-   * Damages a block of a log's table. Often the node crashes while it replaces that.
+   * Damages a block in the table of a Raft log, and often crashes the node while it replaces that
+   * table.
    *
-   * @param isScripted whether the plan has the crash, and wants a block that a start does not read
+   * @param isScripted whether the plan schedules the crash itself; the damage then goes to a block
+   *     that is not read at startup
    */
   void damage(SimulatedNode node, int range, boolean isScripted, SplittableRandom random) {
-    if (!node.isUp() || !isSound(range)) {
+    if (!node.isUp() || !canTolerateLoss(range)) {
       return;
     }
     OpenDisk disk = node.process().state().disk();
@@ -56,7 +66,7 @@ final class RaftFaults {
     if (disk.mark(table).isEmpty()) {
       return;
     }
-    disk.flush(); // rows in memory take no damage
+    disk.flush(); // only flushed rows can be damaged
     int block = isScripted ? BLOCKS.size() - 1 : random.nextInt(BLOCKS.size());
     cluster.tell(() -> "block " + block + " of " + table + " is damaged at " + node.id);
     damagedRange = range;
@@ -70,7 +80,7 @@ final class RaftFaults {
           }
         };
     if (!isScripted && random.nextInt(3) == 0) {
-      crashSoon(node, random); // a start reads what else nobody does
+      crashSoon(node, random); // a restart reads rows that are otherwise never read
     }
   }
 
@@ -84,17 +94,18 @@ final class RaftFaults {
         .after(
             until,
             () -> {
-              if (faults.atStep == asked) { // else all has healed
+              if (faults.atStep == asked) { // otherwise the faults have been healed
                 crash.accept(node, down);
               }
             });
   }
 
   /**
-   * Whether a log may lose one more table: no node has a damaged one, and all owners have a whole
-   * one, with the entries that they may have had. No majority would survive two losses.
+   * Whether the Raft group can tolerate losing a table: no node has a damaged table, and every
+   * owner has a complete one with all entries that it may have acknowledged. A majority cannot
+   * survive two such losses at once.
    */
-  private boolean isSound(int range) {
+  private boolean canTolerateLoss(int range) {
     for (SimulatedNode node : cluster.nodes()) {
       if (node.isAbsent()) {
         continue;
@@ -118,7 +129,7 @@ final class RaftFaults {
     return tables.isWhole(range) && StoredRaftLogs.hasReachedItsFloor(disk, tables.of(range));
   }
 
-  /** Fills the disk of a node for a while, or those of all. */
+  /** Fills the disk of this node, or sometimes of all nodes, for {@code lasts} nanoseconds. */
   void fill(SimulatedNode node, long lasts, SplittableRandom random) {
     RaftDisk.Room room = random.nextInt(4) == 0 ? RaftDisk.Room.NONE : RaftDisk.Room.RESERVE;
     for (SimulatedNode one : random.nextInt(3) == 0 ? cluster.nodes() : List.of(node)) {
@@ -129,14 +140,15 @@ final class RaftFaults {
 
   private void leave(SimulatedNode node, RaftDisk.Room room) {
     if (node.disk().logFaults.room != room) {
-      cluster.tell(() -> "room on the disk of " + node.id + ": " + room);
+      cluster.tell(() -> "free space on the disk of " + node.id + ": " + room);
       node.disk().logFaults.room = room;
     }
   }
 
   /**
-   * Makes room. Damage stays until it is found, but in an only copy: the checks excuse no lost
-   * object. Its log waits for an operator all the same, and has to salvage everything.
+   * Frees all disk space. Damage stays until a replica detects it, except in a range's only copy,
+   * because the checks allow no lost objects. That replica may still wait for an operator to accept
+   * the loss, and must then salvage all its data.
    */
   void heal() {
     for (SimulatedNode node : cluster.nodes()) {
@@ -152,7 +164,7 @@ final class RaftFaults {
         continue;
       }
       if (onlyCopies.stream().anyMatch(table -> lacksEvents(node, table))) {
-        crash.accept(node, 0L); // a salvage gives up what damage has kept from being replayed
+        crash.accept(node, 0L); // restart first: salvaging would discard unreplayed events
       } else {
         node.process()
             .acceptLostLogs(range -> onlyCopies.stream().anyMatch(table -> table.range() == range));

@@ -7,10 +7,13 @@ import aitta.server.persistence.state.table.TableId;
 import java.util.Arrays;
 import java.util.HexFormat;
 
-/** Rows of strong objects as an owner has them on disk, with all decided entries applied. */
+/**
+ * The rows of strong objects on one owner's disk, which reflect the Raft entries that the owner has
+ * applied.
+ */
 final class RaftRows implements Rows {
   private static final byte[] FIRST = {0, 'S'};
-  private static final byte[] END = {0, 'T'}; // from there on they are the log's own
+  private static final byte[] END = {0, 'T'}; // later rows belong to the Raft log itself
 
   private final OpenDisk disk;
   private final TableId table;
@@ -20,7 +23,7 @@ final class RaftRows implements Rows {
     this.table = RaftStorage.tableOf(disk, range);
   }
 
-  /** Index of the last applied entry. */
+  /** Returns the index of the last applied Raft entry. */
   private long applied() {
     return disk.mark(table)
         .filter(mark -> mark.seqNr() > 0)
@@ -29,7 +32,8 @@ final class RaftRows implements Rows {
   }
 
   /**
-   * Describes how another owner differs; null if it has the same entries applied, and equal rows.
+   * Describes the first difference from another owner's rows. Returns null if both owners have
+   * applied the same entries and have equal rows.
    */
   String differenceTo(RaftRows other) {
     if (applied() != other.applied()) {

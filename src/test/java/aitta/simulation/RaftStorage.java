@@ -16,7 +16,10 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.pekko.actor.ActorInitializationException;
 
-/** Tables, memory and losses of the logs of one process, as production's storage keeps them. */
+/**
+ * Provides the Raft replicas of one process with their tables, memory limits and record of lost
+ * logs, in place of the production storage layer.
+ */
 final class RaftStorage {
   private static final long KEEP_NANOS = 3_000_000_000L;
   private static final long[] MAX_BYTES = {0, 400, 3_000, 1 << 20};
@@ -37,18 +40,24 @@ final class RaftStorage {
     this.directory = disk.disk();
     this.dropped = dropped;
     this.hasFaults = cluster.has(Option.RAFT_STORAGE_FAULTS);
-    // Damage goes with its table; one that gets the same name after a crash has none.
+    // Damage disappears with its table; a new table with the same name is intact.
     directory.logFaults.damaged.keySet().retainAll(directory.flushed.keySet());
   }
 
-  /** Newest table that a disk has of a range's log; else the first one. */
+  /**
+   * Returns the newest table of the range's Raft log on this disk, or the initial table id if the
+   * disk has none.
+   */
   static TableId tableOf(OpenDisk disk, int range) {
     return disk.tables().stream()
         .filter(table -> table.kind() == TableId.LOG && table.range() == range)
         .reduce(TableId.log(range), (earlier, later) -> later);
   }
 
-  /** With faults, mostly too small for the entries that an owner misses while it is away. */
+  /**
+   * Returns the capacity limits of the Raft replicas. In runs with storage faults, they are usually
+   * too small for the entries that a follower misses during an outage.
+   */
   RaftCapacity room() {
     return hasFaults
         ? new RaftCapacity(
@@ -64,7 +73,10 @@ final class RaftStorage {
     return tables.computeIfAbsent(range, one -> tableOf(disk, one));
   }
 
-  /** A full disk may make a replica throw while it replaces its table. Anything else is a bug. */
+  /**
+   * Handles the failure of a Raft replica. In runs with storage faults, corruption and I/O errors
+   * are expected; any other failure is a bug.
+   */
   void replicaFailed(Throwable failure) {
     Throwable cause =
         failure instanceof ActorInitializationException ? failure.getCause() : failure;
@@ -79,7 +91,9 @@ final class RaftStorage {
     }
   }
 
-  /** Logs that the disk has lost, or may have in an older state, as production finds them. */
+  /**
+   * Returns the Raft logs that this disk may have lost or rolled back, determined as in production.
+   */
   LostRaftLogs lostLogs(Owners owners) {
     if (directory.lostLogs == null) {
       boolean isTrusted = !directory.isNew && !directory.isCopied;
@@ -106,7 +120,10 @@ final class RaftStorage {
     return lost;
   }
 
-  /** Ranges whose logs begin at the start, though they may have no table: lost and young ones. */
+  /**
+   * Returns the ranges whose Raft replicas must start with the process although they may have no
+   * table: lost logs, and logs that so far exist only in the journal.
+   */
   SortedSet<Integer> withoutTable() {
     SortedSet<Integer> ranges = new TreeSet<>(hasFaults ? directory.lostLogs : Set.of());
     for (int range : cluster.ranges()) {

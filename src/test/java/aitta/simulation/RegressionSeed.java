@@ -10,7 +10,10 @@ import java.util.List;
  * A schedule that once found a bug, in the product or in a check, and a description of that bug.
  */
 record RegressionSeed(Schedule schedule, String what) {
-  /** Reads {@code found-schedules.txt}: on each line a schedule, a space, and what was found. */
+  /**
+   * Reads {@code found-schedules.txt}. Each line has a schedule, a space, and a description of the
+   * bug.
+   */
   static List<RegressionSeed> all() {
     try (InputStream in = RegressionSeed.class.getResourceAsStream("found-schedules.txt")) {
       return new String(in.readAllBytes(), StandardCharsets.UTF_8)

@@ -15,7 +15,7 @@ class RegressionSeedsTest extends SimulationTestBase {
 
   @ParameterizedTest
   @MethodSource("seeds")
-  void hasNoFinding(RegressionSeed seed) {
+  void scheduleThatOnceFoundABugPassesAllChecks(RegressionSeed seed) {
     assertClean(seed.schedule());
   }
 }

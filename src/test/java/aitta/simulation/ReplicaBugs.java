@@ -11,7 +11,7 @@ import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
 import java.util.Arrays;
 
-/** Planted bugs about the state of replicas. */
+/** Planted bugs that treat a stale or incomplete replica as up to date, and bugs in listings. */
 final class ReplicaBugs {
   private ReplicaBugs() {}
 
@@ -56,8 +56,8 @@ final class ReplicaBugs {
 
   static BugHooks rollbackUnnoticed() {
     return BugHooks.answered(
-        (node, question, reply) ->
-            question instanceof RangeMessage.Confirm confirm
+        (node, request, reply) ->
+            request instanceof RangeMessage.Confirm confirm
                 ? new RangeMessage.Confirmed(
                     confirm.id(),
                     confirm.incarnations().stream()
@@ -78,7 +78,7 @@ final class ReplicaBugs {
 
   static BugHooks catchingUpRead() {
     return BugHooks.answered(
-        (node, question, reply) -> {
+        (node, request, reply) -> {
           if (reply instanceof PeerMessage.DataReply full) {
             return new PeerMessage.DataReply(full.id(), full.siblings(), true);
           }
@@ -90,7 +90,7 @@ final class ReplicaBugs {
 
   static BugHooks catchingUpContext() {
     return BugHooks.answered(
-        (node, question, reply) ->
+        (node, request, reply) ->
             reply instanceof PeerMessage.ContextReply known
                 ? new PeerMessage.ContextReply(known.id(), known.context(), true)
                 : reply);
@@ -98,7 +98,7 @@ final class ReplicaBugs {
 
   static BugHooks catchingUpTimestamp() {
     return BugHooks.answered(
-        (node, question, reply) ->
+        (node, request, reply) ->
             reply instanceof PeerMessage.Stored stored
                 ? new PeerMessage.Stored(
                     stored.id(),
@@ -131,16 +131,16 @@ final class ReplicaBugs {
 
   static BugHooks exchangeStoresNothing() {
     return BugHooks.asked(
-        (node, question, reply) -> {
-          if (question instanceof RangeMessage.StoreSiblings) {
-            reply.tell(new PeerMessage.Stored(question.id(), 0));
+        (node, request, reply) -> {
+          if (request instanceof RangeMessage.StoreSiblings) {
+            reply.tell(new PeerMessage.Stored(request.id(), 0));
             return null;
           }
-          return question;
+          return request;
         });
   }
 
-  /** BugHooks by which a row of a replica is written but not found when read. */
+  /** Returns hooks under which a replica can write the given row but never finds it again. */
   static BugHooks forgetting(byte... row) {
     return new BugHooks() {
       @Override
@@ -188,7 +188,10 @@ final class ReplicaBugs {
     void call(String method, Object[] arguments);
   }
 
-  /** Wraps {@code real} and calls {@code before} ahead of each call of one method. */
+  /**
+   * Returns a proxy for {@code real} that calls {@code before} ahead of each call of the method
+   * {@code name}.
+   */
   static Object wrapped(Class<?> type, Object real, Before before, String name) {
     return Proxy.newProxyInstance(
         type.getClassLoader(),

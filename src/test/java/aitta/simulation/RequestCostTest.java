@@ -13,8 +13,8 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 /**
- * Counts what a request costs beside its proper work: messages between nodes, and how often an
- * actor of any node is woken for it. Where a change needs more of them, there should be a reason.
+ * Limits the overhead of a request: the messages between nodes, and the actor wake-ups on all
+ * nodes. A change that raises these limits needs a good reason.
  */
 class RequestCostTest extends SimulationTestBase {
   private static final Key KEY = Key.of("plain", "key");
@@ -22,13 +22,15 @@ class RequestCostTest extends SimulationTestBase {
   private static final Duration TIMEOUT = Duration.ofSeconds(2);
   private static final long MILLI = 1_000_000;
 
-  /** Longer than a request takes. */
+  /** The time over which costs are counted. It is longer than a request takes. */
   private static final long WINDOW = 30 * MILLI;
 
   private static final int ATTEMPTS = 20;
 
   /**
-   * @param wakeUps runs of mailboxes and timers
+   * The overhead of one request.
+   *
+   * @param wakeUps the number of mailbox runs and timer events
    */
   private record Cost(long messages, long wakeUps) {
     void isAtMost(long mostMessages, long mostWakeUps) {
@@ -38,18 +40,18 @@ class RequestCostTest extends SimulationTestBase {
   }
 
   @Test
-  void aPlainOverwriteAtAnOwner() {
+  void overwriteAtAnOwnerNeedsAtMostFourMessages() {
     // Each of the three owners spends three wake-ups between its guardian and its persistent actor.
     costOf(write()).isAtMost(4, 39);
   }
 
   @Test
-  void aQuorumRead() {
+  void quorumReadNeedsAtMostTwoMessages() {
     costOf(read(ConsistencyLevel.QUORUM)).isAtMost(2, 8);
   }
 
   @Test
-  void aReadOfOneReplica() {
+  void singleReplicaReadAtAnOwnerNeedsNoMessages() {
     costOf(read(ConsistencyLevel.ONE)).isAtMost(0, 3);
   }
 
@@ -70,7 +72,8 @@ class RequestCostTest extends SimulationTestBase {
   }
 
   /**
-   * Returns the least cost of several attempts, since background work of the nodes falls into some.
+   * Returns the lowest cost of several attempts, since some attempts coincide with the nodes'
+   * background work.
    */
   private static Cost costOf(Request request) {
     Plan plan = new Plan(4, Set.of(), 3, 3, 3, List.of(KEY), List.of());

@@ -13,10 +13,10 @@ import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 
 /**
- * Ring as one process knows it. Replaces Distributed Data and the actor that saves the ring.
- * Decided replica sets are added in batches, the disk follows later, and other nodes learn of
- * changes at different times and in any order. So nodes disagree for a while, and a crash loses the
- * newest changes.
+ * One process's copy of the ring. This class replaces Pekko Distributed Data and the actor that
+ * saves the ring. Decided replica sets are added in batches, saved after a delay, and reach other
+ * nodes at different times and in any order. Nodes therefore disagree for a while, and a crash
+ * loses the newest changes.
  */
 final class RingRegister {
   private static final long MOMENT_NANOS = 100_000_000;
@@ -25,8 +25,8 @@ final class RingRegister {
   private final SimulatedCluster cluster;
   private final SimulatedDisk disk;
   private final SplittableRandom random;
-  private final Map<Integer, ReplicaSet> decided = new TreeMap<>(); // not in the ring yet
-  private final Set<NodeId> telling = new HashSet<>();
+  private final Map<Integer, ReplicaSet> decided = new TreeMap<>(); // not yet added to the ring
+  private final Set<NodeId> pendingGossip = new HashSet<>();
   private Ring ring;
   private boolean taking;
   private boolean saving;
@@ -45,7 +45,7 @@ final class RingRegister {
     return ring;
   }
 
-  /** Ends the register with its process. */
+  /** Stops all updates and gossip when the process exits. */
   void close() {
     closed = true;
   }
@@ -90,7 +90,10 @@ final class RingRegister {
     decided.clear();
   }
 
-  /** Applies a change by an operator or the node itself. On disk before others learn of it. */
+  /**
+   * Applies a change made by an operator or by this node. The change is saved to disk before other
+   * nodes learn of it.
+   */
   void change(UnaryOperator<Ring> change) {
     take();
     Ring changed = change.apply(ring);
@@ -133,24 +136,24 @@ final class RingRegister {
   }
 
   private void tell(SimulatedNode other) {
-    if (!other.isAbsent() && telling.add(other.id)) {
-      tryToTell(other, random.nextInt(8) == 0 ? 5_000 : 1_000);
+    if (!other.isAbsent() && pendingGossip.add(other.id)) {
+      tryToSend(other, random.nextInt(8) == 0 ? 5_000 : 1_000);
     }
   }
 
-  private void tryToTell(SimulatedNode other, int withinMillis) {
+  private void tryToSend(SimulatedNode other, int withinMillis) {
     soon(
         random.nextLong(20, withinMillis) * 1_000_000,
         () -> {
           if (cluster.isReachable(node, other)) {
-            telling.remove(other.id);
+            pendingGossip.remove(other.id);
             Ring sent = ring;
             RingRegister receiver = other.register();
             other.run(() -> receiver.receiveIfOpen(sent));
           } else if (other.isAbsent()) {
-            telling.remove(other.id);
+            pendingGossip.remove(other.id);
           } else {
-            tryToTell(other, 2_000);
+            tryToSend(other, 2_000);
           }
         });
   }
@@ -158,7 +161,8 @@ final class RingRegister {
   /**
    * Sends the ring to all reachable nodes.
    *
-   * @return whether at least one member received it, and all except those known to be unreachable
+   * @return whether at least one member received the ring, and so did every member that this node
+   *     believes to be reachable
    */
   boolean isToldToAll(Predicate<NodeId> believedReachable) {
     take();

@@ -9,8 +9,8 @@ import java.util.SplittableRandom;
  */
 enum Scenario {
   /**
-   * An owner returns after missing writes, when the second has lost its disk and the third is
-   * unreachable.
+   * One owner returns after missing writes, while the second owner has lost its disk and the third
+   * is unreachable.
    */
   AMNESIA(BasicScenarios.of(Script::amnesia)),
   /** An owner misses writes, returns, and serves requests while another owner is unreachable. */
@@ -21,7 +21,7 @@ enum Scenario {
   FALLBACKS(BasicScenarios.of(Script::fallbacks)),
   /** Many clients overwrite one key while its owners fail. */
   CONTENTION(BasicScenarios::contention),
-  /** An owner crashes before its own disk has the versions that it has sent to others. */
+  /** An owner crashes after replicating new versions, but before they reach its own disk. */
   LOST_DOTS(BasicScenarios.of(Script::lostDots)),
   /** A value is deleted while a fallback node cannot deliver its hint. */
   UNDELIVERED_HINT(BasicScenarios::undeliveredHint),
@@ -29,21 +29,24 @@ enum Scenario {
   LATE_REPLIES(BasicScenarios.of(Script::lateReplies)),
   /** Clients send random requests, and nothing fails. */
   NO_FAULTS(BasicScenarios.of(Script::quiet)),
-  /** Random requests and faults follow each other. */
+  /** Random requests are interleaved with random faults. */
   RANDOM_FAULTS(BasicScenarios::randomFaults),
   /** All nodes restart from copies of their disks in the middle of another scenario. */
   COPIED_DISKS(BasicScenarios::copiedDisks),
   /** Clients write with w=all while one owner is down and another is slow. */
   SLOW_OWNER(BasicScenarios::slowOwner),
-  /** Readers page through the feed of several keys, and an owner loses changes that only it had. */
+  /**
+   * Readers page through the change feed of several keys, and an owner loses changes that no other
+   * owner has.
+   */
   FEED_PAGES(BasicScenarios::feedPages),
   /** Messages reach an isolated owner long after the others have applied them. */
   DELAYED_TO_OWNER(DelayedMessageScenarios::toAnOwner),
   /** A client writes through an isolated node, which is reconnected before the timeout. */
   DELAYED_WRITE(DelayedMessageScenarios::throughAnyNode),
-  /** A node is suspended during a write, and its client continues elsewhere. */
+  /** A node is suspended during a write, and the client continues through other nodes. */
   SUSPENDED_WRITER(AbsenceScenarios::suspendedWriter),
-  /** Every node is isolated and accepts as many siblings as it may. */
+  /** Every node is isolated and accepts writes up to the sibling limit. */
   ALL_ISOLATED(AbsenceScenarios::allIsolated),
   /** Clients list a bucket soon after an owner returns from a long absence. */
   LISTING(AbsenceScenarios.afterAbsence(Plan.Kind.LIST)),
@@ -67,27 +70,36 @@ enum Scenario {
   BACKUP_UNDER_FAULTS(BackupScenarios::underFaults),
   /** Clients add items to one cart and merge its siblings. */
   CART(CartScenarios::plan),
-  /** One client uses a key with times to live, while one owner after another fails. */
+  /**
+   * A single client reads and writes a key with a time to live, while the owners fail one at a
+   * time.
+   */
   LONE_CLIENT(LoneClientScenarios::faults),
   /** An owner misses several writes of one client and then coordinates the next. */
   STALE_OWNER(LoneClientScenarios::staleOwner),
-  /** One client replaces its value just as it expires, with a stale owner. */
+  /** A single client overwrites its value just as the value expires, while one owner is stale. */
   WRITE_AT_EXPIRY(LoneClientScenarios::writeAtExpiry),
   /** Clients use a strong bucket during crashes, pauses and partitions. */
   STRONG(StrongScenarios::plain),
   /** Owners of a strong bucket also lose or roll back their disks. */
   STRONG_LOST_DISKS(StrongScenarios::lostDisks),
-  /** Readers follow a strong bucket while one owner after another crashes or loses its disk. */
+  /**
+   * Readers follow the change feed of a strong bucket, while the owners crash or lose their disks
+   * one at a time.
+   */
   STRONG_FEEDS(StrongScenarios::feeds),
   /** Workers block on a list to which other clients push jobs. */
   JOBS(StrongScenarios::jobs),
-  /** As {@link #JOBS}, but the jobs are pushed in pipelines. */
+  /** Like {@link #JOBS}, but the jobs are pushed in pipelines. */
   PIPELINED_JOBS((seed, random) -> StrongScenarios.jobs(seed, random).with(Option.PIPELINES)),
-  /** Raft logs meet damaged tables, full disks and little memory. */
+  /** Raft replicas run with damaged tables, full disks and little memory. */
   RAFT_STORAGE_FAULTS(StrongScenarios::storageFaults),
-  /** Strong and eventual requests meet the same faults, including those of storage. */
+  /** Strong and eventual requests run under the same faults, including storage faults. */
   MIXED(StrongScenarios::mixed),
-  /** As {@link #MIXED}, with times to live that the Raft log measures. */
+  /**
+   * Like {@link #MIXED}, but writes carry a time to live, which is measured by the Raft log's
+   * clock.
+   */
   STRONG_TTLS(StrongScenarios::timesToLive),
   /** A follower misses entries, and two leaders crash in succession. */
   RAFT_GAP(LostEntryScenarios.of(LostEntryScenarios::gap)),
@@ -97,13 +109,16 @@ enum Scenario {
   RAFT_TWO_OWNERS_LEAVE(LostEntryScenarios.of(story -> story.ownersLeave(5))),
   /** A busy leader learns late that the owners have changed. */
   RAFT_LATE_LEADER(LostEntryScenarios.of(LostEntryScenarios::lateLeader)),
-  /** An entry on a majority is overwritten, as in figure 3.7 of Ongaro, 2014. */
+  /** A Raft entry that a majority has stored is overwritten, as in figure 3.7 of Ongaro, 2014. */
   RAFT_OVERWRITTEN_ENTRY(LostEntryScenarios.of(LostEntryScenarios::overwritten)),
   /**
    * Links fail in one or both directions, but every node still reaches a majority of the owners.
    */
   FAILED_LINKS(AvailabilityScenarios::failedLinks),
-  /** A partition keeps a sealed owner from learning the decision. */
+  /**
+   * A partition keeps an owner that has voted for a new replica set from learning the result, so it
+   * stays sealed.
+   */
   LASTING_SEAL(AvailabilityScenarios::lastingSeal),
   /** Nodes relay messages around cut links during another scenario. */
   RELAYS_UNDER_FAULTS(AvailabilityScenarios::relaysUnderFaults);
@@ -114,8 +129,8 @@ enum Scenario {
   }
 
   /**
-   * Distance of the seeds in a series. It is odd and large, so that a few seeds already differ in
-   * all options.
+   * The difference between consecutive seeds in a series. It is odd and large, so that even a few
+   * seeds cover both values of every {@link Option} that the seed selects.
    */
   private static final long SEED_STEP = 397;
 
@@ -134,7 +149,9 @@ enum Scenario {
     return new Schedule(this, firstSeed + index * SEED_STEP, List.of(), List.of());
   }
 
-  /** Discards draws that the recorded seeds expect at the start of a plan. */
+  /**
+   * Discards {@code count} random numbers, so that recorded seeds keep producing the same plans.
+   */
   static void skipDraws(SplittableRandom random, int count) {
     for (int i = 0; i < count; i++) {
       random.nextInt();

@@ -24,10 +24,13 @@ record Schedule(Scenario scenario, long seed, List<Long> variations, List<String
   private static final Pattern SYNTAX =
       Pattern.compile("([a-z-]+):(\\d+(?:/\\d+)*)((?:,[+-][a-z-]+)*)");
 
-  /** Seeds at this distance have the same clocks and limits, see {@link Plan}. */
+  /**
+   * Seeds that differ by a multiple of this value select the same clock skew and limits; see {@link
+   * Plan}.
+   */
   private static final long SAME_KIND = 1024 * 3 * 5 * 7;
 
-  /** A variation draws its seed from a block of this size. */
+  /** A variation's seed stays within the same block of this many seeds as the original. */
   private static final long BLOCK = 50_000_000;
 
   Schedule {
@@ -79,7 +82,10 @@ record Schedule(Scenario scenario, long seed, List<Long> variations, List<String
         seed, plan.options(), plan.founders(), plan.nodes(), plan.replicas(), plan.keys(), actions);
   }
 
-  /** The seed of a plan decides on the delays of messages and disks. */
+  /**
+   * Returns a nearby seed that selects the same clock skew and limits, but different message delays
+   * and disk latencies.
+   */
   private static long ofSameKind(long seed, SplittableRandom random) {
     long first = seed - seed % BLOCK / SAME_KIND * SAME_KIND;
     return first + random.nextLong(BLOCK / SAME_KIND) * SAME_KIND;
@@ -99,7 +105,8 @@ record Schedule(Scenario scenario, long seed, List<Long> variations, List<String
         actions.subList(index, actions.size()).replaceAll(all -> all.at(all.atMillis() + shift));
       }
       default -> {
-        if (other.kind().isOfClient()) { // Scenarios rely on their number of faults.
+        // Repeat only requests: scenarios rely on their exact number of faults.
+        if (other.kind().isOfClient()) {
           Action again = random.nextBoolean() ? other : other.drawn(random.nextLong());
           actions.add(index + 1, again.at(one.atMillis() + pause));
         }

@@ -10,8 +10,8 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * Builds the actions of a plan. Its stories are sequences that are likely to reveal bugs and rare
- * in random plans.
+ * Builds the list of actions for a plan. It offers sequences of requests and faults that are likely
+ * to reveal bugs but rarely occur in random plans.
  */
 final class Script {
   private static final long LONGEST_MILLIS = 30_000;
@@ -34,8 +34,8 @@ final class Script {
   }
 
   /**
-   * An owner misses writes and returns when one of the others has lost its disk and the third is
-   * unreachable.
+   * Adds a sequence in which an owner misses writes, and returns when the second owner has lost its
+   * disk and the third is unreachable.
    */
   void amnesia() {
     for (int times = 1 + random.nextInt(2); times > 0; times--) {
@@ -64,7 +64,10 @@ final class Script {
     }
   }
 
-  /** An owner misses writes, returns, writes, and is read while another owner is unreachable. */
+  /**
+   * Adds a sequence in which an owner misses writes, returns, and then coordinates a write or
+   * serves reads while another owner is unreachable.
+   */
   void staleReplica() {
     for (int times = 1 + random.nextInt(3); times > 0; times--) {
       int key = key();
@@ -89,7 +92,10 @@ final class Script {
     }
   }
 
-  /** An owner misses a delete and returns after the tombstone was collected. */
+  /**
+   * Adds a sequence in which an owner misses a delete, or is restored from a backup after the
+   * tombstone was collected.
+   */
   void deletes() {
     int key = key();
     for (int times = 1 + random.nextInt(2); times > 0; times--) {
@@ -107,7 +113,7 @@ final class Script {
       add(random.nextInt(3) == 0 ? Kind.WRITE : Kind.STRICT_DELETE, key, Plan.ANY, 0);
       brief();
       add(Kind.STRICT_DELETE, key, Plan.ANY, 0);
-      if (random.nextInt(2) == 0) { // as long as a tombstone collection takes
+      if (random.nextInt(2) == 0) { // long enough for the tombstone to be collected
         at += 15_000 + random.nextLong(15_000);
       } else {
         pause();
@@ -121,7 +127,10 @@ final class Script {
     }
   }
 
-  /** A fallback node cannot deliver a hint, and meanwhile the hinted value is deleted. */
+  /**
+   * Adds a sequence in which a value is deleted while a fallback node cannot deliver its hint of
+   * that value.
+   */
   void storedHint() {
     int key = key();
     int owner = 1 + random.nextInt(2);
@@ -141,7 +150,10 @@ final class Script {
     strictReads(key, 1);
   }
 
-  /** Most owners are unreachable, and fallback nodes store the writes and then fail too. */
+  /**
+   * Adds a sequence in which most owners are unreachable, and fallback nodes store the writes and
+   * then fail too.
+   */
   void fallbacks() {
     for (int times = 1 + random.nextInt(2); times > 0; times--) {
       int key = key();
@@ -166,7 +178,7 @@ final class Script {
     }
   }
 
-  /** Many clients overwrite one key at the same time, while its owners fail and return. */
+  /** Adds concurrent overwrites of one key by many clients, while its owners fail and recover. */
   void contention() {
     for (int times = 2 + random.nextInt(3); times > 0; times--) {
       int key = key();
@@ -191,7 +203,10 @@ final class Script {
     }
   }
 
-  /** An owner writes and crashes before its own disk has what the others have. */
+  /**
+   * Adds a sequence in which an owner crashes after replicating a write, but before the write
+   * reaches its own disk.
+   */
   void lostDots() {
     for (int times = 2 + random.nextInt(3); times > 0; times--) {
       int key = key();
@@ -217,7 +232,10 @@ final class Script {
     }
   }
 
-  /** An owner restarts so soon that replies to its earlier questions still arrive. */
+  /**
+   * Adds a sequence in which an owner restarts so quickly that responses to its previous process's
+   * requests still arrive.
+   */
   void lateReplies() {
     int key = key();
     add(Kind.DISTURB, Plan.ANY, Plan.ANY, 0);
@@ -235,12 +253,15 @@ final class Script {
     }
   }
 
-  /** Actions of clients only. */
+  /** Adds random client requests and no faults. */
   void quiet() {
     some(10 + random.nextInt(40));
   }
 
-  /** Random actions, often in bursts, with different weights for each seed. */
+  /**
+   * Adds random requests and faults, often in bursts. The frequency of each kind depends on the
+   * seed.
+   */
   void anything() {
     int count = 20 + random.nextInt(50);
     int[] weights = new int[KINDS.size()];
@@ -284,9 +305,9 @@ final class Script {
   }
 
   /**
-   * Makes an owner unreachable in a random way.
+   * Makes an owner unreachable by a crash, a pause or a partition, chosen at random.
    *
-   * @return time when the outage ends
+   * @return the time at which the outage ends, in ms
    */
   long outage(int key, int owner, long lastsMillis) {
     Kind[] ways = {Kind.CRASH, Kind.FREEZE, Kind.ISOLATE, Kind.ISOLATE};
@@ -313,7 +334,7 @@ final class Script {
     }
   }
 
-  /** Adds random actions of clients. */
+  /** Adds {@code count} random client requests. */
   void some(int count) {
     for (int i = 0; i < count; i++) {
       int dice = random.nextInt(5);

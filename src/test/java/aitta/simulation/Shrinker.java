@@ -5,8 +5,8 @@ import java.util.List;
 import java.util.function.Supplier;
 
 /**
- * Shrinks a failing plan: leaves out actions by halves, quarters and so on, then nodes and keys, as
- * long as it still fails. Limited to {@link #MAX_RUNS} runs.
+ * Shrinks a failing plan. It removes halves, quarters and ever smaller chunks of the actions, then
+ * nodes and keys, as long as the plan still fails. It stops after about {@link #MAX_RUNS} runs.
  */
 final class Shrinker {
   private static final int MAX_RUNS = 400;
@@ -17,16 +17,16 @@ final class Shrinker {
   private Simulation.Result smallest;
   private int runs;
 
-  private Shrinker(World world, Supplier<BugHooks> bug, Simulation.Result wrong) {
+  private Shrinker(World world, Supplier<BugHooks> bug, Simulation.Result failed) {
     this.world = world;
     this.bug = bug;
-    this.smallest = wrong;
-    this.check = wrong.findings().get(0).check();
+    this.smallest = failed;
+    this.check = failed.findings().get(0).check();
   }
 
-  /** Result of the smallest plan found that still fails the same check. */
-  static Simulation.Result shrink(World world, Supplier<BugHooks> bug, Simulation.Result wrong) {
-    Shrinker shrinker = new Shrinker(world, bug, wrong);
+  /** Returns the result of the smallest plan found that still fails the same check. */
+  static Simulation.Result shrink(World world, Supplier<BugHooks> bug, Simulation.Result failed) {
+    Shrinker shrinker = new Shrinker(world, bug, failed);
     int before;
     do {
       before = shrinker.smallest.plan().size();
@@ -42,7 +42,7 @@ final class Shrinker {
       for (int at = 0; at < smallest.plan().actions().size(); ) {
         List<Plan.Action> fewer = new ArrayList<>(smallest.plan().actions());
         fewer.subList(at, Math.min(fewer.size(), at + chunk)).clear();
-        at += isWrong(smallest.plan().with(fewer)) ? 0 : chunk;
+        at += stillFails(smallest.plan().with(fewer)) ? 0 : chunk;
       }
       chunk /= 2;
     }
@@ -51,14 +51,14 @@ final class Shrinker {
   private void leaveOutNodesAndKeys() {
     Plan plan = smallest.plan();
     if (plan.nodes() > 3) {
-      isWrong(plan.withSize(plan.nodes() - 1, plan.keys().size()));
+      stillFails(plan.withSize(plan.nodes() - 1, plan.keys().size()));
     }
     if (smallest.plan().keys().size() > 1) {
-      isWrong(smallest.plan().withSize(smallest.plan().nodes(), plan.keys().size() - 1));
+      stillFails(smallest.plan().withSize(smallest.plan().nodes(), plan.keys().size() - 1));
     }
   }
 
-  private boolean isWrong(Plan plan) {
+  private boolean stillFails(Plan plan) {
     runs++;
     Simulation.Result result = Simulation.run(world, plan, bug);
     boolean isSame = result.hasFailed(check);

@@ -15,7 +15,7 @@ import java.util.SplittableRandom;
 import java.util.function.UnaryOperator;
 import java.util.random.RandomGenerator;
 
-/** Planted bugs in siblings sent between nodes, and in their contexts. */
+/** Planted bugs in the siblings and causal contexts that nodes exchange. */
 final class SiblingsBugs {
   private SiblingsBugs() {}
 
@@ -43,7 +43,7 @@ final class SiblingsBugs {
 
   static BugHooks cartSiblingHidden() {
     return BugHooks.answered(
-        (node, question, reply) ->
+        (node, request, reply) ->
             reply instanceof PeerMessage.DataReply data && data.siblings().versions().size() > 1
                 ? new PeerMessage.DataReply(
                     data.id(),
@@ -75,7 +75,7 @@ final class SiblingsBugs {
 
   static BugHooks newerTimestampIgnored() {
     return BugHooks.answered(
-        (node, question, reply) ->
+        (node, request, reply) ->
             reply instanceof PeerMessage.Stored stored
                 ? new PeerMessage.Stored(
                     stored.id(),
@@ -89,7 +89,7 @@ final class SiblingsBugs {
 
   static BugHooks readWithoutContext() {
     return BugHooks.answered(
-        (node, question, reply) ->
+        (node, request, reply) ->
             reply instanceof PeerMessage.DataReply full
                 ? new PeerMessage.DataReply(
                     full.id(),
@@ -112,9 +112,9 @@ final class SiblingsBugs {
 
   static BugHooks storeWithoutMerge() {
     return BugHooks.asked(
-        (node, question, reply) -> {
-          if (!(question instanceof PeerMessage.Store store)) {
-            return question;
+        (node, request, reply) -> {
+          if (!(request instanceof PeerMessage.Store store)) {
+            return request;
           }
           Siblings held = node.process().state().held(store.key());
           Siblings incoming = store.siblings();
@@ -147,15 +147,15 @@ final class SiblingsBugs {
 
   static BugHooks repairWithoutVersions() {
     return BugHooks.asked(
-        (node, question, reply) -> {
+        (node, request, reply) -> {
           boolean repair =
-              question instanceof PeerMessage.Store store
+              request instanceof PeerMessage.Store store
                   && store.id() == 0
                   && store.epoch() == PeerMessage.OfReplica.ANY_EPOCH;
           if (!repair) {
-            return question;
+            return request;
           }
-          PeerMessage.Store store = (PeerMessage.Store) question;
+          PeerMessage.Store store = (PeerMessage.Store) request;
           Siblings bare =
               new Siblings(store.siblings().context(), List.of(), store.siblings().newest());
           return new PeerMessage.Store(0, store.key(), bare);
@@ -171,7 +171,10 @@ final class SiblingsBugs {
         request.waiting());
   }
 
-  /** Context of the versions alone, without those that they replaced. */
+  /**
+   * Returns a context that covers only the current versions, and omits the other writers' versions
+   * that they replaced.
+   */
   static Context ofVersions(Siblings siblings) {
     Context context = Context.EMPTY;
     for (Version version : siblings.versions()) {
@@ -180,11 +183,11 @@ final class SiblingsBugs {
     return context;
   }
 
-  /** Changes siblings that arrive to be stored. */
+  /** Returns hooks that apply {@code change} to the siblings in every incoming replica write. */
   private static BugHooks changing(UnaryOperator<Siblings> change) {
     return BugHooks.asked(
-        (node, question, reply) ->
-            question instanceof PeerMessage.Store store
+        (node, request, reply) ->
+            request instanceof PeerMessage.Store store
                 ? new PeerMessage.Store(
                     store.id(),
                     store.key(),
@@ -192,7 +195,7 @@ final class SiblingsBugs {
                     store.incarnation(),
                     store.seqNr(),
                     store.epoch())
-                : question);
+                : request);
   }
 
   private static Version withoutExpiry(Version version) {
@@ -208,7 +211,8 @@ final class SiblingsBugs {
   }
 
   /**
-   * Removes the versions from the digest of an owner, so that its whole context passes for history.
+   * Removes the current versions from an owner's digest, so that the coordinator mistakes the
+   * owner's whole context for already replaced history.
    */
   private static final class HistoryOfUnseenVersion extends BugHooks {
     private boolean isNextFetchForHistory;
@@ -222,9 +226,9 @@ final class SiblingsBugs {
 
     @Override
     PeerMessage.Reply reply(
-        SimulatedNode node, NodeId to, PeerMessage.Question question, PeerMessage.Reply reply) {
+        SimulatedNode node, NodeId to, PeerMessage.Question request, PeerMessage.Reply reply) {
       if (isNextFetchForHistory
-          && question instanceof PeerMessage.Fetch fetch
+          && request instanceof PeerMessage.Fetch fetch
           && fetch.epoch() == PeerMessage.OfReplica.ANY_EPOCH) {
         isNextFetchForHistory = false;
         historyFetch = fetch.id();

@@ -36,25 +36,26 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 
 /**
- * Continuous backup of all nodes, by the code of production and into real files. Each node saves
- * now and then, and at times it can't for long. At rest, a restore has what the owners have, though
- * one node has not saved the last changes.
+ * Runs the production code for continuous backups on all nodes, writing real files. Each node saves
+ * at random intervals and is sometimes unable to save for a long time. At the end of a run, a
+ * restore must match the owners' data, even though one node has not saved its latest changes.
  */
 final class SimulatedBackup implements AutoCloseable {
   private static final long SECOND = 1_000_000_000;
 
   /**
-   * Time for which saves still begin to fail when all else has healed, since most tombstones are
-   * collected then. Not for ever: one failure after the other would keep a run from its rest.
+   * How long backups can still start failing after all other faults have healed. Most tombstones
+   * are collected in this period. It is limited because continual failures would keep the run from
+   * finishing.
    */
-  private static final long FAILURES_GO_ON = 100 * SECOND;
+  private static final long FAILURE_PERIOD_NANOS = 100 * SECOND;
 
   private static final BackupSchedule SCHEDULE = BackupSchedule.parse("always every 1s keep 7d");
 
-  /** What a process has saved. */
+  /** A process and its continuous backup. */
   private record Saving(SimulatedProcess process, ContinuousBackup backup) {}
 
-  /** A version that was on a disk when its node saved. */
+  /** A version that was on a disk when that disk's node saved its backup. */
   private record Saved(SimulatedDisk disk, Key key, Dot dot) {}
 
   private final SimulatedCluster cluster;
@@ -62,15 +63,17 @@ final class SimulatedBackup implements AutoCloseable {
   private final SplittableRandom random;
   private final Path folder;
   private final long lastFailureNanos;
-  private final Map<SimulatedNode, Saving> savings = new HashMap<>(); // of the latest processes
-  private final Map<SimulatedNode, Long> away = new HashMap<>(); // until when a node can't save
+  // for each node's latest process
+  private final Map<SimulatedNode, Saving> savings = new HashMap<>();
+  // until when each node's backups fail
+  private final Map<SimulatedNode, Long> failingUntil = new HashMap<>();
   private final Set<Saved> saved = new HashSet<>();
   private boolean isAtRest;
 
   SimulatedBackup(SimulatedCluster cluster, Plan plan) {
     this.cluster = cluster;
     this.keys = plan.keys();
-    this.lastFailureNanos = plan.endMillis() * 1_000_000 + FAILURES_GO_ON;
+    this.lastFailureNanos = plan.endMillis() * 1_000_000 + FAILURE_PERIOD_NANOS;
     this.random = new SplittableRandom(~plan.seed());
     try {
       this.folder = Files.createTempDirectory("aitta-simulated-backup");
@@ -90,10 +93,11 @@ final class SimulatedBackup implements AutoCloseable {
                 return;
               }
               boolean mayFail = cluster.timeline().now() < lastFailureNanos;
-              if (random.nextInt(8) == 0 && !isAway(node) && mayFail) {
-                away.put(node, cluster.timeline().now() + random.nextLong(90 * SECOND));
-                long until = away.get(node);
-                cluster.tell(() -> node.id + " can't save until " + until / SECOND + " s");
+              if (random.nextInt(8) == 0 && !isFailing(node) && mayFail) {
+                failingUntil.put(node, cluster.timeline().now() + random.nextLong(90 * SECOND));
+                long until = failingUntil.get(node);
+                cluster.tell(
+                    () -> node.id + " cannot save its backup until " + until / SECOND + " s");
               }
               if (!node.isFrozen()) {
                 save(node);
@@ -107,8 +111,8 @@ final class SimulatedBackup implements AutoCloseable {
     return age == null ? Duration.ZERO : age;
   }
 
-  private boolean isAway(SimulatedNode node) {
-    return away.getOrDefault(node, 0L) > cluster.timeline().now();
+  private boolean isFailing(SimulatedNode node) {
+    return failingUntil.getOrDefault(node, 0L) > cluster.timeline().now();
   }
 
   private void save(SimulatedNode node) {
@@ -144,22 +148,28 @@ final class SimulatedBackup implements AutoCloseable {
     return new ContinuousBackup(folder, identity, () -> SCHEDULE, new Data(node), clock);
   }
 
-  /** Whether the backup still needs the tombstones of a range, as a node says. */
+  /**
+   * Whether the node refuses a tombstone collection because its backup has not saved the tombstones
+   * yet.
+   */
   boolean needs(SimulatedNode node, RangeMessage.ApproveCollection approve) {
     return !of(node).mayCollect(approve.range(), approve.number());
   }
 
-  /** Saves what is left, on all nodes but one, and compares a restore with what the owners have. */
+  /**
+   * Saves the remaining changes on all nodes but one, restores the backup, and compares the result
+   * with the owners' data.
+   */
   void checkAtRest() {
     isAtRest = true;
-    cluster.timeline().runUntil(cluster.timeline().now() + 2 * SECOND); // all are due again
+    cluster.timeline().runUntil(cluster.timeline().now() + 2 * SECOND); // until every backup is due
     List<SimulatedNode> present = cluster.nodes().stream().filter(SimulatedNode::isUp).toList();
-    SimulatedNode late = // which has not saved for the longest time
+    SimulatedNode late = // the node with the oldest backup
         present.size() < 2 ? null : Collections.max(present, Comparator.comparing(this::age));
     try {
       for (SimulatedNode node : present) {
         if (node != late) {
-          away.remove(node);
+          failingUntil.remove(node);
           save(node);
           if (of(node).report(SCHEDULE.name()).detail()
               != null) { // its clock may have been set back
@@ -170,7 +180,9 @@ final class SimulatedBackup implements AutoCloseable {
           cluster
               .audit()
               .require(
-                  Check.BACKUP_SAVES, failure == null, () -> node.id + " can't save: " + failure);
+                  Check.BACKUP_SAVES,
+                  failure == null,
+                  () -> node.id + " cannot save its backup: " + failure);
         }
       }
       Map<Key, Siblings> restored = restore();
@@ -198,7 +210,10 @@ final class SimulatedBackup implements AutoCloseable {
     return restored;
   }
 
-  /** What an owner has saved is of use, whenever that was: the others waited with collections. */
+  /**
+   * Checks that a restore warns only about skipping the backups of former owners. A current owner's
+   * backup is usable however old it is, because tombstone collection waits for it.
+   */
   private void checkIsOfFormerOwner(int range, String warning) {
     for (SimulatedNode owner : cluster.ownersOf(range)) {
       cluster
@@ -206,7 +221,7 @@ final class SimulatedBackup implements AutoCloseable {
           .require(
               Check.BACKUP_RESTORES,
               !warning.contains("/" + owner.id + ":"),
-              () -> "a restore leaves out what an owner has saved: " + warning);
+              () -> "a restore skips the backup of a current owner: " + warning);
     }
   }
 
@@ -251,7 +266,10 @@ final class SimulatedBackup implements AutoCloseable {
                                     && !current.contains(one.disk())));
   }
 
-  /** Leaves out collected tombstones: owners keep one beside a write that came in between. */
+  /**
+   * Returns the versions to compare. Collected tombstones are omitted, because owners keep such a
+   * tombstone if a concurrent write arrived before the collection.
+   */
   private List<Version> live(Key key, Siblings held) {
     return held.versions().stream()
         .filter(one -> held.hasLive(0))
@@ -269,7 +287,7 @@ final class SimulatedBackup implements AutoCloseable {
     }
   }
 
-  /** What a node has to save. */
+  /** Gives the continuous backup access to a simulated node's data. */
   private final class Data implements ContinuousBackup.Source {
     private final SimulatedNode node;
     private final OpenDisk disk;
@@ -281,7 +299,7 @@ final class SimulatedBackup implements AutoCloseable {
 
     @Override
     public boolean isDiskFull() {
-      return isAway(node);
+      return isFailing(node);
     }
 
     @Override
@@ -323,7 +341,7 @@ final class SimulatedBackup implements AutoCloseable {
 
     @Override
     public void checkpoint(Path target, Runnable meanwhile) {
-      throw new UnsupportedOperationException("a continuous backup makes none");
+      throw new UnsupportedOperationException("a continuous backup never takes a checkpoint");
     }
   }
 }

@@ -27,7 +27,9 @@ import java.util.function.LongUnaryOperator;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
-/** Cluster of one run: its nodes, the network between them, and the list of findings. */
+/**
+ * The cluster of one run: its nodes, the network between them, and the checks that observe them.
+ */
 final class SimulatedCluster {
   static final int RANGES = 16;
   static final Duration GRACE = Duration.ofSeconds(6);
@@ -38,9 +40,12 @@ final class SimulatedCluster {
   static final HintDelivery.Throttling HINT_RATE =
       new HintDelivery.Throttling(Duration.ofSeconds(2), 16, 1 << 16, () -> 8 << 20);
 
-  private static final NodeId NOBODY = new NodeId("nobody");
+  private static final NodeId NONEXISTENT_NODE = new NodeId("nobody");
 
-  /** Longest time until a node notices whether another one can be reached. */
+  /**
+   * The longest time that a node takes to detect that another node has become reachable or
+   * unreachable.
+   */
   static final long DETECTION_NANOS = 4_000_000_000L;
 
   /** Whether traces include each message sent. */
@@ -60,7 +65,7 @@ final class SimulatedCluster {
   private final List<SimulatedNode> nodes = new ArrayList<>();
   private final Map<NodeId, SimulatedNode> byId = new HashMap<>();
   private final List<Key> keys;
-  private final StrongJudge strongJudge;
+  private final StrongJudge strongExecutor;
   private final int[] ranges;
 
   private final List<EventTrace.Told> trace = new ArrayList<>();
@@ -71,7 +76,7 @@ final class SimulatedCluster {
   private final QuorumWatch watch;
   private final Availability availability = new Availability(this);
   private DecisionTrigger trigger;
-  private SimulatedBackup backup; // null in runs without
+  private SimulatedBackup backup; // null in runs without a backup
   private int reads;
   private double slowDisk;
   private final long maxHintBytes;
@@ -100,7 +105,7 @@ final class SimulatedCluster {
     this.founders = plan.founders();
     this.moving = plan.isMoving();
     this.keys = plan.keys();
-    this.strongJudge = new StrongJudge(StrongScenarios.history(keys.get(0)), plan.seed());
+    this.strongExecutor = new StrongJudge(StrongScenarios.history(keys.get(0)), plan.seed());
     this.clocksAgree = plan.clocksAgree();
     this.ranges = plan.keys().stream().mapToInt(key -> key.range(RANGES)).distinct().toArray();
     this.bootstrapped = withUnused(ring(founders, plan.replicas()));
@@ -132,12 +137,15 @@ final class SimulatedCluster {
                 replicas));
   }
 
-  /** Gives ranges without keys to a node that does not exist, so that they cost nothing. */
+  /** Assigns the ranges without keys to a nonexistent node, so that they need no replicas. */
   Ring withUnused(Ring ring) {
-    return unusedTo(ring, NOBODY);
+    return unusedTo(ring, NONEXISTENT_NODE);
   }
 
-  /** Gives ranges without keys to {@code node}, for decisions that look at the whole ring. */
+  /**
+   * Assigns the ranges without keys to {@code node}, for production code that requires every range
+   * to have a real owner.
+   */
   Ring withoutUnused(Ring ring, NodeId node) {
     return unusedTo(ring, node);
   }
@@ -151,7 +159,7 @@ final class SimulatedCluster {
             .toList());
   }
 
-  /** Whether the leader of a key's range answers for this bucket. */
+  /** Whether the bucket is strong, which in the simulation depends only on its name. */
   static boolean isStrong(String bucket) {
     return bucket.startsWith("strong");
   }
@@ -194,8 +202,8 @@ final class SimulatedCluster {
   }
 
   /**
-   * Returns the context that a client gets for a read. This draws no random number, so it shifts
-   * nothing else.
+   * Returns the causal context that a client receives from a read. This method uses no random
+   * numbers, so it does not alter the rest of the run.
    */
   ClientContext contextOfRead(Siblings shown) {
     return has(Option.ABBREVIATED_CONTEXTS) && ++reads % 2 == 1
@@ -211,9 +219,9 @@ final class SimulatedCluster {
     return copies;
   }
 
-  /** Runs the requests on strong buckets, at whatever node leads. */
+  /** Returns the executor that all leaders use for requests on strong buckets. */
   StrongJudge strongJudge() {
-    return strongJudge;
+    return strongExecutor;
   }
 
   DecidedReplicaSets decidedSets() {
@@ -241,7 +249,7 @@ final class SimulatedCluster {
     return backup != null && backup.needs(node, approve);
   }
 
-  /** Called when {@code by} learns that this replica set was decided. */
+  /** Called when node {@code by} learns that this replica set was decided. */
   void learned(SimulatedNode by, ReplicaSet replicaSet) {
     ReplicaSet before = decidedSets.newest(replicaSet.range());
     decidedSets.observed(replicaSet);
@@ -255,13 +263,13 @@ final class SimulatedCluster {
     watch.look(replicaSet.range());
   }
 
-  /** Ring of a running node; null if none runs. */
-  Ring someRing(SplittableRandom chance) {
+  /** Returns the ring of a random running node, or null if no node is running. */
+  Ring someRing(SplittableRandom generator) {
     List<SimulatedNode> up = nodes.stream().filter(SimulatedNode::isUp).toList();
-    return up.isEmpty() ? null : up.get(chance.nextInt(up.size())).register().ring();
+    return up.isEmpty() ? null : up.get(generator.nextInt(up.size())).register().ring();
   }
 
-  /** Merged ring of all present nodes. */
+  /** Returns the merge of the rings of all nodes that are part of the cluster. */
   Ring ring() {
     return nodes.stream()
         .filter(node -> !node.isAbsent() && node.disk().ring != null)
@@ -281,7 +289,7 @@ final class SimulatedCluster {
     return nodes;
   }
 
-  /** Ranges with keys that this node owns. */
+  /** Returns the ranges that contain keys of the run and are owned by this node. */
   List<Integer> rangesOf(NodeId node) {
     return IntStream.of(ranges)
         .filter(range -> decidedSets.newest(range).isOwner(node))
@@ -289,7 +297,10 @@ final class SimulatedCluster {
         .toList();
   }
 
-  /** Ranges whose steward runs on this node; a fixed choice here. */
+  /**
+   * Returns the ranges whose {@code RangeSteward} runs on this node. The simulation uses a fixed
+   * assignment instead of Cluster Sharding.
+   */
   List<Integer> stewardsOn(NodeId node) {
     return IntStream.of(ranges)
         .filter(range -> nodes.get(range % founders).id.equals(node))
@@ -297,9 +308,9 @@ final class SimulatedCluster {
         .toList();
   }
 
-  /** Node that an action is for. */
-  SimulatedNode nodeOf(Plan.Action action, SplittableRandom chance) {
-    int any = chance.nextInt(nodes.size());
+  /** Returns the node that an action targets. */
+  SimulatedNode nodeOf(Plan.Action action, SplittableRandom generator) {
+    int any = generator.nextInt(nodes.size());
     if (action.owner() == Plan.NEWCOMER) {
       return nodes.get(nodes.size() - 1);
     }
@@ -307,14 +318,15 @@ final class SimulatedCluster {
       return nodes.get(any);
     }
     if (action.owner() <= Plan.NODES) {
-      return nodes.get((Plan.NODES - action.owner()) % nodes.size()); // a smaller plan has fewer
+      // a shrunk plan has fewer nodes
+      return nodes.get((Plan.NODES - action.owner()) % nodes.size());
     }
-    List<SimulatedNode> owners = ownersOf(keyOf(action, chance));
+    List<SimulatedNode> owners = ownersOf(keyOf(action, generator));
     return owners.get(action.owner() % owners.size());
   }
 
-  Key keyOf(Plan.Action action, SplittableRandom chance) {
-    int any = chance.nextInt(keys.size());
+  Key keyOf(Plan.Action action, SplittableRandom generator) {
+    int any = generator.nextInt(keys.size());
     return keys.get(action.key() == Plan.ANY ? any : action.key() % keys.size());
   }
 
@@ -337,7 +349,10 @@ final class SimulatedCluster {
     return lists;
   }
 
-  /** Short in runs with listings, whose nodes are away for longer. */
+  /**
+   * Returns the maximum age of hints. It is short in runs with listings, so that outages outlast
+   * it.
+   */
   Duration hintMaxAge() {
     return Duration.ofSeconds(lists ? 4 : 40);
   }
@@ -381,23 +396,23 @@ final class SimulatedCluster {
     network.send(to, envelope);
   }
 
-  /** Called for every answer before it is sent. */
+  /** Called before a node sends any response to a peer request. */
   void answered(
-      SimulatedNode by, NodeId to, PeerMessage.Question question, PeerMessage.Reply answer) {
-    if (question instanceof OwnerMessage.Accept accept
+      SimulatedNode by, NodeId to, PeerMessage.Question request, PeerMessage.Reply answer) {
+    if (request instanceof OwnerMessage.Accept accept
         && answer instanceof OwnerMessage.Voted voted
         && voted.reply() instanceof Acceptor.Sealed) {
       trigger.accepted(by, to, accept.next());
     }
   }
 
-  /** Called for every question on arrival. */
-  void asked(SimulatedNode to, PeerMessage.Question question) {
-    if (question instanceof PeerMessage.Store store) {
+  /** Called whenever a peer request arrives at a node. */
+  void asked(SimulatedNode to, PeerMessage.Question request) {
+    if (request instanceof PeerMessage.Store store) {
       ledger.sent(store.key(), store.siblings());
-    } else if (question instanceof PeerMessage.StoreHint hint) {
+    } else if (request instanceof PeerMessage.StoreHint hint) {
       copies.hinted(to, hint.key(), hint.targets(), hint.siblings());
-    } else if (question instanceof RangeMessage.ApplyCollection apply) {
+    } else if (request instanceof RangeMessage.ApplyCollection apply) {
       apply.keys().forEach(dead -> ledger.collected(dead.key(), dead.digest()));
     }
   }
@@ -411,7 +426,7 @@ final class SimulatedCluster {
         && !network.isCut(to.id, from.id);
   }
 
-  /** Lets each node notice the current reachability after a random delay. */
+  /** Updates each node's failure detector with the actual reachability, after a random delay. */
   void detect() {
     for (SimulatedNode node : nodes) {
       for (SimulatedNode other : nodes) {
@@ -433,7 +448,7 @@ final class SimulatedCluster {
   /**
    * Adds an entry to the trace.
    *
-   * @param what evaluated only when the trace is printed
+   * @param what the text, which is evaluated only if the trace is printed
    */
   void tell(Supplier<String> what) {
     if (trace.size() < (MESSAGES ? 100_000 : 2_000)) {

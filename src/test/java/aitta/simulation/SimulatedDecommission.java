@@ -7,13 +7,13 @@ import java.util.function.BooleanSupplier;
 /** Decommissions a leaving node with the steps of {@link Decommission}, without an actor system. */
 final class SimulatedDecommission {
   static final long LOOK_NANOS = 1_000_000_000;
-  private static final int CONVINCED = 4;
+  private static final int REQUIRED_EMPTY_CHECKS = 4;
 
   private final SimulatedNode node;
   private final SimulatedCluster cluster;
   private final RingRegister register;
   private final BooleanSupplier isEmptied;
-  private int looksEmptied;
+  private int emptyChecks;
 
   SimulatedDecommission(
       SimulatedNode node,
@@ -26,16 +26,16 @@ final class SimulatedDecommission {
     this.isEmptied = isEmptied;
   }
 
-  /** Takes the next step if possible. To be called every second. */
+  /** Takes the next decommissioning step if possible. Must be called once a second. */
   void look() {
     boolean empty =
         DeparturePlan.mayGo(register.ring(), node.id)
             && Decommission.isHeard(register.ring(), node.id, node::believesReachable)
             && isEmptied.getAsBoolean();
-    looksEmptied = empty ? looksEmptied + 1 : 0;
-    if (looksEmptied >= CONVINCED) {
+    emptyChecks = empty ? emptyChecks + 1 : 0;
+    if (emptyChecks >= REQUIRED_EMPTY_CHECKS) {
       if (!cluster.bug().leavesUnheard() && !register.isToldToAll(node::believesReachable)) {
-        looksEmptied = 0;
+        emptyChecks = 0;
         return;
       }
       register.change(
@@ -51,7 +51,7 @@ final class SimulatedDecommission {
     }
   }
 
-  /** Ends the process, unless the node has meanwhile lost its disk and joined again. */
+  /** Stops the process, unless the node has meanwhile lost its disk and rejoined. */
   private void end(SimulatedProcess leaving) {
     if (node.process() == leaving) {
       node.leave();

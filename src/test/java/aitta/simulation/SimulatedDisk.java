@@ -22,11 +22,11 @@ import java.util.stream.Stream;
 import org.apache.pekko.persistence.PersistentRepr;
 
 /**
- * Disk of a node, which survives crashes: journal events, the last flushed state, and properties of
- * the data directory.
+ * The state of a node that survives crashes: journal events, the last flushed tables, and
+ * properties of the data directory.
  */
 final class SimulatedDisk {
-  /** Rows and mark of a table. */
+  /** The rows of a table, and the mark that records the last journal event applied to them. */
   record Table(TreeMap<byte[], byte[]> rows, TableMark mark) {
     static final Table EMPTY = new Table(new TreeMap<>(Arrays::compareUnsigned), null);
 
@@ -35,7 +35,7 @@ final class SimulatedDisk {
     }
   }
 
-  /** Journal events of one writer. */
+  /** The journal events of one persistent actor. */
   static final class Events {
     long deletedTo;
     final List<PersistentRepr> kept = new ArrayList<>();
@@ -49,13 +49,13 @@ final class SimulatedDisk {
   final Map<TableId, Table> flushed = new TreeMap<>();
   final RaftDisk.Faults logFaults = new RaftDisk.Faults();
   String incarnation;
-  Ring ring; // null before the node has one
+  Ring ring; // null until the node has a ring
   boolean isNew;
   boolean isCopied;
   boolean hasMadeRanges;
-  boolean hasHints; // in a backup: whether it may contain hints
-  Set<Integer> lostLogs; // null if it was not looked for them yet
-  long loss; // number of the newest one
+  boolean hasHints; // only for backups: whether the copy may contain hints
+  Set<Integer> lostLogs; // ranges whose Raft log may be lost; null until determined
+  long loss; // identifies the most recent loss of Raft logs
   long start;
 
   SimulatedDisk(String incarnation) {

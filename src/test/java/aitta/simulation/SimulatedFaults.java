@@ -6,7 +6,7 @@ import java.util.SplittableRandom;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/** Injects faults, and heals them. */
+/** Injects the faults of a plan, and heals them. */
 final class SimulatedFaults {
   private static final long MILLI = 1_000_000;
 
@@ -112,7 +112,10 @@ final class SimulatedFaults {
     }
   }
 
-  /** Duration from the plan, or a random one: short or long enough to be noticed. */
+  /**
+   * Returns the duration of a fault in ns. If the plan gives none, it is random: sometimes very
+   * short, and otherwise often long enough for failure detection.
+   */
   private static long lasts(Plan.Action action, SplittableRandom random) {
     long open = random.nextInt(3) == 0 ? random.nextLong(20, 500) : random.nextLong(500, 12_000);
     return MILLI * (action.lastsMillis() == Plan.ANY ? open : action.lastsMillis());
@@ -151,7 +154,7 @@ final class SimulatedFaults {
 
   private void freeze(SimulatedNode node, long lasts) {
     if (node.isUp() && !node.isFrozen()) {
-      cluster.tell(() -> node.id + " is stopped");
+      cluster.tell(() -> node.id + " is suspended");
       node.freeze();
       cluster.detect();
       cluster.timeline().after(lasts, () -> thaw(node));
@@ -160,7 +163,7 @@ final class SimulatedFaults {
 
   private void thaw(SimulatedNode node) {
     if (node.isFrozen()) {
-      cluster.tell(() -> node.id + " continues");
+      cluster.tell(() -> node.id + " resumes");
       node.thaw();
       cluster.detect();
     }
@@ -173,7 +176,8 @@ final class SimulatedFaults {
   /**
    * Cuts the links between two parts of the cluster, in one or both directions.
    *
-   * @param parts a bit for each node of the first part
+   * @param parts a bit mask of the nodes in the first part
+   * @param lasts the duration in ns
    */
   void cut(int parts, long lasts, boolean oneWay) {
     List<SimulatedNode> nodes = cluster.nodes();
@@ -245,7 +249,7 @@ final class SimulatedFaults {
 
   private void disturb(SplittableRandom random) {
     double loss = random.nextInt(3) == 0 ? 0 : random.nextDouble() * 0.2;
-    cluster.tell(() -> "links lose " + Math.round(100 * loss) + " % from now on");
+    cluster.tell(() -> "links lose " + Math.round(100 * loss) + " % of messages from now on");
     cluster
         .network()
         .disturb(
@@ -255,7 +259,10 @@ final class SimulatedFaults {
             random.nextInt(2) == 0 ? 200 : 4_000);
   }
 
-  /** Loses a disk, once per run at most: no quorum would survive more. */
+  /**
+   * Replaces the node's disk with an empty one. This happens at most once per run, because a quorum
+   * write cannot survive more losses.
+   */
   private void loseDisk(SimulatedNode node, long down) {
     if (mayLoseDisk()) {
       loseWhatOneHas();

@@ -11,7 +11,10 @@ import org.apache.pekko.persistence.journal.japi.AsyncWriteJournal;
 import scala.concurrent.Future;
 import scala.jdk.javaapi.CollectionConverters;
 
-/** Journal plugin of a {@link Machine}; passes everything on to its {@link JournalWrites}. */
+/**
+ * The Pekko Persistence journal plugin of a {@link Machine}. It delegates to the {@link
+ * JournalWrites} of the running process.
+ */
 public final class SimulatedJournal extends AsyncWriteJournal {
   private final Machine machine =
       context().system().settings().setup().get(Machine.MachineSetup.class).orElseThrow().machine();

@@ -15,17 +15,17 @@ import java.util.SplittableRandom;
 import java.util.function.BiConsumer;
 
 /**
- * Network that delays, reorders, repeats and loses messages, and whose links can be cut. Forwarded
- * writes are not repeated, as they would be done twice. Messages on a cut link are lost, or arrive
- * after its repair. Each link has its own random numbers, so that links do not influence each
- * other.
+ * A network that delays, reorders, duplicates and loses messages, and whose links can be cut.
+ * Forwarded writes are not duplicated, since they would be executed twice. Messages on a cut link
+ * are either lost or delivered after its repair. Each link has its own random generator, so that
+ * links do not influence each other.
  */
 final class SimulatedNetwork {
   private record Link(NodeId from, NodeId to) {}
 
   private static final long MICRO = 1_000;
   private static final long MILLI = 1_000_000;
-  private static final int MAX_HELD = 1_000; // per link, like the queue of a connection
+  private static final int MAX_HELD = 1_000; // per link, like a connection's send queue
 
   private final Timeline timeline;
   private final long seed;
@@ -35,7 +35,7 @@ final class SimulatedNetwork {
   private final BiConsumer<NodeId, Envelope> arrive;
   private final Map<Link, SplittableRandom> links = new HashMap<>();
   private final Set<Link> cut = new HashSet<>();
-  private final Map<Link, Long> late = new HashMap<>(); // additional delay
+  private final Map<Link, Long> late = new HashMap<>(); // additional delay in ns
   private double loss;
   private double twice;
   private double slow;
@@ -43,8 +43,10 @@ final class SimulatedNetwork {
   long sent;
 
   /**
-   * @param asBytes whether messages are encoded and decoded, as on a real wire
-   * @param holds whether messages on a cut link arrive after its repair
+   * Creates a network with no faults.
+   *
+   * @param asBytes whether messages are serialized and deserialized, as on a real network
+   * @param holds whether messages on a cut link are delivered after its repair
    */
   SimulatedNetwork(
       Timeline timeline,
@@ -60,9 +62,9 @@ final class SimulatedNetwork {
   }
 
   /**
-   * Sets the rates of disturbances.
+   * Sets the fractions of messages that are lost, duplicated and delayed.
    *
-   * @param slowRate share of messages that take up to {@code slowestMillis}
+   * @param slowRate the fraction of messages that take up to {@code slowestMillis}
    */
   void disturb(double lossRate, double twiceRate, double slowRate, long slowestMillis) {
     loss = lossRate;

@@ -22,8 +22,8 @@ import java.util.function.Consumer;
 import java.util.function.LongUnaryOperator;
 
 /**
- * Node of the cluster: its disk, its clock, the nodes it believes unreachable, and its process if
- * it runs.
+ * A node of the simulated cluster: its disk, its clock, its failure detector, and its process if
+ * one is running.
  */
 final class SimulatedNode {
   private static final long MILLI = 1_000_000;
@@ -32,23 +32,23 @@ final class SimulatedNode {
   final NodeId id;
   final NodeClock clock;
 
-  long losesEntriesUntil; // on the timeline
+  long losesEntriesUntil; // in simulated ns
   long losesVersionsUntil;
   private final Machine machine;
   private final SimulatedCluster cluster;
   private final SplittableRandom random;
   private final LongUnaryOperator skewMillis;
   private final Set<NodeId> unreachable = new HashSet<>();
-  private RingRegister register; // of the latest process
+  private RingRegister register; // belongs to the latest process
   private SimulatedDisk disk;
   private SimulatedDisk backup;
-  private SimulatedProcess process; // null while it is down
+  private SimulatedProcess process; // null while the node is down
   private ClusterView view;
   private int incarnations = 1;
   private int starts;
 
-  private long frozenNanos; // when it was frozen
-  private long missedNanos; // time for which its monotonic clock stood still
+  private long frozenNanos; // when the node was last frozen
+  private long missedNanos; // total time for which the monotonic clock was stopped
   private long goneSince;
   private boolean absent;
   private boolean hasLostDisk;
@@ -76,7 +76,7 @@ final class SimulatedNode {
             Duration.ofDays(1000));
   }
 
-  /** Returns what the wall clock of this node shows at a time of the timeline. */
+  /** Returns this node's wall-clock time, including its skew, at the given simulated time. */
   long wallMillisAt(long nanos) {
     return EPOCH_MILLIS + skewMillis.applyAsLong(nanos / MILLI) + nanos / MILLI;
   }
@@ -89,7 +89,7 @@ final class SimulatedNode {
     return starts;
   }
 
-  /** Takes the request of a client that waits to the end; nothing happens if the node is down. */
+  /** Submits a request from a client that never disconnects. Does nothing if the node is down. */
   void submit(Request request, Consumer<Outcome> then) {
     if (isUp()) {
       SimulatedProcess asked = process;
@@ -101,7 +101,7 @@ final class SimulatedNode {
     return machine.lane().isFrozen();
   }
 
-  /** Running process; null while the node is down. */
+  /** Returns the running process, or null while the node is down. */
   SimulatedProcess process() {
     return process;
   }
@@ -114,7 +114,7 @@ final class SimulatedNode {
     return register;
   }
 
-  /** Whether the node is not part of the cluster: not yet, or not any more. */
+  /** Whether the node is outside the cluster, because it has not joined yet or has left. */
   boolean isAbsent() {
     return absent;
   }
@@ -128,13 +128,13 @@ final class SimulatedNode {
     }
   }
 
-  /** Ends the node for good, with all its data. */
+  /** Stops the node permanently and abandons its data. */
   void leave() {
     crash();
     absent = true;
   }
 
-  /** Notes that an operator has removed the node, whether or not it knows. */
+  /** Records that an operator has removed the node, whether or not the node knows it. */
   void isDeclaredGone() {
     goneSince = cluster.timeline().now();
     if (!absent && !cluster.lostDisks().contains(disk)) {
@@ -143,7 +143,10 @@ final class SimulatedNode {
     }
   }
 
-  /** Handles the news of its own removal: orphans the node's data and joins again as a new node. */
+  /**
+   * Called when the node learns that it was removed. Marks its data as orphaned, and rejoins the
+   * cluster with an empty disk.
+   */
   void isRemoved() {
     cluster
         .timeline()
@@ -173,7 +176,7 @@ final class SimulatedNode {
       starts++;
       OpenDisk open = new OpenDisk(disk);
       view = null;
-      register = new RingRegister(this, cluster, disk, ringChance());
+      register = new RingRegister(this, cluster, disk, ringRandom());
       SplittableRandom latency = random.split();
       JournalWrites writes =
           new JournalWrites(disk, cluster.timeline(), () -> cluster.diskLatency(latency));
@@ -182,19 +185,25 @@ final class SimulatedNode {
       SimulatedProcess started = process;
       machine.order(context -> started.start(context));
     } else if (process == null && !absent) {
-      cluster.timeline().after(1_000 * MILLI, this::start); // no running node has a ring
+      cluster.timeline().after(1_000 * MILLI, this::start); // retry: no running node has a ring
     }
   }
 
-  /** Random numbers for the ring only, so that they do not influence anything else. */
-  private SplittableRandom ringChance() {
+  /**
+   * Returns a separate random generator for ring gossip, so that gossip does not alter other random
+   * choices.
+   */
+  private SplittableRandom ringRandom() {
     return new SplittableRandom(cluster.seed() + 31L * id.hashCode() + disk.start);
   }
 
-  /** Gets a ring from disk or from another node. Returns whether the node is a member of it. */
+  /**
+   * Loads the ring from disk or from another node. Returns whether this node is a member of that
+   * ring.
+   */
   private boolean adoptRing() {
     if (disk.ring == null) {
-      Ring others = cluster.someRing(ringChance());
+      Ring others = cluster.someRing(ringRandom());
       disk.ring = others == null ? null : others.withMember(new RingMember(id, "z", 1));
     } else if (disk.ring.isRemoved(id)) {
       absent = true; // the node left, and crashed before its process ended
@@ -202,7 +211,10 @@ final class SimulatedNode {
     return disk.ring != null && !absent;
   }
 
-  /** Kills the process like {@code kill -9} or a loss of power: data not on disk is lost. */
+  /**
+   * Kills the process as {@code kill -9} or a power failure would: data that is not on disk is
+   * lost.
+   */
   void crash() {
     if (process != null) {
       SimulatedProcess killed = process;
@@ -216,7 +228,10 @@ final class SimulatedNode {
     }
   }
 
-  /** A replay takes no simulated time: a permit that is in use between two events is lost. */
+  /**
+   * Checks that no recovery permit of Pekko Persistence has leaked. Recovery takes no simulated
+   * time, so any permit in use between two events is a leak.
+   */
   void checkPermits() {
     int lost = machine.resetPermits();
     cluster
@@ -224,7 +239,7 @@ final class SimulatedNode {
         .require(
             Check.REPLAY_PERMITS,
             lost <= 0,
-            () -> id + " has lost " + lost + " of its permits to replay events");
+            () -> id + " has leaked " + lost + " recovery permits");
   }
 
   void freeze() {
@@ -277,7 +292,7 @@ final class SimulatedNode {
     disk.isNew = true;
   }
 
-  /** Latest backup; null if there is none. */
+  /** Returns the latest backup, or null if there is none. */
   SimulatedDisk backup() {
     return backup;
   }
@@ -299,9 +314,9 @@ final class SimulatedNode {
   }
 
   /**
-   * Restores the backup, if there is one.
+   * Kills the node and restores its backup. Returns false, and does nothing, if there is no backup.
    *
-   * @param noticed whether the node notices that its directory is a copy
+   * @param noticed whether the node detects that its data directory is a copy
    */
   boolean restoreBackup(boolean noticed) {
     if (backup == null) {
@@ -317,7 +332,10 @@ final class SimulatedNode {
     return true;
   }
 
-  /** Stops the node, and has it start from a copy of its disk as that is now. */
+  /**
+   * Kills the node and replaces its disk with an up-to-date copy, which the node detects when it
+   * restarts.
+   */
   void copyDisk() {
     crash();
     cluster.lostDisks().replaced(disk, disk);
@@ -348,7 +366,7 @@ final class SimulatedNode {
     }
   }
 
-  /** Nodes that this node's own failure detector considers unreachable. */
+  /** Returns the nodes that this node's own failure detector considers unreachable. */
   Set<NodeId> suspects() {
     return unreachable;
   }

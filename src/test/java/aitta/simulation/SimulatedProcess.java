@@ -30,7 +30,10 @@ import java.util.function.LongFunction;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 
-/** Process of a node, from one start to its end. Makes no decisions itself. */
+/**
+ * One process of a simulated node, from its start until it is killed. It only connects the
+ * production components to the simulation and has no protocol logic of its own.
+ */
 final class SimulatedProcess {
   private static final long READY_POLL_NANOS = 50_000_000;
   private static final long MEMBERSHIP_TICK_NANOS = 200_000_000;
@@ -47,7 +50,7 @@ final class SimulatedProcess {
   private final NodeParts parts;
   private final NodeState state;
   private ActorRef<NodeParts.Nothing> root;
-  private ActorRef<?> prober; // null for none
+  private ActorRef<?> prober; // null unless the node probes for relays
   private final long startedNanos;
   private boolean dead;
   private int awaiting;
@@ -105,12 +108,15 @@ final class SimulatedProcess {
     this.decommission = new SimulatedDecommission(node, cluster, register, isEmptied);
   }
 
-  /** As {@link Peers#request}, whose timeout runs on a real clock. */
+  /**
+   * Sends a peer request like {@link Peers#request}, but with a timeout in simulated time. The
+   * result is null after a timeout.
+   */
   CompletionStage<PeerMessage.Reply> request(
-      NodeId to, LongFunction<PeerMessage.Question> question, int millis) {
+      NodeId to, LongFunction<PeerMessage.Question> request, int millis) {
     CompletableFuture<PeerMessage.Reply> answer = new CompletableFuture<>();
     long id = peers.open((from, reply) -> answer.complete(reply));
-    peers.ask(to, question.apply(id), millis);
+    peers.ask(to, request.apply(id), millis);
     cluster.timeline().after(millis * 1_000_000L, () -> answer.complete(null));
     return answer.whenComplete((reply, failure) -> peers.close(id));
   }
@@ -141,7 +147,10 @@ final class SimulatedProcess {
     return reachability;
   }
 
-  /** Whether its actors exist. Before that, nothing says what its disk has. */
+  /**
+   * Whether the process has started its actors. Until then, its replica statistics do not reflect
+   * the disk.
+   */
   boolean hasStarted() {
     return parts.logs() != null;
   }
@@ -165,7 +174,7 @@ final class SimulatedProcess {
             });
   }
 
-  /** Runs the periodic work of a node once a second. */
+  /** Schedules the decommissioning check, which runs once a second. */
   private void look() {
     cluster
         .timeline()
@@ -203,7 +212,7 @@ final class SimulatedProcess {
 
   // Requests
 
-  /** Takes in a message on the node's simulated thread. */
+  /** Delivers a message from the network on the node's simulated thread. */
   void received(Envelope envelope) {
     node.run(
         () -> {
@@ -214,7 +223,9 @@ final class SimulatedProcess {
   }
 
   /**
-   * @param isWaiting whether the client has not closed its connection
+   * Submits a client request. {@code done} is not called if the process is killed first.
+   *
+   * @param isWaiting whether the client is still connected
    */
   void submit(Request request, BooleanSupplier isWaiting, Consumer<Outcome> done) {
     Caller caller = new Caller(RequestTrace.NONE, cluster.bug().connection(isWaiting));
@@ -227,7 +238,7 @@ final class SimulatedProcess {
     parts.engines().tell(cluster.bug().request(request), caller, DirectRef.of(ended));
   }
 
-  /** Runs a request of a client that may wait. */
+  /** Submits a blocking command, such as BLPOP. */
   void await(Request.RunCommands request, Consumer<Outcome> done) {
     awaiting++;
     parts
@@ -244,12 +255,12 @@ final class SimulatedProcess {
                 }));
   }
 
-  /** Number of clients that wait. */
+  /** Returns the number of clients with a blocking command in progress. */
   int awaiting() {
     return awaiting;
   }
 
-  /** Lets a client wait no longer. */
+  /** Unblocks a client that has a blocking command in progress. */
   void release(long client, boolean isGone) {
     parts.engines().release(client, isGone);
   }
@@ -266,7 +277,7 @@ final class SimulatedProcess {
     return parts.listings();
   }
 
-  /** Lists keys in a run that has listings. */
+  /** Lists keys. Available only in runs whose plan has listings. */
   void list(ListRequest request, Consumer<ListOutcome> done) {
     parts
         .listings()
@@ -279,14 +290,17 @@ final class SimulatedProcess {
             });
   }
 
-  /** Takes in a question in the name of another node, for planted bugs only. */
-  void answer(NodeId from, PeerMessage.Question question) {
-    answer(from, question, reply -> {});
+  /**
+   * Injects a forged request from another node and discards the response. Used only by planted
+   * bugs.
+   */
+  void answer(NodeId from, PeerMessage.Question request) {
+    answer(from, request, reply -> {});
   }
 
-  /** Takes in a question, and gives the reply without the network. */
-  void answer(NodeId from, PeerMessage.Question question, Consumer<PeerMessage.Reply> reply) {
-    node.run(() -> answers.answer(from, question, Long.MAX_VALUE, DirectRef.of(reply)));
+  /** Handles a peer request and passes the response to {@code reply}, bypassing the network. */
+  void answer(NodeId from, PeerMessage.Question request, Consumer<PeerMessage.Reply> reply) {
+    node.run(() -> answers.answer(from, request, Long.MAX_VALUE, DirectRef.of(reply)));
   }
 
   private void receive(Envelope envelope) {
@@ -314,8 +328,8 @@ final class SimulatedProcess {
   }
 
   /**
-   * Accepts data loss as an operator would, if this node's replica or Raft log of the range still
-   * waits for others.
+   * Accepts data loss as an operator would, if this node's replica or Raft log of the range is
+   * still waiting to recover from other owners.
    */
   void acceptLoss(int range) {
     acceptLostLogs(other -> other == range);
@@ -332,7 +346,8 @@ final class SimulatedProcess {
   }
 
   /**
-   * Accepts the Raft logs of these ranges as they are, if they wait for entries that nobody has.
+   * Accepts data loss as an operator would, for those Raft logs of the given ranges that are
+   * waiting to recover lost entries.
    */
   void acceptLostLogs(IntPredicate ranges) {
     for (int range : parts.logs().waiting()) {
@@ -342,7 +357,7 @@ final class SimulatedProcess {
     }
   }
 
-  /** Planted bug: removes the row of a key and nothing else. */
+  /** Removes the row of a key without a journal event or tombstone. Used only by a planted bug. */
   void forget(Key key) {
     state
         .statistics()

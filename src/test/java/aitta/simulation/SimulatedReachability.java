@@ -10,9 +10,9 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Runs the production code that decides what one process can reach, in runs with {@link
+ * Runs the production code that decides which nodes one process can reach, in runs with {@link
  * Option#RELAYS}. Only the failure detectors and the gossip of their reports are simulated. Gossip
- * is instantaneous and crosses every cut, so a node hears at least as many reports as in
+ * is instantaneous and ignores partitions, so a node receives at least as many reports as in
  * production.
  */
 final class SimulatedReachability implements Relays.Links {
@@ -48,7 +48,7 @@ final class SimulatedReachability implements Relays.Links {
     return relayed.contains(other);
   }
 
-  /** Evaluates the reports again, as the membership actor does periodically. */
+  /** Re-evaluates the reachability reports, as the membership actor does periodically. */
   void update() {
     Set<NodeId> now = decide();
     if (!now.equals(direct)) {

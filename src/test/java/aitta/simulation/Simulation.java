@@ -12,12 +12,12 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/** Runs one plan, then heals all faults and checks that the cluster comes to rest. */
+/** Runs one plan, then heals all faults and checks that the cluster converges and becomes idle. */
 final class Simulation {
   /**
-   * Result of a run.
+   * The result of a run.
    *
-   * @param statistics equal for two runs with the same events
+   * @param statistics a summary of counters, which is equal for two runs with the same events
    */
   record Result(Plan plan, Audit audit, EventTrace told, String statistics) {
     List<Finding> findings() {
@@ -57,7 +57,7 @@ final class Simulation {
   private final StrongClients strong;
   private final JobClients jobs;
   private final FeedReaders readers;
-  private final SimulatedBackup backup; // null in runs without
+  private final SimulatedBackup backup; // null in runs without a backup
   private final SimulatedFaults faults;
   private final Operator operator;
   private final DecisionTrigger trigger;
@@ -93,7 +93,7 @@ final class Simulation {
   private Result run() {
     Timeline timeline = world.timeline();
     cluster.network().calm();
-    cluster.nodes().forEach(SimulatedNode::start); // absent nodes ignore it
+    cluster.nodes().forEach(SimulatedNode::start); // skips nodes that have not joined
     timeline.runUntil(500 * MILLI);
     for (Plan.Action action : plan.actions()) {
       timeline.runUntil((500 + action.atMillis()) * MILLI);
@@ -134,7 +134,7 @@ final class Simulation {
     cluster.tell(() -> "everything heals");
     faults.heal();
     int steps = 0;
-    String unsettled = whatIsUnsettled(); // whoever looks again may find what this has begun
+    String unsettled = whatIsUnsettled(); // call only once per step: it may send new requests
     while (cluster.audit().isClean() && steps < MAX_REST_STEPS && unsettled != null) {
       world.timeline().runUntil(world.timeline().now() + REST_STEP);
       steps++;
@@ -145,7 +145,7 @@ final class Simulation {
         plan.keys().forEach(clients::mergeCrowd);
       }
       for (int range : cluster.ranges()) {
-        if (steps >= MAX_REST_STEPS / 3 && hasTooFewWitnesses(range)) {
+        if (steps >= MAX_REST_STEPS / 3 && hasTooFewVerifyingOwners(range)) {
           present().stream()
               .filter(SimulatedNode::isUp)
               .forEach(node -> node.process().acceptLoss(range));
@@ -170,8 +170,10 @@ final class Simulation {
   }
 
   /**
-   * An owner that drops its damaged table just as it becomes the only one can't know that it has
-   * decided nothing alone. The former owner has everything, and stays: no loss is excused.
+   * Accepts data loss for the Raft logs of ranges with a single owner. An owner that drops its
+   * damaged table just as it becomes the only owner cannot know that it committed nothing on its
+   * own, so it waits for an operator. The former owner still has all entries, so the checks still
+   * allow no lost data.
    */
   private void acceptLostLogsOfSingleOwners() {
     present().stream()
@@ -183,10 +185,11 @@ final class Simulation {
   }
 
   /**
-   * Whether too few owners of a range may be left to verify the others. That happens if an owner
-   * has lost its disk while owners change or there are only two, or if one of two owners is new.
+   * Whether too few owners of a range may be left to verify each other's replicas, so that an
+   * operator is needed. That happens if an owner has lost its disk during membership changes or
+   * with only two replicas, or if one of two owners is new.
    */
-  private boolean hasTooFewWitnesses(int range) {
+  private boolean hasTooFewVerifyingOwners(int range) {
     boolean hasLostDisk =
         cluster.nodes().stream()
             .anyMatch(node -> node.hasLostDisk() && cluster.decidedSets().hasOwned(node.id, range));
@@ -204,7 +207,10 @@ final class Simulation {
     return cluster.nodes().stream().filter(node -> !node.isAbsent()).toList();
   }
 
-  /** Describes what is not settled yet; null if everything is. */
+  /**
+   * Describes outstanding work or a difference between replicas, or returns null if the cluster has
+   * converged and is idle.
+   */
   private String whatIsUnsettled() {
     for (SimulatedNode node : present()) {
       String unsettled =
@@ -264,7 +270,7 @@ final class Simulation {
     if (backup != null && cluster.audit().isClean()) {
       backup.checkAtRest();
     }
-    if (!cluster.isWhole()) { // a node that believes itself alone finds no leader
+    if (!cluster.isWhole()) { // failure detectors must recover before a leader can be found
       world.timeline().runUntil(world.timeline().now() + SimulatedCluster.DETECTION_NANOS);
     }
     IntPredicate mayNeedOperator =
@@ -279,8 +285,9 @@ final class Simulation {
   }
 
   /**
-   * {A} becomes {A,B}, and A loses its disk before B has an entry of the new epoch. Then nobody
-   * knows whether A had decided more alone.
+   * Whether the range's previous replica set had a single owner, and that owner lost its disk. For
+   * example, {A} becomes {A, B}, and A loses its disk before B has an entry of the new epoch. No
+   * node then knows whether A had committed more entries on its own.
    */
   private boolean hasOnlyFormerOwnerLostDisk(int range) {
     List<NodeId> before = cluster.decidedSets().newest(range).before();

@@ -18,14 +18,14 @@ class SimulationTest extends SimulationTestBase {
 
   @ParameterizedTest
   @EnumSource
-  void aFewSeedsHaveNoFinding(Scenario scenario) {
+  void scenarioPassesAllChecksWithAFewSeeds(Scenario scenario) {
     assertSeedsAreClean(scenario, FEW_SEEDS);
   }
 
   @Tag("endurance")
   @ParameterizedTest
   @EnumSource
-  void manySeedsHaveNoFinding(Scenario scenario) {
+  void scenarioPassesAllChecksWithManySeeds(Scenario scenario) {
     assertSeedsAreClean(scenario, MANY_SEEDS);
   }
 
@@ -36,7 +36,7 @@ class SimulationTest extends SimulationTestBase {
   }
 
   @Test
-  void aScheduleReplaysExactlyWhateverRanBefore() {
+  void scheduleReplaysIdenticallyRegardlessOfEarlierRuns() {
     List<Plan> plans =
         Stream.of(
                 Scenario.RANDOM_FAULTS, Scenario.MEMBERSHIP, Scenario.STALE_OWNER, Scenario.STRONG)
@@ -54,7 +54,7 @@ class SimulationTest extends SimulationTestBase {
   }
 
   @Test
-  void aScheduleIsPrintedAsItIsParsed() {
+  void scheduleNameRoundTripsThroughParseAndToString() {
     String name = "stale-replica:4711/23/5,+backup,-clock-jumps";
     assertThat(Schedule.parse(name)).hasToString(name);
     assertThat(Schedule.parse(name).plan().options())

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 
-/** Base of tests that run simulations one after the other in one {@link World}. */
+/** The base class of tests that run simulations sequentially in one shared {@link World}. */
 abstract class SimulationTestBase {
   static World world;
 

@@ -5,14 +5,14 @@ import java.util.Optional;
 import java.util.SplittableRandom;
 
 /**
- * Keeps an owner away for several requests of the {@link LoneClient}, and sends it the next request
- * before any hint has reached it. Random plans hardly ever do that.
+ * Disconnects an owner for several requests of the {@link LoneClient}, and then routes the next
+ * request to that owner before any hint has reached it. Random plans rarely produce this sequence.
  */
 final class StaleOwner {
 
   private final SimulatedCluster cluster;
-  private SimulatedNode away; // null for none
-  private SimulatedNode back; // for the first request after an absence; else null
+  private SimulatedNode away; // the disconnected owner, or null
+  private SimulatedNode back; // receives the first request after a reconnect, or null
 
   StaleOwner(SimulatedCluster cluster) {
     this.cluster = cluster;
@@ -30,7 +30,7 @@ final class StaleOwner {
     }
   }
 
-  /** Ends the absence of an owner, if one is away. */
+  /** Reconnects the disconnected owner, if there is one. */
   void comeBack() {
     if (away != null) {
       connect(away, true);
@@ -39,14 +39,20 @@ final class StaleOwner {
     }
   }
 
-  /** Chooses the node for a request: {@code any}, unless an owner has just come back. */
+  /**
+   * Returns the node for the next request, which is {@code any} unless an owner has just been
+   * reconnected.
+   */
   SimulatedNode orElse(SimulatedNode any) {
     SimulatedNode chosen = back == null ? any : back;
     back = null;
     return chosen;
   }
 
-  /** A node that is no owner: its reads may not repair the owner that gets its writes. */
+  /**
+   * Returns a node that is not an owner, if there is one. Such a node may forward a write to the
+   * stale owner without its reads having repaired that owner.
+   */
   private Optional<SimulatedNode> forwarder() {
     List<SimulatedNode> owners = cluster.ownersOf(LoneClient.KEY);
     return cluster.nodes().stream().filter(node -> !owners.contains(node)).findFirst();

@@ -21,13 +21,13 @@ import java.util.Map;
 import org.apache.pekko.actor.typed.ActorRef;
 
 /**
- * Planted bugs of Raft logs and their clients. {@code aitta.core.raft.Flaws} plants more in the
- * pure log.
+ * Planted bugs in Raft replicas and the routing of strong requests. {@code aitta.core.raft.Flaws}
+ * plants further bugs in the pure Raft state machine.
  */
 final class StrongBugs {
-  /** Answers a log's message in the name of its receiver. */
+  /** Forges the response to a Raft message, as if the receiver had sent it. */
   private interface Forged {
-    /** Returns the answer; null for none. */
+    /** Returns the forged response, or null to forge none. */
     Message.Body answer(Message.Body body);
   }
 
@@ -57,14 +57,14 @@ final class StrongBugs {
 
   static BugHooks applyBeforeCommit() {
     return BugHooks.asked(
-        (node, question, reply) ->
-            question instanceof PeerMessage.OfRaft ofLog
+        (node, request, reply) ->
+            request instanceof PeerMessage.OfRaft ofLog
                     && RaftMessages.of(ofLog).body() instanceof Message.Append append
                 ? RaftMessages.with(
                     ofLog,
                     new Message.Append(
                         append.before(), append.entries(), last(append), append.everywhere()))
-                : question);
+                : request);
   }
 
   static BugHooks writeRetried() {
@@ -80,11 +80,11 @@ final class StrongBugs {
 
   static BugHooks duplicateNotDetected() {
     return BugHooks.asked(
-        (node, question, reply) ->
-            question instanceof PeerMessage.AskLeader ask
+        (node, request, reply) ->
+            request instanceof PeerMessage.AskLeader ask
                     && ask.request() instanceof Request.RunCommands run
                 ? new PeerMessage.AskLeader(ask.id(), ask.range(), run.at(null))
-                : question);
+                : request);
   }
 
   static BugHooks refusalBeforeCommit() {
@@ -96,10 +96,10 @@ final class StrongBugs {
       private int requests;
 
       @Override
-      RequestExecutor judge(SimulatedNode node, RequestExecutor judge) {
+      RequestExecutor judge(SimulatedNode node, RequestExecutor executor) {
         return (request, objects, n) ->
             OtherTime.run(
-                objects, requests++, node.clock.millis(), own -> judge.run(request, own, n));
+                objects, requests++, node.clock.millis(), own -> executor.run(request, own, n));
       }
     };
   }
@@ -131,7 +131,10 @@ final class StrongBugs {
     };
   }
 
-  /** No owner remembers what others have promised it. */
+  /**
+   * Weakens the recovery of a lost Raft log: recovery responses no longer report that the
+   * recovering replica has lost a vote or an acknowledged entry.
+   */
   private static class ForgottenPromises extends BugHooks {
     Position newest(Position told) {
       return told;
@@ -141,23 +144,23 @@ final class StrongBugs {
     PeerMessage.Question question(
         SimulatedNode node,
         NodeId from,
-        PeerMessage.Question question,
+        PeerMessage.Question request,
         ActorRef<PeerMessage.Reply> reply) {
-      return question instanceof PeerMessage.OfRaft ofLog
+      return request instanceof PeerMessage.OfRaft ofLog
               && RaftMessages.of(ofLog).body() instanceof Message.RecoveryResponse told
           ? RaftMessages.with(
               ofLog,
               new Message.RecoveryResponse(
                   told.id(), newest(told.newest()), newest(told.has()), false, told.isLost()))
-          : question;
+          : request;
     }
   }
 
   private static PeerMessage.Question halving(
-      SimulatedNode node, PeerMessage.Question question, ActorRef<PeerMessage.Reply> reply) {
-    if (!(question instanceof PeerMessage.OfRaft ofLog)
+      SimulatedNode node, PeerMessage.Question request, ActorRef<PeerMessage.Reply> reply) {
+    if (!(request instanceof PeerMessage.OfRaft ofLog)
         || !(RaftMessages.of(ofLog).body() instanceof Message.Append append)) {
-      return question;
+      return request;
     }
     List<Entry> halves =
         append.entries().stream().map(one -> RaftMessages.withRows(one, StrongBugs::half)).toList();
@@ -165,28 +168,33 @@ final class StrongBugs {
         ofLog, new Message.Append(append.before(), halves, append.decided(), append.everywhere()));
   }
 
-  /** Leaves out the row of object b where it changes together with that of a. */
+  /** Drops the rows of object "b" from a transaction that also changes object "a". */
   private static List<Row> half(List<Row> rows) {
     return rows.stream().anyMatch(row -> isOf(row, "a"))
         ? rows.stream().filter(row -> !isOf(row, "b")).toList()
         : rows;
   }
 
-  /** Whether a row is of one of {@link StrongScenarios#objects}, whose names follow their tags. */
+  /**
+   * Whether the row belongs to the named object of {@link StrongScenarios#objects}. In a key, the
+   * name follows the hash tag, as in "{3}a".
+   */
   private static boolean isOf(Row row, String object) {
     return new String(row.name(), StandardCharsets.US_ASCII).contains("}" + object);
   }
 
-  /** Sets the number back before each addition of an entry but the first. */
+  /**
+   * Returns hooks that reset the counter before every increment in a Raft entry except the first.
+   */
   private static BugHooks addingToDecided() {
     return new BugHooks() {
       private ObjectStore entry;
-      private byte[] before; // null if there was no number
+      private byte[] before; // null if the counter did not exist
 
       @Override
-      RequestExecutor judge(SimulatedNode node, RequestExecutor judge) {
+      RequestExecutor judge(SimulatedNode node, RequestExecutor executor) {
         return (request, objects, n) -> {
-          StrongRequest asked = ((StrongJudge) judge).requestIn(request);
+          StrongRequest asked = ((StrongJudge) executor).requestIn(request);
           if (asked != null && asked.kind() == StrongRequest.Kind.ADD) {
             if (objects != entry) {
               entry = objects;
@@ -195,7 +203,7 @@ final class StrongBugs {
               objects.changeValue(asked.key(), before);
             }
           }
-          return judge.run(request, objects, n);
+          return executor.run(request, objects, n);
         };
       }
     };
@@ -222,7 +230,10 @@ final class StrongBugs {
     };
   }
 
-  /** Answers as soon as a request has run, if it has changed nothing. */
+  /**
+   * Sends a refusal as soon as the request has been executed, without waiting for earlier writes to
+   * be committed.
+   */
   private static final class EarlyRefusals extends BugHooks {
     private final Map<String, ActorRef<PeerMessage.Reply>> waiting = new HashMap<>();
     private final Map<String, Long> ids = new HashMap<>();
@@ -235,22 +246,22 @@ final class StrongBugs {
     PeerMessage.Question question(
         SimulatedNode node,
         NodeId from,
-        PeerMessage.Question question,
+        PeerMessage.Question request,
         ActorRef<PeerMessage.Reply> reply) {
-      if (question instanceof PeerMessage.AskLeader ask
+      if (request instanceof PeerMessage.AskLeader ask
           && ask.request() instanceof Request.RunCommands) {
         waiting.put(number(ask.request()), reply);
         ids.put(number(ask.request()), ask.id());
       }
-      return question;
+      return request;
     }
 
     @Override
-    RequestExecutor judge(SimulatedNode node, RequestExecutor judge) {
+    RequestExecutor judge(SimulatedNode node, RequestExecutor executor) {
       return (request, objects, n) -> {
-        Outcome outcome = judge.run(request, objects, n);
+        Outcome outcome = executor.run(request, objects, n);
         if (outcome instanceof Outcome.CommandsDone done
-            && ((StrongJudge) judge).textOf(done).contains("|refused")) {
+            && ((StrongJudge) executor).textOf(done).contains("|refused")) {
           String number = number(request);
           waiting.get(number).tell(new PeerMessage.Forwarded(ids.get(number), outcome));
         }

@@ -22,19 +22,21 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
 
-/** Clients that use the objects of a strong bucket, at any node. */
+/** Simulated clients that read and write the objects of a strong bucket through any node. */
 final class StrongClients {
-  /** Value that a client was shown. */
+  /** The write number and ETag of the last value that a client received for a key. */
   private record Seen(int write, String etag) {}
 
   /**
-   * End of what a client writes.
+   * The expiry that a client requests for a write.
    *
-   * @param atMillis by the clock of the node that it asks; 0 for never
-   * @param ttlMillis time to live that it sends, as HTTP does; 0 if it names the end itself
+   * @param atMillis the expiry time by the clock of the node that receives the request, or 0 for
+   *     never
+   * @param ttlMillis the time to live, sent as over HTTP, or 0 if the client sends an absolute
+   *     expiry time
    */
-  private record End(long atMillis, long ttlMillis) {
-    static final End NEVER = new End(0, 0);
+  private record Expiry(long atMillis, long ttlMillis) {
+    static final Expiry NEVER = new Expiry(0, 0);
 
     Content of(Content content) {
       return ttlMillis == 0
@@ -58,26 +60,26 @@ final class StrongClients {
     Kind.READ,
     Kind.READ
   };
-  private static final Kind[] OF_NUMBERS = {
+  private static final Kind[] OF_COUNTERS = {
     Kind.ADD, Kind.ADD, Kind.ADD, Kind.ADD, Kind.ADD, Kind.READ, Kind.DELETE
   };
   private static final Kind[] OF_MAPS = {Kind.READ_ALL, Kind.READ_ALL, Kind.TOUCH, Kind.DELETE};
 
   private final SimulatedCluster cluster;
-  private final Key beside;
+  private final Key sameRangeKey;
   private final List<Key> objects;
-  private final StrongJudge judge;
+  private final StrongJudge executor;
   private final StrongHistory history;
   private final Map<Key, Seen> seen = new HashMap<>();
   private final Map<StrongRequest, SimulatedProcess> waiting = new HashMap<>();
-  private final Set<SimulatedNode> asked = new HashSet<>(); // for a last read
+  private final Set<SimulatedNode> asked = new HashSet<>(); // nodes that were sent a final write
 
-  StrongClients(SimulatedCluster cluster, Key beside) {
+  StrongClients(SimulatedCluster cluster, Key sameRangeKey) {
     this.cluster = cluster;
-    this.beside = beside;
-    this.objects = StrongScenarios.objects(beside);
-    this.judge = cluster.strongJudge();
-    this.history = new StrongHistory(judge::request, cluster.audit());
+    this.sameRangeKey = sameRangeKey;
+    this.objects = StrongScenarios.objects(sameRangeKey);
+    this.executor = cluster.strongJudge();
+    this.history = new StrongHistory(executor::request, cluster.audit());
   }
 
   void act(Plan.Action action, SplittableRandom random) {
@@ -87,26 +89,26 @@ final class StrongClients {
     }
     Key key = objects.get(random.nextInt(objects.size()));
     boolean isMap = key.equals(objects.get(5));
-    Kind[] kinds = isMap ? OF_MAPS : key.equals(objects.get(2)) ? OF_NUMBERS : OF_VALUES;
+    Kind[] kinds = isMap ? OF_MAPS : key.equals(objects.get(2)) ? OF_COUNTERS : OF_VALUES;
     Kind kind = kinds[random.nextInt(kinds.length)];
     if (action.lastsMillis() == StrongScenarios.READ) {
-      submit(node, key, isMap ? Kind.READ_ALL : Kind.READ, End.NEVER);
+      submit(node, key, isMap ? Kind.READ_ALL : Kind.READ, Expiry.NEVER);
     } else if (key.isPart()) {
-      submit(node, key, kind == Kind.TOUCH ? Kind.PUT : kind, End.NEVER);
+      submit(node, key, kind == Kind.TOUCH ? Kind.PUT : kind, Expiry.NEVER);
     } else {
       boolean ends = kind == Kind.TOUCH || random.nextInt(3) == 0;
-      submit(node, key, kind, ends ? end(node, random.nextLong(-50, 2_000)) : End.NEVER);
+      submit(node, key, kind, ends ? end(node, random.nextLong(-50, 2_000)) : Expiry.NEVER);
     }
   }
 
-  private End end(SimulatedNode node, long inMillis) {
+  private Expiry end(SimulatedNode node, long inMillis) {
     boolean isTtl = cluster.has(Option.STRONG_TTLS) && inMillis > 0 && inMillis % 4 != 0;
-    return new End(node.clock.millis() + inMillis, isTtl ? inMillis : 0);
+    return new Expiry(node.clock.millis() + inMillis, isTtl ? inMillis : 0);
   }
 
-  private void submit(SimulatedNode node, Key key, Kind kind, End end) {
+  private void submit(SimulatedNode node, Key key, Kind kind, Expiry end) {
     Seen shown = kind == Kind.REPLACE ? seen.get(key) : null;
-    int number = judge.count() + 1;
+    int number = executor.count() + 1;
     Kind done = kind == Kind.REPLACE && shown == null ? Kind.READ : kind;
     if (key.equals(objects.get(0)) && number % 2 == 0) {
       done = done == Kind.PUT ? Kind.PUT_BOTH : done == Kind.READ ? Kind.READ_BOTH : done;
@@ -118,7 +120,7 @@ final class StrongClients {
             key,
             shown == null ? 0 : shown.write(),
             requestOf(done, key, number, shown, end));
-    Request sent = judge.asked(request);
+    Request sent = executor.asked(request);
     StrongHistory.Known known = history.known();
     SimulatedProcess process = node.process();
     waiting.put(request, process);
@@ -135,20 +137,20 @@ final class StrongClients {
                       .require(
                           Check.ONE_RESPONSE,
                           waiting.remove(request) != null,
-                          () -> "a request was answered twice: " + request);
+                          () -> "a request received two responses: " + request);
                   answered(node, request, known, outcome);
                   promised.accept(outcome);
                 }));
   }
 
-  private Request requestOf(Kind kind, Key key, int number, Seen shown, End end) {
+  private Request requestOf(Kind kind, Key key, int number, Seen shown, Expiry end) {
     if (kind == Kind.PUT_BOTH || kind == Kind.READ_BOTH) {
       boolean reads = kind == Kind.READ_BOTH;
       Kind ofOther = reads ? Kind.READ : number % 4 == 0 ? Kind.CREATE : Kind.PUT;
       return new Request.Several(
           List.of(
-              requestOf(reads ? Kind.READ : Kind.PUT, key, number, null, End.NEVER),
-              requestOf(ofOther, objects.get(1), number, null, End.NEVER)),
+              requestOf(reads ? Kind.READ : Kind.PUT, key, number, null, Expiry.NEVER),
+              requestOf(ofOther, objects.get(1), number, null, Expiry.NEVER)),
           TIMEOUT);
     }
     Content content =
@@ -195,9 +197,9 @@ final class StrongClients {
         .audit()
         .require(
             Check.FULL_DISK,
-            !judge.hadNoRoom(done),
-            () -> request + " was done by a leader whose disk was full");
-    String[] answer = judge.textOf(done).split("\\|", -1);
+            !executor.hadNoRoom(done),
+            () -> request + " was executed by a leader whose disk was full");
+    String[] answer = executor.textOf(done).split("\\|", -1);
     cluster.tell(() -> "  " + request + ": " + answer[2] + after(answer[0]));
     StrongModel after =
         history.answered(request, known, answer[0], Long.parseLong(answer[1]), answer[2]);
@@ -210,14 +212,17 @@ final class StrongClients {
     return " (" + writes.replaceAll("@[0-9]*", "").trim() + ")";
   }
 
-  /** Describes what is not settled yet; null if nothing. Asks each node once more at the end. */
+  /**
+   * Describes outstanding requests or a difference between replicas, or returns null if there is
+   * none. Also sends one final write through each node.
+   */
   String whatIsUnsettled() {
-    if (judge.count() == 0) {
+    if (executor.count() == 0) {
       return null;
     }
     for (SimulatedNode node : cluster.nodes()) {
       if (node.isUp() && asked.add(node)) {
-        submit(node, objects.get(0), Kind.PUT, End.NEVER);
+        submit(node, objects.get(0), Kind.PUT, Expiry.NEVER);
       }
     }
     waiting
@@ -225,26 +230,27 @@ final class StrongClients {
         .removeIf(
             one -> cluster.nodes().stream().noneMatch(node -> node.process() == one.getValue()));
     if (!waiting.isEmpty()) {
-      return waiting.keySet().iterator().next() + " has no answer";
+      return waiting.keySet().iterator().next() + " has no response";
     }
-    List<SimulatedNode> owners = cluster.ownersOf(beside);
+    List<SimulatedNode> owners = cluster.ownersOf(sameRangeKey);
     RaftRows first = rowsOf(owners.get(0));
     for (SimulatedNode owner : owners) {
       RaftRows rows = rowsOf(owner);
-      String writes = judge.historyIn(new ObjectStore(new Transaction(rows, 1L << 40, 0)));
+      String writes = executor.historyIn(new ObjectStore(new Transaction(rows, 1L << 40, 0)));
       history.check(writes);
       String difference = rows.differenceTo(first);
       if (difference != null) {
         return owner.id + " has " + difference + " of " + owners.get(0).id;
       }
       if (history.hasMoreThan(writes)) {
-        return owner.id + " has " + rows + ", and of all writes only " + writes;
+        return owner.id + " has " + rows + ", which contain only the writes " + writes;
       }
     }
     return null;
   }
 
   private RaftRows rowsOf(SimulatedNode owner) {
-    return new RaftRows(owner.process().state().disk(), beside.range(SimulatedCluster.RANGES));
+    return new RaftRows(
+        owner.process().state().disk(), sameRangeKey.range(SimulatedCluster.RANGES));
   }
 }

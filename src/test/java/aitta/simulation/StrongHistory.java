@@ -7,12 +7,12 @@ import java.util.Set;
 import java.util.function.IntFunction;
 
 /**
- * Order of all writes on strong objects of a run, as their answers tell it. Every answer, also of a
- * read, has to be what one after the other would give, and to know all that was answered before it
- * was asked for.
+ * Checks the responses of a strong bucket for linearizability. Each response reports the order of
+ * all writes so far. Every response, including that of a read, must match a sequential execution of
+ * those writes and reflect everything that completed before the request was sent.
  */
 final class StrongHistory {
-  /** A write that was done, and the time of its entry. */
+  /** An executed write: its request number and the timestamp of its Raft entry. */
   record Write(int number, long millis) {
     static Write parse(String text) {
       String[] parts = text.split("@");
@@ -26,16 +26,16 @@ final class StrongHistory {
   }
 
   /**
-   * What a client could know when it asked.
+   * What clients had observed when a request was sent.
    *
-   * @param writes that were answered, or seen by others
-   * @param ended latest expiry that somebody has noticed
+   * @param writes the number of writes that earlier responses reported
+   * @param ended the latest expiry time that an earlier response depended on, in epoch ms
    */
   record Known(int writes, long ended) {}
 
   private final IntFunction<StrongRequest> requests;
   private final Audit audit;
-  private final Set<Integer> refused = new HashSet<>(); // never done
+  private final Set<Integer> refused = new HashSet<>(); // requests that must never be executed
   private String longest = "";
   private Known known = new Known(0, 0);
 
@@ -48,17 +48,20 @@ final class StrongHistory {
     return known;
   }
 
-  /** Notes that a client was told that nothing was done. */
+  /**
+   * Records that a request was definitely refused, so it must never appear in the order of writes.
+   */
   void refused(StrongRequest request) {
     refused.add(request.number());
     check(longest);
   }
 
   /**
-   * Judges an answer.
+   * Checks a response against the sequential model and all earlier responses.
    *
-   * @param told all writes up to the answer, its own included
-   * @return state after the request
+   * @param told the order of writes that the response reports, including the request itself if it
+   *     wrote
+   * @return the model's state after the request
    */
   StrongModel answered(
       StrongRequest request, Known asked, String told, long millis, String answer) {
@@ -68,15 +71,14 @@ final class StrongHistory {
         writes.size() >= asked.writes(),
         () ->
             request
-                + " knows "
+                + " observed "
                 + writes.size()
-                + " writes, others knew "
-                + asked.writes()
-                + " before");
+                + " writes, but an earlier response observed "
+                + asked.writes());
     int last = writes.isEmpty() ? 0 : writes.get(writes.size() - 1).number();
     boolean isWrite = last == request.number();
     if (!isWrite) {
-      refused.add(request.number()); // nor may a late question do it
+      refused.add(request.number()); // a delayed duplicate must not execute it either
       check(longest);
     }
     StrongModel model = after(isWrite ? writes.subList(0, writes.size() - 1) : writes);
@@ -84,11 +86,23 @@ final class StrongHistory {
     audit.require(
         Check.STRONG_RESPONSE,
         answer.equals(expected),
-        () -> request + " was answered '" + answer + "', not '" + expected + "', after " + told);
+        () ->
+            request
+                + " returned '"
+                + answer
+                + "' instead of '"
+                + expected
+                + "' after the writes "
+                + told);
     audit.require(
         Check.LOG_TIME,
         millis >= asked.ended(),
-        () -> request + " at " + millis + ", when others had seen the end of " + asked.ended());
+        () ->
+            request
+                + " ran at log time "
+                + millis
+                + ", but an earlier response observed an expiry at "
+                + asked.ended());
     known =
         new Known(Math.max(known.writes(), writes.size()), Math.max(known.ended(), model.ended()));
     return model;
@@ -100,12 +114,15 @@ final class StrongHistory {
     return model;
   }
 
-  /** Checks that the writes told now and all told before are one order. */
+  /**
+   * Checks that this order of writes is consistent with all orders reported before, and returns the
+   * parsed writes.
+   */
   List<Write> check(String told) {
     audit.require(
         Check.ONE_WRITE_ORDER,
         told.startsWith(longest) || longest.startsWith(told),
-        () -> "two orders of writes: " + longest + " and " + told);
+        () -> "responses report conflicting orders of writes: " + longest + " and " + told);
     longest = told.length() > longest.length() ? told : longest;
     List<Write> writes = new ArrayList<>();
     Set<Integer> numbers = new HashSet<>();
@@ -116,18 +133,21 @@ final class StrongHistory {
       audit.require(
           Check.EXECUTED_ONCE,
           numbers.add(write.number()),
-          () -> requests.apply(write.number()) + " was done twice: " + told);
+          () -> requests.apply(write.number()) + " was executed twice: " + told);
       audit.require(
           Check.EXECUTED_ONCE,
           !refused.contains(write.number()),
-          () -> requests.apply(write.number()) + " was refused, and done: " + told);
-      audit.require(Check.LOG_TIME, write.millis() >= millis, () -> "time went back in " + told);
+          () -> requests.apply(write.number()) + " was refused but executed: " + told);
+      audit.require(
+          Check.LOG_TIME,
+          write.millis() >= millis,
+          () -> "log time moved back in the writes " + told);
       millis = write.millis();
     }
     return writes;
   }
 
-  /** Whether somebody was told of more writes than these. */
+  /** Whether any client has received a longer order of writes than this one. */
   boolean hasMoreThan(String writes) {
     return longest.length() > writes.length();
   }

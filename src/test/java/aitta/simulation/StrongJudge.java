@@ -21,15 +21,17 @@ import java.util.SplittableRandom;
 import java.util.function.BooleanSupplier;
 
 /**
- * Runs requests at the leader as production does, and notes each write in one more object, together
- * with what it changes. Answers tell that history, so that they can be judged without a search.
+ * Executes requests at the leader with the production executors, and appends each write to a
+ * history object in the same transaction. Each response includes that history, so linearizability
+ * can be checked without searching for a valid order.
  */
 final class StrongJudge implements RequestExecutor {
   private final Key history;
   private final List<StrongRequest> requests = new ArrayList<>();
   private final RedisCommandExecutor commands;
   private final List<String> answers = new ArrayList<>();
-  private final Set<String> withoutRoom = new HashSet<>(); // answers to what a full disk refuses
+  // responses to writes that grew a full disk
+  private final Set<String> withoutRoom = new HashSet<>();
   private final Map<String, Set<JobClients.Turn>> taken = new HashMap<>();
 
   StrongJudge(Key history, long seed) {
@@ -43,12 +45,18 @@ final class StrongJudge implements RequestExecutor {
             LONGEST);
   }
 
-  /** Turns of workers for which a job was taken, by job, also where that was undone. */
+  /**
+   * Returns, for each job, the blocking pops that took it, including pops whose Raft entry was
+   * never committed.
+   */
   Map<String, Set<JobClients.Turn>> taken() {
     return taken;
   }
 
-  /** Makes the message for a request, whose number is the next one. */
+  /**
+   * Registers a request, which must have the next free number, and returns the message that refers
+   * to it by that number.
+   */
   Request asked(StrongRequest request) {
     requests.add(request);
     byte[] number = String.valueOf(request.number()).getBytes(StandardCharsets.US_ASCII);
@@ -64,7 +72,10 @@ final class StrongJudge implements RequestExecutor {
     return requests.get(number - 1);
   }
 
-  /** The request for which a message was made; null if it is not from {@link #asked}. */
+  /**
+   * Returns the request that a message refers to, or null if the message was not created by {@link
+   * #asked}.
+   */
   StrongRequest requestIn(Request message) {
     return message instanceof Request.RunCommands run && run.key().equals(history)
         ? request(Integer.parseInt(new String(run.commands(), StandardCharsets.US_ASCII)))
@@ -73,7 +84,7 @@ final class StrongJudge implements RequestExecutor {
 
   @Override
   public Outcome run(Request request, ObjectStore objects, int n) {
-    if (request instanceof Request.Read) { // who reads changes asks whether this node leads
+    if (request instanceof Request.Read) { // only a probe for whether this node is the leader
       return new ObjectRequestExecutor(objects, n).run(request);
     }
     StrongRequest asked = requestIn(request);
@@ -90,22 +101,25 @@ final class StrongJudge implements RequestExecutor {
     String etag = ClientView.of(shown(outcome), true, objects.millis()).currentEtag();
     String answer =
         String.join("|", writes, "" + objects.millis(), StrongRequest.describe(outcome), "" + etag);
-    answers.add(answer); // it may be long, and leaders keep short ones only
+    answers.add(answer); // return only its index, as leaders cache only short responses
     byte[] place = String.valueOf(answers.size()).getBytes(StandardCharsets.US_ASCII);
     return new Outcome.CommandsDone(place);
   }
 
-  /** Returns a judge that notes the requests which make the bucket grow while a disk is full. */
-  RequestExecutor watch(RequestExecutor judge, BooleanSupplier isFull) {
+  /**
+   * Wraps an executor to record the requests that increase the bucket's size while the disk is
+   * full.
+   */
+  RequestExecutor watch(RequestExecutor executor, BooleanSupplier isFull) {
     return new RequestExecutor() {
       @Override
       public Outcome run(Request request, ObjectStore objects, int n) {
         if (!isFull.getAsBoolean() || !request.key().equals(history)) {
-          return judge.run(request, objects, n);
+          return executor.run(request, objects, n);
         }
         Bucket bucket = objects.bucket(history.bucket());
         long before = bucket.size().bytes();
-        Outcome outcome = judge.run(request, objects, n);
+        Outcome outcome = executor.run(request, objects, n);
         if (bucket.size().bytes() > before && outcome instanceof Outcome.CommandsDone done) {
           withoutRoom.add(new String(done.reply(), StandardCharsets.US_ASCII));
         }
@@ -119,12 +133,15 @@ final class StrongJudge implements RequestExecutor {
     };
   }
 
-  /** Whether an answer is that to a request for which its leader had no room. */
+  /**
+   * Whether this response belongs to a request that increased the bucket's size while the leader's
+   * disk was full.
+   */
   boolean hadNoRoom(Outcome.CommandsDone done) {
     return withoutRoom.contains(new String(done.reply(), StandardCharsets.US_ASCII));
   }
 
-  /** What a leader has answered, with parts between bars. */
+  /** Returns the full text of a response, in the form {@code writes|time|result|etag}. */
   String textOf(Outcome.CommandsDone done) {
     String place = new String(done.reply(), StandardCharsets.US_ASCII);
     return answers.get(Integer.parseInt(place) - 1);

@@ -5,21 +5,27 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-/** Objects of a strong bucket as a client imagines them: one after the other, all in one place. */
+/**
+ * The sequential specification of a strong bucket: a single copy of each object, to which requests
+ * are applied one at a time.
+ */
 final class StrongModel {
-  /** Value of an object or field, with the number of its last write. */
+  /** The value of an object or field, with the number of the request that last wrote it. */
   record Cell(String value, int write) {}
 
   private final Map<Key, Map<Key, Cell>> objects = new TreeMap<>(); // by object, then by field
-  private final Map<Key, Long> ends = new TreeMap<>();
-  private long ended; // latest expiry on which an answer rested
+  private final Map<Key, Long> expiries = new TreeMap<>();
+  private long ended;
 
-  /** Latest time at which something has ended that was asked for, ms since 1970. */
+  /** Returns the latest expiry time that a request has observed, in epoch ms. */
   long ended() {
     return ended;
   }
 
-  /** Number of the write that made the present value; 0 for none. */
+  /**
+   * Returns the number of the request that wrote the key's current value, or 0 if the key has no
+   * value.
+   */
   int writeOf(Key key) {
     Cell cell = cell(key);
     return cell == null ? 0 : cell.write();
@@ -34,7 +40,9 @@ final class StrongModel {
     return hasFields ? "" : cell(key) == null ? StrongRequest.NOTHING : cell(key).value();
   }
 
-  /** Runs a request and returns what its client has to be told. */
+  /**
+   * Executes a request at the given time, and returns the response that its client must receive.
+   */
   String run(StrongRequest request, long millis) {
     Key key = request.key();
     Key object = key.object();
@@ -70,12 +78,12 @@ final class StrongModel {
           put(key, String.valueOf(isThere ? Integer.parseInt(before) + 1 : 1), request.number());
       default -> {
         if (!key.isPart()) {
-          ends.put(object, request.expiresAtMillis(millis));
+          expiries.put(object, request.expiresAtMillis(millis));
         }
         put(key, "v" + request.number(), request.number());
       }
     }
-    boolean hasEnded = isOver(object, millis);
+    boolean hasEnded = hasExpired(object, millis);
     if (hasEnded) {
       delete(object);
     }
@@ -90,21 +98,21 @@ final class StrongModel {
         return "refused, since there is " + other;
       }
       for (Key key : new Key[] {request.key(), request.other()}) {
-        ends.remove(key);
+        expiries.remove(key);
         put(key, "v" + request.number(), request.number());
       }
     }
     return valueOf(request.key()) + "," + valueOf(request.other());
   }
 
-  private boolean isOver(Key object, long millis) {
-    long end = ends.getOrDefault(object, 0L);
+  private boolean hasExpired(Key object, long millis) {
+    long end = expiries.getOrDefault(object, 0L);
     return end != 0 && end <= millis;
   }
 
   private void end(Key object, long millis) {
-    if (isOver(object, millis)) {
-      ended = Math.max(ended, ends.get(object));
+    if (hasExpired(object, millis)) {
+      ended = Math.max(ended, expiries.get(object));
       delete(object);
     }
   }
@@ -115,7 +123,7 @@ final class StrongModel {
 
   private void touch(StrongRequest request, long millis) {
     Key object = request.key().object();
-    ends.put(object, request.expiresAtMillis(millis));
+    expiries.put(object, request.expiresAtMillis(millis));
     objects
         .get(object)
         .computeIfPresent(object, (key, cell) -> new Cell(cell.value(), request.number()));
@@ -126,7 +134,7 @@ final class StrongModel {
     cells.remove(key);
     if (!key.isPart() || cells.isEmpty()) {
       objects.remove(key.object());
-      ends.remove(key.object());
+      expiries.remove(key.object());
     }
   }
 }

@@ -8,10 +8,11 @@ import java.nio.charset.StandardCharsets;
 import java.util.stream.Collectors;
 
 /**
- * Request of a client on an object of a strong bucket.
+ * A client's request on an object of a strong bucket.
  *
- * @param number its own, from 1 on; also part of the value that it writes
- * @param seen number of the write whose entity tag it names; 0 for none
+ * @param number the request's unique number, starting at 1, which is also part of the value that it
+ *     writes
+ * @param seen the number of the write whose ETag the request requires, or 0 if there is none
  */
 record StrongRequest(int number, Kind kind, Key key, int seen, Request request) {
   enum Kind {
@@ -23,7 +24,10 @@ record StrongRequest(int number, Kind kind, Key key, int seen, Request request) 
     TOUCH,
     READ,
     READ_ALL,
-    /** Writes two objects together; every second one only if the other object is not there. */
+    /**
+     * Writes two objects atomically. Every second such request requires that the other object does
+     * not exist.
+     */
     PUT_BOTH,
     READ_BOTH;
 
@@ -34,27 +38,27 @@ record StrongRequest(int number, Kind kind, Key key, int seen, Request request) 
 
   static final String NOTHING = "-";
 
-  /** Name of the object or field, without the tag. */
+  /** Returns the name of the object or field, without the hash tag. */
   String name() {
     String object = new String(key.name(), StandardCharsets.US_ASCII);
     String field = key.isPart() ? "." + new String(key.part(), StandardCharsets.US_ASCII) : "";
     return object.substring(object.indexOf('}') + 1) + field;
   }
 
-  /** The second object of a request on two. */
+  /** Returns the second key of a request on two objects. */
   Key other() {
     return ((Request.Several) request).requests().get(1).key();
   }
 
-  /** Whether it writes two objects only if the second is not there. */
+  /** Whether this write of two objects requires that the second object does not exist. */
   boolean needsNoOther() {
     return number % 4 == 0;
   }
 
   /**
-   * Expiry of what it writes, ms since 1970; 0 for never.
+   * Returns the expiry time of the written value in epoch ms, or 0 if it never expires.
    *
-   * @param millis time of its entry, from which a time to live counts
+   * @param millis the timestamp of the request's Raft entry, from which a time to live counts
    */
   long expiresAtMillis(long millis) {
     if (ttlMillis() != 0) {
@@ -71,7 +75,7 @@ record StrongRequest(int number, Kind kind, Key key, int seen, Request request) 
     return request instanceof Request.Write write ? write.content() : null;
   }
 
-  /** What a client is told, as text. */
+  /** Formats an outcome as text, for comparison with the {@link StrongModel}. */
   static String describe(Outcome outcome) {
     if (outcome instanceof Outcome.ReadDone read) {
       return valueOf(read.siblings());

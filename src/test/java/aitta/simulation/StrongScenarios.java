@@ -38,15 +38,15 @@ final class StrongScenarios {
     Kind.DAMAGE_LOG, Kind.DAMAGE_LOG, Kind.DAMAGE_LOG, Kind.FILL_DISK, Kind.FILL_DISK
   };
 
-  /** Duration of an action that only reads. */
+  /** A special value of {@link Plan.Action#lastsMillis} that makes a strong request a read. */
   static final long READ = 1;
 
-  /** Most milliseconds from one request to the next. */
+  /** Possible upper bounds, in ms, of the pause between two requests. */
   private static final int[] APART = {1, 2, 4, 12, 200, 1_000};
 
   private StrongScenarios() {}
 
-  /** What a plan has in addition to crashes, pauses and partitions. */
+  /** What a plan contains in addition to crashes, pauses and partitions. */
   private enum Extra {
     NOTHING,
     LOST_DISKS,
@@ -63,8 +63,8 @@ final class StrongScenarios {
   }
 
   /**
-   * The clocks differ only moderately, because they decide how long a leader keeps the responses to
-   * workers.
+   * Returns a plan with job queues. Clock skew is moderate, because the clocks determine how long a
+   * leader keeps its responses to workers.
    */
   static Plan jobs(long seed, SplittableRandom random) {
     return plan(seed, random, Extra.JOBS).with(Option.MODERATE_SKEW);
@@ -77,7 +77,8 @@ final class StrongScenarios {
   }
 
   /**
-   * Sends an eventual request together with some of the strong ones, so that both meet each fault.
+   * Returns a plan with storage faults in which some strong requests are accompanied by an eventual
+   * request, so that each fault affects both engines.
    */
   static Plan mixed(long seed, SplittableRandom random) {
     Plan strong = storageFaults(seed, random);
@@ -96,7 +97,10 @@ final class StrongScenarios {
     return strong.with(all);
   }
 
-  /** One node is down at a time, often for long enough that readers must catch up without it. */
+  /**
+   * Returns a plan with connected feed readers. One node is down at a time, often for so long that
+   * the readers must catch up without it.
+   */
   static Plan feeds(long seed, SplittableRandom random) {
     List<Key> keys = Plan.keys(random);
     Script script = new Script(random, keys);
@@ -154,14 +158,17 @@ final class StrongScenarios {
     return new Plan(seed, founders, nodes, replicas, keys, actions).with(Option.STRONG_BUCKET);
   }
 
-  /** Makes most requests such that are about jobs. */
+  /** Turns about three quarters of the strong requests into job pushes and pops. */
   private static List<Plan.Action> withJobs(List<Plan.Action> actions) {
     return actions.stream()
         .map(one -> one.kind() == Kind.STRONG && (one.number() & 3) != 0 ? one.as(Kind.JOB) : one)
         .toList();
   }
 
-  /** Requests at once, or with time for an election between them, and mostly a fault. */
+  /**
+   * Adds a burst of requests, usually with one fault among them. The requests are nearly
+   * simultaneous, or far enough apart for an election in between.
+   */
   private static void burst(Script script, SplittableRandom random, Kind[] faults) {
     int apart = APART[random.nextInt(APART.length)];
     int requests = 3 + random.nextInt(8);
@@ -171,13 +178,17 @@ final class StrongScenarios {
       script.after(random.nextInt(apart));
       if (i == faultAfter) {
         Kind fault = faults[random.nextInt(faults.length)];
-        int owner = random.nextBoolean() ? 0 : random.nextInt(4) - 1; // mostly the first one leads
+        // the first owner is usually the leader
+        int owner = random.nextBoolean() ? 0 : random.nextInt(4) - 1;
         script.add(fault, 0, owner, 20 + random.nextLong(5_000));
       }
     }
   }
 
-  /** The leader is cut off while it has requests, and is still asked while others have another. */
+  /**
+   * Adds a sequence in which the leader is isolated with requests in flight, and keeps receiving
+   * reads while the other owners elect a new leader.
+   */
   private static void deposed(Script script, SplittableRandom random) {
     for (int requests = random.nextInt(9); requests > 0; requests--) {
       script.add(Kind.STRONG, 0, 0, 0);
@@ -192,8 +203,9 @@ final class StrongScenarios {
   }
 
   /**
-   * The leader A replaces its table. With the new one it has entries decided that C misses, and
-   * crashes before that table is flushed. Then B, which has them too, is away.
+   * Adds a sequence in which leader A replaces its damaged table, commits entries that C misses,
+   * and crashes before the new table is flushed. Then B, the only other owner with those entries,
+   * becomes unreachable.
    */
   private static void replaced(Script script, SplittableRandom random) {
     script.add(Kind.DAMAGE_LOG, 0, 0, 0);
@@ -205,7 +217,7 @@ final class StrongScenarios {
     requests(script, random, 2, 1_200);
   }
 
-  /** Some requests at an owner, up to so many milliseconds apart. */
+  /** Adds eight strong requests to an owner, at most {@code apart} ms apart. */
   private static void requests(Script script, SplittableRandom random, int owner, int apart) {
     for (int i = 0; i < 8; i++) {
       script.add(Kind.STRONG, 0, owner, 0);
@@ -213,33 +225,36 @@ final class StrongScenarios {
     }
   }
 
-  /** Objects of a run, all in the range of this key. */
-  static List<Key> objects(Key beside) {
+  /**
+   * Returns the strong objects and fields that clients use. They all hash to the same range as the
+   * given key.
+   */
+  static List<Key> objects(Key sameRangeKey) {
     return List.of(
-        object(beside, "a"),
-        object(beside, "b"),
-        object(beside, "number"),
-        object(beside, "map").part(PartKind.MAP, new byte[] {'x'}),
-        object(beside, "map").part(PartKind.MAP, new byte[] {'y'}),
-        object(beside, "map"));
+        object(sameRangeKey, "a"),
+        object(sameRangeKey, "b"),
+        object(sameRangeKey, "number"),
+        object(sameRangeKey, "map").part(PartKind.MAP, new byte[] {'x'}),
+        object(sameRangeKey, "map").part(PartKind.MAP, new byte[] {'y'}),
+        object(sameRangeKey, "map"));
   }
 
-  /** Object in which the leader notes all writes. */
-  static Key history(Key beside) {
-    return object(beside, "history");
+  /** Returns the key of the object in which the leader records the order of all writes. */
+  static Key history(Key sameRangeKey) {
+    return object(sameRangeKey, "history");
   }
 
-  /** List from which clients take jobs. */
-  static Key jobs(Key beside) {
-    return object(beside, "jobs");
+  /** Returns the key of the list from which workers take jobs. */
+  static Key jobs(Key sameRangeKey) {
+    return object(sameRangeKey, "jobs");
   }
 
   static int rangeOf(Key object) {
     return Spread.BY_TAG.rangeOf(object, SimulatedCluster.RANGES);
   }
 
-  private static Key object(Key beside, String name) {
-    int range = beside.range(SimulatedCluster.RANGES);
+  private static Key object(Key sameRangeKey, String name) {
+    int range = sameRangeKey.range(SimulatedCluster.RANGES);
     for (int tag = 0; ; tag++) {
       Key key = Key.of(BUCKET, "{" + tag + "}" + name);
       if (rangeOf(key) == range) {

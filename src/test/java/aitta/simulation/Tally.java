@@ -9,7 +9,10 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.function.BiFunction;
 
-/** Adds up the runs of a search, and chooses the next scenario. Thread-safe. */
+/**
+ * Collects statistics over the runs of a seed search, and chooses the next scenario to run. This
+ * class is thread-safe.
+ */
 final class Tally {
   private static final class Row {
     long started;
@@ -29,8 +32,8 @@ final class Tally {
   }
 
   /**
-   * Returns the next schedule of the scenario that has had the least time, since some are ten times
-   * as slow as others.
+   * Returns the next schedule of the scenario that has had the least running time so far, since
+   * some scenarios are ten times as slow as others.
    *
    * @param series returns the schedule of a scenario at an index
    */
@@ -42,7 +45,9 @@ final class Tally {
   }
 
   /**
-   * @param audit null if the run has thrown an exception
+   * Records a finished run that took {@code nanos} of real time.
+   *
+   * @param audit the run's audit, or null if the run threw an exception
    */
   synchronized void add(Schedule schedule, Audit audit, long nanos) {
     Row row = rows.get(schedule.scenario());

@@ -11,11 +11,14 @@ import java.util.function.Supplier;
 import org.apache.pekko.actor.Cancellable;
 
 /**
- * Simulated time: a queue of future events and one of ready tasks. The thread that runs it is the
- * only one of all nodes.
+ * Simulated time: a queue of future events and a queue of tasks that are ready to run. The single
+ * thread that drives the timeline executes the work of all nodes.
  */
 final class Timeline {
-  /** Scheduled event. */
+  /**
+   * A task that is scheduled for a future time. Events with the same time run in the order in which
+   * they were scheduled.
+   */
   static final class Event implements Cancellable, Comparable<Event> {
     private final long at;
     private final long number;
@@ -61,7 +64,10 @@ final class Timeline {
     ALL.put(id, this);
   }
 
-  /** Finds a timeline by its id, which the configuration of its actor systems contains. */
+  /**
+   * Returns the timeline with this id. Pekko plugins read the id from their actor system's
+   * configuration.
+   */
   static Timeline of(int id) {
     return ALL.get(id);
   }
@@ -74,12 +80,12 @@ final class Timeline {
     return lanes.computeIfAbsent(node, name -> new Lane(ready::add));
   }
 
-  /** Time since the beginning of the run, in ns. */
+  /** Returns the simulated time since the beginning of the run, in ns. */
   long now() {
     return now;
   }
 
-  /** Number of tasks and events run so far. */
+  /** Returns the number of tasks and events that have run so far. */
   long steps() {
     return steps;
   }
@@ -103,8 +109,8 @@ final class Timeline {
   }
 
   /**
-   * Creates something whose creation waits for its own actors, while another thread runs them. Not
-   * to be called during a run.
+   * Calls {@code made} while a helper thread runs the ready tasks. This is needed to create an
+   * actor system, which blocks until its own actors have started. Must not be called during a run.
    */
   <T> T whileDraining(Supplier<T> made) {
     AtomicBoolean done = new AtomicBoolean();
@@ -135,7 +141,7 @@ final class Timeline {
     }
   }
 
-  /** Runs all events up to {@code nanos}. */
+  /** Runs all events scheduled up to {@code nanos}, and advances the time to that point. */
   void runUntil(long nanos) {
     drain();
     while (!events.isEmpty() && events.peek().at <= nanos) {

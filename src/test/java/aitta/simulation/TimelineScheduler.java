@@ -21,7 +21,10 @@ public final class TimelineScheduler extends AbstractScheduler {
     return timeline.after(delay.toNanos(), () -> executor.execute(what));
   }
 
-  /** Does the same as Pekko's own, with less work for each of the millions of ticks. */
+  /**
+   * Schedules a periodic task like Pekko's default implementation, but with less overhead per tick,
+   * since a search runs millions of ticks.
+   */
   @Override
   public Cancellable scheduleWithFixedDelay(
       FiniteDuration first, FiniteDuration interval, Runnable what, ExecutionContext executor) {

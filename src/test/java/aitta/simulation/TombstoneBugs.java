@@ -35,13 +35,13 @@ final class TombstoneBugs {
   static BugHooks collectionsNotCompared() {
     return new BugHooks() {
       @Override
-      Question question(SimulatedNode node, NodeId from, Question question, ActorRef<Reply> reply) {
-        if (question instanceof RangeMessage.StoreSiblings store) {
+      Question question(SimulatedNode node, NodeId from, Question request, ActorRef<Reply> reply) {
+        if (request instanceof RangeMessage.StoreSiblings store) {
           long own = node.process().ownReplica(store.range()).collections();
           return new RangeMessage.StoreSiblings(
               store.id(), store.range(), marked(store.mine(), own), store.siblings());
         }
-        return question instanceof RangeMessage.Compare compare
+        return request instanceof RangeMessage.Compare compare
             ? new RangeMessage.Compare(
                 compare.id(),
                 compare.range(),
@@ -49,11 +49,11 @@ final class TombstoneBugs {
                 compare.root(),
                 compare.at(),
                 compare.had())
-            : question;
+            : request;
       }
 
       @Override
-      Reply reply(SimulatedNode node, NodeId to, Question question, Reply reply) {
+      Reply reply(SimulatedNode node, NodeId to, Question request, Reply reply) {
         return reply instanceof RangeMessage.Compared compared
             ? new RangeMessage.Compared(
                 compared.id(),
@@ -68,22 +68,22 @@ final class TombstoneBugs {
 
   static BugHooks collectedByAge() {
     return BugHooks.asked(
-        (node, question, reply) -> {
-          if (question instanceof PeerMessage.Store store && !store.siblings().isEmpty()) {
+        (node, request, reply) -> {
+          if (request instanceof PeerMessage.Store store && !store.siblings().isEmpty()) {
             collect(node, store.key());
           }
-          return question;
+          return request;
         });
   }
 
   static BugHooks collectionIgnoresHints() {
     return BugHooks.asked(
-        (node, question, reply) -> {
-          if (question instanceof RangeMessage.HintsAbout about) {
+        (node, request, reply) -> {
+          if (request instanceof RangeMessage.HintsAbout about) {
             reply.tell(new RangeMessage.HeldHints(about.id(), new int[0]));
             return null;
           }
-          return question;
+          return request;
         });
   }
 
@@ -97,7 +97,10 @@ final class TombstoneBugs {
         status.acceptorState());
   }
 
-  /** Removes a deleted key here, whatever the other replicas have. */
+  /**
+   * Removes a key whose tombstones are older than 500 ms from this node, without consulting the
+   * other replicas.
+   */
   private static void collect(SimulatedNode node, Key key) {
     Siblings held = node.process().state().held(key);
     long now = node.clock.millis();

@@ -10,7 +10,10 @@ import aitta.server.eventual.replica.WaitingWrite;
 import aitta.testing.DirectRef;
 import java.util.function.Consumer;
 
-/** Reports every version that a node assigns to the checks. */
+/**
+ * Wraps a {@link VersionAssigner} and reports every version that it assigns to the simulation's
+ * checks.
+ */
 record WatchedAssigner(VersionAssigner real, SimulatedNode node, SimulatedCluster cluster)
     implements VersionAssigner {
   private static WaitingWrite watched(WaitingWrite real, Consumer<AssignedVersion> onAssigned) {

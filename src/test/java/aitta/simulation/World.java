@@ -3,7 +3,7 @@ package aitta.simulation;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Machines and timeline, reused for one run after the other. For one thread. */
+/** The machines and the timeline, which are reused by consecutive runs. Not thread-safe. */
 final class World implements AutoCloseable {
   static final int MACHINES = 6;
 

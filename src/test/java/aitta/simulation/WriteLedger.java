@@ -26,46 +26,49 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
- * Records what each version replaced and what clients were promised. It works dot by dot, so that
- * it does not depend on the contexts that it verifies.
+ * Records which versions each write replaced and which writes were acknowledged, and checks reads
+ * against that record. It tracks individual dots, so that it does not depend on the causal contexts
+ * that it verifies.
  */
 final class WriteLedger {
-  /** Precision to which the delay of a message is known. */
+  /**
+   * Tolerance for message delay: a version assigned within this time after the acknowledgement does
+   * not count as late.
+   */
   private static final long ASSIGNED_LATE_NANOS = 10_000_000;
 
-  /** Assigned version. */
+  /** A version that a node has assigned to a write. */
   private static final class AssignedWrite {
-    final Set<Dot> seen = new HashSet<>(); // versions that it has to replace
-    final Set<Dot> overwritten = new HashSet<>(); // those of them that its client has not seen
-    final Set<Dot> missingHistory =
-        new HashSet<>(); // those left out of its abbreviated context and not supplied
-    final int takesBelow; // it may have replaced any version with a lower number
-    final int number; // among the versions of its key
+    final Set<Dot> seen = new HashSet<>(); // versions that this one must replace
+    final Set<Dot> overwritten = new HashSet<>(); // the subset that its client never read
+    final Set<Dot> missingHistory = new HashSet<>(); // lost by abbreviating the context
+    final int mayReplaceBelow; // this version may replace any version with a lower number
+    final int number; // sequence number among the versions of the key
     final byte[] value;
     final Context replaces;
-    long goneAt = Long.MAX_VALUE; // when its client had gone before it was assigned
+    long clientGaveUpAt = Long.MAX_VALUE; // when the client gave up, if before the assignment
 
-    AssignedWrite(int takesBelow, int number, byte[] value, Context replaces) {
-      this.takesBelow = takesBelow;
+    AssignedWrite(int mayReplaceBelow, int number, byte[] value, Context replaces) {
+      this.mayReplaceBelow = mayReplaceBelow;
       this.number = number;
       this.value = value;
       this.replaces = replaces;
     }
   }
 
-  /** Acknowledged version. */
+  /** A version that was acknowledged to its client. The times are in simulated ns. */
   private record Acknowledged(
-      Dot dot, long asked, long at, int replicas, boolean strict, int quorum) {
-    /** Whether a quorum of owners acknowledged it. */
-    boolean isSure() {
+      Dot dot, long sentNanos, long at, int replicas, boolean strict, int quorum) {
+    /** Whether a strict quorum of owners acknowledged the version. */
+    boolean isStrictQuorumWrite() {
       return strict && replicas >= quorum;
     }
   }
 
   /**
-   * End of a client's wait.
+   * The moment at which a client gave up waiting for a write.
    *
-   * @param number of versions assigned before
+   * @param number the number of versions of the key that had been assigned by then
    */
   private record GivenUp(long at, int number) {}
 
@@ -73,11 +76,11 @@ final class WriteLedger {
     final Map<Dot, AssignedWrite> assigned = new LinkedHashMap<>();
     final Map<Dot, Acknowledged> acknowledged = new LinkedHashMap<>();
     final Set<Dot> collected = new HashSet<>();
-    final Set<Dot> orphaned = new HashSet<>(); // on a removed node that will re-import them
-    final Set<ClientMemory.Session> sessions = new HashSet<>(); // with which clients have written
-    final Set<Dot> prepared = new HashSet<>(); // assigned, and not sent yet
-    final Map<String, GivenUp> givenUp = new HashMap<>(); // by the value to write
-    Context collectedHistory = Context.EMPTY; // of the collected tombstones
+    final Set<Dot> orphaned = new HashSet<>(); // acknowledged by a removed node
+    final Set<ClientMemory.Session> sessions = new HashSet<>(); // used by writes
+    final Set<Dot> prepared = new HashSet<>(); // assigned but not yet replicated
+    final Map<String, GivenUp> givenUp = new HashMap<>(); // by the value of the write
+    Context collectedHistory = Context.EMPTY; // merged context of the collected tombstones
   }
 
   private final Map<Key, Account> accounts = new LinkedHashMap<>();
@@ -99,16 +102,17 @@ final class WriteLedger {
     return accounts.keySet();
   }
 
-  /** Size of the quorum that had to acknowledge the version. */
+  /** Returns the size of a majority of the owners at the time when the version was acknowledged. */
   int quorumOf(Key key, Dot dot) {
     return of(key).acknowledged.get(dot).quorum();
   }
 
   /**
-   * Marks versions of a removed node as orphaned. Their re-import is not simulated, so they may be
-   * missing. Versions acknowledged before its removal must be on other nodes.
+   * Marks the versions on a removed node that were acknowledged after its removal as orphaned.
+   * Their re-import is not simulated, so they may be lost. Earlier versions must still be on other
+   * nodes.
    *
-   * @param since time of its removal
+   * @param since the time of the removal, in simulated ns
    */
   void orphan(long since, Function<Key, Siblings> has) {
     accounts.forEach(
@@ -123,7 +127,7 @@ final class WriteLedger {
 
   // Events
 
-  /** Returns the versions that these have replaced. */
+  /** Returns the versions that the given versions have replaced. */
   Set<Dot> historyOf(Key key, Set<Dot> dots) {
     return dots.stream()
         .map(of(key).assigned::get)
@@ -141,7 +145,10 @@ final class WriteLedger {
     return new String(value, StandardCharsets.US_ASCII);
   }
 
-  /** Notes that a client has closed its connection: its write must not replace later ones. */
+  /**
+   * Records that a client has disconnected. Its write must not replace versions that are assigned
+   * later.
+   */
   void givenUp(Request.Write write) {
     Account account = of(write.key());
     account.givenUp.put(
@@ -149,8 +156,8 @@ final class WriteLedger {
   }
 
   /**
-   * Notes that a version is sent to a replica. One that was prepared for another node counts from
-   * now on.
+   * Records that siblings are sent to a replica. A version that was only prepared for a forwarded
+   * write counts as assigned from now on.
    */
   void sent(Key key, Siblings siblings) {
     Account account = of(key);
@@ -164,7 +171,10 @@ final class WriteLedger {
   }
 
   /**
-   * @param prepared whether the version is sent only if another node agrees
+   * Records that a node has assigned a version to a write, and checks that its dot is new.
+   *
+   * @param prepared whether the version is replicated only after the forwarding node confirms the
+   *     write
    */
   void assigned(Request.Write write, AssignedVersion assigned, boolean prepared) {
     Account account = of(write.key());
@@ -178,9 +188,10 @@ final class WriteLedger {
     }
     int number = account.assigned.size();
     GivenUp end = value == null ? null : account.givenUp.get(text(value));
-    int takesBelow = !all ? 0 : end == null ? number : end.number();
-    AssignedWrite version = new AssignedWrite(takesBelow, number, value, assigned.superseded());
-    version.goneAt = end == null ? Long.MAX_VALUE : end.at();
+    int mayReplaceBelow = !all ? 0 : end == null ? number : end.number();
+    AssignedWrite version =
+        new AssignedWrite(mayReplaceBelow, number, value, assigned.superseded());
+    version.clientGaveUpAt = end == null ? Long.MAX_VALUE : end.at();
     for (ClientMemory.Session session : account.sessions) {
       if (hasContext(write, session.seen())) {
         version.seen.addAll(session.shown());
@@ -199,8 +210,8 @@ final class WriteLedger {
   }
 
   /**
-   * Whether a write was sent with this context. An abbreviated one has been completed by now, but
-   * keeps its timestamp.
+   * Whether the write was sent with this context. An abbreviated context has been expanded by now,
+   * so it is recognized by its timestamp.
    */
   private static boolean hasContext(Request.Write write, ClientContext sent) {
     ClientContext used = write.seen();
@@ -210,9 +221,9 @@ final class WriteLedger {
   }
 
   /**
-   * Reports a write that gets a second version after its acknowledgement: it would replace later
-   * writes. While the client waits, two versions are allowed; and so is one that the acknowledged
-   * version replaces.
+   * Checks that a write does not get a second version after its acknowledgement, since that version
+   * could replace later writes. A second version is allowed while the client is still waiting, or
+   * if the acknowledged version replaces it.
    */
   private void assignedAgain(Account account, byte[] value, Key key, Dot dot) {
     boolean isLate =
@@ -235,10 +246,12 @@ final class WriteLedger {
   }
 
   /**
-   * @param isQuiet whether the run has no faults. Then an overwrite replaces sloppy writes too, and
-   *     need not be strict itself
+   * Records an acknowledged write, and the earlier versions that it must have replaced.
+   *
+   * @param isQuiet whether the run has no faults, in which case any overwrite must replace earlier
+   *     quorum writes, even if they or the overwrite are sloppy
    */
-  void acknowledged(Request.Write write, Outcome.WriteDone done, long asked, boolean isQuiet) {
+  void acknowledged(Request.Write write, Outcome.WriteDone done, long sentNanos, boolean isQuiet) {
     Key key = write.key();
     Account account = of(key);
     AssignedWrite version = account.assigned.get(done.dot());
@@ -253,13 +266,13 @@ final class WriteLedger {
     account.acknowledged.put(
         done.dot(),
         new Acknowledged(
-            done.dot(), asked, nanos.getAsLong(), done.answered(), write.strict(), quorum));
+            done.dot(), sentNanos, nanos.getAsLong(), done.answered(), write.strict(), quorum));
     boolean isStrictQuorum = write.strict() && write.w().of(done.n()) >= quorum;
     if (write.replacesAll() && !write.latest() && (isQuiet || isStrictQuorum)) {
       for (Acknowledged earlier : account.acknowledged.values()) {
         Dot dot = earlier.dot();
         boolean isDue =
-            earlier.at() < asked
+            earlier.at() < sentNanos
                 && earlier.replicas() >= earlier.quorum()
                 && (isQuiet || earlier.strict());
         boolean isMissed = isDue && !version.replaces.covers(dot) && !isCollected(key, dot);
@@ -279,7 +292,7 @@ final class WriteLedger {
   /** Returns the versions that a strict quorum has acknowledged. */
   List<Dot> sure(Key key) {
     return of(key).acknowledged.values().stream()
-        .filter(Acknowledged::isSure)
+        .filter(Acknowledged::isStrictQuorumWrite)
         .map(Acknowledged::dot)
         .toList();
   }
@@ -297,7 +310,10 @@ final class WriteLedger {
         .toList();
   }
 
-  /** Whether the key has a value since before {@code at}, and was never deleted. */
+  /**
+   * Whether a listing must include the key: a strict quorum acknowledged a value before {@code at},
+   * and the key was never deleted.
+   */
   boolean mustBeListed(Key key, long at) {
     Account account = of(key);
     return account.acknowledged.values().stream().anyMatch(one -> wasSure(key, one.dot(), at))
@@ -308,24 +324,27 @@ final class WriteLedger {
     return of(key).collected.contains(dot);
   }
 
-  /** Whether every quorum has known this version since before {@code at}. */
+  /**
+   * Whether a strict quorum acknowledged this version before {@code at}, and the version was not
+   * lost with a disk.
+   */
   boolean wasSure(Key key, Dot dot, long at) {
     Acknowledged one = of(key).acknowledged.get(dot);
-    return one != null && one.isSure() && one.at() < at && !isLost(key, one);
+    return one != null && one.isStrictQuorumWrite() && one.at() < at && !isLost(key, one);
   }
 
-  /** Checks the result of a strict read that began at {@code asked}. */
-  void readStrictly(Key key, Siblings shown, long asked) {
+  /** Checks the result of a strict read that began at {@code sentNanos}. */
+  void readStrictly(Key key, Siblings shown, long sentNanos) {
     check(
         key,
         shown,
         of(key).acknowledged.values().stream()
-            .filter(one -> one.at() < asked && one.isSure())
+            .filter(one -> one.at() < sentNanos && one.isStrictQuorumWrite())
             .toList(),
         false);
   }
 
-  /** Checks what the owners have once the cluster is at rest. */
+  /** Checks the siblings that the owners have after the cluster has converged. */
   void atRest(Key key, Siblings held) {
     check(key, held, List.copyOf(of(key).acknowledged.values()), true);
   }
@@ -369,17 +388,18 @@ final class WriteLedger {
   }
 
   /**
-   * Applies {@link Exemption#LOST_COPY} if as many copies of a version were lost as had
-   * acknowledged it.
+   * Whether as many copies of a version were lost as replicas had acknowledged it. If so, counts
+   * {@link Exemption#LOST_COPY}.
    */
   private boolean isLost(Key key, Acknowledged one) {
     return audit.exempts(Exemption.LOST_COPY, lostDisks.copiesOf(key, one.dot()) >= one.replicas());
   }
 
   /**
-   * Applies {@link Exemption#MISSING_HISTORY} if this write, or one that it has replaced, had an
-   * abbreviated context for which no owner supplied {@code old}. Repair has to remove that version,
-   * so at rest the exemption also requires that a version that replaced it has lost a copy.
+   * Whether {@link Exemption#MISSING_HISTORY} explains why {@code old} is still visible: this
+   * write, or one that it replaced, had an abbreviated context that no owner could expand to cover
+   * {@code old}. Repair must eventually remove {@code old}, so at the end of a run the exemption
+   * also requires that a version that replaced it has lost a copy.
    */
   private boolean lacksHistory(Key key, AssignedWrite write, Dot old, boolean isAtRest) {
     Map<Dot, AssignedWrite> assigned = of(key).assigned;
@@ -400,12 +420,12 @@ final class WriteLedger {
   }
 
   /**
-   * Checks that the winner in a {@code latest} bucket had not ended before another strict write
-   * began.
+   * Checks that the winning write in a last-write-wins bucket was not acknowledged or abandoned
+   * before the strict write {@code other} began.
    */
   private void checkLatest(
       Key key, Version winner, Acknowledged other, BooleanSupplier isExempt, String subject) {
-    if (!other.isSure()) {
+    if (!other.isStrictQuorumWrite()) {
       return;
     }
     Acknowledged acknowledged = of(key).acknowledged.get(winner.dot());
@@ -413,16 +433,21 @@ final class WriteLedger {
     Supplier<String> message =
         () -> subject + " shows " + winner + " and not the later " + other.dot();
     boolean isEarlier =
-        acknowledged != null && acknowledged.isSure() && acknowledged.at() < other.asked();
+        acknowledged != null
+            && acknowledged.isStrictQuorumWrite()
+            && acknowledged.at() < other.sentNanos();
     audit.require(
         Check.LATEST_WINS,
         !isEarlier || isExempt.getAsBoolean() || isLost(key, acknowledged),
         message);
-    boolean isLate = assigned != null && assigned.goneAt < other.asked();
+    boolean isLate = assigned != null && assigned.clientGaveUpAt < other.sentNanos();
     audit.require(Check.NO_LATE_WRITE, !isLate || isExempt.getAsBoolean(), message);
   }
 
-  /** Versions of the same write that an earlier owner had made, and this one has replaced. */
+  /**
+   * Returns the versions that other owners assigned to earlier attempts of the same write, and that
+   * {@code version} has replaced.
+   */
   private static List<Dot> otherVersions(Account account, AssignedWrite version) {
     return account.assigned.entrySet().stream()
         .filter(other -> version.replaces.covers(other.getKey()))
@@ -431,22 +456,25 @@ final class WriteLedger {
         .toList();
   }
 
-  /** Dots of all versions shown or replaced by those shown. */
+  /**
+   * Returns the dots of all versions that are visible, were collected, or may legitimately have
+   * been replaced by such a version.
+   */
   private static Set<Dot> accounted(Account account, Siblings shown) {
     Set<Dot> roots = new HashSet<>(account.collected);
     shown.versions().forEach(version -> roots.add(version.dot()));
     Set<Dot> accounted = new HashSet<>(roots);
-    int before = -1; // number of the latest version that may have replaced any other
+    int before = -1; // versions with a lower number may have been overwritten
     for (Dot root : roots) {
       AssignedWrite assigned = account.assigned.get(root);
       if (assigned != null) {
         accounted.addAll(assigned.seen);
-        before = Math.max(before, assigned.takesBelow);
+        before = Math.max(before, assigned.mayReplaceBelow);
       }
     }
     for (Map.Entry<Dot, AssignedWrite> entry : account.assigned.entrySet()) {
       boolean taken = accounted.contains(entry.getKey());
-      before = taken ? Math.max(before, entry.getValue().takesBelow) : before;
+      before = taken ? Math.max(before, entry.getValue().mayReplaceBelow) : before;
     }
     for (Map.Entry<Dot, AssignedWrite> entry : account.assigned.entrySet()) {
       if (entry.getValue().number < before) {

@@ -8,8 +8,8 @@
  *
  * <p>A run is named by a {@link aitta.simulation.Schedule}: a {@link aitta.simulation.Scenario} and
  * a seed, which together determine a {@link aitta.simulation.Plan} of requests and faults. After
- * the plan, all faults heal and the cluster has to come to rest. Four lists say what the simulation
- * covers:
+ * the plan, all faults heal and the cluster must converge and become idle; it is then "at rest". A
+ * failed check is called a finding. Four enums define what the simulation covers:
  *
  * <ul>
  *   <li>{@link aitta.simulation.Scenario}: the kinds of runs.
