@@ -6,9 +6,12 @@ import java.util.List;
 import java.util.Locale;
 import java.util.regex.Pattern;
 
-/** Arguments of a command, of which its name is the first. */
+/**
+ * The arguments of a Redis command, with parsers that report bad input as Redis does. Index 0 is
+ * the command name.
+ */
 public class Arguments {
-  /** Most elements that are taken at once. */
+  /** The maximum number of elements that one command may return or scan. */
   public static final int MOST = 1 << 20;
 
   private static final Pattern INTEGER = Pattern.compile("0|-?[1-9][0-9]{0,18}");
@@ -27,7 +30,11 @@ public class Arguments {
     return arguments.size();
   }
 
-  /** An argument; it is an error if an option ends before it. */
+  /**
+   * Returns the argument at the given index.
+   *
+   * @throws RedisError a syntax error if the command has too few arguments
+   */
   public byte[] bytes(int at) {
     if (at >= size()) {
       throw new RedisError(RedisError.SYNTAX);
@@ -39,7 +46,7 @@ public class Arguments {
     return new String(bytes(at), StandardCharsets.UTF_8);
   }
 
-  /** An option in upper case. */
+  /** Returns the argument in upper case, for comparison with a keyword. */
   public String word(int at) {
     return word(bytes(at));
   }
@@ -48,7 +55,7 @@ public class Arguments {
     return new String(bytes, StandardCharsets.ISO_8859_1).toUpperCase(Locale.ROOT);
   }
 
-  /** The arguments from one on. */
+  /** Returns the arguments from the given index to the end. */
   public List<byte[]> from(int at) {
     return arguments.subList(at, size());
   }
@@ -57,7 +64,10 @@ public class Arguments {
     return integer(bytes(at), RedisError.NO_INTEGER);
   }
 
-  /** Reads an integer as Redis writes it. */
+  /**
+   * Parses a 64-bit integer in Redis's strict format, which allows no plus sign, spaces or leading
+   * zeros. Throws a {@link RedisError} with the given message for any other input.
+   */
   public static long integer(byte[] value, String error) {
     String text = value.length > 20 ? "" : new String(value, StandardCharsets.ISO_8859_1);
     if (INTEGER.matcher(text).matches()) {
@@ -71,7 +81,9 @@ public class Arguments {
   }
 
   /**
-   * Reads an integer that has a lower bound; the error is also that of an argument that is none.
+   * Parses an integer argument that has a lower bound.
+   *
+   * @param error the error message if the argument is too small or is not an integer
    */
   public long atLeast(long least, int at, String error) {
     long number = integer(bytes(at), error);
@@ -81,12 +93,12 @@ public class Arguments {
     return number;
   }
 
-  /** Reads how many elements to take, at most as many as one reply can have. */
+  /** Parses a non-negative element count and caps it at {@link #MOST}. */
   public int count(int at) {
     return (int) Math.min(MOST, atLeast(0, at, "ERR value is out of range, must be positive"));
   }
 
-  /** Error of a command that has too few arguments, or too many. */
+  /** Returns Redis's error for a command with too few or too many arguments. */
   public RedisError wrongNumber() {
     return wrongNumber(word(0));
   }
@@ -97,10 +109,10 @@ public class Arguments {
   }
 
   /**
-   * Reads the word behind the name of a command that has several of them.
+   * Returns the subcommand in upper case after checking its name and argument count.
    *
-   * @param known words with the number of all arguments, such as {@code ID:2}; negative for at
-   *     least so many
+   * @param known the valid subcommands with their arities, such as {@code "USAGE:-3 HELP:2"}. An
+   *     arity counts all arguments including the command name; -n means at least n
    */
   public String subcommand(String known) {
     String word = word(1);
@@ -118,7 +130,7 @@ public class Arguments {
         String.format("ERR unknown subcommand '%s'. Try %s HELP.", text(1), word(0)));
   }
 
-  /** Error for a known subcommand with options that it does not have. */
+  /** Returns Redis's error for a known subcommand with invalid options. */
   public RedisError invalidSubcommand() {
     return new RedisError(
         String.format(
@@ -126,7 +138,7 @@ public class Arguments {
             text(1), word(0)));
   }
 
-  /** Reads the cursor of a scan. */
+  /** Parses the cursor argument of a SCAN-family command, an unsigned 64-bit integer. */
   public long cursor(int at) {
     try {
       return Long.parseUnsignedLong(text(at));

@@ -22,20 +22,23 @@ import java.util.Locale;
 import java.util.random.RandomGenerator;
 
 /**
- * A command on data that runs now, at the leader of its keys. What it reads counts against a limit
- * of memory, as it is likely to be in the reply.
+ * One execution of a data command on the leader of its key range. Gives the command its arguments
+ * and access to the stored objects.
+ *
+ * <p>The data that the command reads counts against a memory limit, because it is likely to end up
+ * in the reply. Not thread-safe.
  */
 public final class Call extends Arguments {
   public static final byte[] NOTHING = {};
 
-  /** Bytes for an element beside its own. */
-  private static final int ELEMENT = 64;
+  /** The estimated memory overhead per reply element, in bytes. */
+  private static final int ELEMENT_OVERHEAD_BYTES = 64;
 
-  /** Largest reply: it is sent from node to node as one message. */
-  private static final long MAX_BYTES = 64L << 20;
+  /** The maximum reply size. A reply is sent between nodes as a single message. */
+  private static final long MAX_REPLY_BYTES = 64L << 20;
 
   private static final int DIGITS = 38;
-  private static final int DECIMALS = 17; // as Redis has them
+  private static final int DECIMALS = 17; // the precision of Redis's INCRBYFLOAT
 
   private final CommandRequest request;
   private final String bucket;
@@ -44,11 +47,13 @@ public final class Call extends Arguments {
   private final Cursors cursors;
   private final RunningScripts scripts;
   private final boolean hasWaited;
-  private long taken;
-  private int looked;
+  private long replyBytes;
+  private int scanned;
 
   /**
-   * @param hasWaited whether the client waits since some time
+   * Creates the execution context of one command.
+   *
+   * @param hasWaited true if the client is blocked and its command is being retried
    */
   public Call(
       List<byte[]> arguments,
@@ -69,7 +74,10 @@ public final class Call extends Arguments {
     this.hasWaited = hasWaited;
   }
 
-  /** A command that runs as a part of this one. */
+  /**
+   * Returns the context for a command that this command's script invokes. The nested command cannot
+   * block.
+   */
   public Call within(List<byte[]> other) {
     return new Call(
         other, request.asTransaction(List.of()), bucket, objects, random, cursors, scripts, false);
@@ -95,7 +103,7 @@ public final class Call extends Arguments {
     return cursors;
   }
 
-  /** Whether the client is blocked, and its command is running again. */
+  /** Returns true if the client is blocked and its command is being retried. */
   public boolean hasWaited() {
     return hasWaited;
   }
@@ -105,10 +113,11 @@ public final class Call extends Arguments {
   }
 
   /**
-   * Finds the first of some objects that is there, for a command that else waits for one of them.
-   * Where it has waited, it takes no notice of others that have their names now.
+   * Returns the first of the keys that exists, or null if none does. Blocking commands such as
+   * BLPOP use this method to choose a key.
    *
-   * @return null for none
+   * <p>A key of the wrong type is an error on the first attempt, but is skipped once the client has
+   * blocked.
    */
   public Key first(List<Key> keys, ObjectType kind) {
     for (Key key : keys) {
@@ -122,54 +131,70 @@ public final class Call extends Arguments {
   }
 
   /**
-   * Lets the client wait until one of these objects changes; then the command runs again. In
-   * transactions and scripts nobody waits.
+   * Blocks the client until one of the keys changes, and then runs the command again. This method
+   * always throws {@link NothingYetException}. Commands in transactions and scripts never block.
    *
-   * @param nothing reply if it does not wait, or not so long
+   * @param timeoutReply the reply if the command may not block or times out
    */
-  public Reply await(List<Key> keys, Reply nothing) {
-    return await(keys, nothing, arguments());
+  public Reply await(List<Key> keys, Reply timeoutReply) {
+    return await(keys, timeoutReply, arguments());
   }
 
   /**
-   * Lets the client wait, as above.
+   * Blocks the client until one of the keys changes, and then runs a rewritten command.
    *
-   * @param again the command in a form that means the same later
+   * @param retryCommand the command to retry; XREAD, for example, replaces {@code $} with the
+   *     current last id
    */
-  public Reply await(List<Key> keys, Reply nothing, List<byte[]> again) {
-    throw new NothingYetException(keys.stream().filter(Key::isStorable).toList(), nothing, again);
+  public Reply await(List<Key> keys, Reply timeoutReply, List<byte[]> retryCommand) {
+    throw new NothingYetException(
+        keys.stream().filter(Key::isStorable).toList(), timeoutReply, retryCommand);
   }
 
   public long now() {
     return objects.millis();
   }
 
-  /** Counts what is kept for the reply. Fails if that is too much. */
+  /**
+   * Charges one element of the given size to the reply's memory budget.
+   *
+   * @throws RedisError if the budget is exceeded
+   */
   public void take(long bytes) {
-    taken += bytes + ELEMENT;
-    checkReply(taken);
+    replyBytes += bytes + ELEMENT_OVERHEAD_BYTES;
+    checkReply(replyBytes);
   }
 
-  /** Refuses a reply of too many bytes. */
+  /**
+   * Throws a {@link RedisError} if a reply of this size exceeds the request's memory budget or the
+   * maximum reply size.
+   */
   public void checkReply(long bytes) {
     if (bytes > request.maxBytes()) {
       throw RedisError.noMemory(request.maxBytes());
     }
-    if (bytes > MAX_BYTES) {
+    if (bytes > MAX_REPLY_BYTES) {
       throw new RedisError(
-          "ERR a reply may have up to " + (MAX_BYTES >> 20) + " MiB; ask for a part of it");
+          "ERR a reply may have up to "
+              + (MAX_REPLY_BYTES >> 20)
+              + " MiB; request fewer elements at a time");
     }
   }
 
-  /** Counts a key or member that is looked at, as all other commands wait meanwhile. */
+  /**
+   * Counts one scanned key or member, and fails the command above {@link #MOST}. The limit exists
+   * because all other commands on the range wait for this one.
+   */
   public void look() {
-    if (++looked > MOST) {
+    if (++scanned > MOST) {
       throw new RedisError(
-          "ERR a command looks at up to " + MOST + " keys or members; SCAN and the like show all");
+          "ERR a command may examine at most "
+              + MOST
+              + " keys or members; use SCAN, HSCAN, SSCAN or ZSCAN to iterate over more");
     }
   }
 
-  /** The key that a command on one key is about. */
+  /** Returns the key of a single-key command, which is argument 1. */
   public Key key() {
     return key(1);
   }
@@ -178,21 +203,24 @@ public final class Call extends Arguments {
     return key(bytes(at));
   }
 
-  /** Returns a key. One that is empty or too long reads as absent, and cannot be written. */
+  /**
+   * Returns the key with this name in the command's bucket. A key that is empty or too long reads
+   * as absent and cannot be written.
+   */
   public Key key(byte[] name) {
     return Key.ofAnyLength(bucket, name);
   }
 
-  /** The arguments from one on as keys. */
+  /** Returns the arguments from the given index to the end as keys. */
   public List<Key> keysFrom(int at) {
     return from(at).stream().map(this::key).toList();
   }
 
   /**
-   * The keys behind an argument that says how many there are.
+   * Parses {@code numkeys key [key ...]}, where {@code numkeys} is at index {@code at}.
    *
-   * @param none error where that is not at least one
-   * @param tooFew error where there are fewer
+   * @param none the error message if {@code numkeys} is not a positive integer
+   * @param tooFew the error message if fewer keys follow than {@code numkeys} says
    */
   public List<Key> keysBehind(int at, String none, String tooFew) {
     long count = atLeast(1, at, none);
@@ -202,24 +230,30 @@ public final class Call extends Arguments {
     return arguments().subList(at + 1, at + 1 + (int) count).stream().map(this::key).toList();
   }
 
-  /** The bytes of a value; null for none. */
+  /**
+   * Returns the string stored under the key, or null if the key does not exist. Its size is charged
+   * to the reply's memory budget.
+   */
   public byte[] value(Key key) {
     byte[] value = objects.value(key);
     take(value == null ? 0 : value.length);
     return value;
   }
 
-  /** When a value ends for which no time was given, ms since 1970. */
+  /**
+   * Returns the expiry time of a value written without a TTL, in epoch milliseconds, or {@link
+   * ObjectStore#NEVER} if there is no default TTL.
+   */
   public long usualExpiry() {
     return request.ttlMillis() == 0 ? ObjectStore.NEVER : now() + request.ttlMillis();
   }
 
-  /** Sets a value for which no time was given. */
+  /** Stores a string with the default TTL, replacing any existing object. */
   public void set(Key key, byte[] value) {
     objects.setValue(key, checked(value), usualExpiry());
   }
 
-  /** Changes a value, which keeps all else; a new one ends at the usual time. */
+  /** Updates a string and keeps its TTL and other metadata. A new key gets the default TTL. */
   public void change(Key key, byte[] value) {
     if (objects.find(key) == null) {
       set(key, value);
@@ -229,10 +263,10 @@ public final class Call extends Arguments {
   }
 
   /**
-   * Has others told of a change of a key once it is decided.
+   * Records a keyspace notification, which is published once the write has committed.
    *
-   * @param kind letter of the kind of event, as {@code notify-keyspace-events} has them
-   * @param event as Redis names it
+   * @param kind the event class, as a letter of Redis's {@code notify-keyspace-events} setting
+   * @param event the event name that Redis uses
    */
   public void tell(Key key, char kind, String event) {
     if (key.isStorable()) {
@@ -245,7 +279,10 @@ public final class Call extends Arguments {
     return request.hasSeldomEvents();
   }
 
-  /** Has others told of what was removed from an object, and that it is gone if nothing is left. */
+  /**
+   * Records a keyspace notification for removed elements, followed by {@code del} if the removal
+   * emptied and therefore deleted the key.
+   */
   public void tellOfRemoval(Key key, char kind, String event) {
     tell(key, kind, event);
     if (objects.find(key) == null) {
@@ -253,12 +290,12 @@ public final class Call extends Arguments {
     }
   }
 
-  /** Name of an event that is called as the command. */
+  /** Returns the command name in lower case, as used in keyspace events and error messages. */
   public String ownName() {
     return word(0).toLowerCase(Locale.ROOT);
   }
 
-  /** Deletes an object, and has others told if there was one. */
+  /** Deletes a key. If the key existed, records a {@code del} notification and returns true. */
   public boolean delete(Key key) {
     boolean isDone = objects.delete(key);
     if (isDone) {
@@ -267,7 +304,7 @@ public final class Call extends Arguments {
     return isDone;
   }
 
-  /** Refuses a value that is too large. */
+  /** Returns the value unchanged, or throws a {@link RedisError} if it exceeds the size limit. */
   public byte[] checked(byte[] value) {
     checkSize(value.length);
     return value;
@@ -277,12 +314,12 @@ public final class Call extends Arguments {
     RedisError.checkSize(size, request.maxValueBytes());
   }
 
-  /** An argument as the name of a field that may be added. */
+  /** Returns an argument as the name of a field or member to store, after checking its size. */
   public byte[] name(int at) {
     return checked(bytes(at));
   }
 
-  /** Fields of the object that a command on one key is about. */
+  /** Returns the fields or members of the object under the command's first key. */
   public Fields fields(ObjectType kind) {
     return objects.fields(key(), kind);
   }
@@ -299,7 +336,7 @@ public final class Call extends Arguments {
     return objects.stream(key());
   }
 
-  /** Finds the type of an object as Redis names it. */
+  /** Returns the object's type as Redis's TYPE command reports it. */
   public String typeOf(StoredObject object) {
     return switch (object.kind()) {
       case VALUE -> "string";
@@ -311,12 +348,12 @@ public final class Call extends Arguments {
     };
   }
 
-  /** Reads fields for the reply. */
+  /** Reads all the fields into a list and charges them to the reply's memory budget. */
   public List<Field> read(Iterable<Field> fields) {
     return read(fields, Long.MAX_VALUE);
   }
 
-  /** Reads just their names. */
+  /** Reads only the field names and charges them to the reply's memory budget. */
   public List<byte[]> names(Iterable<Field> fields) {
     List<byte[]> names = new ArrayList<>();
     for (Field field : fields) {
@@ -340,7 +377,10 @@ public final class Call extends Arguments {
     return read;
   }
 
-  /** Reads a decimal number of up to 40 characters. */
+  /**
+   * Parses a decimal number of up to 40 characters. Throws a {@link RedisError} with the given
+   * message for any other input.
+   */
   public static BigDecimal decimal(byte[] text, String error) {
     if (text.length <= DIGITS + 2) {
       try {
@@ -355,22 +395,22 @@ public final class Call extends Arguments {
     throw new RedisError(error);
   }
 
-  /** Adds to a decimal number, and rounds to 17 decimals. */
+  /** Adds two decimal numbers and rounds the sum to 17 decimal places. */
   public static BigDecimal sum(BigDecimal before, BigDecimal number) {
     BigDecimal sum = before.add(number).round(new MathContext(DIGITS));
     return sum.scale() > DECIMALS ? sum.setScale(DECIMALS, RoundingMode.HALF_EVEN) : sum;
   }
 
-  /** Whether an option names a time. */
+  /** Returns true if the option, given in upper case, sets an expiry time. */
   public static boolean isTime(String option) {
     return List.of("EX", "PX", "EXAT", "PXAT").contains(option);
   }
 
   /**
-   * Reads the time at which a value will end.
+   * Parses the argument of an expiry option, which must be positive.
    *
-   * @param unit {@code EX} or {@code PX} from now on, {@code EXAT} or {@code PXAT} since 1970
-   * @return ms since 1970
+   * @param unit {@code EX} or {@code PX} for a TTL, {@code EXAT} or {@code PXAT} for a Unix time
+   * @return the expiry time in epoch milliseconds
    */
   public long expiry(String unit, int at) {
     if (integer(at) <= 0) {
@@ -379,7 +419,10 @@ public final class Call extends Arguments {
     return time(unit, at);
   }
 
-  /** Reads a time that may have passed; at least 1 ms since 1970. */
+  /**
+   * Parses an expiry time like {@link #expiry}, but also accepts zero and negative arguments.
+   * Returns epoch milliseconds, at least 1.
+   */
   public long time(String unit, int at) {
     try {
       long millis = Math.multiplyExact(integer(at), unit.startsWith("EX") ? 1000 : 1);

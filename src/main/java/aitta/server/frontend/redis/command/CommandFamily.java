@@ -2,11 +2,11 @@ package aitta.server.frontend.redis.command;
 
 import java.util.Locale;
 
-/** Commands that metrics count together. */
+/** The groups by which the metrics count Redis commands. */
 public enum CommandFamily {
-  /** About the connection, the server and the cluster. */
+  /** Connection, server and cluster commands. */
   CONNECTION,
-  /** About objects of any type. */
+  /** Commands that apply to keys of any type, such as DEL and EXPIRE. */
   KEY,
   STRING,
   LIST,
@@ -14,9 +14,9 @@ public enum CommandFamily {
   SET,
   SORTED_SET,
   STREAM,
-  /** About those who publish and listen. */
+  /** Publish/subscribe commands. */
   CHANNEL,
-  /** Unknown or refused by name. */
+  /** Unknown and unsupported commands. */
   OTHER;
 
   private final String label = name().toLowerCase(Locale.ROOT);

@@ -6,17 +6,17 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Commands on their way to the leader of their keys, with all that it has to know of the node that
- * sends them.
+ * Redis commands that a node forwards to the leader of their key range, together with the sender's
+ * settings that the leader needs to execute them.
  *
- * @param protocol version of the protocol in which it replies
- * @param ttlMillis time to live of values for which none is given; 0 for ever
- * @param maxValueBytes largest value
- * @param maxBytes what the replies may take in memory
+ * @param protocol the RESP version in which to encode the replies
+ * @param ttlMillis the default TTL for values written without one; 0 means no expiry
+ * @param maxValueBytes the maximum size of a value
+ * @param maxBytes the memory budget for the replies
  * @param isTransaction whether the commands run atomically, with an array for all their replies.
  *     Otherwise they are a pipeline, of which the leader runs a prefix
- * @param watched keys that must not have changed since; else nothing is done
- * @param hasSeldomEvents whether somebody wants to be told of keys that are new or were not found
+ * @param watched the keys under WATCH; if any has changed, no command is executed
+ * @param hasSeldomEvents whether the keyspace events {@code keymiss} and {@code new} are enabled
  */
 public record CommandRequest(
     int protocol,
@@ -30,19 +30,20 @@ public record CommandRequest(
   private static final int FORMAT = 1;
 
   /**
-   * A key with its last change.
+   * A key under WATCH.
    *
-   * @param change 0 where there was no object
+   * @param change the number of the key's last change at the time of WATCH; 0 if the key did not
+   *     exist
    */
   public record Watched(byte[] key, long change) {}
 
-  /** Copies this as a transaction. */
+  /** Returns a copy that runs as a transaction with the given watched keys. */
   public CommandRequest asTransaction(List<Watched> seen) {
     return new CommandRequest(
         protocol, ttlMillis, maxValueBytes, maxBytes, true, seen, commands, hasSeldomEvents);
   }
 
-  /** Copies this with one other command. */
+  /** Returns a copy that holds only the given command. */
   public CommandRequest with(List<byte[]> command) {
     return new CommandRequest(
         protocol,

@@ -20,34 +20,39 @@ public final class CommandTable {
     return Collections.unmodifiableMap(byName);
   }
 
-  /** Adds a command that reads one key. */
-  public void read(String name, int arity, Work work) {
-    read(name, arity, Keys.ONE, work);
+  /** Registers a read-only command whose first argument is its only key. */
+  public void read(String name, int arity, Work handler) {
+    read(name, arity, Keys.ONE, handler);
   }
 
-  public void read(String name, int arity, Keys keys, Work work) {
-    add(name, arity, true, keys, work);
+  public void read(String name, int arity, Keys keys, Work handler) {
+    add(name, arity, true, keys, handler);
   }
 
-  /** Adds a command that changes one key. */
-  public void write(String name, int arity, Work work) {
-    write(name, arity, Keys.ONE, work);
+  /** Registers a write command whose first argument is its only key. */
+  public void write(String name, int arity, Work handler) {
+    write(name, arity, Keys.ONE, handler);
   }
 
-  public void write(String name, int arity, Keys keys, Work work) {
-    add(name, arity, false, keys, work);
+  public void write(String name, int arity, Keys keys, Work handler) {
+    add(name, arity, false, keys, handler);
   }
 
-  private void add(String name, int arity, boolean isRead, Keys keys, Work work) {
-    add(name, arity, isRead, keys, Patience.NONE, work);
+  private void add(String name, int arity, boolean isRead, Keys keys, Work handler) {
+    add(name, arity, isRead, keys, Patience.NONE, handler);
   }
 
-  /** Adds a command whose client may wait, see {@link Call#await}. */
-  public void add(String name, int arity, boolean isRead, Keys keys, Patience patience, Work work) {
-    byName.put(name, new DataCommand(name, arity, isRead, keys, familyOf(name), patience, work));
+  /** Registers a command that may block its client; see {@link Call#await}. */
+  public void add(
+      String name, int arity, boolean isRead, Keys keys, Patience blockTimeout, Work handler) {
+    byName.put(
+        name, new DataCommand(name, arity, isRead, keys, familyOf(name), blockTimeout, handler));
   }
 
-  /** Some commands of several families are made by the same class. */
+  /**
+   * Returns the family of a command. Some hash and set commands, such as HSCAN and SUNION, are
+   * registered with their sorted-set counterparts and are recognized by their first letter.
+   */
   private CommandFamily familyOf(String name) {
     boolean isMixed = family == CommandFamily.SORTED_SET;
     return switch (isMixed ? name.charAt(0) : ' ') {

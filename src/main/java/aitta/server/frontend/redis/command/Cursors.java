@@ -10,48 +10,54 @@ import java.util.Map;
 import java.util.function.Function;
 
 /**
- * Cursors of scans. A cursor is a hash of the next name, by which any leader finds it. This node
- * remembers the newest, which spares the search. Where the name is gone and nobody remembers it,
- * the scan begins anew, so that it misses nothing. Safe for use by many threads.
+ * Maps the numeric cursors of SCAN, HSCAN, SSCAN and ZSCAN to positions.
+ *
+ * <p>A cursor is a hash of the next name to return, so any leader can find the position by
+ * searching for that name. This node caches recent cursors to avoid the search. If the cursor is
+ * not cached and the search fails, for example because the name was deleted, the scan restarts from
+ * the beginning and so misses nothing. This class is thread-safe.
  */
 public final class Cursors {
-  /** Cursors in memory; some 5 MB with the longest names. */
+  /** The maximum number of cached cursors, which take about 5 MB with the longest names. */
   private static final int MOST = 4096;
 
-  /** Some clients take no numbers of more than 53 bits, and a cluster needs some for the range. */
+  /**
+   * The width of a cursor. Some clients handle only 53-bit integers, and cluster mode needs the
+   * remaining bits for the key range.
+   */
   public static final int BITS = 39;
 
   private final Map<Long, byte[]> names = BoundedMap.ofLastAdded(MOST);
 
   /**
-   * Returns a cursor that goes on at a name.
+   * Returns a cursor that resumes the scan at the given name, and caches it.
    *
-   * @param of the object whose fields are scanned; null for the keys of a bucket
+   * @param owner the object whose fields are scanned; null when scanning the keys of a bucket
    */
-  public long at(String bucket, Key of, byte[] name) {
-    long cursor = cursorOf(bucket, of, name);
+  public long at(String bucket, Key owner, byte[] name) {
+    long cursor = cursorOf(bucket, owner, name);
     synchronized (names) {
-      names.remove(cursor); // so that it is the newest
+      names.remove(cursor); // reinserting the cursor makes it the last to be evicted
       names.put(cursor, name);
     }
     return cursor;
   }
 
-  private static long cursorOf(String bucket, Key of, byte[] name) {
+  private static long cursorOf(String bucket, Key owner, byte[] name) {
     MessageDigest digest = Md5.start();
     digest.update(bucket.getBytes(StandardCharsets.US_ASCII));
-    if (of != null) {
+    if (owner != null) {
       digest.update((byte) 0);
-      digest.update(of.name());
+      digest.update(owner.name());
     }
     digest.update((byte) 0);
     long hash = ByteBuffer.wrap(digest.digest(name)).getLong();
     return Math.max(1, hash >>> Long.SIZE - BITS);
   }
 
-  /** Finds the name at which a scan goes on; no bytes for its start. */
+  /** Returns the name at which a scan resumes, or an empty array to scan from the beginning. */
   public <T> byte[] find(
-      long cursor, String bucket, Key of, Iterable<T> all, Function<T, byte[]> nameOf) {
+      long cursor, String bucket, Key owner, Iterable<T> all, Function<T, byte[]> nameOf) {
     if (cursor == 0) {
       return Call.NOTHING;
     }
@@ -61,12 +67,12 @@ public final class Cursors {
         return known;
       }
     }
-    int left = Arguments.MOST; // as all other commands wait meanwhile
+    int left = Arguments.MOST; // bounded, because other commands wait for this search
     for (T one : all) {
       if (left-- == 0) {
         break;
       }
-      if (cursorOf(bucket, of, nameOf.apply(one)) == cursor) {
+      if (cursorOf(bucket, owner, nameOf.apply(one)) == cursor) {
         return nameOf.apply(one);
       }
     }

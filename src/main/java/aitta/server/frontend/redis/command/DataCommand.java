@@ -4,12 +4,12 @@ import aitta.server.frontend.redis.protocol.Reply;
 import java.util.List;
 
 /**
- * A command on data.
+ * The definition of a Redis command that reads or writes stored data.
  *
- * @param name in upper case
- * @param arity number of its arguments, the name included; negative for at least so many
- * @param isRead whether it changes nothing
- * @param patience how long its client waits where there is nothing
+ * @param name the command name in upper case
+ * @param arity the number of arguments including the name; -n means at least n
+ * @param isRead whether the command is read-only
+ * @param patience extracts the timeout of a blocking command from its arguments
  */
 public record DataCommand(
     String name,
@@ -20,15 +20,15 @@ public record DataCommand(
     Patience patience,
     Work work) {
   /**
-   * What a command does. Throws a {@link aitta.server.frontend.redis.protocol.RedisError} if that
-   * fails; all is undone then.
+   * The implementation of a command. If it throws a {@link
+   * aitta.server.frontend.redis.protocol.RedisError}, all its changes are rolled back.
    */
   @FunctionalInterface
   public interface Work {
     Reply run(Call call);
   }
 
-  /** Finds all keys that it is about. */
+  /** Returns the arguments that are keys. */
   public List<byte[]> keysOf(List<byte[]> arguments) {
     return keys.of(arguments);
   }

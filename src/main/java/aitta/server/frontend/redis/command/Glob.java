@@ -6,34 +6,39 @@ import java.util.Arrays;
 import java.util.BitSet;
 
 /**
- * Pattern for names: {@code *} is any bytes, {@code ?} any byte, {@code [a-c]} one of these, {@code
- * [^a]} any other, and a backslash takes the next byte as it is.
+ * A Redis glob pattern, as used by KEYS and SCAN. {@code *} matches any sequence of bytes, {@code
+ * ?} any one byte, {@code [a-c]} one byte of a class, and {@code [^a]} one byte outside it. A
+ * backslash escapes the next byte.
  *
- * <p>An element takes one byte. While a name is read, a set of bits says how many elements the
- * bytes so far may have used up: so each byte costs the same few steps, whatever the pattern.
+ * <p>Matching simulates an NFA with bit operations (the shift-and algorithm). Each pattern element
+ * other than a star consumes one byte, and bit i of the state is set if the input so far can match
+ * the first i elements. The cost per input byte is therefore bounded for any pattern.
  */
 public final class Glob {
   static final Glob ALL = new Glob(new byte[] {'*'});
 
-  /** Elements that get a bit. A longer pattern can only match a long field, by backtracking. */
-  private static final int MOST = Key.MAX_NAME_BYTES + 1;
+  /**
+   * The maximum number of pattern elements in the bit-parallel matcher. A longer pattern cannot
+   * match a key, only a long field name, and is matched by backtracking.
+   */
+  private static final int MAX_ELEMENTS = Key.MAX_NAME_BYTES + 1;
 
-  /** Steps that backtracking may take for each byte of the name and the pattern. */
+  /** The step limit for backtracking, per byte of the name and the pattern. */
   private static final int MAX_STEPS_PER_BYTE = 32;
 
   private final byte[] pattern;
-  private final int words; // of 64 bits
-  private final long[] stars; // before which elements there is one
-  private final long[] takers; // for each byte, the elements that take it
+  private final int words; // the number of 64-bit words in each bit set
+  private final long[] stars; // bit i is set if a star precedes element i
+  private final long[] matchersByByte; // for each byte value, the elements that match it
   private int size;
 
   public Glob(byte[] pattern) {
     this.pattern = pattern;
-    words = Math.min(pattern.length, MOST) / Long.SIZE + 1;
+    words = Math.min(pattern.length, MAX_ELEMENTS) / Long.SIZE + 1;
     stars = new long[words];
-    takers = new long[256 * words];
+    matchersByByte = new long[256 * words];
     int at = 0;
-    while (at < pattern.length && size < MOST) {
+    while (at < pattern.length && size < MAX_ELEMENTS) {
       if (pattern[at] == '*') {
         stars[size / Long.SIZE] |= 1L << size;
         at++;
@@ -41,14 +46,17 @@ public final class Glob {
         BitSet taken = new BitSet(256);
         at = read(at, taken);
         for (int b = taken.nextSetBit(0); b >= 0; b = taken.nextSetBit(b + 1)) {
-          takers[b * words + size / Long.SIZE] |= 1L << size;
+          matchersByByte[b * words + size / Long.SIZE] |= 1L << size;
         }
         size++;
       }
     }
   }
 
-  /** Reads an element with the bytes that it takes, and returns where the next one begins. */
+  /**
+   * Parses the pattern element at index {@code at} and adds the byte values that it matches to
+   * {@code taken}. Returns the index of the next element.
+   */
   private int read(int at, BitSet taken) {
     if (pattern[at] == '?') {
       taken.set(0, 256);
@@ -82,7 +90,7 @@ public final class Glob {
     return Math.min(at + 1, pattern.length);
   }
 
-  /** Bytes with which all names begin that match, at most as many as names have. */
+  /** Returns the literal prefix that all matching names share, cut to the maximum key length. */
   public byte[] prefix() {
     int length = 0;
     while (length < Math.min(pattern.length, Key.MAX_NAME_BYTES)
@@ -92,10 +100,14 @@ public final class Glob {
     return Arrays.copyOf(pattern, length);
   }
 
-  /** Whether a name matches. */
+  /**
+   * Returns true if the pattern matches the whole name.
+   *
+   * @throws RedisError if a very long pattern exceeds the step limit for backtracking
+   */
   public boolean matches(byte[] name) {
-    if (size == MOST) {
-      return name.length >= MOST && matchesByBacktracking(name);
+    if (size == MAX_ELEMENTS) {
+      return name.length >= MAX_ELEMENTS && matchesByBacktracking(name);
     }
     long[] used = new long[words];
     used[0] = 1;
@@ -103,7 +115,7 @@ public final class Glob {
       int first = (b & 0xff) * words;
       long carry = 0;
       for (int i = 0; i < words; i++) {
-        long taking = used[i] & takers[first + i];
+        long taking = used[i] & matchersByByte[first + i];
         used[i] = used[i] & stars[i] | taking << 1 | carry;
         carry = taking >>> Long.SIZE - 1;
       }
@@ -117,7 +129,7 @@ public final class Glob {
     BitSet taken = new BitSet(256);
     int at = 0;
     int afterStar = -1;
-    int starEnd = 0; // in the name
+    int starEnd = 0; // the index in the name after the bytes that the last star consumed
     for (int i = 0; i < name.length || at < pattern.length; ) {
       if (at < pattern.length && pattern[at] == '*') {
         afterStar = ++at;
@@ -130,7 +142,7 @@ public final class Glob {
       if (stepsLeft < 0) {
         throw new RedisError(
             "ERR the pattern is too expensive to match; use one of at most "
-                + (MOST - 1)
+                + (MAX_ELEMENTS - 1)
                 + " bytes");
       } else if (i < name.length && taken.get(name[i] & 0xff)) {
         at = next;

@@ -5,14 +5,16 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Places of keys among the arguments.
+ * Describes which arguments of a command are keys, like the first key, last key and step that
+ * Redis's {@code COMMAND} reports.
  *
- * @param first 0 where there are none
- * @param last negative if counted from the end
- * @param counted place of an argument that says how many further keys follow it; 0 for none,
- *     negative for the place of a key that {@code COMMAND} does not tell
- * @param option one whose value is a key that {@code COMMAND} does not tell; empty for none
- * @param isHalf whether all up to half of what follows the option are keys
+ * @param first the index of the first key; 0 if no key has a fixed position
+ * @param last the index of the last key; a negative index counts from the end
+ * @param counted the index of a {@code numkeys} argument that further keys follow, or 0 if there is
+ *     none; -n means that argument n is a key that {@code COMMAND} does not report
+ * @param option an option whose value is a key, such as SORT's {@code STORE}; empty if there is
+ *     none
+ * @param isHalf whether the first half of the arguments after {@code option} are keys, as in XREAD
  */
 public record Keys(int first, int last, int step, int counted, String option, boolean isHalf) {
   public static final Keys NONE = new Keys(0, 0, 0);
@@ -26,27 +28,36 @@ public record Keys(int first, int last, int step, int counted, String option, bo
     this(first, last, step, 0, "", false);
   }
 
-  /** Copies this with further keys. */
+  /**
+   * Returns a copy that also covers the keys after the {@code numkeys} argument at index {@code
+   * at}. A negative value -n adds the single key at index n instead.
+   */
   public Keys andCounted(int at) {
     return new Keys(first, last, step, at, option, isHalf);
   }
 
-  /** Copies this with a key behind an option. */
+  /** Returns a copy that also treats the value of the given option as a key. */
   public Keys andBehind(String word) {
     return new Keys(first, last, step, counted, word, false);
   }
 
-  /** Copies this with keys behind an option, and as many other arguments behind these. */
+  /**
+   * Returns a copy that also treats the first half of the arguments after the given option as keys,
+   * as in {@code STREAMS key1 key2 id1 id2}.
+   */
   public Keys andHalfBehind(String word) {
     return new Keys(first, last, step, counted, word, true);
   }
 
-  /** Whether {@code first}, {@code last} and {@code step} name all of them. */
+  /** Returns true if {@code first}, {@code last} and {@code step} describe all the keys. */
   public boolean haveFixedPositions() {
     return counted == 0 && option.isEmpty();
   }
 
-  /** Finds the keys. Those that are missing are left out: the command will tell. */
+  /**
+   * Extracts the keys from a command. Missing arguments are skipped here; the command reports them
+   * when it runs.
+   */
   public List<byte[]> of(List<byte[]> arguments) {
     List<byte[]> keys = new ArrayList<>();
     int end = last < 0 ? arguments.size() + last : last;

@@ -4,7 +4,9 @@ import aitta.core.model.Key;
 import aitta.server.frontend.redis.protocol.Reply;
 import java.util.List;
 
-/** Ends a command that waits until there is something for it. */
+/**
+ * Signals that a blocking command, such as BLPOP, found no data and must wait for a key to change.
+ */
 public final class NothingYetException extends RuntimeException {
 
   private final List<Key> keys;
@@ -12,12 +14,14 @@ public final class NothingYetException extends RuntimeException {
   private final List<byte[]> again;
 
   /**
-   * @param keys objects of which one has to change before
-   * @param nothing reply for a client that does not wait
-   * @param again the command as it is to be repeated
+   * Creates the exception without a stack trace, because it is used for control flow.
+   *
+   * @param keys the keys whose change triggers a retry
+   * @param nothing the reply if the command may not block or times out
+   * @param again the command to retry
    */
   NothingYetException(List<Key> keys, Reply nothing, List<byte[]> again) {
-    super("there is nothing yet", null, false, false);
+    super("the command must block until one of its keys changes", null, false, false);
     this.keys = keys;
     this.nothing = nothing;
     this.again = again;

@@ -5,17 +5,19 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Options of a command: words in any case, some followed by values.
+ * The parsed options of a command: case-insensitive keywords, some of which are followed by values.
  *
- * @param places where each option's first value is, or would be
+ * @param places for each option that is present, the index of the argument after its keyword
  */
 public record Options(Map<String, Integer> places) {
   public static final Options NONE = new Options(Map.of());
 
   /**
-   * Reads all arguments from one on. Each option may be given once.
+   * Parses the arguments from index {@code from} to the end as options. An unknown or repeated
+   * option is a syntax error.
    *
-   * @param known such as {@code REV LIMIT:2}, where {@code LIMIT} has two values
+   * @param known the valid options, such as {@code "REV LIMIT:2"}, where {@code LIMIT} takes two
+   *     values
    */
   public static Options of(Arguments call, int from, String known) {
     Map<String, Integer> places = new HashMap<>();
@@ -40,7 +42,7 @@ public record Options(Map<String, Integer> places) {
     throw new RedisError(RedisError.SYNTAX);
   }
 
-  /** Adds options that a command has by its name. */
+  /** Returns a copy with the options that the command name implies, such as REV for ZREVRANGE. */
   public Options and(String... implied) {
     Map<String, Integer> all = new HashMap<>(places);
     for (String option : implied) {
@@ -53,7 +55,7 @@ public record Options(Map<String, Integer> places) {
     return places.containsKey(name);
   }
 
-  /** Place of an option's first value. */
+  /** Returns the argument index of the option's first value. The option must be present. */
   public int at(String name) {
     return places.get(name);
   }

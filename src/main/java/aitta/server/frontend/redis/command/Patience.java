@@ -5,30 +5,30 @@ import aitta.server.frontend.redis.protocol.RedisError;
 import java.math.BigDecimal;
 import java.math.RoundingMode;
 
-/** Time that a client gives for waiting in a command. */
+/** Extracts the timeout of a blocking command, such as BLPOP, from its arguments. */
 @FunctionalInterface
 public interface Patience {
-  /** That of commands that answer at once. */
+  /** The timeout of commands that never block. */
   Patience NONE = command -> 0;
 
   /**
-   * Reads the time.
+   * Returns the timeout in milliseconds: 0 to reply immediately, or {@link Waiter#FOR_EVER} to
+   * block indefinitely.
    *
-   * @return ms; 0 to answer at once, {@link Waiter#FOR_EVER} for no end
-   * @throws RedisError if it is none
+   * @throws RedisError if the argument is not a valid timeout
    */
   long millis(Arguments command);
 
   /**
-   * Time in seconds, 0 for no end.
+   * Returns a parser for a timeout argument in seconds, where 0 means to block indefinitely.
    *
-   * @param at place of the argument; negative if counted from the end
+   * @param at the index of the argument; a negative index counts from the end
    */
   static Patience secondsAt(int at) {
     return command -> {
-      int place = at < 0 ? command.size() + at : at;
+      int index = at < 0 ? command.size() + at : at;
       BigDecimal seconds =
-          Call.decimal(command.bytes(place), "ERR timeout is not a float or out of range");
+          Call.decimal(command.bytes(index), "ERR timeout is not a float or out of range");
       if (seconds.signum() < 0) {
         throw new RedisError("ERR timeout is negative");
       }

@@ -13,13 +13,13 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
 
 /**
- * Scripts of one request, with the time that they have together. Others may stop them. Safe for use
- * by many threads.
+ * Runs the Lua scripts of one request under a shared time limit. Other threads can abort the
+ * scripts, for example for {@code SCRIPT KILL}. This class is thread-safe.
  */
 public final class RunningScripts implements RequestExecutor.Aside {
   public static final String NOT_BUSY = "NOTBUSY No scripts in execution right now.";
 
-  /** Size of an encoded {@code SCRIPT KILL}, at most. */
+  /** An upper bound on the size of an encoded {@code SCRIPT KILL} request. */
   private static final int MAX_KILL_BYTES = 256;
 
   private enum State {
@@ -27,28 +27,31 @@ public final class RunningScripts implements RequestExecutor.Aside {
     READING,
     WRITING,
     KILLED,
-    UNWANTED
+    CANCELLED
   }
 
   private final ScriptRunner runner;
-  private final Duration longest;
-  private final boolean isLast;
+  private final Duration timeLimit;
+  private final boolean isFinalAttempt;
   private final AtomicReference<State> state = new AtomicReference<>(State.WAITING);
-  private long begunNanos; // of the thread that runs them
+  private long startNanos; // accessed only by the thread that runs the scripts
 
   /**
-   * @param longest time for all of them
-   * @param isLast whether it is an error if they take longer; else the request runs again
+   * Creates the tracker for one attempt to run a request.
+   *
+   * @param timeLimit the time limit for all scripts of the request together
+   * @param isFinalAttempt true if exceeding the limit is an error; false if the request is then
+   *     retried with a longer limit
    */
-  public RunningScripts(ScriptRunner runner, Duration longest, boolean isLast) {
+  public RunningScripts(ScriptRunner runner, Duration timeLimit, boolean isFinalAttempt) {
     this.runner = runner;
-    this.longest = longest;
-    this.isLast = isLast;
+    this.timeLimit = timeLimit;
+    this.isFinalAttempt = isFinalAttempt;
   }
 
-  /** Begins to count the time. */
+  /** Starts the clock for the time limit. */
   public RunningScripts begin() {
-    begunNanos = System.nanoTime();
+    startNanos = System.nanoTime();
     state.compareAndSet(State.WAITING, State.READING);
     return this;
   }
@@ -58,7 +61,7 @@ public final class RunningScripts implements RequestExecutor.Aside {
     return runner.run(text, keys, arguments, host, this::check);
   }
 
-  /** Notes that something is about to change: from now on a client can't stop them. */
+  /** Records that a script is about to write. From then on, {@code SCRIPT KILL} is refused. */
   public void write() {
     if (!state.compareAndSet(State.READING, State.WRITING)) {
       check();
@@ -67,8 +70,8 @@ public final class RunningScripts implements RequestExecutor.Aside {
 
   private void check() {
     State now = state.get();
-    boolean isLate = System.nanoTime() - begunNanos > longest.toNanos();
-    if (now == State.UNWANTED || isLate && !isLast) {
+    boolean isLate = System.nanoTime() - startNanos > timeLimit.toNanos();
+    if (now == State.CANCELLED || isLate && !isFinalAttempt) {
       throw new TakesLongException();
     }
     if (now == State.KILLED) {
@@ -76,12 +79,12 @@ public final class RunningScripts implements RequestExecutor.Aside {
     }
     if (isLate) {
       throw new RedisError(
-          "ERR the script has run for more than " + longest.toMillis() + " ms; nothing was done");
+          "ERR the script has run for more than " + timeLimit.toMillis() + " ms; nothing was done");
     }
   }
 
   public boolean isUnwanted() {
-    return state.get() == State.UNWANTED;
+    return state.get() == State.CANCELLED;
   }
 
   @Override
@@ -91,10 +94,13 @@ public final class RunningScripts implements RequestExecutor.Aside {
 
   @Override
   public void stop() {
-    state.set(State.UNWANTED);
+    state.set(State.CANCELLED);
   }
 
-  /** Answers {@code SCRIPT KILL}. */
+  /**
+   * Handles a {@code SCRIPT KILL} that arrives while the scripts run. Returns null for any other
+   * request.
+   */
   @Override
   public Outcome answer(Request other) {
     if (!(other instanceof Request.RunCommands run)
@@ -108,9 +114,9 @@ public final class RunningScripts implements RequestExecutor.Aside {
     RespWriter out = new RespWriter();
     if (now == State.WRITING) {
       out.error(
-          "UNKILLABLE Sorry the script already executed write commands against the dataset. It ends"
-              + " by itself, after "
-              + longest.toSeconds()
+          "UNKILLABLE Sorry the script already executed write commands against the dataset. It will"
+              + " finish or time out after "
+              + timeLimit.toSeconds()
               + " s at the latest.");
     } else {
       out.simple("OK");

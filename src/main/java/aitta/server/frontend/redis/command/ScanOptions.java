@@ -5,26 +5,29 @@ import aitta.server.frontend.redis.protocol.Reply;
 import java.util.List;
 
 /**
- * Options of a scan.
+ * The options of SCAN, HSCAN, SSCAN and ZSCAN.
  *
- * @param count number that is looked at in one step
- * @param type of the keys; null for any
- * @param isBare whether only names are wanted
+ * @param count the number of elements to examine in one call
+ * @param type the key type to filter by; null for all types
+ * @param isBare whether to return only names (NOVALUES or NOSCORES)
  */
 public record ScanOptions(Glob pattern, int count, String type, boolean isBare) {
-  /** Least number that is looked at in one step: more steps would cost more. */
-  private static final int LEAST = 1000;
+  /**
+   * The lower bound for COUNT. Smaller pages would make a scan slower through extra round trips.
+   */
+  private static final int MIN_COUNT = 1000;
 
-  private static final int MOST = 10_000;
+  private static final int MAX_COUNT = 10_000;
 
   /**
-   * Reads the options.
+   * Parses the options that start at index {@code from}.
    *
-   * @param own the option that this scan has beside those of all; null for none
+   * @param extraOption the option that this command accepts in addition to MATCH and COUNT; null if
+   *     there is none
    */
-  public static ScanOptions of(Call call, int from, String own) {
+  public static ScanOptions of(Call call, int from, String extraOption) {
     Glob pattern = Glob.ALL;
-    long count = LEAST;
+    long count = MIN_COUNT;
     String type = null;
     boolean isBare = false;
     for (int i = from; i < call.size(); i++) {
@@ -33,7 +36,7 @@ public record ScanOptions(Glob pattern, int count, String type, boolean isBare) 
         pattern = new Glob(call.bytes(++i));
       } else if (word.equals("COUNT")) {
         count = call.integer(++i);
-      } else if (!word.equals(own)) {
+      } else if (!word.equals(extraOption)) {
         throw new RedisError(RedisError.SYNTAX);
       } else if (word.equals("TYPE")) {
         type = call.text(++i);
@@ -44,7 +47,8 @@ public record ScanOptions(Glob pattern, int count, String type, boolean isBare) 
     if (count < 1) {
       throw new RedisError(RedisError.SYNTAX);
     }
-    return new ScanOptions(pattern, (int) Math.min(MOST, Math.max(LEAST, count)), type, isBare);
+    return new ScanOptions(
+        pattern, (int) Math.min(MAX_COUNT, Math.max(MIN_COUNT, count)), type, isBare);
   }
 
   public static Reply step(long cursor, List<Reply> found) {

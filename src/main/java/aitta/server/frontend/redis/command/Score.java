@@ -11,12 +11,12 @@ import java.nio.charset.StandardCharsets;
 import java.util.Locale;
 import java.util.regex.Pattern;
 
-/** Scores of sorted sets, which are doubles. */
+/** Parses and formats the scores of sorted sets, which are doubles, as Redis does. */
 public final class Score {
-  /** Up to here integers have a double each, and are written as such. */
-  private static final double INTEGERS = 1L << 52;
+  /** Whole scores below this magnitude are exact as doubles and are formatted as integers. */
+  private static final double MAX_EXACT_INTEGER = 1L << 52;
 
-  /** Characters of a number. Any double fits. */
+  /** The maximum length of a score's text, which is enough for any double. */
   private static final int MAX_LENGTH = 2000;
 
   private static final Pattern NUMBER =
@@ -29,9 +29,9 @@ public final class Score {
   }
 
   /**
-   * Reads a number, or an infinite one.
+   * Parses a decimal number or an infinity such as {@code -inf}.
    *
-   * @param error of anything else
+   * @param error the error message for any other input, including NaN
    */
   public static double parse(byte[] text, String error) {
     String number = text.length > MAX_LENGTH ? "" : new String(text, StandardCharsets.ISO_8859_1);
@@ -52,22 +52,22 @@ public final class Score {
     }
   }
 
-  /** Score of a member. */
+  /** Decodes the score of a stored sorted-set member. */
   public static double of(Field member) {
     return StoredSortedSet.scoreOf(member.value());
   }
 
-  /** Replies with a score; null for none. */
+  /** Returns the score as a reply, or the nil reply if the score is null. */
   public static Reply reply(Double score) {
     return score == null ? Reply.NIL : out -> out.decimal(shown(score));
   }
 
-  /** Writes a score as Redis does: the fewest digits that name it. */
+  /** Formats a score as Redis does, with the fewest digits that parse back to the same double. */
   public static String shown(double score) {
     if (Double.isInfinite(score)) {
       return score > 0 ? "inf" : "-inf";
     }
-    if (score == Math.rint(score) && Math.abs(score) < INTEGERS) {
+    if (score == Math.rint(score) && Math.abs(score) < MAX_EXACT_INTEGER) {
       return score == 0 && 1 / score < 0 ? "-0" : Long.toString((long) score);
     }
     BigDecimal number = shortest(score);
@@ -80,7 +80,10 @@ public final class Score {
     return isPlain ? number.toPlainString() : withExponent(number, exponent);
   }
 
-  /** Java 17 writes some doubles with a digit too many. */
+  /**
+   * Returns the shortest decimal form of the score. In Java 17, {@code Double.toString} sometimes
+   * emits one digit more than necessary.
+   */
   private static BigDecimal shortest(double score) {
     BigDecimal number = new BigDecimal(Double.toString(score)).stripTrailingZeros();
     if (number.precision() > 1) {

@@ -3,23 +3,25 @@ package aitta.server.frontend.redis.command;
 import aitta.server.frontend.redis.protocol.Reply;
 import java.util.List;
 
-/** Runs scripts of clients, at the leader of their keys. Safe for use by many threads. */
+/** Runs clients' scripts on the leader of their key range. Implementations are thread-safe. */
 public interface ScriptRunner {
-  /** What a script can have done. */
+  /** The callback through which a script executes Redis commands. */
   interface Host {
     /**
-     * Runs a command, and returns its reply or error.
+     * Executes a command and returns its RESP-encoded reply, which may be an error.
      *
-     * @param protocol version of the protocol for the reply
+     * @param protocol the RESP version of the reply
      */
     byte[] run(List<byte[]> command, int protocol);
   }
 
   /**
-   * Runs a script. What it has changed stays if it ends with an error of its own.
+   * Runs a script. If the script itself raises an error, its earlier writes are kept, as in Redis.
    *
-   * @param check called often; ends the script by whatever it throws, so that all is undone
-   * @throws aitta.server.frontend.redis.protocol.RedisError if the script needs too much
+   * @param check called frequently; an exception that it throws aborts the script and propagates to
+   *     the caller, which rolls back the writes
+   * @throws aitta.server.frontend.redis.protocol.RedisError if the script exceeds its memory or
+   *     stack limit
    */
   Reply run(byte[] text, List<byte[]> keys, List<byte[]> arguments, Host host, Runnable check);
 }

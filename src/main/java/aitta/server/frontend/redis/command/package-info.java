@@ -1,19 +1,20 @@
 /**
- * The commands of Redis on data, each a function of its arguments and of decided objects. The
- * leader of a range runs them one after the other, see {@code RedisCommandExecutor}.
+ * The building blocks of Redis data commands: argument parsing, key positions and the execution
+ * context. The commands themselves are in the {@code datatype} package. The leader of a key range
+ * executes them serially; see {@code RedisCommandExecutor}. The Dynamo paper has no counterpart.
  *
  * <pre>{@code
  * table.write("GETDEL", 2, call -> {
- *   byte[] before = call.value(call.key());   // throws where it is no value, and the client is told
+ *   byte[] before = call.value(call.key());   // fails with WRONGTYPE unless the key is a string
  *   call.objects().delete(call.key());
  *   return Reply.of(before);
  * });
  * }</pre>
  *
  * <ul>
- *   <li>A command reads no clock but that of the entry, and has no chance but what it is given.
- *   <li>One that fails changes nothing.
- *   <li>What it reads for its reply counts against a limit of memory.
+ *   <li>A command takes the time from its Raft entry and randomness from its context.
+ *   <li>A command that fails changes nothing.
+ *   <li>The data that a command reads for its reply counts against a memory limit.
  * </ul>
  */
 package aitta.server.frontend.redis.command;

@@ -6,7 +6,7 @@ import aitta.server.frontend.redis.protocol.RedisError;
 import aitta.server.frontend.redis.protocol.Reply;
 import java.util.Arrays;
 
-/** Commands on the bits of a value, of which the first is the highest of the first byte. */
+/** Redis's bitmap commands on strings. Bit 0 is the most significant bit of the first byte. */
 final class BitCommands {
   private BitCommands() {}
 
@@ -49,12 +49,13 @@ final class BitCommands {
     if (!bit.equals("0") && !bit.equals("1")) {
       throw new RedisError("ERR bit is not an integer or out of range");
     }
-    int place = at / 8;
-    call.checkSize(place + 1);
+    int byteIndex = at / 8;
+    call.checkSize(byteIndex + 1);
     byte[] before = value(call);
-    byte[] after = Arrays.copyOf(before, Math.max(before.length, place + 1));
+    byte[] after = Arrays.copyOf(before, Math.max(before.length, byteIndex + 1));
     int mask = 0x80 >> at % 8;
-    after[place] = (byte) (bit.equals("1") ? after[place] | mask : after[place] & ~mask);
+    after[byteIndex] =
+        (byte) (bit.equals("1") ? after[byteIndex] | mask : after[byteIndex] & ~mask);
     call.change(call.key(), after);
     if (!Arrays.equals(before, after)) {
       call.tell(call.key(), '$', "setbit");
@@ -63,18 +64,19 @@ final class BitCommands {
   }
 
   /**
-   * A part of a value.
+   * A range of bits within a string.
    *
-   * @param from the first bit
-   * @param to behind the last bit
+   * @param from the first bit, inclusive
+   * @param to the last bit, exclusive
    */
-  private record Part(int from, int to) {
+  private record BitRange(int from, int to) {
     /**
-     * Reads first and last byte, or bit, as far as they are given.
+     * Parses the optional arguments {@code start end [BYTE|BIT]} at index {@code at}.
      *
-     * @param hasFirst whether a part that would end before the value has its first byte, or bit
+     * @param clampsEnd whether a negative end before a negative start is still clamped to the first
+     *     byte or bit, as in BITPOS, instead of giving an empty range, as in BITCOUNT
      */
-    static Part of(Call call, int at, boolean hasFirst, byte[] value) {
+    static BitRange of(Call call, int at, boolean clampsEnd, byte[] value) {
       String unit = call.size() > at + 2 ? call.word(at + 2) : "BYTE";
       if (call.size() > at + 3 || !unit.equals("BYTE") && !unit.equals("BIT")) {
         throw new RedisError(RedisError.SYNTAX);
@@ -84,9 +86,9 @@ final class BitCommands {
       long start = call.size() > at ? call.integer(at) : 0;
       long last = call.size() > at + 1 ? call.integer(at + 1) : -1;
       int from = StringCommands.from(start, length);
-      long end = StringCommands.last(hasFirst ? 0 : start, last, length);
+      long end = StringCommands.last(clampsEnd ? 0 : start, last, length);
       int to = StringCommands.to(from, end, length);
-      return new Part(from * bits, to * bits);
+      return new BitRange(from * bits, to * bits);
     }
   }
 
@@ -95,7 +97,7 @@ final class BitCommands {
       throw new RedisError(RedisError.SYNTAX);
     }
     byte[] value = value(call);
-    Part part = Part.of(call, 2, false, value);
+    BitRange part = BitRange.of(call, 2, false, value);
     int count = 0;
     for (int i = part.from(); i < part.to(); i++) {
       boolean isWhole = i % 8 == 0 && i + 8 <= part.to();
@@ -114,14 +116,14 @@ final class BitCommands {
     if (value == null) {
       return Reply.of(-bit);
     }
-    Part part = Part.of(call, 3, true, value);
+    BitRange part = BitRange.of(call, 3, true, value);
     for (int i = part.from(); i < part.to(); i++) {
       if (bit(value, i) == bit) {
         return Reply.of(i);
       }
     }
-    // Without an end there are zeros behind the value.
-    boolean goesOn = bit == 0 && call.size() < 5 && part.from() < value.length * 8;
-    return Reply.of(goesOn ? value.length * 8 : -1);
+    // Without an explicit end, Redis treats the string as padded with zeros on the right.
+    boolean findsPadding = bit == 0 && call.size() < 5 && part.from() < value.length * 8;
+    return Reply.of(findsPadding ? value.length * 8 : -1);
   }
 }

@@ -11,7 +11,10 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.function.IntBinaryOperator;
 
-/** Commands on numbers of a few bits within a value, and on the bits of several values. */
+/**
+ * BITFIELD, which treats a string as an array of small integers, and BITOP, which combines strings
+ * bitwise.
+ */
 final class BitFieldCommands {
   private enum Overflow {
     WRAP,
@@ -20,13 +23,13 @@ final class BitFieldCommands {
   }
 
   /**
-   * A number within a value, its highest bit first.
+   * An integer field within a string, stored with its most significant bit first.
    *
-   * @param offset of its highest bit
-   * @param bits 1 to 64, or to 63 without a sign
+   * @param offset the bit offset of the field
+   * @param bits the width: 1 to 64 if signed, 1 to 63 if unsigned
    */
-  private record Place(long offset, int bits, boolean isSigned) {
-    static Place of(Call call, int at) {
+  private record BitField(long offset, int bits, boolean isSigned) {
+    static BitField of(Call call, int at) {
       String type = call.text(at);
       if (!type.matches("[iu][1-9][0-9]?")) {
         throw invalidType();
@@ -44,7 +47,7 @@ final class BitFieldCommands {
       if (first < 0 || first + bits > 1L << 32) {
         throw new RedisError("ERR bit offset is not an integer or out of range");
       }
-      return new Place(first, bits, isSigned);
+      return new BitField(first, bits, isSigned);
     }
 
     private static RedisError invalidType() {
@@ -53,7 +56,7 @@ final class BitFieldCommands {
               + " i64 is.");
     }
 
-    /** Number of bytes that the value needs. */
+    /** Returns the minimum length in bytes of a string that contains this field. */
     long end() {
       return (offset + bits + 7) / 8;
     }
@@ -90,7 +93,10 @@ final class BitFieldCommands {
       return isSigned ? ~least() : (1L << bits) - 1;
     }
 
-    /** Makes a sum fit; null if that is not to be. */
+    /**
+     * Adds two numbers and applies the overflow policy. Returns null if the sum does not fit the
+     * field and the policy is FAIL.
+     */
     Long sum(long number, long added, Overflow overflow) {
       boolean isBelow = added < 0 && number < least() - added;
       boolean isAbove = added > 0 && number > most() - added;
@@ -127,23 +133,23 @@ final class BitFieldCommands {
       if (!List.of("GET", "SET", "INCRBY").contains(what)) {
         throw new RedisError(RedisError.SYNTAX);
       }
-      Place place = Place.of(call, i + 1);
+      BitField field = BitField.of(call, i + 1);
       i += 2;
-      long before = place.get(value);
+      long before = field.get(value);
       if (what.equals("GET")) {
         replies.add(Reply.of(before));
         continue;
       }
       long number = call.integer(++i);
       boolean isSet = what.equals("SET");
-      Long after = place.sum(isSet ? 0 : before, number, overflow);
+      Long after = field.sum(isSet ? 0 : before, number, overflow);
       if (after == null) {
         replies.add(Reply.NIL);
         continue;
       }
-      call.checkSize(place.end());
-      value = place.end() > value.length ? Arrays.copyOf(value, (int) place.end()) : value;
-      place.set(value, after);
+      call.checkSize(field.end());
+      value = field.end() > value.length ? Arrays.copyOf(value, (int) field.end()) : value;
+      field.set(value, after);
       isChanged = true;
       replies.add(Reply.of(isSet ? before : after));
     }

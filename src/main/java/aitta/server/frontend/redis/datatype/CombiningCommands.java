@@ -21,7 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.DoubleBinaryOperator;
 
-/** Commands that make one set, or sorted set, of several. */
+/** Commands that compute the union, intersection or difference of sets and sorted sets. */
 final class CombiningCommands {
   private enum Operation {
     UNION,
@@ -30,15 +30,15 @@ final class CombiningCommands {
   }
 
   /**
-   * A set, or sorted set; members of a set have the score 1.
+   * One input of a set operation. Members of a plain set have the score 1.
    *
-   * @param weight by which scores are multiplied
+   * @param weight the factor by which scores are multiplied
    */
   private record Source(Fields members, double weight) {
-    /** Score of a member; null if there is none. */
+    /** Returns the member's weighted score, or null if this input does not contain the member. */
     Double score(byte[] name) {
-      if (members instanceof StoredSortedSet ranking) {
-        Double score = ranking.score(name);
+      if (members instanceof StoredSortedSet sortedSet) {
+        Double score = sortedSet.score(name);
         return score == null ? null : weighted(score);
       }
       return members.has(name) ? weighted(1) : null;
@@ -84,9 +84,9 @@ final class CombiningCommands {
   }
 
   /**
-   * Opens the objects that are combined.
+   * Opens the inputs of a set operation.
    *
-   * @param kind null for sets and sorted sets
+   * @param kind {@code SET} to accept only sets; null to accept sorted sets as well
    */
   private static List<Source> sources(
       Call call, ObjectType kind, List<Key> keys, double[] weights) {
@@ -107,9 +107,9 @@ final class CombiningCommands {
   }
 
   /**
-   * Combines sorted sets, and sets.
+   * Executes ZUNION, ZINTER or ZDIFF, whose inputs may be sorted sets or sets.
    *
-   * @param at of the number of keys
+   * @param at the index of the {@code numkeys} argument
    */
   private static Map<byte[], Double> ofSortedSets(
       Call call, Operation operation, int at, String shows) {
@@ -137,7 +137,7 @@ final class CombiningCommands {
     return combined(call, operation, sources, aggregate, Long.MAX_VALUE);
   }
 
-  /** As Redis has it, infinite scores that cancel each other make 0. */
+  /** Adds two scores. As in Redis, the sum of opposite infinities is 0 rather than NaN. */
   private static double sum(double one, double other) {
     double sum = one + other;
     return Double.isNaN(sum) ? 0 : sum;
@@ -151,9 +151,9 @@ final class CombiningCommands {
   }
 
   /**
-   * Combines objects.
+   * Applies the set operation and returns the resulting members with their scores.
    *
-   * @param most members, after which it ends; not for unions
+   * @param most the result size at which to stop; ignored for unions
    */
   private static Map<byte[], Double> combined(
       Call call,
@@ -201,7 +201,9 @@ final class CombiningCommands {
     return result;
   }
 
-  /** Score of a member that all have; null if one does not. */
+  /**
+   * Returns the member's aggregated score over all inputs, or null if any input lacks the member.
+   */
   private static Double common(
       byte[] name, double score, List<Source> others, DoubleBinaryOperator aggregate) {
     double common = score;
@@ -217,7 +219,7 @@ final class CombiningCommands {
 
   private static Reply ranked(Call call, Map<byte[], Double> members) {
     List<Map.Entry<byte[], Double>> ranked = new ArrayList<>(members.entrySet());
-    ranked.sort(Map.Entry.comparingByValue()); // of the same score they are in order already
+    ranked.sort(Map.Entry.comparingByValue()); // a stable sort, so ties stay ordered by name
     List<byte[]> names = ranked.stream().map(Map.Entry::getKey).toList();
     List<byte[]> options = call.from(2 + (int) call.integer(1));
     return options.stream().map(Arguments::word).anyMatch("WITHSCORES"::equals)
@@ -250,7 +252,10 @@ final class CombiningCommands {
     return Reply.of(members.size());
   }
 
-  /** Replies how many members several sets, or sorted sets, have in common. */
+  /**
+   * Executes SINTERCARD, or ZINTERCARD if {@code kind} is null: returns the size of the
+   * intersection.
+   */
   private static Reply count(Call call, ObjectType kind) {
     List<Key> keys =
         kind == null

@@ -9,7 +9,7 @@ import aitta.server.frontend.redis.command.Options;
 import aitta.server.frontend.redis.protocol.RedisError;
 import aitta.server.frontend.redis.protocol.Reply;
 
-/** Commands that give an object another name, or a second one. */
+/** Commands that rename or copy a key. */
 final class CopyCommands {
   private CopyCommands() {}
 
@@ -35,7 +35,10 @@ final class CopyCommands {
     return onlyNew ? Reply.of(1) : Reply.OK;
   }
 
-  /** Copies within a database; the node with the connection sees to others. */
+  /**
+   * Copies a key within one database. A copy to another database is handled by the node that holds
+   * the client's connection.
+   */
   private static Reply copy(Call call) {
     Options options = Options.of(call, 3, "DB:1 REPLACE");
     if (options.has("DB")) {

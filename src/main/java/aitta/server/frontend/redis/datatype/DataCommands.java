@@ -18,9 +18,12 @@ import aitta.server.frontend.redis.protocol.Reply;
 import java.util.Collection;
 import java.util.Map;
 
-/** All commands on data by their names. */
+/**
+ * The registry of all Redis commands that read or write stored data, and the entry point for
+ * executing one.
+ */
 public final class DataCommands {
-  /** Bucket that clients of a Redis cluster share. */
+  /** The single bucket that holds the keys of all clients in Redis Cluster mode. */
   public static final String CLUSTER_BUCKET = "redis-cluster";
 
   private static final Map<String, DataCommand> BY_NAME = defineCommands();
@@ -70,19 +73,28 @@ public final class DataCommands {
     return BY_NAME.values();
   }
 
-  /** Finds a command by its name in upper case; null for none. */
+  /** Returns the command with the given upper-case name, or null if there is none. */
   public static DataCommand find(String name) {
     return BY_NAME.get(name);
   }
 
-  /** Runs a command; if it fails, the reply says why. */
+  /**
+   * Executes a command atomically. If the command fails, its changes are rolled back and an error
+   * reply is returned.
+   *
+   * @throws NothingYetException if the command has to block
+   */
   public static Reply run(Call call) {
     DataCommand command = find(call.word(0));
-    if (RunningScripts.isKill(call.arguments())) { // else the running one would have answered it
+    // a running script would have intercepted SCRIPT KILL
+    if (RunningScripts.isKill(call.arguments())) {
       return Reply.error(RunningScripts.NOT_BUSY);
     }
-    if (command == null) { // of a newer node
-      return Reply.error("ERR unknown command '" + call.word(0) + "' at the leader of its keys");
+    if (command == null) { // forwarded by a node that runs a newer version
+      return Reply.error(
+          "ERR unknown command '"
+              + call.word(0)
+              + "' on the leader of this key range, which may run an older version; upgrade all nodes");
     }
     try {
       return call.objects()

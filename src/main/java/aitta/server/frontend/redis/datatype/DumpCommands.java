@@ -29,8 +29,8 @@ import java.util.Map;
 import java.util.function.ToLongFunction;
 
 /**
- * Commands by which objects are taken from one server to another. Clients of a cluster also rename
- * by them, since they take the new name for one of another node.
+ * DUMP and RESTORE, which move keys between servers. Some Redis Cluster clients also use them to
+ * rename a key when they assume that the new name belongs to another node.
  */
 final class DumpCommands {
   private DumpCommands() {}
@@ -146,8 +146,8 @@ final class DumpCommands {
 
   private static void put(Call call, Fields fields, byte[] name, byte[] value) {
     call.checked(name);
-    if (fields instanceof StoredSortedSet ranking) {
-      ranking.put(name, Score.parse(value));
+    if (fields instanceof StoredSortedSet sortedSet) {
+      sortedSet.put(name, Score.parse(value));
     } else {
       fields.put(name, call.checked(value));
     }

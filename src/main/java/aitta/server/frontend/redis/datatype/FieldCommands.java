@@ -21,12 +21,18 @@ import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/** Commands that draw fields or members by chance, or scan them page by page. */
+/**
+ * Commands that pick random elements of a hash, set or sorted set, or scan its elements page by
+ * page.
+ */
 final class FieldCommands {
-  /** Size of the fields with which a step of a scan ends. */
-  private static final long STEP_BYTES = 4 << 20;
+  /** A scan page ends once the fields that it examined reach this many bytes. */
+  private static final long MAX_PAGE_BYTES = 4 << 20;
 
-  /** Most fields whose names are all read, as that costs less than to draw many one by one. */
+  /**
+   * The largest collection whose names are all loaded for random sampling, which is cheaper than
+   * many separate random lookups.
+   */
   private static final long MAX_NAMES = 50_000;
 
   private FieldCommands() {}
@@ -34,9 +40,9 @@ final class FieldCommands {
   static void addTo(CommandTable table) {
     Function<Field, Reply> value = field -> Reply.of(field.value().bytes());
     Function<Field, Reply> score = member -> Score.reply(Score.of(member));
-    drawing(table, "SRANDMEMBER", ObjectType.SET, "", null);
-    drawing(table, "HRANDFIELD", ObjectType.MAP, "WITHVALUES", value);
-    drawing(table, "ZRANDMEMBER", ObjectType.SORTED_SET, "WITHSCORES", score);
+    addRandomCommand(table, "SRANDMEMBER", ObjectType.SET, "", null);
+    addRandomCommand(table, "HRANDFIELD", ObjectType.MAP, "WITHVALUES", value);
+    addRandomCommand(table, "ZRANDMEMBER", ObjectType.SORTED_SET, "WITHSCORES", score);
     table.write("SPOP", -2, FieldCommands::pop);
     table.read("HSCAN", -3, call -> scan(call, ObjectType.MAP, "NOVALUES", value));
     table.read("SSCAN", -3, call -> scan(call, ObjectType.SET, null, null));
@@ -44,7 +50,7 @@ final class FieldCommands {
     table.read("ZSCAN", -3, call -> scan(call, ObjectType.SORTED_SET, "NOSCORES", shown));
   }
 
-  private static void drawing(
+  private static void addRandomCommand(
       CommandTable table,
       String name,
       ObjectType kind,
@@ -71,7 +77,10 @@ final class FieldCommands {
         });
   }
 
-  /** Draws so many; if the number is negative, any of them may come several times. */
+  /**
+   * Picks up to {@code count} distinct random fields. A negative count picks {@code -count} fields
+   * and allows repeats.
+   */
   private static List<Field> draw(Call call, Fields fields, long count) {
     long all = fields.count();
     if (count >= all || all == 0) {
@@ -108,7 +117,8 @@ final class FieldCommands {
         add(call, next, drawn);
       }
     }
-    if (drawn.size() < count) { // most of them are wanted, or some are hardly ever drawn
+    // Sampling hit too many duplicates, so take the rest from a shuffle of all fields.
+    if (drawn.size() < count) {
       List<Field> all = call.read(fields.all());
       Collections.shuffle(all, new Random(call.random().nextLong()));
       all.removeIf(field -> seen.containsKey(field.name()));
@@ -133,22 +143,23 @@ final class FieldCommands {
   }
 
   /**
-   * Scans the fields of an object.
+   * Returns one page of HSCAN, SSCAN or ZSCAN.
    *
-   * @param bare option by which only their names are wanted; null for none
-   * @param value what else follows each; null for nothing
+   * @param namesOnlyOption the option that requests names only; null if the command has none
+   * @param value produces the value or score that follows each name; null for sets
    */
-  private static Reply scan(Call call, ObjectType kind, String bare, Function<Field, Reply> value) {
-    ScanOptions options = ScanOptions.of(call, 3, bare);
+  private static Reply scan(
+      Call call, ObjectType kind, String namesOnlyOption, Function<Field, Reply> value) {
+    ScanOptions options = ScanOptions.of(call, 3, namesOnlyOption);
     Key key = call.key();
     Fields fields = call.fields(kind);
     byte[] from =
         call.cursors().find(call.cursor(2), call.bucket(), key, fields.all(), Field::sortKey);
     List<Reply> found = new ArrayList<>();
-    int looked = 0;
+    int scanned = 0;
     long bytes = 0;
     for (Field field : fields.range(from, null, false)) {
-      if (looked++ == options.count() || bytes >= STEP_BYTES) {
+      if (scanned++ == options.count() || bytes >= MAX_PAGE_BYTES) {
         return ScanOptions.step(call.cursors().at(call.bucket(), key, field.sortKey()), found);
       }
       bytes += field.name().length + field.value().bytes().length;

@@ -8,7 +8,7 @@ import aitta.server.frontend.redis.command.CommandTable;
 import aitta.server.frontend.redis.protocol.Reply;
 import java.util.List;
 
-/** Commands on hashes, which are objects with the fields of a map. */
+/** Redis's hash commands. A hash is stored as an object of type {@code MAP}. */
 final class HashCommands {
   private HashCommands() {}
 
@@ -64,7 +64,7 @@ final class HashCommands {
     return Reply.of(isNew);
   }
 
-  /** Removes the fields that are named. */
+  /** Executes HDEL, SREM or ZREM, and returns the number of fields or members removed. */
   static Reply remove(Call call, ObjectType kind) {
     Fields fields = call.fields(kind);
     long count = call.from(2).stream().filter(fields::remove).count();

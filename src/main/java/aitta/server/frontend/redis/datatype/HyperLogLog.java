@@ -30,7 +30,7 @@ final class HyperLogLog {
   private static final int REGISTERS = 1 << INDEX_BITS;
   private static final int REGISTER_BITS = 6;
 
-  /** Value of a register after a hash whose bits outside the index are all zero. */
+  /** The highest register value, reached by a hash whose bits outside the index are all zero. */
   private static final int MAX_RANK = Long.SIZE - INDEX_BITS + 1;
 
   private static final byte[] MAGIC = {'H', 'Y', 'L', 'L'};
@@ -39,7 +39,7 @@ final class HyperLogLog {
   private static final byte SPARSE = 1;
   private static final int DENSE_BYTES = HEADER_BYTES + REGISTERS * REGISTER_BITS / Byte.SIZE;
 
-  /** Size above which the dense encoding is used: the default of Redis. */
+  /** The size above which a sketch switches to the dense encoding. This is Redis's default. */
   private static final int MAX_SPARSE_BYTES = 3000;
 
   private static final int MAX_SPARSE_RANK = 32;
@@ -195,7 +195,7 @@ final class HyperLogLog {
     }
   }
 
-  /** Austin Appleby's MurmurHash64A. */
+  /** Computes Austin Appleby's MurmurHash64A. */
   private static long hash(byte[] element) {
     ByteBuffer in = ByteBuffer.wrap(element).order(ByteOrder.LITTLE_ENDIAN);
     long hash = HASH_SEED ^ element.length * HASH_MULTIPLIER;

@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.LongPredicate;
 
-/** Commands on objects of any type. */
+/** Commands that apply to keys of any type, such as DEL, EXISTS, TYPE and EXPIRE. */
 final class KeyCommands {
   /** Approximate bytes that a stored row needs in addition to its name and value. */
   private static final int ROW_OVERHEAD_BYTES = 40;
@@ -79,7 +79,11 @@ final class KeyCommands {
                 default -> "hashtable";
               });
       case "REFCOUNT" -> Reply.of(1);
-      default -> Reply.error("ERR reads are not noted, so there is no " + what);
+      default ->
+          Reply.error(
+              "ERR OBJECT "
+                  + what
+                  + " is not supported, because Aitta does not track key accesses");
     };
   }
 
@@ -98,7 +102,12 @@ final class KeyCommands {
         : Reply.of(call.bytes(2).length + found.bytes() + ROW_OVERHEAD_BYTES * (1 + found.rows()));
   }
 
-  /** Replies when an object ends, in units of so many ms. */
+  /**
+   * Executes TTL, PTTL, EXPIRETIME or PEXPIRETIME. Returns -1 for a key without a TTL and -2 for a
+   * missing key.
+   *
+   * @param unit the length of the reply's time unit in milliseconds
+   */
   private static Reply expiry(Call call, long unit, boolean fromNow) {
     StoredObject found = call.objects().find(call.key());
     if (found == null || found.expiresAtMillis() == ObjectStore.NEVER) {
@@ -134,13 +143,13 @@ final class KeyCommands {
   }
 
   /**
-   * Changes when an object ends.
+   * Sets the expiry time of the command's key. Replies 1 if it was set and 0 otherwise.
    *
-   * @param may whether to do so, given when it would end now
+   * @param condition tests the current expiry time and decides whether to replace it
    */
-  static Reply expireAt(Call call, long millis, LongPredicate may) {
+  static Reply expireAt(Call call, long millis, LongPredicate condition) {
     StoredObject found = call.objects().find(call.key());
-    if (found == null || !may.test(found.expiresAtMillis())) {
+    if (found == null || !condition.test(found.expiresAtMillis())) {
       return Reply.of(0);
     }
     call.objects().expireAt(call.key(), millis);

@@ -15,9 +15,12 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.function.Predicate;
 
-/** Commands on all keys of a database, or of a cluster's range. */
+/**
+ * Commands that work on all keys of a database or, in cluster mode, of one key range. WATCH is here
+ * too.
+ */
 final class KeyspaceCommands {
-  /** Most keys that are deleted at once. */
+  /** The maximum number of keys that FLUSHDB deletes in one batch. */
   private static final int MAX_DELETED = 10_000;
 
   private KeyspaceCommands() {}
@@ -69,7 +72,10 @@ final class KeyspaceCommands {
     return Reply.values(names);
   }
 
-  /** Goes through the keys that may match, as long as the step wants more. */
+  /**
+   * Visits, in order and starting at {@code from}, the keys that have the pattern's literal prefix,
+   * until {@code step} returns false.
+   */
   private static void each(Call call, Glob pattern, byte[] from, Predicate<StoredObject> step) {
     byte[] prefix = pattern.prefix();
     byte[] first = Arrays.compareUnsigned(from, prefix) > 0 ? from : prefix;
@@ -120,13 +126,19 @@ final class KeyspaceCommands {
     return ScanOptions.step(next[0], names);
   }
 
-  /** Replies with the last change of each key, by which a transaction finds out of others. */
+  /**
+   * Executes WATCH: returns the number of each key's last change, which EXEC later compares to
+   * detect concurrent writes.
+   */
   private static Reply changes(Call call) {
     return Reply.all(
         call.keysFrom(1).stream().map(key -> Reply.of(call.objects().lastChange(key))).toList());
   }
 
-  /** Deletes as many as fit into one step, and replies {@code MORE} if some may be left. */
+  /**
+   * Deletes one batch of keys for FLUSHDB, and replies {@code MORE} if keys may remain. In a
+   * transaction, deletes all keys at once.
+   */
   private static Reply flush(Call call) {
     if (call.size() > 2 || call.size() == 2 && !List.of("SYNC", "ASYNC").contains(call.word(1))) {
       throw new RedisError(RedisError.SYNTAX);

@@ -11,7 +11,10 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.TreeSet;
 
-/** Commands on elements of lists by their places or values; {@link ListEndCommands} has others. */
+/**
+ * List commands that address elements by index or by value. Pushes and pops are in {@link
+ * ListEndCommands}.
+ */
 final class ListCommands {
   private ListCommands() {}
 
@@ -26,35 +29,38 @@ final class ListCommands {
     table.write("LTRIM", 4, ListCommands::trim);
   }
 
-  /** Reads elements for the reply. */
+  /**
+   * Reads the elements from index {@code from} up to but excluding {@code to}, and charges them to
+   * the reply's memory budget.
+   */
   static List<byte[]> read(Call call, StoredList list, long from, long to) {
     List<byte[]> read = new ArrayList<>();
-    for (long place = from; place < to; place++) {
-      byte[] element = list.get(place);
+    for (long index = from; index < to; index++) {
+      byte[] element = list.get(index);
       call.take(element.length);
       read.add(element);
     }
     return read;
   }
 
-  /** A place; negative ones are counted from the end. */
-  private static long place(Call call, int at, StoredList list) {
-    long place = call.integer(at);
-    return place < 0 ? place + list.count() : place;
+  /** Parses a list index. A negative index counts from the end of the list. */
+  private static long index(Call call, int at, StoredList list) {
+    long index = call.integer(at);
+    return index < 0 ? index + list.count() : index;
   }
 
   private static Reply get(Call call) {
     StoredList list = call.list();
-    byte[] element = list.get(place(call, 2, list));
+    byte[] element = list.get(index(call, 2, list));
     call.take(element == null ? 0 : element.length);
     return Reply.of(element);
   }
 
   private static Reply range(Call call) {
     StoredList list = call.list();
-    long from = Math.max(0, place(call, 2, list));
+    long from = Math.max(0, index(call, 2, list));
     return Reply.values(
-        read(call, list, from, Math.min(list.count() - 1, place(call, 3, list)) + 1));
+        read(call, list, from, Math.min(list.count() - 1, index(call, 3, list)) + 1));
   }
 
   private static Reply set(Call call) {
@@ -62,20 +68,20 @@ final class ListCommands {
     if (list.object() == null) {
       throw new RedisError("ERR no such key");
     }
-    long place = place(call, 2, list);
-    if (list.get(place) == null) {
+    long index = index(call, 2, list);
+    if (list.get(index) == null) {
       throw new RedisError("ERR index out of range");
     }
-    list.set(place, call.checked(call.bytes(3)));
+    list.set(index, call.checked(call.bytes(3)));
     call.tell(call.key(), 'l', "lset");
     return Reply.OK;
   }
 
   private static Reply trim(Call call) {
     StoredList list = call.list();
-    long from = Math.max(0, place(call, 2, list));
+    long from = Math.max(0, index(call, 2, list));
     boolean isThere = list.object() != null;
-    list.keep(from, Math.min(list.count() - 1, place(call, 3, list)) + 1);
+    list.keep(from, Math.min(list.count() - 1, index(call, 3, list)) + 1);
     if (isThere) {
       call.tellOfRemoval(call.key(), 'l', "ltrim");
     }
@@ -83,8 +89,8 @@ final class ListCommands {
   }
 
   private static Reply insert(Call call) {
-    boolean isBehind = call.word(2).equals("AFTER");
-    if (!isBehind && !call.word(2).equals("BEFORE")) {
+    boolean isAfter = call.word(2).equals("AFTER");
+    if (!isAfter && !call.word(2).equals("BEFORE")) {
       throw new RedisError(RedisError.SYNTAX);
     }
     StoredList list = call.list();
@@ -95,16 +101,16 @@ final class ListCommands {
     if (found.isEmpty()) {
       return Reply.of(-1);
     }
-    list.insert(found.get(0) + (isBehind ? 1 : 0), call.checked(call.bytes(4)));
+    list.insert(found.get(0) + (isAfter ? 1 : 0), call.checked(call.bytes(4)));
     call.tell(call.key(), 'l', "linsert");
     return Reply.of(list.count());
   }
 
   private static Reply remove(Call call) {
     long count = call.integer(2);
-    long most = count == 0 || count == Long.MIN_VALUE ? Long.MAX_VALUE : Math.abs(count);
+    long maxMatches = count == 0 || count == Long.MIN_VALUE ? Long.MAX_VALUE : Math.abs(count);
     StoredList list = call.list();
-    List<Long> found = find(call, list, call.bytes(3), count < 0, most, Long.MAX_VALUE);
+    List<Long> found = find(call, list, call.bytes(3), count < 0, maxMatches, Long.MAX_VALUE);
     list.remove(new TreeSet<>(found));
     if (!found.isEmpty()) {
       call.tellOfRemoval(call.key(), 'l', "lrem");
@@ -113,21 +119,26 @@ final class ListCommands {
   }
 
   /**
-   * Finds places of equal elements.
+   * Returns the indexes of the list elements that equal {@code element}.
    *
-   * @param fromEnd whether to begin with the last
-   * @param most places
-   * @param looked most elements that are compared
+   * @param fromEnd whether to search from the tail
+   * @param maxMatches the maximum number of indexes to return
+   * @param maxCompared the maximum number of elements to compare
    */
   private static List<Long> find(
-      Call call, StoredList list, byte[] element, boolean fromEnd, long most, long looked) {
+      Call call,
+      StoredList list,
+      byte[] element,
+      boolean fromEnd,
+      long maxMatches,
+      long maxCompared) {
     List<Long> found = new ArrayList<>();
     long count = list.count();
-    for (long i = 0; i < Math.min(count, looked) && found.size() < most; i++) {
+    for (long i = 0; i < Math.min(count, maxCompared) && found.size() < maxMatches; i++) {
       call.look();
-      long place = fromEnd ? count - 1 - i : i;
-      if (Arrays.equals(list.get(place), element)) {
-        found.add(place);
+      long index = fromEnd ? count - 1 - i : i;
+      if (Arrays.equals(list.get(index), element)) {
+        found.add(index);
       }
     }
     return found;
@@ -146,19 +157,20 @@ final class ListCommands {
     }
     boolean isOne = !options.has("COUNT");
     long count = isOne ? 1 : atLeastZero(call, options, "COUNT");
-    long looked = options.has("MAXLEN") ? atLeastZero(call, options, "MAXLEN") : 0;
+    long maxCompared = options.has("MAXLEN") ? atLeastZero(call, options, "MAXLEN") : 0;
     long skipped = Math.abs(rank) - 1;
-    long most = count == 0 || count > Long.MAX_VALUE - skipped ? Long.MAX_VALUE : count + skipped;
+    long maxMatches =
+        count == 0 || count > Long.MAX_VALUE - skipped ? Long.MAX_VALUE : count + skipped;
     List<Long> found =
         find(
             call,
             call.list(),
             call.bytes(2),
             rank < 0,
-            most,
-            looked == 0 ? Long.MAX_VALUE : looked);
-    List<Reply> places = found.stream().skip(skipped).map(Reply::of).toList();
-    return isOne ? places.isEmpty() ? Reply.NIL : places.get(0) : Reply.all(places);
+            maxMatches,
+            maxCompared == 0 ? Long.MAX_VALUE : maxCompared);
+    List<Reply> indexes = found.stream().skip(skipped).map(Reply::of).toList();
+    return isOne ? indexes.isEmpty() ? Reply.NIL : indexes.get(0) : Reply.all(indexes);
   }
 
   private static long atLeastZero(Call call, Options options, String name) {

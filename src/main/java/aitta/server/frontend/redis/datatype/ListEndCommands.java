@@ -13,7 +13,7 @@ import aitta.server.frontend.redis.protocol.Reply;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Commands that add elements to lists at their ends, and take them from there. */
+/** Commands that push and pop elements at the ends of lists, including the blocking variants. */
 final class ListEndCommands {
   private ListEndCommands() {}
 
@@ -87,7 +87,10 @@ final class ListEndCommands {
     return taken;
   }
 
-  /** Takes one element of the list that the command is about. */
+  /**
+   * Pops one element from the list under the command's first key. Returns null if the list is
+   * empty.
+   */
   private static byte[] takeOne(Call call, StoredList list, boolean fromLeft) {
     byte[] taken = take(call, list, fromLeft);
     if (taken != null) {
@@ -115,7 +118,8 @@ final class ListEndCommands {
     }
     StoredList to = call.objects().list(call.key(2));
     byte[] moved = from.get(fromLeft ? 0 : from.count() - 1);
-    add(to, moved, toLeft); // before it is taken: both may be the same list, with its expiry
+    // Push first: if both lists are the same, popping its only element would delete it and its TTL.
+    add(to, moved, toLeft);
     call.tell(call.key(2), 'l', toLeft ? "lpush" : "rpush");
     return Reply.of(takeOne(call, from, fromLeft));
   }
@@ -129,7 +133,7 @@ final class ListEndCommands {
         : move(call, fromLeft, toLeft);
   }
 
-  /** Takes an element from the first of several lists that there is. */
+  /** Executes BLPOP or BRPOP: pops from the first non-empty list, or blocks if all are empty. */
   private static Reply popOne(Call call, boolean fromLeft) {
     List<Key> keys = call.keysFrom(1).subList(0, call.size() - 2);
     Key key = call.first(keys, ObjectType.LIST);
@@ -139,9 +143,9 @@ final class ListEndCommands {
   }
 
   /**
-   * Takes elements from the first of several lists that there is.
+   * Executes LMPOP or BLMPOP: pops elements from the first non-empty list.
    *
-   * @param at place of the number of lists
+   * @param at the index of the {@code numkeys} argument
    */
   private static Reply popSeveral(Call call, int at) {
     List<Key> keys = call.keysBehind(at, RedisError.NO_KEYS, RedisError.SYNTAX);

@@ -13,7 +13,7 @@ import aitta.server.frontend.redis.protocol.Reply;
 import java.math.BigDecimal;
 import java.nio.charset.StandardCharsets;
 
-/** Commands that add to numbers, which are values or fields of hashes. */
+/** Commands that increment or decrement a number stored in a string or a hash field. */
 final class NumberCommands {
   private NumberCommands() {}
 
@@ -41,7 +41,10 @@ final class NumberCommands {
     }
   }
 
-  /** Sets a number, which others than clients of Redis see as one, too. */
+  /**
+   * Stores a number and keeps the key's TTL. The value gets the counter content type, so that HTTP
+   * clients also see it as a counter.
+   */
   private static void set(Call call, byte[] number) {
     Key key = call.key();
     StoredObject found = call.objects().find(key);

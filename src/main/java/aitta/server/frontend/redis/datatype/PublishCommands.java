@@ -8,7 +8,8 @@ import aitta.server.frontend.redis.command.Keys;
 import aitta.server.frontend.redis.protocol.Reply;
 
 /**
- * Messages that are published within transactions and scripts: they go out once these are decided.
+ * PUBLISH and SPUBLISH inside transactions and scripts. The messages are delivered only after the
+ * transaction or script has committed.
  */
 final class PublishCommands {
   private PublishCommands() {}
@@ -18,7 +19,7 @@ final class PublishCommands {
     table.write("SPUBLISH", 3, call -> publish(call, true));
   }
 
-  /** Replies 0, as nobody has got it yet. */
+  /** Queues the message and replies 0, because no subscriber has received it yet. */
   private static Reply publish(Call call, boolean isSharded) {
     Topic.checkPublishable(call.bytes(1));
     call.objects()

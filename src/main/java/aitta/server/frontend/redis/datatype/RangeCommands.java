@@ -11,17 +11,17 @@ import aitta.server.frontend.redis.protocol.RedisError;
 import aitta.server.frontend.redis.protocol.Reply;
 import java.util.List;
 
-/** Commands on the members of a sorted set between two places, scores or names. */
+/** Commands on a range of a sorted set, selected by rank, by score or lexicographically. */
 final class RangeCommands {
   private RangeCommands() {}
 
   static void addTo(CommandTable table) {
-    reading(table, "ZRANGE", "BYSCORE BYLEX REV LIMIT:2 WITHSCORES");
-    reading(table, "ZREVRANGE", "WITHSCORES", "REV");
-    reading(table, "ZRANGEBYSCORE", "LIMIT:2 WITHSCORES", "BYSCORE");
-    reading(table, "ZREVRANGEBYSCORE", "LIMIT:2 WITHSCORES", "BYSCORE", "REV");
-    reading(table, "ZRANGEBYLEX", "LIMIT:2 WITHSCORES", "BYLEX");
-    reading(table, "ZREVRANGEBYLEX", "LIMIT:2 WITHSCORES", "BYLEX", "REV");
+    addRangeRead(table, "ZRANGE", "BYSCORE BYLEX REV LIMIT:2 WITHSCORES");
+    addRangeRead(table, "ZREVRANGE", "WITHSCORES", "REV");
+    addRangeRead(table, "ZRANGEBYSCORE", "LIMIT:2 WITHSCORES", "BYSCORE");
+    addRangeRead(table, "ZREVRANGEBYSCORE", "LIMIT:2 WITHSCORES", "BYSCORE", "REV");
+    addRangeRead(table, "ZRANGEBYLEX", "LIMIT:2 WITHSCORES", "BYLEX");
+    addRangeRead(table, "ZREVRANGEBYLEX", "LIMIT:2 WITHSCORES", "BYLEX", "REV");
     table.read("ZCOUNT", 4, call -> Reply.of(span(call, 1, with("BYSCORE")).count()));
     table.read("ZLEXCOUNT", 4, call -> Reply.of(span(call, 1, with("BYLEX")).count()));
     table.write("ZREMRANGEBYRANK", 4, call -> remove(call, Options.NONE));
@@ -35,11 +35,13 @@ final class RangeCommands {
   }
 
   /**
-   * Adds a command that replies with members.
+   * Registers a command of the ZRANGE family.
    *
-   * @param implied options that it has by its name
+   * @param known the options that the command accepts
+   * @param implied the options that its name implies, such as REV for ZREVRANGE
    */
-  private static void reading(CommandTable table, String name, String known, String... implied) {
+  private static void addRangeRead(
+      CommandTable table, String name, String known, String... implied) {
     table.read(
         name,
         -4,
@@ -73,9 +75,9 @@ final class RangeCommands {
   }
 
   /**
-   * Finds the members of a range.
+   * Resolves the command's range arguments to a range of ranks.
    *
-   * @param at of the key, which both ends follow
+   * @param at the index of the key argument, which the two bounds follow
    */
   private static Span span(Call call, int at, Options options) {
     boolean byScore = options.has("BYSCORE");
@@ -84,21 +86,21 @@ final class RangeCommands {
     long skipped = hasLimit ? call.integer(options.at("LIMIT")) : 0;
     long most = hasLimit ? call.integer(options.at("LIMIT") + 1) : -1;
     check(byScore, byName, options.has("WITHSCORES"), most);
-    boolean falls = options.has("REV");
+    boolean isReversed = options.has("REV");
     if (!byScore && !byName) {
       long start = call.integer(at + 1);
       long last = call.integer(at + 2);
-      return Span.ofRanks(call.objects().sortedSet(call.key(at)), start, last, falls);
+      return Span.ofRanks(call.objects().sortedSet(call.key(at)), start, last, isReversed);
     }
-    byte[] least = call.bytes(falls ? at + 2 : at + 1);
-    byte[] greatest = call.bytes(falls ? at + 1 : at + 2);
+    byte[] least = call.bytes(isReversed ? at + 2 : at + 1);
+    byte[] greatest = call.bytes(isReversed ? at + 1 : at + 2);
     StoredSortedSet members = call.objects().sortedSet(call.key(at));
     Span span =
         byScore ? Span.ofScores(members, least, greatest) : Span.ofNames(members, least, greatest);
     return !hasLimit
         ? span
         : span.limited(
-            Math.max(0, skipped), skipped < 0 ? 0 : most < 0 ? Long.MAX_VALUE : most, falls);
+            Math.max(0, skipped), skipped < 0 ? 0 : most < 0 ? Long.MAX_VALUE : most, isReversed);
   }
 
   private static void check(boolean byScore, boolean byName, boolean withScores, long most) {

@@ -10,7 +10,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 
-/** Commands that set and change scores in sorted sets. */
+/** ZADD and ZINCRBY, which add members to sorted sets and change their scores. */
 final class ScoreCommands {
   private ScoreCommands() {}
 
@@ -64,7 +64,9 @@ final class ScoreCommands {
     return Reply.of(count);
   }
 
-  /** Adds to the score of a member, which follows the number. */
+  /**
+   * Increments a member's score. The increment is at index {@code at} and the member follows it.
+   */
   private static Reply increment(Call call, Set<String> options, int at) {
     double number = Score.parse(call.bytes(at));
     byte[] name = call.name(at + 1);

@@ -13,7 +13,9 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Set;
 
-/** Scripts, whose commands run one after the other with nothing between them. */
+/**
+ * EVAL and EVAL_RO. A script runs atomically: no other client's command runs between its commands.
+ */
 final class ScriptCommands {
   private static final Set<String> REFUSED =
       Set.of(
@@ -39,13 +41,13 @@ final class ScriptCommands {
     if (count > call.size() - 3) {
       throw new RedisError("ERR Number of keys can't be greater than number of args");
     }
-    int behind = 3 + (int) count;
-    List<byte[]> keys = call.arguments().subList(3, behind);
+    int firstArgument = 3 + (int) count;
+    List<byte[]> keys = call.arguments().subList(3, firstArgument);
     return call.scripts()
         .run(
             call.bytes(1),
             keys,
-            call.from(behind),
+            call.from(firstArgument),
             (command, protocol) -> {
               RespWriter out = new RespWriter();
               out.version(protocol);

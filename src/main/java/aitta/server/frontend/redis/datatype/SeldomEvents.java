@@ -13,22 +13,23 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Events that take a look at the keys before and after a command, and are made only where somebody
- * wants them: {@code keymiss} for a key that is read and is not there, and {@code new}.
+ * Generates the keyspace events {@code keymiss} (a command read a missing key) and {@code new} (a
+ * command created a key). They need extra key lookups before and after each command, so they are
+ * generated only when enabled.
  */
 final class SeldomEvents {
-  /** Commands that change something and read their first key. */
+  /** Write commands that also read their first key, and can therefore cause a {@code keymiss}. */
   private static final Set<String> READ_FIRST = Set.of("GETEX", "GETDEL", "GETSET", "SORT", "COPY");
 
-  /** Commands that make their second key anew, whatever had that name. */
+  /** Commands whose destination key counts as {@code new} even if it existed before. */
   private static final Set<String> REPLACING = Set.of("RENAME", "RENAMENX", "COPY");
 
   private SeldomEvents() {}
 
-  /** Runs a command with these events. */
+  /** Executes a command and records its {@code keymiss} and {@code new} events. */
   static Reply run(DataCommand command, Call call) {
     if (command.name().startsWith("EVAL")) {
-      return command.work().run(call); // each of its commands has its own
+      return command.work().run(call); // each command of the script generates its own events
     }
     Map<Key, Long> before = new LinkedHashMap<>();
     for (byte[] name : command.keysOf(call.arguments())) {
@@ -41,13 +42,13 @@ final class SeldomEvents {
         call.tell(keys.get(i), 'm', "keymiss");
       }
     }
-    int place = call.objects().noted();
+    int index = call.objects().noted();
     Reply reply = command.work().run(call);
     for (Key key : keys) {
       boolean isReplaced = REPLACING.contains(command.name()) && keys.indexOf(key) == 1;
       long change = changeOf(call, key);
       if (change != 0 && change != before.get(key) && (before.get(key) == 0 || isReplaced)) {
-        call.objects().note(place++, new Notice.Changed(key, 'n', "new"));
+        call.objects().note(index++, new Notice.Changed(key, 'n', "new"));
       }
     }
     return reply;
@@ -62,18 +63,18 @@ final class SeldomEvents {
     return call.from(from).stream().map(Arguments::word).anyMatch(word::equals);
   }
 
-  private static boolean reads(DataCommand command, Call call, int place) {
+  private static boolean reads(DataCommand command, Call call, int index) {
     String name = command.name();
     return switch (name) {
       case "OBJECT", "MEMORY" -> false;
       case "PFMERGE", "XACK" -> true;
       case "SET" -> hasWord(call, 3, "GET");
       case "BITFIELD" -> !hasWord(call, 2, "SET") && !hasWord(call, 2, "INCRBY");
-      case "BITOP" -> place > 0;
+      case "BITOP" -> index > 0;
       default ->
           command.isRead()
-              || name.endsWith("STORE") && place > 0
-              || READ_FIRST.contains(name) && place == 0;
+              || name.endsWith("STORE") && index > 0
+              || READ_FIRST.contains(name) && index == 0;
     };
   }
 }

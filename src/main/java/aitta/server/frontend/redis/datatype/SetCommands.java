@@ -10,7 +10,10 @@ import aitta.server.frontend.redis.protocol.Reply;
 import java.util.Collection;
 import java.util.List;
 
-/** Commands on sets. */
+/**
+ * Redis's basic set commands. Unions, intersections and differences are in {@link
+ * CombiningCommands}.
+ */
 final class SetCommands {
   private SetCommands() {}
 

@@ -21,16 +21,19 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * Commands that sort the elements of a list, or the members of a set, by themselves or by values
- * that are named after them.
+ * SORT and SORT_RO, which sort a list, set or sorted set by its elements or by the values of other
+ * keys.
  */
 final class SortCommands {
   private static final String KNOWN = "ASC DESC ALPHA LIMIT:2 BY:1";
 
   private SortCommands() {}
 
-  /** An element with what it is sorted by; null where there is no such value. */
-  private record Weighed(byte[] element, byte[] weight) {}
+  /**
+   * An element and its sort key. The weight is null if the key that the BY pattern names does not
+   * exist.
+   */
+  private record WeightedElement(byte[] element, byte[] weight) {}
 
   static void addTo(CommandTable table) {
     table.write("SORT", -2, Keys.ONE.andBehind("STORE"), call -> sort(call, KNOWN + " STORE:1"));
@@ -62,7 +65,7 @@ final class SortCommands {
           if (wanted.isEmpty()) {
             found.add(element);
           }
-          wanted.forEach(pattern -> found.add(named(call, "GET", pattern, element)));
+          wanted.forEach(pattern -> found.add(lookUp(call, "GET", pattern, element)));
         });
     return options.has("STORE")
         ? store(call, call.key(rest.bytes(options.at("STORE"))), found)
@@ -83,10 +86,10 @@ final class SortCommands {
   }
 
   /**
-   * Sorts the elements.
+   * Returns the elements in sorted order.
    *
-   * @param by pattern of the values that they are sorted by, or a text without a star if they stay
-   *     in their order; null for the elements themselves
+   * @param by the BY pattern that names the sort keys, or null to sort by the elements themselves.
+   *     A pattern without {@code *} keeps the stored order
    */
   private static Stream<byte[]> sorted(Call call, byte[] by, Options options) {
     boolean isSorted = by == null || isPattern(by);
@@ -96,20 +99,21 @@ final class SortCommands {
     }
     Comparator<byte[]> plain = Arrays::compareUnsigned;
     Comparator<byte[]> order = Comparator.nullsFirst(plain);
-    List<Weighed> weighed = new ArrayList<>();
+    List<WeightedElement> weighed = new ArrayList<>();
     for (byte[] element : elements) {
-      byte[] weight = by == null ? element : named(call, "BY", by, element);
-      weighed.add(new Weighed(element, weight));
+      byte[] weight = by == null ? element : lookUp(call, "BY", by, element);
+      weighed.add(new WeightedElement(element, weight));
     }
     if (!options.has("ALPHA")) {
       weighed.forEach(one -> number(one.weight()));
       order = Comparator.comparingDouble(SortCommands::number);
     }
-    Comparator<Weighed> whole =
-        Comparator.comparing(Weighed::weight, order).thenComparing(Weighed::element, plain);
+    Comparator<WeightedElement> whole =
+        Comparator.comparing(WeightedElement::weight, order)
+            .thenComparing(WeightedElement::element, plain);
     return weighed.stream()
         .sorted(options.has("DESC") ? whole.reversed() : whole)
-        .map(Weighed::element);
+        .map(WeightedElement::element);
   }
 
   private static List<byte[]> elements(Call call, boolean reversed) {
@@ -135,7 +139,7 @@ final class SortCommands {
   }
 
   private static String text(byte[] bytes) {
-    return new String(bytes, StandardCharsets.ISO_8859_1); // one character a byte
+    return new String(bytes, StandardCharsets.ISO_8859_1); // maps each byte to one character
   }
 
   private static byte[] bytes(String text) {
@@ -143,13 +147,13 @@ final class SortCommands {
   }
 
   /**
-   * Finds the value that is named after an element, which stands there for the star; behind an
-   * arrow the pattern names a field.
+   * Looks up the value that a BY or GET pattern names, or returns null if there is none. The
+   * element replaces the {@code *} in the pattern, and {@code ->} selects a hash field, as in
+   * {@code user:*->age}.
    *
-   * @param option that has the pattern
-   * @return null for none
+   * @param option {@code BY} or {@code GET}, for the error message
    */
-  private static byte[] named(Call call, String option, byte[] pattern, byte[] element) {
+  private static byte[] lookUp(Call call, String option, byte[] pattern, byte[] element) {
     String name = text(pattern);
     if (name.equals("#")) {
       call.take(element.length);
@@ -158,7 +162,7 @@ final class SortCommands {
     if (call.bucket().equals(DataCommands.CLUSTER_BUCKET)) {
       throw new RedisError("ERR " + option + " option of SORT denied in cluster mode.");
     }
-    call.take(0); // nothing, too, has its place in the reply
+    call.take(0); // a nil element also takes memory in the reply
     int star = name.indexOf('*');
     if (star < 0) {
       return null;

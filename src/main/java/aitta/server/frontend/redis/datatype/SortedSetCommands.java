@@ -15,8 +15,8 @@ import aitta.server.frontend.redis.protocol.Reply;
 import java.util.List;
 
 /**
- * Commands that read members of sorted sets, and remove them. {@link ScoreCommands} sets scores,
- * {@link RangeCommands} has all that is about ranges.
+ * Commands that read, remove and pop members of sorted sets. See {@link ScoreCommands} for setting
+ * scores and {@link RangeCommands} for ranges.
  */
 final class SortedSetCommands {
   private SortedSetCommands() {}
@@ -43,7 +43,7 @@ final class SortedSetCommands {
         call -> popSeveral(call, 2));
   }
 
-  /** Replies with members in their order. */
+  /** Builds a reply that lists the members in the given order, optionally with their scores. */
   static Reply reply(List<Field> members, boolean withScores) {
     return withScores ? pairs(members, 3) : Reply.values(SetCommands.names(members));
   }
@@ -89,7 +89,10 @@ final class SortedSetCommands {
     return taken;
   }
 
-  /** Takes a member from the first of several sorted sets that there is. */
+  /**
+   * Executes BZPOPMIN or BZPOPMAX: pops from the first non-empty sorted set, or blocks if all are
+   * empty.
+   */
   private static Reply popOne(Call call, boolean reversed) {
     List<Key> keys = call.keysFrom(1).subList(0, call.size() - 2);
     Key key = call.first(keys, ObjectType.SORTED_SET);
@@ -101,9 +104,9 @@ final class SortedSetCommands {
   }
 
   /**
-   * Takes members from the first of several sorted sets that there is.
+   * Executes ZMPOP or BZMPOP: pops members from the first non-empty sorted set.
    *
-   * @param at place of the number of sets
+   * @param at the index of the {@code numkeys} argument
    */
   private static Reply popSeveral(Call call, int at) {
     List<Key> keys = call.keysBehind(at, RedisError.NO_KEYS, RedisError.SYNTAX);

@@ -10,12 +10,12 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * Members of a sorted set that are next to each other.
+ * A range of consecutive members of a sorted set.
  *
- * @param first rank of the one with the lowest score, from 0 on
+ * @param first the 0-based rank of the range's lowest-scored member
  */
 record Span(StoredSortedSet members, long first, long count) {
-  /** Members between two ranks of an order; negative ones are counted from its end. */
+  /** Selects the members between two ranks, both inclusive. A negative rank counts from the end. */
   static Span ofRanks(StoredSortedSet members, long start, long last, boolean reversed) {
     long all = members.count();
     long from = Math.max(0, start < 0 ? start + all : start);
@@ -25,11 +25,11 @@ record Span(StoredSortedSet members, long first, long count) {
   }
 
   /**
-   * Members with scores between two: numbers, {@code -inf} or {@code +inf}. One with a {@code (} is
-   * not in it.
+   * Selects the members between two scores. A bound is a number, {@code -inf} or {@code +inf}, and
+   * is exclusive if it starts with {@code (}.
    */
-  static Span ofScores(StoredSortedSet members, byte[] least, byte[] most) {
-    return between(members, score(least, false), score(most, true));
+  static Span ofScores(StoredSortedSet members, byte[] least, byte[] max) {
+    return between(members, score(least, false), score(max, true));
   }
 
   private static byte[] score(byte[] text, boolean isLast) {
@@ -40,19 +40,19 @@ record Span(StoredSortedSet members, long first, long count) {
   }
 
   /**
-   * Members with names between two, if all have the same score: {@code [a} is in it, {@code (a} is
-   * not; {@code -} is before all names, {@code +} behind them.
+   * Selects members lexicographically, assuming that all have the same score. The bound {@code [a}
+   * is inclusive and {@code (a} is exclusive; {@code -} and {@code +} are unbounded.
    */
-  static Span ofNames(StoredSortedSet members, byte[] least, byte[] most) {
+  static Span ofNames(StoredSortedSet members, byte[] least, byte[] max) {
     checkName(least);
-    checkName(most);
+    checkName(max);
     List<Field> first = members.count() == 0 ? List.of() : List.of(first(members));
     return first.isEmpty()
         ? new Span(members, 0, 0)
         : between(
             members,
             name(least, false, Score.of(first.get(0))),
-            name(most, true, Score.of(first.get(0))));
+            name(max, true, Score.of(first.get(0))));
   }
 
   private static Field first(StoredSortedSet members) {
@@ -84,19 +84,22 @@ record Span(StoredSortedSet members, long first, long count) {
     return new Span(members, first, members.count(Call.NOTHING, to) - first);
   }
 
-  /** Leaves out the first ones of an order, and takes no more than so many. */
-  Span limited(long skipped, long most, boolean reversed) {
-    long left = Math.min(most, Math.max(0, count - skipped));
+  /**
+   * Applies {@code LIMIT offset count}: skips {@code skipped} members and keeps at most {@code
+   * max}, starting at the highest rank if {@code reversed}.
+   */
+  Span limited(long skipped, long max, boolean reversed) {
+    long left = Math.min(max, Math.max(0, count - skipped));
     return new Span(members, reversed ? first + count - skipped - left : first + skipped, left);
   }
 
-  /** Reads the members. */
+  /** Reads the members and charges them to the reply's memory budget. */
   List<Field> read(Call call, boolean reversed) {
     long start = reversed ? members.count() - first - count : first;
     return count == 0 ? List.of() : call.read(members.fromRank(start, reversed), count);
   }
 
-  /** Reads the members and removes them. */
+  /** Removes the members from the sorted set and returns them. */
   List<Field> remove(Call call, boolean reversed) {
     List<Field> removed = read(call, reversed);
     removed.forEach(member -> members.remove(member.name()));

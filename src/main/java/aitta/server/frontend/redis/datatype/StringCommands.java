@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** Commands on values. */
+/** Redis's string commands, such as GET, SET and APPEND. */
 final class StringCommands {
   private StringCommands() {}
 
@@ -55,19 +55,25 @@ final class StringCommands {
     return Reply.of(Arrays.copyOfRange(value, from, to));
   }
 
-  /** Last place of a part of a value: one before its start is taken for the start. */
+  /**
+   * Adjusts the inclusive end index of a range as GETRANGE does. An end before the start of the
+   * string is clamped to its first byte, unless a negative start lies after the end, which gives an
+   * empty range.
+   */
   static long last(long start, long last, int length) {
     return start < 0 && last < start
         ? Long.MIN_VALUE / 2
         : last < 0 ? Math.max(last, -length) : last;
   }
 
-  /** Place of the first element of a part; negative ones are counted from the end. */
+  /**
+   * Converts a start index, which counts from the end if negative, to an offset within the string.
+   */
   static int from(long start, int length) {
     return (int) Math.min(length, Math.max(0, start < 0 ? start + length : start));
   }
 
-  /** Place behind the last element of a part, at least {@code from}. */
+  /** Converts an inclusive end index to an exclusive offset that is at least {@code from}. */
   static int to(int from, long last, int length) {
     return (int) Math.max(from, Math.min(length - 1, last < 0 ? last + length : last) + 1);
   }
@@ -94,7 +100,7 @@ final class StringCommands {
     return Reply.OK;
   }
 
-  /** Sets all values, or none if there is any of the keys. */
+  /** Executes SETNX or MSETNX: sets all the keys, or none if any of them exists. */
   private static Reply setNew(Call call) {
     if (call.size() % 2 == 0) {
       throw call.wrongNumber();
@@ -171,7 +177,7 @@ final class StringCommands {
     return Reply.of(before);
   }
 
-  /** {@code DELEX} as Redis 8.4 has it. */
+  /** Executes {@code DELEX key [IFEQ value | IFNE value]}, the conditional delete of Redis 8.4. */
   private static Reply deleteIf(Call call) {
     if (call.size() == 2) {
       return Reply.of(call.delete(call.key()));
@@ -223,7 +229,10 @@ final class StringCommands {
         : write(call, before, offset, part);
   }
 
-  /** Writes over a part of a value, and replies how long it is then. */
+  /**
+   * Writes {@code part} into the string at offset {@code from}, padding with zeros if necessary,
+   * and replies with the new length.
+   */
   private static Reply write(Call call, byte[] found, long from, byte[] part) {
     call.checkSize(Math.min(from, Integer.MAX_VALUE) + part.length);
     byte[] before = found == null ? Call.NOTHING : found;

@@ -1,6 +1,9 @@
 package aitta.server.frontend.redis.script;
 
-/** Tells of an argument that a function can't take. The function adds its name. */
+/**
+ * Signals an invalid argument to a Lua library function. {@link ReadOnlyTable} catches it and adds
+ * the function's name to the message.
+ */
 final class BadArgumentException extends RuntimeException {
 
   private final int at;
@@ -10,7 +13,7 @@ final class BadArgumentException extends RuntimeException {
     this.at = at;
   }
 
-  /** The text that Lua has for it. */
+  /** Returns the error message in Lua's wording. */
   String of(String function) {
     return "bad argument #" + at + " to '" + function + "' (" + getMessage() + ")";
   }

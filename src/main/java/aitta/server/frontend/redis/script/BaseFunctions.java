@@ -8,9 +8,12 @@ import org.luaj.vm2.LuaTable;
 import org.luaj.vm2.LuaValue;
 import org.luaj.vm2.Varargs;
 
-/** What scripts find in their global variables. */
+/**
+ * The global functions and library tables that every Lua script can use, and the argument checks
+ * that the libraries share.
+ */
 final class BaseFunctions {
-  /** Most values that a function can return, as in Lua 5.1. */
+  /** The maximum number of values that {@code unpack} returns, as in Lua 5.1. */
   private static final int MAX_RESULTS = 8_000;
 
   private static final LuaString METATABLE = LuaValue.valueOf("__metatable");
@@ -76,7 +79,7 @@ final class BaseFunctions {
     return new BadArgumentException(at, expected + " expected, got " + got);
   }
 
-  /** An argument as text, which may be a number. */
+  /** Returns an argument as a string. A number is converted, as in Lua. */
   static LuaString text(Varargs all, int at) {
     LuaValue value = all.arg(at);
     if (value instanceof LuaString text) {
@@ -100,7 +103,7 @@ final class BaseFunctions {
     return all.arg(at).isnil() ? usual : (int) number(all, at);
   }
 
-  /** A value as {@code tostring} shows it. */
+  /** Converts a value to a string as Lua's {@code tostring} does, honoring {@code __tostring}. */
   static LuaValue text(LuaValue value) {
     LuaValue own = value.metatag(TOSTRING);
     if (!own.isnil()) {

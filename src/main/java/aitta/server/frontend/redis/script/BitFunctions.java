@@ -7,7 +7,7 @@ import java.util.function.IntBinaryOperator;
 import org.luaj.vm2.LuaValue;
 import org.luaj.vm2.Varargs;
 
-/** The table {@code bit}: numbers as 32 bits. */
+/** The Lua library {@code bit}: bitwise operations on 32-bit integers. */
 final class BitFunctions {
   static final ReadOnlyTable ALL =
       new ReadOnlyTable()

@@ -4,7 +4,7 @@ import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import org.luaj.vm2.LuaString;
 
-/** A text that grows, and counts as memory of the script. */
+/** Builds a Lua string and charges its bytes to the running script's memory limit. */
 final class Bytes {
   private final Run run = Run.current();
   private final ByteArrayOutputStream out = new ByteArrayOutputStream();
@@ -33,7 +33,7 @@ final class Bytes {
     return this;
   }
 
-  /** Adds a whole number of so many bytes. */
+  /** Appends an integer of {@code size} bytes, sign-extended if the size exceeds 8. */
   Bytes add(long number, int size, boolean isLittle) {
     for (int i = 0; i < size; i++) {
       int shift = 8 * (isLittle ? i : size - 1 - i);

@@ -8,7 +8,7 @@ import org.luaj.vm2.LuaUserdata;
 import org.luaj.vm2.LuaValue;
 import org.luaj.vm2.Varargs;
 
-/** The table {@code cjson}. */
+/** The Lua library {@code cjson}, which encodes and decodes JSON. */
 final class JsonFunctions {
   static final int MAX_DEPTH = 1_000;
   static final LuaValue NULL = new LuaUserdata("userdata: (nil)");
@@ -21,7 +21,7 @@ final class JsonFunctions {
           .add("encode", all -> encode(BaseFunctions.any(all, 1)))
           .add("decode", all -> new JsonReader(BaseFunctions.text(all, 1)).read())
           .add("encode_sparse_array", JsonFunctions::allowGaps)
-          .add("encode_keep_buffer", all -> all) // there is none
+          .add("encode_keep_buffer", all -> all) // a no-op: no buffer is kept
           .seal();
 
   private JsonFunctions() {}
@@ -85,7 +85,10 @@ final class JsonFunctions {
     out.add(before.equals("{") ? "{}" : "}");
   }
 
-  /** Returns the highest index of an array; 0 for what is none. */
+  /**
+   * Returns the table's highest index if it is to be encoded as a JSON array, or 0 if it is to be
+   * encoded as an object.
+   */
   private static int sizeOf(LuaTable table) {
     double highest = 0;
     int count = 0;

@@ -7,10 +7,10 @@ import org.luaj.vm2.LuaString;
 import org.luaj.vm2.LuaTable;
 import org.luaj.vm2.LuaValue;
 
-/** Reads JSON as values of Lua. Texts may have any bytes. */
+/** Parses JSON into Lua values for {@code cjson.decode}. Strings need not be valid UTF-8. */
 final class JsonReader {
-  /** Numbers that JSON lacks, as Python and C write them. */
-  private static final List<String> BEYOND_JSON =
+  /** Non-standard number literals that Python and C emit, which are accepted too. */
+  private static final List<String> NON_STANDARD_NUMBERS =
       List.of("NaN", "nan", "Infinity", "-Infinity", "inf", "-inf");
 
   private final LuaString text;
@@ -29,7 +29,10 @@ final class JsonReader {
     return value;
   }
 
-  /** The next character that is no space; -1 at the end. */
+  /**
+   * Skips whitespace and returns the next character without consuming it, or -1 at the end of the
+   * input.
+   */
   private int next() {
     while (at < text.m_length && " \t\r\n".indexOf(text.luaByte(at)) >= 0) {
       at++;
@@ -69,24 +72,24 @@ final class JsonReader {
       depth--;
       return table;
     }
-    for (String word : BEYOND_JSON) {
-      if (word.charAt(0) == c && takes(word)) {
+    for (String word : NON_STANDARD_NUMBERS) {
+      if (word.charAt(0) == c && consume(word)) {
         return NumberText.parse(LuaValue.valueOf(word));
       }
     }
     if (c == '-' || c >= '0' && c <= '9') {
       return number();
     }
-    return takes("true")
+    return consume("true")
         ? LuaValue.TRUE
-        : takes("false") ? LuaValue.FALSE : takes("null") ? JsonFunctions.NULL : none();
+        : consume("false") ? LuaValue.FALSE : consume("null") ? JsonFunctions.NULL : none();
   }
 
   private LuaValue none() {
     throw expected("value");
   }
 
-  private boolean takes(String word) {
+  private boolean consume(String word) {
     boolean isThere =
         at + word.length() <= text.m_length
             && text.substring(at, at + word.length()).tojstring().equals(word);
@@ -102,7 +105,7 @@ final class JsonReader {
     }
     for (int i = 1; ; i++) {
       all.rawset(i, value());
-      if (!goesOn(']', "comma or array end")) {
+      if (!hasNextElement(']', "comma or array end")) {
         return all;
       }
     }
@@ -124,13 +127,13 @@ final class JsonReader {
       }
       at++;
       all.rawset(name, value());
-      if (!goesOn('}', "comma or object end")) {
+      if (!hasNextElement('}', "comma or object end")) {
         return all;
       }
     }
   }
 
-  private boolean goesOn(char end, String expected) {
+  private boolean hasNextElement(char end, String expected) {
     int c = next();
     if (c != ',' && c != end) {
       throw expected(expected);
@@ -180,7 +183,7 @@ final class JsonReader {
     } else if (c == 'u') {
       int start = at - 1;
       char one = unit();
-      boolean isPair = Character.isHighSurrogate(one) && takes("\\u");
+      boolean isPair = Character.isHighSurrogate(one) && consume("\\u");
       String all = isPair ? new String(new char[] {one, unit()}) : String.valueOf(one);
       if (!StandardCharsets.UTF_8.newEncoder().canEncode(all)) {
         throw new LuaError(

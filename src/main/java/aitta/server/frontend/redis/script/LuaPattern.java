@@ -5,12 +5,15 @@ import org.luaj.vm2.LuaError;
 import org.luaj.vm2.LuaString;
 import org.luaj.vm2.LuaValue;
 
-/** A pattern of Lua on its way through a text. Each step counts, as there may be very many. */
+/**
+ * A backtracking matcher for Lua patterns (Lua 5.1 reference manual, section 5.4.1). Because
+ * backtracking can take very many steps, the matcher checks the script's time limit as it runs.
+ */
 final class LuaPattern {
   private static final int MAX_CAPTURES = 32;
   private static final int MAX_DEPTH = 200;
   private static final int OPEN = -1;
-  private static final int PLACE = -2;
+  private static final int POSITION = -2;
 
   private final Run run = Run.current();
   private final byte[] text;
@@ -26,18 +29,18 @@ final class LuaPattern {
   }
 
   /**
-   * Matches from a place on.
+   * Tries to match the pattern at index {@code start} of the text.
    *
-   * @param at in the pattern
-   * @return the end of the match; -1 for none
+   * @param at the index in the pattern at which to begin; 1 skips a leading {@code ^}
+   * @return the index in the text after the match, or -1 if there is no match
    */
   int match(int start, int at) {
     captures = 0;
     depth = 0;
-    return go(start, at);
+    return matchNested(start, at);
   }
 
-  private int go(int start, int at) {
+  private int matchNested(int start, int at) {
     if (++depth > MAX_DEPTH) {
       throw new LuaError("pattern too complex");
     }
@@ -55,8 +58,8 @@ final class LuaPattern {
       run.step();
       int c = pattern[p];
       if (c == '(') {
-        boolean isPlace = p + 1 < pattern.length && pattern[p + 1] == ')';
-        return open(s, isPlace ? p + 2 : p + 1, isPlace ? PLACE : OPEN);
+        boolean isPosition = p + 1 < pattern.length && pattern[p + 1] == ')';
+        return open(s, isPosition ? p + 2 : p + 1, isPosition ? POSITION : OPEN);
       }
       if (c == ')') {
         return close(s, p + 1);
@@ -73,7 +76,7 @@ final class LuaPattern {
           s = frontier(s, p + 2) ? s : -1;
           p = classEnd(p + 2);
         } else if (kind >= '0' && kind <= '9') {
-          s = again(s, kind - '1');
+          s = backReference(s, kind - '1');
           p += 2;
         } else {
           kind = -1;
@@ -95,7 +98,7 @@ final class LuaPattern {
       }
       boolean fits = fits(s, p, end);
       if (repeats == '?') {
-        int rest = fits ? go(s + 1, end + 1) : -1;
+        int rest = fits ? matchNested(s + 1, end + 1) : -1;
         if (rest >= 0) {
           return rest;
         }
@@ -116,7 +119,7 @@ final class LuaPattern {
     }
     from[captures] = s;
     length[captures++] = kind;
-    int end = go(s, p);
+    int end = matchNested(s, p);
     if (end < 0) {
       captures--;
     }
@@ -132,7 +135,7 @@ final class LuaPattern {
       throw new LuaError("invalid pattern capture");
     }
     length[last] = s - from[last];
-    int end = go(s, p);
+    int end = matchNested(s, p);
     if (end < 0) {
       length[last] = OPEN;
     }
@@ -146,7 +149,7 @@ final class LuaPattern {
       count++;
     }
     for (; count >= least; count--) {
-      int found = go(s + count, end + 1);
+      int found = matchNested(s + count, end + 1);
       if (found >= 0) {
         return found;
       }
@@ -157,7 +160,7 @@ final class LuaPattern {
   private int least(int start, int p, int end) {
     for (int s = start; ; s++) {
       run.step();
-      int found = go(s, end + 1);
+      int found = matchNested(s, end + 1);
       if (found >= 0 || !fits(s, p, end)) {
         return found;
       }
@@ -195,7 +198,7 @@ final class LuaPattern {
     return !isInSet(before, p, end - 1) && isInSet(now, p, end - 1);
   }
 
-  private int again(int s, int capture) {
+  private int backReference(int s, int capture) {
     if (capture < 0 || capture >= captures || length[capture] == OPEN) {
       throw new LuaError("invalid capture index");
     }
@@ -284,7 +287,10 @@ final class LuaPattern {
     return isClass && kind < 'a' ? !fits : fits;
   }
 
-  /** Number of captures; without any, the whole match counts as one. */
+  /**
+   * Returns the number of values that a match yields: one per capture, or one for the whole match
+   * if the pattern has no captures.
+   */
   int results() {
     return Math.max(1, captures);
   }
@@ -293,7 +299,7 @@ final class LuaPattern {
     return captures;
   }
 
-  /** Returns what was captured; the whole match where the pattern has no captures. */
+  /** Returns a capture of the last match, or the whole match if the pattern has no captures. */
   LuaValue capture(int index, int start, int end) {
     if (index >= captures) {
       if (index == 0) {
@@ -304,12 +310,12 @@ final class LuaPattern {
     if (length[index] == OPEN) {
       throw new LuaError("unfinished capture");
     }
-    return length[index] == PLACE
+    return length[index] == POSITION
         ? LuaValue.valueOf(from[index] + 1)
         : part(from[index], from[index] + length[index]);
   }
 
-  /** A part of the text. */
+  /** Returns a substring of the text and charges it to the script's memory limit. */
   LuaString part(int start, int end) {
     return run.made(Arrays.copyOfRange(text, start, end));
   }

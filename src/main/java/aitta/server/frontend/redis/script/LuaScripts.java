@@ -19,14 +19,18 @@ import org.luaj.vm2.Prototype;
 import org.luaj.vm2.compiler.LuaC;
 import org.luaj.vm2.lib.MathLib;
 
-/** Runs scripts in Lua 5.1, with the functions that Redis gives them. */
+/**
+ * Runs Lua 5.1 scripts with the libraries that Redis provides, and caches the compiled scripts.
+ * This class is thread-safe.
+ */
 public final class LuaScripts implements ScriptRunner {
   static final String NAME = "user_script";
-  private static final int MAX_KNOWN_BYTES = 32 << 20;
-  private static final int COMPILED = 16; // bytes for one of the text
+  private static final int MAX_CACHE_BYTES = 32 << 20;
+  private static final int COMPILED_BYTES_PER_SOURCE_BYTE =
+      16; // estimated bytes of compiled code per source byte
 
   static {
-    // The operator ^ asks this one, and is only roughly right without.
+    // LuaJ's ^ operator delegates to MATHLIB, and uses an imprecise approximation if it is unset.
     MathLib.MATHLIB =
         new MathLib() {
           @Override
@@ -37,17 +41,17 @@ public final class LuaScripts implements ScriptRunner {
   }
 
   /**
-   * A compiled script.
+   * A compiled script in the cache.
    *
-   * @param size in memory, about
+   * @param size its estimated memory use in bytes
    */
-  private record Known(Prototype script, int size) {}
+  private record CompiledScript(Prototype script, int size) {}
 
-  /** Compiled scripts by the hashes of their texts. */
-  private final Cache<String, Known> known =
+  /** Compiled scripts, keyed by the SHA-1 of their source. */
+  private final Cache<String, CompiledScript> known =
       Caffeine.newBuilder()
-          .maximumWeight(MAX_KNOWN_BYTES)
-          .weigher((String hash, Known one) -> one.size())
+          .maximumWeight(MAX_CACHE_BYTES)
+          .weigher((String hash, CompiledScript one) -> one.size())
           .build();
 
   @Override
@@ -57,9 +61,10 @@ public final class LuaScripts implements ScriptRunner {
     Run run = new Run(host, check);
     run.begin();
     try {
-      Known script = known.getIfPresent(hash);
+      CompiledScript script = known.getIfPresent(hash);
       if (script == null) {
-        script = new Known(compile(text), COMPILED * (text.length + 64));
+        script =
+            new CompiledScript(compile(text), COMPILED_BYTES_PER_SOURCE_BYTE * (text.length + 64));
         known.put(hash, script);
       }
       Environment globals = new Environment(run, table(keys), table(arguments));
@@ -73,13 +78,18 @@ public final class LuaScripts implements ScriptRunner {
       }
       throw new RedisError("ERR " + e.getMessage());
     } catch (StackOverflowError e) {
-      throw new RedisError("ERR the script calls itself too often; nothing was done");
+      throw new RedisError(
+          "ERR the script overflowed the stack, reduce its recursion depth; nothing was done");
     } finally {
       run.end();
     }
   }
 
-  /** Refuses a text that is no script. */
+  /**
+   * Checks that the source compiles.
+   *
+   * @throws RedisError with the compiler's message if it does not
+   */
   public static void check(byte[] text) {
     Run run = new Run(null, () -> {});
     run.begin();
@@ -109,15 +119,15 @@ public final class LuaScripts implements ScriptRunner {
       throw new SyntaxError(
           String.valueOf(e.getMessage())
               .replace("[string \"" + NAME + "\"]", NAME)
-              .replaceFirst(" 286 \\(.*", " near '<eof>'") // LuaJ shows words by their numbers
+              .replaceFirst(" 286 \\(.*", " near '<eof>'") // LuaJ prints tokens as numeric codes
               .replaceFirst(" \\d\\d \\((.)\\)$", " near '$1'")
               .replaceFirst(" \\d{3} \\(.*", ""));
     }
   }
 
-  /** Compiles a text. Bytecode is none. */
+  /** Compiles Lua source code. Precompiled bytecode is not accepted. */
   static Prototype compile(byte[] text, String name) {
-    Run.current().take((long) COMPILED * text.length);
+    Run.current().take((long) COMPILED_BYTES_PER_SOURCE_BYTE * text.length);
     try {
       return new PatchedPrototype(LuaC.instance.compile(new ByteArrayInputStream(text), name));
     } catch (IOException e) {
@@ -134,12 +144,12 @@ public final class LuaScripts implements ScriptRunner {
     String text =
         known.isstring()
             ? known.tojstring()
-            : "ERR " + (value.isstring() ? value.tojstring() : "(error object is no text)");
+            : "ERR " + (value.isstring() ? value.tojstring() : "(error object is not a string)");
     int line = ScriptError.lineOf(error);
     return line == 0 ? text : text + " script: " + hash + ", on @" + NAME + ":" + line + ".";
   }
 
-  /** A script that is none. */
+  /** An error that occurred while compiling a script, as opposed to running it. */
   private static final class SyntaxError extends LuaError {
 
     SyntaxError(String text) {
@@ -147,7 +157,10 @@ public final class LuaScripts implements ScriptRunner {
     }
   }
 
-  /** Global variables of a script: its own few, and those that all scripts share. */
+  /**
+   * The read-only global variables of one script: its own {@code KEYS}, {@code ARGV} and {@code
+   * _G}, plus the libraries that all scripts share.
+   */
   private static final class Environment extends Globals {
     private static final LuaValue SELF = valueOf("_G");
     private static final LuaValue KEYS = valueOf("KEYS");

@@ -7,7 +7,7 @@ import java.util.function.DoubleUnaryOperator;
 import org.luaj.vm2.LuaValue;
 import org.luaj.vm2.Varargs;
 
-/** The table {@code math}. */
+/** The Lua library {@code math}. */
 final class MathFunctions {
   static final ReadOnlyTable ALL = new ReadOnlyTable();
 

@@ -11,9 +11,12 @@ import org.luaj.vm2.LuaInteger;
 import org.luaj.vm2.LuaString;
 import org.luaj.vm2.LuaValue;
 
-/** Numbers as C reads and writes them. */
+/**
+ * Parses and formats numbers as the C library does, so that scripts get the same results as in
+ * Redis.
+ */
 final class NumberText {
-  private static final int DIGITS = 14; // as Lua shows them
+  private static final int DIGITS = 14; // Lua formats numbers with %.14g
 
   private static final Pattern NUMBER =
       Pattern.compile(
@@ -51,7 +54,10 @@ final class NumberText {
     }
   }
 
-  /** The number that a value is, or that a text says as {@code strtod} reads it; nil for none. */
+  /**
+   * Converts a value to a number as Lua's {@code tonumber} does, parsing strings like C's {@code
+   * strtod}. Returns nil if the value is not numeric.
+   */
   static LuaValue parse(LuaValue value) {
     if (!(value instanceof LuaString text)) {
       return value.tonumber();
@@ -73,7 +79,7 @@ final class NumberText {
     return LuaValue.valueOf(found.group("sign").equals("-") ? -size : size);
   }
 
-  /** A number as Lua makes text of it. */
+  /** Formats a number as Lua's {@code tostring} does. */
   static LuaString of(LuaValue number) {
     return LuaValue.valueOf(
         number instanceof LuaInteger
@@ -81,7 +87,7 @@ final class NumberText {
             : general(number.todouble(), DIGITS));
   }
 
-  /** As {@code %.<digits>g}. */
+  /** Formats a number like C's {@code printf("%.<digits>g")}. */
   static String general(double number, int digits) {
     String special = special(number);
     if (special != null) {
@@ -99,7 +105,7 @@ final class NumberText {
         : shortest.toPlainString();
   }
 
-  /** As {@code %.<decimals>f}. */
+  /** Formats a number like C's {@code printf("%.<decimals>f")}. */
   static String fixed(double number, int decimals) {
     String special = special(number);
     String text =
@@ -111,7 +117,7 @@ final class NumberText {
         : text;
   }
 
-  /** As {@code %.<decimals>e}. */
+  /** Formats a number like C's {@code printf("%.<decimals>e")}. */
   static String scientific(double number, int decimals) {
     String special = special(number);
     return special != null

@@ -10,9 +10,9 @@ import org.luaj.vm2.LuaTable;
 import org.luaj.vm2.LuaValue;
 import org.luaj.vm2.Varargs;
 
-/** The table {@code cmsgpack}: values as MessagePack. */
+/** The Lua library {@code cmsgpack}, which encodes and decodes MessagePack. */
 final class PackFunctions {
-  private static final int MAX_DEPTH = 16; // deeper ones are left out, as in Redis
+  private static final int MAX_DEPTH = 16; // deeper tables are encoded as nil, as in Redis
   private static final int MAX_READ_DEPTH = 200;
 
   static final ReadOnlyTable ALL =
@@ -53,9 +53,14 @@ final class PackFunctions {
     }
   }
 
-  /** Writes the type with the size, in as few bytes as there may be. */
-  private static void head(Bytes out, int size, int small, int most, int next) {
-    if (size < most) {
+  /**
+   * Writes the shortest MessagePack header for a string, array or map of the given size.
+   *
+   * @param small the type byte of the one-byte form, which holds sizes below {@code limit}
+   * @param next the type byte of the next larger form
+   */
+  private static void head(Bytes out, int size, int small, int limit, int next) {
+    if (size < limit) {
       out.add(small | size);
     } else if (size < 0x100 && next == 0xd9) {
       out.add(next).add(size);
@@ -126,13 +131,16 @@ final class PackFunctions {
       return this;
     }
 
-    /** Reads up to so many values; before them may be where the next one begins, or -1. */
-    Varargs read(int most, boolean isPlaceWanted) {
+    /**
+     * Decodes up to {@code limit} values. If requested, the result starts with the offset of the
+     * next value, or with -1 if the input is exhausted.
+     */
+    Varargs read(int limit, boolean includeOffset) {
       List<LuaValue> values = new ArrayList<>();
-      while (at < data.length && values.size() < most) {
+      while (at < data.length && values.size() < limit) {
         values.add(value());
       }
-      if (isPlaceWanted) {
+      if (includeOffset) {
         values.add(0, LuaValue.valueOf(at == data.length ? -1 : at));
       }
       return LuaValue.varargsOf(values.toArray(LuaValue[]::new));

@@ -19,7 +19,7 @@ final class PatchedPrototype extends Prototype {
   private final int left;
   private final int right;
 
-  /** Copies a function and those nested in it. */
+  /** Copies and patches a compiled function and all functions nested in it. */
   PatchedPrototype(Prototype compiled) {
     original = compiled.code;
     left = compiled.maxstacksize; // at most 250, so both fit the 8 bits of a register number
@@ -44,7 +44,7 @@ final class PatchedPrototype extends Prototype {
       } else if (opcode == Lua.OP_NEWTABLE) {
         code[pc] = instruction(Lua.OP_MOVE, a, left, 0);
       } else if (opcode == Lua.OP_SETLIST && Lua.GETARG_C(code[pc]) == 0) {
-        pc++; // the next word is an operand
+        pc++; // skip the next word, which is an operand and not an instruction
       }
     }
   }

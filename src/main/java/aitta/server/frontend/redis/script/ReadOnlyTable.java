@@ -7,18 +7,20 @@ import org.luaj.vm2.LuaValue;
 import org.luaj.vm2.Varargs;
 import org.luaj.vm2.lib.VarArgFunction;
 
-/** Functions of a library, which all scripts share. */
+/**
+ * A table of Lua library functions. All scripts share it, so it rejects changes once it is sealed.
+ */
 final class ReadOnlyTable extends LuaTable {
   private boolean isSealed;
 
-  /** Adds a function. */
+  /** Adds a library function that checks the script's time limit on every call. */
   ReadOnlyTable add(String called, Function<Varargs, Varargs> work) {
     rawset(
         valueOf(called),
         new VarArgFunction() {
           @Override
           public Varargs invoke(Varargs arguments) {
-            Run.current().check(); // one call may take as long as very many instructions
+            Run.current().check(); // one library call can cost as much as many instructions
             try {
               return work.apply(arguments);
             } catch (BadArgumentException e) {

@@ -9,7 +9,7 @@ import org.luaj.vm2.LuaTable;
 import org.luaj.vm2.LuaValue;
 import org.luaj.vm2.Varargs;
 
-/** The table {@code redis}. */
+/** The Lua library {@code redis}, with {@code redis.call} and its companions. */
 final class RedisFunctions {
   static final ReadOnlyTable ALL =
       new ReadOnlyTable()
@@ -47,7 +47,10 @@ final class RedisFunctions {
     return reply;
   }
 
-  /** Runs a command; an error is a table. */
+  /**
+   * Executes a Redis command like {@code redis.pcall}: an error is returned as a table with an
+   * {@code err} field.
+   */
   private static LuaValue run(Varargs arguments) {
     if (arguments.narg() == 0) {
       return error("ERR Please specify at least one argument for this redis lib call");
@@ -96,7 +99,10 @@ final class RedisFunctions {
     return LuaValue.valueOf(ScriptHash.of(Replies.bytes(BaseFunctions.text(arguments, 1))));
   }
 
-  /** Does nothing, as the log of a node is for those who run it. */
+  /**
+   * Implements {@code redis.log} as a no-op, because the node's log is for operators and clients
+   * must not write to it.
+   */
   private static Varargs log(Varargs arguments) {
     if (arguments.narg() < 2) {
       throw ScriptError.of("ERR redis.log() requires two arguments or more.");

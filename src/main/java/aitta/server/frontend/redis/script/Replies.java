@@ -11,14 +11,14 @@ import org.luaj.vm2.LuaTable;
 import org.luaj.vm2.LuaValue;
 import org.luaj.vm2.Varargs;
 
-/** Turns replies into values of Lua and back, as Redis does. */
+/** Converts between RESP replies and Lua values by Redis's conversion rules. */
 final class Replies {
   private static final int MAX_DEPTH = 100;
   private static final LuaString OK = LuaValue.valueOf("ok");
 
   private Replies() {}
 
-  /** Makes a reply of what a script returns. */
+  /** Converts a script's return value to a reply. */
   static Reply of(LuaValue value) {
     return of(value, 0);
   }
@@ -85,7 +85,7 @@ final class Replies {
     return Arrays.copyOfRange(text.m_bytes, text.m_offset, text.m_offset + text.m_length);
   }
 
-  /** Reads the reply to a command. */
+  /** Converts the RESP-encoded reply of a command to a Lua value. */
   static LuaValue read(byte[] reply) {
     return new Reader(reply).next();
   }
@@ -121,7 +121,8 @@ final class Replies {
         case '*' -> line.toint() < 0 ? LuaValue.FALSE : array(line.toint());
         case '~' -> table("set", members(line.toint()));
         case '%' -> table("map", pairs(line.toint()));
-        default -> throw new LuaError("a reply of type " + type + " is unknown to scripts");
+        default ->
+            throw new LuaError("cannot convert a RESP reply of type '" + type + "' to a Lua value");
       };
     }
 

@@ -14,28 +14,31 @@ import org.luaj.vm2.Varargs;
 import org.luaj.vm2.lib.DebugLib;
 
 /**
- * A script that runs, with what it may still take. The interpreter tells it of each instruction.
- * For one thread.
+ * The state of one running script, which enforces its time, memory and call depth limits. LuaJ
+ * calls this debug hook before each instruction. Not thread-safe.
  */
 final class Run extends DebugLib {
-  /** Most memory for all that a script makes, whether it still needs it or not. */
+  /** The limit on a script's total allocations. Memory that has become garbage still counts. */
   static final long MAX_BYTES = 64L << 20;
 
-  /** Functions that may be within each other, as many as C functions in Redis. */
+  /** The maximum call depth, which equals Redis's limit on nested C calls. */
   private static final int MAX_DEPTH = 200;
 
-  /** Java frames below which a command can't run out of stack in the middle of a change. */
+  /**
+   * A script may call Redis commands only while the Java stack has fewer frames than this, so that
+   * no command overflows the stack halfway through a write.
+   */
   private static final int MAX_FRAMES = 2_000;
 
-  private static final int SLOT = 64; // bytes in a table
-  private static final int STEPS = 256; // between two checks
+  private static final int SLOT_BYTES = 64; // estimated bytes per table entry
+  private static final int STEPS_PER_CHECK = 256; // steps between two checks of the time limit
   private static final ThreadLocal<Run> CURRENT = new ThreadLocal<>();
 
   private final Host host;
   private final Runnable check;
   private final LuaClosure[] functions = new LuaClosure[MAX_DEPTH];
   private final LuaValue[][] stacks = new LuaValue[MAX_DEPTH][];
-  private final int[] places = new int[MAX_DEPTH];
+  private final int[] programCounters = new int[MAX_DEPTH];
   private Random random = new Random();
   private LuaValue globals;
   private boolean allowsGaps;
@@ -45,14 +48,16 @@ final class Run extends DebugLib {
   private long bytes;
 
   /**
-   * @param check called often; throws what ends the script
+   * Creates the state for one execution of a script.
+   *
+   * @param check called frequently; aborts the script by throwing an exception
    */
   Run(Host host, Runnable check) {
     this.host = host;
     this.check = check;
   }
 
-  /** The run of this thread. */
+  /** Returns the script execution of the current thread. */
   static Run current() {
     return CURRENT.get();
   }
@@ -61,7 +66,6 @@ final class Run extends DebugLib {
     CURRENT.set(this);
   }
 
-  /** Global variables of the script. */
   LuaValue globals() {
     return globals;
   }
@@ -82,12 +86,14 @@ final class Run extends DebugLib {
     random = new Random(seed);
   }
 
-  /** Chooses the version of the protocol whose types replies to the script have. */
+  /** Sets the RESP version of the replies that the script receives ({@code redis.setresp}). */
   void protocol(int chosen) {
     protocol = chosen;
   }
 
-  /** Whether JSON shows arrays with many gaps as objects. */
+  /**
+   * Returns true if {@code cjson.encode} writes very sparse arrays as objects instead of failing.
+   */
   boolean allowsGaps() {
     return allowsGaps;
   }
@@ -103,28 +109,33 @@ final class Run extends DebugLib {
     }
     try {
       return host.run(command, protocol);
-    } catch (RuntimeException e) { // which a script could catch
+    } catch (RuntimeException e) { // rethrown as an Error, which Lua's pcall cannot catch
       throw new StoppedError(e);
     }
   }
 
-  /** Counts something small that was done. */
+  /**
+   * Counts one small unit of work, and checks the time limit every {@link #STEPS_PER_CHECK} units.
+   */
   void step() {
-    if ((++steps & (STEPS - 1)) == 0) {
+    if ((++steps & (STEPS_PER_CHECK - 1)) == 0) {
       check();
     }
   }
 
-  /** Ends the script if it has to end. */
+  /** Aborts the script if it has timed out or has been killed. */
   void check() {
     try {
       check.run();
-    } catch (RuntimeException e) { // which a script could catch
+    } catch (RuntimeException e) { // rethrown as an Error, which Lua's pcall cannot catch
       throw new StoppedError(e);
     }
   }
 
-  /** Counts memory before it is taken. */
+  /**
+   * Charges bytes that are about to be allocated, and aborts the script if they exceed its memory
+   * limit.
+   */
   void take(long more) {
     bytes += more;
     if (bytes > MAX_BYTES || more < 0) {
@@ -133,19 +144,22 @@ final class Run extends DebugLib {
     }
   }
 
-  /** Counts a string that was made. */
+  /** Wraps the bytes as a Lua string and charges them to the memory limit. */
   LuaString made(byte[] text) {
-    take(text.length + SLOT);
+    take(text.length + SLOT_BYTES);
     return LuaString.valueUsing(text);
   }
 
-  /** Counts a new element of a table. */
+  /** Charges one new table entry to the memory limit. */
   void takeSlot() {
     step();
-    take(SLOT);
+    take(SLOT_BYTES);
   }
 
-  /** Counts a function that is not in Lua, around its own calls. */
+  /**
+   * Pushes a frame for a Java function that calls back into Lua, such as {@code pcall}, so that it
+   * counts towards the call depth. The caller must pop the frame with {@link #onReturn}.
+   */
   void enter() {
     onCall(null, null, null);
   }
@@ -157,7 +171,7 @@ final class Run extends DebugLib {
     }
     functions[depth] = function;
     stacks[depth] = stack;
-    places[depth++] = 0;
+    programCounters[depth++] = 0;
   }
 
   @Override
@@ -170,47 +184,58 @@ final class Run extends DebugLib {
     return "";
   }
 
-  /** The line that runs now; 0 for none. */
+  /** Returns the source line that is executing, or 0 if it is unknown. */
   int line() {
     return line(1);
   }
 
-  /** A function that has ended stands for what it has called last, as the place of that is free. */
+  /**
+   * Returns the current source line of a stack frame, where level 1 is the innermost, or 0 if it is
+   * unknown. If the stack is empty, as after a tail call from the top level, the frame that was
+   * popped last is used.
+   */
   private int line(int level) {
     int at = Math.max(depth - level, level == 1 && depth == 0 ? 0 : -1);
     LuaClosure function = at < 0 ? null : functions[at];
-    return function == null ? 0 : function.p.lineinfo[places[at]];
+    return function == null ? 0 : function.p.lineinfo[programCounters[at]];
   }
 
-  /** Text before an error that says where it is; empty if that is not known. */
+  /**
+   * Returns the location prefix for an error message, such as {@code "user_script:3: "}, or an
+   * empty string if the line is unknown.
+   */
   String where(int level) {
     int line = level < 1 ? 0 : line(level);
     return line == 0 ? "" : LuaScripts.NAME + ":" + line + ": ";
   }
 
   @Override
-  public void onInstruction(int place, Varargs more, int top) {
+  public void onInstruction(int pc, Varargs more, int top) {
     step();
     int at = depth - 1;
-    places[at] = place;
+    programCounters[at] = pc;
     LuaValue[] stack = stacks[at];
-    int code = ((PatchedPrototype) functions[at].p).prepare(place, stack, top);
+    int code = ((PatchedPrototype) functions[at].p).prepare(pc, stack, top);
     switch (Lua.GET_OPCODE(code)) {
-      case Lua.OP_CONCAT -> joins(stack, Lua.GETARG_B(code), Lua.GETARG_C(code));
+      case Lua.OP_CONCAT -> prepareConcat(stack, Lua.GETARG_B(code), Lua.GETARG_C(code));
       case Lua.OP_NEWTABLE ->
-          take(2 * SLOT + 16L * (Lua.GETARG_B(code) + (long) Lua.GETARG_C(code)));
-      case Lua.OP_CLOSURE -> take(2 * SLOT);
+          take(2 * SLOT_BYTES + 16L * (Lua.GETARG_B(code) + (long) Lua.GETARG_C(code)));
+      case Lua.OP_CLOSURE -> take(2 * SLOT_BYTES);
       case Lua.OP_SETLIST -> take(16L * Math.max(Lua.GETARG_B(code), top - Lua.GETARG_A(code)));
-      case Lua.OP_SETTABLE -> sets(stack[Lua.GETARG_A(code)], at, Lua.GETARG_B(code));
+      case Lua.OP_SETTABLE -> chargeNewEntry(stack[Lua.GETARG_A(code)], at, Lua.GETARG_B(code));
       case Lua.OP_SETTABUP ->
-          sets(functions[at].upValues[Lua.GETARG_A(code)].getValue(), at, Lua.GETARG_B(code));
+          chargeNewEntry(
+              functions[at].upValues[Lua.GETARG_A(code)].getValue(), at, Lua.GETARG_B(code));
       default -> {}
     }
   }
 
-  /** Counts a text that is about to be made, and writes its numbers as Lua does. */
-  private void joins(LuaValue[] stack, int first, int last) {
-    long size = SLOT;
+  /**
+   * Prepares a string concatenation: formats numeric operands as Lua does, and charges the result
+   * to the memory limit.
+   */
+  private void prepareConcat(LuaValue[] stack, int first, int last) {
+    long size = SLOT_BYTES;
     for (int i = first; i <= last; i++) {
       if (stack[i] instanceof LuaNumber) {
         stack[i] = NumberText.of(stack[i]);
@@ -220,10 +245,10 @@ final class Run extends DebugLib {
     take(size);
   }
 
-  private void sets(LuaValue table, int at, int key) {
+  private void chargeNewEntry(LuaValue table, int at, int key) {
     LuaValue name = ((PatchedPrototype) functions[at].p).operand(key, stacks[at]);
     if (table instanceof LuaTable && table.rawget(name).isnil()) {
-      take(SLOT);
+      take(SLOT_BYTES);
     }
   }
 }

@@ -8,7 +8,10 @@ import org.luaj.vm2.LuaString;
 import org.luaj.vm2.LuaTable;
 import org.luaj.vm2.LuaValue;
 
-/** Error that a script can catch, with its value as it is. */
+/**
+ * A Lua error that a script can catch with {@code pcall}. It carries the raised value unchanged,
+ * together with the source line.
+ */
 final class ScriptError extends LuaError {
 
   static final LuaString ERR = LuaValue.valueOf("err");
@@ -20,7 +23,10 @@ final class ScriptError extends LuaError {
     this.line = Run.current().line();
   }
 
-  /** Error of a command or of the library, such as {@code ERR syntax error}. */
+  /**
+   * Creates the error of a Redis command or library function, such as {@code ERR syntax error}, as
+   * a table with an {@code err} field.
+   */
   static ScriptError of(LuaString text) {
     return new ScriptError(table(text));
   }
@@ -35,7 +41,7 @@ final class ScriptError extends LuaError {
     return error;
   }
 
-  /** The value that a script gets when it catches an error. */
+  /** Returns the value that a script receives when it catches the error. */
   static LuaValue valueOf(LuaError error) {
     if (error instanceof ScriptError) {
       return error.getMessageObject();
@@ -47,7 +53,7 @@ final class ScriptError extends LuaError {
             : Run.current().where(1) + text);
   }
 
-  /** The line in which an error has come up; 0 if that is not known. */
+  /** Returns the source line at which the error occurred, or 0 if it is unknown. */
   static int lineOf(LuaError error) {
     if (error instanceof ScriptError known) {
       return known.line;
@@ -58,7 +64,7 @@ final class ScriptError extends LuaError {
         : Run.current().line();
   }
 
-  /** Errors of the interpreter in the words of Lua 5.1. */
+  /** Rewrites LuaJ's error messages to match those of Lua 5.1. */
   private static final class Wording {
     private static final Pattern ONE =
         Pattern.compile(

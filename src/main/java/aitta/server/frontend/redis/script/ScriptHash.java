@@ -3,7 +3,9 @@ package aitta.server.frontend.redis.script;
 import aitta.core.codec.Hashes;
 import java.util.HexFormat;
 
-/** The name by which Redis knows a script: the SHA-1 of its text, in small letters. */
+/**
+ * Computes the id by which EVALSHA refers to a script: the SHA-1 of its source, in lower-case hex.
+ */
 public final class ScriptHash {
   private ScriptHash() {}
 

@@ -1,8 +1,8 @@
 package aitta.server.frontend.redis.script;
 
 /**
- * Ends a script for good. An {@link Error}, since the interpreter makes errors that scripts can
- * catch of all exceptions.
+ * Aborts a script in a way that the script cannot catch. It extends {@link Error} because LuaJ
+ * converts every {@link Exception} into a Lua error that {@code pcall} can catch.
  */
 final class StoppedError extends Error {
 
@@ -11,7 +11,8 @@ final class StoppedError extends Error {
   }
 
   /**
-   * @param cause what the command of a script has thrown
+   * Wraps an exception from a Redis command or from the time limit check. {@link LuaScripts}
+   * rethrows the cause once the interpreter has unwound.
    */
   StoppedError(RuntimeException cause) {
     super(null, cause, false, false);

@@ -13,7 +13,10 @@ import org.luaj.vm2.LuaTable;
 import org.luaj.vm2.LuaValue;
 import org.luaj.vm2.Varargs;
 
-/** The table {@code string}, also for texts with a colon, such as {@code name:upper()}. */
+/**
+ * The Lua library {@code string}. It also serves method calls on strings, such as {@code
+ * name:upper()}.
+ */
 final class StringFunctions {
   static final ReadOnlyTable ALL =
       new ReadOnlyTable()
@@ -34,7 +37,8 @@ final class StringFunctions {
           .seal();
 
   static {
-    // LuaJ has one for all; nobody else uses it.
+    // LuaJ has one string metatable per JVM. Setting it is safe because nothing else here uses
+    // LuaJ.
     LuaString.s_metatable = new ReadOnlyTable().add("__index", ALL).seal();
   }
 
@@ -55,14 +59,17 @@ final class StringFunctions {
     return Replies.bytes(text(all, at));
   }
 
-  /** Index from 0 on of a place that may be counted from the end. */
-  private static int place(int given, int length) {
+  /**
+   * Converts a 1-based Lua string position, which counts from the end if negative, to a 0-based
+   * index.
+   */
+  private static int toIndex(int given, int length) {
     return given < 0 ? Math.max(0, length + given) : Math.max(0, given - 1);
   }
 
   private static Varargs part(Varargs all) {
     LuaString text = text(all, 1);
-    int from = place(integer(all, 2, 1), text.m_length);
+    int from = toIndex(integer(all, 2, 1), text.m_length);
     int last = integer(all, 3, -1);
     int to = last < 0 ? text.m_length + last + 1 : Math.min(last, text.m_length);
     return from >= to ? LuaValue.valueOf("") : text.substring(from, to);
@@ -99,7 +106,7 @@ final class StringFunctions {
   private static Varargs codes(Varargs all) {
     LuaString text = text(all, 1);
     int first = integer(all, 2, 1);
-    int from = place(first, text.m_length);
+    int from = toIndex(first, text.m_length);
     int last = integer(all, 3, first);
     int to = last < 0 ? text.m_length + last + 1 : Math.min(last, text.m_length);
     LuaValue[] codes = new LuaValue[Math.max(0, to - from)];
@@ -122,19 +129,19 @@ final class StringFunctions {
     return Run.current().made(text);
   }
 
-  private static Varargs find(Varargs all, boolean isPlaceWanted) {
+  private static Varargs find(Varargs all, boolean includePositions) {
     byte[] text = bytes(all, 1);
     byte[] pattern = bytes(all, 2);
-    int from = Math.min(text.length, place(integer(all, 3, 1), text.length));
-    boolean isPlain = isPlaceWanted && (all.arg(4).toboolean() || !isSpecial(pattern));
+    int from = Math.min(text.length, toIndex(integer(all, 3, 1), text.length));
+    boolean isPlain = includePositions && (all.arg(4).toboolean() || !isSpecial(pattern));
     boolean isAnchored = !isPlain && pattern.length > 0 && pattern[0] == '^';
     LuaPattern matcher = new LuaPattern(text, pattern);
     for (int i = from; i <= text.length; i++) {
       Run.current().step();
       int end = isPlain ? plainEnd(text, pattern, i) : matcher.match(i, isAnchored ? 1 : 0);
       if (end >= 0) {
-        LuaValue[] results = captures(matcher, i, end, isPlaceWanted);
-        return isPlaceWanted
+        LuaValue[] results = captures(matcher, i, end, includePositions);
+        return includePositions
             ? LuaValue.varargsOf(
                 LuaValue.valueOf(i + 1), LuaValue.valueOf(end), LuaValue.varargsOf(results))
             : LuaValue.varargsOf(results);

@@ -8,7 +8,10 @@ import org.luaj.vm2.LuaString;
 import org.luaj.vm2.LuaValue;
 import org.luaj.vm2.Varargs;
 
-/** The table {@code struct}: values as C lays them out, without gaps. */
+/**
+ * The Lua library {@code struct}, which packs values into binary strings like C structs, without
+ * alignment padding.
+ */
 final class StructFunctions {
   static final ReadOnlyTable ALL =
       new ReadOnlyTable()
@@ -22,9 +25,9 @@ final class StructFunctions {
   private StructFunctions() {}
 
   /**
-   * An item of a format.
+   * One field of a {@code struct} format string.
    *
-   * @param size in bytes; 0 for one that depends on the value
+   * @param size the field's size in bytes; 0 if it depends on the value
    */
   private record Item(char kind, int size, boolean isLittle) {}
 
@@ -114,7 +117,7 @@ final class StructFunctions {
           size++;
         }
         size++;
-      } else if (size == 0) { // as long as the number before it says
+      } else if (size == 0) { // format c0: the previous value gives the length
         LuaValue known = values.isEmpty() ? LuaValue.NIL : values.remove(values.size() - 1);
         size = known.isnumber() ? known.toint() : -1;
       }

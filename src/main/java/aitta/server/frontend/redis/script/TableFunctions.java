@@ -11,7 +11,7 @@ import org.luaj.vm2.LuaTable;
 import org.luaj.vm2.LuaValue;
 import org.luaj.vm2.Varargs;
 
-/** The table {@code table}. */
+/** The Lua library {@code table}. */
 final class TableFunctions {
   static final ReadOnlyTable ALL =
       new ReadOnlyTable()
@@ -88,7 +88,10 @@ final class TableFunctions {
     out.write(text.m_bytes, text.m_offset, text.m_length);
   }
 
-  /** Sorts in place, as an order that contradicts itself must not end in an error of Java. */
+  /**
+   * Implements {@code table.sort} with heapsort. Java's own sort could throw an exception if a
+   * script supplies an inconsistent comparator.
+   */
   private static Varargs sort(Varargs all) {
     LuaTable table = table(all, 1);
     LuaValue isBefore = all.arg(2);

@@ -8,7 +8,7 @@ import org.luaj.vm2.LuaError;
 import org.luaj.vm2.LuaString;
 import org.luaj.vm2.Varargs;
 
-/** {@code string.format}, as C has it. */
+/** Implements Lua's {@code string.format}, which follows C's {@code printf}. */
 final class TextFormat {
   private static final Pattern ITEM =
       Pattern.compile("%([-+ #0]{0,5})(\\d{0,2})(?:\\.(\\d{0,2}))?([A-Za-z%])");

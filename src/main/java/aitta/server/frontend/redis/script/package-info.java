@@ -1,11 +1,13 @@
 /**
- * Scripts in Lua, as Redis has them. LuaJ parses and interprets them; all functions that a script
- * can call are here, since each of them has to keep to the limits.
+ * Redis-compatible Lua scripting. LuaJ compiles and interprets the scripts. All library functions
+ * are implemented here, because each must respect the script's time and memory limits. The Dynamo
+ * paper has no counterpart.
  *
  * <ul>
- *   <li>A script reads no clock and no files, and knows nothing of Java.
- *   <li>One that takes too long, or too much memory, is stopped by an error that it can't catch.
- *   <li>What scripts share can't be changed by them.
+ *   <li>A script has no access to files or Java classes, and reads the time of day only through the
+ *       TIME command.
+ *   <li>A script that exceeds its time or memory limit is aborted by an error that it cannot catch.
+ *   <li>Scripts cannot modify the libraries that they share.
  * </ul>
  */
 package aitta.server.frontend.redis.script;

@@ -67,7 +67,7 @@ class GlobTest {
   }
 
   @Test
-  void longPatternIsMatchedToItsEnd() {
+  void matchesPatternsLongerThanTheKeyLimitInFull() {
     String common = "c".repeat(2_000);
     Random random = new Random(1);
     for (int i = 0; i < 500; i++) {
@@ -82,18 +82,18 @@ class GlobTest {
   }
 
   @Test
-  void prefixIsNoLongerThanAnyName() {
+  void prefixIsCutToTheMaximumKeyLength() {
     assertThat(glob("a".repeat(5000)).prefix()).hasSize(1024);
   }
 
   @Test
-  void manyStarsTakeNoLongTime() {
+  void manyStarsDoNotCauseExponentialBacktracking() {
     assertThat(matches("a*".repeat(500) + "b", "a".repeat(1000))).isFalse();
   }
 
   @Test
   @Timeout(value = 60, threadMode = ThreadMode.SEPARATE_THREAD)
-  void longPatternsTakeNoLongerThanShortOnes() {
+  void longPatternsDoNotSlowDownKeyMatching() {
     byte[] name = "a".repeat(Key.MAX_NAME_BYTES).getBytes(StandardCharsets.US_ASCII);
     for (String pattern :
         List.of(

@@ -21,20 +21,24 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Random commands get the replies of a real Redis, where there is one. */
+/**
+ * A differential test: sends random commands to Aitta and to a real Redis server, and compares the
+ * replies.
+ */
 @Tag("external")
 class SameAsRedisTest {
   @RegisterExtension static final RunningRedis REDIS = new RunningRedis(Protection.NONE);
 
   /**
-   * Comes with the client, and is the server when it is called by that name. So no package is
-   * needed that starts a service on the port which Aitta wants.
+   * This binary from the redis-tools package acts as the server when it is invoked as {@code
+   * redis-server}. Using it avoids the server package, which starts a service on Aitta's default
+   * Redis port.
    */
   private static final Path SERVER = Path.of("/usr/bin/redis-check-rdb");
 
   /**
-   * Commands with k for a key, m for a member, i for an integer, f for a number, s for a score in a
-   * range, l for a name in one, v for a value.
+   * Command templates. The placeholders are k (key), m (member), i (integer), f (float), s (score
+   * bound) and v (value).
    */
   private static final List<String> COMMANDS =
       Stream.of(
@@ -78,8 +82,8 @@ class SameAsRedisTest {
           .flatMap(line -> Stream.of(line.split("\\|")))
           .toList();
 
-  /** Commands on streams, with e for the id of an entry. */
-  private static final List<String> OF_STREAMS =
+  /** Templates of stream commands, with the additional placeholder e (entry id). */
+  private static final List<String> STREAM_COMMANDS =
       Stream.of(
               "XADD k e m v|XADD k e m v m v|XADD k e m i|XADD k NOMKSTREAM e m v|XADD k 7-* m v",
               "XADD k 7-* m v|XADD k 8-* m v|XADD k 9-* m v|XADD k 9-* m v m i|XADD k 7-* m",
@@ -102,11 +106,11 @@ class SameAsRedisTest {
           .flatMap(line -> Stream.of(line.split("\\|")))
           .toList();
 
-  /** Commands whose replies have no order. */
+  /** Commands whose replies list their elements in no defined order. */
   private static final List<String> UNORDERED =
       List.of("HGETALL", "HKEYS", "HVALS", "SMEMBERS", "SUNION", "SINTER", "SDIFF", "KEYS");
 
-  /** The usual one meets a sum that Redis has rounded, too. */
+  /** The default seed also covers a floating-point sum that Redis rounds differently. */
   private final long seed = Long.getLong("aitta.seed", -2669640320358965330L);
 
   private final Random random = new Random(seed);
@@ -131,7 +135,7 @@ class SameAsRedisTest {
     return choices[random.nextInt(choices.length)];
   }
 
-  private static String shown(String command, String reply) {
+  private static String normalized(String command, String reply) {
     if (!UNORDERED.contains(command)) {
       return reply;
     }
@@ -141,13 +145,13 @@ class SameAsRedisTest {
   }
 
   @Test
-  void repliesAreTheSame() throws IOException {
+  void randomCommandsGetTheSameRepliesAsInRedis() throws IOException {
     compare(COMMANDS, 20_000);
   }
 
   @Test
-  void repliesAboutStreamsAreTheSame() throws IOException {
-    compare(OF_STREAMS, 5_000);
+  void randomStreamCommandsGetTheSameRepliesAsInRedis() throws IOException {
+    compare(STREAM_COMMANDS, 5_000);
   }
 
   private void compare(List<String> commands, int count) throws IOException {
@@ -169,8 +173,8 @@ class SameAsRedisTest {
             Arrays.stream(commands.get(random.nextInt(commands.size())).split(" "))
                 .map(this::word)
                 .toArray(String[]::new);
-        String reply = shown(words[0], client.ask(words));
-        String expected = shown(words[0], real.ask(words));
+        String reply = normalized(words[0], client.ask(words));
+        String expected = normalized(words[0], real.ask(words));
         if (words[0].endsWith("FLOAT") && differInRounding(reply, expected)) {
           client.ask("DEL", words[1]);
           real.ask("DEL", words[1]);
@@ -189,7 +193,10 @@ class SameAsRedisTest {
     }
   }
 
-  /** Redis adds in binary, so 2.512 and 1000 are 1002.51200000000000001 there. */
+  /**
+   * Returns true if two replies differ only by rounding. Redis adds in binary floating point, so it
+   * returns 1002.51200000000000001 for 2.512 + 1000.
+   */
   private static boolean differInRounding(String reply, String expected) {
     String number = "\"-?[0-9.]+\"";
     return !reply.equals(expected)
@@ -199,7 +206,10 @@ class SameAsRedisTest {
             == Double.parseDouble(expected.replace("\"", ""));
   }
 
-  /** A server takes what the other one hands over, and finds the same in it. */
+  /**
+   * If the key holds a stream, copies it to the other server with DUMP and RESTORE and checks that
+   * both servers describe it identically.
+   */
   private void exchange(RespClient from, RespClient to, String key) {
     if (from.ask("TYPE", key).equals("+stream")) {
       String dump = from.ask("DUMP", key);

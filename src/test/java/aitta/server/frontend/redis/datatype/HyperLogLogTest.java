@@ -30,14 +30,16 @@ class HyperLogLogTest {
     return sketch;
   }
 
-  /** The expected values are the count, length and SHA-1 without the header in Redis 7.0. */
+  /**
+   * The expected estimate, encoded length and SHA-1 of the registers were recorded from Redis 7.0.
+   */
   @ParameterizedTest
   @CsvSource({
     "3, 3, 27, 0c95188ca14a0e8a74ac16562e221c2036e204d2",
     "1000, 999, 1912, 495a3244335fb00f6d73938b327c858d10d98c74",
     "100000, 99507, 12304, e6d58311e5b8fe5494cced7348c152adaaed0b2a"
   })
-  void registersAndEstimatesAreThoseOfRedis(int elements, long estimate, int length, String sha1)
+  void registersAndEstimatesMatchRedis(int elements, long estimate, int length, String sha1)
       throws NoSuchAlgorithmException {
     HyperLogLog sketch = HyperLogLog.decode(sketch(0, elements / 2).encode());
     sketch.merge(sketch(elements / 3, elements));
@@ -51,7 +53,7 @@ class HyperLogLogTest {
   }
 
   @Test
-  void sketchFromADumpOfRedisIsContinued() {
+  void addsElementsToASketchDumpedByRedis() {
     byte[] dump =
         HexFormat.of()
             .parseHex(
@@ -79,7 +81,7 @@ class HyperLogLogTest {
   }
 
   @Test
-  void registerThatNoHashCanProduceIsRefused() {
+  void rejectsARegisterValueAboveTheMaximum() {
     byte[] dense = sketch(0, 5_000).encode();
     dense[HEADER_BYTES] = 52;
     assertThatThrownBy(() -> HyperLogLog.decode(dense)).hasMessageStartingWith("INVALIDOBJ");

@@ -14,13 +14,13 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Scripts that want too much. */
+/** Tests the time, memory and stack limits and the sandbox of Lua scripts. */
 class LimitsTest {
   @RegisterExtension static final RunningRedis REDIS = new RunningRedis(Protection.NONE);
 
   private static final String CHANGE = "redis.call('SET', 'a', 'x') redis.call('DEL', 'b') ";
 
-  private static String stopped(String script) {
+  private static String runAndAssertRolledBack(String script) {
     try (RespClient client = REDIS.connect()) {
       client.ask("SET", "a", "1");
       client.ask("SET", "b", "2");
@@ -46,8 +46,8 @@ class LimitsTest {
         "local t = setmetatable({}, {__index = function(t, k) return t[k + 1] end})"
             + " while true do pcall(function() return t[1] end) end",
       })
-  void isStoppedAfterAWhile(String script) {
-    assertThat(stopped(script))
+  void longRunningScriptIsAbortedAtTheTimeLimit(String script) {
+    assertThat(runAndAssertRolledBack(script))
         .matches("-ERR the script has run for more than .* nothing was done");
   }
 
@@ -75,7 +75,7 @@ class LimitsTest {
         "local f while true do local g = f f = function() return g end end",
         "local t = {} while true do t[#t + 1] = redis.call('GET', 'large') end",
       })
-  void isStoppedWhenItNeedsTooMuchMemory(String script) {
+  void scriptIsAbortedAtTheMemoryLimit(String script) {
     byte[] reply = ("$1000000\r\n" + "x".repeat(1_000_000) + "\r\n").getBytes(US_ASCII);
     assertThatThrownBy(
             () ->
@@ -106,7 +106,7 @@ class LimitsTest {
         "local t = {} for i = 1, 1e4 do t = setmetatable({}, {__call = t}) end return t()",
         "local t = {} for i = 1, 1e4 do t = setmetatable({}, {__index = t}) end return t.x",
       })
-  void endsWithAnErrorOfItsOwnOrNothing(String script) {
+  void deepRecursionAndMalformedInputCauseNoInternalError(String script) {
     try (RespClient client = REDIS.connect()) {
       assertThat(client.ask("EVAL", script, "0"))
           .doesNotContain("internal error")
@@ -133,7 +133,7 @@ class LimitsTest {
         "newproxy",
         "collect"
       })
-  void nothingLeadsOutOfAScript(String name) {
+  void globalsThatCouldEscapeTheSandboxAreUndefined(String name) {
     try (RespClient client = REDIS.connect()) {
       assertThat(client.ask("EVAL", "return " + name, "0"))
           .contains("Script attempted to access nonexistent global variable '" + name + "'");
@@ -141,7 +141,7 @@ class LimitsTest {
   }
 
   @Test
-  void theSystemTellsTheTimeAlone() {
+  void osLibraryExposesOnlyClock() {
     String names = "local names = {} for name in pairs(os) do table.insert(names, name) end ";
     try (RespClient client = REDIS.connect()) {
       assertThat(client.ask("EVAL", names + "return names", "0")).isEqualTo("[\"clock\"]");
@@ -166,7 +166,7 @@ class LimitsTest {
         "_G.redis = nil",
         "function tostring() end",
       })
-  void whatScriptsShareStays(String script) {
+  void scriptCannotModifySharedLibraries(String script) {
     try (RespClient client = REDIS.connect()) {
       String reply = client.ask("EVAL", script, "0");
       assertThat(reply.contains("Attempt to modify a readonly table") || reply.equals("nil"))
@@ -178,9 +178,9 @@ class LimitsTest {
   }
 
   @Test
-  void changesOfOneThatIsTooLargeForAnEntryAreUndone() {
+  void writesThatExceedOneRaftEntryAreRolledBack() {
     assertThat(
-            stopped(
+            runAndAssertRolledBack(
                 "local s = ('x'):rep(1e6) for i = 1, 30 do"
                     + " pcall(redis.call, 'SET', 'k' .. i, s) end"))
         .startsWith(

@@ -11,12 +11,12 @@ import org.assertj.core.api.SoftAssertions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Replies of small scripts, which a real Redis has given. */
+/** Compares the replies of small scripts with replies recorded from a real Redis server. */
 class SameScriptsTest {
   @RegisterExtension static final RunningRedis REDIS = new RunningRedis(Protection.NONE);
 
   @Test
-  void repliesAreThoseOfRedis() {
+  void scriptsReturnTheRepliesRecordedFromRedis() {
     List<String> lines = Transcript.lines("scripts");
     assertThat(lines).hasSizeGreaterThan(150);
     SoftAssertions all = new SoftAssertions();

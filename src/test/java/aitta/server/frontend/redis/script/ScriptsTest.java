@@ -10,12 +10,15 @@ import java.util.Locale;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Scripts as programs have them. */
+/**
+ * Tests the script commands with the kinds of script that applications use, such as locks and rate
+ * limiters.
+ */
 class ScriptsTest {
   @RegisterExtension static final RunningRedis REDIS = new RunningRedis(Protection.NONE);
 
   @Test
-  void locksAreGivenBackAndExtendedByTheirHoldersAlone() {
+  void onlyTheHolderCanReleaseOrExtendALock() {
     String release =
         "if redis.call('get', KEYS[1]) == ARGV[1] then return redis.call('del', KEYS[1])"
             + " else return 0 end";
@@ -39,7 +42,7 @@ class ScriptsTest {
   }
 
   @Test
-  void flagsOfAScriptChangeNothing() {
+  void shebangFlagsAreIgnored() {
     String script = "#!lua flags=no-writes\nreturn redis.call('INCR', KEYS[1])";
     try (RespClient client = REDIS.connect()) {
       assertThat(client.ask("EVAL", script, "1", "count")).isEqualTo("1");
@@ -47,7 +50,7 @@ class ScriptsTest {
   }
 
   @Test
-  void requestsAreCountedInAWindowThatSlides() {
+  void slidingWindowRateLimiterRejectsRequestsOverTheLimit() {
     String limit =
         """
         local time = redis.call('TIME')
@@ -71,7 +74,7 @@ class ScriptsTest {
   }
 
   @Test
-  void bucketOfTokensFillsAsTimePasses() {
+  void tokenBucketRefillsAsTimePasses() {
     String take =
         """
         local rate, capacity, wanted = tonumber(ARGV[1]), tonumber(ARGV[2]), tonumber(ARGV[3])
@@ -94,13 +97,13 @@ class ScriptsTest {
       assertThat(client.ask(ask)).isEqualTo("[1, \"6\"]");
       assertThat(client.ask(ask)).isEqualTo("[1, \"2\"]");
       assertThat(client.ask(ask)).isEqualTo("[0, \"2\"]");
-      client.ask("HINCRBYFLOAT", "bucket", "at", "-3000"); // as if so much time had passed
+      client.ask("HINCRBYFLOAT", "bucket", "at", "-3000"); // simulates 3000 s passing
       assertThat(client.ask(ask)).isEqualTo("[1, \"1\"]");
     }
   }
 
   @Test
-  void scriptsAreKnownByTheirHashes() {
+  void evalshaRunsCachedScriptsUntilTheCacheIsFlushed() {
     String hash = "e0e1f9fabfc9d4800c877a703b823ac0578ff8db";
     try (RespClient client = REDIS.connect()) {
       assertThat(client.ask("SCRIPT", "FLUSH")).isEqualTo("+OK");
@@ -135,7 +138,7 @@ class ScriptsTest {
   }
 
   @Test
-  void numbersOfKeysAreChecked() {
+  void rejectsInvalidKeyCountsAndWritesFromReadOnlyScripts() {
     try (RespClient client = REDIS.connect()) {
       assertThat(client.ask("EVAL", "return 1", "a"))
           .isEqualTo("-ERR value is not an integer or out of range");

@@ -14,12 +14,13 @@ import java.util.TreeMap;
 import java.util.function.LongConsumer;
 
 /**
- * An object in the form in which servers of Redis hand objects to each other. It is written so that
- * all of them since 2.6 can read it; {@link DumpReader} also reads the short forms of new ones.
+ * An object in the payload format of DUMP and RESTORE. Except for streams, it is written in
+ * encodings that Redis 2.6 and later can read. {@link DumpReader} also reads the compact encodings
+ * of newer versions.
  *
- * @param fields by their names; a value is the only one, and has an empty name; elements of a list
- *     are named by their places, 4 bytes; a stream has none
- * @param stream null for other types
+ * @param fields the contents, keyed by name. A string has one field with an empty name, list
+ *     elements are keyed by their 4-byte index, and a stream has no fields
+ * @param stream the stream's contents; null for other types
  */
 public record Dump(ObjectType kind, Map<byte[], byte[]> fields, StreamDump stream) {
   public static final byte[] VALUE = {};
@@ -30,7 +31,7 @@ public record Dump(ObjectType kind, Map<byte[], byte[]> fields, StreamDump strea
   static final int HASH = 4;
   static final int STREAM = 19;
 
-  /** Version of the format, then a checksum. */
+  /** The size of the payload's footer: a 2-byte RDB version and a CRC-64 checksum. */
   static final int FOOTER = 2 + Long.BYTES;
 
   private static final int VERSION = 6;
@@ -54,7 +55,7 @@ public record Dump(ObjectType kind, Map<byte[], byte[]> fields, StreamDump strea
     return new Dump(ObjectType.STREAM, Map.of(), stream);
   }
 
-  /** Whether no server has an object like this. */
+  /** Returns true for an empty collection, which cannot exist in Redis and is therefore invalid. */
   boolean isEmpty() {
     return fields.isEmpty() && stream == null;
   }
@@ -64,18 +65,20 @@ public record Dump(ObjectType kind, Map<byte[], byte[]> fields, StreamDump strea
   }
 
   /**
-   * Reads what a server has made.
+   * Verifies the checksum of a DUMP payload and parses it.
    *
-   * @param room told of the memory that objects will take, before they are made; may fail
+   * @param reserveMemory called with the size of each allocation before it is made; may throw to
+   *     enforce a memory limit
    */
-  public static Dump parse(byte[] bytes, LongConsumer room) {
+  public static Dump parse(byte[] bytes, LongConsumer reserveMemory) {
     int end = bytes.length - Long.BYTES;
     if (bytes.length <= FOOTER
         || ByteBuffer.wrap(bytes).order(ByteOrder.LITTLE_ENDIAN).getLong(end)
             != checksum(bytes, end)) {
       throw new RedisError("ERR DUMP payload version or checksum are wrong");
     }
-    return new DumpReader(ByteBuffer.wrap(bytes, 0, bytes.length - FOOTER).slice(), room).read();
+    return new DumpReader(ByteBuffer.wrap(bytes, 0, bytes.length - FOOTER).slice(), reserveMemory)
+        .read();
   }
 
   public static Dump ofList(List<byte[]> elements) {
@@ -119,7 +122,7 @@ public record Dump(ObjectType kind, Map<byte[], byte[]> fields, StreamDump strea
     write(out, kind == ObjectType.LIST ? value : name);
     if (kind == ObjectType.SORTED_SET) {
       byte[] score = Score.shown(Score.parse(value)).getBytes(StandardCharsets.US_ASCII);
-      out.write(score.length); // which is short
+      out.write(score.length); // a score's length always fits in one byte
       out.writeBytes(score);
     } else if (kind == ObjectType.MAP) {
       write(out, value);
@@ -152,7 +155,10 @@ public record Dump(ObjectType kind, Map<byte[], byte[]> fields, StreamDump strea
     return new TreeMap<>(Arrays::compareUnsigned);
   }
 
-  /** Collects fields from names and values in turns. */
+  /**
+   * Builds a field map from alternating names and values, or from names only if {@code haveValues}
+   * is false.
+   */
   static Map<byte[], byte[]> fields(Iterable<byte[]> elements, boolean haveValues) {
     Map<byte[], byte[]> fields = byName();
     byte[] name = null;

@@ -20,29 +20,32 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.LongConsumer;
 
-/** Reads the object of a {@link Dump}, with the short forms that Redis 7 has for small ones. */
+/**
+ * Parses the body of a DUMP payload, including the compact encodings (listpack, intset, quicklist)
+ * that Redis 7 uses.
+ */
 final class DumpReader {
-  /** Most bytes that compressed ones become. */
-  private static final int MAX_ROOM = 16 << 20;
+  /** The maximum total size of a payload's compressed strings after decompression. */
+  private static final int MAX_DECOMPRESSED_BYTES = 16 << 20;
 
-  /** Bytes in memory for an element beside its own. */
-  private static final int ELEMENT = 200;
+  /** The estimated memory overhead per element, in bytes. */
+  private static final int ELEMENT_OVERHEAD_BYTES = 200;
 
   private static final int SORTED_SET_2 = 5;
-  private static final int INTEGERS = 11;
-  private static final int SHORT_HASH = 16;
-  private static final int SHORT_SORTED_SET = 17;
-  private static final int SHORT_LISTS = 18;
-  private static final int SHORT_SET = 20;
+  private static final int INTSET = 11;
+  private static final int HASH_LISTPACK = 16;
+  private static final int SORTED_SET_LISTPACK = 17;
+  private static final int QUICKLIST = 18;
+  private static final int SET_LISTPACK = 20;
   private static final int OLD_STREAM = 15;
   private static final int NEW_STREAM = 21;
 
-  /** A piece of a list that is one long element. */
+  /** Marks a quicklist node that holds one large element instead of a listpack. */
   private static final int PLAIN = 1;
 
   private final ByteBuffer in;
   private final LongConsumer memory;
-  private int room = MAX_ROOM;
+  private int decompressionBudget = MAX_DECOMPRESSED_BYTES;
 
   DumpReader(ByteBuffer in, LongConsumer memory) {
     this.in = in.order(ByteOrder.LITTLE_ENDIAN);
@@ -69,15 +72,15 @@ final class DumpReader {
     return switch (type) {
       case Dump.STRING -> Dump.of(text());
       case Dump.LIST -> Dump.ofList(texts(1));
-      case SHORT_LISTS -> Dump.ofList(pieces());
+      case QUICKLIST -> Dump.ofList(quicklist());
       case Dump.SET -> dump(ObjectType.SET, texts(1));
       case Dump.HASH -> dump(ObjectType.MAP, texts(2));
       case Dump.SORTED_SET, SORTED_SET_2 ->
           dump(ObjectType.SORTED_SET, members(type == SORTED_SET_2));
-      case INTEGERS -> dump(ObjectType.SET, integers(buffer()));
-      case SHORT_HASH -> dump(ObjectType.MAP, list(buffer()));
-      case SHORT_SORTED_SET -> dump(ObjectType.SORTED_SET, list(buffer()));
-      case SHORT_SET -> dump(ObjectType.SET, list(buffer()));
+      case INTSET -> dump(ObjectType.SET, integers(buffer()));
+      case HASH_LISTPACK -> dump(ObjectType.MAP, list(buffer()));
+      case SORTED_SET_LISTPACK -> dump(ObjectType.SORTED_SET, list(buffer()));
+      case SET_LISTPACK -> dump(ObjectType.SET, list(buffer()));
       case OLD_STREAM, Dump.STREAM, NEW_STREAM -> stream(type);
       default -> throw bad();
     };
@@ -88,7 +91,7 @@ final class DumpReader {
   }
 
   private List<byte[]> texts(int each) {
-    int count = announced() * each;
+    int count = elementCount() * each;
     List<byte[]> texts = new ArrayList<>();
     for (int i = 0; i < count; i++) {
       texts.add(text());
@@ -96,9 +99,9 @@ final class DumpReader {
     return texts;
   }
 
-  private List<byte[]> pieces() {
+  private List<byte[]> quicklist() {
     List<byte[]> elements = new ArrayList<>();
-    for (int left = announced(); left > 0; left--) {
+    for (int left = elementCount(); left > 0; left--) {
       if (length(in.get() & 0xff) == PLAIN) {
         elements.add(text());
       } else {
@@ -111,12 +114,12 @@ final class DumpReader {
 
   private Dump stream(int type) {
     List<Entry> entries = new ArrayList<>();
-    for (int left = announced(); left > 0; left--) {
+    for (int left = elementCount(); left > 0; left--) {
       StreamId base = id(ByteBuffer.wrap(text()));
       entries.addAll(StreamDump.entries(base, list(buffer())));
       checked(entries.size());
     }
-    number(); // how many there are
+    number(); // skip the entry count
     StreamId last = new StreamId(number(), number());
     StreamId first = entries.isEmpty() ? StreamId.ZERO : entries.get(0).id();
     StreamId deleted = StreamId.ZERO;
@@ -128,7 +131,7 @@ final class DumpReader {
       added = number();
     }
     Map<byte[], SavedGroup> groups = Dump.byName();
-    for (int left = announced(); left > 0; left--) {
+    for (int left = elementCount(); left > 0; left--) {
       SavedGroup group = group(type);
       if (groups.put(group.state().group(), group) != null) {
         throw bad();
@@ -145,20 +148,20 @@ final class DumpReader {
     StreamId lastDelivered = new StreamId(number(), number());
     long entriesRead = type == OLD_STREAM ? Group.UNKNOWN : Math.max(Group.UNKNOWN, number());
     Map<StreamId, Delivery> unowned = new TreeMap<>();
-    for (int left = announced(); left > 0; left--) {
+    for (int left = elementCount(); left > 0; left--) {
       if (unowned.put(id(in), new Delivery(in.getLong(), number())) != null) {
         throw bad();
       }
     }
     List<Consumer> consumers = new ArrayList<>();
     List<Pending> pending = new ArrayList<>();
-    for (int left = announced(); left > 0; left--) {
+    for (int left = elementCount(); left > 0; left--) {
       byte[] consumer = text();
       consumers.add(new Consumer(name, consumer, in.getLong()));
       if (type == NEW_STREAM) {
-        in.getLong(); // the time of its last successful read, which Redis 7.2 added
+        in.getLong(); // skip the consumer's last successful read time, added in Redis 7.2
       }
-      for (int owned = announced(); owned > 0; owned--) {
+      for (int owned = elementCount(); owned > 0; owned--) {
         StreamId id = id(in);
         Delivery delivery = unowned.remove(id);
         if (delivery == null) {
@@ -182,7 +185,7 @@ final class DumpReader {
   }
 
   private List<byte[]> members(boolean areBinary) {
-    int count = announced();
+    int count = elementCount();
     List<byte[]> members = new ArrayList<>();
     for (int i = 0; i < count; i++) {
       members.add(text());
@@ -191,13 +194,13 @@ final class DumpReader {
     return members;
   }
 
-  private int announced() {
+  private int elementCount() {
     int count = checked(length(in.get() & 0xff));
-    memory.accept((long) ELEMENT * count);
+    memory.accept((long) ELEMENT_OVERHEAD_BYTES * count);
     return count;
   }
 
-  /** Refuses more elements than a command may have arguments. */
+  /** Rejects an element count that is negative or exceeds {@link Arguments#MOST}. */
   private static int checked(long count) {
     if (count < 0 || count > Arguments.MOST) {
       throw bad();
@@ -226,7 +229,7 @@ final class DumpReader {
       case 0xc0 -> ascii(in.get());
       case 0xc1 -> ascii(in.getShort());
       case 0xc2 -> ascii(in.getInt());
-      case 0xc3 -> unpacked();
+      case 0xc3 -> decompress();
       default -> bytes(in, length(first));
     };
   }
@@ -244,14 +247,14 @@ final class DumpReader {
     return bytes;
   }
 
-  /** Reads a text that was compressed by LZF: pieces of it, and places of earlier ones. */
-  private byte[] unpacked() {
+  /** Decompresses an LZF string, which is a sequence of literal runs and back-references. */
+  private byte[] decompress() {
     long packed = length(in.get() & 0xff);
     long size = length(in.get() & 0xff);
-    if (size < 0 || size > room) {
+    if (size < 0 || size > decompressionBudget) {
       throw bad();
     }
-    room -= (int) size;
+    decompressionBudget -= (int) size;
     memory.accept(size);
     ByteBuffer from = ByteBuffer.wrap(bytes(in, packed));
     byte[] text = new byte[(int) size];
@@ -278,8 +281,8 @@ final class DumpReader {
 
   private List<byte[]> integers(ByteBuffer from) {
     int size = from.getInt();
-    from.getInt(); // how many there are
-    memory.accept((long) ELEMENT * (from.remaining() / Math.max(2, size)));
+    from.getInt(); // skip the element count
+    memory.accept((long) ELEMENT_OVERHEAD_BYTES * (from.remaining() / Math.max(2, size)));
     List<byte[]> integers = new ArrayList<>();
     while (from.hasRemaining()) {
       checked(integers.size());
@@ -289,18 +292,20 @@ final class DumpReader {
     return integers;
   }
 
-  /** Reads a listpack. */
+  /** Reads the elements of a listpack, Redis's compact encoding of a sequence. */
   private List<byte[]> list(ByteBuffer from) {
-    memory.accept((long) ELEMENT * (from.remaining() / 2)); // each has two bytes or more
-    from.getInt(); // its size
-    from.getShort(); // how many elements it has
+    memory.accept(
+        (long) ELEMENT_OVERHEAD_BYTES
+            * (from.remaining() / 2)); // an element takes at least two bytes
+    from.getInt(); // skip the total size
+    from.getShort(); // skip the element count
     List<byte[]> elements = new ArrayList<>();
     for (int first = from.get() & 0xff; first != 0xff; first = from.get() & 0xff) {
       int start = from.position() - 1;
       checked(elements.size());
       elements.add(element(first, from));
       int size = from.position() - start;
-      // Its size follows, for those who read backwards.
+      // Skip the element's trailing length, which Redis uses to iterate backwards.
       bytes(from, size < 128 ? 1 : size < 16_383 ? 2 : size < 2_097_151 ? 3 : 4);
     }
     return elements;
@@ -314,7 +319,8 @@ final class DumpReader {
       return bytes(from, first & 0x3f);
     }
     if (first < 0xe0) {
-      return ascii(((first & 0x1f) << 8 | from.get() & 0xff) << 19 >> 19); // 13 bits with a sign
+      // a signed 13-bit integer
+      return ascii(((first & 0x1f) << 8 | from.get() & 0xff) << 19 >> 19);
     }
     if (first < 0xf0) {
       return bytes(from, (first & 0xf) << 8 | from.get() & 0xff);

@@ -15,29 +15,31 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Writes streams in the form in which servers of Redis hand them to each other, and reads their
- * pieces. A piece has an id, and a listpack: numbers of its entries and of deleted ones, names that
- * most entries share with a zero behind them, then the entries, with their ids relative to its own.
+ * A stream in the DUMP payload format.
+ *
+ * <p>Redis stores the entries in nodes, each with a base id and a listpack. The listpack holds the
+ * counts of live and deleted entries, the field names that most entries share, a zero, and then the
+ * entries, whose ids are relative to the base id.
  */
 public record StreamDump(List<Entry> entries, StreamHead head, List<StreamDump.SavedGroup> groups) {
-  /** Entries in a piece. */
-  private static final int PIECE = 100;
+  /** The number of entries written per listpack node. */
+  private static final int NODE_ENTRIES = 100;
 
-  /** Flags of an entry. */
+  /** The flag bits of an entry in a listpack. */
   private static final int DELETED = 1;
 
   private static final int SAME_NAMES = 2;
 
-  /** A consumer group with all its rows. */
+  /** A consumer group with its consumers and pending entries. */
   public record SavedGroup(Group state, List<Consumer> consumers, List<Pending> pending) {}
 
-  /** Writes the entries, then the head, then the consumer groups. */
+  /** Writes the entries, then the stream's metadata, then the consumer groups. */
   void writeTo(ByteArrayOutputStream out) {
-    Dump.writeLength(out, (entries.size() + PIECE - 1) / PIECE);
-    for (int i = 0; i < entries.size(); i += PIECE) {
-      List<Entry> piece = entries.subList(i, Math.min(entries.size(), i + PIECE));
-      Dump.write(out, piece.get(0).id().bytes());
-      Dump.write(out, listpack(piece));
+    Dump.writeLength(out, (entries.size() + NODE_ENTRIES - 1) / NODE_ENTRIES);
+    for (int i = 0; i < entries.size(); i += NODE_ENTRIES) {
+      List<Entry> node = entries.subList(i, Math.min(entries.size(), i + NODE_ENTRIES));
+      Dump.write(out, node.get(0).id().bytes());
+      Dump.write(out, listpack(node));
     }
     writeNumber(out, entries.size());
     writeId(out, head.last());
@@ -77,7 +79,7 @@ public record StreamDump(List<Entry> entries, StreamHead head, List<StreamDump.S
   }
 
   private static void writeNumber(ByteArrayOutputStream out, long number) {
-    out.write(0x81); // a length of 64 bits
+    out.write(0x81); // the RDB marker for a 64-bit length
     out.writeBytes(ByteBuffer.allocate(Long.BYTES).putLong(number).array());
   }
 
@@ -86,22 +88,22 @@ public record StreamDump(List<Entry> entries, StreamHead head, List<StreamDump.S
         ByteBuffer.allocate(Long.BYTES).order(ByteOrder.LITTLE_ENDIAN).putLong(millis).array());
   }
 
-  private static byte[] listpack(List<Entry> piece) {
+  private static byte[] listpack(List<Entry> node) {
     Listpack pack = new Listpack();
-    StreamId base = piece.get(0).id();
-    pack.add(piece.size()).add(0).add(0).add(0);
-    for (Entry entry : piece) {
+    StreamId base = node.get(0).id();
+    pack.add(node.size()).add(0).add(0).add(0);
+    for (Entry entry : node) {
       pack.add(0)
           .add(entry.id().millis() - base.millis())
           .add(entry.id().sequence() - base.sequence())
           .add(entry.fields().size() / 2);
       entry.fields().forEach(pack::add);
-      pack.add(entry.fields().size() + 4); // elements of this one, for those who read backwards
+      pack.add(entry.fields().size() + 4); // the entry's element count, for iterating backwards
     }
     return pack.bytes();
   }
 
-  /** Elements one after the other, each with its size behind it. */
+  /** Builds a listpack: a sequence of elements, each followed by its encoded length. */
   private static final class Listpack {
     private final ByteArrayOutputStream elements = new ByteArrayOutputStream();
     private int count;
@@ -130,7 +132,7 @@ public record StreamDump(List<Entry> entries, StreamHead head, List<StreamDump.S
       elements.write(head.array(), 0, head.position());
       elements.writeBytes(text);
       int size = head.position() + text.length;
-      int more = 0; // groups of 7 bits behind the first
+      int more = 0; // the number of 7-bit groups in the length, minus one
       while (size >> 7 * (more + 1) > 0) {
         more++;
       }
@@ -151,10 +153,11 @@ public record StreamDump(List<Entry> entries, StreamHead head, List<StreamDump.S
   }
 
   /**
-   * Reads the entries of a piece.
+   * Decodes the entries of one listpack node, omitting those marked as deleted.
    *
-   * @param base its id
-   * @param elements of its listpack; too few make an {@link IndexOutOfBoundsException}
+   * @param base the node's base id
+   * @param elements the elements of the node's listpack
+   * @throws IndexOutOfBoundsException if the listpack is truncated or malformed
    */
   static List<Entry> entries(StreamId base, List<byte[]> elements) {
     List<Entry> entries = new ArrayList<>();
@@ -179,7 +182,7 @@ public record StreamDump(List<Entry> entries, StreamHead head, List<StreamDump.S
         fields.addAll(elements.subList(at + 1, at + 1 + size));
         at += 1 + size;
       }
-      at++; // how many elements it had
+      at++; // skip the entry's trailing element count
       if ((flags & DELETED) == 0) {
         entries.add(new Entry(id, fields));
       }
@@ -190,7 +193,7 @@ public record StreamDump(List<Entry> entries, StreamHead head, List<StreamDump.S
   private static int count(List<byte[]> elements, int at) {
     long count = number(elements.get(at));
     if (count < 0 || count > elements.size()) {
-      throw new IndexOutOfBoundsException("no so many");
+      throw new IndexOutOfBoundsException("invalid field count in a stream listpack: " + count);
     }
     return (int) count;
   }
@@ -199,7 +202,7 @@ public record StreamDump(List<Entry> entries, StreamHead head, List<StreamDump.S
     try {
       return Long.parseLong(new String(text, StandardCharsets.US_ASCII));
     } catch (NumberFormatException e) {
-      throw new IndexOutOfBoundsException("no number");
+      throw new IndexOutOfBoundsException("expected an integer in a stream listpack");
     }
   }
 }

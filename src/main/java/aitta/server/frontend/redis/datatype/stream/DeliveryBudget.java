@@ -10,7 +10,10 @@ import aitta.server.frontend.redis.command.Call;
  * make progress.
  */
 final class DeliveryBudget {
-  /** Limit for the entries read plus the rows changed. The reply may be stored in the entry too. */
+  /**
+   * The limit on the bytes of stream entries read plus rows changed. It leaves room because the
+   * reply may be stored in the same Raft entry.
+   */
   private static final long MAX_BYTES = Transaction.MAX_BYTES / 4;
 
   private final Transaction rows;

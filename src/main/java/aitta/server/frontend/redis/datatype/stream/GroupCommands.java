@@ -92,7 +92,7 @@ public final class GroupCommands {
     StreamId id =
         call.word(4).equals("$") ? stream.head().last() : StreamIds.bound(call.bytes(4), 0);
     group.moveTo(id, options.entriesRead());
-    call.objects().wake(call.key(2)); // entries may have become new again
+    call.objects().wake(call.key(2)); // wake blocked readers: entries may be deliverable again
     call.tell(call.key(2), 't', "xgroup-setid");
     return Reply.OK;
   }

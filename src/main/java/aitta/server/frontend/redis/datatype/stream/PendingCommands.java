@@ -27,11 +27,11 @@ public final class PendingCommands {
   private static final long MAX_AUTOCLAIM_COUNT = Long.MAX_VALUE / 16;
 
   /**
-   * How entries are claimed.
+   * The options with which XCLAIM and XAUTOCLAIM transfer pending entries to a consumer.
    *
-   * @param deliveredMillis new time of their last delivery
-   * @param deliveries their new delivery count; negative to count this delivery as usual
-   * @param idsOnly whether the reply has only ids, which does not count as a delivery
+   * @param deliveredMillis the entries' new last-delivery time
+   * @param deliveries their new delivery count; negative to increment the count as usual
+   * @param idsOnly whether the reply has only ids (JUSTID), which does not count as a delivery
    */
   private record Claim(long deliveredMillis, long deliveries, boolean idsOnly) {
     Reply apply(Call call, ConsumerGroup group, Entry entry, long earlierDeliveries) {
@@ -96,7 +96,7 @@ public final class PendingCommands {
         Reply.all(consumers));
   }
 
-  /** {@code XPENDING key group [IDLE ms] start end count [consumer]}. */
+  /** Executes {@code XPENDING key group [IDLE ms] start end count [consumer]}. */
   private static Reply list(Call call) {
     if (call.size() < 6 || call.size() > 9) {
       throw new RedisError(RedisError.SYNTAX);
@@ -133,7 +133,7 @@ public final class PendingCommands {
     return Reply.all(found);
   }
 
-  /** {@code XCLAIM key group consumer min-idle id... [option...]}. */
+  /** Executes {@code XCLAIM key group consumer min-idle id... [option...]}. */
   private static Reply claim(Call call) {
     ConsumerGroup group = group(call);
     long minIdle = integer(call, 4, "min-idle-time");
@@ -185,7 +185,7 @@ public final class PendingCommands {
     return Reply.all(claimed);
   }
 
-  /** {@code XAUTOCLAIM key group consumer min-idle start [COUNT n] [JUSTID]}. */
+  /** Executes {@code XAUTOCLAIM key group consumer min-idle start [COUNT n] [JUSTID]}. */
   private static Reply claimIdle(Call call) {
     long minIdle = integer(call, 4, "min-idle-time");
     StreamId start = StreamIds.start(call.bytes(5));

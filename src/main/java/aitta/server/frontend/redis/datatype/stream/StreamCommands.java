@@ -11,7 +11,10 @@ import aitta.server.frontend.redis.protocol.Reply;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 
-/** Commands that change streams; {@link StreamReads} has the others. */
+/**
+ * Commands that append, delete and trim stream entries. The read commands are in {@link
+ * StreamReads}.
+ */
 public final class StreamCommands {
   private StreamCommands() {}
 
@@ -61,9 +64,10 @@ public final class StreamCommands {
   }
 
   /**
-   * Makes an id.
+   * Generates the id of a new entry for XADD.
    *
-   * @param given {@code *}, or a time with {@code -*}
+   * @param given {@code *} to use the current time, or {@code <ms>-*} to generate only the sequence
+   *     number
    */
   private static StreamId nextId(String given, StreamId last, long nowMillis) {
     if (given.equals("*")) {
@@ -101,16 +105,16 @@ public final class StreamCommands {
     StreamId deleted = StreamId.ZERO;
     if (options.has("MAXDELETEDID")) {
       deleted = StreamIds.parse(call.bytes(options.at("MAXDELETEDID")), 0);
-      checkBehind(id, deleted, "the provided max_deleted_entry_id");
+      requireNotSmaller(id, deleted, "the provided max_deleted_entry_id");
     }
     StreamEntries stream = call.stream();
     if (stream.object() == null) {
       throw new RedisError("ERR no such key");
     }
     StreamHead head = stream.head();
-    checkBehind(id, head.deleted(), "current max_deleted_entry_id");
+    requireNotSmaller(id, head.deleted(), "current max_deleted_entry_id");
     if (stream.count() > 0) {
-      checkBehind(
+      requireNotSmaller(
           id,
           stream.range(StreamId.ZERO, StreamId.MAX, true).iterator().next().id(),
           "the target stream top item");
@@ -127,7 +131,7 @@ public final class StreamCommands {
     return Reply.OK;
   }
 
-  private static void checkBehind(StreamId id, StreamId other, String name) {
+  private static void requireNotSmaller(StreamId id, StreamId other, String name) {
     if (id.compareTo(other) < 0) {
       throw new RedisError("ERR The ID specified in XSETID is smaller than " + name);
     }

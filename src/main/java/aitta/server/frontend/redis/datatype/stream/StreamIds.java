@@ -5,7 +5,7 @@ import aitta.server.frontend.redis.protocol.RedisError;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
-/** Reads ids of streams' entries as commands name them: {@code 1700000000000-0}. */
+/** Parses stream entry ids, such as {@code 1700000000000-0}, in command arguments. */
 final class StreamIds {
   private static final String INVALID =
       "ERR Invalid stream ID specified as stream command argument";
@@ -13,9 +13,9 @@ final class StreamIds {
   private StreamIds() {}
 
   /**
-   * Reads an id.
+   * Parses an id of the form {@code <ms>-<sequence>} or {@code <ms>}.
    *
-   * @param sequence that of an id with a time alone
+   * @param sequence the sequence number to use if the id omits it
    */
   static StreamId parse(byte[] text, long sequence) {
     String id = new String(text, StandardCharsets.ISO_8859_1);
@@ -34,7 +34,7 @@ final class StreamIds {
     }
   }
 
-  /** Reads a number without a sign, up to 64 bits. */
+  /** Parses an unsigned 64-bit number. */
   static long number(String text) {
     if (!text.matches("[0-9]{1,20}")) {
       throw new RedisError(INVALID);
@@ -46,7 +46,10 @@ final class StreamIds {
     }
   }
 
-  /** Reads the begin of a range, which is in it: {@code -} is that of all, {@code (} excludes. */
+  /**
+   * Parses the start of a range and returns it as an inclusive bound. {@code -} means the lowest
+   * id, and the prefix {@code (} excludes the given id.
+   */
   static StreamId start(byte[] text) {
     if (text.length > 1 && text[0] == '(') {
       StreamId excluded = parse(rest(text), 0);
@@ -58,7 +61,10 @@ final class StreamIds {
     return bound(text, 0);
   }
 
-  /** Reads the end of a range, which is in it: {@code +} is that of all, {@code (} excludes. */
+  /**
+   * Parses the end of a range and returns it as an inclusive bound. {@code +} means the highest id,
+   * and the prefix {@code (} excludes the given id.
+   */
   static StreamId end(byte[] text) {
     if (text.length > 1 && text[0] == '(') {
       StreamId excluded = parse(rest(text), -1);
@@ -70,7 +76,7 @@ final class StreamIds {
     return bound(text, -1);
   }
 
-  /** Reads an id, or {@code -} or {@code +} for the lowest or highest one. */
+  /** Parses an id, or {@code -} for the lowest id, or {@code +} for the highest. */
   static StreamId bound(byte[] text, long sequence) {
     if (text.length == 1 && (text[0] == '-' || text[0] == '+')) {
       return text[0] == '-' ? StreamId.ZERO : StreamId.MAX;

@@ -23,7 +23,7 @@ import java.util.function.Function;
 
 /** {@code XINFO}, which describes a stream, its consumer groups and their consumers. */
 public final class StreamInfo {
-  /** Entries that Redis keeps in one node of its radix tree by default. */
+  /** Redis's default number of entries per radix tree node, used to imitate its XINFO figures. */
   private static final int NODE_ENTRIES = 100;
 
   private static final int DEFAULT_COUNT = 10;

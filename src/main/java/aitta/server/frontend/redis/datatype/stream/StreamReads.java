@@ -23,15 +23,16 @@ import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 
-/** Commands that read streams. */
+/** Commands that read stream entries: XLEN, XRANGE, XREVRANGE, XREAD and XREADGROUP. */
 public final class StreamReads {
   /**
    * The arguments of {@code XREAD} or {@code XREADGROUP}.
    *
-   * @param groupAt index of the group's name, which the consumer's follows; 0 for {@code XREAD}
-   * @param count most entries per stream
-   * @param blockMillis see {@link Patience#millis}
-   * @param keysAt index of the first key
+   * @param groupAt the index of the group name, which the consumer name follows; 0 for {@code
+   *     XREAD}
+   * @param count the maximum number of entries per stream
+   * @param blockMillis the BLOCK timeout; see {@link Patience#millis}
+   * @param keysAt the index of the first key
    */
   private record Read(
       int groupAt, boolean needsAck, long count, long blockMillis, int keysAt, int streams) {
@@ -210,7 +211,10 @@ public final class StreamReads {
     return group;
   }
 
-  /** Id after which a consumer rereads its pending entries; the highest id asks for new ones. */
+  /**
+   * Returns the id after which a consumer rereads its pending entries, or {@link StreamId#MAX} if
+   * it asks for new entries with {@code >}.
+   */
   private static StreamId historyPosition(Call call, int at) {
     return switch (call.word(at)) {
       case ">" -> StreamId.MAX;
@@ -261,7 +265,9 @@ public final class StreamReads {
     return Reply.all(entries);
   }
 
-  /** Id of the last entry that the client knows. */
+  /**
+   * Returns the id after which XREAD starts to read. {@code $} means the stream's current last id.
+   */
   private static StreamId seen(Call call, int at, StreamEntries stream) {
     return switch (call.word(at)) {
       case "$" -> stream.head().last();

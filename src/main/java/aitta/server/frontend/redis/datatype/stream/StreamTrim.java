@@ -5,25 +5,28 @@ import aitta.server.frontend.redis.command.Call;
 import aitta.server.frontend.redis.protocol.RedisError;
 
 /**
- * Which entries of a stream stay, as the options of a command say.
+ * The trimming options of XADD or XTRIM.
  *
- * @param kept number of entries that stay at least
- * @param before only entries with lower ids go
- * @param most number of entries that go
- * @param onlyExisting whether no stream is made
- * @param behind place of the first argument that is no option
+ * @param kept the minimum number of entries to keep (MAXLEN)
+ * @param before only entries with a lower id are deleted (MINID)
+ * @param most the maximum number of entries to delete (LIMIT)
+ * @param onlyExisting whether XADD must not create a missing stream (NOMKSTREAM)
+ * @param behind the index of the first argument after the options
  */
 record StreamTrim(long kept, StreamId before, long most, boolean onlyExisting, int behind) {
-  /** Entries that go where about so many may stay, and nothing else is said. */
-  private static final long USUAL_MOST = 10_000;
+  /**
+   * The default LIMIT for approximate trimming ({@code ~}): the most entries that one command
+   * deletes.
+   */
+  private static final long DEFAULT_LIMIT = 10_000;
 
-  /** Reads options, and sets defaults for those that are missing. */
+  /** Parses the trimming options and applies defaults for those that are missing. */
   private static final class Parser {
     private final Call call;
     private long kept = -1;
     private StreamId before;
     private long limit = -1;
-    private boolean isAbout;
+    private boolean isApproximate;
     private boolean onlyExisting;
     private int at = 2;
 
@@ -31,8 +34,8 @@ record StreamTrim(long kept, StreamId before, long most, boolean onlyExisting, i
       this.call = call;
     }
 
-    /** Reads an option, if there is one. */
-    boolean next(boolean adds) {
+    /** Consumes one option. Returns false if the next argument is not an option. */
+    boolean next(boolean isXadd) {
       String word = call.word(at);
       boolean hasMore = at + 1 < call.size();
       if (hasMore && (word.equals("MAXLEN") || word.equals("MINID"))) {
@@ -42,7 +45,7 @@ record StreamTrim(long kept, StreamId before, long most, boolean onlyExisting, i
         if (limit < 0) {
           throw new RedisError("ERR The LIMIT argument must be >= 0.");
         }
-      } else if (adds && word.equals("NOMKSTREAM")) {
+      } else if (isXadd && word.equals("NOMKSTREAM")) {
         onlyExisting = true;
       } else {
         return false;
@@ -57,8 +60,8 @@ record StreamTrim(long kept, StreamId before, long most, boolean onlyExisting, i
             "ERR syntax error, MAXLEN and MINID options at the same time are not compatible");
       }
       String sign = at + 2 < call.size() ? call.word(at + 1) : "";
-      isAbout = sign.equals("~");
-      at += isAbout || sign.equals("=") ? 2 : 1;
+      isApproximate = sign.equals("~");
+      at += isApproximate || sign.equals("=") ? 2 : 1;
       if (!ofLength) {
         before = StreamIds.parse(call.bytes(at), 0);
         return;
@@ -78,10 +81,10 @@ record StreamTrim(long kept, StreamId before, long most, boolean onlyExisting, i
         throw new RedisError(
             "ERR syntax error, LIMIT cannot be used without specifying a trimming strategy");
       }
-      if (limit >= 0 && !isAbout) {
+      if (limit >= 0 && !isApproximate) {
         throw new RedisError("ERR syntax error, LIMIT cannot be used without the special ~ option");
       }
-      long most = limit > 0 ? limit : limit < 0 && isAbout ? USUAL_MOST : Long.MAX_VALUE;
+      long most = limit > 0 ? limit : limit < 0 && isApproximate ? DEFAULT_LIMIT : Long.MAX_VALUE;
       return new StreamTrim(
           Math.max(0, kept),
           before == null ? StreamId.MAX : before,
@@ -92,25 +95,25 @@ record StreamTrim(long kept, StreamId before, long most, boolean onlyExisting, i
   }
 
   /**
-   * Reads the options behind the key.
+   * Parses the options that follow the key.
    *
-   * @param adds whether they are of XADD, which has more of them and goes on with an id
+   * @param isXadd true for XADD, which also accepts NOMKSTREAM and has an id after the options
    */
-  static StreamTrim of(Call call, boolean adds) {
+  static StreamTrim of(Call call, boolean isXadd) {
     Parser parser = new Parser(call);
-    while (parser.at < call.size() && parser.next(adds)) {
-      // each step reads an option
+    while (parser.at < call.size() && parser.next(isXadd)) {
+      // The loop condition consumes one option per iteration.
     }
-    if (!adds && parser.at < call.size()) {
+    if (!isXadd && parser.at < call.size()) {
       throw new RedisError(RedisError.SYNTAX);
     }
-    if (!adds && !parser.trims()) {
+    if (!isXadd && !parser.trims()) {
       throw new RedisError("ERR syntax error, XTRIM must be called with a trimming strategy");
     }
     return parser.trim();
   }
 
-  /** Deletes entries, and returns how many. */
+  /** Trims the stream and returns the number of deleted entries. */
   long run(Call call) {
     long removed = most == 0 ? 0 : call.stream().trim(kept, before, most);
     if (removed > 0) {

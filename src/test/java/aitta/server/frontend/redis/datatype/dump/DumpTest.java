@@ -20,7 +20,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Objects as servers of Redis hand them to each other. */
+/** Tests that DUMP and RESTORE are compatible with Redis's payload format. */
 class DumpTest {
   @RegisterExtension static final RunningRedis REDIS = new RunningRedis(Protection.NONE);
 
@@ -28,7 +28,7 @@ class DumpTest {
     return new String(HexFormat.of().parseHex(hex), StandardCharsets.ISO_8859_1);
   }
 
-  /** What Redis 7.0 has made. */
+  /** The payloads were produced by DUMP in Redis 7.0. */
   @ParameterizedTest
   @CsvSource(
       delimiter = '|',
@@ -70,7 +70,7 @@ class DumpTest {
             + "6e6705e04678e03c00154883322e3504dff902846272616e05f30094357705ff0a00d2cfb23fb4f75cb3"
             + " | BIG"
       })
-  void objectsOfRedisAreTakenAndGivenBack(String command, String dump, String shown) {
+  void restoresRedisPayloadsAndRoundTripsThem(String command, String dump, String shown) {
     String[] words =
         command.startsWith("Z")
             ? new String[] {command, "k", "-inf", "+inf", "WITHSCORES"}
@@ -97,11 +97,14 @@ class DumpTest {
       assertThat(client.ask(words)).isEqualTo(found);
       assertThat(client.ask("TTL", "k")).isNotEqualTo("-1");
     }
-    garble(HexFormat.of().parseHex(dump));
+    fuzzReader(HexFormat.of().parseHex(dump));
   }
 
-  /** A sum that is right says nothing of what it was made of. */
-  private static void garble(byte[] dump) {
+  /**
+   * Checks that the reader either parses or cleanly rejects randomly corrupted payloads. A client
+   * can compute a valid checksum for any bytes, so the checksum is no protection.
+   */
+  private static void fuzzReader(byte[] dump) {
     Random random = new Random(7);
     for (int i = 0; i < 5000; i++) {
       byte[] garbled = Arrays.copyOf(dump, 1 + random.nextInt(dump.length - Dump.FOOTER));
@@ -118,12 +121,12 @@ class DumpTest {
 
   @Test
   @Timeout(value = 60, threadMode = ThreadMode.SEPARATE_THREAD)
-  void namesWithOneHashTakeNoLongerThanOthers() {
+  void collidingFieldNamesDoNotCauseQuadraticTime() {
     List<byte[]> names = new ArrayList<>();
     for (int i = 0; i < 1 << 18; i++) {
       StringBuilder name = new StringBuilder();
       for (int bit = 0; bit < 18; bit++) {
-        name.append((i >> bit & 1) == 0 ? "aA" : "BB"); // which ByteBuffer takes for the same
+        name.append((i >> bit & 1) == 0 ? "aA" : "BB"); // the same ByteBuffer hash code
       }
       names.add(name.toString().getBytes(StandardCharsets.US_ASCII));
     }
@@ -143,7 +146,7 @@ class DumpTest {
   }
 
   @Test
-  void whatCannotBeRightIsRefused() {
+  void restoreRejectsBadChecksumNegativeTtlAndExistingKey() {
     try (RespClient client = REDIS.connect()) {
       assertThat(client.ask("DUMP", "none")).isEqualTo("nil");
       String hello = bytes("000568656c6c6f0a006372df766534200a");
