@@ -1,10 +1,10 @@
-// Calls this node's API: adds the token, limits the wait, and turns failures into an ApiError with a
-// message for people.
+// Calls this node's API: adds the access token, applies a timeout, and turns failures into an ApiError
+// whose message can be shown to the user.
 
 const TOKEN = 'aitta-token';
 const WAIT_MILLIS = 10_000;
 
-/** A failed call; `status` is 0 where there was no answer. */
+/** A failed API call. `status` is 0 if no response arrived. */
 export class ApiError extends Error {
   constructor(message, status, problem, requestId, answer) {
     super(message);
@@ -19,7 +19,7 @@ export function token() {
   return sessionStorage.getItem(TOKEN);
 }
 
-/** Keeps the token until the tab is closed; never in an address, never on disk. */
+/** Stores the access token until the tab is closed, or forgets it if `text` is empty. */
 export function keepToken(text) {
   if (text) {
     sessionStorage.setItem(TOKEN, text);
@@ -29,24 +29,24 @@ export function keepToken(text) {
   refusedWith = undefined;
 }
 
-// A refused token is not sent again by each refresh, since every attempt goes to the audit log.
+// Polling does not resend a rejected token, because the node writes every attempt to its audit log.
 let refusedWith;
 let onRefused = () => {};
 
-/** Sets the function to call when a request is answered 401. */
+/** Sets the function to call when a request fails with status 401. */
 export function whenRefused(listener) {
   onRefused = listener;
 }
 
-/** Whether the current token, or its absence, was refused. */
+/** Returns whether the node rejected the current token, or requires one and there is none. */
 export function refused() {
   return refusedWith !== undefined && refusedWith === (token() ?? '');
 }
 
 /**
- * Sends a request. Returns answers with a status of 2xx or one of `fine`; throws an ApiError for others.
+ * Sends a request. Returns the response if its status is 2xx or listed in `fine`, and otherwise throws an ApiError.
  *
- * @param options method, headers, body, wait (milliseconds), fine (statuses)
+ * @param options method, headers, body, wait (timeout in milliseconds), fine (other statuses to accept)
  */
 export async function ask(path, options = {}) {
   const { fine = [], wait = WAIT_MILLIS, headers = {}, ...rest } = options;
@@ -65,7 +65,7 @@ export async function ask(path, options = {}) {
       ...rest,
     });
   } catch (failure) {
-    const why = failure.name === 'TimeoutError' ? `did not answer within ${wait / 1000} s` : 'does not answer';
+    const why = failure.name === 'TimeoutError' ? `did not respond within ${wait / 1000} s` : 'is not responding';
     throw new ApiError(`This node ${why}.`, 0);
   }
   if (answer.ok || fine.includes(answer.status)) {
@@ -79,13 +79,13 @@ async function refusal(answer, sent) {
   try {
     problem = await answer.json();
   } catch {
-    // The answer came from something between the browser and the node.
+    // The body is not JSON, so the response probably came from a proxy.
   }
   if (answer.status === 401) {
     refusedWith = sent ?? '';
     onRefused(Boolean(sent));
   }
-  const message = problem?.detail ?? problem?.title ?? `The answer was ${answer.status}.`;
+  const message = problem?.detail ?? problem?.title ?? `The request failed with status ${answer.status}.`;
   return new ApiError(message, answer.status, problem, answer.headers.get('X-Request-Id'), answer);
 }
 
@@ -102,19 +102,19 @@ export async function single(operation) {
   });
   const result = answer.results[0];
   if (result.status >= 400 && result.status !== 404) {
-    throw new ApiError(result.problem?.detail ?? `The answer was ${result.status}.`, result.status, result.problem);
+    throw new ApiError(result.problem?.detail ?? `The request failed with status ${result.status}.`, result.status, result.problem);
   }
   return result;
 }
 
-/** Text for a failure: what happened, and what the user can do. */
+/** Returns a message that says what failed and what the user can do. */
 export function explain(error) {
   const hint = {
-    0: 'Check that the node runs and can be reached from here.',
+    0: 'Check that the node is running and that your browser can reach it.',
     401: 'Sign in with a token.',
-    403: 'Your token does not permit this; another one may.',
+    403: 'Sign in with a token that has the required role.',
     429: 'The node is overloaded. Try again in a moment.',
-    503: 'Too few owners answer, or the node is starting. Try again in a moment.',
+    503: 'Too few replicas are available, or the node is still starting. Try again in a moment.',
   }[error.status];
   const id = error.requestId ? ` (request ${error.requestId})` : '';
   return `${error.message}${id}${hint ? ' ' + hint : ''}`;

@@ -1,4 +1,4 @@
-// Dialogs that make a node leave, or remove a dead one. Each shows the planned moves first.
+// Dialogs for making a node leave and for removing a failed node. Both first show which replicas would move.
 
 import { ask, explain, json } from './api.js';
 import { announce, button, dialog, h, put } from './dom.js';
@@ -8,13 +8,13 @@ import { refresh } from './store.js';
 const TEXTS = {
   leave: {
     title: (id) => `Let ${id} leave?`,
-    what: 'It hands off its data to the others, then its process ends.',
+    what: 'The node transfers its data to the other nodes and then shuts down.',
     confirm: (id) => `Let ${id} leave`,
   },
   remove: {
     title: (id) => `Remove ${id}?`,
-    what: 'Its membership ends for good, and the others re-create its replicas. If it comes back, it joins as a new node.',
-    confirm: (id) => `Remove ${id} for good`,
+    what: 'The node is removed permanently, and the other nodes rebuild its replicas. If it returns, it joins as a new node.',
+    confirm: (id) => `Remove ${id} permanently`,
   },
 };
 
@@ -22,7 +22,7 @@ const TEXTS = {
 export async function depart(how, id) {
   const texts = TEXTS[how];
   const path = `/v1/cluster/nodes/${encodeURIComponent(id)}/${how}`;
-  const plan = h('div', { class: 'plan' }, h('p', { class: 'loading', role: 'status' }, 'Asking what would move …'));
+  const plan = h('div', { class: 'plan' }, h('p', { class: 'loading', role: 'status' }, 'Calculating which replicas would move …'));
   const failed = h('p', { class: 'problem', role: 'alert', hidden: true });
   let close;
   let force = false;
@@ -31,7 +31,7 @@ export async function depart(how, id) {
     try {
       await ask(`${path}${force ? '?force=true' : ''}`, { method: 'POST' });
       close();
-      announce(`${id}: ${how} has begun. Progress shows in the table of nodes.`);
+      announce(`${id} is ${how === 'leave' ? 'leaving' : 'being removed'}. The table of nodes shows the progress.`);
       refresh('cluster');
     } catch (error) {
       confirm.disabled = false;

@@ -1,17 +1,17 @@
-// Makes elements. Strings are always inserted as text, never as markup, so that keys and values can
-// contain anything.
+// Helpers that create and update DOM elements.
+// Strings are always inserted as text, never as markup, so keys and values cannot inject scripts.
 
 const SVG = 'http://www.w3.org/2000/svg';
 
 /**
- * Makes an element: h('p', {class: 'x', onclick: f}, 'text', child, null). Names beginning with "on" are
- * listeners; true and false set and leave out an attribute; null and undefined leave it out.
+ * Creates an element: h('p', {class: 'x', onclick: f}, 'text', child, null). Attributes whose names
+ * start with "on" become listeners. The value true sets an empty attribute; false, null and undefined omit it.
  */
 export function h(tag, attributes, ...children) {
   return fill(document.createElement(tag), attributes, children);
 }
 
-/** Makes an SVG element. */
+/** Creates an SVG element. The arguments are the same as for `h`. */
 export function s(tag, attributes, ...children) {
   return fill(document.createElementNS(SVG, tag), attributes, children);
 }
@@ -24,7 +24,7 @@ function fill(element, attributes, children) {
   return element;
 }
 
-/** Sets or removes an attribute, if that changes anything. */
+/** Sets or removes an attribute, or adds a listener, by the rules of `h`. Skips values that have not changed. */
 export function set(element, name, value) {
   if (name.startsWith('on')) {
     element.addEventListener(name.slice(2), value);
@@ -53,7 +53,7 @@ export function put(element, ...children) {
   return element;
 }
 
-/** Sets the text of an element, if it differs, so that selections and screen readers are not disturbed. */
+/** Sets the text of an element. Skips unchanged text, to preserve selections and avoid repeats in screen readers. */
 export function say(element, text) {
   if (element.textContent !== text) {
     element.textContent = text;
@@ -62,8 +62,8 @@ export function say(element, text) {
 }
 
 /**
- * Gives `parent` one child for each of `items`, in order. Elements are kept by key and updated, so
- * that focus stays where it is.
+ * Gives `parent` one child for each of `items`, in order. An item whose key was already shown
+ * reuses its element, so that the element keeps the keyboard focus.
  */
 export function keyed(parent, items, keyOf, make, update) {
   const known = parent.keyed ?? new Map();
@@ -91,7 +91,7 @@ export function announce(text) {
   say(said, said.textContent === text ? text + ' ' : text);
 }
 
-/** Placeholder for missing content. */
+/** Creates a placeholder that is shown when there is no content. */
 export function empty(text, ...more) {
   return h('div', { class: 'empty' }, h('p', {}, text), more);
 }
@@ -100,13 +100,14 @@ export function loading(what) {
   return h('p', { class: 'empty loading', role: 'status' }, `Loading ${what} …`);
 }
 
-/** A button with its icon-less text; `kind` is one of primary, danger, quiet. */
+/** Creates a text button. `kind` is its CSS class, such as primary, danger or quiet. */
 export function button(text, onclick, kind, more) {
   return h('button', { type: 'button', class: kind, onclick, ...more }, text);
 }
 
-/** Control with a label and an optional hint, both read by screen readers. */
 let fields = 0;
+
+/** Wraps a form control with a label and an optional hint, and links both to it for screen readers. */
 export function field(label, control, hint) {
   const id = `field-${++fields}`;
   control.id = id;
@@ -120,10 +121,10 @@ export function field(label, control, hint) {
 }
 
 /**
- * Opens a modal dialog. Focus moves into it and back. Escape, a click beside it or going to another page
- * closes it.
+ * Opens a modal dialog. It takes the focus and returns it on closing. Escape, a click outside the dialog
+ * or navigation to another page closes it.
  *
- * @param build is given a function that closes it, and returns what it shows
+ * @param build receives a function that closes the dialog, and returns the dialog's content
  */
 export function dialog(title, build) {
   const heading = h('h2', { id: 'dialog-title' }, title);

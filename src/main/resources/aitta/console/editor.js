@@ -1,5 +1,5 @@
-// Edits a value as text, as hex, or by choosing a file. Values that a text field would change are not
-// offered as text.
+// A form for entering a value as text, as hex or from a file. Text mode is disabled for values that a
+// textarea would alter, such as binary data or text with mixed line endings.
 
 import { explain } from './api.js';
 import { button, field, h, put, set } from './dom.js';
@@ -11,7 +11,7 @@ const MOST_HEX = 64 * 1024;
 const TYPES = ['text/plain; charset=utf-8', 'application/json', 'application/octet-stream', 'image/png', 'image/svg+xml', 'text/html'];
 const TTL = /^\d+(ms|s|m|h|d)$/;
 
-/** Text and its kind of line end; null where a text field would change the value. */
+/** Returns the value's text and its line ending, or null if a textarea would alter the value. */
 export function editable(bytes) {
   const text = bytes.length <= MOST_TEXT ? textOf(bytes) : null;
   if (text === null || /[\0-\x08\x0b\x0c\x0e-\x1f]/.test(text)) {
@@ -34,12 +34,12 @@ export function toHex(bytes) {
 export function fromHex(text) {
   const digits = text.replace(/\s+/g, '');
   if (!/^[0-9a-fA-F]*$/.test(digits) || digits.length % 2 !== 0) {
-    throw new Error('Hex is pairs of the digits 0 to 9 and a to f; spaces do not matter.');
+    throw new Error('Enter two hexadecimal digits (0 to 9, a to f) for each byte. Spaces are ignored.');
   }
   return Uint8Array.from({ length: digits.length / 2 }, (unused, at) => parseInt(digits.slice(at * 2, at * 2 + 2), 16));
 }
 
-/** What is wrong with a value whose type says that it is JSON; null where nothing is. */
+/** Returns a warning if the content type is JSON but the value is not valid JSON, and otherwise null. */
 function faultOf({ bytes, contentType }) {
   if (!/[/+]json$/.test(mediaType(contentType))) {
     return null;
@@ -48,12 +48,12 @@ function faultOf({ bytes, contentType }) {
     JSON.parse(textOf(bytes) ?? '');
     return null;
   } catch (error) {
-    return `This is not valid JSON: ${error.message}. Save it again to store it as it is.`;
+    return `This is not valid JSON: ${error.message}. Save again to store it anyway.`;
   }
 }
 
 /**
- * @param given initial bytes, contentType and ttl, which is null where there can be none
+ * @param given the initial bytes, contentType and ttl; a ttl of null hides the time-to-live input
  * @param save called with {bytes, contentType, ttl}; errors that it throws are shown
  */
 export function editor(given, label, save, cancel) {
@@ -61,7 +61,7 @@ export function editor(given, label, save, cancel) {
   const hex = h('textarea', { spellcheck: 'false', autocomplete: 'off' });
   const file = h('input', { type: 'file' });
   const type = h('input', { type: 'text', value: given.contentType || TYPES[0], list: 'types', spellcheck: 'false', autocomplete: 'off' });
-  const ttl = h('input', { type: 'text', value: given.ttl ?? '', placeholder: 'for ever', spellcheck: 'false', autocomplete: 'off' });
+  const ttl = h('input', { type: 'text', value: given.ttl ?? '', placeholder: 'no expiry', spellcheck: 'false', autocomplete: 'off' });
   const problem = h('p', { class: 'problem', role: 'alert' });
   const place = h('div');
   let mode;
@@ -87,7 +87,7 @@ export function editor(given, label, save, cancel) {
     }
   });
   const choices = Object.keys(modes).map((name) => button(name, () => turnTo(name), 'small'));
-  /** Takes what was typed along into the other form. */
+  /** Switches to another input mode, and converts the current input between text and hex. */
   async function turnTo(name) {
     put(problem);
     if (mode !== 'File' && name !== 'File') {
@@ -125,7 +125,7 @@ export function editor(given, label, save, cancel) {
     event.preventDefault();
     put(problem);
     if (ttl.value.trim() !== '' && !TTL.test(ttl.value.trim())) {
-      put(problem, 'A time to live is a number and a unit: 30s, 15m, 12h, 7d. Leave it empty for ever.');
+      put(problem, 'Enter the time to live as a number and a unit, such as 30s, 15m, 12h or 7d, or leave it empty.');
       ttl.focus();
       return;
     }
@@ -147,7 +147,7 @@ export function editor(given, label, save, cancel) {
   h('div', { class: 'forms', role: 'group', 'aria-label': 'Edit as' }, choices),
   place,
   h('div', { class: 'two' }, field('Content type', type), 
-    given.ttl === null ? null : field('Time to live', ttl, 'Such as 30s, 15m, 12h, 7d. Empty: the default of the bucket.')),
+    given.ttl === null ? null : field('Time to live', ttl, "For example 30s, 15m, 12h or 7d. Leave it empty to use the bucket's default.")),
   h('datalist', { id: 'types' }, TYPES.map((one) => h('option', { value: one }))),
   problem,
   h('div', { class: 'buttons' }, submit, button('Cancel', cancel)));

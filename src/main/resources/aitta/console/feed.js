@@ -1,26 +1,28 @@
-// Tells a page when data that it shows has changed.
+// Refreshes a page when its data changes, by following the bucket's change feed or by polling.
 
 import { ask, refused } from './api.js';
 
-/** A change may be told before listings, and a majority of the owners, know of it. */
+/** How long to keep refreshing after a change. The feed can report a change before reads and listings return it. */
 const LAG_MILLIS = 3_000;
 
 const FIRST_MILLIS = 100;
 const NEXT_MILLIS = 1_000;
 const MOST_MILLIS = 30_000;
 
-/** Nodes send an empty line after 15 s of silence. */
+/** Idle timeout of the feed connection. A node sends an empty line as a heartbeat every 15 s. */
 const SILENCE_MILLIS = 40_000;
 
 const sleep = (millis) => new Promise((done) => setTimeout(done, millis));
 
 /**
- * Calls `refresh` after changes of a bucket, until some seconds after the last one, and never twice at a
- * time. A hidden page hears of them once it is seen again, since browsers have few connections to a node.
+ * Calls `refresh` repeatedly for a few seconds after each change in a bucket. Calls never overlap.
  *
- * @param prefix of the keys, percent-encoded
- * @param isShown tells whether a change is of interest
- * @returns a function that ends it
+ * A hidden tab closes its feed and resumes it when it becomes visible, because browsers allow only a few
+ * connections per host.
+ *
+ * @param prefix the percent-encoded prefix of the keys to watch
+ * @param isShown returns whether a change affects the page
+ * @returns a function that stops watching
  */
 export function watch(bucket, prefix, refresh, isShown = () => true) {
   let ended = false;
@@ -49,7 +51,7 @@ export function watch(bucket, prefix, refresh, isShown = () => true) {
     const told = line ? JSON.parse(line) : {};
     if (told.cursor) {
       if (since === 'now') {
-        keepUp(); // for what has changed since the page was read
+        keepUp(); // Pick up changes made between loading the page and opening the feed.
       }
       since = told.cursor;
     } else if (told.key !== undefined && isShown(told)) {
@@ -86,10 +88,10 @@ export function watch(bucket, prefix, refresh, isShown = () => true) {
           await read();
         } catch (error) {
           if (error.status === 410) {
-            since = 'now'; // what was missed is read then
+            since = 'now'; // The cursor has expired. Starting a new feed also refreshes the page.
           } else if (error.status >= 400 && error.status < 500 && error.status !== 429) {
             if (!ended && ![401, 403].includes(error.status)) {
-              stopPolling = poll(refresh); // as where the ring has too many ranges for one feed
+              stopPolling = poll(refresh); // The feed was refused, for example because the ring has too many ranges.
             }
             return;
           }
@@ -111,7 +113,7 @@ export function watch(bucket, prefix, refresh, isShown = () => true) {
   };
 }
 
-/** Calls `refresh` every few seconds while the page is seen. @returns a function that ends it */
+/** Calls `refresh` every 5 s while the tab is visible. Returns a function that stops polling. */
 export function poll(refresh) {
   const timer = setInterval(() => document.hidden || refused() || refresh(), 5_000);
   return () => clearInterval(timer);

@@ -1,5 +1,5 @@
-// The fields of an object, page by page. Each is opened, changed and deleted on a page of its own, as a
-// key is.
+// A paginated list of the fields of a map, set or sorted set. Each field links to its own page, where it
+// can be edited or deleted like a key.
 
 import { json } from './api.js';
 import { field, h } from './dom.js';
@@ -9,28 +9,28 @@ import { typedNames } from './names.js';
 import { LIMIT, Pages } from './pages.js';
 import { visible } from './value.js';
 
-/** What the fields of each kind of object are called. */
+/** The labels for each kind of object and its fields. The API calls a sorted set a "ranking". */
 export const KINDS = {
   map: { title: 'Map', noun: 'field', columns: ['Field', 'Value'] },
   set: { title: 'Set', noun: 'member', columns: ['Member'] },
-  ranking: { title: 'Ranking', noun: 'member', columns: ['Member', 'Number'] },
+  ranking: { title: 'Sorted set', noun: 'member', columns: ['Member', 'Score'] },
 };
 
-const ORDERS = { highest: 'Highest number first', lowest: 'Lowest number first', '': 'By name' };
+const ORDERS = { highest: 'Highest score first', lowest: 'Lowest score first', '': 'By name' };
 const MOST_TEXT = 200;
 
 /**
- * Content of the card that shows an object with fields.
+ * Returns the content of the card that shows an object with fields.
  *
- * @param listed is given the pages that list them
+ * @param listed receives the paginated list, so that the caller can refresh it
  */
 export function fields(bucket, key, kind, listed) {
   const { noun } = KINDS[kind];
   const names = typedNames();
   const open = names.opener(noun, 0, (name) => href(bucket, `${key}/${kind}/${name}`));
   if (isFolded(key)) {
-    return h('p', { class: 'hint' }, 'Browsers remove this key from paths, so this page cannot list its fields; ',
-      h('code', {}, `aitta get ${bucket} ${key}`), ' can.');
+    return h('p', { class: 'hint' }, 'A browser cannot send this key in a URL. To list its fields, run ',
+      h('code', {}, `aitta get ${bucket} ${key}`), '.');
   }
   const pages = new Pages(
     async (order, cursor) => {
@@ -39,7 +39,7 @@ export function fields(bucket, key, kind, listed) {
       return { items: page.fields, next: page.next };
     },
     (items) => table(bucket, key, kind, items),
-    () => `There is no ${noun} yet. Open one by name to create it.`,
+    () => `There are no ${noun}s yet. To create one, enter its name above.`,
     noun);
   const order = h('select', { onchange: () => pages.begin(order.value) },
     Object.entries(ORDERS).map(([value, name]) => h('option', { value }, name)));
@@ -55,7 +55,7 @@ function table(bucket, key, kind, items) {
   const { columns } = KINDS[kind];
   const figure = kind === 'ranking' ? 'figure' : null;
   return h('table', { class: 'stacked keys', role: 'table' },
-    h('caption', { class: 'unseen' }, `${columns[0]}s of this ${kind}`),
+    h('caption', { class: 'unseen' }, `${columns[0]}s of this ${KINDS[kind].title.toLowerCase()}`),
     h('thead', { role: 'rowgroup' }, h('tr', { role: 'row' }, columns.map((column, at) =>
       h('th', { scope: 'col', role: 'columnheader', class: at > 0 ? figure : null }, column)))),
     h('tbody', { role: 'rowgroup' }, items.map((item) => h('tr', { role: 'row' },
@@ -64,7 +64,7 @@ function table(bucket, key, kind, items) {
       columns[1] ? h('td', { role: 'cell', 'data-label': columns[1], class: figure }, valueOf(item)) : null))));
 }
 
-/** Value of a field in a few words. */
+/** Returns a short preview of a field's value. */
 function valueOf({ number, value, contentType, contentEncoding }) {
   if (number !== undefined) {
     return number;

@@ -1,13 +1,13 @@
-// Formats numbers, sizes and times for people.
+// Formats numbers, sizes and times for display.
 
 const whole = new Intl.NumberFormat('en', { maximumFractionDigits: 0, useGrouping: true });
 
-/** 1 234 567, with thin spaces: no language reads them as a decimal mark. */
+/** Formats an integer as 1 234 567. Unlike commas, thin spaces cannot be mistaken for a decimal mark. */
 export function count(value) {
   return whole.format(value).replaceAll(',', '\u202f');
 }
 
-/** Three significant digits, no more: 0.042, 1.25, 37.1, 812, 1 204. */
+/** Formats a number with up to three decimals, and fewer as it grows: 0.042, 1.25, 37.1, 812, 1 204. */
 export function figure(value) {
   if (!Number.isFinite(value)) {
     return '–';
@@ -32,7 +32,7 @@ export function bytes(value) {
   return `${unit === 0 ? count(left) : figure(left)}\u202f${UNITS[unit]}`;
 }
 
-/** Seconds as 420 µs, 3.2 ms, 1.5 s. */
+/** Formats a latency given in seconds, for example as 420 µs, 3.2 ms or 1.5 s. */
 export function latency(seconds) {
   if (!Number.isFinite(seconds)) {
     return '–';
@@ -45,7 +45,7 @@ export function latency(seconds) {
     : `${figure(seconds * 1e6)}\u202fµs`;
 }
 
-/** Seconds as 12 s, 4 min, 3 h, 2 d: the largest unit that fits. */
+/** Formats a duration given in seconds, rounded to one unit: 12 s, 4 min, 3 h or 2 d. */
 export function span(seconds) {
   const size = Math.max(0, seconds);
   if (size < 90) {
@@ -59,11 +59,11 @@ export function span(seconds) {
     : `${Math.round(size / 86400)}\u202fd`;
 }
 
-/** How long ago, or how far ahead, an RFC 3339 or HTTP date is. */
+/** Formats an RFC 3339 or HTTP date relative to now, such as "4 min ago" or "in 2 d". */
 export function ago(date, now = Date.now()) {
   const seconds = (now - new Date(date).getTime()) / 1000;
   if (!Number.isFinite(seconds)) {
-    return 'at a time unknown';
+    return 'at an unknown time';
   }
   if (seconds < 0) {
     return `in ${span(-seconds)}`;
@@ -71,7 +71,7 @@ export function ago(date, now = Date.now()) {
   return seconds < 2 ? 'just now' : `${span(seconds)} ago`;
 }
 
-/** 2026-11-27 05:03:11, in the zone of the reader. */
+/** Formats a date as 2026-11-27 05:03:11, in the browser's time zone. */
 export function moment(date) {
   const at = new Date(date);
   if (Number.isNaN(at.getTime())) {
@@ -81,19 +81,19 @@ export function moment(date) {
   return `${at.getFullYear()}-${two(at.getMonth() + 1)}-${two(at.getDate())} ${clock(at)}`;
 }
 
-/** 05:03:11 */
+/** Formats a time of day as 05:03:11, in the browser's time zone. */
 export function clock(date) {
   const at = new Date(date);
   return [at.getHours(), at.getMinutes(), at.getSeconds()]
     .map((n) => String(n).padStart(2, '0')).join(':');
 }
 
-/** "1 node", "3 nodes". */
+/** Formats a count with its noun: "1 node", "3 nodes". */
 export function many(n, one, more = `${one}s`) {
   return `${count(n)} ${n === 1 ? one : more}`;
 }
 
-/** "a", "a and b", "a, b and c"; of many, the first few and how many more. */
+/** Joins words as "a, b and c". A list longer than `most` is shortened to "a, b, c and 5 more". */
 export function list(words, most = 4) {
   const shown = words.length > most
     ? [...words.slice(0, most - 1), `${count(words.length - most + 1)} more`]

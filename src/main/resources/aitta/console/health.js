@@ -1,5 +1,5 @@
-// Findings for operators, from the node's reports: sentences, the worst first, each
-// {level: bad | warn | well, text}.
+// Derives the health messages at the top of the cluster page from the node's status reports. Each
+// message is {level: bad | warn | well, text}, and the most severe ones come first.
 
 import { count, list, many } from './format.js';
 
@@ -8,22 +8,22 @@ export function findings(cluster, ring, repair) {
   const ids = (nodes) => list(nodes.map((node) => node.id));
   const away = cluster.nodes.filter((node) => node.status === 'unreachable');
   if (away.length > 0) {
-    found.push(bad(`${ids(away)} cannot be reached. Fallback nodes keep hints for ${away.length === 1 ? 'it' : 'them'}.`));
+    found.push(bad(`${ids(away)} cannot be reached. Fallback nodes store ${away.length === 1 ? 'its' : 'their'} writes as hints.`));
   }
   for (const node of away.filter((one) => one.start)) {
-    found.push(bad(`This starts ${node.id} again, in a terminal: '${node.start}'`));
+    found.push(bad(`To restart ${node.id}, run this in a terminal: '${node.start}'`));
   }
   if (ring) {
     found.push(...quorums(cluster, ring));
   }
   const full = cluster.nodes.filter((node) => node.diskFull);
   if (full.length > 0) {
-    found.push(bad(`The disk of ${ids(full)} is full: new versions are refused there.`));
+    found.push(bad(`The disk is full on ${ids(full)}. Writes to a full disk are refused until you free some space.`));
   }
   const catchingUp = cluster.nodes.filter((node) => node.catchingUp > 0 && node.status !== 'unreachable');
   if (catchingUp.length > 0) {
     const each = catchingUp.map((node) => `${node.id} (${many(node.catchingUp, 'range')})`);
-    found.push(warn(`Catching up, and not counted for strict reads until done: ${list(each)}.`));
+    found.push(warn(`These nodes have replicas that are catching up and do not count towards strict reads yet: ${list(each)}.`));
   }
   const moving = cluster.nodes.filter((node) => ['joining', 'leaving', 'removed'].includes(node.status));
   if (moving.length > 0) {
@@ -32,11 +32,11 @@ export function findings(cluster, ring, repair) {
   const hints = hintsByTarget(cluster);
   if (hints.size > 0) {
     const each = [...hints].map(([target, amount]) => `${count(amount)} for ${target}`);
-    found.push(warn(`Hints wait to be delivered: ${list(each)}.`));
+    found.push(warn(`Hints are waiting to be delivered: ${list(each)}.`));
   }
   const aside = cluster.nodes.filter((node) => node.setAside > 0);
   if (aside.length > 0) {
-    found.push(warn(`${ids(aside)} ${aside.length === 1 ? 'has' : 'have'} orphaned data that other nodes may lack: see the log there.`));
+    found.push(warn(`${ids(aside)} ${aside.length === 1 ? 'has' : 'have'} orphaned data that other nodes may lack. See ${aside.length === 1 ? 'its log' : 'their logs'} for details.`));
   }
   const differing = (repair?.ranges ?? []).filter((range) => repairOf(range) === 'different');
   if (differing.length > 0) {
@@ -47,14 +47,17 @@ export function findings(cluster, ring, repair) {
     found.push({
       level: 'well',
       text: nodes === 1
-        ? 'The node is up and caught up. With one node there is one replica of each value.'
+        ? 'The node is up and caught up. With a single node, the data is not replicated.'
         : `All ${many(nodes, 'node')} are up, and all ranges are caught up.`,
     });
   }
   return found;
 }
 
-/** What is known of a range's replicas: in sync, waiting (for owners that may lack versions), never (compared), different. */
+/**
+ * Returns the repair status of a range: 'in sync', 'waiting' (for owners that may lack versions),
+ * 'never' (not compared yet) or 'different'.
+ */
 export function repairOf({ inSync, waitingFor, lastRun }) {
   if (inSync) {
     return 'in sync';
@@ -62,7 +65,7 @@ export function repairOf({ inSync, waitingFor, lastRun }) {
   return waitingFor?.length > 0 ? 'waiting' : lastRun === null ? 'never' : 'different';
 }
 
-/** Findings on ranges with too few reachable owners. */
+/** Returns messages about ranges that have too few reachable owners. */
 function quorums(cluster, ring) {
   const here = new Set(cluster.nodes.filter((node) => !['unreachable', 'removed'].includes(node.status)).map((node) => node.id));
   let without = 0;
@@ -77,15 +80,15 @@ function quorums(cluster, ring) {
   }
   const found = [];
   if (without > 0) {
-    found.push(bad(`${many(without, 'range')} ${without === 1 ? 'has' : 'have'} no owner that can be reached: reads there are answered 503.`));
+    found.push(bad(`${many(without, 'range')} ${without === 1 ? 'has' : 'have'} no reachable owner. Reads of the affected keys fail with status 503.`));
   }
   if (few > 0) {
-    found.push(bad(`${many(few, 'range')} ${few === 1 ? 'has' : 'have'} fewer than a quorum of owners: strict and conditional requests there are answered 503.`));
+    found.push(bad(`${many(few, 'range')} ${few === 1 ? 'has' : 'have'} no reachable majority of owners. Strict quorums and strong buckets fail with status 503 for the affected keys.`));
   }
   return found;
 }
 
-/** Number of hints on all nodes, by target node. */
+/** Returns the number of hints in the cluster for each target node. */
 export function hintsByTarget(cluster) {
   const totals = new Map();
   for (const node of cluster.nodes) {
@@ -96,7 +99,7 @@ export function hintsByTarget(cluster) {
   return totals;
 }
 
-/** Number of ranges with all replicas in one zone, where the cluster has several. */
+/** Counts the ranges whose replicas are all in one zone. Returns 0 if the cluster has only one zone. */
 export function oneZone(cluster, ring) {
   const zone = new Map(cluster.nodes.map((node) => [node.id, node.zone]));
   if (new Set(zone.values()).size < 2) {

@@ -1,19 +1,19 @@
-// Metrics of the last 15 minutes, which each node keeps, and the rates and percentiles in them.
+// Computes rates and percentiles from the metrics that each node keeps for the last 15 minutes.
 
 import { buckets, parse, quantile, sum } from './prometheus.js';
 
-/** Time between two readings of a node; theirs are at its multiples. */
+/** The sampling interval. Nodes take their readings at multiples of this interval. */
 export const STEP_MILLIS = 5_000;
-/** Readings of 15 minutes. */
+/** The number of readings in 15 minutes. */
 export const MOST = 180;
-/** Readings further apart than this leave a gap. */
+/** A plot shows a gap between readings that are further apart than this. */
 const GAP_MILLIS = 20_000;
-/** Readings per percentile, since a single one has too few requests. */
+/** The number of intervals that a percentile covers. A single interval has too few requests. */
 const WINDOW = 6;
 
 const REQUESTS = 'aitta_http_requests_seconds';
 const COMMANDS = 'aitta_redis_commands_seconds';
-/** Families of commands of Redis, as they are plotted. */
+/** The families of Redis commands that are plotted, in the order of their lines. */
 export const FAMILIES = ['string', 'list', 'hash', 'set', 'sorted_set', 'key'];
 const FSYNC = 'aitta_journal_fsync_seconds';
 const KINDS = ['read', 'write', 'delete', 'list', 'batch'];
@@ -25,7 +25,7 @@ const TOTALS = {
   journalBytes: 'aitta_journal_record_bytes_total',
 };
 
-/** The numbers that are plotted. Rows of several nodes are added up. */
+/** Extracts the plotted values from parsed metrics. Samples from several nodes are summed. */
 export function reading(metrics, at) {
   const totals = {};
   const gauges = {};
@@ -58,22 +58,22 @@ export function reading(metrics, at) {
 
 export class History {
   readings = [];
-  #shifts = new Map(); // from each node's clock to that of this page
+  #shifts = new Map(); // for each node, the offset from its clock to the browser's, in milliseconds
 
-  /** How many readings a node may have that are not here yet. */
+  /** Returns how many readings to request from a node to bring this history up to date. */
   missing(now) {
     const newest = this.readings.at(-1)?.at ?? 0;
     return Math.min(MOST, Math.ceil((now - newest) / STEP_MILLIS) + 1);
   }
 
   /**
-   * Adds what all of some nodes have read at the same time, as if they were one.
+   * Adds new readings, summed over the given nodes. Skips times for which any node has no reading.
    *
-   * @param answers of /v1/cluster/metrics, by node
+   * @param answers pairs of a node and its response from /v1/cluster/metrics
    */
   take(answers, now) {
     const newest = this.readings.at(-1)?.at ?? 0;
-    const texts = new Map(); // of the nodes, by time
+    const texts = new Map(); // for each time, the nodes' readings in Prometheus format
     for (const [node, { now: theirs, series, readings }] of answers) {
       if (!this.#shifts.has(node)) {
         this.#shifts.set(node, Math.round((now - theirs) / STEP_MILLIS) * STEP_MILLIS);
@@ -96,27 +96,27 @@ export class History {
     }
   }
 
-  /** Points {at, value} of a gauge. */
+  /** Returns the values of a gauge as points {at, value}. */
   gauge(name) {
     return this.readings.map((one) => ({ at: one.at, value: one.gauges[name] ?? NaN }));
   }
 
-  /** Points with the growth of a total per second. */
+  /** Returns the per-second rate of a counter as points {at, value}. */
   rate(name) {
     return this.#between(1, (before, after) => {
       const grown = after.totals[name] - before.totals[name];
-      // A total shrinks when the node was restarted.
+      // A counter decreases only when the node has restarted.
       return grown < 0 ? NaN : grown / ((after.at - before.at) / 1000);
     });
   }
 
-  /** Points with a percentile of a histogram, each over the last half minute. */
+  /** Returns a percentile of a histogram as points {at, value}. Each point covers the preceding 30 s. */
   percentile(name, q) {
     return this.#between(WINDOW, (before, after) =>
       quantile(q, before.histograms[name], after.histograms[name]));
   }
 
-  /** One point per reading; NaN, a gap, where the readings before it are too far away. */
+  /** Computes a point for each reading from up to `window` preceding intervals. The value after a gap is NaN. */
   #between(window, value) {
     return this.readings.slice(1).map((after, index) => {
       let first = index;

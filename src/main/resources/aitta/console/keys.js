@@ -1,5 +1,5 @@
-// Converts keys, which are bytes, from and to percent-encoded text, as used in the API's paths and JSON
-// and in this page's own addresses.
+// Converts keys between raw bytes and percent-encoded text. The API's paths and JSON documents and the
+// console's own URLs all use the encoded form.
 
 const encoder = new TextEncoder();
 const strict = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
@@ -19,7 +19,7 @@ export function encodeText(text) {
   return encodeBytes(encoder.encode(text));
 }
 
-/** Decodes percent-encoded text. Throws where a % is not followed by two hex digits. */
+/** Decodes percent-encoded text. Throws if a % is not followed by two hex digits. */
 export function decodeBytes(encoded) {
   const bytes = [];
   const raw = encoder.encode(encoded);
@@ -30,7 +30,7 @@ export function decodeBytes(encoded) {
     }
     const hex = String.fromCharCode(raw[i + 1] ?? 0, raw[i + 2] ?? 0);
     if (!/^[0-9A-Fa-f]{2}$/.test(hex)) {
-      throw new Error('A percent sign must be followed by two hexadecimal digits; %25 is the sign itself.');
+      throw new Error('A percent sign must be followed by two hexadecimal digits. To enter a literal percent sign, type %25.');
     }
     bytes.push(parseInt(hex, 16));
     i += 2;
@@ -38,7 +38,7 @@ export function decodeBytes(encoded) {
   return Uint8Array.from(bytes);
 }
 
-/** Text of bytes in UTF-8; null where they are malformed. */
+/** Decodes bytes as UTF-8. Returns null if they are not valid UTF-8. */
 export function textOf(bytes) {
   try {
     return strict.decode(bytes);
@@ -48,7 +48,7 @@ export function textOf(bytes) {
 }
 
 /**
- * Text of a key for people. Characters that are invisible or change the direction of text become %XX,
+ * Formats a key for display. Characters that are invisible or change the direction of text become %XX,
  * and a percent sign becomes %25 where it would be ambiguous.
  */
 export function show(encoded) {
@@ -65,23 +65,23 @@ export function show(encoded) {
   }).join('');
 }
 
-/** Text of a field's name, which may be empty. */
+/** Formats a field name for display. Unlike a key, a field name may be empty. */
 export function showField(encoded) {
   return encoded === '' ? '(empty name)' : show(encoded);
 }
 
 /**
- * Whether browsers remove the key, or the name of its field, from paths, even if encoded, so that only a
- * batch can name it.
+ * Returns whether the key or field name is "." or "..". Browsers remove these segments from URL paths, even
+ * when they are percent-encoded, so the console must access such a key through the batch endpoint.
  */
 export function isFolded(path) {
   return path.split('/').some((name) => /^(\.|%2E){1,2}$/i.test(name));
 }
 
 /**
- * Names a key, or one of its fields, in a batch.
+ * Returns the properties that identify a key, or one of its fields, in a batch operation.
  *
- * @param path percent-encoded key, behind which a field has its kind and name: cart-17/map/apples
+ * @param path the percent-encoded key, followed for a field by its kind and name: cart-17/map/apples
  */
 export function named(bucket, path) {
   const [key, kind, field] = path.split('/');
@@ -90,7 +90,7 @@ export function named(bucket, path) {
 
 export const BUCKET = /^[A-Za-z0-9_-][A-Za-z0-9._-]{0,127}$/;
 
-/** Address of a bucket, key or field within this page. */
+/** Returns the console's URL for a bucket, key or field. */
 export function href(bucket, encodedKey) {
   const base = `#/data/${encodeURIComponent(bucket)}`;
   return encodedKey === undefined ? base : `${base}/${encodedKey}`;

@@ -1,5 +1,5 @@
-// Frame of the console: navigation, signing in and out, the theme, and the notice while the node does
-// not answer.
+// The console's entry point. It handles navigation, signing in and out, the theme, and the notice that
+// appears while the node is not responding.
 
 import { explain, keepToken, refused, token, whenRefused } from './api.js';
 import { announce, empty, h, put, say, set } from './dom.js';
@@ -18,7 +18,7 @@ const main = document.getElementById('main');
 let end = null;
 let asking = false;
 
-/** @returns [name for the navigation, title, function that shows it] */
+/** @returns [navigation item, page title, function that renders the page] for the current URL */
 function route() {
   const parts = location.hash.replace(/^#\/?/, '').split('/');
   if (parts[0] === 'traffic') {
@@ -57,7 +57,7 @@ const NOWHERE = [null, 'Not found', notFound];
 
 function notFound(root) {
   put(root, h('h1', { tabindex: -1 }, 'Not found'),
-    empty('This page of the console does not exist.', h('p', {}, h('a', { href: '#/' }, 'Go to the cluster'))));
+    empty('This page of the console does not exist.', h('p', {}, h('a', { href: '#/' }, 'Go to the cluster page'))));
 }
 
 function navigate(moveFocus) {
@@ -99,10 +99,10 @@ function frame() {
   stale.hidden = silent === 0;
   document.body.classList.toggle('stale', silent > 0);
   if (silent > 0) {
-    // Only the constant part is announced; screen readers would repeat a text that changes each second.
+    // Hide the age from screen readers, which would otherwise announce it again every second.
     const since = h('span', { 'aria-hidden': 'true' }, ` ${span(silent / 1000)} ago.`);
     if (!stale.firstChild) {
-      put(stale, h('span', {}, `${explain(state.error.cluster)} What you see is from ${clock(state.at.cluster)},`), since);
+      put(stale, h('span', {}, `${explain(state.error.cluster)} The data shown is from ${clock(state.at.cluster)},`), since);
     } else {
       say(stale.lastChild, since.textContent);
     }
@@ -127,7 +127,7 @@ function theme() {
     try {
       localStorage.setItem('aitta-theme', other);
     } catch {
-      // The choice then lasts until the page is closed.
+      // Without local storage, the choice lasts until the page is closed.
     }
     label();
   });
@@ -136,13 +136,13 @@ function theme() {
 }
 
 document.querySelector('.skip').addEventListener('click', (event) => {
-  event.preventDefault(); // what stands behind the # names a page
+  event.preventDefault(); // Following the link would change the URL fragment, which selects the page.
   main.focus();
 });
 document.getElementById('sign-out').addEventListener('click', () => {
   keepToken(null);
   announce('Signed out.');
-  location.reload(); // nothing that was read stays in memory
+  location.reload(); // Reloading discards all data that was read with the token.
 });
 whenRefused(askForToken);
 addEventListener('hashchange', () => navigate(true));

@@ -1,14 +1,14 @@
-// Names of keys and fields as people type them: as text, or percent-encoded for bytes that are not text.
+// Inputs for the names of keys and fields. The user types a name as plain text, or percent-encoded if it is binary.
 
 import { field, h } from './dom.js';
 import { decodeBytes, encodeBytes, encodeText } from './keys.js';
 
-/** @param changed called when the user types in the other way */
+/** @param changed called when the user switches between plain and percent-encoded input */
 export function typedNames(changed = () => {}) {
   const encoded = h('input', { type: 'checkbox', onchange: () => changed() });
   const problem = h('p', { class: 'problem', role: 'alert' });
 
-  /** Percent-encoded name from an input; null, with a message, where it is invalid. */
+  /** Returns the input's value in percent-encoded form. If it is invalid, shows an error and returns null. */
   function given(input) {
     try {
       problem.textContent = '';
@@ -19,7 +19,7 @@ export function typedNames(changed = () => {}) {
     }
   }
 
-  /** Form that goes to the page of a name, which has at least `least` bytes. */
+  /** Creates a form that opens the page for the entered name. The name must have at least `least` bytes. */
   function opener(noun, least, addressOf) {
     const name = h('input', { type: 'text', spellcheck: 'false', autocomplete: 'off', autocapitalize: 'off' });
     return h('form', { class: 'inline', novalidate: true, onsubmit: (event) => {
@@ -27,7 +27,7 @@ export function typedNames(changed = () => {}) {
       const typed = given(name);
       const length = typed === null ? least : decodeBytes(typed).length;
       if (length < least || length > 1024) {
-        problem.textContent = `A ${noun} is ${least} to 1024 bytes.`;
+        problem.textContent = `The name of a ${noun} must have ${least} to 1024 bytes.`;
       }
       if (problem.textContent) {
         name.focus();
@@ -37,6 +37,6 @@ export function typedNames(changed = () => {}) {
     } }, field(`Open or create a ${noun}`, name), h('button', { type: 'submit' }, 'Open'));
   }
 
-  const choice = h('label', { class: 'check' }, encoded, ' Names are typed percent-encoded, for bytes that are not text');
+  const choice = h('label', { class: 'check' }, encoded, ' Enter names percent-encoded (for binary names)');
   return { given, opener, choice, problem };
 }

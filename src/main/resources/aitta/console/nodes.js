@@ -1,4 +1,4 @@
-// Table of the ring's nodes; on narrow screens, cards.
+// The table of the cluster's nodes. On narrow screens, each row is shown as a card.
 
 import { button, h, keyed, put, say, set } from './dom.js';
 import { ago, bytes, count, figure, many } from './format.js';
@@ -17,7 +17,7 @@ export class NodeTable {
   constructor(onPick) {
     this.#onPick = onPick;
     this.element = h('table', { class: 'nodes stacked', role: 'table' },
-      h('caption', { class: 'unseen' }, 'Nodes of the ring'),
+      h('caption', { class: 'unseen' }, 'Nodes of the cluster'),
       h('thead', { role: 'rowgroup' }, h('tr', { role: 'row' }, COLUMNS.map((name) =>
         h('th', { scope: 'col', role: 'columnheader', class: isFigure(name) ? 'figure' : null },
           name === '' ? h('span', { class: 'unseen' }, 'Actions') : name)))),
@@ -81,7 +81,7 @@ export class NodeTable {
         role: index === 0 ? 'rowheader' : 'cell', scope: index === 0 ? 'row' : null,
         'data-label': COLUMNS[index], class: isFigure(COLUMNS[index]) ? 'figure' : null,
       }, content)));
-    return Object.assign(row, parts); // no part may have the name of something that elements can do
+    return Object.assign(row, parts); // A part's name must not shadow a DOM member such as `remove`.
   }
 }
 
@@ -89,7 +89,7 @@ function isFigure(column) {
   return ['Keys', 'Values', 'Ranges', 'Hints held'].includes(column);
 }
 
-/** Links to another node's own console, since this page may call only its own origin. */
+/** Links to another node's own console, because this page may send requests only to its own origin. */
 function link(element, href, node) {
   element.hidden = href === null;
   if (href !== null) {
@@ -108,7 +108,7 @@ function condition(cell, node, differing, seen) {
     marks.push(['warn', `catching up: ${many(node.catchingUp, 'range')}`]);
   }
   if (differing > 0) {
-    marks.push(['warn', `repair: ${many(differing, 'range')} differ`]);
+    marks.push(['warn', `${many(differing, 'range')} out of sync`]);
   }
   const told = node.status === 'unreachable'
     ? [['plain', seen ? `last seen ${ago(seen)}` : 'not seen since this page was opened']]
@@ -120,7 +120,7 @@ function condition(cell, node, differing, seen) {
   }
 }
 
-/** Number of ranges, by owner, whose replicas differed at the last comparison. */
+/** Counts, for each owner, the ranges whose replicas differed at the last comparison. */
 function differingByOwner(ring, repair) {
   const differing = new Set((repair?.ranges ?? [])
     .filter((range) => repairOf(range) === 'different').map((range) => range.range));

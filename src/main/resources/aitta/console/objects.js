@@ -1,15 +1,15 @@
-// Reads and writes one key, or one field of it: its path stands behind that of the key. Writes carry the context of the versions that were shown, so that they
-// supersede no others.
+// Reads and writes a key or one of its fields. For a field, `key` has the form key/kind/name.
+// A write carries the causal context of the versions that the user saw, so it replaces only those.
 
 import { ApiError, ask, json, single } from './api.js';
 import { fromBase64, isFolded, named, pathOf, toBase64 } from './keys.js';
 
-/** Bytes fetched of a larger value, until the user asks for all of it. */
+/** How many bytes of a large value are fetched until the user asks for all of it. */
 export const FIRST_BYTES = 1 << 20;
 
 /**
  * @returns {kind: 'one', bytes, whole, size, contentType, …}, {kind: 'several', siblings, …} or
- *     {kind: 'missing', …}, each with the context of what is there; or {kind: 'fields', of, expires},
+ *     {kind: 'missing', …}, each with the key's causal context; or {kind: 'fields', of, expires},
  *     where `of` is the kind of the object
  */
 export async function read(bucket, key, whole = false) {
@@ -32,7 +32,7 @@ export async function read(bucket, key, whole = false) {
     }
     return await one(answer, whole);
   } catch (error) {
-    // Browsers refuse an answer with a wrong Content-Encoding; a batch has the bytes as stored.
+    // A browser rejects a body that does not match its Content-Encoding. A batch returns the stored bytes undecoded.
     if (error instanceof ApiError && error.status !== 0) {
       throw error;
     }
@@ -151,7 +151,7 @@ export async function remove(bucket, key, context) {
   await ask(pathOf(bucket, key), { method: 'DELETE', headers: defined({ 'Aitta-Context': context }) });
 }
 
-/** Whether the bucket is strong. Only a strong bucket has fields, increments and touch. */
+/** Returns whether the bucket is strong. Only a strong bucket has fields, increments and touch. */
 export async function isStrong(bucket) {
   return (await json(`/v1/buckets/${encodeURIComponent(bucket)}`)).consistency === 'strong';
 }
@@ -174,7 +174,7 @@ export async function touch(bucket, key, ttl, seen) {
   await ask(`${pathOf(bucket, key)}/touch?ttl=${encodeURIComponent(ttl)}`, { method: 'POST' });
 }
 
-/** Remaining time to live; undefined where there is none. */
+/** Returns the remaining time to live, such as "90s", or undefined if the value does not expire. */
 export function ttlLeft(expires, now = Date.now()) {
   return expires ? `${Math.max(1, Math.round((new Date(expires).getTime() - now) / 1000))}s` : undefined;
 }

@@ -1,5 +1,5 @@
-// Shows a listing page by page. Cursors lead only forward, so those of earlier pages are kept for
-// going back.
+// Shows a listing page by page. The API's cursors only move forward, so the cursors of earlier
+// pages are kept for the Previous button.
 
 import { explain } from './api.js';
 import { announce, button, empty, h, put } from './dom.js';
@@ -10,8 +10,8 @@ export const LIMIT = 50;
 
 /**
  * @param load fetches a page for a prefix and a cursor, which may be empty; returns {items, next}
- * @param list makes the element that shows items; its links carry data-item
- * @param nothing makes the text for an empty listing, given the prefix
+ * @param list creates the element that shows the items; its links must have the attribute data-item
+ * @param nothing returns the text for an empty listing, given the prefix
  */
 export class Pages {
   #prefix = '';
@@ -55,7 +55,7 @@ export class Pages {
   }
 
   async #show() {
-    const turn = ++this.#turn; // answers to earlier requests are ignored
+    const turn = ++this.#turn; // Responses to earlier requests are ignored.
     this.#place.setAttribute('aria-busy', 'true');
     if (!this.#place.firstChild) {
       put(this.#place, h('p', { class: 'empty loading', role: 'status' }, `Loading ${this.#noun}s …`));
@@ -78,7 +78,7 @@ export class Pages {
     announce(page.items.length === 0 ? this.#nothing(this.#prefix) : this.#told.textContent);
   }
 
-  /** Shows this page again if it has changed. Says nothing, and leaves it as it is where it can't be read. */
+  /** Reloads the current page and redraws it if it has changed. Ignores errors, and does not notify screen readers. */
   async refresh() {
     const turn = this.#turn;
     const page = await this.#load(this.#prefix, this.#cursors.at(-1)).catch(() => null);

@@ -1,5 +1,5 @@
-// Gives each node and zone a colour that stays the same while the page is open. Hues lie a golden
-// angle apart, so neighbours differ however many there are.
+// Gives each node and zone a colour that stays the same while the page is open. Consecutive hues are
+// a golden angle apart, which keeps them distinct for any number of nodes.
 
 const GOLDEN = 137.508;
 const FIRST = 235;
@@ -7,7 +7,7 @@ const FIRST = 235;
 export class Palette {
   #hues = new Map();
 
-  /** Gives new names a colour; known ones keep theirs. */
+  /** Assigns a colour to each name that does not have one yet. */
   learn(names) {
     for (const name of [...names].sort((a, b) => a.localeCompare(b, 'en', { numeric: true }))) {
       if (!this.#hues.has(name)) {
@@ -16,7 +16,7 @@ export class Palette {
     }
   }
 
-  /** Value of the custom property --hue, from which the style sheet makes a colour of the theme. */
+  /** Returns the value for the CSS property --hue, from which the style sheet derives a colour for the theme. */
   hue(name) {
     return (this.#hues.get(name) ?? 0).toFixed(1);
   }

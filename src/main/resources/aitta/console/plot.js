@@ -1,5 +1,5 @@
-// Small line chart of the last 15 minutes. The legend has the newest values as text, so that nothing is
-// shown by the picture alone; arrow keys move through time.
+// A small line chart of the last 15 minutes. For accessibility, the legend shows the latest values as
+// text, and the arrow keys select earlier values.
 
 import { h, put, s, say, set } from './dom.js';
 import { bytes, clock } from './format.js';
@@ -13,7 +13,11 @@ const BOTTOM = 18;
 const SPAN_MILLIS = 15 * 60 * 1000;
 const TICK_MILLIS = 5 * 60 * 1000;
 
-/** @param lines their names; `format` writes a value; `level` is the tag of the heading */
+/**
+ * @param lines the names of the lines
+ * @param format formats a value for display
+ * @param level the tag name of the heading, such as h2
+ */
 export class Plot {
   #lines;
   #format;
@@ -26,7 +30,7 @@ export class Plot {
     this.#format = format;
     this.svg = s('svg', {
       viewBox: `0 0 ${WIDTH} ${HEIGHT}`, preserveAspectRatio: 'none', tabindex: 0, role: 'img',
-      'aria-label': `${title}, the last 15 minutes. Left and right arrows move through time.`,
+      'aria-label': `${title}, last 15 minutes. Use the left and right arrow keys to select a time.`,
     });
     this.values = lines.map(() => h('span', { class: 'value' }, '–'));
     this.top = h('span', { class: 'top', 'aria-hidden': 'true' });
@@ -44,7 +48,7 @@ export class Plot {
     this.svg.addEventListener('keydown', (event) => this.#key(event));
   }
 
-  /** @param series for each line, points {at, value} in the order of time; NaN is a gap */
+  /** @param series for each line, its points {at, value} in chronological order; NaN leaves a gap */
   show(series, now = Date.now()) {
     this.#series = series;
     this.#now = now;
@@ -132,7 +136,7 @@ function path(points, x, y) {
   return drawn;
 }
 
-/** Top of the scale: the next of 1, 2, 5, 10, 20 … above a value, or the next power of two. */
+/** Rounds a value up to the maximum of the y axis: one of 1, 2, 5, 10, 20 …, or a power of two if `binary`. */
 export function ceiling(value, binary = false) {
   if (!(value > 0)) {
     return 1;

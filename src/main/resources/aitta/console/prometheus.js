@@ -1,4 +1,4 @@
-// Parses Prometheus' text format, as far as nodes use it.
+// Parses the subset of the Prometheus text format that nodes produce.
 
 /**
  * @returns Map from a metric's name to its rows, each {labels, value}
@@ -49,13 +49,13 @@ function number(text) {
   return text === '+Inf' ? Infinity : text === '-Inf' ? -Infinity : text === '' ? NaN : Number(text);
 }
 
-/** Sum of the rows that `wanted` accepts; null where there is none. */
+/** Sums the samples of a metric whose labels `wanted` accepts. Returns null if there are none. */
 export function sum(metrics, name, wanted = () => true) {
   const rows = (metrics.get(name) ?? []).filter((row) => wanted(row.labels));
   return rows.length === 0 ? null : rows.reduce((total, row) => total + row.value, 0);
 }
 
-/** Cumulative counts of a histogram, summed over rows: Map from upper bound to count. */
+/** Returns a Map from each upper bound of a histogram to its cumulative count, summed over the accepted samples. */
 export function buckets(metrics, name, wanted = () => true) {
   const found = new Map();
   for (const row of metrics.get(`${name}_bucket`) ?? []) {
@@ -68,14 +68,14 @@ export function buckets(metrics, name, wanted = () => true) {
 }
 
 /**
- * Quantile of the values between two readings of a histogram, computed like Prometheus'
- * histogram_quantile: linear within a bucket; values above the last bound count as that bound.
+ * Estimates a quantile of the values recorded between two readings of a histogram. Like histogram_quantile
+ * in Prometheus, it interpolates linearly within a bucket and caps the result at the last finite bound.
  *
- * @returns NaN where there were no values
+ * @returns NaN if no values were recorded
  */
 export function quantile(q, before, after) {
   const bounds = [...after.keys()].sort((a, b) => a - b);
-  const began = bounds.some((bound) => after.get(bound) < (before.get(bound) ?? 0)); // after a restart
+  const began = bounds.some((bound) => after.get(bound) < (before.get(bound) ?? 0)); // The node has restarted.
   const counts = bounds.map((bound) => after.get(bound) - (began ? 0 : before.get(bound) ?? 0));
   const total = counts.at(-1) ?? 0;
   if (total === 0) {

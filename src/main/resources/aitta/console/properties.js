@@ -1,4 +1,4 @@
-// Form for the properties of a bucket.
+// A form for editing the properties of a bucket.
 
 import { ask, explain, json } from './api.js';
 import { announce, button, field, h, put } from './dom.js';
@@ -26,7 +26,7 @@ export function properties(bucket, changed) {
     const strict = h('input', { type: 'checkbox' });
     strict.checked = now.strict;
     const conflicts = choice(['siblings', 'latest'], now.conflicts);
-    const ttl = h('input', { type: 'text', value: now.ttl ?? '', placeholder: 'for ever', spellcheck: 'false', autocomplete: 'off' });
+    const ttl = h('input', { type: 'text', value: now.ttl ?? '', placeholder: 'no expiry', spellcheck: 'false', autocomplete: 'off' });
     const problem = h('p', { class: 'problem', role: 'alert' });
     const change = (method, body, told) => async () => {
       put(problem);
@@ -34,7 +34,7 @@ export function properties(bucket, changed) {
         await ask(path, { method, ...(body && { body: JSON.stringify(body()), headers: { 'Content-Type': 'application/json' } }) });
         changed();
         await load();
-        place.querySelector('[type=submit]')?.focus(); // the pressed button is gone
+        place.querySelector('[type=submit]')?.focus(); // Reloading the form has replaced the focused button.
         announce(told);
       } catch (error) {
         put(problem, explain(error));
@@ -49,13 +49,13 @@ export function properties(bucket, changed) {
       save();
     } },
     h('div', { class: 'three' },
-      field('Replicas that answer a read (r)', r), field('Replicas that store a write (w)', w),
-      field('When writers did not know of each other', conflicts, 'siblings keeps all versions; latest keeps only the newest.')),
-    field('Time to live of new values', ttl, 'Such as 30s, 15m, 12h, 7d.'),
-    h('label', { class: 'check' }, strict, ' Strict: only owners count, no fallback nodes'),
+      field('Read quorum (r)', r), field('Write quorum (w)', w),
+      field('Concurrent writes', conflicts, '“siblings” keeps all concurrent versions. “latest” keeps only the newest.')),
+    field('Time to live of new values', ttl, 'For example 30s, 15m, 12h or 7d.'),
+    h('label', { class: 'check' }, strict, ' Strict quorums: count only owners, not fallback nodes'),
     problem,
     h('div', { class: 'buttons' }, h('button', { type: 'submit', class: 'primary' }, 'Save properties'),
-      button('Back to the defaults', change('DELETE', null, 'The defaults are back.'))));
+      button('Reset to defaults', change('DELETE', null, 'Properties reset to their defaults.'))));
   }
   return details;
 }

@@ -1,4 +1,4 @@
-// Details of one range, and all ranges as a table: the text alternative to the ring's picture.
+// The details of one key range, and a table of all ranges. Both are text alternatives to the ring diagram.
 
 import { ask, explain } from './api.js';
 import { announce, button, field, h, put, say, set } from './dom.js';
@@ -8,12 +8,12 @@ import { refresh } from './store.js';
 
 const PAGE = 64;
 
-/** Details of one range, chosen by number or on the ring. */
+/** Shows the details of the range that the user selected by number or on the ring. */
 export class RangeCard {
   #told = h('dl', { class: 'facts' });
   #failed = h('p', { class: 'problem', role: 'alert', hidden: true });
   #number;
-  #compare = button('Compare its owners now', () => this.#repair(), 'small');
+  #compare = button('Compare replicas now', () => this.#repair(), 'small');
 
   constructor(onPick) {
     this.#number = h('input', {
@@ -21,7 +21,7 @@ export class RangeCard {
       oninput: () => onPick(this.#number.value === '' ? null : Math.trunc(Number(this.#number.value))),
     });
     this.element = h('div', { class: 'range' },
-      field('Range', this.#number, 'Enter its number, or pick it on the ring.'), this.#told, this.#failed, this.#compare);
+      field('Range', this.#number, 'Enter a range number, or click a range on the ring.'), this.#told, this.#failed, this.#compare);
   }
 
   show({ cluster, ring, repair }, range) {
@@ -59,7 +59,7 @@ export class RangeCard {
     this.#failed.hidden = true;
     try {
       await ask(`/v1/cluster/repair?range=${encodeURIComponent(range)}`, { method: 'POST' });
-      announce(`The owners of range ${range} are being compared.`);
+      announce(`The replicas of range ${range} are being compared.`);
       refresh('repair');
     } catch (error) {
       this.#failed.hidden = false;
@@ -73,7 +73,7 @@ function comparison(run) {
   return { never: 'not compared yet', waiting: `waiting for ${list(run?.waitingFor ?? [])}` }[condition] ?? condition;
 }
 
-/** Table of all ranges, in pages. Filled only while it is open. */
+/** A paginated table of all ranges. It is rendered only while it is expanded. */
 export class RangeTable {
   #page = 0;
   #body = h('tbody');
@@ -126,7 +126,7 @@ export class RangeTable {
   }
 }
 
-/** List of ranges that are moving to new owners. */
+/** Returns a list of the ranges that are moving to new owners. */
 export function transfers(cluster) {
   if (cluster.transfers.length === 0) {
     return h('p', { class: 'hint' }, 'No range is moving.');

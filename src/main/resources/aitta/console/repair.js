@@ -1,4 +1,4 @@
-// State of repair between owners, and a button that starts a comparison and shows its progress.
+// Shows the status of anti-entropy repair, with a button that starts a comparison of all ranges.
 
 import { ask, explain } from './api.js';
 import { announce, button, h, say, set } from './dom.js';
@@ -9,7 +9,7 @@ import { refresh, state } from './store.js';
 export class RepairCard {
   #told = h('p');
   #detail = h('p', { class: 'hint' });
-  #bar = h('progress', { hidden: true, 'aria-label': 'Ranges compared since you asked', max: 1, value: 0 });
+  #bar = h('progress', { hidden: true, 'aria-label': 'Progress of the comparison', max: 1, value: 0 });
   #failed = h('p', { class: 'problem', role: 'alert', hidden: true });
   #button = button('Compare all ranges now', () => this.begin());
   #begun = null;
@@ -51,7 +51,7 @@ export class RepairCard {
     const oldest = ranges.map((range) => range.lastRun).filter(Boolean).sort()[0];
     const repaired = ranges.reduce((total, range) => total + range.keysRepaired, 0);
     say(this.#detail, oldest
-      ? `Oldest comparison ${ago(oldest, now)}; ${many(repaired, 'key')} repaired since the nodes were started.`
+      ? `The oldest comparison ran ${ago(oldest, now)}. ${many(repaired, 'key')} repaired since the nodes started.`
       : 'Owners compare their replicas automatically every few minutes.');
     this.#progress(ranges);
   }
@@ -60,13 +60,13 @@ export class RepairCard {
     if (this.#begun === null) {
       return;
     }
-    // One second of slack for differences between the clocks.
+    // Allow one second of clock skew between the browser and the nodes.
     const done = ranges.filter((range) =>
       range.lastRun !== null && new Date(range.lastRun).getTime() >= this.#begun - 1_000).length;
     set(this.#bar, 'value', done / ranges.length);
     this.#bar.hidden = done === ranges.length;
     if (done < ranges.length) {
-      say(this.#detail, `${count(done)} of ${many(ranges.length, 'range')} compared since you asked.`);
+      say(this.#detail, `${count(done)} of ${many(ranges.length, 'range')} compared so far.`);
       refreshSoon();
     } else {
       announce(`All ${many(ranges.length, 'range')} have been compared.`);

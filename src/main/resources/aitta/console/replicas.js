@@ -1,11 +1,11 @@
-// Versions of a key on each owner and fallback node, unmerged: they explain the result of a read.
+// Shows which versions of a key each owner and fallback node holds, to explain the result of a read.
 
 import { explain, json } from './api.js';
 import { h, put } from './dom.js';
 import { ago, bytes, moment } from './format.js';
 import { isFolded, named, pathOf } from './keys.js';
 
-/** Section of the page that loads its data when it is opened. */
+/** Creates a collapsed section that loads the replicas' versions when the user expands it. */
 export function replicas(bucket, key) {
   const place = h('div');
   const object = named(bucket, key).key;
@@ -14,11 +14,11 @@ export function replicas(bucket, key) {
 
   async function load() {
     if (isFolded(key)) {
-      put(place, h('p', { class: 'hint' }, 'Browsers remove this name from paths, so this page cannot show its replicas; ',
-        h('code', {}, `aitta explain ${bucket} ${key.replace(/\/(\w+)\//, ' --$1 ')}`), ' can.'));
+      put(place, h('p', { class: 'hint' }, 'A browser cannot send this name in a URL. To see its replicas, run ',
+        h('code', {}, `aitta explain ${bucket} ${key.replace(/\/(\w+)\//, ' --$1 ')}`), '.'));
       return;
     }
-    put(place, h('p', { class: 'hint loading', role: 'status' }, 'Asking the owners …'));
+    put(place, h('p', { class: 'hint loading', role: 'status' }, 'Loading replicas …'));
     try {
       const [report, where] = await Promise.all([
         json(`${pathOf(bucket, key)}?explain=true`),

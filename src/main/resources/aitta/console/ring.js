@@ -1,5 +1,5 @@
-// Picture of the ring: ranges clockwise from the top, one band for each owner of a range, the first
-// owner outside.
+// Draws the ring diagram. Ranges run clockwise from the top. Each owner of a range gets one concentric
+// band, and the first owner is outermost.
 
 import { put, s } from './dom.js';
 import * as palette from './palette.js';
@@ -8,11 +8,11 @@ const SIZE = 420;
 const CENTER = SIZE / 2;
 const OUTER = 188;
 const DEPTH = 92;
-/** With more segments than could be told apart, each stands for several ranges. */
+/** More segments than this would be too thin to see, so a larger ring shows several ranges per segment. */
 const MOST_SEGMENTS = 512;
 
 /**
- * Groups consecutive ranges into segments. Owners of a segment are those of most of its ranges.
+ * Groups consecutive ranges into segments. Each band of a segment shows the most common owner of its ranges.
  */
 export function segments(ring) {
   const each = Math.max(1, Math.ceil(ring.ranges.length / MOST_SEGMENTS));
@@ -43,7 +43,12 @@ function usual(ranges) {
   });
 }
 
-/** Draws into `svg`. `look`: by (node or zone), chosen (node, or null), range (or null). */
+/**
+ * Draws the ring into `svg`.
+ *
+ * @param look `by` is 'node' or 'zone' and selects the colours; `chosen` is the node to highlight, or null;
+ *     `range` is the selected range, or null
+ */
 export function draw(svg, cluster, ring, look) {
   const known = new Map(cluster.nodes.map((node) => [node.id, node]));
   const shown = segments(ring);

@@ -1,4 +1,4 @@
-// Keyboard navigation for lists of links: Tab reaches one, arrows, Home and End the others.
+// A roving tabindex for lists of links: the list is one Tab stop, and the arrow keys, Home and End move within it.
 
 /** @param item selector of the links within `container`, whose children may change at any time */
 export function rove(container, item) {

@@ -1,5 +1,5 @@
-// Siblings of a key, to keep one, delete the key or write a merge. The choice is written with the
-// context of the shown versions, so it supersedes exactly these.
+// Shows the siblings of a key, and lets the user keep one, delete the key or write a merged value. The
+// write carries the causal context of the shown versions, so it replaces exactly those.
 
 import { explain } from './api.js';
 import { button, field, h, put, set } from './dom.js';
@@ -37,13 +37,13 @@ export function siblings(bucket, key, seen, done) {
       ? button('Delete the key', (event) => resolve(event, () => remove(bucket, key, seen.context), 'Resolved: the key is deleted.'), 'danger')
       : button('Keep this one', (event) => resolve(event, () => write(bucket, key, { ...one, ttl: ttlLeft(one.expires) }, seen.context),
         `Resolved: version ${index + 1} is kept.`));
-    keep.setAttribute('aria-label', one.deleted ? `Delete the key, as ${name} says` : `Keep this one, ${name}`);
+    keep.setAttribute('aria-label', one.deleted ? `Delete the key, keeping the deletion in ${name}` : `Keep this one, ${name}`);
     return h('li', { class: 'card sibling' },
       h('h2', {}, name, one.lastModified === newest && seen.siblings.length > 1 ? h('span', { class: 'badge' }, 'newest') : null),
       h('p', { class: 'note', title: moment(one.lastModified) },
         one.deleted ? `deleted ${ago(one.lastModified)}` : [`${one.contentType}, ${bytes(one.bytes.length)}, written ${ago(one.lastModified)}`, one.expires ? `, expires ${ago(one.expires)}` : '']),
       one.deleted
-        ? h('p', { class: 'empty' }, 'The key was deleted without knowledge of the other versions.')
+        ? h('p', { class: 'empty' }, 'A client deleted the key concurrently with the other writes.')
         : show({ ...one, whole: true }, `Value of version ${index + 1}`, common),
       h('div', { class: 'buttons' }, keep));
   }
@@ -56,7 +56,7 @@ export function siblings(bucket, key, seen, done) {
     }));
     if (live.length > 1 && live.every((one) => editable(one.bytes) && !one.contentEncoding)) {
       const all = live.map((one) => readable(one) ?? editable(one.bytes).text).join('\n');
-      starts.unshift({ name: 'All versions, one below the other', bytes: new TextEncoder().encode(all) });
+      starts.unshift({ name: 'All versions, concatenated', bytes: new TextEncoder().encode(all) });
     }
     const form = editor({ bytes: starts[0]?.bytes ?? new Uint8Array(), contentType: live[0]?.contentType }, 'Save the merge',
       async (version) => {
@@ -70,7 +70,7 @@ export function siblings(bucket, key, seen, done) {
     const start = h('select', { onchange: () => form.fill(starts[start.selectedIndex].bytes) },
       starts.map((one) => h('option', {}, one.name)));
     set(merge, 'aria-labelledby', 'merge-title');
-    put(merge, h('h2', { id: 'merge-title' }, 'Merge'), field('Begin with', start), form);
+    put(merge, h('h2', { id: 'merge-title' }, 'Merge'), field('Start from', start), form);
     merge.hidden = false;
     open.hidden = true;
     form.focusFirst();
@@ -78,7 +78,7 @@ export function siblings(bucket, key, seen, done) {
 
   return [
     h('p', { class: 'lead' },
-      `This key has ${many(seen.siblings.length, 'version')} that were written without knowledge of each other. Choose one, or write a merge; it replaces exactly these.`),
+      `This key has ${many(seen.siblings.length, 'version')} from concurrent writes. Keep one of them or write a merged value. Your choice replaces only the versions shown here.`),
     failed,
     h('ol', { class: 'siblings' }, cards),
     h('div', { class: 'buttons' }, open),

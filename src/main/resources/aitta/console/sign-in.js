@@ -1,4 +1,4 @@
-// Form that replaces a page when the node asks for a token.
+// The sign-in form, which replaces the current page when the node requires an access token.
 
 import { explain, json, keepToken } from './api.js';
 import { field, h, put } from './dom.js';
@@ -9,13 +9,13 @@ export function signIn(root, hadToken, again) {
   const input = h('input', {
     type: 'password', autocomplete: 'off', autocapitalize: 'off', spellcheck: 'false', required: true,
   });
-  const problem = h('p', { class: 'problem', role: 'alert' }, hadToken ? 'This token is not known to the node.' : '');
+  const problem = h('p', { class: 'problem', role: 'alert' }, hadToken ? 'The node does not recognize this token.' : '');
   const submit = h('button', { type: 'submit', class: 'primary' }, 'Sign in');
   const form = h('form', { class: 'card sign-in', novalidate: true, onsubmit: async (event) => {
     event.preventDefault();
     const text = input.value.trim();
     if (!/^[\x21-\x7e]+$/.test(text)) {
-      problem.textContent = 'A token is one word of printable characters.';
+      problem.textContent = 'Enter a token. It consists of printable ASCII characters without spaces.';
       input.focus();
       return;
     }
@@ -29,16 +29,16 @@ export function signIn(root, hadToken, again) {
     } catch (error) {
       submit.disabled = false;
       if (error.status === 403) {
-        again(); // a valid token that may not see the cluster, but perhaps buckets
+        again(); // The token is valid. It cannot read the cluster status, but it may have access to buckets.
         return;
       }
-      problem.textContent = error.status === 401 ? 'This token is not known to the node.' : explain(error);
+      problem.textContent = error.status === 401 ? 'The node does not recognize this token.' : explain(error);
       input.focus();
     }
   } },
   h('h1', { tabindex: -1 }, 'Sign in'),
-  h('p', {}, 'This node requires a token.'),
-  field('Token', input, 'Kept until this tab is closed, and sent only to this node.'),
+  h('p', {}, 'This node requires an access token.'),
+  field('Token', input, 'The browser keeps the token until you close this tab, and sends it only to this node.'),
   problem,
   h('div', { class: 'buttons' }, submit));
   put(root, form);

@@ -1,14 +1,14 @@
-// State of the cluster and of this node, refreshed while the page is visible.
+// Holds the state of the cluster and of this node, and polls for updates while the tab is visible.
 
 import { json, refused } from './api.js';
 import { History } from './history.js';
 
-/** Age from which the shown state is marked as stale. */
+/** The age at which the displayed state is marked as stale. */
 export const STALE_MILLIS = 10_000;
 const RING_MILLIS = 60_000;
 const MOVING_RING_MILLIS = 6_000;
 
-/** Latest answers; null until the first. `at` has the time of each, `error` the current failure. */
+/** The latest responses, which are null until loaded. For each poll, `at` holds its last success and `error` its failure. */
 export const state = {
   cluster: null,
   ring: null,
@@ -16,7 +16,7 @@ export const state = {
   at: {},
   error: {},
   history: new History(),
-  /** Node whose metrics are plotted; null for this one, TOGETHER for all together. */
+  /** The node whose metrics are plotted: its id, null for this node, or TOGETHER for the sum of all nodes. */
   plotted: null,
   /** Whether this node's API can make nodes leave. */
   canLeave: false,
@@ -56,7 +56,7 @@ function poll(name, millis, question) {
       one.running = false;
       tell();
     }
-    if (state.error[name]?.status !== 403) { // else until the next refresh, as after signing in
+    if (state.error[name]?.status !== 403) { // After a 403, polling stops until `refresh` is called.
       one.timer = setTimeout(one.run, one.again ? 0 : millis);
     }
     one.again = false;
@@ -72,7 +72,7 @@ poll('cluster', 3_000, async () => {
   const often = state.cluster.transfers.length > 0 ? MOVING_RING_MILLIS : RING_MILLIS;
   if (changed || Date.now() - ringAsked > often) {
     ringAsked = Date.now();
-    state.ring = await json('/v1/cluster/ring', { wait: 30_000 }); // megabytes, where there are many ranges
+    state.ring = await json('/v1/cluster/ring', { wait: 30_000 }); // A ring with many ranges has several megabytes.
   }
 });
 
@@ -80,7 +80,7 @@ poll('repair', 15_000, async () => {
   state.repair = await json('/v1/cluster/repair');
 });
 
-export const TOGETHER = '*'; // no node's name
+export const TOGETHER = '*'; // This is not a valid node id.
 
 poll('metrics', 5_000, async () => {
   const { history, plotted } = state;
@@ -92,7 +92,7 @@ poll('metrics', 5_000, async () => {
   history.take(answers, Date.now());
 });
 
-/** Plots another node's metrics from now on, see state.plotted. */
+/** Selects the node whose metrics are plotted. See `state.plotted` for the possible values. */
 export function plot(node) {
   if (state.plotted !== node) {
     state.plotted = node;
@@ -106,30 +106,30 @@ export function refresh(...names) {
   polls.filter((one) => names.length === 0 || names.includes(one.name)).forEach((one) => one.run());
 }
 
-/** Starts to refresh the state. */
+/** Starts polling. */
 export function start() {
   document.addEventListener('visibilitychange', () => {
     if (!document.hidden) {
       refresh();
     }
   });
-  setInterval(tell, 1_000); // ages grow even without answers
+  setInterval(tell, 1_000); // Keep times such as "5 s ago" current even when no responses arrive.
   refresh();
   learnAbilities();
 }
 
-/** Reads from the API description what this node supports; repeated after signing in. */
+/** Reads the node's OpenAPI document to find out which operations it supports. */
 export async function learnAbilities() {
   try {
     const { paths } = await json('/v1/openapi.json');
     state.canLeave = paths['/v1/cluster/nodes/{id}/leave']?.post !== undefined;
     tell();
   } catch {
-    // Repeated after signing in.
+    // The request may need a token. The sign-in form calls this function again.
   }
 }
 
-/** Milliseconds since the node's last answer about the cluster; 0 while it answers. */
+/** Returns the age of the cluster status in milliseconds if it is stale, and otherwise 0. */
 export function silence(now = Date.now()) {
   const at = state.at.cluster;
   return at !== undefined && state.error.cluster && now - at > STALE_MILLIS ? now - at : 0;

@@ -1,4 +1,4 @@
-// Sets the theme before the page is painted. A classic script, since a module would run too late.
+// Sets the theme before the page is painted. This is a classic script, because a module would run too late.
 (() => {
   try {
     const chosen = localStorage.getItem('aitta-theme');

@@ -1,5 +1,5 @@
-// Shows the bytes of a value, and never runs them: text is inserted as text, pictures are decoded by
-// <img>, and no value gets an address of this origin that a browser would open as a page.
+// Displays a stored value without ever executing it. Text is inserted as text and images are decoded by
+// <img>. No value gets a same-origin URL that a browser could open as a page.
 
 import { button, h, put, set } from './dom.js';
 import { bytes as size } from './format.js';
@@ -11,14 +11,14 @@ const MOST_IMAGE = 16 << 20;
 const PICTURES = ['image/png', 'image/jpeg', 'image/gif', 'image/webp', 'image/avif', 'image/bmp'];
 const DRAWING = 'image/svg+xml';
 
-/** Media type without parameters, in lower case. */
+/** Returns the media type in lower case, without parameters. */
 export function mediaType(contentType) {
   return (contentType ?? '').split(';')[0].trim().toLowerCase();
 }
 
 /**
  * @param version bytes, contentType, whole, contentEncoding
- * @param common lines that are not marked, see commonLines; null to mark none
+ * @param common the result of `commonLines`; all other lines are highlighted. If null, nothing is highlighted.
  */
 export function show(version, label, common = null) {
   const forms = formsOf(version, common);
@@ -33,7 +33,7 @@ export function show(version, label, common = null) {
     choices.length > 1 ? h('div', { class: 'forms', role: 'group', 'aria-label': 'Shown as' }, choices) : null, place);
 }
 
-/** Lines that all these whole values have, as they are shown. */
+/** Returns the lines that occur in all of the given values, after JSON formatting. */
 export function commonLines(versions) {
   const all = versions.map(({ bytes }) => {
     const text = textOf(bytes) ?? '';
@@ -42,12 +42,12 @@ export function commonLines(versions) {
   return new Set([...all[0] ?? []].filter((one) => all.every((lines) => lines.has(one))));
 }
 
-/** A line without what its neighbours decide: the comma behind a member of JSON. */
+/** Removes a trailing comma, so that a JSON member compares equal whether or not it is the last one. */
 function bare(one) {
   return one.replace(/,$/, '');
 }
 
-/** Formatted JSON; null for other text, and where it is long. */
+/** Returns the text as indented JSON, or null if it is not JSON or is too long. */
 export function formatted(text) {
   return text.length <= MOST_TEXT ? prettyJson(text) : null;
 }
@@ -60,7 +60,7 @@ function formsOf({ bytes, contentType, whole, contentEncoding }, common) {
     return [{ name: 'Text', make: () => h('p', { class: 'hint' }, 'The value is empty: zero bytes.') }];
   }
   if (contentEncoding) {
-    return [{ name: 'Hex', make: () => [h('p', { class: 'hint' }, `Stored with Content-Encoding ${contentEncoding}; shown as it is stored.`), hexDump(bytes)] }];
+    return [{ name: 'Hex', make: () => [h('p', { class: 'hint' }, `Stored with Content-Encoding ${contentEncoding}. These are the encoded bytes.`), hexDump(bytes)] }];
   }
   if (whole && bytes.length <= MOST_IMAGE && (PICTURES.includes(type) || type === DRAWING)) {
     forms.push({ name: 'Image', make: () => picture(bytes, type) });
@@ -99,11 +99,11 @@ function textBlock(text, common) {
   });
   return [
     h('pre', { class: 'block', tabindex: 0, role: 'group', 'aria-label': 'Text of the value' }, content),
-    cut ? h('p', { class: 'hint' }, `The first ${size(MOST_TEXT)} of it; download the value to see all.`) : null,
+    cut ? h('p', { class: 'hint' }, `Showing the first ${size(MOST_TEXT)}. Download the value to see all of it.`) : null,
   ];
 }
 
-/** Spells out characters that are invisible or change the direction of text. */
+/** Replaces invisible characters, and those that change the text direction, with visible symbols. */
 export function visible(text) {
   return text.replace(/[\0-\x08\x0b-\x1f\x7f\u200b-\u200f\u202a-\u202e\u2060-\u2069\ufeff]/g, (char) => {
     const code = char.charCodeAt(0);
@@ -112,14 +112,14 @@ export function visible(text) {
 }
 
 function picture(bytes, type) {
-  const image = h('img', { class: 'picture', alt: `The value, as a picture (${type})` });
-  const problem = h('p', { class: 'problem', role: 'alert', hidden: true }, `The value is not a picture of type ${type}.`);
+  const image = h('img', { class: 'picture', alt: `The value as an image (${type})` });
+  const problem = h('p', { class: 'problem', role: 'alert', hidden: true }, `The value is not a valid image of type ${type}.`);
   image.addEventListener('error', () => {
     image.hidden = true;
     problem.hidden = false;
   });
   if (type === DRAWING) {
-    // Not a blob: opened by itself, that would be a document of this origin.
+    // Use a data URL. An SVG opened from a blob URL could run scripts with the console's origin.
     const reader = new FileReader();
     reader.onload = () => { image.src = reader.result; };
     reader.readAsDataURL(new Blob([bytes], { type }));
@@ -146,7 +146,7 @@ function hexDump(bytes) {
   }
   return [
     h('pre', { class: 'block hex', tabindex: 0, role: 'group', 'aria-label': 'Bytes of the value' }, lines.join('\n')),
-    bytes.length > MOST_HEX ? h('p', { class: 'hint' }, `The first ${size(MOST_HEX)} of ${size(bytes.length)}.`) : null,
+    bytes.length > MOST_HEX ? h('p', { class: 'hint' }, `Showing the first ${size(MOST_HEX)} of ${size(bytes.length)}.`) : null,
   ];
 }
 
@@ -154,7 +154,7 @@ function hexDump(bytes) {
  * Formats JSON with one line per member. Works on the text instead of parsed values, so that large
  * numbers, repeated names and the order of members stay as they are.
  *
- * @returns null where the text is neither an object nor an array
+ * @returns null if the text is neither an object nor an array
  */
 export function prettyJson(text) {
   if (!/^\s*[[{]/.test(text)) {

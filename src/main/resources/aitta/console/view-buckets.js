@@ -1,4 +1,4 @@
-// Buckets with their sizes, forms to open one by name and to create a strong one, and all keys with siblings.
+// The Data page. It lists buckets and keys with siblings, and has forms to open a bucket or create a strong one.
 
 import { ask, explain, json } from './api.js';
 import { conflicts } from './conflicts.js';
@@ -16,7 +16,7 @@ export function view(root) {
       return { items: page.buckets, next: page.next };
     },
     table,
-    (prefix) => (prefix ? `No bucket begins with ${prefix}.` : 'No bucket has been used yet. Open one by name, and write its first key.'),
+    (prefix) => (prefix ? `No bucket begins with ${prefix}.` : 'There are no buckets yet. To create one, open it by name and write a key.'),
     'bucket');
   const prefix = h('input', { type: 'search', spellcheck: 'false', autocomplete: 'off', autocapitalize: 'off' });
   const problem = h('p', { class: 'problem', role: 'alert' });
@@ -25,7 +25,7 @@ export function view(root) {
     clearTimeout(waiting);
     waiting = setTimeout(() => pages.begin(prefix.value), 250);
   });
-  /** Form that takes the name of a bucket, awaits `prepare(name)`, and then opens the bucket. */
+  /** Creates a form that takes the name of a bucket, awaits `prepare(name)`, and then opens the bucket. */
   function opener(label, action, prepare = async () => {}) {
     const name = h('input', { type: 'text', spellcheck: 'false', autocomplete: 'off', autocapitalize: 'off' });
     return h('form', { class: 'inline', novalidate: true, onsubmit: async (event) => {
@@ -33,7 +33,7 @@ export function view(root) {
       const bucket = name.value;
       put(problem);
       if (!BUCKET.test(bucket)) {
-        put(problem, 'A bucket is 1 to 128 characters of A-Z a-z 0-9 . _ -, not beginning with a dot.');
+        put(problem, 'A bucket name must have 1 to 128 letters (A-Z, a-z), digits, dots, underscores or hyphens, and must not start with a dot.');
         name.focus();
         return;
       }
@@ -67,15 +67,15 @@ function createStrong(bucket) {
     method: 'PUT',
     headers: { 'Content-Type': 'application/json' },
     body: JSON.stringify({ consistency: 'strong' }),
-    wait: 15_000, // The node takes up to 10 s to change all other nodes.
+    wait: 15_000, // The node takes up to 10 s to apply the change on all other nodes.
   });
 }
 
 function table(buckets) {
   const figure = (label, text) => h('td', { role: 'cell', 'data-label': label, class: 'figure' }, text);
   return h('table', { class: 'stacked keys', role: 'table' },
-    h('caption', { class: 'unseen' }, 'Buckets and about how much they hold'),
-    h('thead', { role: 'rowgroup' }, h('tr', { role: 'row' }, ['Bucket', 'Keys, about', 'Size, about'].map((column, index) =>
+    h('caption', { class: 'unseen' }, 'Buckets and their approximate sizes'),
+    h('thead', { role: 'rowgroup' }, h('tr', { role: 'row' }, ['Bucket', 'Keys (approx.)', 'Size (approx.)'].map((column, index) =>
       h('th', { scope: 'col', role: 'columnheader', class: index ? 'figure' : null }, column)))),
     h('tbody', { role: 'rowgroup' }, buckets.map((one) => h('tr', { role: 'row' },
       h('th', { scope: 'row', role: 'rowheader' }, h('a', { href: href(one.bucket), 'data-item': true }, one.bucket)),

@@ -1,4 +1,4 @@
-// First page: the cluster's state at a glance, then the ring and its nodes.
+// The Cluster page, which is the console's start page. It shows health messages, the nodes and the ring.
 
 import { explain } from './api.js';
 import { empty, h, keyed, loading, put, s, say, set } from './dom.js';
@@ -35,7 +35,7 @@ class ClusterPage {
       const error = state.error.cluster;
       if (error) {
         put(this.#root, h('h1', { tabindex: -1 }, 'Cluster'),
-          h('div', { role: 'alert' }, empty('The cluster cannot be shown.', h('p', {}, explain(error)))));
+          h('div', { role: 'alert' }, empty('The cluster status could not be loaded.', h('p', {}, explain(error)))));
       }
       return;
     }
@@ -50,7 +50,7 @@ class ClusterPage {
   #make() {
     this.#made = true;
     this.title = h('h1', { tabindex: -1 }, 'Cluster');
-    this.findings = h('ul', { class: 'findings', 'aria-label': 'Findings' });
+    this.findings = h('ul', { class: 'findings', 'aria-label': 'Cluster health' });
     this.svg = s('svg', { viewBox: VIEW_BOX, role: 'img', 'aria-label': 'Ring of key ranges by owner', 'aria-describedby': 'ring-told' });
     this.svg.addEventListener('click', (event) => {
       const range = event.target.dataset?.range;

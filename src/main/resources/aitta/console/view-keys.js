@@ -1,4 +1,4 @@
-// Keys of one bucket in byte order, a form to open a key by name, and the bucket's properties.
+// The page of a bucket. It lists the keys in byte order, and has forms to open a key and to edit the bucket's properties.
 
 import { json } from './api.js';
 import { field, h, put } from './dom.js';
@@ -20,7 +20,7 @@ export function view(root, bucket) {
       return { items: page.keys, next: page.next };
     },
     (keys) => table(bucket, keys),
-    (prefix) => (prefix ? `No key begins with ${show(prefix)}.` : 'No keys in this bucket. Open one by name to create it.'),
+    (prefix) => (prefix ? `No key begins with ${show(prefix)}.` : 'No keys in this bucket. To create one, enter its name above.'),
     'key');
   const prefix = h('input', { type: 'search', spellcheck: 'false', autocomplete: 'off', autocapitalize: 'off' });
   const names = typedNames(() => begin());

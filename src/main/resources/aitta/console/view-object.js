@@ -1,4 +1,4 @@
-// One key, or one field of it: its value, siblings or fields, and the actions on it.
+// The page of a key or a field. It shows the value, siblings or fields, and the actions that change them.
 
 import { explain } from './api.js';
 import { nextConflict } from './conflicts.js';
@@ -36,17 +36,17 @@ class ObjectPage {
   #gone = false;
   #strong = false;
   #shown = '';
-  #pages = null; // of its fields
+  #pages = null; // the paginated list of fields, if the object has any
   place = h('div', { class: 'object' });
   told = h('p', { class: 'done', role: 'status' });
   next = h('p', { class: 'next' });
 
-  /** @param key percent-encoded; a field has its kind and name behind it */
+  /** @param key the percent-encoded key, or key/kind/name for a field */
   constructor(bucket, key) {
     const [object, kind, name] = key.split('/');
     this.#bucket = bucket;
     this.#key = key;
-    this.kind = kind; // of the object whose field this is
+    this.kind = kind; // the kind of the enclosing object if this page shows a field, otherwise undefined
     this.title = kind ? showField(name) : showKey(object);
     this.noun = kind ? KINDS[kind].noun : 'key';
     this.held = replicas(bucket, key);
@@ -56,7 +56,7 @@ class ObjectPage {
     this.#gone = true;
   }
 
-  /** @param told result of the last action, shown above the value until the next one */
+  /** @param told a message about the last action, which is shown above the value until the next action */
   async load(told = '', whole = false) {
     const pressed = told || this.place.contains(document.activeElement);
     put(this.told, told);
@@ -78,16 +78,16 @@ class ObjectPage {
     }
     this.#render(seen);
     if (!this.told.textContent) {
-      put(this.told, told); // a refresh that was quicker has taken this change for somebody else's
+      put(this.told, told); // A concurrent refresh has cleared the message, so show it again.
     }
     if (pressed) {
-      // The pressed button is gone, so focus moves to the new state of the key.
+      // Rendering has removed the focused button, so move the focus to the new content.
       const next = this.place.querySelector('button, [tabindex="0"]');
       next?.focus({ preventScroll: true });
     }
   }
 
-  /** Shows the key again if it has changed, unless somebody writes or reads on here. */
+  /** Redraws the key if it has changed. Does nothing while an editor or a dialog is open. */
   async refresh() {
     const before = this.#shown;
     const seen = before && !this.#isUsed() ? await read(this.#bucket, this.#key).catch(() => null) : null;
@@ -119,12 +119,12 @@ class ObjectPage {
       one: () => this.#one(seen), several: () => this.#several(seen), missing: () => this.#missing(seen), fields: () => this.#fields(seen),
     };
     put(this.place, parts[seen.kind]());
-    this.held.hidden = seen.kind === 'fields'; // each of them has its own
+    this.held.hidden = seen.kind === 'fields'; // Replicas are shown on the page of each field instead.
   }
 
   #one(seen) {
     const more = seen.whole ? null : h('p', { class: 'hint' },
-      `The first ${bytes(FIRST_BYTES)}${seen.size === null ? '' : ` of ${bytes(seen.size)}`}. `,
+      `Showing the first ${bytes(FIRST_BYTES)}${seen.size === null ? '' : ` of ${bytes(seen.size)}`}. `,
       button('Load all of it', () => this.load('', true), 'small'));
     return h('div', { class: 'split' },
       h('section', { class: 'card', 'aria-labelledby': 'value-title' },
@@ -135,7 +135,7 @@ class ObjectPage {
             this.#strong && !this.kind ? button('Time to live', () => this.#timeToLive(seen)) : null,
             this.kind === 'set' ? null : button('Download', () => this.#download(seen)),
             button('Delete', () => this.#delete(seen), 'danger'))),
-        this.kind === 'set' ? h('p', { class: 'hint' }, 'It is in the set. Members have no value.') : show(seen, 'Value'), more),
+        this.kind === 'set' ? h('p', { class: 'hint' }, 'This member is in the set. Set members have no value.') : show(seen, 'Value'), more),
       facts(seen));
   }
 
@@ -147,7 +147,7 @@ class ObjectPage {
           button('Delete', () => this.#delete({ of }), 'danger'))),
       expires ? h('p', { class: 'hint', title: moment(expires) }, `Expires ${ago(expires)}.`) : null,
       KINDS[of] ? fields(this.#bucket, this.#key, of, (pages) => { this.#pages = pages; })
-        : h('p', { class: 'hint' }, 'A program for Redis has made it. “aitta get” shows its parts.'));
+        : h('p', { class: 'hint' }, 'The console cannot display Redis lists and streams. Use “aitta get” or a Redis client to see the elements.'));
   }
 
   #several(seen) {
@@ -161,27 +161,27 @@ class ObjectPage {
     const save = (version) => write(this.#bucket, this.#key, version, seen.context ?? 'none');
     const create = {
       set: () => this.#ask(`Add ${this.title} to the set?`, [], 'Add', 'primary', () => save({ bytes: new Uint8Array() }), 'Added.'),
-      ranking: () => this.#number('Number', 'Create', '0', (number) => save({ bytes: new TextEncoder().encode(number) }), 'Created.'),
+      ranking: () => this.#number('Score', 'Create', '0', (number) => save({ bytes: new TextEncoder().encode(number) }), 'Created.'),
     }[this.kind] ?? (() => this.#editIn({ bytes: new Uint8Array() }, 'Create', save, 'Created.'));
     const begin = (kind) => button(KINDS[kind].title, () => put(this.place, this.#fields({ of: kind })));
     return h('section', { class: 'card' }, empty(
       `This ${this.noun} does not exist: it was never written, was deleted, or has expired.`,
       button('Create it', create, 'primary'),
-      this.#strong && !this.kind ? h('div', { class: 'buttons small' }, 'Or begin one with fields:', Object.keys(KINDS).map(begin)) : null));
+      this.#strong && !this.kind ? h('div', { class: 'buttons small' }, 'Or create a collection:', Object.keys(KINDS).map(begin)) : null));
   }
 
   #add() {
-    this.#number('Add to the number', 'Add', '1', (number) => add(this.#bucket, this.#key, number), 'Added.');
+    this.#number('Increment by', 'Add', '1', (number) => add(this.#bucket, this.#key, number), 'Added.');
   }
 
   #number(title, label, value, action, told) {
     const number = h('input', { type: 'text', inputmode: 'decimal', value, spellcheck: 'false', autocomplete: 'off', autofocus: true });
-    this.#ask(title, [field('Number', number, 'Such as 12, -3 or 0.25.')], label, 'primary', () => action(number.value.trim()), told);
+    this.#ask(title, [field('Number', number, 'For example 12, -3 or 0.25.')], label, 'primary', () => action(number.value.trim()), told);
   }
 
   async #edit(seen) {
     if (this.kind === 'ranking') {
-      this.#number('Number', 'Save', textOf(seen.bytes),
+      this.#number('Score', 'Save', textOf(seen.bytes),
         (number) => write(this.#bucket, this.#key, { bytes: new TextEncoder().encode(number) }, seen.context), 'Saved.');
       return;
     }
@@ -198,7 +198,7 @@ class ObjectPage {
       if (all.kind === 'one') {
         return all;
       }
-      await this.load('The key has changed meanwhile.');
+      await this.load('Another client has changed the key. Its current state is shown below.');
     } catch (error) {
       put(this.told, explain(error));
     }
@@ -213,8 +213,8 @@ class ObjectPage {
     put(this.told);
     put(this.place, h('section', { class: 'card', 'aria-labelledby': 'edit-title' },
       h('h2', { id: 'edit-title' }, label === 'Create' ? 'New value' : 'Edit'),
-      given.decodedFrom ? h('p', { class: 'hint' }, `The value was stored with Content-Encoding ${given.decodedFrom}; it is saved without.`) : null,
-      given.contentEncoding ? h('p', { class: 'hint' }, `The value is stored with Content-Encoding ${given.contentEncoding}; it is saved without.`) : null,
+      given.decodedFrom ? h('p', { class: 'hint' }, `The value was stored with Content-Encoding ${given.decodedFrom}. It will be saved without that encoding.`) : null,
+      given.contentEncoding ? h('p', { class: 'hint' }, `The value is stored with Content-Encoding ${given.contentEncoding}. It will be saved without that header.`) : null,
       form));
     form.focusFirst();
   }
@@ -224,25 +224,25 @@ class ObjectPage {
     if (!all) {
       return;
     }
-    // The neutral type makes the browser save the bytes instead of opening them.
+    // The generic content type makes the browser save the bytes instead of opening them.
     const address = URL.createObjectURL(new Blob([all.bytes], { type: 'application/octet-stream' }));
     h('a', { href: address, download: this.title.replace(/[^\p{L}\p{N}._-]+/gu, '_').slice(-80) || 'value' }).click();
     setTimeout(() => URL.revokeObjectURL(address), 10_000);
   }
 
   #delete(seen) {
-    const told = seen.of ? 'All its fields are deleted, also those that were written since it was shown.'
-      : this.#strong ? 'It is deleted only if it has not changed since it was shown.'
-        : 'A version that another client has written meanwhile survives.';
+    const told = seen.of ? 'The whole object will be deleted, including anything that was added since this page loaded it.'
+      : this.#strong ? 'The value will be deleted only if it has not changed since this page loaded it.'
+        : 'Only the version shown here will be deleted. If another client has written a newer version, that version is kept.';
     this.#ask(`Delete ${this.title}?`, [h('p', {}, told)], 'Delete', 'danger',
       () => remove(this.#bucket, this.#key, seen.context), 'Deleted.');
   }
 
   #timeToLive(seen) {
     const ttl = h('input', { type: 'text', value: ttlLeft(seen.expires) ?? '', spellcheck: 'false', autocomplete: 'off', autofocus: true });
-    this.#ask('Time to live', [field('From now', ttl, 'Such as 30s, 15m, 12h, 7d.')], 'Set', 'primary', () => {
+    this.#ask('Time to live', [field('From now', ttl, 'For example 30s, 15m, 12h or 7d.')], 'Set', 'primary', () => {
       if (!/^\d+(ms|s|m|h|d)$/.test(ttl.value.trim())) {
-        throw new Error('A time to live is a number and a unit: 30s, 15m, 12h, 7d.');
+        throw new Error('Enter the time to live as a number and a unit, such as 30s, 15m, 12h or 7d.');
       }
       return touch(this.#bucket, this.#key, ttl.value.trim(), seen);
     }, 'The time to live is set.');
@@ -269,7 +269,7 @@ class ObjectPage {
   }
 }
 
-/** What differs once a key has changed. */
+/** Returns a fingerprint of a read result that changes whenever the page must be redrawn. */
 function versionOf({ kind, of, etag, expires, siblings: all }) {
   return JSON.stringify([kind, of, etag, expires, all?.map((one) => one.etag)]);
 }

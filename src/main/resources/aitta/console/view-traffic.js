@@ -1,4 +1,4 @@
-// Requests, latencies and use of resources, of one node or all together.
+// The Traffic page. It plots request rates, latencies and resource usage for one node or the whole cluster.
 
 import { explain } from './api.js';
 import { field, h, put, say } from './dom.js';
@@ -18,27 +18,27 @@ const LATENCY = (kind, title) => ({
   title, lines: ['p50', 'p95', 'p99'], format: latency,
   series: (history) => [0.5, 0.95, 0.99].map((q) => history.percentile(kind, q)),
 });
-const READS = LATENCY('read', 'Latency of reads');
+const READS = LATENCY('read', 'Read latency');
 
 const ALL = [
   REQUESTS,
   READS,
-  LATENCY('write', 'Latency of writes'),
+  LATENCY('write', 'Write latency'),
   {
     title: 'Requests refused or failed', lines: ['refused (4xx except 404)', 'failed (5xx)'], format: perSecond,
     series: (history) => [history.rate('refused'), history.rate('failed')],
   },
   {
-    title: 'Commands of Redis clients', lines: ['strings', 'hashes', 'sets', 'sorted sets', 'any key'], format: perSecond,
+    title: 'Redis commands', lines: ['strings', 'lists', 'hashes', 'sets', 'sorted sets', 'generic'], format: perSecond,
     series: (history) => FAMILIES.map((family) => history.rate(`redis ${family}`)),
   },
-  LATENCY('redis', 'Latency of Redis commands'),
+  LATENCY('redis', 'Redis command latency'),
   {
     title: 'Redis commands refused or failed', lines: ['refused', 'failed'], format: perSecond,
     series: (history) => ['refused', 'failed'].map((result) => history.rate(`redis ${result}`)),
   },
   {
-    title: 'Fallbacks and repair', lines: ['fallback nodes asked', 'hedged reads', 'read repairs', 'keys repaired by comparison'], format: perSecond,
+    title: 'Fallbacks and repair', lines: ['requests to fallback nodes', 'hedged reads', 'read repairs', 'keys repaired by anti-entropy'], format: perSecond,
     series: (history) => ['standIns', 'hedges', 'readRepairs', 'keysRepaired'].map((name) => history.rate(name)),
   },
   {
@@ -46,7 +46,7 @@ const ALL = [
     series: (history) => [history.gauge('hints')],
   },
   {
-    title: 'Latency of journal fsyncs', lines: ['p50', 'p99'], format: latency,
+    title: 'Journal fsync latency', lines: ['p50', 'p99'], format: latency,
     series: (history) => [0.5, 0.99].map((q) => history.percentile('fsync', q)),
   },
   {
@@ -54,7 +54,7 @@ const ALL = [
     series: (history) => [history.rate('journalBytes')],
   },
   {
-    title: 'Processor', lines: ['in use by the process'], format: share,
+    title: 'CPU usage', lines: ['process'], format: share,
     series: (history) => [history.gauge('cpu')],
   },
   {
@@ -80,7 +80,7 @@ export function view(root) {
   const show = () => {
     const error = state.error.metrics;
     say(told, error
-      ? `No new metrics: ${explain(error)}`
+      ? `The metrics could not be updated: ${explain(error)}`
       : "Client requests and load in the last 15 minutes. The console's own requests about the cluster are not counted.");
     offer(choice);
     const newest = state.history.readings.at(-1)?.at ?? 0;
@@ -97,7 +97,7 @@ export function view(root) {
   };
 }
 
-/** Keeps the choice of nodes up to date, but for the chosen one. */
+/** Updates the options of the node selector, and preserves the current selection. */
 function offer(choice) {
   const others = (state.cluster?.nodes ?? []).map((node) => node.id).filter((id) => id !== state.cluster.node);
   const options = [['', state.cluster?.node ?? 'this node'], ...others.map((id) => [id, id]), [TOGETHER, 'all nodes together']];
@@ -107,7 +107,7 @@ function offer(choice) {
   }
 }
 
-/** The two most useful plots, for the first page; updated while shown. */
+/** Creates the request and read latency plots for the Cluster page. They update until they are removed from the page. */
 export function glance() {
   const two = plots([REQUESTS, READS], 'h3');
   const element = h('section', { class: 'card glance', 'aria-labelledby': 'glance-title' },

@@ -114,7 +114,8 @@ class ConsoleDataIT {
     button("Save").press("Enter");
     assertThat(page.getByRole(AriaRole.ALERT))
         .hasText(
-            "A time to live is a number and a unit: 30s, 15m, 12h, 7d. Leave it empty for ever.");
+            "Enter the time to live as a number and a unit, such as 30s, 15m, 12h or 7d, or leave it"
+                + " empty.");
     page.getByLabel("Time to live").fill("12h");
     button("Save").press("Enter");
     done("Saved.");
@@ -162,7 +163,7 @@ class ConsoleDataIT {
     browser.check(page, "strong-bucket");
     page.navigate(base + "/" + hash("missing"));
     assertThat(page.locator(".object button"))
-        .hasText(new String[] {"Create it", "Map", "Set", "Ranking"});
+        .hasText(new String[] {"Create it", "Map", "Set", "Sorted set"});
 
     client.put(Paths.key(bucket, "visits"), "7", "Content-Type", "text/plain").expect(204);
     page.navigate(base + "/" + hash("visits"));
@@ -247,7 +248,7 @@ class ConsoleDataIT {
     button("Save the merge").click();
     done("Resolved: the merge is saved.");
     assertThat(client.get(path).expect(200).text()).isEqualTo("nineteen");
-    assertThat(page.getByText("Next key with several versions")).isVisible();
+    assertThat(page.getByText("Next key with conflicting versions")).isVisible();
 
     page.navigate(base + "/" + hash("cart"));
     assertThat(page.locator("mark")).hasText(new String[] {"  \"oats\": 2", "  \"oats\": 3"});
@@ -311,7 +312,7 @@ class ConsoleDataIT {
     page.navigate(base + "/" + hash("lie2"));
     assertThat(
             page.getByRole(AriaRole.ALERT)
-                .filter(new Locator.FilterOptions().setHasText("not a picture")))
+                .filter(new Locator.FilterOptions().setHasText("not a valid image")))
         .isVisible();
     button("Text").click();
     assertThat(value()).hasText(HOSTILE);
@@ -374,7 +375,7 @@ class ConsoleDataIT {
             "text/plain")
         .expect(204);
     page.navigate(base + "/" + hash("large"));
-    assertThat(page.getByText("The first 256 KiB of it; download the value to see all."))
+    assertThat(page.getByText("Showing the first 256 KiB. Download the value to see all of it."))
         .isVisible();
     Download download = page.waitForDownload(() -> button("Download").click());
     assertThat(Files.size(download.path())).isEqualTo(1 << 20);
@@ -464,7 +465,7 @@ class ConsoleDataIT {
   void bucketPropertiesCanBeChangedAndReset() {
     open("#/data/" + bucket);
     page.getByText("Properties of the bucket").click();
-    page.getByLabel("When writers").selectOption("latest");
+    page.getByLabel("Concurrent writes").selectOption("latest");
     page.getByLabel("Time to live of new values").fill("soon");
     button("Save properties").click();
     assertThat(page.getByRole(AriaRole.ALERT).filter(new Locator.FilterOptions().setHasText("ttl")))
@@ -473,8 +474,8 @@ class ConsoleDataIT {
     button("Save properties").click();
     assertThat(page.locator("#said")).containsText("Properties saved.");
     assertThat(client.get("/v1/buckets/" + bucket).text()).contains("\"latest\"", "\"7d\"");
-    button("Back to the defaults").click();
-    assertThat(page.locator("#said")).containsText("The defaults are back.");
+    button("Reset to defaults").click();
+    assertThat(page.locator("#said")).containsText("Properties reset to their defaults.");
     assertThat(client.get("/v1/buckets/" + bucket).text()).contains("\"siblings\"");
   }
 

@@ -78,7 +78,7 @@ class SecureConsoleIT {
     Locator main = page.locator("main");
     page.navigate(base + "/#/data/barn");
     signIn(page, admin + "x");
-    assertThat(main).containsText("This token is not known to the node.", PATIENTLY);
+    assertThat(main).containsText("The node does not recognize this token.", PATIENTLY);
     signIn(page, reader);
     assertThat(main).containsText("k17", PATIENTLY);
     page.navigate(base + "/#/data/barn/k17");

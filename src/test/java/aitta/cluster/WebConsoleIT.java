@@ -274,7 +274,7 @@ class WebConsoleIT {
     browser.check(page, "sign-in");
     field.fill("wrong");
     page.keyboard().press("Enter");
-    awaitText("This token is not known to the node.");
+    awaitText("The node does not recognize this token.");
     assertThat(field).isFocused();
     field.fill("secret.token");
     page.keyboard().press("Enter");
@@ -356,13 +356,14 @@ class WebConsoleIT {
     page.context().setOffline(true);
     assertThat(page.locator("#stale"))
         .containsText(
-            "What you see is from", new LocatorAssertions.ContainsTextOptions().setTimeout(90_000));
+            "The data shown is from",
+            new LocatorAssertions.ContainsTextOptions().setTimeout(90_000));
     assertThat(page.locator("body")).hasClass("stale");
     // What was seen last is still there, be it that more than n3 was away just then.
     assertThat(page.locator("tr.away").last()).containsText("unreachable");
     browser.check(page, "stale");
     page.getByRole(AriaRole.LINK, new Page.GetByRoleOptions().setName("Data")).click();
-    awaitText("This node does not answer.");
+    awaitText("This node is not responding.");
     page.context().setOffline(false);
     button("Try again").first().click(); // one for the buckets, one for the conflicts
     assertThat(page.locator("#stale"))
