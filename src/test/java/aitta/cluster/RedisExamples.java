@@ -22,7 +22,7 @@ final class RedisExamples {
     String token = UUID.randomUUID().toString();
     try {
       if (redis.set(lock, token, SetParams.setParams().nx().px(10_000)) == null) {
-        return false; // another one has it
+        return false; // another client holds the lock
       }
       work.run();
       return true;

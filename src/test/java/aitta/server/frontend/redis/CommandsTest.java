@@ -29,8 +29,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 class CommandsTest {
   @RegisterExtension static final RunningRedis REDIS = new RunningRedis(Protection.NONE);
 
-  private static final String WORKS = chapter("What works");
-  private static final String REFUSED = chapter("What is refused");
+  private static final String WORKS = chapter("Supported commands");
+  private static final String REFUSED = chapter("Unsupported commands");
 
   private static String chapter(String title) {
     try {
