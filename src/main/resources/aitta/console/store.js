@@ -36,7 +36,7 @@ function tell() {
 
 const polls = [];
 
-function poll(name, millis, question) {
+function poll(name, millis, request) {
   const one = { name, timer: 0, running: false, again: false };
   one.run = async () => {
     clearTimeout(one.timer);
@@ -47,7 +47,7 @@ function poll(name, millis, question) {
     if (!document.hidden && !refused()) {
       one.running = true;
       try {
-        await question();
+        await request();
         state.at[name] = Date.now();
         state.error[name] = null;
       } catch (error) {
