@@ -23,12 +23,12 @@
     <pekko-http.version>1.3.0</pekko-http.version>
     <jackson.version>2.21.6</jackson.version>
     <rocksdb.version>11.8.1</rocksdb.version>
-    <!-- What backups by the minute are packed with. -->
+    <!-- Compresses continuous backups. -->
     <zstd.version>1.6.0-1</zstd.version>
     <picocli.version>4.7.7</picocli.version>
-    <!-- Tar archives of import and export. -->
+    <!-- Reads and writes tar archives for import and export. -->
     <commons-compress.version>1.28.0</commons-compress.version>
-    <!-- Tables that import reads. -->
+    <!-- Parses CSV files for import. -->
     <commons-csv.version>1.14.1</commons-csv.version>
     <!-- Reads PEM files, and creates the certificates that nodes derive from the cluster secret. -->
     <bouncycastle.version>1.87</bouncycastle.version>
@@ -52,12 +52,12 @@
     <assertj.version>3.27.7</assertj.version>
     <awaitility.version>4.3.0</awaitility.version>
     <google-java-format.version>1.28.0</google-java-format.version>
-    <!-- What Pekko and RocksDB need from the JVM; the jar's manifest says the same. -->
+    <!-- Pekko and RocksDB need access to these JDK packages. The jar's manifest opens the same ones. -->
     <jvm.opens>--add-opens java.base/sun.nio.ch=ALL-UNNAMED --add-opens java.base/java.nio=ALL-UNNAMED</jvm.opens>
-    <!-- Two tags select the tier of a test. The profiles with the same names each turn one condition around. -->
+    <!-- Two tags select the tier of a test. The profiles with the same names each invert one condition. -->
     <tests.external>!external</tests.external>
     <tests.endurance>!endurance</tests.endurance>
-    <!-- Unit tests are over before code that is compiled better would pay; long simulations are not. -->
+    <!-- Unit tests finish before the optimizing JIT compiler would pay off. Override this for long simulations. -->
     <test.jvm>-Xmx1g -XX:+UseSerialGC -XX:TieredStopAtLevel=1</test.jvm>
   </properties>
 
@@ -87,7 +87,7 @@
     </dependencies>
   </dependencyManagement>
 
-  <!-- Jackson alone is no optional one: it is all that the client's jar needs. -->
+  <!-- All runtime dependencies except Jackson are optional, because the client jar needs only Jackson. -->
   <dependencies>
     <dependency>
       <groupId>org.apache.pekko</groupId>
@@ -99,7 +99,7 @@
       <artifactId>pekko-cluster-typed_${scala.binary}</artifactId>
       <optional>true</optional>
       <exclusions>
-        <!-- Stores durable Distributed Data, of which there is none, with 2,000 classes. -->
+        <!-- LMDB adds 2,000 classes and serves only durable Distributed Data, which Aitta does not use. -->
         <exclusion>
           <groupId>org.lmdbjava</groupId>
           <artifactId>lmdbjava</artifactId>
@@ -111,7 +111,7 @@
       <artifactId>pekko-cluster-sharding-typed_${scala.binary}</artifactId>
       <optional>true</optional>
       <exclusions>
-        <!-- Stores durable Distributed Data, of which there is none, with 2,000 classes. -->
+        <!-- LMDB adds 2,000 classes and serves only durable Distributed Data, which Aitta does not use. -->
         <exclusion>
           <groupId>org.lmdbjava</groupId>
           <artifactId>lmdbjava</artifactId>
@@ -234,7 +234,7 @@
       <resource>
         <directory>src/main/resources</directory>
       </resource>
-      <!-- The commented reference file is also where the defaults come from: one source, never two. -->
+      <!-- The documented configuration file is packaged as the single source of the default settings. -->
       <resource>
         <directory>conf</directory>
         <includes>
@@ -303,7 +303,7 @@
             <!-- classfile: Scala's class files name annotations that are not on the class path. -->
             <arg>-Xlint:all,-classfile,-processing,-serial</arg>
             <arg>-Werror</arg>
-            <!-- By default each `+` of strings makes classes when it first runs, which no archive of classes keeps. -->
+            <!-- By default, string concatenation generates classes at run time, which a class archive cannot cache. -->
             <arg>-XDstringConcat=inline</arg>
           </compilerArgs>
           <proc>none</proc>
@@ -313,7 +313,7 @@
         <artifactId>maven-jar-plugin</artifactId>
         <version>3.5.0</version>
         <executions>
-          <!-- What Java programs depend on: no server, no command line, no logging of its own. -->
+          <!-- The client jar for Java applications. It contains no server, command line or logging setup. -->
           <execution>
             <id>client</id>
             <goals>
@@ -334,7 +334,7 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <version>3.5.6</version>
         <configuration>
-          <!-- Many of these tests wait more than they work, and none shares files or ports. -->
+          <!-- Tests run in two JVMs, because many of them mostly wait and none share files or ports. -->
           <forkCount>2</forkCount>
           <argLine>${jvm.opens} ${test.jvm} -Daitta.fork=${surefire.forkNumber}</argLine>
           <trimStackTrace>false</trimStackTrace>
@@ -342,15 +342,15 @@
         </configuration>
       </plugin>
       <!--
-        Tests that need the finished jar (real JVMs, killed and cut off) are named *IT. What waits for nodes to notice
-        something runs beside what keeps a processor busy.
+        Tests named *IT start real node processes from the packaged jar, and kill or partition them. They run in parallel
+        JVMs, so that tests that wait for failure detection overlap with CPU-bound tests.
       -->
       <plugin>
         <artifactId>maven-failsafe-plugin</artifactId>
         <version>3.5.6</version>
         <configuration>
           <forkCount>2</forkCount>
-          <!-- Tests share clusters, so their order is the same on every machine. -->
+          <!-- Tests share clusters, so they must run in the same order on every machine. -->
           <runOrder>reversealphabetical</runOrder>
           <argLine>${jvm.opens} -Xmx1g -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Daitta.fork=${surefire.forkNumber}</argLine>
           <trimStackTrace>false</trimStackTrace>
@@ -358,7 +358,7 @@
           <classesDirectory>${project.build.outputDirectory}</classesDirectory>
           <systemPropertyVariables>
             <aitta.jar>${project.build.directory}/${project.build.finalName}.jar</aitta.jar>
-            <!-- Nodes that were stopped for a while have closed what was idle. -->
+            <!-- Drop idle connections early, because a node closes them when it resumes from a pause. -->
             <jdk.httpclient.keepalive.timeout>5</jdk.httpclient.keepalive.timeout>
           </systemPropertyVariables>
         </configuration>
@@ -396,7 +396,7 @@
                   </excludes>
                 </filter>
                 <filter>
-                  <!-- The interpreter alone, and nothing by which a script could reach Java. -->
+                  <!-- Keep only the Lua interpreter, and omit everything that would give scripts access to Java. -->
                   <artifact>org.luaj:luaj-jse</artifact>
                   <excludes>
                     <exclude>lua*.class</exclude>
@@ -410,7 +410,7 @@
                   </excludes>
                 </filter>
                 <filter>
-                  <!-- Only what servers run on: Linux with glibc or musl, macOS. -->
+                  <!-- Keep only the native libraries for Linux (glibc or musl) and macOS. -->
                   <artifact>org.rocksdb:rocksdbjni</artifact>
                   <excludes>
                     <exclude>librocksdbjni-win64.dll</exclude>
@@ -438,7 +438,7 @@
                   <resource>version.conf</resource>
                 </transformer>
                 <transformer implementation="org.apache.maven.plugins.shade.resource.ServicesResourceTransformer"/>
-                <!-- Licences that must come along; those under the Apache License share the copy at the top. -->
+                <!-- Bundle the licences of dependencies. Apache-licensed ones share the top-level copy. -->
                 <transformer implementation="org.apache.maven.plugins.shade.resource.AppendingTransformer">
                   <resource>META-INF/LICENSE.md</resource>
                 </transformer>
@@ -465,13 +465,13 @@
         </executions>
       </plugin>
       <!--
-        The documentation: into the jar, where nodes serve it, and as a web site by `mvn site`. Then, hence after the jar is
-        packed, what starts it: target/aitta.
+        Renders the documentation into the jar, from which nodes serve it, and as a web site for `mvn site`. Also creates
+        the launcher target/aitta, which needs the packaged jar, so this plugin must come after the packaging plugins.
       -->
       <plugin>
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>exec-maven-plugin</artifactId>
-        <!-- The last one for Maven 3.8. -->
+        <!-- This is the last version that supports Maven 3.8. -->
         <version>3.6.4</version>
         <executions>
           <execution>
@@ -557,7 +557,7 @@
 
   <profiles>
     <profile>
-      <!-- Maven resolves test dependencies and compiles tests even if it skips them, unless they are kept from it like this. -->
+      <!-- Without this profile, Maven would resolve test dependencies and compile the tests even when it skips them. -->
       <id>product-only</id>
       <activation>
         <property>
@@ -611,7 +611,7 @@
           <version>${snakeyaml.version}</version>
           <scope>test</scope>
         </dependency>
-        <!-- Holds the layers of the source tree. -->
+        <!-- Enforces the dependency rules between packages. -->
         <dependency>
           <groupId>com.tngtech.archunit</groupId>
           <artifactId>archunit</artifactId>
@@ -648,14 +648,14 @@
         <tests.external>external</tests.external>
       </properties>
       <dependencies>
-        <!-- Drives a browser that the machine has, to test the console; it downloads none. -->
+        <!-- Drives the installed browser in the console tests. It does not download a browser. -->
         <dependency>
           <groupId>com.microsoft.playwright</groupId>
           <artifactId>playwright</artifactId>
           <version>${playwright.version}</version>
           <scope>test</scope>
         </dependency>
-        <!-- Clients of Redis, for the test that programs made for it run as they are. -->
+        <!-- Redis clients, for testing that Redis applications run unmodified. -->
         <dependency>
           <groupId>redis.clients</groupId>
           <artifactId>jedis</artifactId>
@@ -686,7 +686,7 @@
           <version>${spring-integration.version}</version>
           <scope>test</scope>
         </dependency>
-        <!-- Benchmarks of parts (aitta.bench); the processor makes the code that drives them. -->
+        <!-- JMH runs the microbenchmarks in aitta.bench. Its annotation processor generates the harness code. -->
         <dependency>
           <groupId>org.openjdk.jmh</groupId>
           <artifactId>jmh-core</artifactId>
@@ -721,14 +721,14 @@
       </build>
     </profile>
     <profile>
-      <!-- Runs the tests that take minutes each: long disturbances, every kind of damage, many keys. -->
+      <!-- Runs the tests that take minutes each: long fault schedules, every kind of corruption, large data sets. -->
       <id>endurance</id>
       <properties>
         <tests.endurance>endurance</tests.endurance>
       </properties>
     </profile>
     <profile>
-      <!-- The formatter reaches into the compiler of the JDK it runs on, so the tree is checked on 17 alone. -->
+      <!-- The formatter uses the JDK compiler's internals, so formatting is checked only on JDK 17. -->
       <id>formatted</id>
       <activation>
         <jdk>17</jdk>
@@ -744,7 +744,7 @@
             <artifactId>spotless-maven-plugin</artifactId>
             <executions>
               <execution>
-                <!-- After the unit tests, so that `mvn test` does not wait for it. -->
+                <!-- The check runs after the unit tests, so that `mvn test` does not wait for it. -->
                 <phase>prepare-package</phase>
                 <goals>
                   <goal>check</goal>

@@ -74,7 +74,7 @@ class Book {
     for (Path file : files(SITE.resolve("resources"))) {
       Files.write(target.resolve(file.getFileName()), Files.readAllBytes(file));
     }
-    // A folder in a jar cannot be listed.
+    // A folder in a jar cannot be listed, so write an index of the file names.
     Set<String> names = new TreeSet<>();
     files(target).forEach(file -> names.add(file.getFileName().toString()));
     names.remove("files");
@@ -123,7 +123,8 @@ class Book {
         """;
     String title = body.substring(body.indexOf('>') + 1, body.indexOf("</h"));
     String here = menu.replace(own, own + " aria-current=\"page\"");
-    String reachable = body.replace("<pre>", "<pre tabindex=\"0\">"); // for keyboard scrolling
+    // This lets keyboard users scroll code blocks.
+    String reachable = body.replace("<pre>", "<pre tabindex=\"0\">");
     Files.writeString(target.resolve(name), page.formatted(title, here, reachable));
   }
 

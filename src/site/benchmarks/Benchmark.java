@@ -45,7 +45,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.HdrHistogram.ConcurrentHistogram;
 
-/** Starts the clusters, measures them in turns, and writes the table. See run.sh. */
+/** Starts a cluster of each store, measures them alternately, and writes the results table. See run.sh. */
 class Benchmark {
   static final int NODES = 3;
   static final int KEYS = 10_000;
@@ -69,24 +69,24 @@ class Benchmark {
   }
 
   /**
-   * What one measurement gave.
+   * The result of one measurement.
    *
-   * @param cpuMicros processor time of all servers, an operation
-   * @param p99Millis of reads or writes, whichever is longer
+   * @param cpuMicros CPU time per operation, summed over all servers
+   * @param p99Millis the 99th percentile latency of reads or of writes, whichever is higher
    */
   record Result(double cpuMicros, double perSecond, double p99Millis, long failed) {}
 
-  /** When requests are due; latency counts from then, whether the store keeps up or not. */
+  /** The request schedule. Latency counts from the scheduled time, which avoids coordinated omission. */
   static final class Pace {
     final long startNanos = System.nanoTime();
-    final double perSecond; // 0 for as many as the store answers
+    final double perSecond; // 0 means no rate limit.
     final AtomicLong sent = new AtomicLong();
 
     Pace(double perSecond) {
       this.perSecond = perSecond;
     }
 
-    /** Time of the next request; in the past if it is late. */
+    /** Returns when the next request is due, which is in the past if the store has fallen behind. */
     long nextNanos() {
       return perSecond == 0
           ? System.nanoTime()
@@ -189,14 +189,16 @@ class Benchmark {
   }
 }
 
-/** Three nodes of one kind. */
+/** A local cluster of one of the stores being compared. */
 abstract class Store {
   final List<Process> nodes = new ArrayList<>();
 
   abstract void start() throws Exception;
 
   /**
-   * @param perSecond how many requests to send; 0 for as many as the store answers
+   * Runs the workload for the given time.
+   *
+   * @param perSecond the request rate; 0 means no rate limit
    */
   abstract Benchmark.Result measure(Benchmark.Workload workload, int seconds, double perSecond) throws Exception;
 
@@ -237,7 +239,7 @@ abstract class Store {
     throw new IllegalStateException(name() + " does not answer on port " + port);
   }
 
-  /** User and system time of all nodes, in ticks of 10 ms. */
+  /** Returns the user and system CPU time of all nodes, in ticks of 10 ms. */
   long cpuTicks() throws IOException {
     long sum = 0;
     for (Process node : nodes) {
@@ -262,10 +264,10 @@ abstract class Store {
   }
 }
 
-/** Measured by its own `aitta load`, which finds the nodes' processor time by itself. */
+/** An Aitta cluster. It is measured with {@code aitta load}, which also reports the nodes' CPU time. */
 class Aitta extends Store {
   final String name;
-  final int port; // of the first node; its others lie above
+  final int port; // The first node's HTTP port. All other ports are offsets from it.
   final String program;
   final boolean isRedis;
   boolean filled;
@@ -277,7 +279,7 @@ class Aitta extends Store {
     this.isRedis = name.endsWith("redis");
   }
 
-  /** A copy that runs on the newest Java, with what its compiler has learned before. */
+  /** Returns a copy of the program that runs on the newest Java with a pre-trained class archive. */
   static Path withArchive() throws Exception {
     Path copy = Files.createDirectories(Benchmark.WORK.resolve("learned")).resolve("aitta.jar");
     Files.copy(Path.of("target", "aitta.jar"), copy, StandardCopyOption.REPLACE_EXISTING, StandardCopyOption.COPY_ATTRIBUTES);
@@ -285,7 +287,7 @@ class Aitta extends Store {
     if (code != 0) {
       throw new IllegalStateException("aitta class-archive ended with code " + code);
     }
-    return copy.resolveSibling("aitta"); // a link that the command has made
+    return copy.resolveSibling("aitta"); // The class-archive command created this link.
   }
 
   @Override
@@ -316,7 +318,7 @@ class Aitta extends Store {
     }
   }
 
-  /** Runs a verb to its end. */
+  /** Runs an {@code aitta} subcommand and waits for it to succeed. */
   static void run(List<String> command) throws Exception {
     Path log = Benchmark.WORK.resolve("aitta-verb.log");
     int code = new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(log.toFile()).start().waitFor();
@@ -360,7 +362,7 @@ class Aitta extends Store {
   }
 }
 
-/** A store with an asynchronous client: 64 requests at once, each answer starts the next one. */
+/** A store with an asynchronous client. Up to 64 requests are in flight; each response starts the next. */
 abstract class Asynchronous extends Store {
   static final String[] NAMES =
       Stream.iterate(0, i -> i + 1).limit(Benchmark.KEYS).map(i -> String.format("key%010d", i)).toArray(String[]::new);
@@ -373,7 +375,7 @@ abstract class Asynchronous extends Store {
       });
   boolean filled;
 
-  /** Completes with the value's size; 0 for none. */
+  /** Reads a key and completes with the size of its value, or 0 if the key is absent. */
   abstract CompletionStage<Integer> read(String key);
 
   abstract CompletionStage<?> write(String key, byte[] value);
@@ -479,7 +481,7 @@ abstract class Asynchronous extends Store {
   }
 }
 
-/** Reads are linearizable, writes on disk at a majority: its defaults. */
+/** etcd with its defaults: reads are linearizable, and writes are fsynced on a majority. */
 class Etcd extends Asynchronous {
   final List<KV> clients = new ArrayList<>();
 
@@ -508,7 +510,7 @@ class Etcd extends Asynchronous {
         clients.add(
             Client.builder()
                 .endpoints("http://127.0.0.1:" + (23790 - 10 * n))
-                .keepaliveTime(Duration.ofHours(1)) // etcd ends connections that are asked more often
+                .keepaliveTime(Duration.ofHours(1)) // etcd closes connections that ping more often.
                 .build()
                 .getKVClient());
       }
@@ -532,7 +534,9 @@ class Etcd extends Asynchronous {
   }
 }
 
-/** A primary with one replica; each write is on both disks before the next one. A failover loses what was on its way. */
+/**
+ * A Redis primary with one replica. Each client waits until its write is on both disks before it sends the next. A failover would lose writes that are still being replicated.
+ */
 class Redis extends Store {
   static final int PORT = 26400;
 
@@ -561,7 +565,7 @@ class Redis extends Store {
     }
   }
 
-  /** Blocking connection; its processor time is not that of the servers. */
+  /** A blocking client connection. Its CPU time is not counted, because only the servers are measured. */
   static class Connection implements AutoCloseable {
     final Socket socket = new Socket("127.0.0.1", PORT);
     final BufferedInputStream in = new BufferedInputStream(socket.getInputStream());
@@ -570,7 +574,7 @@ class Redis extends Store {
       socket.setTcpNoDelay(true);
     }
 
-    /** Returns on how many replicas it is. */
+    /** Writes the key and returns the number of replicas that acknowledged the write. */
     int write(int key) throws IOException {
       ByteArrayOutputStream out = new ByteArrayOutputStream();
       out.writeBytes(ascii("*3\r\n$3\r\nSET\r\n" + name(key) + "$" + Benchmark.VALUE_BYTES + "\r\n"));
@@ -654,7 +658,7 @@ class Redis extends Store {
   }
 }
 
-/** Answers writes before they are on disk: its default. */
+/** Cassandra with its default periodic commit log sync, so writes are acknowledged before they are on disk. */
 class Cassandra extends Asynchronous {
   CqlSession session;
   PreparedStatement reading;

@@ -1,5 +1,5 @@
 <project xmlns="http://maven.apache.org/POM/4.0.0">
-  <!-- Only names what run.sh needs; -Pcassandra or -Pclients, as their jars do not mix. -->
+  <!-- Lists the jars that run.sh downloads. Use either -Pcassandra or -Pclients, because their jars conflict. -->
   <modelVersion>4.0.0</modelVersion>
   <groupId>aitta.benchmarks</groupId>
   <artifactId>stores</artifactId>

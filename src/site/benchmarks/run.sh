@@ -1,10 +1,10 @@
 #!/bin/bash
-# Measures Aitta and other stores in turns on this machine: three nodes each, three replicas, quorums, values of 1 KiB,
-# 64 requests at once. Writes the table of the page "Benchmarks", and keeps the earlier ones below it.
+# Benchmarks Aitta and other stores alternately on this machine, with three nodes, three replicas, quorum requests,
+# 1 KiB values and 64 concurrent requests. Adds a table to the top of results.md.
 #
-#   run.sh <stores, as aitta,etcd> <rounds> <seconds a measurement> <seconds of warm-up>
+#   run.sh <comma-separated stores> <rounds> <seconds per measurement> <seconds of warm-up>
 #
-# Stores: aitta, aitta-strong (a strong bucket), aitta-redis (by its port for clients of Redis), aitta-learned (on the
+# Stores: aitta, aitta-strong (a strong bucket), aitta-redis (over the Redis protocol), aitta-learned (on the
 # newest Java, with its class archive), etcd, cassandra, redis (a primary with one replica, WAIT 1 after each write).
 # Needs target/aitta, and Debian's etcd-server and redis-server; other jars are fetched once. Works in target/benchmarks.
 set -eu -o pipefail

@@ -9,8 +9,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Listings where no node has everything: three nodes, one replica of each range. A page is gathered
- * from all of them, and there is none while one is away.
+ * Checks listings on three nodes with one replica per range. Each page needs keys from all nodes,
+ * so a listing must fail while any node is down.
  */
 final class GatheredListings {
   private static final int KEYS = 300;
@@ -42,7 +42,7 @@ final class GatheredListings {
         .pollInterval(Duration.ofSeconds(1))
         .until(() -> client.get("/v1/buckets/b/keys").status() == 200);
     assertThat(all(client)).containsExactlyElementsOf(expected);
-    lost.pause(); // not known to be away: its silence has to be waited for
+    lost.pause(); // The node is not marked unreachable yet, so the listing has to time out.
     try {
       client.get("/v1/buckets/b/keys?timeout=1s").expectProblem(503, "quorum-not-met");
     } finally {

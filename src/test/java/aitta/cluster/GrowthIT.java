@@ -12,10 +12,12 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 /**
- * A node that was alone gets a second one. Its pace is changed on the way, and what is moved is so
- * much that the pace of the beginning would take longer than the test has patience for. Then both
- * are killed while some ranges have had their second owner for a moment only: nobody else could say
- * that the old one has lost nothing, and no operator has to.
+ * Grows a one-node cluster to two nodes. The test raises the handoff rate at run time; at the
+ * initial rate, the handoff would not finish before the test times out.
+ *
+ * <p>Both nodes are then killed just after some ranges have gained their second owner. No third
+ * node can confirm that the first owner lost no data, but the cluster must still recover without an
+ * operator.
  */
 @AcceptanceTest
 class GrowthIT {
@@ -29,7 +31,7 @@ class GrowthIT {
       spoilt = true,
       settings = "AITTA_RANGES=" + RANGES,
       config = {"aitta.handoff.rate = 64KiB", "aitta.handoff.concurrency = 1"})
-  void oneBecomesTwoAtAPaceThatIsChangedThoughBothAreKilled(Faults faults) {
+  void growsToTwoNodesDespiteHandoffRateChangesAndACrashOfBoth(Faults faults) {
     TestCluster cluster = faults.cluster();
     for (int i = 0; i < KEYS; i++) {
       cluster.client(0).put(path(i), value(i)).expect(204);
@@ -39,10 +41,12 @@ class GrowthIT {
     second.env().put("AITTA_ZONE", "north");
     second.env().put("AITTA_WEIGHT", "2");
     second.startAndAwaitReady();
-    await("the first range to be on its way").atMost(LIMIT).until(() -> onTheirWay(first) == 1);
+    await("the first range transfer to start")
+        .atMost(LIMIT)
+        .until(() -> transfersInProgress(first) == 1);
 
     change(first, "handoff.concurrency", "5");
-    await("more of them").atMost(LIMIT).until(() -> onTheirWay(first) == 5);
+    await("five concurrent transfers").atMost(LIMIT).until(() -> transfersInProgress(first) == 5);
     awaitProgress(first);
     change(second, "handoff.rate", "\"4MiB\"");
     awaitDecided(first, 20);
@@ -59,10 +63,10 @@ class GrowthIT {
       Reply reply = cluster.client(i % 2).get(path(i) + "?strict=true&r=all&timeout=10s");
       assertThat(reply.expect(200).text()).isEqualTo(value(i));
     }
-    cluster.nodes().forEach(GrowthIT::expectBothAndNoneToGo);
+    cluster.nodes().forEach(GrowthIT::expectBothListedAndDeparturesRefused);
   }
 
-  private static void expectBothAndNoneToGo(TestNode asked) {
+  private static void expectBothListedAndDeparturesRefused(TestNode asked) {
     TestClient client = asked.client();
     JsonNode nodes = client.get("/v1/cluster").expect(200).json().path("nodes");
     assertThat(nodes.get(1).path("zone").asText()).isEqualTo("north");
@@ -93,11 +97,11 @@ class GrowthIT {
   }
 
   /**
-   * Waits until more of a range has come than when it was looked first; looks at all that is said.
+   * Waits until some transfer has made progress, and validates every transfer report on the way.
    */
   private static void awaitProgress(TestNode observer) {
     Map<Integer, Long> before = new HashMap<>();
-    await("more of a range")
+    await("a transfer to make progress")
         .atMost(LIMIT)
         .pollInterval(Duration.ofMillis(200))
         .until(
@@ -130,8 +134,8 @@ class GrowthIT {
     }
   }
 
-  /** Ranges that are not there as a whole. */
-  private static long onTheirWay(TestNode observer) {
+  /** Counts the range transfers that are still incomplete. */
+  private static long transfersInProgress(TestNode observer) {
     long count = 0;
     for (JsonNode one : transfers(observer)) {
       count += one.path("bytesDone").asLong() < one.path("bytesTotal").asLong() ? 1 : 0;
@@ -139,7 +143,7 @@ class GrowthIT {
     return count;
   }
 
-  /** Waits until so many ranges, or more, have got two owners since this node's start: just now. */
+  /** Waits until the node has logged, since its start, that this many ranges have two owners. */
   private static void awaitDecided(TestNode first, int ranges) {
     await(ranges + " ranges with two owners, as " + first.id() + " has decided")
         .atMost(LIMIT)
@@ -166,7 +170,7 @@ class GrowthIT {
   }
 
   private static void awaitCaughtUp(TestNode observer) {
-    await("all copies to be fit, as " + observer.id() + " sees it")
+    await("all replicas to have caught up, as " + observer.id() + " sees it")
         .atMost(LIMIT)
         .pollInterval(Duration.ofMillis(200))
         .ignoreExceptionsInstanceOf(UncheckedIOException.class)

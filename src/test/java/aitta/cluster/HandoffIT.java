@@ -18,12 +18,12 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Nodes come and go while clients read and write. Every request is answered at the first try or the
- * second, strict reads are right all the time, and in the end each key lies on as many nodes as it
- * should. Listings and exports have each key once, also while nodes are killed.
+ * Adds and removes nodes while clients read and write. Every request must succeed within two
+ * attempts, strict reads must always be correct, and each key must end up with exactly three
+ * replicas. Listings and exports must contain each key once, even while nodes are killed.
  *
- * <p>{@code -Daitta.handoffs=10} has that many changes disturbed by kills in the long test, {@code
- * -Daitta.seed=} repeats one.
+ * <p>{@code -Daitta.handoffs=10} sets the number of membership changes that the endurance test
+ * disturbs with kills. {@code -Daitta.seed=} repeats a run.
  */
 @AcceptanceTest
 class HandoffIT {
@@ -34,7 +34,7 @@ class HandoffIT {
 
   @Test
   @FaultyCluster(nodes = 3, spoilt = true)
-  void nodesComeAndGoUnderLoadAndNoClientNotices(Faults faults) {
+  void nodesJoinAndLeaveUnderLoadWithoutClientErrors(Faults faults) {
     TestCluster cluster = faults.cluster();
     fill(cluster);
     SteadyWorkload steady = new SteadyWorkload("steady", cluster.nodes());
@@ -64,7 +64,7 @@ class HandoffIT {
     RingChecks.expectNoMoreCopiesThanShould(
         cluster.node(0), KEYS + steady.acknowledged().size(), "filled", "steady");
 
-    oneDiesForGoodAndAnotherTakesItsPlace(faults);
+    replaceDeadNode(faults);
     expectEverything(cluster, steady);
     RingChecks.expectNoMoreCopiesThanShould(
         cluster.node(0), KEYS + steady.acknowledged().size(), "filled", "steady");
@@ -73,7 +73,7 @@ class HandoffIT {
   @Test
   @Tag("endurance")
   @FaultyCluster(nodes = 4, spoilt = true)
-  void aNodeMovesToAnotherZoneAndNoClientNotices(Faults faults) {
+  void nodeMovesToAnotherZoneWithoutClientErrors(Faults faults) {
     TestCluster cluster = faults.cluster();
     fill(cluster);
     SteadyWorkload steady = new SteadyWorkload("moved", cluster.nodes());
@@ -88,8 +88,11 @@ class HandoffIT {
         cluster.node(0), KEYS + steady.acknowledged().size(), "filled", "moved");
   }
 
-  /** Ranges are with their new owners before these have what is in them. */
-  private static void oneDiesForGoodAndAnotherTakesItsPlace(Faults faults) {
+  /**
+   * Replaces a dead node while clients list a bucket. After a removal, the new owners own their
+   * ranges before they have received the data, and listings must still be complete.
+   */
+  private static void replaceDeadNode(Faults faults) {
     TestCluster cluster = faults.cluster();
     TestNode dead = cluster.nodes().remove(0);
     List<TestNode> known = new CopyOnWriteArrayList<>(cluster.nodes());
@@ -110,7 +113,7 @@ class HandoffIT {
   @Test
   @Tag("endurance")
   @FaultyCluster(nodes = 4, spoilt = true)
-  void handOversSurviveTheDeathOfAnyOfTheirNodes(Faults faults) {
+  void handoffSurvivesACrashOfAnyNode(Faults faults) {
     TestCluster cluster = faults.cluster();
     fill(cluster);
     SetWorkload sets = new SetWorkload(cluster);
@@ -168,7 +171,7 @@ class HandoffIT {
   @Test
   @Tag("endurance")
   @FaultyCluster(nodes = 5, spoilt = true)
-  void oneNodeAfterTheOtherIsRestartedAndNoClientNotices(Faults faults) {
+  void rollingRestartCausesNoClientErrors(Faults faults) {
     TestCluster cluster = faults.cluster();
     JsonNode ring = cluster.client(0).get("/v1/cluster/ring").expect(200).json();
     SteadyWorkload steady = new SteadyWorkload("steady", cluster.nodes());
@@ -188,7 +191,10 @@ class HandoffIT {
         .isEqualTo(ring);
   }
 
-  /** Else the next one would be the second of three owners that cannot answer. */
+  /**
+   * Waits until the restarted node has caught up. Otherwise, restarting the next node would leave
+   * two of three owners unable to serve.
+   */
   private static void awaitCaughtUp(TestNode node) {
     await(node.id() + " to have caught up")
         .atMost(LIMIT)
@@ -205,7 +211,7 @@ class HandoffIT {
             });
   }
 
-  /** A node that left ends by itself. */
+  /** Returns whether the node has left, and if so, checks that its process exits by itself. */
   private static boolean isGone(TestNode node, Set<String> members) {
     if (members.contains(node.id())) {
       return false;

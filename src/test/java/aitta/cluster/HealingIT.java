@@ -11,17 +11,20 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Owners become equal again by themselves: nothing here reads a key before it has to be there. */
+/**
+ * Checks that replicas converge through anti-entropy. The tests do not read a key before it must
+ * have been repaired, so read repair cannot hide a failure.
+ */
 @AcceptanceTest
 class HealingIT {
   private static final int KEYS = 150;
   private static final Duration LIMIT = Duration.ofSeconds(60);
   private final String bucket = Paths.fresh("healing");
 
-  /** Hints are refused past 1 MiB, so that most of what is missed is left to the exchanges. */
+  /** Hints are limited to 1 MiB here, so anti-entropy has to repair most of the missed writes. */
   @Test
   @FaultyCluster(nodes = 3)
-  void whatANodeMissedAndNoHintKeptIsBroughtByExchangesAndThenTheyRest(Faults faults) {
+  void antiEntropyRepairsMissedWritesThatHaveNoHintsAndThenGoesIdle(Faults faults) {
     TestCluster cluster = faults.cluster();
     writeAll(cluster, 0, 50, "w=all");
     cluster.node(2).kill();
@@ -34,8 +37,8 @@ class HealingIT {
     back.startAndAwaitReady();
     String list = "/v1/buckets/" + bucket + "/keys?timeout=30s";
     assertThat(back.client().get(list).expect(200).json().path("keys")).hasSize(KEYS);
-    awaitAsFullAs(back, cluster.node(0));
-    assertThat(counter(back, "keysRepaired")).as("keys brought by exchanges").isPositive();
+    awaitSameKeyCount(back, cluster.node(0));
+    assertThat(counter(back, "keysRepaired")).as("keys repaired by anti-entropy").isPositive();
     awaitSteady(cluster);
     for (int i = 0; i < KEYS; i++) {
       String etag = back.client().get(path(i)).expect(200).etag();
@@ -47,7 +50,7 @@ class HealingIT {
 
   @Test
   @FaultyCluster(nodes = 3)
-  void rangeThatCannotCatchUpGoesOnWhenAnOperatorAcceptsTheLoss(Faults faults) {
+  void rangeThatCannotCatchUpServesAgainAfterAnOperatorAcceptsDataLoss(Faults faults) {
     TestCluster cluster = faults.cluster();
     writeAll(cluster, 0, 20, "w=all");
     cluster.node(0).kill();
@@ -56,13 +59,14 @@ class HealingIT {
     wiped.wipe();
     wiped.startAndAwaitReady();
     TestNode observer = cluster.node(1);
-    await("what the fit owner has, brought to the other")
+    await("the wiped owner to receive the keys of the intact owner")
         .atMost(LIMIT)
         .until(() -> keys(wiped) >= 20 && keys(wiped) == keys(observer));
     assertThat(TestCluster.self(wiped).path("catchingUp").asInt()).isEqualTo(16);
     observer.client().get(path(1) + "?strict=true").expectProblem(503, "quorum-not-met");
 
-    // No data is lost, as one owner has all of it. Logs that were in use may miss a majority.
+    // No data is lost, because one owner has all of it. Raft groups of earlier tests may have lost
+    // their majority, so the report is not checked.
     observer.client().post("/v1/cluster/repair?accept-loss=true&dry-run=true", "").expect(200);
     int range = observer.client().get(locate(1)).expect(200).json().path("range").asInt();
     observer
@@ -75,11 +79,14 @@ class HealingIT {
     assertThat(TestCluster.self(wiped).path("catchingUp").asInt()).isPositive();
   }
 
-  /** The oldest node decides where stewards live, and nobody does so in its place. */
+  /**
+   * The oldest node runs the shard coordinator, which places the actors that schedule anti-entropy.
+   * No other node takes over that role while the oldest node is dead.
+   */
   @Test
   @Tag("endurance")
   @FaultyCluster(nodes = 4)
-  void ownersGoOnAloneWhileTheNodeIsDeadWithoutWhichStewardsFindNoPlace(Faults faults) {
+  void antiEntropyContinuesWhileTheShardCoordinatorIsDead(Faults faults) {
     TestCluster cluster = faults.cluster();
     TestNode oldest = cluster.node(0);
     TestNode away = cluster.node(3);
@@ -92,7 +99,8 @@ class HealingIT {
     }
     away.kill();
     TestCluster.awaitUnreachable(observer, List.of(away));
-    // The node that is no owner stands in for the one that is away. So its hints go with it.
+    // The oldest node does not own these keys, so it is their fallback node. Killing it makes the
+    // hints unavailable.
     missed.forEach(path -> observer.client().put(path, "missed").expect(204));
     oldest.kill();
     away.startAndAwaitReady();
@@ -106,7 +114,7 @@ class HealingIT {
                       .hasSize(3)
                       .allSatisfy(copy -> assertThat(copy.versions()).hasSize(1)));
     }
-    assertThat(counter(observer, "keysRepaired")).as("keys brought by exchanges").isPositive();
+    assertThat(counter(observer, "keysRepaired")).as("keys repaired by anti-entropy").isPositive();
     for (int round = 0; round < 2; round++) {
       String since = newestRun(observer);
       await("every range to be compared once more")
@@ -126,8 +134,8 @@ class HealingIT {
     }
   }
 
-  /** Until all its copies have caught up, and hold as many keys as those of the other. */
-  private static void awaitAsFullAs(TestNode node, TestNode other) {
+  /** Waits until {@code node} has caught up and holds as many keys as {@code other}. */
+  private static void awaitSameKeyCount(TestNode node, TestNode other) {
     await(node.id() + " to hold all keys")
         .atMost(LIMIT)
         .pollInterval(Duration.ofMillis(200))
@@ -138,14 +146,18 @@ class HealingIT {
             });
   }
 
-  /** Without the strong objects of earlier tests, which exchanges do not bring. */
+  /**
+   * Counts only keys of eventual buckets, because anti-entropy does not repair the strong buckets
+   * that earlier tests left behind.
+   */
   private static long keys(TestNode node) {
     return Holdings.eventualKeys(node);
   }
 
   /**
-   * Until every range is in sync, and all were compared once more with nothing to repair. An
-   * exchange is counted when it ends: one that was under way may still count what another brought.
+   * Waits until every range is in sync and one more anti-entropy round has found nothing to repair.
+   * An exchange updates the counters when it finishes, so one that was still running may count keys
+   * that another exchange has already repaired.
    */
   private static void awaitSteady(TestCluster cluster) {
     TestNode observer = cluster.node(0);
@@ -153,13 +165,13 @@ class HealingIT {
         .atMost(LIMIT)
         .pollInterval(Duration.ofMillis(500))
         .untilAsserted(() -> assertThat(inSync(observer)).isEqualTo(16));
-    AtomicReference<Counted> since = new AtomicReference<>(Counted.by(observer));
+    AtomicReference<RepairCounters> since = new AtomicReference<>(RepairCounters.by(observer));
     await("a round of exchanges that repairs nothing")
         .atMost(LIMIT)
         .pollInterval(Duration.ofMillis(500))
         .until(
             () -> {
-              Counted now = Counted.by(observer);
+              RepairCounters now = RepairCounters.by(observer);
               if (!now.sameAs(since.get())) {
                 since.set(now);
               }
@@ -168,17 +180,17 @@ class HealingIT {
     assertThat(inSync(observer)).isEqualTo(16);
   }
 
-  /** What the exchanges of all ranges have done, and between when and when each was last run. */
-  private record Counted(long compared, long repaired, String oldestRun, String newestRun) {
-    static Counted by(TestNode observer) {
-      return new Counted(
+  /** Anti-entropy counters summed over all ranges, and the oldest and newest last-run times. */
+  private record RepairCounters(long compared, long repaired, String oldestRun, String newestRun) {
+    static RepairCounters by(TestNode observer) {
+      return new RepairCounters(
           counter(observer, "keysCompared"),
           counter(observer, "keysRepaired"),
           HealingIT.oldestRun(observer),
           HealingIT.newestRun(observer));
     }
 
-    boolean sameAs(Counted before) {
+    boolean sameAs(RepairCounters before) {
       return compared == before.compared && repaired == before.repaired;
     }
   }

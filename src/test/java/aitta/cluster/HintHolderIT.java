@@ -55,7 +55,7 @@ class HintHolderIT {
     }
   }
 
-  /** Anti-entropy runs only once an hour here, so everything that arrives was a hint. */
+  /** Anti-entropy runs only once an hour here, so the owners can get the writes only from hints. */
   @Test
   @Tag("endurance")
   @FaultyCluster(
@@ -67,7 +67,7 @@ class HintHolderIT {
         "aitta.hint.rate = 64KiB",
         "aitta.hint.batch-count = 4"
       })
-  void holderKilledThreeTimesInTheMiddleOfADeliveryLosesNothingAndMakesNoSiblings(Faults faults) {
+  void repeatedCrashesDuringHintDeliveryLoseNoWritesAndCreateNoSiblings(Faults faults) {
     TestNode holder = faults.node(3);
     List<TestNode> others = faults.cluster().nodes().subList(0, 3);
     List<String> contexts = new ArrayList<>();
@@ -87,14 +87,14 @@ class HintHolderIT {
     others.forEach(TestNode::start);
     for (int kill = 0; kill < KILLS; kill++) {
       awaitMiddleOfADelivery(holder, others);
-      // Once one that takes them dies with it.
+      // In one round, a node that is receiving the hints is killed too.
       List<TestNode> killed = kill == 1 ? List.of(holder, others.get(0)) : List.of(holder);
       killed.forEach(TestNode::kill);
       killed.forEach(TestNode::start);
       holder.awaitReady(TestNode.START_LIMIT);
     }
     others.forEach(node -> node.awaitReady(TestNode.START_LIMIT));
-    await("every owner to have every write, and it alone")
+    await("every owner to have only the new version of every key")
         .atMost(TestCluster.HEAL_LIMIT)
         .pollInterval(Duration.ofMillis(500))
         .untilAsserted(
@@ -114,7 +114,7 @@ class HintHolderIT {
     }
   }
 
-  /** Some of one target's are there, and some are not. */
+  /** Waits until the holder has delivered some, but not all, of its hints for one target. */
   private static void awaitMiddleOfADelivery(TestNode holder, List<TestNode> targets) {
     await("the middle of a delivery")
         .atMost(TestCluster.HEAL_LIMIT)

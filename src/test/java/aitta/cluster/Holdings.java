@@ -7,14 +7,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
 
-/** What single nodes hold, by their own word: nothing is merged, and nothing mended by asking. */
+/** Inspects what individual nodes store, without merging versions or triggering read repair. */
 final class Holdings {
   private Holdings() {}
 
-  /** The versions of one key at one owner: an ETag each, {@code <deleted>} for a tombstone. */
+  /** The versions of one key on one owner, as ETags. A tombstone is shown as {@code <deleted>}. */
   record Copy(String owner, List<String> versions) {}
 
-  /** What each owner holds of a key; fails where one of them does not tell. */
+  /** Returns the versions of a key on each owner. Fails the test if an owner does not respond. */
   static List<Copy> of(TestNode observer, String path) {
     JsonNode report = observer.client().get(path + "?explain=true&timeout=10s").expect(200).json();
     List<Copy> replicas = new ArrayList<>();
@@ -32,7 +32,7 @@ final class Holdings {
     return replicas;
   }
 
-  /** Ids of the owners of a key, in order. */
+  /** Returns the ids of a key's owners in preference-list order. */
   static List<String> owners(TestNode observer, String bucket, String key) {
     String path = "/v1/cluster/locate?bucket=" + bucket + "&key=" + key;
     List<String> owners = new ArrayList<>();
@@ -46,12 +46,12 @@ final class Holdings {
     return owners;
   }
 
-  /** Hints that a node has delivered to {@code target} since its start. */
+  /** Returns how many hints the holder has delivered to {@code target} since it started. */
   static long hintsDelivered(TestNode holder, String target) {
     return hints(holder, "aitta_hint_delivered_total", target);
   }
 
-  /** Hints that a node holds for {@code target}. */
+  /** Returns how many undelivered hints the holder stores for {@code target}. */
   static long hintsHeld(TestNode holder, String target) {
     return hints(holder, "aitta_hint_held", target);
   }
@@ -60,7 +60,7 @@ final class Holdings {
     return metric(holder, metric + "\\{target=\"" + target + "\"\\}");
   }
 
-  /** Keys of eventual buckets in a node's replicas. */
+  /** Returns how many keys of eventual buckets the node stores. */
   static long eventualKeys(TestNode holder) {
     return metric(holder, "aitta_replica_keys");
   }
@@ -71,6 +71,6 @@ final class Holdings {
         .results()
         .mapToLong(found -> (long) Double.parseDouble(found.group(1)))
         .findFirst()
-        .orElse(0); // of what has not happened yet there is nothing to tell
+        .orElse(0); // A series is absent until its first event.
   }
 }

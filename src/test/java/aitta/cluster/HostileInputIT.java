@@ -23,8 +23,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * No input ends a node, or a connection other than its own: what no client should send, byte by
- * byte, beside a client that does its work all the while.
+ * Sends malformed and abusive raw HTTP while a well-behaved client keeps working. No input may
+ * crash the node or affect any other connection.
  */
 @AcceptanceTest
 @TestMethodOrder(OrderAnnotation.class)
@@ -35,7 +35,9 @@ class HostileInputIT {
   private static TestNode node;
   private static Bystander bystander;
 
-  /** Its body stops arriving; the node gives it up after 10 s, while the other tests run. */
+  /**
+   * A request whose body stops arriving. The node times it out after 10 s, while other tests run.
+   */
   private static RawHttpConnection stalled;
 
   @BeforeAll
@@ -62,27 +64,27 @@ class HostileInputIT {
   void nodeAndBystanderAreUnharmed() throws IOException {
     assertThat(node.isRunning()).as("the node runs").isTrue();
     assertThat(node.isReady()).as("the node is ready").isTrue();
-    Bystander beside = bystander;
-    int before = beside.rounds();
+    Bystander current = bystander;
+    int before = current.rounds();
     try {
-      await("the bystander goes on")
+      await("the well-behaved client to make progress")
           .atMost(Duration.ofSeconds(20))
           .pollInterval(Duration.ofMillis(50))
           .until(
               () -> {
-                beside.assertUntroubled();
-                return beside.rounds() > before;
+                current.assertUntroubled();
+                return current.rounds() > before;
               });
     } catch (AssertionError | ConditionTimeoutException e) {
-      beside.close();
-      bystander = new Bystander(node); // the tests to come are judged for themselves
+      current.close();
+      bystander = new Bystander(node); // Keep this failure from affecting later tests.
       throw e;
     }
   }
 
   @Test
-  void valueOverTheLimitIsRefusedReadablyWithItsLengthGiven() throws IOException {
-    // The client may be sending still when it is refused; each try is a race of its own.
+  void oversizedValueWithContentLengthGetsA413Response() throws IOException {
+    // The rejection races with the rest of the upload, so try several times.
     for (int tries = 0; tries < 10; tries++) {
       try (RawHttpConnection connection = node.connect()) {
         byte[] body = new byte[3 * MEBIBYTE];
@@ -112,14 +114,14 @@ class HostileInputIT {
               + "Expect: 100-continue\r\n"
               + "Content-Length: 2000000\r\n\r\n");
       Reply first = connection.read();
-      // A node may ask for the body first; it must not take all of it to refuse it.
+      // The node may send 100 Continue first, but must reject without waiting for the body.
       Reply last = first.status() == 100 ? connection.read() : first;
       last.expectProblem(413, "value-too-large");
     }
   }
 
   @Test
-  void valueOverTheLimitIsRefusedReadablyInChunks() throws IOException {
+  void oversizedChunkedValueGetsA413Response() throws IOException {
     for (int tries = 0; tries < 10; tries++) {
       try (RawHttpConnection connection = node.connect()) {
         StringBuilder request = new StringBuilder(3 * MEBIBYTE);
@@ -135,7 +137,7 @@ class HostileInputIT {
   }
 
   @Test
-  void valueOfJustTheLimitIsTakenEitherWay() throws IOException {
+  void valueOfExactlyTheSizeLimitIsAcceptedWithOrWithoutChunking() throws IOException {
     byte[] body = new byte[MEBIBYTE];
     new Random(1).nextBytes(body);
     String path = Paths.key("h", "just");
@@ -155,7 +157,7 @@ class HostileInputIT {
   }
 
   @Test
-  void requestsThatStopHalfWayAreForgotten() throws IOException {
+  void truncatedRequestsWriteNothing() throws IOException {
     String path = Paths.key("h", "half");
     for (String half :
         List.of(
@@ -180,7 +182,7 @@ class HostileInputIT {
   }
 
   @ParameterizedTest(
-      name = "{index}") // the input itself would put control characters into the report
+      name = "{index}") // The input itself would put control characters into the report.
   @ValueSource(
       strings = {
         "GET / HTTP/9.9\r\nHost: localhost\r\n\r\n",
@@ -203,7 +205,7 @@ class HostileInputIT {
         "\u0016\u0003\u0001\u0002\u0000\u0001\u0000\u0001\u00fc\u0003\u0003\r\n\r\n",
         "\u0000\u0000\u0000\u0000\u0000\u0000\r\n\r\n"
       })
-  void whatIsNotHttpIsRefusedOrCutOff(String rubbish) throws IOException {
+  void malformedHttpIsRejectedOrDisconnected(String rubbish) throws IOException {
     try (RawHttpConnection connection = node.connect()) {
       connection.send(rubbish);
       connection.finishSending();
@@ -211,7 +213,7 @@ class HostileInputIT {
       try {
         reply = connection.read();
       } catch (IOException e) {
-        return; // its own connection may end without a word
+        return; // The node may close this connection without a response.
       }
       assertThat(reply.status()).as("%s", reply).isBetween(400, 505);
       HostileRequests.expectProblem(reply);
@@ -220,7 +222,7 @@ class HostileInputIT {
   }
 
   @Test
-  void bodyLengthAndChunksAtOnceSmuggleNoSecondRequest() throws IOException {
+  void contentLengthWithChunkedEncodingCannotSmuggleARequest() throws IOException {
     String hidden = "DELETE /v1/buckets/h/keys/smuggled HTTP/1.1\r\nHost: localhost\r\n\r\n";
     node.client().put("/v1/buckets/h/keys/smuggled", "here").expect(204);
     try (RawHttpConnection connection = node.connect()) {
@@ -232,14 +234,15 @@ class HostileInputIT {
               + "0\r\n\r\n"
               + hidden);
       connection.finishSending();
-      // Refused, or the chunks hold and the connection ends (RFC 9112, 6.3): one answer at most.
+      // The node either rejects the request, or honours the chunks and then closes the connection
+      // (RFC 9112, section 6.3). It must not execute the hidden request.
       HostileRequests.readToEnd(connection);
     }
     node.client().get("/v1/buckets/h/keys/smuggled").expect(200);
   }
 
   @Test
-  void webPagesOfOthersNeitherWriteNorReadNorRemoveNodes() throws IOException {
+  void requestsWithAForeignHostOrOriginAreForbidden() throws IOException {
     String path = "/v1/buckets/h/keys/page";
     for (String line :
         List.of("Host: evil.example", "Host: localhost\r\nOrigin: http://evil.example")) {
@@ -282,13 +285,13 @@ class HostileInputIT {
   }
 
   @Test
-  void thousandsOfIdleConnectionsKeepNobodyOut() throws IOException {
+  void thousandsOfIdleConnectionsDoNotBlockNewClients() throws IOException {
     List<RawHttpConnection> idle = new ArrayList<>();
     try {
-      for (int i = 0; i < 4200; i++) { // more than a node takes
+      for (int i = 0; i < 4200; i++) { // This exceeds the node's connection limit.
         idle.add(node.connect());
         if (i % 2 == 0) {
-          idle.get(i).send("GET /health/li"); // half of them have begun to speak
+          idle.get(i).send("GET /health/li"); // Half of the connections have an incomplete request.
         }
       }
       assertThat(node.client().get("/health/ready").status()).isEqualTo(200);
@@ -303,11 +306,11 @@ class HostileInputIT {
   }
 
   @Test
-  void bodiesThatTrickleInKeepNobodyFromWriting() throws IOException {
+  void slowUploadsDoNotBlockOtherWrites() throws IOException {
     byte[] head = RawHttpConnection.request("PUT", Paths.key("h", "slow"), new byte[MEBIBYTE]);
     List<RawHttpConnection> slow = new ArrayList<>();
     try {
-      for (int i = 0; i < 200; i++) { // all together announce more than a node holds
+      for (int i = 0; i < 200; i++) { // The declared body sizes add up to more than a node buffers.
         slow.add(node.connect());
         slow.get(i).send(Arrays.copyOf(head, head.length - MEBIBYTE + 1));
       }
@@ -323,7 +326,7 @@ class HostileInputIT {
   }
 
   @Test
-  void clientsThatStopReadingHoldNobodyUp() throws IOException {
+  void clientsThatStopReadingDoNotBlockOtherClients() throws IOException {
     String path = Paths.key("h", "big");
     node.client().put(path + "?timeout=10s", new byte[MEBIBYTE]).expect(204);
     byte[] ask = RawHttpConnection.request("GET", path, null);
@@ -331,18 +334,18 @@ class HostileInputIT {
     for (int i = 0; i < 50; i++) {
       System.arraycopy(ask, 0, askOften, i * ask.length, ask.length);
     }
-    List<RawHttpConnection> deaf = new ArrayList<>();
+    List<RawHttpConnection> nonReading = new ArrayList<>();
     try {
       for (int i = 0; i < 10; i++) {
-        deaf.add(node.connect());
-        deaf.get(i).sendInBackground(askOften);
+        nonReading.add(node.connect());
+        nonReading.get(i).sendInBackground(askOften);
       }
       for (int i = 0; i < 20; i++) {
         byte[] read = node.client().get(path + "?timeout=10s").expect(200).body();
         assertThat(Arrays.equals(read, new byte[MEBIBYTE])).isTrue();
       }
     } finally {
-      for (RawHttpConnection connection : deaf) {
+      for (RawHttpConnection connection : nonReading) {
         connection.close();
       }
     }
@@ -350,7 +353,7 @@ class HostileInputIT {
 
   @Test
   @Order(Integer.MAX_VALUE)
-  void bodyThatStopsArrivingIsGivenUpWithAnAnswer() throws IOException {
+  void stalledUploadGetsA408Response() throws IOException {
     stalled.read().expectProblem(408, "request-timeout");
   }
 }

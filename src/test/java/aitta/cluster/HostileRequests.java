@@ -8,11 +8,11 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 
-/** What the tests of bad input have in common. */
+/** Helpers shared by the tests that send invalid requests. */
 final class HostileRequests {
   private HostileRequests() {}
 
-  /** Checks that an error, whichever, is told as a problem document. */
+  /** Asserts that the response is an error, of any type, with a complete problem document. */
   static void expectProblem(Reply reply) {
     assertThat(reply.status()).as("%s", reply).isGreaterThanOrEqualTo(400);
     assertThat(reply.header("Content-Type").orElse("none"))
@@ -25,7 +25,7 @@ final class HostileRequests {
     assertThat(problem.path("detail").asText()).as("%s", reply).isNotBlank();
   }
 
-  /** Every answer until the node closes the connection. */
+  /** Reads responses until the node closes the connection. */
   static List<Reply> readToEnd(RawHttpConnection connection) throws IOException {
     List<Reply> replies = new ArrayList<>();
     while (true) {

@@ -5,7 +5,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
-/** Programs that keep their jobs in Redis. Each job prints a line when it runs. */
+/** Job queue frameworks that store their jobs in Redis. Each job prints a line when it runs. */
 enum JobProgram {
   SIDEKIQ(5, "ruby jobs.rb", "sidekiq -c 5 -r jobs.rb"),
   CELERY(
@@ -39,22 +39,27 @@ enum JobProgram {
     }
   }
 
-  /** Most jobs that are lost with the connections of a worker: those that were just taken. */
+  /**
+   * Returns how many jobs a worker may lose when its connections break: the jobs it had just
+   * fetched.
+   */
   int mostLost() {
     return fetching;
   }
 
-  /** Whether a worker that has lost its connection takes no more jobs afterwards. */
+  /**
+   * Returns whether a worker needs a restart to fetch jobs again after it has lost its connection.
+   */
   boolean isToBeRestarted() {
-    return this == CELERY; // celery/celery#8030
+    return this == CELERY; // See the Celery bug celery/celery#8030.
   }
 
-  /** Command that sends {@link #JOBS} jobs, some of them for later. */
+  /** Returns the command that enqueues {@link #JOBS} jobs, some of them with a delay. */
   List<String> sender() {
     return command(sender + " " + JOBS);
   }
 
-  /** Command that runs jobs until it is ended. */
+  /** Returns the command for a worker that runs jobs until it is stopped. */
   List<String> worker() {
     return command(worker);
   }

@@ -11,8 +11,9 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Producers of jobs at some nodes, and workers that wait for them at these and at one that is going
- * to die. Each worker moves its jobs to a list of its own, as those have to that may lose none.
+ * A job queue on a Redis list. Producers connect to the surviving nodes; workers block on those
+ * nodes and on one that will be killed. Each worker moves its jobs to its own list with BLMOVE (the
+ * reliable queue pattern), so no job may be lost.
  */
 final class JobWorkload {
   private static final int PRODUCERS = 2;
@@ -23,7 +24,8 @@ final class JobWorkload {
   private final List<TestNode> living;
   private final TestNode dying;
   private final Set<String> acknowledged = ConcurrentHashMap.newKeySet();
-  private final Map<TestNode, AtomicLong> doneNanos = new ConcurrentHashMap<>(); // last job
+  // When a worker on each node last received a job.
+  private final Map<TestNode, AtomicLong> doneNanos = new ConcurrentHashMap<>();
   private final AtomicLong longestNanos = new AtomicLong();
   private final AtomicBoolean over = new AtomicBoolean();
 
@@ -64,7 +66,8 @@ final class JobWorkload {
     try (RespClient client = node.redis()) {
       while (true) {
         String job = client.ask("BLMOVE", fresh, own(number), "LEFT", "RIGHT", "0");
-        if (job.equals("end") || job.equals('"' + END + '"')) { // of its node, or of all
+        // The connection closed, or finish() was called.
+        if (job.equals("end") || job.equals('"' + END + '"')) {
           return count;
         }
         assertThat(job).startsWith("\"");
@@ -90,14 +93,14 @@ final class JobWorkload {
     return acknowledged.size();
   }
 
-  /** Longest time in ms in which the workers of a node that lives had no job. */
+  /** Returns the longest time, in ms, for which the workers on a surviving node received no job. */
   long longestMillis() {
     return longestNanos.get() / 1_000_000;
   }
 
   /**
-   * Ends all, and expects that each job that was acknowledged was given to one worker, or is still
-   * there.
+   * Stops the workload and asserts that each acknowledged job went to exactly one worker or is
+   * still queued.
    */
   void finish(Work.Running<Integer> running) {
     over.set(true);
@@ -107,7 +110,8 @@ final class JobWorkload {
         client.ask("RPUSH", fresh, END);
       }
       running.join();
-      StringBuilder given = new StringBuilder(client.ask("LRANGE", fresh, "0", "-1")); // too late
+      // Start with the jobs that no worker took.
+      StringBuilder given = new StringBuilder(client.ask("LRANGE", fresh, "0", "-1"));
       for (int i = 0; i < workers; i++) {
         given.append(client.ask("LRANGE", own(i), "0", "-1"));
       }

@@ -16,7 +16,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** Large values from several clients at once: they crowd out neither heartbeats nor each other. */
+/**
+ * Checks that large values from concurrent clients starve neither heartbeats nor other requests.
+ */
 @AcceptanceTest
 @ExtendWith(SharedCluster.class)
 class LargeValueIT {
@@ -24,7 +26,7 @@ class LargeValueIT {
   private static final int CLIENTS = 6;
 
   @Test
-  void valuesOfTheDefaultLimitKeepMembersReachable(TestCluster cluster) {
+  void membersStayReachableWhileMaximumSizeValuesAreWritten(TestCluster cluster) {
     writeAndReadBack(cluster, CLIENTS, MEBIBYTE, 5);
     cluster
         .client(0)
@@ -33,11 +35,11 @@ class LargeValueIT {
   }
 
   @Test
-  void aThousandReadsOfManyLargeSiblingsEndNoNode(TestCluster cluster) throws IOException {
+  void thousandConcurrentReadsOfLargeSiblingsCrashNoNode(TestCluster cluster) throws IOException {
     String path = Paths.key("large", "siblings");
-    for (int i = 0; i < 2; i++) { // as much as these nodes let a key have
+    for (int i = 0; i < 2; i++) { // Two values reach the 2 MiB limit for the siblings of one key.
       byte[] value = new byte[MEBIBYTE];
-      unlessOverloaded(
+      retryWhileOverloaded(
               () -> cluster.client(0).put(path + "?timeout=60s", value, "Aitta-Context", "none"))
           .expect(204);
     }
@@ -69,7 +71,7 @@ class LargeValueIT {
 
   @Test
   @Tag("endurance")
-  void valuesOf16MebibytesKeepMembersReachable() {
+  void membersStayReachableWhile16MebibyteValuesAreWritten() {
     TestCluster large =
         TestCluster.of("large-16", 3)
             .heap("768m")
@@ -79,7 +81,8 @@ class LargeValueIT {
                 "aitta.journal { segment-size = 72MiB, max-size = 512MiB }");
     try (TestCluster cluster = large.start()) {
       writeAndReadBack(
-          cluster, 1, 16 * MEBIBYTE, 6); // as much at once as a node lets wait for its disk
+          // One client is enough to fill a node's buffer for pending disk writes.
+          cluster, 1, 16 * MEBIBYTE, 6);
       Reply over = cluster.client(0).put(Paths.key("large", "over"), new byte[17 * MEBIBYTE]);
       over.expectProblem(413, "value-too-large");
       assertThat(over.json().path("limit").asInt()).isEqualTo(16 * MEBIBYTE);
@@ -121,7 +124,7 @@ class LargeValueIT {
       random.nextBytes(value);
       String path = Paths.key("large", client + "-" + i) + "?timeout=60s";
       TestClient node = cluster.client((client + i) % 3);
-      unlessOverloaded(() -> node.put(path, value)).expect(204);
+      retryWhileOverloaded(() -> node.put(path, value)).expect(204);
     }
     return each;
   }
@@ -132,15 +135,17 @@ class LargeValueIT {
       random.nextBytes(expected);
       String path = Paths.key("large", client + "-" + i) + "?timeout=60s";
       TestClient node = cluster.client((client + i + 1) % 3);
-      Reply read = unlessOverloaded(() -> node.get(path));
+      Reply read = retryWhileOverloaded(() -> node.get(path));
       assertThat(read.status()).isEqualTo(200);
       assertThat(Arrays.equals(read.body(), expected)).as("the bytes of %s", path).isTrue();
     }
     return each;
   }
 
-  /** A node may shed load: 429, nothing was done. Then the same again, until it takes it. */
-  private static Reply unlessOverloaded(Callable<Reply> request) {
+  /**
+   * Repeats the request while the node sheds load. A 429 guarantees that the request had no effect.
+   */
+  private static Reply retryWhileOverloaded(Callable<Reply> request) {
     return await("a node that is not overloaded")
         .atMost(Duration.ofMinutes(2))
         .pollDelay(Duration.ZERO)

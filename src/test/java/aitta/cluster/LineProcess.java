@@ -12,7 +12,7 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 
-/** A program that tells line by line what it has done, and ends once its input does. */
+/** A child process that reports its progress as lines of output and exits when its input closes. */
 final class LineProcess implements AutoCloseable {
   private final Process process;
   private final Writer input;
@@ -20,7 +20,9 @@ final class LineProcess implements AutoCloseable {
   private final Queue<String> lines = new ConcurrentLinkedQueue<>();
 
   /**
-   * @param env variables of its environment, beside those of this process
+   * Starts the process.
+   *
+   * @param env environment variables to add to those of the test JVM
    */
   LineProcess(Map<String, String> env, List<String> command) throws IOException {
     ProcessBuilder builder = new ProcessBuilder(command);
@@ -39,7 +41,7 @@ final class LineProcess implements AutoCloseable {
     input.flush();
   }
 
-  /** What it has printed so far that begins so. */
+  /** Returns the lines printed so far that begin with {@code start}. */
   List<String> lines(String start) {
     return lines.stream().filter(text -> text.startsWith(start)).toList();
   }
@@ -48,7 +50,9 @@ final class LineProcess implements AutoCloseable {
     return process.isAlive();
   }
 
-  /** Ends its input, and returns the last line once it has ended, too. */
+  /**
+   * Closes the process's input, waits for a successful exit, and returns the last line of output.
+   */
   String end() throws Exception {
     input.close();
     assertThat(process.waitFor(1, TimeUnit.MINUTES)).as("%s ends", reading.getName()).isTrue();
@@ -60,6 +64,7 @@ final class LineProcess implements AutoCloseable {
 
   @Override
   public void close() {
-    process.toHandle().destroy(); // leaves its output open, which is still being read
+    // Unlike Process.destroy(), this leaves the output open for the reader thread.
+    process.toHandle().destroy();
   }
 }

@@ -29,15 +29,18 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Listings, and what stands on them, by client and command line, against true nodes. */
+/**
+ * Tests listings, export, import and bulk deletion through the Java client and the command line,
+ * against real nodes.
+ */
 @AcceptanceTest
 @ExtendWith(SharedCluster.class)
 class ListVerbsIT {
   private static final int KEYS = 2500;
-  private static final Duration PATIENCE = Duration.ofSeconds(30);
+  private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
-  /** A listing is the word of one owner, whichever is asked. */
-  private static final WriteOptions TO_ALL = WriteOptions.DEFAULT.w("all").timeout(PATIENCE);
+  /** A listing reads each range from any one owner, so the tests write to all owners. */
+  private static final WriteOptions TO_ALL = WriteOptions.DEFAULT.w("all").timeout(TIMEOUT);
 
   @TempDir Path folder;
   private final TestClient http;
@@ -67,7 +70,7 @@ class ListVerbsIT {
       puts.add(BatchOperation.put(Key.of(bucket, "k%04d".formatted(i)), Value.text("value " + i)));
     }
     for (int i = 0; i < KEYS; i += 500) {
-      client.batch(puts.subList(i, i + 500), BatchOptions.DEFAULT.w("all").timeout(PATIENCE));
+      client.batch(puts.subList(i, i + 500), BatchOptions.DEFAULT.w("all").timeout(TIMEOUT));
     }
     client.put(new Key(bucket, new byte[] {0, '/', (byte) 0xff}), Value.text("odd"), TO_ALL);
     client.put(Key.of(bucket, ".."), new Value(new byte[0], "text/x-none", "gzip"), TO_ALL);
@@ -125,7 +128,8 @@ class ListVerbsIT {
 
     ExplainReport report = client.explain(Key.of(bucket, "two"));
     assertThat(report.replicas())
-        .filteredOn(replica -> replica.role().equals("owner")) // a hint may be kept for a moment
+        // A fallback node may briefly hold a hint.
+        .filteredOn(replica -> replica.role().equals("owner"))
         .hasSize(3)
         .allMatch(ExplainReport.Replica::answered);
     assertThat(run("explain BUCKET two")).isZero();
@@ -146,7 +150,7 @@ class ListVerbsIT {
     assertThat(run("bucket delete-keys BUCKET --prefix k --wait 60s")).isZero();
     assertThat(aitta.err()).contains("delete: 2500 keys").contains("done");
     awaitListed(bucket, 4);
-    await("the deletes to be with whichever owner is asked")
+    await("the deletes to show in a listing")
         .untilAsserted(
             () -> {
               assertThat(run("list BUCKET --after brief -o raw")).isZero();
@@ -160,7 +164,7 @@ class ListVerbsIT {
   }
 
   @Test
-  void bucketsGoOutAndInAsLinesAndAsArchives() throws IOException {
+  void bucketsAreExportedAndImportedAsNdjsonAndTar() throws IOException {
     fill();
     for (String ending : List.of("ndjson", "tar")) {
       Path file = folder.resolve("bucket." + ending);
@@ -193,7 +197,7 @@ class ListVerbsIT {
 
   /** Only an empty bucket can become strong, so this is how a bucket with keys is converted. */
   @Test
-  void anEventualBucketComesOverIntoAStrongOneByExportAndImport() throws IOException {
+  void eventualBucketIsMigratedToAStrongOneByExportAndImport() throws IOException {
     String strong = bucket + "-strong";
     String all = "w=all&timeout=30s";
     http.putJson(Paths.bucket(bucket), "{\"conflicts\":\"latest\"}").expect(200);
@@ -250,7 +254,7 @@ class ListVerbsIT {
     assertThat(Files.readAllLines(again)).hasSize(4).isEqualTo(Files.readAllLines(file));
   }
 
-  /** Lines of an export; of a time just the name stays, as an import writes anew. */
+  /** Returns the lines of an export with timestamps blanked, because an import assigns new ones. */
   private static List<String> withoutTimes(Path file) throws IOException {
     return Files.readAllLines(file).stream()
         .map(line -> line.replaceAll("\\d{4}-\\d\\d-\\d\\dT[\\d:.]+Z", ""))

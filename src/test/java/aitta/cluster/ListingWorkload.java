@@ -21,32 +21,34 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 
 /**
- * Clients that list a bucket page by page and as a stream, and export it, again and again while
- * ranges move. Nobody writes to it. Each time every key comes once, in order; or there is an error,
- * from which the next try goes on.
+ * Clients that repeatedly list a read-only bucket (in pages and as a stream) and export it while
+ * ranges move. Each attempt must either return every key once and in order, or fail with an error
+ * that can be retried.
  */
 final class ListingWorkload {
   private static final int PAGE = 70;
 
-  /** For one question, through whichever nodes; longer is no passing trouble. */
-  private static final Duration PATIENCE = RingChecks.LIMIT;
+  /** How long one request is retried, across nodes, before the failure counts as permanent. */
+  private static final Duration RETRY_TIMEOUT = RingChecks.LIMIT;
 
-  /** What listings cost is not to be the load under which the cluster is tested. */
+  /** The pause between listings, which keeps them from dominating the load on the cluster. */
   private static final Duration PAUSE = Duration.ofMillis(100);
 
-  private static final List<Integer> MAY_BE_GONE_ON_WITH = List.of(1, 6);
+  private static final List<Integer> RESUMABLE_EXIT_CODES = List.of(1, 6);
 
   private final String bucket;
   private final Map<String, String> values;
   private final Supplier<List<TestNode>> serving;
   private final Path folder;
-  private final AtomicBoolean over = new AtomicBoolean();
+  private final AtomicBoolean stopped = new AtomicBoolean();
   private final AtomicInteger retried = new AtomicInteger();
 
   /**
-   * @param values of all keys of the bucket; names need no encoding
-   * @param serving nodes that clients know of, whenever asked
-   * @param folder for what is exported
+   * Creates a workload that lists {@code bucket}.
+   *
+   * @param values the value of every key in the bucket; the keys must not need percent-encoding
+   * @param serving supplies the nodes that clients may currently use
+   * @param folder where the export files are written
    */
   ListingWorkload(
       String bucket, Map<String, String> values, Supplier<List<TestNode>> serving, Path folder) {
@@ -63,7 +65,7 @@ final class ListingWorkload {
         worker -> {
           Random own = new Random(seeds[worker]);
           int done = 0;
-          while (!over.get()) {
+          while (!stopped.get()) {
             switch (worker) {
               case 0 -> pages(own);
               case 1 -> stream(own);
@@ -76,9 +78,9 @@ final class ListingWorkload {
         });
   }
 
-  /** Each of them has been done at least once. */
+  /** Stops the clients and asserts that each kind of listing has completed at least once. */
   void finish(Work.Running<Integer> running) {
-    over.set(true);
+    stopped.set(true);
     List<Integer> done = running.join();
     System.out.printf(
         "listings: %d by pages, %d streams, %d exports, %s tried again%n",
@@ -108,11 +110,11 @@ final class ListingWorkload {
     expectAll("a stream", reply.text().lines().map(line -> json(line, "key")).toList());
   }
 
-  /** One whose connection is cut before its end has not been given. */
+  /** Retries the request until it succeeds. A truncated response counts as a failed attempt. */
   private Reply answer(Random random, String query, String accept) {
     List<String> refusals = new ArrayList<>();
     long start = System.nanoTime();
-    while (System.nanoTime() - start < PATIENCE.toNanos()) {
+    while (System.nanoTime() - start < RETRY_TIMEOUT.toNanos()) {
       try {
         String path = Paths.bucket(bucket) + query;
         Reply reply = any(random).client().get(path, "Accept", accept);
@@ -134,13 +136,13 @@ final class ListingWorkload {
     Path file = folder.resolve("export-" + number + ".ndjson");
     int code = 1;
     long start = System.nanoTime();
-    while (code != 0 && System.nanoTime() - start < PATIENCE.toNanos()) {
+    while (code != 0 && System.nanoTime() - start < RETRY_TIMEOUT.toNanos()) {
       String[] urls = serving.get().stream().map(TestNode::url).toArray(String[]::new);
       CommandLineRun aitta = new CommandLineRun(urls);
       code = aitta.run("export", bucket, file.toString(), "--deadline", "30s");
       if (code != 0) {
         retried.incrementAndGet();
-        assertThat(code).as(aitta.err()).isIn(MAY_BE_GONE_ON_WITH);
+        assertThat(code).as(aitta.err()).isIn(RESUMABLE_EXIT_CODES);
         assertThat(aitta.err()).contains("aitta: ");
       }
     }

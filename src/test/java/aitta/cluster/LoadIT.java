@@ -15,14 +15,17 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The load command against real nodes: all that it reads is right, and it finds what it costs. */
+/**
+ * Runs {@code aitta load} against real nodes, and checks that it reads correct values and measures
+ * the servers' CPU time.
+ */
 @AcceptanceTest
 @ExtendWith(SharedCluster.class)
 class LoadIT {
   @TempDir Path folder;
 
   @Test
-  void mixedLoadIsAnsweredRightAndItsCostIsFound(TestCluster cluster) throws Exception {
+  void mixedLoadReadsCorrectValuesAndReportsServerCpuTime(TestCluster cluster) throws Exception {
     String urls =
         cluster.nodes().stream()
             .map(node -> node.client().base().toString())
@@ -57,7 +60,7 @@ class LoadIT {
   }
 
   @Test
-  void flagsSayWhatIsAskedAndHowOften(TestCluster cluster) throws Exception {
+  void flagsControlTheWorkloadAndTheNumberOfOperations(TestCluster cluster) throws Exception {
     String[] urls = cluster.nodes().stream().map(TestNode::url).toArray(String[]::new);
     CommandLineRun aitta = new CommandLineRun(urls);
     String bucket = Paths.fresh("load");
@@ -74,7 +77,7 @@ class LoadIT {
   }
 
   @Test
-  void portsForClientsOfRedisTakeTheSameLoad(TestCluster cluster) {
+  void loadRunsOverTheRedisProtocol(TestCluster cluster) {
     String[] urls = cluster.nodes().stream().map(TestNode::redisUrl).toArray(String[]::new);
     CommandLineRun aitta = new CommandLineRun(urls);
     String line =

@@ -16,14 +16,14 @@ import org.springframework.data.redis.connection.lettuce.LettuceConnectionFactor
 import org.springframework.integration.redis.util.RedisLockRegistry;
 
 /**
- * Process that counts in a file until its input ends, under a lock that others want, too. Who waits
- * for it is woken by a channel.
+ * A process that increments a counter in a file until its input closes. It competes with other
+ * processes for a Redis lock, whose waiters are woken through pub/sub.
  */
 final class LockedCounter {
-  /** Time after which a lock is free whose holder has not been heard of. */
+  /** The lock expires after this time unless its holder renews it. */
   private static final long LEASE_MILLIS = 10_000;
 
-  /** Libraries that have such locks. */
+  /** The client libraries that provide the distributed lock. */
   enum Library {
     SPRING {
       @Override
@@ -53,7 +53,9 @@ final class LockedCounter {
   private LockedCounter() {}
 
   /**
-   * @param folder for the file; its name is that of the lock
+   * Starts a counting process.
+   *
+   * @param folder holds the counter file; the folder's name is also the name of the lock
    */
   static LineProcess start(Library library, String host, int port, Path folder) throws IOException {
     List<String> command = new ArrayList<>();
@@ -66,8 +68,8 @@ final class LockedCounter {
   }
 
   /**
-   * Returns for each time that such a process has counted the ms from the moment when the lock was
-   * free until it had it; 0 if it did not wait.
+   * Returns the wake-up delay for each increment: the ms from the release of the lock until this
+   * process acquired it, or 0 if the process did not have to wait.
    */
   static List<Long> waits(LineProcess process) {
     return process.lines(FREE).stream()
@@ -101,8 +103,8 @@ final class LockedCounter {
   }
 
   /**
-   * Gives the lock back. Redisson counts how often its holder has taken it, what it has repeated by
-   * itself included, and keeps it when that fails.
+   * Releases the lock. Redisson's lock is reentrant, counts the library's own retries as
+   * acquisitions, and stays held if an unlock fails, so it is unlocked until it is really free.
    */
   private static void release(Lock lock) {
     if (lock instanceof RLock counted) {
@@ -120,7 +122,7 @@ final class LockedCounter {
     }
   }
 
-  /** Returns whether something was done, and not in vain as a node has ended. */
+  /** Runs the action and returns false if it failed, for example because a node was killed. */
   private static boolean tryTo(Runnable something) {
     try {
       something.run();
@@ -131,9 +133,12 @@ final class LockedCounter {
     }
   }
 
-  /** Counts, and returns how long the lock was free before, if somebody waited for it. */
+  /**
+   * Increments the counter. Returns how long the lock was free while this process waited, in ms.
+   */
   private static long count(Path folder, long wantedMillis) throws IOException {
-    Path inside = Files.createFile(folder.resolve("inside")); // fails if there is another one
+    // This fails if another process is in the critical section.
+    Path inside = Files.createFile(folder.resolve("inside"));
     Path count = folder.resolve("count");
     Path left = folder.resolve("left");
     long leftMillis = Files.exists(left) ? Long.parseLong(Files.readString(left)) : 0;

@@ -15,8 +15,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Several changes of the members at once, while clients read and write: whatever comes in between,
- * the ring ends where its members put it, with enough of them, and nothing is missed.
+ * Runs overlapping membership changes while clients read and write. Despite crashes and partitions,
+ * the ring must settle on the remaining members, keep enough of them, and lose no write.
  */
 @AcceptanceTest
 class ManyChangesIT {
@@ -26,7 +26,7 @@ class ManyChangesIT {
   @Test
   @Tag("endurance")
   @Tag("external")
-  void changesThatMeetEndInTheRingOfTheMembersThatAreLeft() {
+  void overlappingMembershipChangesConvergeOnTheRemainingMembers() {
     Random random = Seeds.random("many changes");
     try (TestCluster cluster = TestCluster.of("many-changes", 4).in(TestNetwork.open(7))) {
       cluster.with("AITTA_REPAIR_INTERVAL", "5s").start();
@@ -40,7 +40,7 @@ class ManyChangesIT {
           twoJoinDuringALeaveAndOneIsKilled(cluster, steady, first);
           steady.finish(running);
         }
-        leavesOnBothSidesOfAPartitionThatFallsIntoAHandOver(cluster, other(cluster, first));
+        leaveOnBothSidesOfAPartitionDuringHandoff(cluster, other(cluster, first));
         sets.finish(adding);
       }
       oneOfThreeLeaversIsHeldBackUntilAnotherNodeComes(cluster, other(cluster, first));
@@ -48,7 +48,7 @@ class ManyChangesIT {
     }
   }
 
-  /** The node that goes: together they would be one too many. */
+  /** Asks two nodes to leave at once, although only one may, and returns the node that leaves. */
   private static TestNode twoAreAskedToLeaveAtOnce(TestCluster cluster) {
     CompletableFuture<Integer> one =
         CompletableFuture.supplyAsync(() -> leave(cluster.node(2), "n1"));
@@ -89,9 +89,9 @@ class ManyChangesIT {
     expectLeft(leaver);
   }
 
-  /** Waits until ranges are on their way to a node. */
+  /** Waits until the ring lists the given node as an owner or pending owner of some range. */
   private static void awaitMoving(TestNode observer, String to) {
-    await("ranges to be on their way to " + to)
+    await("ranges to start moving to " + to)
         .atMost(RingChecks.LIMIT)
         .pollInterval(Duration.ofMillis(20))
         .until(
@@ -112,10 +112,11 @@ class ManyChangesIT {
   }
 
   /**
-   * One is leaving, the side of n3 lets n3 go, and the side of n4 lets n4 go. With all three two
-   * nodes would be left: so one of them waits until another has come.
+   * Partitions the cluster while one node is leaving, and asks n3 and n4 to leave from opposite
+   * sides. If all three left, only two nodes would remain, so one must wait until another node
+   * joins.
    */
-  private static void leavesOnBothSidesOfAPartitionThatFallsIntoAHandOver(
+  private static void leaveOnBothSidesOfAPartitionDuringHandoff(
       TestCluster cluster, TestNode leaver) {
     TestNode third = cluster.node(2);
     TestNode fourth = cluster.node(3);
@@ -127,7 +128,7 @@ class ManyChangesIT {
     assertThat(leave(third, "n3")).isEqualTo(202);
     assertThat(leave(fourth, "n4")).isEqualTo(202);
     cluster.network().heal();
-    await("every range to be with three nodes")
+    await("three nodes to own all ranges")
         .atMost(RingChecks.LIMIT)
         .pollInterval(Duration.ofMillis(250))
         .until(() -> owners(fifth).size() == 3);
@@ -161,7 +162,7 @@ class ManyChangesIT {
 
   private static TestNode awaitOneLeft(TestNode observer, List<TestNode> leavers) {
     List<TestNode> left = new ArrayList<>(leavers);
-    await("one of " + leavers + " to be left")
+    await("one of " + leavers + " to remain a member")
         .atMost(RingChecks.LIMIT)
         .pollInterval(Duration.ofMillis(250))
         .until(

@@ -14,25 +14,25 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** What true nodes tell of themselves. */
+/** Checks the Prometheus metrics and request ids of real nodes. */
 @ExtendWith(SharedCluster.class)
 class MetricsIT {
   private static final Pattern NAME = Pattern.compile("(?m)^# TYPE (aitta_[a-z0-9_]+) ");
   private static final Pattern ROW = Pattern.compile("(?m)^\\| `(aitta_[a-z0-9_]+)` \\|");
 
   @Test
-  void nodesTellWhatTheTableSays(TestCluster cluster) throws IOException {
+  void nodesExportEveryDocumentedMetric(TestCluster cluster) throws IOException {
     TestClient client = cluster.client(0);
     String path = Paths.key("metrics", Paths.fresh("key"));
     client.put(path, "value").expect(204);
     client.get(path).expect(200);
     Reply answer = client.get("/metrics").expect(200);
     assertThat(answer.need("Content-Type")).startsWith("text/plain");
-    Set<String> told = names(NAME, answer.text());
-    Set<String> explained = names(ROW, Files.readString(Path.of("src/site/markdown/metrics.md")));
-    explained.removeAll(told);
-    // Of what has not happened yet there is nothing to tell.
-    assertThat(explained).isSubsetOf("aitta_hint_held", "aitta_hint_delivered_total");
+    Set<String> exported = names(NAME, answer.text());
+    Set<String> documented = names(ROW, Files.readString(Path.of("src/site/markdown/metrics.md")));
+    documented.removeAll(exported);
+    // These series are absent until the node has stored a hint.
+    assertThat(documented).isSubsetOf("aitta_hint_held", "aitta_hint_delivered_total");
     assertThat(number(answer.text(), "aitta_node_ready")).isEqualTo(1);
     assertThat(number(answer.text(), "aitta_journal_fsync_seconds_count")).isPositive();
     String up = "aitta_membership_nodes\\{status=\"up\"\\}";
@@ -59,7 +59,7 @@ class MetricsIT {
   }
 
   @Test
-  void idOfARequestComesBackFromAnyNode(TestCluster cluster) {
+  void everyNodeEchoesTheRequestId(TestCluster cluster) {
     for (TestNode node : cluster.nodes()) {
       Reply answer =
           node.client().get(Paths.key("metrics", "none"), "X-Request-Id", "from-the-client");

@@ -11,8 +11,8 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /**
- * A node whose data directory is an older copy of itself: it must neither show what was there then
- * nor give new writes the names of those that it has forgotten.
+ * Restarts a node from an older copy of its data directory. The node must neither serve stale data
+ * nor reuse the dots (version ids) of writes that it has forgotten.
  */
 @AcceptanceTest
 class OldReplicaIT {
@@ -38,18 +38,20 @@ class OldReplicaIT {
     faults.cluster().awaitAllUp();
     behind.pause();
     TestCluster.awaitUnreachable(node, List.of(behind));
-    writeAll(node, "third"); // two have it: the one that forgets it, and the one that is gone then
+    // Only the node that will be restored and the node that will be killed have this write.
+    writeAll(node, "third");
     node.kill();
     copy.replaceOriginal();
     node.startAndAwaitReady();
-    await(other.id() + " to tell that it has seen later states")
+    await(other.id() + " to report that it has seen a later state")
         .atMost(TestCluster.HEAL_LIMIT)
         .until(() -> node.logSinceStart().contains("has seen a later state"));
     other.kill();
     behind.resume();
-    assertThat(readAll(node)).as("reads without an owner that knows").isZero(); // 503 all of them
+    // Every read gets a 503.
+    assertThat(readAll(node)).as("successful reads while no up-to-date owner is running").isZero();
     other.startAndAwaitReady();
-    readAll(node); // right, or 503
+    readAll(node); // Each read must be correct or get a 503.
     writeAll(node, "fourth");
 
     faults.cluster().awaitAllUp();
@@ -73,7 +75,7 @@ class OldReplicaIT {
   private void writeAll(TestNode node, String value) {
     for (RegisterLedger ledger : ledgers) {
       int number = ledger.write(value);
-      // It has just started, and says 503 until it has found its peers; then it takes writes.
+      // A node that has just started responds with 503 until it has found its peers.
       await("a write through " + node.id())
           .atMost(Duration.ofSeconds(30))
           .until(() -> isWritten(node, ledger, value));
@@ -82,17 +84,18 @@ class OldReplicaIT {
   }
 
   /**
-   * How many of the reads had an answer that tells; each of these is right. There may be no answer
-   * at all: clusters that formed apart become one, for which a node begins anew.
+   * Reads every key, validates the results, and returns how many reads succeeded. A read may get no
+   * response at all, because a node restarts its actor system when two separately formed clusters
+   * merge.
    */
   private int readAll(TestNode node) {
-    int told = 0;
+    int succeeded = 0;
     for (RegisterLedger ledger : ledgers) {
       int before = ledger.lastAcknowledged();
       Reply reply = tried(node, "GET", ledger, null);
       if (reply != null && reply.status() != 503) {
         assertThat(reply.status()).as("%s", reply).isIn(200, 300, 404);
-        told++;
+        succeeded++;
         List<String> seen =
             reply.status() == 404
                 ? List.of()
@@ -100,7 +103,7 @@ class OldReplicaIT {
         assertThat(ledger.violations(before, seen)).as("%s", reply).isEmpty();
       }
     }
-    return told;
+    return succeeded;
   }
 
   private static boolean isWritten(TestNode node, RegisterLedger ledger, String value) {
@@ -108,7 +111,7 @@ class OldReplicaIT {
     return reply != null && reply.status() == 204;
   }
 
-  /** The answer to a strict request, or null. */
+  /** Sends a request with a strict quorum. Returns null if the node does not respond. */
   private static Reply tried(TestNode node, String method, RegisterLedger ledger, String value) {
     byte[] body = value == null ? null : value.getBytes(StandardCharsets.UTF_8);
     try {

@@ -17,15 +17,16 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * A network that falls apart: both sides go on, what both sides wrote is kept, and when it is whole
- * again the nodes are one cluster without a restart and without a human. Dynamo, section 4.6.
+ * Partitions the network. Both sides must keep serving, the writes of both sides must be kept, and
+ * after the partition heals the nodes must form one cluster without a restart or an operator.
+ * Dynamo, section 4.6.
  */
 @AcceptanceTest
 @Tag("external")
 class PartitionIT {
   private static final int KEYS = 30;
 
-  /** "A node with data becomes ready without its peers or seeds: within 30 s it serves". */
+  /** A node that has data must serve requests within this time, even without its peers or seeds. */
   private static final Duration ALONE_LIMIT = Duration.ofSeconds(30);
 
   private final String bucket = Paths.fresh("partition");
@@ -49,7 +50,8 @@ class PartitionIT {
     List<TestNode> few = cluster.nodes().subList(0, 2);
     List<TestNode> many = cluster.nodes().subList(2, 4);
     cluster.network().cut(Set.of(0, 1), Set.of(2, 3));
-    // Nobody has been found unreachable yet: owners that do not answer are replaced meanwhile.
+    // No node is marked unreachable yet, so coordinators must switch to fallback nodes when owners
+    // do not respond.
     writeAll(few, "at-once-", 5, "few");
     writeAll(many, "at-once-", 5, "many");
     few.forEach(observer -> TestCluster.awaitUnreachable(observer, many));
@@ -67,7 +69,7 @@ class PartitionIT {
 
   @Test
   @FaultyCluster(nodes = 4, separate = true)
-  void nodeThatIsCutOffServesAloneAndMeetsTheOthersAgain(Faults faults) {
+  void isolatedNodeKeepsServingAndRejoinsAfterThePartition(Faults faults) {
     begin(faults);
     TestNode alone = cluster.node(3);
     List<TestNode> others = cluster.nodes().subList(0, 3);
@@ -82,12 +84,13 @@ class PartitionIT {
     Reply refused = alone.client().put(path("refused-", 0), "few");
     refused.expectProblem(503, "quorum-not-met");
     assertThat(refused.json().path("required").asInt()).isEqualTo(2);
-    // What it keeps itself may still be on its way to the disk.
+    // The node's own copy may not have reached the disk yet.
     assertThat(refused.json().path("received").asInt(-1)).isIn(0, 1);
     alone.client().get(path("refused-", 0)).expectProblem(503, "quorum-not-met");
     writeAll(others, "split-", KEYS, "many");
 
-    // Over the old ones nothing would come for about as long again as it was cut off.
+    // Because of TCP's retransmission backoff, the old connections would stay silent for about as
+    // long as the partition lasted.
     await("new connections to be tried").atMost(ALONE_LIMIT).until(() -> isConnecting(alone));
     cluster.network().heal();
     expectHealedWithoutRestart();
@@ -130,7 +133,7 @@ class PartitionIT {
         .allMatch(reply -> reply.status() == 204);
   }
 
-  /** Whether a connection of the node waits for the other end to take it. */
+  /** Returns whether the node has an outgoing TCP connection that is still being established. */
   private static boolean isConnecting(TestNode node) throws IOException {
     for (String family : List.of("tcp", "tcp6")) {
       Path sockets = Path.of("/proc", Long.toString(node.pid()), "net", family);
@@ -146,19 +149,19 @@ class PartitionIT {
   @Test
   @Tag("endurance")
   @FaultyCluster(nodes = 4, separate = true)
-  void linkThatIsOpenOneWayAloneCostsNothingThatWasAcknowledged(Faults faults) {
+  void oneWayPartitionLosesNoAcknowledgedWrite(Faults faults) {
     begin(faults);
     RegisterWorkload registers = new RegisterWorkload(cluster, bucket, 3, false);
     try (Work.Running<Integer> running = registers.start(faults.random())) {
       cluster.network().cutOneWay(0, 1);
-      await("one of them to miss the other")
+      await("a node to be marked unreachable")
           .atMost(Duration.ofSeconds(30))
           .until(
               () ->
                   TestCluster.statuses(cluster.node(0)).containsValue("unreachable")
                       || running.isDone());
       int before = registers.acknowledged();
-      await("writes to go on")
+      await("writes to continue")
           .atMost(Duration.ofSeconds(30))
           .until(() -> registers.acknowledged() > before + KEYS || running.isDone());
       cluster.network().heal();
@@ -171,7 +174,7 @@ class PartitionIT {
   @Test
   @Tag("endurance")
   @FaultyCluster(nodes = 4, separate = true)
-  void linksThatComeAndGoCostNothingThatWasAcknowledged(Faults faults) {
+  void flappingLinksLoseNoAcknowledgedWrite(Faults faults) {
     begin(faults);
     RegisterWorkload registers = new RegisterWorkload(cluster, bucket, 3, false);
     Random random = faults.random();
@@ -208,7 +211,7 @@ class PartitionIT {
     back.startAndAwaitReady();
     for (int i = 0; i < KEYS; i++) {
       String path = path("k", i);
-      // Its first moments are those in which it finds its peers.
+      // The restarted node needs a moment to find its peers.
       await("reading k" + i)
           .atMost(ALONE_LIMIT)
           .until(() -> back.client().get(path).status() == 200);
@@ -220,9 +223,9 @@ class PartitionIT {
   }
 
   @Test
-  @Tag("endurance") // RestartClusterTest has it in one process
+  @Tag("endurance") // RestartClusterTest covers this in a single process.
   @FaultyCluster(nodes = 4, separate = true)
-  void clustersThatFormApartAfterAnOutageBecomeOneOnceTheyReachEachOther(Faults faults) {
+  void clustersFormedSeparatelyAfterAnOutageMergeWhenThePartitionHeals(Faults faults) {
     begin(faults);
     for (int i = 0; i < KEYS; i++) {
       cluster.client(i % 4).put(path("k", i) + "?w=all&timeout=10s", "v" + i).expect(204);
@@ -233,7 +236,7 @@ class PartitionIT {
     cluster.nodes().forEach(node -> node.awaitReady(TestNode.START_LIMIT));
     List<TestNode> few = cluster.nodes().subList(0, 2);
     List<TestNode> many = cluster.nodes().subList(2, 4);
-    // Each side has two nodes at least, and finds them by and by.
+    // Each side has two nodes, which need a moment to find each other.
     few.forEach(node -> awaitSeesUp(node, few));
     many.forEach(node -> awaitSeesUp(node, many));
     writeAll(few, "split-", KEYS, "few");
@@ -253,7 +256,7 @@ class PartitionIT {
   private static void awaitSeesUp(TestNode node, List<TestNode> all) {
     await(node.id() + " to see " + all)
         .atMost(TestCluster.HEAL_LIMIT)
-        // One that joins another cluster begins anew, and answers nobody for a moment.
+        // A node that joins another cluster restarts its actor system and is briefly unavailable.
         .ignoreExceptionsInstanceOf(UncheckedIOException.class)
         .untilAsserted(
             () ->
@@ -271,14 +274,16 @@ class PartitionIT {
     assertThat(incarnations()).as("actor systems of each node").isEqualTo(incarnations);
   }
 
-  /** How many actor systems each process has had. */
+  /** Returns, for each node, how many actor systems its process has started. */
   private List<Integer> incarnations() {
     return cluster.nodes().stream()
         .map(node -> node.logSinceStart().split("Restarting the actor system", -1).length)
         .toList();
   }
 
-  /** Once what stand-ins kept is where it belongs, every read sees what was acknowledged. */
+  /**
+   * Waits until all hints are delivered, then asserts that reads return every acknowledged write.
+   */
   private void expectRight(RegisterWorkload registers) {
     cluster.awaitHintsDelivered();
     for (TestNode node : cluster.nodes()) {
@@ -308,7 +313,7 @@ class PartitionIT {
                             assertThat(
                                     node.client().get(path(prefix, i)).expect(300).siblingTexts())
                                 .as("%s%d at %s", prefix, i, node.id())
-                                // A write whose first owner was slow may be there twice.
+                                // A write whose first owner was slow may have been stored twice.
                                 .containsOnly("few", "many")));
   }
 

@@ -12,11 +12,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /**
- * Commands pasted into an interactive shell, which ends at the first that fails. Interactive shells
- * read the same text in another way than scripts do: a Mac's zsh knows no comments, for one.
+ * Runs commands as if a reader had pasted them into an interactive shell, and stops at the first
+ * failure. Interactive shells parse text differently from scripts; for example, zsh on macOS does
+ * not recognize comments.
  */
 final class PastedBlock {
-  /** The shells of readers, without the settings of whoever runs the tests. */
+  /** The shells that readers use, started without the current user's startup files. */
   enum Shell {
     BASH("bash", "--norc", "--noprofile", "-i"),
     ZSH("zsh", "-f", "-i");
@@ -41,8 +42,11 @@ final class PastedBlock {
   }
 
   /**
-   * @param folder in which the shell stands
-   * @param environment beside that of the test, of which the variables of Aitta are left out
+   * Starts the commands in a new shell.
+   *
+   * @param folder the shell's working directory
+   * @param environment variables to add to the test's environment, from which {@code AITTA_*} is
+   *     removed
    */
   static PastedBlock start(
       Shell shell, Path folder, Map<String, String> environment, String commands)
@@ -51,9 +55,9 @@ final class PastedBlock {
   }
 
   /**
-   * The same on another host.
+   * Starts the commands in a new shell on another host (a network namespace).
    *
-   * @param where what to put before a command so that it runs there
+   * @param where the command prefix that runs a program on that host
    */
   static PastedBlock start(
       List<String> where,
@@ -80,7 +84,7 @@ final class PastedBlock {
     variables.keySet().removeIf(name -> name.startsWith("AITTA_"));
     String java = Path.of(System.getProperty("java.home"), "bin").toString();
     variables.put("PATH", java + File.pathSeparator + variables.get("PATH"));
-    variables.put("HOME", folder.toString()); // not a line in the history of whoever runs the tests
+    variables.put("HOME", folder.toString()); // Keep the commands out of the user's shell history.
     variables.putAll(environment);
     return new PastedBlock(Children.start(builder), output, complaints, commands);
   }
@@ -89,7 +93,7 @@ final class PastedBlock {
     return process.isAlive();
   }
 
-  /** What the commands have printed by now, without the shell's own words. */
+  /** Returns the commands' standard output so far, without the shell's prompts. */
   String output() {
     try {
       return Files.readString(output).replace("\r", "").strip();
@@ -99,15 +103,15 @@ final class PastedBlock {
   }
 
   /**
-   * Waits until all commands have ended.
+   * Waits up to two minutes for all commands to finish.
    *
-   * @return the code of the first that failed, or 0
+   * @return the exit code of the first command that failed, 0 if none did, or -1 on timeout
    */
   int await() throws InterruptedException {
     return process.waitFor(2, TimeUnit.MINUTES) ? process.exitValue() : -1;
   }
 
-  /** Ends the command that runs, by SIGTERM, and waits for the shell. */
+  /** Stops the running command with SIGTERM and waits for the shell to exit. */
   void end() throws InterruptedException {
     process.children().forEach(ProcessHandle::destroy);
     if (!process.waitFor(30, TimeUnit.SECONDS)) {

@@ -4,7 +4,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Builds request paths; encodes keys by itself, so that the product's own code is not its judge.
+ * Builds request paths. It has its own key encoder, so that the tests do not depend on the encoder
+ * that they test.
  */
 final class Paths {
   private static final String BARE =
@@ -25,7 +26,9 @@ final class Paths {
     return "/v1/buckets/" + bucket;
   }
 
-  /** Percent-encodes all but unreserved characters, and dots too where they are all there is. */
+  /**
+   * Percent-encodes everything but unreserved characters. Also encodes a key that has only dots.
+   */
   static String encode(byte[] key) {
     boolean onlyDots = true;
     for (byte b : key) {
@@ -42,7 +45,10 @@ final class Paths {
     return text.toString();
   }
 
-  /** A name that no other test has used: tests that share a cluster must not share keys. */
+  /**
+   * Returns a name that no other test has used, because tests that share a cluster must not share
+   * keys.
+   */
   static String fresh(String stem) {
     return stem + "-" + COUNTER.incrementAndGet();
   }

@@ -15,12 +15,14 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * One TCP connection that speaks just as much HTTP/1.1 as the test wants: for requests that no
- * proper client would send, for pipelining, and for bulk work, where it costs a fraction of the
- * JDK's client. Used by one thread at a time.
+ * A minimal HTTP/1.1 client on one TCP connection. Tests use it for malformed requests, for
+ * pipelining, and for bulk work, where it is much cheaper than the JDK's client. Not thread-safe.
  */
 final class RawHttpConnection implements AutoCloseable {
-  /** Above the longest {@code timeout} of a request and the 30 s after which a body is given up. */
+  /**
+   * The default read timeout. It exceeds both the longest request {@code timeout} and the node's 30
+   * s timeout for request bodies.
+   */
   private static final int READ_LIMIT_MILLIS = 70_000;
 
   private final Socket socket = new Socket();
@@ -33,7 +35,9 @@ final class RawHttpConnection implements AutoCloseable {
   }
 
   /**
-   * @param limitMillis for which an answer, or the connection, is waited for
+   * Opens the connection.
+   *
+   * @param limitMillis the timeout for reads and (capped at 10 s) for connecting
    */
   RawHttpConnection(String host, int port, int limitMillis) throws IOException {
     try {
@@ -48,7 +52,7 @@ final class RawHttpConnection implements AutoCloseable {
     }
   }
 
-  /** The bytes of a whole request with its {@code Host} and {@code Content-Length}. */
+  /** Encodes a complete request, adding the {@code Host} and {@code Content-Length} headers. */
   static byte[] request(String method, String path, byte[] body, String... headers) {
     StringBuilder head = new StringBuilder(200);
     head.append(method).append(' ').append(path).append(" HTTP/1.1\r\nHost: localhost\r\n");
@@ -69,7 +73,7 @@ final class RawHttpConnection implements AutoCloseable {
     return whole;
   }
 
-  /** Sends a request and reads its answer. */
+  /** Sends a request and reads its response. */
   Reply exchange(String method, String path, byte[] body, String... headers) throws IOException {
     send(request(method, path, body, headers));
     return read(method.equals("HEAD"));
@@ -81,16 +85,16 @@ final class RawHttpConnection implements AutoCloseable {
     out.flush();
   }
 
-  /** Sends text, each character one byte. */
+  /** Sends text as ISO-8859-1, one byte per character. */
   void send(String text) throws IOException {
     send(text.getBytes(StandardCharsets.ISO_8859_1));
   }
 
   /**
-   * Sends in a thread of its own while the caller reads: a node that refuses a body may answer, and
-   * close, before it has taken all of it.
+   * Sends on a separate thread so that the caller can read meanwhile. A node that rejects a body
+   * may respond and close the connection before it has read the whole body.
    *
-   * @return the thread, which ends by itself at the latest when this connection is closed
+   * @return the sending thread, which exits at the latest when this connection is closed
    */
   Thread sendInBackground(byte[] bytes) {
     Thread sender =
@@ -108,7 +112,7 @@ final class RawHttpConnection implements AutoCloseable {
     return sender;
   }
 
-  /** Tells the node that nothing more will be sent, and keeps on listening. */
+  /** Half-closes the connection: nothing more is sent, but responses can still be read. */
   void finishSending() throws IOException {
     socket.shutdownOutput();
   }
@@ -118,9 +122,9 @@ final class RawHttpConnection implements AutoCloseable {
   }
 
   /**
-   * Reads one answer, an interim one (1xx) included.
+   * Reads one response, which may be an interim (1xx) one.
    *
-   * @param toHead the answer belongs to a {@code HEAD} request, hence has no body
+   * @param toHead whether the response is to a {@code HEAD} request and therefore has no body
    * @throws EOFException if the node closed the connection instead
    */
   Reply read(boolean toHead) throws IOException {
@@ -166,7 +170,7 @@ final class RawHttpConnection implements AutoCloseable {
       int size = Integer.parseInt(readLine().split(";")[0].trim(), 16);
       whole.write(readExactly(size));
       if (size == 0) {
-        readHeaders(); // the trailers, and the line that ends them
+        readHeaders(); // Skip the trailers and the final empty line.
         return whole.toByteArray();
       }
       readLine();
@@ -194,7 +198,9 @@ final class RawHttpConnection implements AutoCloseable {
     return line.toString();
   }
 
-  /** For messages: what is sent may be anything, and logs are text. */
+  /**
+   * Returns the first line of the bytes, with unprintable characters masked, for failure messages.
+   */
   private static String firstLine(byte[] bytes) {
     String start = new String(bytes, 0, Math.min(bytes.length, 200), StandardCharsets.ISO_8859_1);
     return start.split("\r\n", 2)[0].replaceAll("[^ -~]", ".");

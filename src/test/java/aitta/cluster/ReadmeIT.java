@@ -21,9 +21,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * README.md as its readers use it: each block is pasted into an interactive shell, in the order of
- * the page, beside the cluster that its first block starts. A command that fails, and an answer
- * other than the one that the page shows, fail the test.
+ * Follows README.md like a reader: pastes each code block, in order, into an interactive shell
+ * while the cluster from the first block runs. The test fails if a command fails or prints
+ * something other than what the page shows.
  */
 @AcceptanceTest
 @Tag("external")
@@ -32,7 +32,9 @@ class ReadmeIT {
   private static final Duration LIMIT = Duration.ofMinutes(2);
   private static final int NODES = 3;
 
-  /** Ports that no other test is about to take, as it may do with those that are offered. */
+  /**
+   * The first of three reserved ports. Other tests could take the default Redis ports at any time.
+   */
   private static final int REDIS_PORT = FreeTestPorts.freeRow(NODES);
 
   private static final Map<String, String> REDIS =
@@ -45,12 +47,12 @@ class ReadmeIT {
 
   @TempDir Path home;
 
-  /** What the page calls 8080; the next two follow it there, too. */
+  /** The first of three consecutive ports that replace the README's 8080 to 8082. */
   private final int http = FreeTestPorts.freeRow(NODES);
 
   private final List<PastedBlock> pasted = new ArrayList<>();
 
-  /** As the page's last shell printed it. */
+  /** The token that the README's {@code aitta token} command last printed. */
   private String token;
 
   @AfterEach
@@ -61,7 +63,7 @@ class ReadmeIT {
   }
 
   @Test
-  void everyBlockDoesWhatThePageSays() throws Exception {
+  void everyCodeBlockPrintsTheDocumentedOutput() throws Exception {
     Installed.requireProgram("redis-cli", "redis-tools");
     List<ShellBlock> blocks = new ArrayList<>(ShellBlock.of(Path.of("README.md")));
     assertThat(blocks.remove(blocks.size() - 1).commands()).isEqualTo("mvn -B verify\n");
@@ -92,9 +94,9 @@ class ReadmeIT {
       return;
     }
     if (shell == Shell.BASH && block.commands().contains("redis-cli")) {
-      // Whoever reads the page needs longer until here than the failure detector.
+      // A human reader takes longer to get here than the failure detector needs, so wait for it.
       TestClient first = new TestClient("127.0.0.1", http);
-      await("the killed node is known to be away")
+      await("the killed node to be marked unreachable")
           .atMost(Duration.ofSeconds(30))
           .until(() -> first.get("/v1/cluster").text().contains("unreachable"));
     }
@@ -107,7 +109,10 @@ class ReadmeIT {
     assertThat(running.output()).as("%s: %s", shell, running).isEqualTo(block.answer().strip());
   }
 
-  /** The node is the first of a cluster of its own, and wants the token that was printed before. */
+  /**
+   * Starts the README's production node as a cluster of its own, and checks that it requires the
+   * token printed earlier.
+   */
   private void checkNode(Shell shell, String commands) throws IOException {
     int port = FreeTestPorts.free();
     int peerPort = FreeTestPorts.free();
@@ -126,18 +131,21 @@ class ReadmeIT {
     try {
       return client.trySend("GET", "/health/ready", null).status() == 200;
     } catch (IOException e) {
-      return false; // does not listen yet
+      return false; // The node is not listening yet.
     }
   }
 
   private static void awaitOrEnd(PastedBlock running, BooleanSupplier goal) {
-    await("what the page starts")
+    await("the nodes from the README to start")
         .atMost(LIMIT)
         .until(() -> !running.isRunning() || goal.getAsBoolean());
     assertThat(running.isRunning()).as("%s", running).isTrue();
   }
 
-  /** The second shell finds another process under the number of the node that the first killed. */
+  /**
+   * Starts a dummy process for the zsh run to kill, because the bash run has already killed the
+   * node.
+   */
   private void replaceKilledNode() throws IOException {
     Process another = Children.start(new ProcessBuilder("sleep", "600"));
     Path lock = folder(Shell.ZSH).resolve("data/cluster/n2/journal/journal.lock");
@@ -150,13 +158,14 @@ class ReadmeIT {
     String here =
         commands
             .replace("target/aitta", jar.toString().replaceFirst("\\.jar$", ""))
-            .replace("/buckets/", "/buckets/" + shell.name()); // the second finds nothing either
+            // Each shell gets its own, initially empty buckets.
+            .replace("/buckets/", "/buckets/" + shell.name());
     for (int node = 0; node < NODES; node++) {
       here = here.replace("127.0.0.1:" + (8080 + node), "127.0.0.1:" + (http + node));
       here = here.replace("redis-cli -p " + (6379 + node), "redis-cli -p " + (REDIS_PORT + node));
     }
     Map<String, String> variables = new HashMap<>(environment);
-    variables.put("AITTA_RANGES", "16"); // fewer than usual start sooner
+    variables.put("AITTA_RANGES", "16"); // With fewer ranges, nodes start faster.
     variables.put("JAVA_OPTS", TestCluster.SOON_OVER);
     PastedBlock block = PastedBlock.start(shell, folder(shell), variables, here);
     pasted.add(block);

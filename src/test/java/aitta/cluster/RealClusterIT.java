@@ -22,14 +22,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * "A real cluster" of README.md, pasted into a shell on each of three machines, with a stranger on
- * a fourth one who can reach all their ports.
+ * Pastes the README section "A real cluster" into a shell on each of three hosts. An intruder on a
+ * fourth host can reach all their ports and must be kept out.
  */
 @AcceptanceTest
 @Tag("external")
 class RealClusterIT {
   private static final int NODES = 3;
-  private static final int STRANGER = NODES;
+  private static final int INTRUDER = NODES;
   private static final int PEER_PORT = 7600;
   private static final Duration LIMIT = Duration.ofMinutes(2);
 
@@ -52,14 +52,14 @@ class RealClusterIT {
   }
 
   @Test
-  void nodesOfTheRecipeFormAClusterAndStrangersStayOut() throws Exception {
+  void readmeSetupFormsAClusterThatRejectsUnauthorizedNodes() throws Exception {
     network = TestNetwork.open(NODES + 1);
     List<ShellBlock> recipe =
         ShellBlock.of(Path.of("README.md")).stream()
             .filter(block -> block.commands().matches("(?s).*aitta secret.*|.*AITTA_SEEDS.*"))
             .toList();
     assertThat(recipe).hasSize(2);
-    PastedBlock made = paste(STRANGER, folder("made"), recipe.get(0).commands());
+    PastedBlock made = paste(INTRUDER, folder("made"), recipe.get(0).commands());
     assertThat(made.await()).as("%s", made).isZero();
     for (int node = 0; node < NODES; node++) {
       Path there = folder("n" + (node + 1));
@@ -82,7 +82,7 @@ class RealClusterIT {
     String path = Paths.key("barn", "rye");
     client(0).put(path, "twelve", "Authorization", bearer).expect(204);
 
-    strangersKnock();
+    expectIntrudersRejected();
     changeTheSecret(() -> expectWhole(path, bearer));
 
     for (int node = 0; node < NODES; node++) {
@@ -93,7 +93,7 @@ class RealClusterIT {
     }
   }
 
-  /** Each node reaches all owners of a key. */
+  /** Waits until each node can read the key from all its owners. */
   private void expectWhole(String path, String bearer) {
     for (int node = 0; node < NODES; node++) {
       TestClient client = client(node);
@@ -105,11 +105,11 @@ class RealClusterIT {
     }
   }
 
-  /** The steps that the page on security has, while the nodes run. */
+  /** Rotates the cluster secret while the nodes run, following the steps in security.md. */
   private void changeTheSecret(Runnable check) throws IOException, InterruptedException {
     Path made = home.resolve("made/secret");
     String old = Files.readString(made);
-    PastedBlock another = paste(STRANGER, folder("made"), "target/aitta secret --file secret");
+    PastedBlock another = paste(INTRUDER, folder("made"), "target/aitta secret --file secret");
     assertThat(another.await()).as("%s", another).isZero();
     String both = Files.readString(made);
     String next = both.substring(old.length());
@@ -131,34 +131,37 @@ class RealClusterIT {
     return node.output().split("Secrets were reloaded", -1).length - 1;
   }
 
-  /** Each tries to become a peer, in its own way, until it has seen that it is refused. */
-  private void strangersKnock() throws IOException, InterruptedException {
+  /**
+   * Tries to join the cluster with no secret and with a wrong one, and checks that both attempts
+   * fail.
+   */
+  private void expectIntrudersRejected() throws IOException, InterruptedException {
     String seeds = "export AITTA_HOST=10.0.0.4 AITTA_SEEDS=10.0.0.1:7600\n";
     Path alone = folder("alone");
-    PastedBlock none = paste(STRANGER, alone, seeds + "target/aitta node");
+    PastedBlock none = paste(INTRUDER, alone, seeds + "target/aitta node");
     assertThat(none.await()).as("%s", none).isEqualTo(2);
     assertThat(none.toString()).contains("run `aitta secret --file secret`");
 
-    PastedBlock open = paste(STRANGER, alone, seeds + "AITTA_INSECURE=true target/aitta node");
+    PastedBlock open = paste(INTRUDER, alone, seeds + "AITTA_INSECURE=true target/aitta node");
     String ports = "export AITTA_PORT=7601 AITTA_HTTP_PORT=8081 AITTA_INSECURE=true\n";
     PastedBlock other =
         paste(
-            STRANGER,
+            INTRUDER,
             folder("other"),
             seeds
                 + ports
                 + "target/aitta secret --file secret\n"
                 + "AITTA_SECRET_FILE=secret target/aitta node");
-    await("who has another secret to be told so")
+    await("the node with the wrong secret to log the mismatch")
         .atMost(LIMIT)
         .until(() -> other.output().contains("Both nodes need the same AITTA_SECRET_FILE"));
-    await("who has none to knock")
+    await("the node without a secret to try to join")
         .atMost(LIMIT)
         .until(() -> open.output().contains("joining the cluster; asking"));
     for (int node = 0; node < NODES; node++) {
       try (Socket socket = new Socket(network.address(node), PEER_PORT)) {
         assertThat(SecureNodes.exchange(socket, "AKKA\u0001" + "\0".repeat(100)))
-            .hasSizeLessThan(16); // at most a TLS alert
+            .hasSizeLessThan(16); // The node sends at most a TLS alert.
       } catch (IOException e) {
         assertThat(e).isNotInstanceOf(java.net.SocketTimeoutException.class);
       }
@@ -173,7 +176,7 @@ class RealClusterIT {
     try {
       return client.trySend("GET", "/health/ready", null).status() == 200;
     } catch (IOException | UncheckedIOException e) {
-      return false; // does not listen yet
+      return false; // The node is not listening yet.
     }
   }
 
@@ -183,7 +186,7 @@ class RealClusterIT {
       here = here.replace("10.0.0." + (other + 1), network.address(other));
     }
     Map<String, String> environment = new HashMap<>();
-    environment.put("AITTA_RANGES", "16"); // fewer than usual start sooner
+    environment.put("AITTA_RANGES", "16"); // With fewer ranges, nodes start faster.
     environment.put("JAVA_OPTS", TestCluster.SOON_OVER);
     PastedBlock block =
         PastedBlock.start(network.runIn(host), Shell.BASH, folder, environment, here);

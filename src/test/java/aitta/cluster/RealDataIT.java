@@ -20,25 +20,27 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The main job: real data in through all nodes at once, and out again, whatever dies meanwhile. */
+/**
+ * Writes realistic data through all nodes concurrently and reads it back, with and without crashes.
+ */
 @AcceptanceTest
 class RealDataIT {
   private static final int WORKERS = 16;
 
-  /** Of requests that have to succeed, also where the machine stands still for a moment. */
+  /** A long timeout for requests that must succeed even if the machine stalls briefly. */
   private static final String TIMEOUT = "?timeout=30s";
 
-  /** A restarted node is offered its hints, or compares, within this. */
+  /** A restarted node must catch up, through hints or anti-entropy, within this time. */
   private static final Duration CATCH_UP_LIMIT = Duration.ofSeconds(60);
 
   private TestCluster cluster;
-  private List<RealRecord> some;
+  private List<RealRecord> records;
 
-  /** Takes every {@code step}th record, spread over all of them. */
+  /** Selects every {@code step}th record as the test's data set. */
   private void begin(Faults faults, int step) throws IOException {
     cluster = faults.cluster();
     List<RealRecord> all = RealRecord.all();
-    some = IntStream.range(0, all.size()).filter(i -> i % step == 0).mapToObj(all::get).toList();
+    records = IntStream.range(0, all.size()).filter(i -> i % step == 0).mapToObj(all::get).toList();
   }
 
   @Test
@@ -48,18 +50,18 @@ class RealDataIT {
   void everyRecordIsReadBackByteForByteThroughAnotherNode(Faults faults) throws IOException {
     begin(faults, 16);
     forEach(
-        some,
+        records,
         (session, i) -> {
-          RealRecord record = some.get(i);
+          RealRecord record = records.get(i);
           String path = record.pathIn("") + TIMEOUT;
           session
               .exchange(node(i), "PUT", path, record.value(), "Content-Type", record.contentType())
               .expect(204);
         });
     forEach(
-        some,
+        records,
         (session, i) -> {
-          RealRecord record = some.get(i);
+          RealRecord record = records.get(i);
           String path = record.pathIn("") + TIMEOUT;
           Reply reply = session.exchange(node(i + 1), "GET", path, null).expect(200);
           assertThat(reply.body()).as("%s", reply).isEqualTo(record.value());
@@ -72,41 +74,41 @@ class RealDataIT {
   @Tag("endurance")
   @Tag("external")
   @FaultyCluster(nodes = 3)
-  void killedNodeCostsOneRetryOfWhatItHadInHandAndCatchesUpByItself(Faults faults)
+  void killedNodeFailsOnlyInFlightRequestsAndCatchesUpAfterRestart(Faults faults)
       throws IOException {
     begin(faults, 16);
     TestNode victim = cluster.node(2);
     Set<Integer> retried = loadWhileOneDies("kill-", victim);
-    // A worker has one request in hand, and turns to the others from then on.
+    // Each worker has at most one request in flight and avoids the killed node afterwards.
     assertThat(retried).as("requests that had to be repeated").hasSizeBetween(1, WORKERS);
 
     victim.start();
     victim.awaitReady(Duration.ofSeconds(30));
     long deadline = System.nanoTime() + CATCH_UP_LIMIT.toNanos();
     awaitFreshSampleAt(victim, "kill-", deadline);
-    Set<Integer> wrong = wrongAt(victim, "kill-", range(some.size()));
-    // What a client has asked for once may be asked for again; most keys never get here.
+    Set<Integer> wrong = wrongAt(victim, "kill-", range(records.size()));
+    // Records that were stale on the first read are read again. Most records are not stale.
     await("records that " + victim.id() + " missed")
         .atMost(Duration.ofNanos(Math.max(1_000_000_000L, deadline - System.nanoTime())))
         .pollInterval(Duration.ofSeconds(1))
         .untilAsserted(
             () -> {
               wrong.retainAll(wrongAt(victim, "kill-", wrong));
-              assertThat(wrong).as("records that %s has not got", victim.id()).isEmpty();
+              assertThat(wrong).as("records missing on %s", victim.id()).isEmpty();
             });
   }
 
   @Test
   @FaultyCluster(nodes = 3)
-  void allNodesKilledAtOnceLoseNothingThatWasAcknowledgedAndOneAloneServes(Faults faults)
+  void killingAllNodesLosesNoAcknowledgedWriteAndASingleRestartedNodeServes(Faults faults)
       throws IOException {
     cluster = faults.cluster();
-    some = RealRecord.generated(1500);
+    records = RealRecord.generated(1500);
     String there = Paths.key("crash", "there");
     cluster.client(0).put(there + "?w=all", "there").expect(204);
     JsonNode ring = ring(cluster.node(0));
-    int[] attempted = new int[some.size()];
-    int[] acknowledged = new int[some.size()];
+    int[] attempted = new int[records.size()];
+    int[] acknowledged = new int[records.size()];
     loadUntilAllAreKilled("crash-", attempted, acknowledged);
 
     expectToServeAlone(cluster.node(1), there);
@@ -117,28 +119,28 @@ class RealDataIT {
     cluster.nodes().forEach(node -> assertThat(ring(node)).isEqualTo(ring));
 
     forEach(
-        some,
+        records,
         (session, i) -> {
-          Reply reply = answered(session, node(i), some.get(i).pathIn("crash-") + "?r=quorum");
-          assertThat(isWhatMayBeLeft(reply, some.get(i), acknowledged[i], attempted[i]))
+          Reply reply = answered(session, node(i), records.get(i).pathIn("crash-") + "?r=quorum");
+          assertThat(isValidAfterCrash(reply, records.get(i), acknowledged[i], attempted[i]))
               .as("after %d of %d writes: %s", acknowledged[i], attempted[i], reply)
               .isTrue();
         });
     for (TestNode owner : cluster.nodes()) {
       Set<Integer> wrong = ConcurrentHashMap.newKeySet();
-      wrong.addAll(range(some.size()));
+      wrong.addAll(range(records.size()));
       await("every record at " + owner.id())
           .atMost(CATCH_UP_LIMIT)
           .pollInterval(Duration.ofSeconds(1))
           .untilAsserted(
               () -> {
-                dropWhatIsThere(owner, wrong, acknowledged, attempted);
-                assertThat(wrong).as("records that %s has not got", owner.id()).isEmpty();
+                removeValidRecords(owner, wrong, acknowledged, attempted);
+                assertThat(wrong).as("records missing on %s", owner.id()).isEmpty();
               });
     }
   }
 
-  /** "A node with data becomes ready without its peers or seeds: within 30 s it serves". */
+  /** Checks that a node with data serves requests within 30 s, without its peers or seeds. */
   private static void expectToServeAlone(TestNode alone, String there) {
     alone.start();
     alone.awaitReady(Duration.ofSeconds(30));
@@ -153,32 +155,35 @@ class RealDataIT {
     return node.client().get("/v1/cluster/ring").expect(200).json();
   }
 
-  /** Loads some records through all nodes; kills one after a third. Returns what was sent twice. */
+  /**
+   * Writes the records through all nodes, and kills the victim after a third of them. Returns the
+   * indexes of the records that had to be retried.
+   */
   private Set<Integer> loadWhileOneDies(String prefix, TestNode victim) {
     AtomicInteger done = new AtomicInteger();
     AtomicBoolean victimGone = new AtomicBoolean();
     Set<Integer> retried = ConcurrentHashMap.newKeySet();
     Step step =
         (session, i) -> {
-          String path = some.get(i).pathIn(prefix) + TIMEOUT;
+          String path = records.get(i).pathIn(prefix) + TIMEOUT;
           TestNode first = node(i) == victim && victimGone.get() ? node(i + 1) : node(i);
           Reply reply;
           try {
-            reply = session.exchange(first, "PUT", path, some.get(i).value());
+            reply = session.exchange(first, "PUT", path, records.get(i).value());
           } catch (IOException e) {
             assertThat(first).as("the node that failed a request: %s", e).isSameAs(victim);
             victimGone.set(true);
             retried.add(i);
-            reply = session.exchange(node(i + 1), "PUT", path, some.get(i).value());
+            reply = session.exchange(node(i + 1), "PUT", path, records.get(i).value());
           }
           reply.expect(204);
           done.incrementAndGet();
         };
-    try (Work.Running<Integer> load = Work.start(WORKERS, worker -> steps(some, worker, step))) {
+    try (Work.Running<Integer> load = Work.start(WORKERS, worker -> steps(records, worker, step))) {
       await("a third of the records")
           .atMost(Duration.ofMinutes(3))
           .pollInterval(Duration.ofMillis(10))
-          .until(() -> load.isDone() || done.get() > some.size() / 3);
+          .until(() -> load.isDone() || done.get() > records.size() / 3);
       victim.kill();
       load.join();
     }
@@ -192,7 +197,7 @@ class RealDataIT {
         (session, i) -> {
           for (int version = 1; version <= 2 && !killing.get(); version++) {
             attempted[i] = version;
-            byte[] value = some.get(i).value(version);
+            byte[] value = records.get(i).value(version);
             if (!isAcknowledged(session, node(i + version), prefix, i, value, killing)) {
               return;
             }
@@ -200,11 +205,11 @@ class RealDataIT {
             done.incrementAndGet();
           }
         };
-    try (Work.Running<Integer> load = Work.start(WORKERS, worker -> steps(some, worker, step))) {
+    try (Work.Running<Integer> load = Work.start(WORKERS, worker -> steps(records, worker, step))) {
       await("half of the writes")
           .atMost(Duration.ofMinutes(3))
           .pollInterval(Duration.ofMillis(10))
-          .until(() -> load.isDone() || done.get() > some.size());
+          .until(() -> load.isDone() || done.get() > records.size());
       killing.set(true);
       cluster.killAll();
       load.join();
@@ -215,7 +220,7 @@ class RealDataIT {
   private boolean isAcknowledged(
       Session session, TestNode node, String prefix, int i, byte[] value, AtomicBoolean killing) {
     try {
-      String path = some.get(i).pathIn(prefix) + TIMEOUT;
+      String path = records.get(i).pathIn(prefix) + TIMEOUT;
       Reply reply = session.exchange(node, "PUT", path, value);
       assertThat(reply.status() == 204 || killing.get()).as("%s", reply).isTrue();
       return reply.status() == 204;
@@ -225,9 +230,12 @@ class RealDataIT {
     }
   }
 
-  /** Looks at keys nobody has read yet, a few at a time, until a whole handful is there. */
+  /**
+   * Reads samples of keys until one sample is entirely up to date on the node. Each sample has only
+   * unread keys, so that read repair cannot help.
+   */
   private void awaitFreshSampleAt(TestNode node, String prefix, long deadline) {
-    List<Integer> unread = new ArrayList<>(range(some.size()));
+    List<Integer> unread = new ArrayList<>(range(records.size()));
     Random random = Seeds.random("sample of keys");
     Collections.shuffle(unread, random);
     await("records that " + node.id() + " missed, see " + node.log())
@@ -242,7 +250,7 @@ class RealDataIT {
             });
   }
 
-  /** Those of {@code indexes} whose record the node's own copy has not, or has otherwise. */
+  /** Returns the indexes of the records that are missing or different in the node's own replica. */
   private Set<Integer> wrongAt(TestNode node, String prefix, Iterable<Integer> indexes) {
     List<Integer> asked = new ArrayList<>();
     indexes.forEach(asked::add);
@@ -250,7 +258,7 @@ class RealDataIT {
     forEach(
         asked,
         (session, k) -> {
-          RealRecord record = some.get(asked.get(k));
+          RealRecord record = records.get(asked.get(k));
           Reply reply = session.exchange(node, "GET", record.pathIn(prefix) + "?r=one", null);
           if (!isOnly(reply, record.value())) {
             wrong.add(asked.get(k));
@@ -261,7 +269,7 @@ class RealDataIT {
     return found;
   }
 
-  private void dropWhatIsThere(
+  private void removeValidRecords(
       TestNode owner, Set<Integer> wrong, int[] acknowledged, int[] attempted) {
     List<Integer> asked = new ArrayList<>(wrong);
     forEach(
@@ -269,14 +277,16 @@ class RealDataIT {
         (session, k) -> {
           int i = asked.get(k);
           Reply reply =
-              session.exchange(owner, "GET", some.get(i).pathIn("crash-") + "?r=one", null);
-          if (isWhatMayBeLeft(reply, some.get(i), acknowledged[i], attempted[i])) {
+              session.exchange(owner, "GET", records.get(i).pathIn("crash-") + "?r=one", null);
+          if (isValidAfterCrash(reply, records.get(i), acknowledged[i], attempted[i])) {
             wrong.remove(i);
           }
         });
   }
 
-  /** A range may need a moment to make sure of its copy after a crash, and says 503 until then. */
+  /**
+   * Reads the key, retrying on 503: after a crash, a replica may need a moment to verify its data.
+   */
   private static Reply answered(Session session, TestNode node, String path) throws IOException {
     Reply first = session.exchange(node, "GET", path, null);
     if (first.status() != 503) {
@@ -287,8 +297,11 @@ class RealDataIT {
         .until(() -> session.exchange(node, "GET", path, null), reply -> reply.status() != 503);
   }
 
-  /** The last acknowledged write, or the one in hand when the nodes died, or both. */
-  private static boolean isWhatMayBeLeft(
+  /**
+   * Returns whether the response holds the last acknowledged write, the write that was in flight
+   * during the crash, or both as siblings.
+   */
+  private static boolean isValidAfterCrash(
       Reply reply, RealRecord record, int acknowledged, int attempted) {
     if (acknowledged == attempted && acknowledged > 0) {
       return reply.status() == 200 && Arrays.equals(reply.body(), record.value(acknowledged));
@@ -308,7 +321,10 @@ class RealDataIT {
             || acknowledged > 0 && Arrays.equals(reply.body(), record.value(acknowledged)));
   }
 
-  /** One version with these bytes, or several: a repeated write may stand beside its first try. */
+  /**
+   * Returns whether every version has this value. A retried write may be a sibling of its first
+   * attempt.
+   */
   private static boolean isOnly(Reply reply, byte[] value) {
     if (reply.status() == 300) {
       return reply.siblings().stream().allMatch(s -> Arrays.equals(s.value(), value));

@@ -12,14 +12,16 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * One record of data that people really keep: the words of Debian's American English word list, and
- * the countries, their subdivisions and the languages of the ISO standards as JSON.
+ * A record of real-world test data: a word from Debian's American English word list, or an ISO
+ * country, subdivision or language as JSON.
  */
 record RealRecord(String bucket, String key, String contentType, byte[] value) {
   private static final Path WORDS = Path.of("/usr/share/dict/american-english");
   private static final Path CODES = Path.of("/usr/share/iso-codes/json");
 
-  /** All of them: over 100,000, with apostrophes, accents and flags in keys and values. */
+  /**
+   * Returns all records: over 100,000, with apostrophes, accents and flag emoji in keys and values.
+   */
   static List<RealRecord> all() throws IOException {
     Installed.requireFile(WORDS, "wamerican");
     Installed.requireFile(CODES, "iso-codes");
@@ -35,7 +37,9 @@ record RealRecord(String bucket, String key, String contentType, byte[] value) {
     return records;
   }
 
-  /** Returns records with the same kinds of characters, for tests that cannot rely on the lists. */
+  /**
+   * Generates records with similar characters, for tests that must run without Debian's data files.
+   */
   static List<RealRecord> generated(int count) {
     List<String> words = List.of("rye", "miller's", "Ångström", "Côte d'Ivoire", "🇫🇮");
     List<RealRecord> records = new ArrayList<>();
@@ -58,12 +62,12 @@ record RealRecord(String bucket, String key, String contentType, byte[] value) {
     }
   }
 
-  /** The same record elsewhere: in a bucket whose name starts with {@code prefix}. */
+  /** Returns the record's request path, with {@code prefix} prepended to the bucket name. */
   String pathIn(String prefix) {
     return Paths.key(prefix + bucket, key);
   }
 
-  /** The value with a number behind it, to tell one write of the record from the next. */
+  /** Returns the value with a version number appended, to distinguish successive writes. */
   byte[] value(int version) {
     byte[] mark = ("#" + version).getBytes(StandardCharsets.US_ASCII);
     byte[] marked = new byte[value.length + mark.length];

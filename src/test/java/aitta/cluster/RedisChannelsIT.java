@@ -12,16 +12,16 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Redis channels while a node is killed. */
+/** Tests Redis pub/sub while a node is killed. */
 @AcceptanceTest
 class RedisChannelsIT {
   private final String fresh = Paths.fresh("channels");
-  private final List<Runnable> ends = new CopyOnWriteArrayList<>();
+  private final List<Runnable> cleanups = new CopyOnWriteArrayList<>();
   private final Map<TestNode, RespClient> publishers = new ConcurrentHashMap<>();
 
   @AfterEach
   void endAll() {
-    ends.forEach(Runnable::run);
+    cleanups.forEach(Runnable::run);
   }
 
   @Test
@@ -35,9 +35,11 @@ class RedisChannelsIT {
         3,
         worker -> {
           for (int left = 200; left > 0; left -= isKilled.get() ? 1 : 0) {
-            String heard = publish(nodes.get(worker), worker + "-" + published[worker]++);
-            // PUBLISH waits for other nodes for half a second; what has not left by then dies here.
-            if (worker == 2 && published[2] >= 100 && heard.equals("3")) {
+            String receivers = publish(nodes.get(worker), worker + "-" + published[worker]++);
+            // PUBLISH waits only half a second for other nodes, and a message that is still unsent
+            // dies with its node. So kill the node only after a message has reached all three
+            // subscribers.
+            if (worker == 2 && published[2] >= 100 && receivers.equals("3")) {
               nodes.get(2).kill();
               isKilled.set(true);
               return worker;
@@ -63,7 +65,7 @@ class RedisChannelsIT {
 
   private RespClient listen(TestNode node) {
     RespClient client = node.redis();
-    ends.add(client::close);
+    cleanups.add(client::close);
     assertThat(client.ask("SUBSCRIBE", fresh)).contains("subscribe");
     return client;
   }
@@ -74,7 +76,7 @@ class RedisChannelsIT {
             node,
             one -> {
               RespClient client = one.redis();
-              ends.add(client::close);
+              cleanups.add(client::close);
               return client;
             })
         .ask("PUBLISH", fresh, message);

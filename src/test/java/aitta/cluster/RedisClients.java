@@ -19,11 +19,11 @@ import java.util.List;
 import java.util.Locale;
 import redis.clients.jedis.UnifiedJedis;
 
-/** Clients of Redis, as they come. */
+/** Adapters for unmodified third-party Redis clients. */
 final class RedisClients {
   private RedisClients() {}
 
-  /** Jedis, in either mode. */
+  /** The Jedis client, in standalone or cluster mode. */
   record OfJedis(UnifiedJedis redis) implements Client {
     @Override
     public long increment(String key) {
@@ -46,7 +46,7 @@ final class RedisClients {
     }
   }
 
-  /** Lettuce, in either mode. */
+  /** The Lettuce client, in standalone or cluster mode. */
   record OfLettuce(RedisStringCommands<String, String> redis, Runnable end) implements Client {
     @Override
     public long increment(String key) {
@@ -69,7 +69,7 @@ final class RedisClients {
     }
   }
 
-  /** {@code redis-cli}, started for each command. */
+  /** A client that starts {@code redis-cli} for each command. */
   record OfShell(TestNode node) implements Client {
     private String run(String... words) throws IOException {
       List<String> command = new ArrayList<>(List.of("redis-cli", "-e"));
@@ -94,7 +94,7 @@ final class RedisClients {
     }
   }
 
-  /** {@code redis-benchmark}, with one after the other of what it measures. */
+  /** Runs {@code redis-benchmark}, with a different one of its tests in each round. */
   record Benchmark(TestNode node) implements RedisProgram {
     private static final List<String> TESTS =
         List.of("SET", "GET", "INCR", "LPUSH", "RPOP", "HSET", "SPOP", "ZADD", "ZPOPMIN", "MSET");
@@ -113,7 +113,7 @@ final class RedisClients {
     public void check() {}
   }
 
-  /** A browser's session with a web application, made with Express. */
+  /** An Express web application that stores sessions in Redis, and one browser that visits it. */
   static final class Express implements RedisProgram {
     static final Path SCRIPT = Path.of("src/test/resources/aitta/cluster/sessions.mjs");
 

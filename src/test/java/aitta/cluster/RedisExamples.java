@@ -6,7 +6,10 @@ import redis.clients.jedis.UnifiedJedis;
 import redis.clients.jedis.params.SetParams;
 import redis.clients.jedis.util.CompareCondition;
 
-/** What programs do with Redis; the page "Coming from Redis" shows it word by word. */
+/**
+ * The Java examples of redis.md. {@code RedisExamplesTest} checks that the page quotes them
+ * verbatim.
+ */
 final class RedisExamples {
   private RedisExamples() {}
 

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** Clients of Redis against real nodes. */
+/** Tests the Redis protocol against real nodes. */
 @AcceptanceTest
 class RedisIT {
   private static final int WORKERS = 4;
@@ -28,7 +28,7 @@ class RedisIT {
 
   @Test
   @ExtendWith(SharedCluster.class)
-  void repliesAreThoseOfRedis(TestCluster cluster) {
+  void repliesMatchRedisTranscripts(TestCluster cluster) {
     for (int i = 0; i < Transcript.ALL.size(); i++) {
       try (RespClient client = cluster.node(i % 3).redis()) {
         Transcript.check(Transcript.ALL.get(i), client, fresh + "-" + i);
@@ -68,7 +68,7 @@ class RedisIT {
 
   @Test
   @ExtendWith(SharedCluster.class)
-  void objectsAreThoseThatHttpShows(TestCluster cluster) {
+  void redisAndHttpShareTheSameObjects(TestCluster cluster) {
     String path = Paths.key("redis-0", fresh);
     try (RespClient client = cluster.node(0).redis()) {
       assertThat(client.ask("SET", fresh, "twelve sacks")).isEqualTo("+OK");
@@ -92,32 +92,33 @@ class RedisIT {
       assertThat(client.ask("XADD", fresh + "-stream", "7-1", "sacks", "12")).isEqualTo("\"7-1\"");
     }
     JsonNode first = http.get(path + "/list?limit=2&r=quorum&strict=true").expect(200).json();
-    assertThat(places(first)).containsExactly("0", "1");
+    assertThat(fieldNames(first)).containsExactly("0", "1");
     String next = first.path("next").asText();
-    assertThat(places(http.get(path + "/list?cursor=" + next).expect(200).json()))
+    assertThat(fieldNames(http.get(path + "/list?cursor=" + next).expect(200).json()))
         .containsExactly("2");
-    assertThat(places(http.get(path + "/list?after=0&timeout=5s").expect(200).json()))
+    assertThat(fieldNames(http.get(path + "/list?after=0&timeout=5s").expect(200).json()))
         .containsExactly("1", "2");
     JsonNode entries = http.get(stream + "/stream?limit=1&r=quorum&strict=true").json();
-    assertThat(places(entries)).containsExactly("");
+    assertThat(fieldNames(entries)).containsExactly("");
     String rest = entries.path("next").asText();
-    assertThat(places(http.get(stream + "/stream?cursor=" + rest).expect(200).json()))
+    assertThat(fieldNames(http.get(stream + "/stream?cursor=" + rest).expect(200).json()))
         .containsExactly("7-1");
-    assertThat(places(http.get(stream + "/stream?after=7-1&timeout=5s").expect(200).json()))
+    assertThat(fieldNames(http.get(stream + "/stream?after=7-1&timeout=5s").expect(200).json()))
         .isEmpty();
   }
 
-  private static List<String> places(JsonNode page) {
+  private static List<String> fieldNames(JsonNode page) {
     return page.path("fields").findValuesAsText("field");
   }
 
   @Test
   @ExtendWith(SharedCluster.class)
-  void listingsShowWhatWasAcknowledgedBefore(TestCluster cluster) {
+  void listingsReflectAllAcknowledgedWrites(TestCluster cluster) {
     try (RespClient one = cluster.node(0).redis();
         RespClient other = cluster.node(1).redis()) {
       for (RespClient client : List.of(one, other)) {
-        assertThat(client.ask("SELECT", "9")).isEqualTo("+OK"); // which no other test empties
+        // This test flushes its database, so it uses one of its own.
+        assertThat(client.ask("SELECT", "9")).isEqualTo("+OK");
       }
       for (int round = 0; round < 20; round++) {
         String key = fresh + "-" + round;
@@ -135,17 +136,17 @@ class RedisIT {
 
   @Test
   @ExtendWith(SharedCluster.class)
-  void clientsOfAClusterAreToldOfAllNodes(TestCluster cluster) throws Exception {
-    Set<String> told = new HashSet<>();
+  void clusterSlotsListsAllNodes(TestCluster cluster) throws Exception {
+    Set<String> slotMaps = new HashSet<>();
     int shown = 0;
     for (TestNode node : cluster.nodes().subList(0, 3)) {
       try (RespClient client = new RespClient("127.0.0.1", node.redisClusterPort())) {
         client.ask("SET", fresh + "-" + node.id(), "x");
-        told.add(client.ask("CLUSTER", "SLOTS"));
+        slotMaps.add(client.ask("CLUSTER", "SLOTS"));
       }
     }
     for (TestNode node : cluster.nodes().subList(0, 3)) {
-      assertThat(told.iterator().next()).contains("\"127.0.0.1\", " + node.redisClusterPort());
+      assertThat(slotMaps.iterator().next()).contains("\"127.0.0.1\", " + node.redisClusterPort());
       try (RespClient client = new RespClient("127.0.0.1", node.redisClusterPort())) {
         shown += client.ask("KEYS", fresh + "-*").split(fresh, -1).length - 1;
       }
@@ -170,7 +171,7 @@ class RedisIT {
 
   @Test
   @ExtendWith(SharedCluster.class)
-  void oneClientIsToldThatItAddedOrRemovedAMember(TestCluster cluster) {
+  void exactlyOneConcurrentSaddOrSremReportsAChange(TestCluster cluster) {
     for (int round = 0; round < 5; round++) {
       for (String command : List.of("SADD", "SREM")) {
         List<String> replies =
@@ -188,7 +189,7 @@ class RedisIT {
 
   @Test
   @ExtendWith(SharedCluster.class)
-  void noTwoAdditionsAreAnsweredWithTheSameNumber(TestCluster cluster) {
+  void concurrentIncrementsReturnDistinctValues(TestCluster cluster) {
     Set<String> numbers = ConcurrentHashMap.newKeySet();
     int each = 50;
     Work.inParallel(
@@ -208,7 +209,7 @@ class RedisIT {
   @Test
   @ExtendWith(SharedCluster.class)
   void changesOfOneKeyByManyClientsAllSucceed(TestCluster cluster) {
-    int clients = 12; // they take turns, and all have to come within the time of one request
+    int clients = 12; // The clients run serially, and all must finish within one request timeout.
     Work.inParallel(
         clients,
         worker -> {
@@ -222,10 +223,10 @@ class RedisIT {
     }
   }
 
-  /** As limiters do it that count by INCR, and set the time on the 1. */
+  /** Imitates rate limiters, which count with INCR and call EXPIRE when the result is 1. */
   @Test
   @ExtendWith(SharedCluster.class)
-  void counterGetsATimeToLiveWhileOthersAdd(TestCluster cluster) {
+  void expireSucceedsDuringConcurrentIncrements(TestCluster cluster) {
     String counter = fresh + "-limit";
     AtomicBoolean over = new AtomicBoolean();
     Work.inParallel(
@@ -250,7 +251,7 @@ class RedisIT {
 
   @Test
   @ExtendWith(SharedCluster.class)
-  void lockIsTakenByOne(TestCluster cluster) {
+  void exactlyOneClientAcquiresALock(TestCluster cluster) {
     for (int round = 0; round < 5; round++) {
       String lock = fresh + "-lock-" + round;
       List<String> replies =
@@ -272,7 +273,7 @@ class RedisIT {
 
   @Test
   @ExtendWith(SharedCluster.class)
-  void listenersAtAllNodesHearEachPublisherInOrder(TestCluster cluster) {
+  void subscribersOnAllNodesReceiveEachPublishersMessagesInOrder(TestCluster cluster) {
     int each = 200;
     List<RespClient> listeners = new ArrayList<>();
     for (int i = 0; i < 3; i++) {
@@ -301,12 +302,13 @@ class RedisIT {
 
   @Test
   @ExtendWith(SharedCluster.class)
-  void endOfAKeyIsToldOnceThoughNobodyAsksForIt(TestCluster cluster) {
+  void expiredKeyEmitsOneNotificationWithoutBeingRead(TestCluster cluster) {
     try (RespClient client = cluster.node(0).redis();
         RespClient other = cluster.node(1).redis();
         RespClient listener = cluster.node(2).redis()) {
       client.ask("CONFIG", "SET", "notify-keyspace-events", "AKE");
-      for (RespClient node : List.of(client, other, listener)) { // they hear of it in a moment
+      // The setting takes a moment to reach every node.
+      for (RespClient node : List.of(client, other, listener)) {
         await()
             .atMost(Duration.ofSeconds(20))
             .until(() -> node.ask("CONFIG", "GET", "notify-keyspace-events").contains("\"AKE\""));

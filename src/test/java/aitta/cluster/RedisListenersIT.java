@@ -29,18 +29,18 @@ import org.springframework.session.data.redis.RedisIndexedSessionRepository;
 import org.springframework.session.data.redis.config.ConfigureNotifyKeyspaceEventsAction;
 import org.springframework.session.events.SessionExpiredEvent;
 
-/** Programs that were made for Redis, and listen to its channels. */
+/** Tests third-party libraries that rely on Redis pub/sub and keyspace notifications. */
 @AcceptanceTest
 @Tag("external")
 class RedisListenersIT {
-  private static final Duration PATIENCE = Duration.ofMinutes(1);
+  private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
   private final String fresh = Paths.fresh("listeners");
-  private final List<Runnable> ends = new CopyOnWriteArrayList<>();
+  private final List<Runnable> cleanups = new CopyOnWriteArrayList<>();
 
   @AfterEach
   void endAll() {
-    ends.forEach(Runnable::run);
+    cleanups.forEach(Runnable::run);
   }
 
   private LettuceConnectionFactory connect(TestNode node) {
@@ -51,26 +51,26 @@ class RedisListenersIT {
     LettuceConnectionFactory redis = new LettuceConnectionFactory(host, port);
     redis.afterPropertiesSet();
     redis.start();
-    ends.add(0, redis::destroy);
+    cleanups.add(0, redis::destroy);
     return redis;
   }
 
   @Test
   @ExtendWith(SharedCluster.class)
-  void sessionIsFoundByTheNameOfItsUserUntilItEnds(TestCluster cluster) {
+  void sessionIsFoundByUserNameUntilItExpires(TestCluster cluster) {
     followASession(connect(cluster.node(0)), connect(cluster.node(1)), 3, () -> {});
   }
 
   @Test
   @Tag("endurance")
   @FaultyCluster(nodes = 3)
-  void sessionEndsInTimeThoughItsNodeWasKilled(Faults faults) throws IOException {
+  void sessionExpiresAfterANodeWasKilled(Faults faults) throws IOException {
     List<InetSocketAddress> nodes =
         faults.cluster().nodes().stream()
             .map(node -> new InetSocketAddress(node.host(), node.redisPort()))
             .toList();
     DelayRelay balancer = new DelayRelay("127.0.0.1", nodes, Duration.ZERO);
-    ends.add(balancer::close);
+    cleanups.add(balancer::close);
     followASession(
         connect("127.0.0.1", balancer.port()),
         connect("127.0.0.1", balancer.port()),
@@ -81,7 +81,10 @@ class RedisListenersIT {
         });
   }
 
-  /** Logs in, finds the session by its user, and has it end after some seconds without use. */
+  /**
+   * Logs in, finds the session by user name, and checks that it expires after {@code seconds} of
+   * inactivity.
+   */
   private void followASession(
       LettuceConnectionFactory redis,
       LettuceConnectionFactory ofListener,
@@ -98,7 +101,7 @@ class RedisListenersIT {
     sessions.setRedisKeyNamespace(fresh);
     sessions.setApplicationEventPublisher(events::add);
     sessions.afterPropertiesSet();
-    ends.add(0, sessions::destroy);
+    cleanups.add(0, sessions::destroy);
     RedisMessageListenerContainer listening = new RedisMessageListenerContainer();
     listening.setConnectionFactory(ofListener);
     listening.addMessageListener(
@@ -108,12 +111,12 @@ class RedisListenersIT {
             ChannelTopic.of(sessions.getSessionExpiredChannel())));
     listening.afterPropertiesSet();
     listening.start();
-    ends.add(0, listening::stop);
+    cleanups.add(0, listening::stop);
 
     String id = logIn(sessions, "anna", seconds);
     meanwhile.run();
-    await("the end of the session")
-        .atMost(PATIENCE)
+    await("the session to expire")
+        .atMost(TIMEOUT)
         .untilAsserted(
             () ->
                 assertThat(events)
@@ -136,17 +139,17 @@ class RedisListenersIT {
 
   @Test
   @ExtendWith(SharedCluster.class)
-  void lockIsWithOneProcessAndWakesWhoWaits(TestCluster cluster, @TempDir Path folder)
+  void lockIsExclusiveAndItsReleaseWakesWaiters(TestCluster cluster, @TempDir Path folder)
       throws Exception {
     List<LineProcess> counting = new ArrayList<>();
     for (TestNode node : cluster.nodes().subList(0, 2)) {
       LineProcess process =
           LockedCounter.start(LockedCounter.Library.SPRING, node.host(), node.redisPort(), folder);
-      ends.add(process::close);
+      cleanups.add(process::close);
       counting.add(process);
     }
     await("both to have had the lock")
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .until(
             () -> counting.stream().allMatch(process -> LockedCounter.waits(process).size() >= 30));
     int counted = 0;

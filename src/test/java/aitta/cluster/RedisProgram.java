@@ -1,11 +1,14 @@
 package aitta.cluster;
 
-/** A program that was made for Redis, with one user. */
+/** An application written for Redis, driven by one simulated user. */
 interface RedisProgram extends AutoCloseable {
-  /** Does once more what it is for. Fails where its client says so; it may have worked then. */
+  /**
+   * Performs one operation. Throws if the Redis client reports an error, in which case the
+   * operation may still have taken effect.
+   */
   void use(int round) throws Exception;
 
-  /** Checks in the end that nothing is missing that was acknowledged. */
+  /** Checks, at the end of the test, that no acknowledged write is missing. */
   void check() throws Exception;
 
   @Override

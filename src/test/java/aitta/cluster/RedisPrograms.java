@@ -22,11 +22,13 @@ import org.springframework.session.SessionRepository;
 import org.springframework.session.data.redis.RedisSessionRepository;
 import redis.clients.jedis.UnifiedJedis;
 
-/** What people keep in Redis: limits, rankings, locks, caches, sessions. */
+/**
+ * Typical Redis applications: a rate limiter, a leaderboard, a lock, a cache and a session store.
+ */
 final class RedisPrograms {
   private RedisPrograms() {}
 
-  /** Lets each of many users call a few times. */
+  /** A rate limiter that allows each user five calls. */
   record Limiter(UnifiedJedis redis, String name, Map<String, Integer> allowed)
       implements RedisProgram {
     private static final int LIMIT = 5;
@@ -50,7 +52,10 @@ final class RedisPrograms {
     }
   }
 
-  /** Adds to the scores of a few players, and shows the best, by a command of old that many use. */
+  /**
+   * A leaderboard that increments scores and reads the top player with ZREVRANGE, which is
+   * deprecated but widely used.
+   */
   @SuppressWarnings("deprecation")
   record Ranking(
       RedisSortedSetCommands<String, String> redis, String name, int[] counted, int[] uncertain)
@@ -82,7 +87,7 @@ final class RedisPrograms {
     }
   }
 
-  /** Reads and writes a number while it has the lock that others want, too. */
+  /** Increments a number with GET and SET while holding a contended lock. */
   record Locked(UnifiedJedis redis, String name, AtomicInteger counted, AtomicInteger uncertain)
       implements RedisProgram {
     @Override
@@ -107,7 +112,7 @@ final class RedisPrograms {
     }
   }
 
-  /** Cache of Spring. */
+  /** Uses Spring's Redis cache. */
   static final class Caching implements RedisProgram {
     private final Cache cache;
     private final List<Integer> cached = new ArrayList<>();
@@ -136,7 +141,7 @@ final class RedisPrograms {
     }
   }
 
-  /** Session of Spring. */
+  /** Uses Spring Session's Redis repository. */
   static final class Sessions<S extends Session> implements RedisProgram {
     private final SessionRepository<S> sessions;
     private final String id;
@@ -169,7 +174,7 @@ final class RedisPrograms {
     @Override
     public void check() {
       S session = sessions.findById(id);
-      String changed = session.changeSessionId(); // as at each login
+      String changed = session.changeSessionId(); // Applications change the id at each login.
       sessions.save(session);
       assertThat(sessions.findById(id)).isNull();
       S again = sessions.findById(changed);

@@ -30,31 +30,31 @@ import redis.clients.jedis.RedisClient;
 import redis.clients.jedis.RedisClusterClient;
 import redis.clients.jedis.UnifiedJedis;
 
-/** Programs that were made for Redis go on while a node is killed, and lose nothing. */
+/** Checks that Redis applications keep working and lose no data while a node is killed. */
 @AcceptanceTest
 @Tag("external")
 class RedisProgramsIT {
-  /** How often such a client sends a command at most whose answer is lost. */
+  /** The maximum number of times that a cluster client sends a command whose response was lost. */
   private static final int REPEATS = 5;
 
   private final String fresh = Paths.fresh("programs");
   private final RedisVisits.Counter visits = new RedisVisits.Counter(fresh + "-visits");
-  private final RedisVisits.Counter clusterVisits = // as they have a database of their own
-      new RedisVisits.Counter(fresh + "-visits");
+  // Cluster clients use a separate database, so they need their own counter.
+  private final RedisVisits.Counter clusterVisits = new RedisVisits.Counter(fresh + "-visits");
   private final List<RedisProgram> programs = new ArrayList<>();
-  private final List<Runnable> ends = new ArrayList<>();
-  private final AtomicBoolean over = new AtomicBoolean();
+  private final List<Runnable> cleanups = new ArrayList<>();
+  private final AtomicBoolean stopped = new AtomicBoolean();
 
   @AfterEach
   void endAll() {
-    over.set(true);
+    stopped.set(true);
     programs.forEach(RedisProgram::close);
-    ends.forEach(Runnable::run);
+    cleanups.forEach(Runnable::run);
   }
 
   @Test
   @FaultyCluster(nodes = 3)
-  void programsGoOnWhileANodeIsKilled(Faults faults) throws Exception {
+  void programsKeepWorkingWhileANodeIsKilled(Faults faults) throws Exception {
     Installed.requireProgram("redis-cli", "redis-tools");
     Installed.requireNpmPackage("connect-redis");
     TestNode killed = faults.node(faults.random().nextInt(3));
@@ -70,7 +70,7 @@ class RedisProgramsIT {
       awaitMore(10, working, done, failures);
       killed.startAndAwaitReady();
       awaitMore(4, working, done, failures);
-      over.set(true);
+      stopped.set(true);
       working.join();
     }
     faults.cluster().awaitWhole();
@@ -79,7 +79,7 @@ class RedisProgramsIT {
     }
   }
 
-  /** Those that know one node alone, which lives on. */
+  /** Adds the programs with standalone clients, each connected to one node that is not killed. */
   private void addPlain(TestNode one, TestNode other) throws IOException {
     UnifiedJedis jedis = RedisClient.create(one.host(), one.redisPort());
     programs.add(new RedisVisits("jedis", new OfJedis(jedis), visits, 0));
@@ -88,7 +88,7 @@ class RedisProgramsIT {
     AtomicInteger uncertain = new AtomicInteger();
     for (TestNode node : List.of(one, other)) {
       UnifiedJedis redis = RedisClient.create(node.host(), node.redisPort());
-      ends.add(redis::close);
+      cleanups.add(redis::close);
       programs.add(new RedisPrograms.Locked(redis, fresh + "-locked", counted, uncertain));
     }
     io.lettuce.core.RedisClient lettuce =
@@ -108,11 +108,14 @@ class RedisProgramsIT {
   private LettuceConnectionFactory started(LettuceConnectionFactory spring) {
     spring.afterPropertiesSet();
     spring.start();
-    ends.add(spring::destroy);
+    cleanups.add(spring::destroy);
     return spring;
   }
 
-  /** Those that spread their commands over all nodes, and learn by themselves that one is gone. */
+  /**
+   * Adds the programs with cluster clients, which use all nodes and detect a failed node
+   * themselves.
+   */
   private void addClusters(TestNode killed, TestNode other) {
     UnifiedJedis jedis =
         RedisClusterClient.create(
@@ -136,9 +139,9 @@ class RedisProgramsIT {
     programs.add(RedisPrograms.Sessions.of(started(new LettuceConnectionFactory(nodes))));
   }
 
-  /** Uses a program until all is over. What fails for a while is in vain, and tried again. */
+  /** Runs a program until the test stops. Failures are recorded, and the next round tries again. */
   private int use(int worker, AtomicIntegerArray done, AtomicReferenceArray<Exception> failures) {
-    for (int round = 0; !over.get(); round++) {
+    for (int round = 0; !stopped.get(); round++) {
       Work.think();
       try {
         programs.get(worker).use(round);
@@ -161,7 +164,7 @@ class RedisProgramsIT {
     for (int i = 0; i < done.length(); i++) {
       targets.add(done.get(i) + more);
     }
-    await("all programs to go on")
+    await("all programs to make progress")
         .atMost(Duration.ofMinutes(2))
         .pollInterval(Duration.ofMillis(50))
         .untilAsserted(
@@ -173,8 +176,8 @@ class RedisProgramsIT {
               }
             });
     if (working.futures().stream().anyMatch(one -> one.isDone())) {
-      over.set(true);
-      working.join(); // tells why
+      stopped.set(true);
+      working.join(); // Rethrows the worker's failure.
     }
   }
 }

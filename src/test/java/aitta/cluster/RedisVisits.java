@@ -6,9 +6,9 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** Counts visits and keeps a note of each, through one of the clients that there are. */
+/** Increments a visit counter and stores one key per visit, through any Redis client library. */
 final class RedisVisits implements RedisProgram {
-  /** The commands that this takes, as a client calls them. */
+  /** The Redis commands that the program needs; each client library has an adapter. */
   interface Client extends AutoCloseable {
     long increment(String key) throws Exception;
 
@@ -21,9 +21,9 @@ final class RedisVisits implements RedisProgram {
   }
 
   /**
-   * The counter that all clients have in common.
+   * The counter that all clients share.
    *
-   * @param uncertain additions that may have counted, beside those that were acknowledged
+   * @param uncertain increments that were not acknowledged but may have been applied
    */
   record Counter(String name, AtomicInteger counted, AtomicInteger uncertain) {
     Counter(String name) {
@@ -37,7 +37,10 @@ final class RedisVisits implements RedisProgram {
   private final Map<Integer, Long> noted = new HashMap<>();
 
   /**
-   * @param repeats how often the client may repeat by itself what was under way when its node died
+   * Creates a program that counts through {@code client}.
+   *
+   * @param repeats how often the client may automatically resend a command that was in flight when
+   *     its node died
    */
   RedisVisits(String name, Client client, Counter counter, int repeats) {
     this.name = counter.name + ":" + name;

@@ -7,17 +7,16 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * What one writer did to one key, one write after the other, each a plain overwrite or a delete,
- * and what a reader may see of it. Values are never repeated.
+ * Records one writer's sequential overwrites and deletes of one key, and checks reads against that
+ * history. Each value is written only once. This class is thread-safe.
  *
- * <p>A read has to see the last write that was acknowledged before it began, or a later one. A
- * write without an answer may show up at any time, until an acknowledged one has superseded it; it
- * may also stand beside that, as its writer did not know of it. With strict quorums an acknowledged
- * write is never seen again once a later one was acknowledged; with sloppy ones it may be, beside
- * the later one. For one writer and many readers.
+ * <p>A read must return the last write that was acknowledged before the read began, or a later one.
+ * An unacknowledged write may appear at any time, even as a sibling of a later write, whose writer
+ * never saw it. With strict quorums, an acknowledged write never reappears once a later one is
+ * acknowledged. With sloppy quorums, it may reappear as a sibling of the later one.
  */
 final class RegisterLedger {
-  /** What a delete leaves. */
+  /** The value that represents a delete in the history. */
   private static final String NOTHING = "";
 
   private final String key;
@@ -28,7 +27,10 @@ final class RegisterLedger {
   private int last = -1;
 
   /**
-   * @param supersedes whether every write gets to know, by strict quorums, of all acknowledged ones
+   * Creates an empty history.
+   *
+   * @param supersedes whether each write replaces all acknowledged earlier ones, as with strict
+   *     quorums
    */
   RegisterLedger(String key, boolean supersedes) {
     this.key = key;
@@ -39,7 +41,7 @@ final class RegisterLedger {
     return key;
   }
 
-  /** A write is about to be sent; its number. */
+  /** Records a write before it is sent, and returns its sequence number. */
   synchronized int write(String value) {
     if (value.isEmpty() || values.contains(value)) {
       throw new IllegalArgumentException("not a new value: '" + value + "'");
@@ -48,7 +50,7 @@ final class RegisterLedger {
     return values.size() - 1;
   }
 
-  /** A delete is about to be sent; its number. */
+  /** Records a delete before it is sent, and returns its sequence number. */
   synchronized int delete() {
     values.add(NOTHING);
     return values.size() - 1;
@@ -59,20 +61,23 @@ final class RegisterLedger {
     last = Math.max(last, number);
   }
 
-  /** The answer said that nothing was done. */
+  /** Records that the node rejected the write, so it must never be visible. */
   synchronized void refuse(int number) {
     refused.add(number);
   }
 
-  /** To be kept by a reader from before its read until after it. */
+  /**
+   * Returns the number of the last acknowledged write, or -1. A reader calls this before its read
+   * and passes the result to {@link #violations}.
+   */
   synchronized int lastAcknowledged() {
     return last;
   }
 
   /**
-   * What is wrong with {@code seen}; empty if nothing.
+   * Checks the result of a read, and returns a description of each violation.
    *
-   * @param before what {@link #lastAcknowledged} said before the read began
+   * @param before the result of {@link #lastAcknowledged} before the read began
    * @param seen the values of all live versions; empty if there was none
    */
   synchronized List<String> violations(int before, Collection<String> seen) {
@@ -95,7 +100,7 @@ final class RegisterLedger {
     return wrong;
   }
 
-  /** Whether a delete, that may have taken place, explains that nothing newer is seen. */
+  /** Returns whether a delete numbered {@code from} or later may have taken effect. */
   private boolean hasDeleteFrom(int from) {
     for (int number = from; number < values.size(); number++) {
       if (values.get(number).equals(NOTHING) && !refused.contains(number)) {

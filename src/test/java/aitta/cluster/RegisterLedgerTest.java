@@ -19,7 +19,7 @@ class RegisterLedgerTest {
   }
 
   @Test
-  void readThatBeganEarlierMayHaveSeenWhatWasThereThen() {
+  void readConcurrentWithAWriteMaySeeTheOldOrTheNewValue() {
     strict.acknowledge(strict.write("a"));
     int before = strict.lastAcknowledged();
     strict.acknowledge(strict.write("b"));
@@ -29,7 +29,7 @@ class RegisterLedgerTest {
   }
 
   @Test
-  void writeWithoutAnAnswerMayShowUpBesideALaterOneOrInsteadOfAnEarlier() {
+  void unacknowledgedWriteMayReplaceAnEarlierOneOrBeASiblingOfALaterOne() {
     strict.acknowledge(strict.write("a"));
     strict.write("unanswered");
     assertThat(strict.violations(0, List.of("a"))).isEmpty();
@@ -43,7 +43,7 @@ class RegisterLedgerTest {
   }
 
   @Test
-  void strictQuorumsNeverShowAnOlderAcknowledgedWriteAgainAndSloppyOnesOnlyBeside() {
+  void overwrittenValueMayReappearOnlyAsASiblingUnderSloppyQuorums() {
     for (RegisterLedger ledger : List.of(strict, sloppy)) {
       ledger.acknowledge(ledger.write("a"));
       ledger.acknowledge(ledger.write("b"));
@@ -57,7 +57,7 @@ class RegisterLedgerTest {
   }
 
   @Test
-  void deletedKeyStaysAbsentAndReCreatedOneStays() {
+  void deletedKeyMustBeAbsentAndRecreatedKeyPresent() {
     strict.acknowledge(strict.write("a"));
     strict.acknowledge(strict.delete());
     assertThat(strict.violations(1, List.of())).isEmpty();
@@ -71,7 +71,7 @@ class RegisterLedgerTest {
   }
 
   @Test
-  void deleteWithoutAnAnswerExplainsThatNothingIsSeen() {
+  void unacknowledgedDeleteAllowsAnEmptyRead() {
     strict.acknowledge(strict.write("a"));
     int number = strict.delete();
     assertThat(strict.violations(0, List.of())).isEmpty();
@@ -81,7 +81,7 @@ class RegisterLedgerTest {
   }
 
   @Test
-  void inventedAndRefusedValuesAreFound() {
+  void neverWrittenAndRejectedValuesAreViolations() {
     strict.acknowledge(strict.write("a"));
     strict.refuse(strict.write("refused"));
     assertThat(strict.violations(0, List.of("a", "x")))

@@ -14,18 +14,23 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Writers that overwrite, delete and re-create keys of their own, without a context, and read them
- * back through another node; and readers that read the keys of all. Reads are judged by the {@link
- * RegisterLedger} of their key: with strict quorums each of them, with sloppy ones only those after
- * the last write, as an owner may not have yet what a stand-in keeps for it.
+ * Writers overwrite, delete and re-create their own keys without a causal context, and read them
+ * back through a random node. Readers read the keys of all writers.
+ *
+ * <p>Reads are checked against the key's {@link RegisterLedger}. With strict quorums, every read is
+ * checked. With sloppy quorums, only reads after the workload has finished are checked, because
+ * until then a write may exist only as a hint on a fallback node.
  */
 final class RegisterWorkload {
-  /** Past the default timeout of a request nobody has to answer; a frozen node never does. */
-  private static final Duration PATIENCE = Duration.ofSeconds(3);
+  /**
+   * The client's timeout. It exceeds the default request timeout, and is needed because a frozen
+   * node never responds.
+   */
+  private static final Duration CLIENT_TIMEOUT = Duration.ofSeconds(3);
 
   private static final int KEYS_PER_WRITER = 5;
 
-  /** One write of so many is a delete. */
+  /** On average, one in this many operations is a delete. */
   private static final int DELETES = 5;
 
   private final TestCluster cluster;
@@ -35,20 +40,23 @@ final class RegisterWorkload {
   private final Queue<String> violations = new ConcurrentLinkedQueue<>();
   private final AtomicInteger acknowledged = new AtomicInteger();
   private final AtomicInteger reads = new AtomicInteger();
-  private final AtomicBoolean over = new AtomicBoolean();
+  private final AtomicBoolean stopped = new AtomicBoolean();
   private final AtomicBoolean finished = new AtomicBoolean();
 
   /**
-   * @param bucket its keys are this workload's own
-   * @param strict whether every request asks for a strict quorum
+   * Creates a workload whose keys no other client may write.
+   *
+   * @param strict whether every request uses a strict quorum
    */
   RegisterWorkload(TestCluster cluster, String bucket, int writers, boolean strict) {
     this(cluster, bucket, writers, strict, strict);
   }
 
   /**
-   * @param supersedes whether a quorum of owners that know what was acknowledged can be reached at
-   *     all times, so that no older write is seen beside a newer one
+   * Creates a workload whose keys no other client may write.
+   *
+   * @param supersedes whether a quorum of up-to-date owners is always reachable, so that an older
+   *     write never appears as a sibling of a newer one
    */
   RegisterWorkload(
       TestCluster cluster, String bucket, int writers, boolean strict, boolean supersedes) {
@@ -60,16 +68,18 @@ final class RegisterWorkload {
     }
   }
 
-  /** Sets writers and as many readers to work until {@link #finish}. */
+  /**
+   * Starts the writers and the same number of readers. They run until {@link #finish} is called.
+   */
   Work.Running<Integer> start(Random random) {
     long[] seeds = random.longs(2L * writers).toArray();
     return Work.start(
         2 * writers,
         worker -> {
           Random own = new Random(seeds[worker]);
-          try (Session session = new Session(PATIENCE)) {
+          try (Session session = new Session(CLIENT_TIMEOUT)) {
             int done = 0;
-            for (; !over.get(); done++) {
+            for (; !stopped.get(); done++) {
               Work.think();
               if (worker < writers) {
                 change(session, worker, done, own);
@@ -83,10 +93,10 @@ final class RegisterWorkload {
   }
 
   void finish(Work.Running<Integer> running) {
-    over.set(true);
+    stopped.set(true);
     running.join();
     finished.set(true);
-    System.out.printf("registers: %s writes acknowledged, %s reads judged%n", acknowledged, reads);
+    System.out.printf("registers: %s writes acknowledged, %s reads checked%n", acknowledged, reads);
   }
 
   int acknowledged() {
@@ -97,15 +107,15 @@ final class RegisterWorkload {
     return reads.get();
   }
 
-  /** What was wrong with reads so far. */
+  /** Returns the violations that reads have revealed so far. */
   List<String> violations() {
     return List.copyOf(violations);
   }
 
-  /** Reads every key through one node; how many of the reads had an answer that tells. */
+  /** Reads every key through one node, and returns how many reads succeeded and were checked. */
   int readAll(TestNode node) {
     int before = reads.get();
-    try (Session session = new Session(PATIENCE)) {
+    try (Session session = new Session(CLIENT_TIMEOUT)) {
       ledgers.forEach(ledger -> read(session, node, ledger));
     } catch (IOException e) {
       throw new AssertionError(e);
@@ -137,7 +147,7 @@ final class RegisterWorkload {
         ledger.refuse(number);
       }
     } catch (IOException e) {
-      // The node died or was frozen under the request; whether the write took effect is open.
+      // The node died or froze during the request, so the write may or may not have been applied.
     }
   }
 
@@ -153,7 +163,7 @@ final class RegisterWorkload {
         }
       }
     } catch (IOException e) {
-      // Nobody answered: nothing was said that could be wrong.
+      // There is no response to check.
     }
   }
 

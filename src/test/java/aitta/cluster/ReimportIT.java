@@ -22,8 +22,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * A node is cut off, takes writes alone, is removed, dies and comes back: what it had taken is with
- * the others then, and what they have deleted and forgotten meanwhile stays deleted.
+ * A node accepts writes while it is isolated, is removed from the cluster, crashes and then
+ * rejoins. Its writes must be re-imported into the cluster. Keys that the cluster deleted meanwhile
+ * must stay deleted, even though their tombstones have been collected.
  */
 @AcceptanceTest
 class ReimportIT {
@@ -35,21 +36,22 @@ class ReimportIT {
   @Test
   @Tag("external")
   @FaultyCluster(nodes = 4, separate = true)
-  void whatARemovedNodeHadTakenAloneComesBackWithItAndNothingThatWasDeleted(Faults faults)
+  void removedNodeReimportsItsWritesOnRejoinWithoutResurrectingDeletedKeys(Faults faults)
       throws IOException {
     TestCluster cluster = faults.cluster();
     TestNode observer = cluster.node(0);
     TestNode alone = cluster.node(3);
-    Map<String, String> deleted = new TreeMap<>(); // and the contexts of keys nobody wrote
+    // Maps each key's path to its causal context from before the first write.
+    Map<String, String> deleted = new TreeMap<>();
     for (int i = 0; i < DELETED; i++) {
       String path = Paths.key(BUCKET, "deleted-" + i);
       deleted.put(path, observer.client().get(path).expect(404).context());
     }
     deleted.keySet().forEach(path -> write(observer, path, "old", "all"));
-    for (int i = 0; i < KEYS; i += 2) { // every other one is there before
+    for (int i = 0; i < KEYS; i += 2) { // Half of the keys exist before the partition.
       write(observer, path(i), "before", "all");
     }
-    String given = // of which the node knows what it deletes
+    String given = // Pick a key that n4 owns, so that n4 knows the version that it will delete.
         IntStream.range(0, 100)
             .mapToObj(i -> Paths.key(BUCKET, "deleted-alone-" + i))
             .filter(path -> locate(observer, path).path("owners").toString().contains("\"n4\""))
@@ -67,30 +69,31 @@ class ReimportIT {
     observer.client().post("/v1/cluster/nodes/n4/remove", "").expect(202);
     RingChecks.awaitAtTarget(observer, Set.of("n1", "n2", "n3"));
     deleted.keySet().forEach(path -> observer.client().delete(path + "?timeout=10s").expect(204));
-    deleted.forEach((path, untouched) -> awaitForgotten(observer, path, untouched));
+    deleted.forEach((path, untouched) -> awaitTombstoneCollected(observer, path, untouched));
 
-    alone.kill(); // with all of it in its journal
+    alone.kill(); // The writes that it accepted exist only in its own journal.
     cluster.network().heal();
     alone.startAndAwaitReady();
     RingChecks.awaitAtTarget(observer, Set.of("n1", "n2", "n3", "n4"));
     Path folder = awaitOffered(alone);
 
     Set<String> listed = listed(folder);
-    Set<Integer> forgetful = new TreeSet<>();
-    deleted.keySet().forEach(path -> forgetful.add(range(observer, path)));
+    Set<Integer> collectedRanges = new TreeSet<>();
+    deleted.keySet().forEach(path -> collectedRanges.add(range(observer, path)));
     List<String> missing = new ArrayList<>();
     for (int i = 0; i < KEYS; i++) {
       Reply reply = RingChecks.answer(observer, path(i) + "?r=all&strict=true");
-      // Where the node was no owner it did not know what was there before: both are kept.
+      // For keys that n4 did not own, it never saw the earlier value, so both are kept as siblings.
       boolean isBack = SetWorkload.elements(reply).contains("alone-" + i);
-      if (!isBack && forgetful.add(range(observer, path(i)))) {
+      if (!isBack && collectedRanges.add(range(observer, path(i)))) {
         missing.add(path(i) + ": " + reply);
       }
       assertThat(isBack || listed.contains("b/alone-" + i)).as("%s", reply).isTrue();
     }
-    // Deletes of earlier tests may be forgotten meanwhile, too, and stand against some ranges.
-    assertThat(missing).as("what nothing stands against, by range").hasSizeLessThan(8);
-    if (!forgetful.contains(range(observer, given))) {
+    // Tombstones of earlier tests may have been collected too, which blocks the re-import for some
+    // more ranges.
+    assertThat(missing).as("keys that were not re-imported, one per range").hasSizeLessThan(8);
+    if (!collectedRanges.contains(range(observer, given))) {
       assertThat(RingChecks.answer(observer, given + "?r=all").status()).isEqualTo(404);
     }
     for (String path : deleted.keySet()) {
@@ -98,7 +101,7 @@ class ReimportIT {
         assertThat(RingChecks.answer(node, path + "?r=all").status()).as(path).isEqualTo(404);
       }
     }
-    expectToldAndTakenBack(alone, folder, listed);
+    expectLeftoversReportedAndImportable(alone, folder, listed);
   }
 
   private static String path(int key) {
@@ -109,16 +112,18 @@ class ReimportIT {
     node.client().put(path + "?timeout=10s&w=" + w, value).expect(204);
   }
 
-  /** Whether a copy remembers a delete shows in the context of its 404. */
-  private static void awaitForgotten(TestNode node, String path, String untouched) {
-    await("the delete of " + path + " to be forgotten")
+  /**
+   * Waits until the tombstone is collected: the 404 then has the context of a never-written key.
+   */
+  private static void awaitTombstoneCollected(TestNode node, String path, String untouched) {
+    await("the tombstone of " + path + " to be collected")
         .atMost(TestCluster.HEAL_LIMIT)
         .pollInterval(Duration.ofMillis(200))
         .until(() -> node.client().get(path + "?r=one").context().equals(untouched));
   }
 
   private static Path awaitOffered(TestNode node) throws IOException {
-    await("what was set aside to be offered")
+    await("the re-import of the orphaned data")
         .atMost(TestCluster.HEAL_LIMIT)
         .pollInterval(Duration.ofMillis(200))
         .until(() -> node.logSinceStart().contains(" keys compared"));
@@ -142,17 +147,20 @@ class ReimportIT {
   }
 
   /**
-   * Where an operator finds that there is something left, and how it is taken back: all of it, what
-   * was deleted too. That is for them to decide.
+   * Checks that metrics and {@code aitta status} report the data that was not re-imported, and that
+   * an operator can import it by hand. A manual import also restores deleted keys, which is why it
+   * is the operator's decision.
    */
-  private static void expectToldAndTakenBack(TestNode node, Path folder, Set<String> listed) {
-    boolean isLeft = Files.exists(folder.resolve("not-offered")); // of other tests' keys too
+  private static void expectLeftoversReportedAndImportable(
+      TestNode node, Path folder, Set<String> listed) {
+    // The folder may also hold keys of other tests.
+    boolean isLeft = Files.exists(folder.resolve("not-offered"));
     String state = isLeft ? "left" : "done";
     assertThat(node.client().get("/metrics").expect(200).text())
         .contains("aitta_orphaned_data_folders{state=\"" + state + "\"} 1.0")
         .contains("aitta_orphaned_data_folders{state=\"waiting\"} 0.0");
     CommandLineRun aitta = new CommandLineRun(node.url());
-    await("the others to hear of it")
+    await("the cluster status to show the orphaned data")
         .atMost(TestCluster.HEAL_LIMIT)
         .until(
             () ->
@@ -175,7 +183,7 @@ class ReimportIT {
   }
 
   private static JsonNode locate(TestNode node, String path) {
-    String[] parts = path.split("/"); // ,v1,buckets,b,keys,k
+    String[] parts = path.split("/"); // The parts are "", v1, buckets, <bucket>, keys, <key>.
     String query = "/v1/cluster/locate?bucket=" + parts[3] + "&key=" + parts[5];
     return node.client().get(query).expect(200).json();
   }

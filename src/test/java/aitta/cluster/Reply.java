@@ -14,15 +14,15 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * One answer of a node.
+ * An HTTP response from a node, with assertion helpers.
  *
- * @param request the request line, for messages
- * @param headers by name, whose case does not matter
+ * @param request the request line, for failure messages
+ * @param headers the response headers, by case-insensitive name
  */
 record Reply(String request, int status, Map<String, List<String>> headers, byte[] body) {
   static final ObjectMapper JSON = new ObjectMapper();
 
-  /** One version out of a 300, as JSON shows it. */
+  /** One of the conflicting versions in the JSON body of a 300 response. */
   record Sibling(
       String etag, String contentType, String lastModified, byte[] value, boolean deleted) {
     /** The value as UTF-8, or {@code <deleted>} for a tombstone. */
@@ -36,7 +36,7 @@ record Reply(String request, int status, Map<String, List<String>> headers, byte
     return values.isEmpty() ? Optional.empty() : Optional.of(String.join(", ", values));
   }
 
-  /** The header's value; its absence fails the test. */
+  /** Returns the header's value, or fails the test if the header is missing. */
   String need(String name) {
     assertThat(header(name)).as("header %s of %s", name, this).isPresent();
     return header(name).orElseThrow();
@@ -62,7 +62,7 @@ record Reply(String request, int status, Map<String, List<String>> headers, byte
     }
   }
 
-  /** The versions in the JSON body of a 300. */
+  /** Asserts that this is a 300 response and returns the siblings in its JSON body. */
   List<Sibling> siblings() {
     expect(300);
     List<Sibling> found = new ArrayList<>();
@@ -80,7 +80,7 @@ record Reply(String request, int status, Map<String, List<String>> headers, byte
     return found;
   }
 
-  /** The values of a 300 in no particular order; a tombstone reads {@code <deleted>}. */
+  /** Returns the sorted values of a 300 response. A tombstone is shown as {@code <deleted>}. */
   List<String> siblingTexts() {
     return siblings().stream().map(Sibling::text).sorted().toList();
   }
@@ -90,7 +90,7 @@ record Reply(String request, int status, Map<String, List<String>> headers, byte
     return this;
   }
 
-  /** Checks that this is a problem of the given kind, complete as RFC 9457 and the contract ask. */
+  /** Asserts that this is a complete RFC 9457 problem document with the given status and type. */
   Reply expectProblem(int wanted, String name) {
     expect(wanted);
     assertThat(need("Content-Type")).as("type of %s", this).startsWith("application/problem+json");

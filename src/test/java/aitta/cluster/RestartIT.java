@@ -12,15 +12,19 @@ import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Nodes that stop and come back: in order, one by one, alone, and with others dead. */
+/**
+ * Tests that nodes recover after a clean stop, a crash or a disk failure, even if peers stay down.
+ */
 @AcceptanceTest
 class RestartIT {
-  /** "A node with data becomes ready without its peers or seeds: within 30 s it serves". */
+  /** A node that has data must serve requests within this time, even without its peers or seeds. */
   private static final Duration ALONE_LIMIT = Duration.ofSeconds(30);
 
-  /** As many meet it first: nothing is said but what lets several run on one machine. */
+  /**
+   * Starts a node as a new user would. Only the ports are set, so that tests can run in parallel.
+   */
   @Test
-  void singleNodeWorksWithDefaultsAndKeepsItsDataWhichServesItAlone() throws IOException {
+  void singleNodeWithDefaultsLocksItsDataDirectoryAndKeepsDataAcrossRestarts() throws IOException {
     try (TestCluster cluster = TestCluster.of("single", 1).arguments().prepare()) {
       TestNode node = cluster.node(0);
       node.env().keySet().retainAll(Set.of("AITTA_PORT", "AITTA_HTTP_PORT"));
@@ -52,7 +56,10 @@ class RestartIT {
     }
   }
 
-  /** Their logs are in the journal alone: no table of them was ever flushed. */
+  /**
+   * Checks that keys of a strong bucket are listed after a crash, when their Raft entries exist
+   * only in the event journal and have never been flushed to RocksDB.
+   */
   private static void expectStrongKeysListedAfterAKill(TestNode node) {
     node.client().putJson(Paths.bucket("seats"), "{\"consistency\":\"strong\"}").expect(200);
     node.client().put(Paths.key("seats", "first-row") + "?timeout=30s", "mine").expect(204);
@@ -62,13 +69,15 @@ class RestartIT {
         .contains("first-row");
   }
 
-  /** A disk that fails a write, and is well again. */
+  /**
+   * Simulates a temporary disk failure and checks that the node accepts writes again afterwards.
+   */
   private static void expectWritesAgainAfterAFailedDisk(TestNode node, Path data)
       throws IOException {
     Path state = data.resolve("state");
     Path away = data.resolve("away");
     Files.move(state, away);
-    Files.createFile(state); // in which no file can be made
+    Files.createFile(state); // With a file in place of the directory, RocksDB cannot create files.
     node.client()
         .post("/v1/cluster/backup", "{\"name\":\"flush\"}", "Content-Type", "application/json");
     await("the failure")
@@ -87,7 +96,7 @@ class RestartIT {
   }
 
   @Test
-  @Tag("endurance") // RestartClusterTest has it in one process
+  @Tag("endurance") // RestartClusterTest covers this in a single process.
   @Tag("external")
   @FaultyCluster(nodes = 4, separate = true)
   void oneOfTwoDeadNodesComesBackWhileTheOtherStaysDead(Faults faults) {
@@ -100,12 +109,13 @@ class RestartIT {
     cluster.node(3).kill();
     List<TestNode> living = cluster.nodes().subList(0, 2);
     List<TestNode> dead = cluster.nodes().subList(2, 4);
-    // Until they are known to be dead, a write waits for them for half of its time.
+    // Until the dead nodes are marked unreachable, a write waits half its timeout for them.
     living.forEach(observer -> TestCluster.awaitUnreachable(observer, dead));
-    // Both dead nodes may own it: only a context tells the living what this supersedes.
+    // Both dead nodes may own this key, so only the causal context shows which version this write
+    // replaces.
     String meanwhile = Paths.key("restart", "k0");
     cluster.client(0).put(meanwhile, "meanwhile", "Aitta-Context", context).expect(204);
-    // Hints for the one that comes back as well as for the one that stays dead.
+    // These writes create hints for the node that restarts and for the node that stays dead.
     for (int i = 0; i < 40; i++) {
       cluster.client(i % 2).put(Paths.key("restart", "missed" + i) + "?w=one", "m" + i).expect(204);
     }
@@ -114,20 +124,20 @@ class RestartIT {
     back.startAndAwaitReady();
     for (int i = 1; i < 20; i++) {
       String path = Paths.key("restart", "k" + i);
-      // Its first moments are those in which it finds its peers.
+      // The restarted node needs a moment to find its peers.
       await("reading k" + i)
           .atMost(ALONE_LIMIT)
           .until(() -> back.client().get(path).status() == 200);
       assertThat(back.client().get(path).expect(200).text()).isEqualTo("v" + i);
       back.client().put(Paths.key("restart", "new" + i), "by " + back.id()).expect(204);
     }
-    await("what it missed")
+    await("the restarted node to receive the writes that it missed")
         .atMost(TestCluster.HEAL_LIMIT)
         .untilAsserted(
             () -> {
               assertThat(living).allMatch(node -> Holdings.hintsHeld(node, back.id()) == 0);
               assertThat(back.client().get(meanwhile).expect(200).text()).isEqualTo("meanwhile");
-              // By its own word, where it is an owner.
+              // With r=one, the node reads its own replica of the keys that it owns.
               for (int i = 0; i < 40; i++) {
                 String path = Paths.key("restart", "missed" + i) + "?r=one";
                 assertThat(back.client().get(path).expect(200).text()).isEqualTo("m" + i);
@@ -151,7 +161,9 @@ class RestartIT {
     assertThat(lastLines(node)).containsPattern(reason);
   }
 
-  /** Where the reason has to stand: whoever looks sees the end of the log first. */
+  /**
+   * Returns the last eight log lines, where an operator first looks for the reason of a failure.
+   */
   private static String lastLines(TestNode node) {
     List<String> lines = node.logSinceStart().lines().toList();
     return String.join("\n", lines.subList(Math.max(0, lines.size() - 8), lines.size()));

@@ -11,7 +11,9 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 
-/** What has to hold of a ring of 16 ranges with three owners each, whatever it has been through. */
+/**
+ * Assertions about a ring of 16 ranges with three owners each, for use after membership changes.
+ */
 final class RingChecks {
   static final Duration LIMIT = Duration.ofSeconds(120);
 
@@ -20,7 +22,7 @@ final class RingChecks {
 
   private RingChecks() {}
 
-  /** Waits until the ring has these members and every range is where it should be. */
+  /** Waits until the ring has exactly these members, no pending handoff, and balanced ownership. */
   static void awaitAtTarget(TestNode observer, Set<String> members) {
     int replicas = Math.min(REPLICAS, members.size());
     await("the ring of " + members + ", as " + observer.id() + " sees it")
@@ -44,7 +46,7 @@ final class RingChecks {
             });
   }
 
-  /** A copy may be catching up for a moment after its range has come. */
+  /** Reads a path, retrying on 503: a replica may still be catching up just after a handoff. */
   static Reply answer(TestNode node, String path) {
     Reply[] reply = new Reply[1];
     await("an answer of " + node.id())
@@ -61,10 +63,11 @@ final class RingChecks {
   }
 
   /**
-   * Former owners have dropped what they had.
+   * Waits until each key has exactly three replicas, which shows that former owners have dropped
+   * their data.
    *
-   * @param least so many keys there are at least
-   * @param buckets all that there are
+   * @param least the minimum number of keys expected
+   * @param buckets all buckets in the cluster
    */
   static void expectNoMoreCopiesThanShould(TestNode observer, int least, String... buckets) {
     Set<String> keys = new HashSet<>();
@@ -79,7 +82,7 @@ final class RingChecks {
           .forEach(k -> keys.add(bucket + k));
     }
     assertThat(keys).hasSizeGreaterThanOrEqualTo(least);
-    await("no more copies than there should be")
+    await("former owners to drop their replicas")
         .atMost(LIMIT)
         .pollInterval(Duration.ofMillis(500))
         .untilAsserted(

@@ -35,14 +35,20 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Real nodes with tokens and TLS: who has both gets everything, who has not gets nothing. */
+/**
+ * Tests real nodes that require tokens and TLS. Clients with both can use the cluster, and all
+ * others are refused.
+ */
 @AcceptanceTest
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class SecureClusterIT {
-  private static final Duration TAKEN_IN = Duration.ofSeconds(20);
+  private static final Duration RELOAD_TIMEOUT = Duration.ofSeconds(20);
   private static final String SECRET = "twelve sacks of rye";
 
-  /** Of requests that are sent once; less than {@link SecureNodes#ask} waits. */
+  /**
+   * The timeout for requests that are not retried. It is shorter than the socket timeout of {@link
+   * SecureNodes#ask}.
+   */
   private static final String TIMEOUT = "timeout=8s";
 
   private static final String FROM_ALL =
@@ -68,7 +74,7 @@ class SecureClusterIT {
     }
   }
 
-  /** As an operator makes one. */
+  /** Creates a token with {@code aitta token}, as an operator would. */
   private static String token(String id, String... grants) {
     CommandLineRun aitta = new CommandLineRun();
     List<String> words = new ArrayList<>(List.of("token", id));
@@ -80,13 +86,13 @@ class SecureClusterIT {
 
   @Test
   @Order(1)
-  void withATokenAndTheAuthorityEverythingWorksByClientAndCommandLine() throws Exception {
+  void clientAndCommandLineWorkWithATokenAndTheCaCertificate() throws Exception {
     try (AittaClient client = nodes.client(admin)) {
       Key key = Key.of("barn", "rye");
       client.put(key, Value.text(SECRET));
       assertThat(client.get(key).values()).containsExactly(Value.text(SECRET));
     }
-    // Written through one node and read through the others: they reach each other.
+    // Reading from all replicas through every node shows that the nodes reach each other over TLS.
     for (TestNode node : nodes.cluster.nodes()) {
       assertThat(nodes.ask(node, FROM_ALL, shop))
           .contains("HTTP/1.1 200", SECRET, "Aitta-Quorum: 3/3");
@@ -110,7 +116,7 @@ class SecureClusterIT {
 
   @Test
   @Order(2)
-  void whoHasNoTokenOrSpeaksNoTlsLearnsNothing() throws Exception {
+  void requestsWithoutATokenOrTlsRevealNothing() throws Exception {
     TestNode node = nodes.cluster.node(1);
     assertThat(nodes.ask(node, "GET /v1/buckets/barn/keys/rye", null))
         .contains("HTTP/1.1 401", "WWW-Authenticate: Bearer")
@@ -123,14 +129,14 @@ class SecureClusterIT {
           .isInstanceOf(RefusedException.class);
     }
     assertThat(
-            plainly(
+            sendPlaintext(
                 node, nodes.httpPort(node), "GET /health/live HTTP/1.1\r\nHost: localhost\r\n\r\n"))
         .doesNotContain("HTTP", "live");
   }
 
   @Test
   @Order(2)
-  void everythingIsRefusedToWhoLacksTheRoleWhateverHeadersComeWithIt() throws Exception {
+  void everyEndpointRefusesUnauthorizedCallersDespiteSpoofedHeaders() throws Exception {
     new Strangers(nodes, nodes.cluster.node(1), admin, SECRET).tryEverything(shop);
   }
 
@@ -146,27 +152,27 @@ class SecureClusterIT {
         assertThat(redis.ask("SET", "rye", SECRET)).isEqualTo("+OK");
         assertThat(redis.ask("GET", "rye")).contains(SECRET);
       }
-      plainly(node, port, "*2\r\n$3\r\nGET\r\n$3\r\nrye\r\n");
+      sendPlaintext(node, port, "*2\r\n$3\r\nGET\r\n$3\r\nrye\r\n");
     }
   }
 
-  /** Bytes that mean something to a node without TLS; what comes back may be a TLS alert. */
-  private static String plainly(TestNode node, int port, String sent) {
+  /** Sends plaintext to a TLS port, and asserts that at most a TLS alert comes back. */
+  private static String sendPlaintext(TestNode node, int port, String sent) {
     try (Socket socket = new Socket(node.host(), port)) {
       String answer = SecureNodes.exchange(socket, sent);
       assertThat(answer).hasSizeLessThan(16);
       return answer;
     } catch (IOException e) {
-      return ""; // cut off without a word
+      return ""; // The node closed the connection without a response.
     }
   }
 
   @Test
   @Order(3)
-  void thePeerPortTalksToNobodyWithoutACertificateOfTheClustersAuthority() throws Exception {
+  void peerPortRequiresACertificateFromTheClusterCa() throws Exception {
     TestNode node = nodes.cluster.node(0);
     String hello = "AKKA\u0001" + "\0".repeat(100);
-    plainly(node, nodes.peerPort(node), hello);
+    sendPlaintext(node, nodes.peerPort(node), hello);
     TestAuthority stranger = new TestAuthority(folder, "stranger");
     for (TestAuthority.Issued shown :
         new TestAuthority.Issued[] {null, stranger.issue("somebody")}) {
@@ -183,7 +189,8 @@ class SecureClusterIT {
   @Order(4)
   void certificatesAndTokensAreChangedUnderLoadWithoutAFailedRequest() throws Exception {
     AtomicBoolean closing = new AtomicBoolean();
-    AtomicIntegerArray done = new AtomicIntegerArray(3); // by each worker
+    // Counts the completed requests of each worker.
+    AtomicIntegerArray done = new AtomicIntegerArray(3);
     String first = token("first", "writer:shop-");
     awaitStatus(first, "200");
     AtomicReference<String> valid = new AtomicReference<>(first);
@@ -211,12 +218,12 @@ class SecureClusterIT {
       awaitMore(working, done);
       TestAuthority.Issued second = nodes.authority.issue("second");
       nodes.take(second);
-      nodes.awaitShown(second.parsed(), TAKEN_IN);
+      nodes.awaitShown(second.parsed(), RELOAD_TIMEOUT);
       awaitMore(working, done);
       String next = token("first", "--replace", "--keep", "1h");
       awaitStatus(next, "200");
       valid.set(next);
-      awaitMore(working, done); // each worker has long begun a request with the new one
+      awaitMore(working, done); // Afterwards, no request with the old token is in flight.
       String lines = Files.readString(nodes.tokens);
       String past = "\"until\":\"2026-01-01T00:00:00Z\"";
       Files.writeString(nodes.tokens, lines.replaceAll("\"until\":\"[^\"]*\"", past));
@@ -227,24 +234,27 @@ class SecureClusterIT {
     }
   }
 
-  /** Until each worker has done more, or one has failed, which is told when they are joined. */
+  /**
+   * Waits until each worker has completed 30 more requests, or one has failed. The failure is
+   * thrown when the workers are joined.
+   */
   private static void awaitMore(Work.Running<Integer> working, AtomicIntegerArray done) {
     int[] targets = IntStream.range(0, done.length()).map(i -> done.get(i) + 30).toArray();
-    await("requests to go on")
+    await("requests to continue")
         .atMost(Duration.ofSeconds(60))
         .until(
             () ->
                 working.futures().stream().anyMatch(Future::isDone)
                     || IntStream.range(0, targets.length).allMatch(i -> done.get(i) >= targets[i]));
     if (working.isDone()) {
-      working.join(); // tells why
+      working.join(); // Rethrows the worker's failure.
     }
   }
 
   private static void awaitStatus(String token, String status) {
     for (TestNode node : nodes.cluster.nodes()) {
       await(node + " to answer " + status)
-          .atMost(TAKEN_IN)
+          .atMost(RELOAD_TIMEOUT)
           .until(
               () ->
                   nodes
@@ -255,13 +265,13 @@ class SecureClusterIT {
 
   @Test
   @Order(5)
-  void filesThatAreWrongChangeNothingAndShowInMetrics() throws Exception {
+  void invalidTokenAndCertificateFilesAreIgnoredAndReportedInMetrics() throws Exception {
     TestNode node = nodes.cluster.node(0);
     String before = Files.readString(nodes.tokens);
     Files.writeString(nodes.tokens, before + "{\"id\":\"half");
     Files.writeString(nodes.certificate, "no certificate");
-    await("the node to say so")
-        .atMost(TAKEN_IN)
+    await("the node to report both invalid files")
+        .atMost(RELOAD_TIMEOUT)
         .until(
             () -> nodes.ask(node, "GET /metrics", shop).contains("aitta_security_stale_files 2.0"));
     assertThat(nodes.ask(node, "GET /metrics", shop))
@@ -270,19 +280,19 @@ class SecureClusterIT {
         .contains("Tokens could not be reloaded", "no certificate in PEM");
     Files.writeString(nodes.tokens, before);
     nodes.take(nodes.authority.issue("third"));
-    await("all to be well")
-        .atMost(TAKEN_IN)
+    await("the node to reload both files")
+        .atMost(RELOAD_TIMEOUT)
         .until(
             () -> nodes.ask(node, "GET /metrics", shop).contains("aitta_security_stale_files 0.0"));
   }
 
   @Test
   @Order(6)
-  void aNodeThatComesBackTakesItsPlaceWithTheNewCertificate() throws Exception {
+  void restartedNodeRejoinsWithTheNewCertificate() throws Exception {
     TestNode node = nodes.cluster.node(2);
     assertThat(node.term()).isZero();
     node.start();
-    await("it to serve, and to be served by the others")
+    await("the restarted node to read from all owners")
         .atMost(TestNode.START_LIMIT)
         .ignoreExceptionsInstanceOf(IOException.class)
         .until(
@@ -294,13 +304,13 @@ class SecureClusterIT {
 
   @Test
   @Order(7)
-  void aCertificateThatExpiresIsToldOfAndReplacedWithoutARestart() throws Exception {
+  void expiredCertificateIsReportedAndCanBeReplacedWithoutARestart() throws Exception {
     TestNode node = nodes.cluster.node(0);
     Duration soon = Duration.ofSeconds(12);
     nodes.take(
         nodes.authority.issue(
             "short", new TestAuthority.Wish("EC", Duration.ofHours(-1), soon, false)));
-    await("it to expire, as the log says")
+    await("the node to log that its certificate expired")
         .atMost(TestCluster.HEAL_LIMIT)
         .until(() -> node.logSinceStart().contains("The certificate of this node expired at"));
     assertThat(node.logSinceStart()).contains("The certificate of this node expires at");
@@ -309,24 +319,24 @@ class SecureClusterIT {
     CommandLineRun aitta = new CommandLineRun(nodes.url(0));
     String credentials = " --ca " + nodes.authority.authorities() + " --token " + shop;
     // On a slow machine the deadline may leave no time for even one attempt.
-    await("the verb to say why")
+    await("the command line to report the expired certificate")
         .atMost(TestCluster.HEAL_LIMIT)
         .until(
             () ->
                 aitta.run("get barn rye --deadline 2s" + credentials) == 6
                     && aitta.err().contains("its certificate has expired"));
-    // Who looks away, as curl -k does, still gets the figure that the alert is made of.
+    // A scraper that skips certificate checks, like curl -k, can still read the expiry metric.
     assertThat(nodes.askBlindly(node, "GET /metrics", shop))
         .containsPattern("aitta_security_certificate_expiry_seconds -[0-9]");
     TestAuthority.Issued fourth = nodes.authority.issue("fourth");
     nodes.take(fourth);
-    nodes.awaitShown(fourth.parsed(), TAKEN_IN);
+    nodes.awaitShown(fourth.parsed(), RELOAD_TIMEOUT);
     assertThat(nodes.ask(node, FROM_ALL, shop)).contains("HTTP/1.1 200", "Aitta-Quorum: 3/3");
   }
 
   @Test
   @Order(8)
-  void theAuditLogHasWhatAdminsDidAndWhoWasRefusedAndNoSecret() throws Exception {
+  void auditLogRecordsAdminActionsAndRefusalsButNoSecrets() throws Exception {
     List<JsonNode> events = new ArrayList<>();
     for (TestNode node : nodes.cluster.nodes()) {
       String log =
@@ -354,7 +364,7 @@ class SecureClusterIT {
 
   @Test
   @Order(9)
-  void theVerbClusterStartsNodesThatAreGuarded() throws Exception {
+  void clusterSubcommandStartsNodesWithTokensAndTls() throws Exception {
     int http = FreeTestPorts.free();
     int peers = FreeTestPorts.free();
     Path said = folder.resolve("cluster.log");
@@ -391,14 +401,14 @@ class SecureClusterIT {
 
   @Test
   @Order(10)
-  void aHangUpDoesNotEndANodeButOpensTheAuditLogAnew() throws Exception {
+  void sighupReopensTheAuditLogWithoutStoppingTheNode() throws Exception {
     TestNode node = nodes.cluster.node(0);
     Path log = node.dataDir().resolve("audit.log");
     Files.move(log, folder.resolve("rotated"));
     node.hangUp();
-    await("the log to be there again").until(() -> Files.exists(log));
+    await("a new audit log file").until(() -> Files.exists(log));
     assertThat(nodes.ask(node, "POST /v1/cluster/repair", admin)).startsWith("HTTP/1.1 202");
-    await("the repair to be in it")
+    await("the repair to appear in the audit log")
         .until(() -> Files.readString(log).contains("/v1/cluster/repair"));
     assertThat(node.isRunning()).isTrue();
   }

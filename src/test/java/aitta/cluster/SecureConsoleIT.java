@@ -25,13 +25,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The console of a cluster that requires tokens and TLS. */
+/** Tests the web console of a cluster that requires tokens and TLS. */
 @AcceptanceTest
 @Tag("external")
 @TestMethodOrder(OrderAnnotation.class)
 class SecureConsoleIT {
   private static final int KEYS = 60;
-  private static final ContainsTextOptions PATIENTLY = new ContainsTextOptions().setTimeout(60_000);
+  private static final ContainsTextOptions LONG_WAIT = new ContainsTextOptions().setTimeout(60_000);
 
   @TempDir static Path folder;
 
@@ -78,21 +78,21 @@ class SecureConsoleIT {
     Locator main = page.locator("main");
     page.navigate(base + "/#/data/barn");
     signIn(page, admin + "x");
-    assertThat(main).containsText("The node does not recognize this token.", PATIENTLY);
+    assertThat(main).containsText("The node does not recognize this token.", LONG_WAIT);
     signIn(page, reader);
-    assertThat(main).containsText("k17", PATIENTLY);
+    assertThat(main).containsText("k17", LONG_WAIT);
     page.navigate(base + "/#/data/barn/k17");
-    assertThat(main).containsText("sacks 17", PATIENTLY);
+    assertThat(main).containsText("sacks 17", LONG_WAIT);
     page.navigate(base + "/#/data/mill/k17");
-    assertThat(main).containsText("lacks the role", PATIENTLY);
+    assertThat(main).containsText("lacks the role", LONG_WAIT);
     page.navigate(base + "/");
-    assertThat(main).containsText("All 3 nodes are up", PATIENTLY);
+    assertThat(main).containsText("All 3 nodes are up", LONG_WAIT);
     browser.check(page, "encrypted");
   }
 
   @Test
   @Order(2)
-  void onlyAnAdminCanLetANodeLeave() {
+  void onlyAnAdminCanDecommissionANode() {
     Page page = browser.ignoringCertificates().open(base, Look.DESKTOP_LIGHT);
     page.navigate(base + "/");
     signIn(page, reader);
@@ -105,12 +105,12 @@ class SecureConsoleIT {
     page.getByRole(AriaRole.BUTTON, new Page.GetByRoleOptions().setName("Sign out")).click();
     signIn(page, admin);
     click(page, "Let n3 leave");
-    assertThat(dialog).containsText("would move", PATIENTLY);
+    assertThat(dialog).containsText("would move", LONG_WAIT);
     dialog.locator("button.danger").click();
     assertThat(dialog).hasCount(0);
 
     assertThat(nodes.cluster.node(2).awaitExit(Duration.ofMinutes(2))).as("exit code").isZero();
-    assertThat(page.locator("main")).containsText("All 2 nodes are up", PATIENTLY);
+    assertThat(page.locator("main")).containsText("All 2 nodes are up", LONG_WAIT);
     browser.expectNoMisdeeds();
     try (AittaClient client = nodes.client(admin)) {
       for (int i = 0; i < KEYS; i++) {

@@ -24,9 +24,9 @@ import javax.net.ssl.SSLSocket;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.X509ExtendedTrustManager;
 
-/** A cluster that requires tokens and TLS, and the ways to reach its nodes. */
+/** A test cluster that requires tokens and TLS, with helpers for connecting to its nodes. */
 final class SecureNodes implements AutoCloseable {
-  private static final int PATIENCE_MILLIS = 10_000;
+  private static final int TIMEOUT_MILLIS = 10_000;
 
   final TestCluster cluster;
   final TestAuthority authority;
@@ -55,7 +55,7 @@ final class SecureNodes implements AutoCloseable {
     }
   }
 
-  /** What tells a node to let only those in who have a token, and to speak TLS. */
+  /** Returns the environment variables that turn on token authentication and TLS. */
   Map<String, String> guards() {
     return Map.of(
         "AITTA_TOKENS_FILE", tokens.toString(),
@@ -64,7 +64,10 @@ final class SecureNodes implements AutoCloseable {
         "AITTA_TLS_CA", authority.authorities().toString());
   }
 
-  /** Puts a certificate and its key where the nodes look, one file after the other. */
+  /**
+   * Copies a certificate and then its key to the paths that the nodes watch. The change is not
+   * atomic.
+   */
   void take(TestAuthority.Issued issued) {
     try {
       Files.copy(issued.certificate(), certificate, StandardCopyOption.REPLACE_EXISTING);
@@ -97,7 +100,9 @@ final class SecureNodes implements AutoCloseable {
         .build();
   }
 
-  /** A verb of the command line, in this process. */
+  /**
+   * Runs an {@code aitta} subcommand in this process, checks its exit code, and returns its output.
+   */
   String run(int expected, String token, String line) {
     CommandLineRun aitta = new CommandLineRun(url(0), url(2));
     String all = line + " --ca " + authority.authorities() + " --token " + token;
@@ -114,10 +119,10 @@ final class SecureNodes implements AutoCloseable {
     return Integer.parseInt(node.peerAddress().split(":")[1]);
   }
 
-  /** A connection that is trusted, to either port. */
+  /** Opens a TLS connection to any port of the node. */
   SSLSocket connect(TestNode node, int port, SSLContext context) throws IOException {
     SSLSocket socket = (SSLSocket) context.getSocketFactory().createSocket(node.host(), port);
-    socket.setSoTimeout(PATIENCE_MILLIS);
+    socket.setSoTimeout(TIMEOUT_MILLIS);
     return socket;
   }
 
@@ -125,13 +130,16 @@ final class SecureNodes implements AutoCloseable {
     return connect(node, port, trusting);
   }
 
-  /** Until both ports of each node show that certificate to who connects now. */
+  /**
+   * Waits until the HTTP and peer ports of every node present this certificate to new connections.
+   */
   void awaitShown(X509Certificate wanted, Duration limit) {
     for (TestNode node : cluster.nodes()) {
       for (int port : new int[] {httpPort(node), peerPort(node)}) {
         await(node + " to show " + wanted.getSubjectX500Principal())
             .atMost(limit)
-            .ignoreExceptionsInstanceOf(IOException.class) // what it showed before may be no good
+            // The previous certificate may have expired.
+            .ignoreExceptionsInstanceOf(IOException.class)
             .until(() -> shown(node, port).equals(wanted));
       }
     }
@@ -144,7 +152,7 @@ final class SecureNodes implements AutoCloseable {
     }
   }
 
-  /** One request on a connection of its own, never repeated; the whole answer as text. */
+  /** Sends one request on a new connection, without retries, and returns the raw response. */
   String ask(TestNode node, String head, String token) throws IOException {
     try (SSLSocket socket = connect(node, httpPort(node))) {
       String authorization = token == null ? "" : "Authorization: Bearer " + token + "\r\n";
@@ -154,7 +162,7 @@ final class SecureNodes implements AutoCloseable {
     }
   }
 
-  /** The same for who takes whatever certificate is shown, as {@code curl -k} does. */
+  /** Like {@link #ask}, but accepts any server certificate, as {@code curl -k} does. */
   String askBlindly(TestNode node, String head, String token)
       throws IOException, GeneralSecurityException {
     SSLContext context = SSLContext.getInstance("TLS");
@@ -194,9 +202,9 @@ final class SecureNodes implements AutoCloseable {
     }
   }
 
-  /** What comes back for these bytes, until the other end has no more to say. */
+  /** Sends the text and returns everything received until the other side closes the connection. */
   static String exchange(Socket socket, String sent) throws IOException {
-    socket.setSoTimeout(PATIENCE_MILLIS);
+    socket.setSoTimeout(TIMEOUT_MILLIS);
     socket.getOutputStream().write(sent.getBytes(StandardCharsets.ISO_8859_1));
     socket.getOutputStream().flush();
     return new String(socket.getInputStream().readAllBytes(), StandardCharsets.ISO_8859_1);

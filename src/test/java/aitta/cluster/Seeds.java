@@ -2,7 +2,9 @@ package aitta.cluster;
 
 import java.util.Random;
 
-/** Chance that can be repeated: every seed is printed, and {@code -Daitta.seed=} sets it. */
+/**
+ * Provides reproducible randomness. Every seed is printed, and {@code -Daitta.seed=} overrides it.
+ */
 final class Seeds {
   private Seeds() {}
 

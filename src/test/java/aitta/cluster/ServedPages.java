@@ -14,7 +14,7 @@ import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** All that a node serves for people, found as they find it: by links, from the console on. */
+/** Crawls all console and documentation pages that a node serves, starting at the console. */
 final class ServedPages {
   private static final String CONSOLE = "/";
   private static final String BOOK = "/docs/";
@@ -23,7 +23,7 @@ final class ServedPages {
       Map.of("png", "image/png", "svg", "image/svg+xml");
   private static final Pattern LINK = Pattern.compile("(?:href|src)=\"([^\"]*)\"");
 
-  private final Map<String, String> texts = new TreeMap<>(); // by path
+  private final Map<String, String> texts = new TreeMap<>(); // The key is the page's path.
 
   private ServedPages() {}
 
@@ -47,7 +47,7 @@ final class ServedPages {
     return found;
   }
 
-  /** Links of a page to what the same node serves. */
+  /** Returns the page's links that stay on the same node. */
   private static Stream<URI> links(String path, String text) {
     return LINK.matcher(text)
         .results()
@@ -71,7 +71,10 @@ final class ServedPages {
         });
   }
 
-  /** Names behind the # of the console are those of its pages. */
+  /**
+   * Returns whether the link's anchor exists. Console fragments are routes, so they are not
+   * checked.
+   */
   private boolean hasAnchor(URI link) {
     return link.getFragment() == null
         || link.getPath().equals(CONSOLE)

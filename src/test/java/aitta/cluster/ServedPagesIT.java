@@ -3,7 +3,7 @@ package aitta.cluster;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** The documentation that the build puts into the jar, as a node serves it. */
+/** Checks the documentation that is packaged in the jar and served by each node. */
 @AcceptanceTest
 @ExtendWith(SharedCluster.class)
 class ServedPagesIT {

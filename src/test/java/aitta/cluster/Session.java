@@ -5,7 +5,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 
-/** One worker's keep-alive connections, one to each node it talks to. Used by one thread. */
+/** One worker's keep-alive HTTP connections, one per node. Not thread-safe. */
 final class Session implements AutoCloseable {
   private final Map<TestNode, RawHttpConnection> connections = new HashMap<>();
   private final Duration limit;
@@ -14,17 +14,15 @@ final class Session implements AutoCloseable {
     this(Duration.ofSeconds(70));
   }
 
-  /**
-   * @param limit for which an answer is waited for
-   */
+  /** Creates a session that waits at most {@code limit} for each response. */
   Session(Duration limit) {
     this.limit = limit;
   }
 
   /**
-   * Sends one request over the connection kept for {@code node} and waits for the answer.
+   * Sends one request over the connection to {@code node} and waits for the response.
    *
-   * @throws IOException if there was none; nothing is sent twice
+   * @throws IOException if there was no response; the request is not retried
    */
   Reply exchange(TestNode node, String method, String path, byte[] body, String... headers)
       throws IOException {

@@ -9,20 +9,20 @@ import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Sets that clients grow by reading, merging and writing back, and what has to be in them in the
- * end: every element whose write was acknowledged, and none that nobody tried to add. An element
- * whose write was not answered may be there or not. For many threads.
+ * Records which elements clients add to sets by read-modify-write, and checks the final sets. A set
+ * must contain every acknowledged element and none that no client tried to add. An unacknowledged
+ * element may be present or absent. This class is thread-safe.
  */
 final class SetLedger {
   private final Map<String, Set<String>> attempted = new ConcurrentHashMap<>();
   private final Map<String, Set<String>> acknowledged = new ConcurrentHashMap<>();
 
-  /** To be called before the write is sent. */
+  /** Records an attempt to add the element. Call this before the write is sent. */
   void attempt(String key, String element) {
     of(attempted, key).add(element);
   }
 
-  /** To be called once its answer is in. */
+  /** Records that the write of the element was acknowledged. */
   void acknowledge(String key, String element) {
     of(acknowledged, key).add(element);
   }
@@ -36,7 +36,7 @@ final class SetLedger {
   }
 
   /**
-   * What is wrong with {@code found}, read of {@code key} after the last write; empty if nothing.
+   * Checks the elements read from {@code key} after the last write, and describes each violation.
    */
   List<String> violations(String key, Collection<String> found) {
     List<String> wrong = new ArrayList<>();

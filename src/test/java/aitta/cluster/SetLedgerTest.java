@@ -9,7 +9,7 @@ class SetLedgerTest {
   private final SetLedger ledger = new SetLedger();
 
   @Test
-  void acknowledgedElementThatIsMissingIsFound() {
+  void missingAcknowledgedElementIsAViolation() {
     add("k", "a", true);
     add("k", "b", true);
     assertThat(ledger.violations("k", List.of("a", "b"))).isEmpty();
@@ -18,7 +18,7 @@ class SetLedgerTest {
   }
 
   @Test
-  void elementWithoutAnAnswerMayBeThereOrNot() {
+  void unacknowledgedElementMayBePresentOrAbsent() {
     add("k", "a", false);
     assertThat(ledger.violations("k", List.of())).isEmpty();
     assertThat(ledger.violations("k", List.of("a"))).isEmpty();
@@ -26,7 +26,7 @@ class SetLedgerTest {
   }
 
   @Test
-  void elementOfAnotherKeyIsInvented() {
+  void elementAddedToAnotherKeyIsAViolation() {
     add("k", "a", true);
     add("other", "x", true);
     assertThat(ledger.violations("k", List.of("a", "x")))

@@ -15,13 +15,13 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Sets that grow while nodes are killed and frozen and links cut, by a schedule drawn from a seed.
- * Afterwards the copies become the same by themselves, and nothing that was acknowledged is missing
- * from any. Beside them a key is overwritten, deleted and read with strict quorums, which are right
- * all the time.
+ * Clients add elements to sets while a random schedule kills and freezes nodes and cuts links.
+ * Afterwards the replicas must converge without help, and each must hold every acknowledged
+ * element. Concurrently, other keys are overwritten, deleted and read with strict quorums, and
+ * those reads must always be correct.
  *
- * <p>{@code -Daitta.faults.seconds=600} makes the disturbance longer than a build can spare the
- * time for, {@code -Daitta.seed=} repeats one.
+ * <p>{@code -Daitta.faults.seconds=600} injects faults for longer than the default. {@code
+ * -Daitta.seed=} repeats a run.
  */
 @AcceptanceTest
 class SetUnderFaultsIT {
@@ -29,7 +29,7 @@ class SetUnderFaultsIT {
   private static final int CLIENTS = 8;
 
   @Test
-  @Tag("endurance") // the simulation has thousands of such schedules
+  @Tag("endurance") // The simulation covers thousands of such schedules.
   @Tag("external")
   @FaultyCluster(nodes = NODES, separate = true)
   void everyAcknowledgedElementIsThereAfterMinutesOfFaults(Faults faults) {
@@ -55,8 +55,8 @@ class SetUnderFaultsIT {
     for (String key : ledger.keys()) {
       String first = null;
       for (TestNode node : faults.cluster().nodes()) {
-        // Once each: nothing is mended by being asked for. What is there is judged, not how soon it
-        // comes.
+        // Read only once per node, so that read repair cannot hide a gap. The long timeout keeps
+        // latency out of the check.
         Reply reply = node.client().get(SetWorkload.path(key) + "?r=one&timeout=30s");
         assertThat(reply.status()).as("%s", reply).isIn(200, 300, 404);
         for (String violation : ledger.violations(key, SetWorkload.elements(reply))) {
@@ -73,8 +73,8 @@ class SetUnderFaultsIT {
   }
 
   /**
-   * Waits for what the nodes say of themselves; what they hold is not looked at. If they are not
-   * done in time, the state they are in by then is judged.
+   * Waits until the nodes report that they are in sync, without reading any key. On timeout, the
+   * test continues and checks the data as it is.
    */
   private static void awaitHealed(TestCluster cluster, Instant since) {
     try {
@@ -84,7 +84,7 @@ class SetUnderFaultsIT {
           .ignoreExceptionsInstanceOf(UncheckedIOException.class)
           .until(() -> cluster.nodes().stream().allMatch(node -> isHealed(node, since)));
     } catch (ConditionTimeoutException e) {
-      System.out.println("not healed by their own word: " + e.getMessage());
+      System.out.println("the nodes did not report being in sync: " + e.getMessage());
     }
   }
 
@@ -95,7 +95,7 @@ class SetUnderFaultsIT {
     Reply cluster = node.client().get("/v1/cluster");
     Reply repair = node.client().get("/v1/cluster/repair");
     if (cluster.status() != 200 || repair.status() != 200) {
-      return false; // it begins anew
+      return false; // The node is restarting its actor system.
     }
     JsonNode nodes = cluster.json().path("nodes");
     for (JsonNode one : nodes) {

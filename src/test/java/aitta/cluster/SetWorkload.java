@@ -14,23 +14,26 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Clients that add elements of their own to sets they share: read, merge what was found, add one,
- * write back with the context of the read. They go through whichever node chance says, and try each
- * element once, whatever becomes of it.
+ * Clients that add unique elements to shared sets. Each client reads a set, merges the siblings,
+ * adds one element, and writes the set back with the context of the read. Requests go to random
+ * nodes and are never retried.
  */
 final class SetWorkload {
-  /** Past the default timeout of a request nobody has to answer; a frozen node never does. */
-  private static final Duration PATIENCE = Duration.ofSeconds(4);
+  /**
+   * The client's timeout. It exceeds the default request timeout, and is needed because a frozen
+   * node never responds.
+   */
+  private static final Duration CLIENT_TIMEOUT = Duration.ofSeconds(4);
 
-  /** Then its next set is begun: the cost of an element must not grow with the length of a run. */
+  /** After this many attempts a set is replaced by a new one, so values stay small in long runs. */
   private static final int ELEMENTS_PER_SET = 60;
 
-  /** Sets that grow at the same time. */
+  /** The number of sets that clients add to at any time. */
   private static final int SETS = 4;
 
   private final TestCluster cluster;
   private final SetLedger ledger = new SetLedger();
-  private final AtomicBoolean over = new AtomicBoolean();
+  private final AtomicBoolean stopped = new AtomicBoolean();
   private final AtomicInteger[] tries = new AtomicInteger[SETS];
 
   SetWorkload(TestCluster cluster) {
@@ -44,21 +47,21 @@ final class SetWorkload {
     return ledger;
   }
 
-  /** Sets the clients to work until {@link #finish}. */
+  /** Starts the clients. They run until {@link #finish} is called. */
   Work.Running<Integer> start(int clients, Random random) {
     long[] seeds = random.longs(clients).toArray();
     return Work.start(clients, client -> work(client, new Random(seeds[client])));
   }
 
   void finish(Work.Running<Integer> running) {
-    over.set(true);
+    stopped.set(true);
     running.join();
   }
 
   private int work(int client, Random random) throws IOException {
     int number = 0;
-    try (Session session = new Session(PATIENCE)) {
-      while (!over.get()) {
+    try (Session session = new Session(CLIENT_TIMEOUT)) {
+      while (!stopped.get()) {
         Work.think();
         int set = random.nextInt(SETS);
         int generation = tries[set].getAndIncrement() / ELEMENTS_PER_SET;
@@ -87,7 +90,7 @@ final class SetWorkload {
         ledger.acknowledge(key, element);
       }
     } catch (IOException e) {
-      // The node died or was frozen under the request; whether the element got in is open.
+      // The node died or froze during the request, so the element may or may not have been added.
     }
   }
 
@@ -99,7 +102,7 @@ final class SetWorkload {
     return Paths.key("sets", key);
   }
 
-  /** All elements in all versions. */
+  /** Returns the union of the elements of all siblings in the response. */
   static Collection<String> elements(Reply reply) {
     if (reply.status() == 404) {
       return List.of();

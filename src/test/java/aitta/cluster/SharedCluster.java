@@ -5,11 +5,13 @@ import org.junit.jupiter.api.extension.ParameterContext;
 import org.junit.jupiter.api.extension.ParameterResolver;
 
 /**
- * Gives test classes one cluster of three nodes in common. For tests that harm no node; each uses
- * keys of its own ({@link Paths#fresh}).
+ * A JUnit extension that injects one three-node cluster, shared by all test classes that use it.
+ * Those tests must not disturb the nodes, and must use unique keys ({@link Paths#fresh}).
  */
 final class SharedCluster implements ParameterResolver {
-  /** A machine that stands still for seconds is not what these tests are about. */
+  /**
+   * Relaxes the failure detector, so that a stalled test machine does not mark nodes unreachable.
+   */
   static final String PATIENT_PEERS =
       "pekko.cluster.failure-detector.acceptable-heartbeat-pause = 10s";
 

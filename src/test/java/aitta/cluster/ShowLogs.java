@@ -11,7 +11,7 @@ import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.extension.LifecycleMethodExecutionExceptionHandler;
 
-/** Prints the ends of the nodes' logs when a test, or what prepares it, fails. */
+/** A JUnit extension that prints the tail of each node's log when a test or its setup fails. */
 final class ShowLogs
     implements BeforeAllCallback,
         AfterTestExecutionCallback,
@@ -49,12 +49,14 @@ final class ShowLogs
     throw failure;
   }
 
-  /** Nodes of earlier classes; those that still run are shared with the classes to come. */
+  /**
+   * Forgets the stopped nodes of earlier test classes. Running nodes are shared with later classes.
+   */
   private static synchronized void forgetEnded() {
     NODES.removeIf(node -> !node.isRunning());
   }
 
-  /** Prints the end of each node's log under the name of what failed. */
+  /** Prints the tail of each node's log, headed by the name of the failed test. */
   static synchronized void print(String test) {
     for (TestNode node : NODES) {
       System.out.printf(

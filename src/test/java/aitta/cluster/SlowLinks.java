@@ -8,9 +8,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The links between one host and all others, made slow both ways: kernels without {@code netem}
- * delay no packets, so connections between peers lead through a {@link DelayRelay} in the test JVM.
- * Open connections are reset, as they would go on without it.
+ * Adds latency, in both directions, to the links between one host and all others. The kernel may
+ * lack {@code netem}, so peer connections are redirected through a {@link DelayRelay} in the test
+ * JVM. Existing connections are reset, because they would bypass the relay.
  */
 final class SlowLinks implements AutoCloseable {
   private final TestNetwork network;
@@ -23,7 +23,9 @@ final class SlowLinks implements AutoCloseable {
   }
 
   /**
-   * @param delay of each direction
+   * Slows down all links of the host with index {@code slow}.
+   *
+   * @param delay the one-way latency to add
    */
   static SlowLinks around(TestNetwork network, int slow, int peerPort, Duration delay) {
     SlowLinks links = new SlowLinks(network, peerPort);
@@ -84,12 +86,12 @@ final class SlowLinks implements AutoCloseable {
         "tcp-reset");
   }
 
-  /** Bytes that have gone the slow way. */
+  /** Returns the number of bytes that have passed through the relays. */
   long passed() {
     return relays.stream().mapToLong(DelayRelay::passed).sum();
   }
 
-  /** The links are as fast as ever; connections that led through the relays are closed. */
+  /** Restores the direct links and closes the connections that went through the relays. */
   @Override
   public void close() {
     for (int host = 0; host < network.hosts(); host++) {

@@ -17,37 +17,40 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Nodes, links and disks that are slow, or hang, without being gone: no request waits past its
- * timeout for them, and work goes on.
+ * Tests nodes, links and disks that are slow or hang instead of failing. No request may exceed its
+ * timeout, and most requests must still succeed.
  */
 @AcceptanceTest
 class SlowNotDeadIT {
   private static final int NODES = 4;
 
-  /** The node that suffers. */
+  /** The index of the node that is slowed down. */
   private static final int SLOW = 3;
 
   private static final int CLIENTS = 4;
   private static final int KEYS = 50;
   private static final Duration TIMEOUT = Duration.ofSeconds(1);
 
-  /** For the way to the client and back, on a machine that is busy with all nodes at once. */
+  /** The time allowed beyond the request timeout, because all nodes share one busy machine. */
   private static final Duration SLACK = Duration.ofSeconds(3);
 
-  /** So many requests are watched in each case, and at least for so long: the fault is noticed. */
+  /**
+   * Each fault lasts for at least this many requests, and for at least {@link #WATCHED}, which
+   * gives the failure detector time to notice it.
+   */
   private static final int REQUESTS = 300;
 
   private static final Duration WATCHED = FaultSchedule.Pace.DEFAULT.noticed().multipliedBy(2);
 
   private final String bucket = Paths.fresh("slow");
-  private final AtomicBoolean over = new AtomicBoolean();
+  private final AtomicBoolean stopped = new AtomicBoolean();
   private final AtomicInteger answered = new AtomicInteger();
   private final AtomicInteger succeeded = new AtomicInteger();
   private final AtomicLong longestNanos = new AtomicLong();
 
   @Test
   @FaultyCluster(nodes = NODES, config = FaultyCluster.LONG_TIMEOUT)
-  void frozenNodeIsReplacedAndNobodyWaitsForIt(Faults faults) {
+  void requestsBypassAFrozenNodeWithinTheirTimeout(Faults faults) {
     TestNode frozen = faults.node(SLOW);
     underLoad(faults, faults.cluster().nodes().subList(0, SLOW), frozen::pause, frozen::resume);
     assertThat(succeeded.get()).isGreaterThan(answered.get() * 9 / 10);
@@ -57,7 +60,7 @@ class SlowNotDeadIT {
   @Tag("endurance")
   @Tag("external")
   @FaultyCluster(nodes = NODES, separate = true)
-  void linkOf200MillisecondsSlowsDownWhatNeedsItAndNothingElse(Faults faults) {
+  void requestsFinishInTimeWhenOneNodeHas200MillisecondLinks(Faults faults) {
     List<SlowLinks> slow = new ArrayList<>();
     Duration delay = Duration.ofMillis(200);
     underLoad(
@@ -65,7 +68,7 @@ class SlowNotDeadIT {
         faults.cluster().nodes(),
         () -> slow.add(SlowLinks.around(faults.network(), SLOW, 7600, delay)),
         () -> {
-          assertThat(slow.get(0).passed()).as("bytes that went the slow way").isPositive();
+          assertThat(slow.get(0).passed()).as("bytes sent over the slow links").isPositive();
           slow.get(0).close();
         });
     assertThat(succeeded.get()).isGreaterThan(answered.get() / 2);
@@ -75,7 +78,7 @@ class SlowNotDeadIT {
   @Tag("endurance")
   @Tag("external")
   @FaultyCluster(nodes = NODES, separate = true)
-  void everyFifthPacketLostLeavesEveryRequestItsAnswer(Faults faults) {
+  void everyRequestGetsAResponseAt20PercentPacketLoss(Faults faults) {
     TestNetwork network = faults.network();
     underLoad(faults, faults.cluster().nodes(), () -> network.lose(0.2), () -> network.lose(0));
     assertThat(succeeded.get()).isGreaterThan(answered.get() / 2);
@@ -84,7 +87,7 @@ class SlowNotDeadIT {
   @Test
   @Tag("external")
   @FaultyCluster(nodes = NODES, separate = true)
-  void stalledDiskStallsNobodyElse(Faults faults) {
+  void stalledDiskDoesNotStallOtherNodes(Faults faults) {
     StallableDisk disk = faults.disk();
     int known = faults.node(SLOW).logSinceStart().length();
     underLoad(
@@ -93,19 +96,20 @@ class SlowNotDeadIT {
         () -> {
           disk.stall();
           assertThat(IntStream.range(0, KEYS).mapToObj(key -> writeToAllOwners(faults, key)))
-              .as("writes that ask for the word of all owners")
+              .as("statuses of writes with w=all")
               .contains(503);
         },
         disk::go);
     assertThat(succeeded.get()).isGreaterThan(answered.get() / 2);
-    // A node whose disk is full refuses copies, and does not wait for the disk.
+    // The log must show no full disk: a node with a full disk rejects writes instead of blocking,
+    // so the stall would not have been tested.
     assertThat(faults.node(SLOW).logSinceStart().substring(known))
         .doesNotContain("accepts no new data");
   }
 
   /**
-   * Has clients read and write through {@code nodes} while something is wrong, and checks that each
-   * of their requests was answered in time.
+   * Runs clients against {@code nodes} during a fault, and asserts that every request got a
+   * response in time. {@code begin} injects the fault and {@code end} removes it.
    */
   private void underLoad(Faults faults, List<TestNode> nodes, Runnable begin, Runnable end) {
     long[] seeds = faults.random().longs(CLIENTS).toArray();
@@ -122,7 +126,7 @@ class SlowNotDeadIT {
       await("the fault to be noticed")
           .atMost(WATCHED.multipliedBy(2))
           .until(() -> System.nanoTime() - since >= WATCHED.toNanos());
-      over.set(true);
+      stopped.set(true);
       load.join();
     } finally {
       if (begun) {
@@ -143,14 +147,14 @@ class SlowNotDeadIT {
         .pollInterval(Duration.ofMillis(10))
         .until(() -> load.isDone() || answered.get() >= count);
     if (load.isDone()) {
-      load.join(); // tells why
+      load.join(); // Rethrows the worker's failure.
     }
   }
 
   private int ask(List<TestNode> nodes, Random random) throws IOException {
     int count = 0;
     try (Session session = new Session()) {
-      for (; !over.get(); count++) {
+      for (; !stopped.get(); count++) {
         Work.think();
         TestNode node = nodes.get(random.nextInt(nodes.size()));
         String path =

@@ -8,12 +8,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
-/**
- * A small disk of its own for one node, that can be made to hang, so that whoever writes waits, or
- * can be filled.
- */
+/** A small loop-mounted disk for one node. Tests can fill it, or freeze it so that writes block. */
 final class StallableDisk implements AutoCloseable {
-  private static final long SIZE = 400L << 20; // sparse: it takes what is written
+  private static final long SIZE = 400L << 20; // The image file is sparse.
 
   private final Path home;
   private final Path mount;
@@ -66,7 +63,7 @@ final class StallableDisk implements AutoCloseable {
     run("fsfreeze", "--unfreeze", mount.toString());
   }
 
-  /** Leaves so many bytes free. */
+  /** Fills the disk until only {@code freeBytes} remain. */
   void fill(long freeBytes) {
     try {
       long free = Files.getFileStore(mount).getUsableSpace();
@@ -89,7 +86,7 @@ final class StallableDisk implements AutoCloseable {
     return mount.resolve("filler");
   }
 
-  /** To be called when nobody uses the disk any more; safe to call twice. */
+  /** Unmounts and deletes the disk. Stop the node first. This method is idempotent. */
   @Override
   public synchronized void close() {
     if (mounted) {

@@ -13,29 +13,31 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Keys are deleted while an owner is away that has them, and while a stand-in is away that keeps a
- * newer version for that owner. Whichever of the two returns first, before their deletes are
- * forgotten and after that: what was deleted stays so, and what was written again stays.
+ * Deletes keys while two nodes are down: an owner that has an old version, and a fallback node that
+ * holds a newer version as a hint. Deleted keys must stay deleted and rewritten keys must keep
+ * their new value, whichever node returns first, both before and after tombstone collection.
  */
 @AcceptanceTest
 class StayDeletedIT {
-  private static final int KEYS = 6; // of each kind
+  private static final int KEYS = 6; // The number of keys in each group.
 
-  /** Time enough to forget, if it were allowed. */
+  /** Long enough for tombstones to be collected, if collection were allowed. */
   private static final Duration SOME_ROUNDS = Duration.ofSeconds(4);
 
-  private final Map<String, String> untouched = new HashMap<>(); // contexts of keys nobody wrote
+  // Maps each key's path to its causal context from before the first write.
+  private final Map<String, String> untouched = new HashMap<>();
   private final List<String> deleted = new ArrayList<>();
-  private final List<String> again = new ArrayList<>();
+  private final List<String> rewritten = new ArrayList<>();
 
   @Test
-  @Tag("endurance") // the simulation has such returns in every order
+  @Tag("endurance") // The simulation covers every order in which nodes return.
   @FaultyCluster(nodes = 4)
-  void whatIsDeletedWhileAnOwnerAndItsStandInAreAwayStaysSoWhicheverReturnsFirst(Faults faults) {
+  void keysDeletedWhileAnOwnerAndItsFallbackAreDownStayDeleted(Faults faults) {
     TestNode observer = faults.node(0);
     TestNode first = faults.node(2);
     TestNode second = faults.node(3);
-    // Of these the first to return is an owner, and the second stands in for it; then vice versa.
+    // For ofFirst, the first node is an owner and the second is the fallback node. For ofSecond,
+    // the roles are swapped.
     List<String> ofFirst = keys(observer, second, "a");
     List<String> ofSecond = keys(observer, first, "b");
     writeAll(observer, ofFirst, "old");
@@ -57,23 +59,26 @@ class StayDeletedIT {
     TestCluster.awaitUnreachable(observer, List.of(first));
     ofFirst.forEach(path -> observer.client().delete(path + "?timeout=10s").expect(204));
     ofSecond.forEach(path -> observer.client().delete(path + "?timeout=10s").expect(204));
-    again.forEach(path -> observer.client().put(path, "again " + path).expect(204));
+    rewritten.forEach(path -> observer.client().put(path, "again " + path).expect(204));
     expectStayed(List.of(observer, faults.node(1)));
 
     first.startAndAwaitReady();
-    await("deletes to be remembered as long as one is away who could bring back what they deleted")
+    await("tombstones to be kept while a node with an old version is down")
         .during(SOME_ROUNDS)
         .atMost(TestCluster.HEAL_LIMIT)
-        .until(() -> deleted.stream().noneMatch(path -> isForgotten(observer, path)));
+        .until(() -> deleted.stream().noneMatch(path -> isTombstoneCollected(observer, path)));
     expectStayed(List.of(observer, faults.node(1), first));
 
     second.startAndAwaitReady();
     expectStayed(faults.cluster().nodes());
-    awaitForgotten(faults.cluster().nodes());
+    awaitTombstonesCollected(faults.cluster().nodes());
     expectStayed(faults.cluster().nodes());
   }
 
-  /** Keys that all nodes own but one, half of them to be written again after the delete. */
+  /**
+   * Returns keys that {@code noOwner} does not own. Half of them will be rewritten after the
+   * delete.
+   */
   private List<String> keys(TestNode observer, TestNode noOwner, String prefix) {
     String bucket = Paths.fresh("stay-deleted");
     List<String> paths = new ArrayList<>();
@@ -81,7 +86,7 @@ class StayDeletedIT {
       if (!Holdings.owners(observer, bucket, prefix + i).contains(noOwner.id())) {
         String path = Paths.key(bucket, prefix + i);
         untouched.put(path, observer.client().get(path).expect(404).context());
-        (paths.size() < KEYS ? deleted : again).add(path);
+        (paths.size() < KEYS ? deleted : rewritten).add(path);
         paths.add(path);
       }
     }
@@ -94,17 +99,17 @@ class StayDeletedIT {
   }
 
   private static void awaitHeld(TestNode fallback, TestNode owner) {
-    await(fallback.id() + " to keep what " + owner.id() + " misses")
+    await(fallback.id() + " to hold hints for " + owner.id())
         .atMost(TestCluster.HEAL_LIMIT)
         .until(() -> Holdings.hintsHeld(fallback, owner.id()) >= 2 * KEYS);
   }
 
-  private void awaitForgotten(List<TestNode> nodes) {
+  private void awaitTombstonesCollected(List<TestNode> nodes) {
     for (TestNode node : nodes) {
-      await("deletes to be forgotten by the copy that " + node.id() + " asks")
+      await("tombstones to be collected, as " + node.id() + " sees it")
           .atMost(TestCluster.HEAL_LIMIT)
           .pollInterval(Duration.ofMillis(200))
-          .until(() -> deleted.stream().allMatch(path -> isForgotten(node, path)));
+          .until(() -> deleted.stream().allMatch(path -> isTombstoneCollected(node, path)));
     }
     for (String path : deleted) {
       assertThat(Holdings.of(nodes.get(0), path))
@@ -114,8 +119,11 @@ class StayDeletedIT {
     }
   }
 
-  /** Whether a copy remembers shows in the context of its 404. */
-  private boolean isForgotten(TestNode node, String path) {
+  /**
+   * Returns whether the tombstone is collected: the 404 then has the context of a never-written
+   * key.
+   */
+  private boolean isTombstoneCollected(TestNode node, String path) {
     Reply reply = node.client().get(path + "?r=one");
     return reply.status() == 404 && reply.context().equals(untouched.get(path));
   }
@@ -123,12 +131,14 @@ class StayDeletedIT {
   private void expectStayed(List<TestNode> nodes) {
     for (TestNode node : nodes) {
       deleted.forEach(path -> answer(node, path).expect(404));
-      again.forEach(
+      rewritten.forEach(
           path -> assertThat(answer(node, path).expect(200).text()).isEqualTo("again " + path));
     }
   }
 
-  /** One that has just come back says 503 until it has found its peers, or nothing yet. */
+  /**
+   * Reads a key, retrying while a restarted node is not listening yet or has not found its peers.
+   */
   private static Reply answer(TestNode node, String path) {
     Reply[] answer = new Reply[1];
     await("an answer of " + node.id())

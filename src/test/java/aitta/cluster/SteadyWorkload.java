@@ -18,13 +18,12 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Clients that write, overwrite and read back with strict quorums while the cluster changes, each
- * the keys of its own, and try a request that failed once more through another node, as any client
- * would. What fails twice is a failure; a read that does not show the client's last acknowledged
- * write is a violation.
+ * Clients that write and read back their own keys with strict quorums while the membership changes.
+ * A failed request is retried once through another node. A request that fails twice counts as a
+ * failure, and a read that misses the client's last acknowledged write counts as a violation.
  */
 final class SteadyWorkload {
-  private static final Duration PATIENCE = Duration.ofSeconds(8);
+  private static final Duration CLIENT_TIMEOUT = Duration.ofSeconds(8);
   private static final int KEYS_PER_CLIENT = 200;
   private static final String STRICT = "?strict=true&timeout=5s";
 
@@ -34,28 +33,31 @@ final class SteadyWorkload {
   private final Queue<String> failures = new ConcurrentLinkedQueue<>();
   private final Queue<String> violations = new ConcurrentLinkedQueue<>();
   private final Set<String> writtenTwice =
-      ConcurrentHashMap.newKeySet(); // paths, by the last write
-  private final Map<String, Set<String>> unanswered = new ConcurrentHashMap<>(); // values, by path
+      ConcurrentHashMap.newKeySet(); // The paths of the keys whose latest write was retried.
+  // The values of failed write attempts, by path.
+  private final Map<String, Set<String>> unanswered = new ConcurrentHashMap<>();
   private final AtomicInteger retried = new AtomicInteger();
-  private final Set<String> doubled = ConcurrentHashMap.newKeySet(); // reads, by what they showed
+  // The paths and values that were read as siblings although the write was not retried.
+  private final Set<String> doubled = ConcurrentHashMap.newKeySet();
   private final AtomicInteger operations = new AtomicInteger();
-  private final AtomicBoolean over = new AtomicBoolean();
+  private final AtomicBoolean stopped = new AtomicBoolean();
 
   /**
-   * @param bucket its keys are this workload's own
-   * @param serving nodes that its clients know of at the start
+   * Creates a workload whose keys no other client may write.
+   *
+   * @param serving the nodes that the clients use initially
    */
   SteadyWorkload(String bucket, List<TestNode> serving) {
     this.bucket = bucket;
     this.serving.addAll(serving);
   }
 
-  /** Clients learn of another node. */
+  /** Adds a node to those that the clients send requests to. */
   void use(TestNode node) {
     serving.add(node);
   }
 
-  /** Clients hear that a node is about to go. */
+  /** Stops sending requests to a node, for example because it is about to leave. */
   void avoid(TestNode node) {
     serving.remove(node);
   }
@@ -66,17 +68,17 @@ final class SteadyWorkload {
   }
 
   void finish(Work.Running<Integer> running) {
-    over.set(true);
+    stopped.set(true);
     running.join();
     System.out.printf(
         "steady: %s operations, %s tried twice, %s doubled, %s failed, %s keys%n",
         operations, retried, doubled.size(), failures.size(), acknowledged.size());
     if (doubled.size() > 1 + operations.get() / 1_000) {
-      violations.add("written once, and often there twice: " + doubled);
+      violations.add("too many writes were stored twice without a retry: " + doubled);
     }
   }
 
-  /** Requests that failed through two nodes, one after the other. */
+  /** Describes the requests that failed on both attempts. */
   List<String> failures() {
     return new ArrayList<>(failures);
   }
@@ -89,15 +91,15 @@ final class SteadyWorkload {
     return operations.get();
   }
 
-  /** The value of each key that was acknowledged last, by the key's path. */
+  /** Returns the last acknowledged value of each key, by path. */
   Map<String, String> acknowledged() {
     return new HashMap<>(acknowledged);
   }
 
   private int work(int client, Random random) throws IOException {
     int done = 0;
-    try (Session session = new Session(PATIENCE)) {
-      for (; !over.get(); done++) {
+    try (Session session = new Session(CLIENT_TIMEOUT)) {
+      for (; !stopped.get(); done++) {
         Work.think();
         String path = Paths.key(bucket, client + "-" + random.nextInt(KEYS_PER_CLIENT));
         if (random.nextInt(3) == 0 && acknowledged.containsKey(path)) {
@@ -112,10 +114,11 @@ final class SteadyWorkload {
   }
 
   /**
-   * Whether a read shows a key's acknowledged value, and nothing else that was acknowledged. It may
-   * be there twice: where the write was tried twice, as none of the tries knew of the other; and,
-   * seldom, where the node that was asked heard nothing from an owner for a while, and asked the
-   * next. A try without an answer may also take effect later, beside what was written since.
+   * Returns whether a read shows the key's last acknowledged value and no other acknowledged value.
+   *
+   * <p>The value may appear as two siblings if the client retried the write or, rarely, if the
+   * coordinator gave up on a slow owner and used the next one. An attempt that got no response may
+   * also take effect later, as a sibling of newer writes.
    */
   boolean isShown(String path, Reply reply) {
     String value = acknowledged.get(path);
@@ -135,7 +138,7 @@ final class SteadyWorkload {
     if (tryTwice(session, "PUT", path, body, random) != null) {
       acknowledged.put(path, value);
     } else {
-      acknowledged.remove(path); // whether it took effect is open
+      acknowledged.remove(path); // The write may or may not have been applied.
     }
   }
 
@@ -150,12 +153,12 @@ final class SteadyWorkload {
     }
   }
 
-  /** Null where both tries failed. */
+  /** Sends the request, retrying once through another node. Returns null if both attempts fail. */
   private Reply tryTwice(Session session, String method, String path, byte[] body, Random random) {
     operations.incrementAndGet();
     TestNode first = any(random, null);
     Reply reply = exchange(session, first, method, path, body);
-    if (isAnswer(reply)) {
+    if (isSuccess(reply)) {
       if (body != null) {
         writtenTwice.remove(path);
       }
@@ -170,18 +173,18 @@ final class SteadyWorkload {
     retried.incrementAndGet();
     TestNode second = any(random, first);
     Reply again = exchange(session, second, method, path, body);
-    if (isAnswer(again)) {
+    if (isSuccess(again)) {
       return again;
     }
     failures.add(first + " said " + reply + ", then " + second + " said " + again);
     return null;
   }
 
-  private static boolean isAnswer(Reply reply) {
+  private static boolean isSuccess(Reply reply) {
     return reply != null && reply.status() < 429;
   }
 
-  /** Null where there was no answer. */
+  /** Sends the request once. Returns null if the node does not respond. */
   private static Reply exchange(
       Session session, TestNode node, String method, String path, byte[] body) {
     try {

@@ -17,10 +17,15 @@ import java.util.Map;
 import java.util.Set;
 import javax.net.ssl.SSLSocket;
 
-/** Those who try everything that the API's own document has, on a node that does not let them. */
+/**
+ * Tries every operation in the OpenAPI document without sufficient credentials, and checks that the
+ * node refuses each one.
+ */
 final class Strangers {
-  /** What some servers believe, behind proxies; to a node it is nothing. */
-  private static final List<String> TRICKS =
+  /**
+   * Headers that some servers trust behind a proxy. They must not affect a node's authorization.
+   */
+  private static final List<String> SPOOFED_HEADERS =
       List.of(
           "Raw-Request-URI: /health/live",
           "Remote-Address: 10.9.8.7",
@@ -42,9 +47,10 @@ final class Strangers {
   private final String secret;
 
   /**
-   * @param node that is asked
-   * @param admin token of who sees everything
-   * @param secret that is stored as {@code rye} in the bucket {@code barn}
+   * Creates a probe for one node.
+   *
+   * @param admin an admin token, used to verify that nothing changes
+   * @param secret the value of the key {@code rye} in the bucket {@code barn}, which must not leak
    */
   Strangers(SecureNodes nodes, TestNode node, String admin, String secret) {
     this.nodes = nodes;
@@ -54,23 +60,24 @@ final class Strangers {
   }
 
   /**
-   * Nothing is revealed, nothing changes, and each try is in the audit log.
+   * Asserts that unauthorized requests reveal nothing, change nothing, and all appear in the audit
+   * log.
    *
-   * @param reader token of who may read {@code barn} and no more of it
+   * @param reader a token that has only read access to the bucket {@code barn}
    */
   void tryEverything(String reader) throws IOException {
     String before = state();
     int expected = audited();
     for (String head : guarded()) {
       expectNothing(head, 401, answer(head, null, List.of()));
-      expectNothing(head, 401, answer(head, admin + "x", TRICKS));
+      expectNothing(head, 401, answer(head, admin + "x", SPOOFED_HEADERS));
       expected += 2;
       if (isRefusedToReaders(head)) {
-        expectNothing(head, 403, answer(head, reader, TRICKS));
+        expectNothing(head, 403, answer(head, reader, SPOOFED_HEADERS));
         expected++;
       }
     }
-    for (String trick : TRICKS) {
+    for (String trick : SPOOFED_HEADERS) {
       String head = "GET /v1/buckets/barn/keys/rye";
       expectNothing(trick, 401, answer(head, null, List.of(trick)));
       expected++;
@@ -83,7 +90,7 @@ final class Strangers {
     assertThat(state()).isEqualTo(before);
   }
 
-  /** {@code METHOD path}, of all operations that are not open to everybody. */
+  /** Returns {@code METHOD path} for every operation that requires a token. */
   private static List<String> guarded() throws IOException {
     List<String> found = new ArrayList<>();
     JsonNode document;
@@ -108,13 +115,16 @@ final class Strangers {
     return found;
   }
 
-  /** Whether who only reads may not; a batch is judged operation by operation. */
+  /**
+   * Returns whether the request needs more than the reader role. A batch does not, because each of
+   * its operations is authorized separately.
+   */
   private static boolean isRefusedToReaders(String head) {
     return head.matches(".* /v1/cluster/(settings|repair|backup/.*)")
         || !head.startsWith("GET ") && !head.startsWith("HEAD ") && !head.endsWith("/v1/batch");
   }
 
-  /** To a request whose body would mean something, were it read. */
+  /** Sends the request and returns the raw response. A PUT or POST gets a plausible JSON body. */
   private String answer(String head, String token, List<String> headers) throws IOException {
     boolean takesBody = Set.of("PUT", "POST").contains(head.split(" ")[0]);
     String body = takesBody ? "{\"name\":\"stolen\"}" : "";
@@ -145,7 +155,7 @@ final class Strangers {
     return Files.exists(log()) ? Files.readAllLines(log()).size() : 0;
   }
 
-  /** What strangers might have changed. */
+  /** Returns a snapshot of the cluster state that an unauthorized request might have changed. */
   private String state() {
     StringBuilder all = new StringBuilder();
     for (String line :
@@ -157,7 +167,7 @@ final class Strangers {
             "ring -o json",
             "status -o raw")) {
       String text = nodes.run(0, admin, line);
-      // Without the figures of status, which may lag.
+      // For status, count only the lines, because its figures may lag.
       all.append(line.startsWith("status") ? text.lines().count() : text);
     }
     return all.toString();

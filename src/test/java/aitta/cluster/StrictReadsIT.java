@@ -8,29 +8,32 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Strict quorums where one owner has lost its disk and another is dead: their reads are right, or
- * they are 503.
+ * Tests strict quorums when one owner has lost its disk and another is dead. Each read must return
+ * correct data or fail with 503.
  */
 @AcceptanceTest
 class StrictReadsIT {
   private static final int WRITERS = 3;
 
-  /** In each phase. Not many: clients that meet the frozen node wait in vain. */
-  private static final int MORE = 20;
+  /**
+   * The number of writes in each phase. It is small because requests to the frozen node time out.
+   */
+  private static final int WRITES_PER_PHASE = 20;
 
   @Test
-  @Tag("endurance") // the simulation has such losses in every order, HealingIT has one
+  // The simulation covers such losses in every order, and HealingIT covers one case.
+  @Tag("endurance")
   @FaultyCluster(nodes = 3)
   void neverMissAnAcknowledgedWriteWhileOneOwnerIsWipedAndAnotherKilled(Faults faults) {
     TestNode wiped = faults.node(0);
     TestNode killed = faults.node(1);
     TestNode behind = faults.node(2);
-    // While only one owner knows what was written, older writes may be left beside newer ones.
+    // While only one owner is up to date, older writes may remain as siblings of newer ones.
     RegisterWorkload registers =
         new RegisterWorkload(faults.cluster(), "strict", WRITERS, true, false);
     try (Work.Running<Integer> running = registers.start(faults.random())) {
       awaitWrites(registers, running);
-      // What is acknowledged now, two nodes have: the one that loses it and the one that dies.
+      // The next writes reach only the node that will be wiped and the node that will be killed.
       behind.pause();
       awaitWrites(registers, running);
       wiped.kill();
@@ -39,7 +42,7 @@ class StrictReadsIT {
       behind.resume();
       wiped.start();
       wiped.awaitReady(TestNode.START_LIMIT);
-      // The wiped node takes writes again. Strict reads wait for the one that is dead.
+      // The wiped node accepts writes again, but strict reads fail until the dead node returns.
       awaitWrites(registers, running);
       assertThat(faults.node(2).client().get(Paths.key("strict", "register-0") + "?strict=true"))
           .satisfies(reply -> reply.expectProblem(503, "quorum-not-met"));
@@ -60,13 +63,13 @@ class StrictReadsIT {
   }
 
   private static void awaitWrites(RegisterWorkload registers, Work.Running<Integer> running) {
-    int target = registers.acknowledged() + MORE;
+    int target = registers.acknowledged() + WRITES_PER_PHASE;
     await("writes to be acknowledged")
         .atMost(TestCluster.HEAL_LIMIT)
         .pollInterval(Duration.ofMillis(10))
         .until(() -> running.isDone() || registers.acknowledged() >= target);
     if (running.isDone()) {
-      running.join(); // tells why
+      running.join(); // Rethrows the worker's failure.
     }
   }
 }

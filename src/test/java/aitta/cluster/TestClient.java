@@ -17,13 +17,13 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * A blocking client of one node on the JDK's HTTP client: an implementation of HTTP that knows
- * nothing of Aitta. Headers are given as name, value, name, value.
+ * A blocking HTTP client for one node. It uses the JDK's client and no Aitta code. Headers are
+ * passed as alternating names and values.
  *
- * <p>Paths are sent as they are given: the JDK neither folds dots nor decodes anything.
+ * <p>Paths are sent verbatim: the JDK neither normalizes dot segments nor decodes anything.
  */
 final class TestClient {
-  /** Longer than any {@code timeout} a request may carry: "a request never hangs". */
+  /** Longer than the largest request {@code timeout}, so exceeding it means that the node hangs. */
   private static final Duration ANSWER_LIMIT = Duration.ofSeconds(70);
 
   private static final HttpClient HTTP =
@@ -67,7 +67,7 @@ final class TestClient {
     return send("DELETE", path, null, headers);
   }
 
-  /** {@code PUT} of a JSON document, as the properties of a bucket are changed. */
+  /** Sends a {@code PUT} with a JSON body, for example to change a bucket's properties. */
   Reply putJson(String path, String json) {
     return put(path, json, "Content-Type", "application/json");
   }
@@ -95,9 +95,9 @@ final class TestClient {
   }
 
   /**
-   * Sends one request and waits for its answer.
+   * Sends one request and waits for its response.
    *
-   * @throws UncheckedIOException if there was no answer: connection refused, cut, or silent
+   * @throws UncheckedIOException if the connection was refused, broke or timed out
    */
   Reply send(String method, String path, byte[] body, String... headers) {
     try {
@@ -107,7 +107,9 @@ final class TestClient {
     }
   }
 
-  /** Like {@link #send}, for tests that expect nodes to die under a request. */
+  /**
+   * Like {@link #send}, but throws a checked exception, for tests that kill nodes during requests.
+   */
   Reply trySend(String method, String path, byte[] body, String... headers) throws IOException {
     HttpRequest.Builder request =
         HttpRequest.newBuilder(URI.create(base + path))

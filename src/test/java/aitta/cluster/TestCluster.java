@@ -18,7 +18,7 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
- * A cluster of child JVMs named {@code n1}, {@code n2}, …, all of them seeds of each other.
+ * A cluster of child JVMs named {@code n1}, {@code n2}, and so on. Every node is a seed node.
  *
  * <pre>{@code
  * try (TestCluster cluster = TestCluster.of("carts", 3).start()) {
@@ -28,8 +28,9 @@ import java.util.stream.Collectors;
  */
 final class TestCluster implements AutoCloseable {
   /**
-   * Small files, as a node preallocates them at each start, and no waiting for the next round.
-   * Coarse timers, as nodes that are idle beside a test spend a quarter of their time on fine ones.
+   * Settings that speed up tests. Files are small because a node preallocates them at each start,
+   * and hints are delivered promptly. The scheduler tick is coarse because idle nodes would
+   * otherwise spend a quarter of their time on timers.
    */
   private static final List<String> QUICK =
       List.of(
@@ -39,10 +40,12 @@ final class TestCluster implements AutoCloseable {
           "aitta.hint.delivery-interval = 500ms",
           "pekko.scheduler.tick-duration = 50ms");
 
-  /** Most nodes live for seconds: for a JVM that is soon up, however slow it is for ever after. */
+  /**
+   * JVM options that favour fast startup over peak speed, because most test nodes live for seconds.
+   */
   static final String SOON_OVER = "-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:-UsePerfData";
 
-  /** A peer that is back is seen by the others within a few heartbeats, and rejoins by itself. */
+  /** How long tests wait for the cluster to recover after a fault has ended. */
   static final Duration HEAL_LIMIT = Duration.ofSeconds(60);
 
   private final String name;
@@ -60,42 +63,44 @@ final class TestCluster implements AutoCloseable {
   private TestCluster(String name, int size) {
     this.name = name;
     this.size = size;
-    // Few ranges: each costs actors on every owner, and the tests ask nothing of their number.
+    // Use few ranges, because each range needs actors on all its owners.
     settings.put("AITTA_RANGES", "16");
   }
 
   /**
-   * @param name of the folder that its logs go to, hence unique among the tests
+   * Begins to configure a cluster of {@code size} nodes.
+   *
+   * @param name the name of the cluster's log folder; must be unique among all tests
    */
   static TestCluster of(String name, int size) {
     return new TestCluster(name, size);
   }
 
-  /** What every node runs: a file that a shell reads. */
+  /** Sets the program that every node runs. The file is executed with {@code sh}. */
   TestCluster program(Path other) {
     program = other.toAbsolutePath();
     return this;
   }
 
-  /** An environment variable for every node. */
+  /** Sets an environment variable on every node. */
   TestCluster with(String variable, String value) {
     settings.put(variable, value);
     return this;
   }
 
-  /** The JVM's {@code -Xmx}. */
+  /** Sets each node's maximum heap size ({@code -Xmx}). */
   TestCluster heap(String size) {
     heap = size;
     return this;
   }
 
-  /** What follows {@code node} on the command line, instead of a configuration file. */
+  /** Sets the arguments of {@code aitta node}. No configuration file is generated in that case. */
   TestCluster arguments(String... words) {
     arguments = List.of(words);
     return this;
   }
 
-  /** Lines of the configuration file that every node reads; they win over those of all tests. */
+  /** Adds lines to every node's configuration file. They override the default test settings. */
   TestCluster config(String... lines) {
     config = List.of(lines);
     return this;
@@ -104,7 +109,8 @@ final class TestCluster implements AutoCloseable {
   /** Puts each node into a network namespace of its own; the network is closed with the cluster. */
   TestCluster in(TestNetwork separate) {
     network = separate;
-    settings.put("AITTA_INSECURE", "true"); // its addresses are not those of loopback
+    // Outside loopback, nodes refuse to start without a secret unless this is set.
+    settings.put("AITTA_INSECURE", "true");
     return this;
   }
 
@@ -116,13 +122,14 @@ final class TestCluster implements AutoCloseable {
       nodes.forEach(node -> node.awaitReady(TestNode.START_LIMIT));
       return this;
     } catch (RuntimeException | Error e) {
-      ShowLogs.print("the start of cluster " + name); // while the nodes can tell that they run
+      // Print before closing, so that the output shows which nodes were still running.
+      ShowLogs.print("the start of cluster " + name);
       close();
       throw e;
     }
   }
 
-  /** Makes the nodes' folders and settings without starting any of them. */
+  /** Creates the nodes and their configuration without starting them. */
   TestCluster prepare() {
     ClusterPool.freeze();
     assertThat(program).as("the jar to test; 'mvn -DskipTests package' builds it").exists();
@@ -144,7 +151,9 @@ final class TestCluster implements AutoCloseable {
     return this;
   }
 
-  /** One more node that knows the others as its seeds; the caller starts it, close() ends it. */
+  /**
+   * Adds a node that uses the others as seeds. The caller starts it, and {@link #close} kills it.
+   */
   TestNode addNode(String id) {
     int index = nodes.size();
     String host = network == null ? "127.0.0.1" : network.address(index);
@@ -163,7 +172,7 @@ final class TestCluster implements AutoCloseable {
     nodes.add(node);
     nodes.forEach(other -> other.env().put("AITTA_SEEDS", seeds()));
     try {
-      Files.deleteIfExists(log); // of an earlier run
+      Files.deleteIfExists(log); // Remove the log of an earlier run.
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
@@ -196,7 +205,7 @@ final class TestCluster implements AutoCloseable {
     return nodes;
   }
 
-  /** A folder of this cluster's own, deleted when it is closed. */
+  /** Returns the cluster's temporary folder, which is deleted when the cluster is closed. */
   Path home() {
     return home;
   }
@@ -205,7 +214,7 @@ final class TestCluster implements AutoCloseable {
     return network;
   }
 
-  /** Node id to status, as {@code observer} reports it. */
+  /** Returns each member's status by node id, as {@code observer} reports it. */
   static Map<String, String> statuses(TestNode observer) {
     Map<String, String> found = new HashMap<>();
     for (JsonNode node : observer.client().get("/v1/cluster").expect(200).json().path("nodes")) {
@@ -221,7 +230,7 @@ final class TestCluster implements AutoCloseable {
       await("all nodes up, as " + observer.id() + " sees them")
           .atMost(HEAL_LIMIT)
           .pollInterval(Duration.ofMillis(200))
-          // One that joins another cluster begins anew, and answers nobody for a moment.
+          // A node that joins another cluster restarts its actor system and is briefly unavailable.
           .ignoreExceptionsInstanceOf(UncheckedIOException.class)
           .untilAsserted(
               () -> {
@@ -232,12 +241,12 @@ final class TestCluster implements AutoCloseable {
     }
   }
 
-  /** Stops all processes where they are: they cost no processor time then. */
+  /** Suspends all nodes with SIGSTOP, so that they use no CPU time. */
   void freeze() {
     signal("STOP");
   }
 
-  /** Lets all processes go on, also those that were frozen alone. */
+  /** Resumes all nodes with SIGCONT, including any that were paused individually. */
   void thaw() {
     signal("CONT");
   }
@@ -258,11 +267,11 @@ final class TestCluster implements AutoCloseable {
     }
   }
 
-  /** Waits until all nodes are up, have all that they should, and take writes. */
+  /** Waits until all nodes are up, have caught up, hold no hints, and accept writes. */
   void awaitWhole() {
     awaitAllUp();
     for (TestNode node : nodes) {
-      await(node + " to have all and to take writes")
+      await(node + " to have caught up and to accept writes")
           .atMost(HEAL_LIMIT)
           .pollDelay(Duration.ZERO)
           .pollInterval(Duration.ofMillis(200))
@@ -277,7 +286,7 @@ final class TestCluster implements AutoCloseable {
     }
   }
 
-  /** What a node says of itself. */
+  /** Returns the node's own entry in its {@code /v1/cluster} report. */
   static JsonNode self(TestNode node) {
     for (JsonNode one : node.client().get("/v1/cluster").expect(200).json().path("nodes")) {
       if (one.path("id").asText().equals(node.id())) {
@@ -287,7 +296,7 @@ final class TestCluster implements AutoCloseable {
     throw new AssertionError(node + " does not report itself");
   }
 
-  /** Waits until no node keeps anything for another, by their own word. */
+  /** Waits until every node reports that it holds no hints. */
   void awaitHintsDelivered() {
     await("all hints to be delivered")
         .atMost(HEAL_LIMIT)
@@ -308,13 +317,13 @@ final class TestCluster implements AutoCloseable {
             });
   }
 
-  /** {@code kill -9} for all nodes in the same instant. */
+  /** Sends SIGKILL to all nodes at once and waits for them to exit. */
   void killAll() {
     nodes.forEach(TestNode::sendKill);
     nodes.forEach(TestNode::kill);
   }
 
-  /** Ends every process by its id, then removes what it left. Safe to call twice. */
+  /** Kills all nodes and deletes their network and data. This method is idempotent. */
   @Override
   public void close() {
     nodes.stream().filter(TestNode::isRunning).forEach(TestNode::kill);

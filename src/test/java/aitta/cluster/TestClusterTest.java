@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The fixture of the acceptance tests, tried out on processes that only look like nodes. */
+/** Tests the {@link TestCluster} fixture itself, with fake node processes. */
 class TestClusterTest {
   @TempDir static Path folder;
   private static Path fake;
@@ -32,7 +32,7 @@ class TestClusterTest {
   }
 
   @Test
-  void nodesAreKilledStoppedFrozenAndStartedAgainOverTheirData() {
+  void nodesCanBeKilledStoppedPausedAndRestartedWithTheirData() {
     TestCluster cluster = TestCluster.of("fixture", 2).program(fake).arguments("--config", "x");
     try (cluster) {
       cluster.start();
@@ -75,7 +75,7 @@ class TestClusterTest {
   }
 
   @Test
-  void pathsGoOverTheWireAsTheyAreGiven() throws IOException {
+  void requestPathsAreSentVerbatim() throws IOException {
     try (TestCluster cluster = TestCluster.of("fixture-paths", 1).program(fake).start()) {
       TestNode node = cluster.node(0);
       byte[] dots = "..".getBytes(StandardCharsets.US_ASCII);
@@ -99,7 +99,7 @@ class TestClusterTest {
 
   @Test
   @Tag("external")
-  void cutLosesWhatNodesSendEachOtherAndLeavesTheTestItsWay() {
+  void partitionSeparatesNodesButTheTestStillReachesThem() {
     try (TestCluster cluster =
         TestCluster.of("fixture-cut", 3).program(fake).in(TestNetwork.open(3)).start()) {
       assertThat(reaches(cluster, 0, 2)).isTrue();

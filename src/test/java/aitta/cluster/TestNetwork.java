@@ -16,17 +16,17 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Hosts for nodes: a network namespace each, joined by a bridge in one more namespace, to which the
- * test JVM has a link too.
+ * A virtual network with one namespace per host. A bridge in a further namespace connects the hosts
+ * and the test JVM.
  *
- * <p>Nodes are cut off from each other by a permanent neighbour entry with a hardware address that
- * nobody has. Packets then leave and are lost without a word, as with a pulled cable: connections
- * neither break nor open, they hang. (A blackhole route would answer at once with an error.) The
- * way to the test JVM stays open on both sides.
+ * <p>A link is cut with a permanent neighbour (ARP) entry for a MAC address that does not exist.
+ * Packets are then dropped silently, as with a pulled cable, so connections hang instead of
+ * failing. A blackhole route would return an error immediately. The test JVM can still reach both
+ * sides.
  *
- * <p>Addresses come from 198.18.0.0/15, which RFC 2544 sets aside for tests between networks, so
- * they can't collide with those of the machine. Names carry the process id of the test JVM: two
- * runs don't meet, and what a killed run has left is known by its owner being gone.
+ * <p>Addresses come from 198.18.0.0/15, which RFC 2544 reserves for network tests, so they do not
+ * collide with the machine's. Namespace names contain the test JVM's process id, which keeps
+ * concurrent runs apart and identifies the leftovers of killed runs.
  */
 final class TestNetwork implements AutoCloseable {
   private static final String NOBODY = "02:00:00:00:de:ad";
@@ -80,7 +80,7 @@ final class TestNetwork implements AutoCloseable {
     }
   }
 
-  /** A run that was ended by force could not take its networks down. */
+  /** Deletes the namespaces left behind by test JVMs that were killed. */
   private static void removeLeftovers() throws IOException {
     for (String line : ip("netns", "list").lines().toList()) {
       Matcher name = NAME.matcher(line.split(" ")[0]);
@@ -108,12 +108,18 @@ final class TestNetwork implements AutoCloseable {
     return subnet + "." + (index + 10);
   }
 
-  /** What to put before a command so that it runs on the given host. The process id stays one. */
+  /**
+   * Returns the command prefix that runs a program on the given host. The prefix execs the program,
+   * so the process id stays the same.
+   */
   List<String> runIn(int index) {
     return List.of("ip", "netns", "exec", host(index));
   }
 
-  /** Loses every packet between the two sides, both ways; within a side nothing changes. */
+  /**
+   * Drops all packets between the two sides, in both directions. Links within a side are
+   * unaffected.
+   */
   void cut(Set<Integer> left, Set<Integer> right) {
     for (int a : left) {
       for (int b : right) {
@@ -124,8 +130,8 @@ final class TestNetwork implements AutoCloseable {
   }
 
   /**
-   * Loses every packet on its way {@code from} one host {@code to} another; the other direction is
-   * open, and of no use to a connection.
+   * Drops all packets from host {@code from} to host {@code to}. The reverse direction stays open,
+   * which is not enough for a TCP connection.
    */
   void cutOneWay(int from, int to) {
     run(
@@ -142,7 +148,7 @@ final class TestNetwork implements AutoCloseable {
         "permanent");
   }
 
-  /** Loses every packet between one host and all others, both ways. */
+  /** Isolates one host by dropping all packets between it and the other hosts. */
   void cutOff(int one) {
     Set<Integer> others = new HashSet<>();
     for (int host = 0; host < hosts; host++) {
@@ -153,7 +159,7 @@ final class TestNetwork implements AutoCloseable {
     cut(Set.of(one), others);
   }
 
-  /** Lets everybody talk to everybody again. */
+  /** Restores all links that were cut. */
   void heal() {
     for (int from = 0; from < hosts; from++) {
       run("-n", host(from), "neigh", "flush", "dev", "eth0", "nud", "permanent");
@@ -163,7 +169,7 @@ final class TestNetwork implements AutoCloseable {
   /**
    * Drops random packets on every link between hosts, in both directions.
    *
-   * @param fraction of the packets to drop; 0 ends the loss
+   * @param fraction the share of packets to drop; 0 turns packet loss off
    */
   void lose(double fraction) {
     for (int to = 0; to < hosts; to++) {
@@ -207,14 +213,14 @@ final class TestNetwork implements AutoCloseable {
     }
   }
 
-  /** Deleting a namespace takes its links along, and a link's other end goes with it. */
+  /** Deletes the namespaces, which also deletes both ends of their virtual links. */
   @Override
   public synchronized void close() {
     for (String name : namespaces) {
       try {
         ip("netns", "del", name);
       } catch (IOException e) {
-        // Must not hide why a test failed, nor keep the others.
+        // Do not throw: that would hide the test's own failure and skip the remaining namespaces.
         System.out.println("network namespace " + name + " was not removed: " + e.getMessage());
       }
     }

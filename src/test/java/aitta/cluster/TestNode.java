@@ -18,14 +18,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /**
- * One node: a child JVM that can be ended, frozen and started again over the same data directory.
- * Its environment can be changed between two starts.
+ * A node in a child JVM that tests can kill, pause and restart on the same data directory. Its
+ * environment can be changed between starts.
  */
 final class TestNode {
-  /** A cold JVM beside several others that start on the same two cores. */
+  /** The startup timeout. It is generous because several JVMs may start at once on two cores. */
   static final Duration START_LIMIT = Duration.ofMinutes(3);
 
-  /** "SIGTERM stops a node in order within 10 s"; the rest is for the JVM's own end. */
+  /** A node must shut down within 10 s of SIGTERM. The other 2 s allow for the JVM's exit. */
   private static final Duration TERM_LIMIT = Duration.ofSeconds(12);
 
   private final String id;
@@ -71,12 +71,12 @@ final class TestNode {
     return host;
   }
 
-  /** Where peers reach it, as {@code AITTA_SEEDS} wants it. */
+  /** Returns the peer address in the {@code host:port} format of {@code AITTA_SEEDS}. */
   String peerAddress() {
     return host + ":" + peerPort;
   }
 
-  /** Where clients reach it. */
+  /** Returns the base URL of the node's HTTP API. */
   String url() {
     return "http://" + host + ":" + httpPort;
   }
@@ -93,7 +93,10 @@ final class TestNode {
     return log;
   }
 
-  /** What the next start finds in its environment; nothing else named {@code AITTA_*} is set. */
+  /**
+   * Returns the mutable environment for the next start. The node inherits no other {@code AITTA_*}
+   * variable.
+   */
   Map<String, String> env() {
     return env;
   }
@@ -106,17 +109,17 @@ final class TestNode {
     return Integer.parseInt(env.get("AITTA_REDIS_PORT"));
   }
 
-  /** A connection as clients of Redis make it. */
+  /** Opens a connection to the node's standalone Redis port. */
   RespClient redis() {
     return new RespClient(host, redisPort());
   }
 
-  /** Port for clients of a Redis cluster. */
+  /** Returns the port for Redis Cluster clients. */
   int redisClusterPort() {
     return Integer.parseInt(env.get("AITTA_REDIS_CLUSTER_PORT"));
   }
 
-  /** A connection as clients of a Redis cluster make it. */
+  /** Opens a connection to the node's Redis Cluster port. */
   RespClient redisCluster() {
     return new RespClient(host, redisClusterPort());
   }
@@ -129,7 +132,7 @@ final class TestNode {
     return new RawHttpConnection(host, httpPort);
   }
 
-  /** A connection that gives up where there is no answer for so long. */
+  /** Opens an HTTP connection whose reads time out after {@code limit}. */
   RawHttpConnection connect(Duration limit) throws IOException {
     return new RawHttpConnection(host, httpPort, (int) limit.toMillis());
   }
@@ -140,7 +143,8 @@ final class TestNode {
     ProcessBuilder builder = new ProcessBuilder(command);
     builder.environment().keySet().removeIf(name -> name.startsWith("AITTA_"));
     builder.environment().putAll(env);
-    builder.directory(home.toFile()); // stray files, and the default data directory, land there
+    // Stray files and the default data directory end up in the node's home.
+    builder.directory(home.toFile());
     builder
         .redirectErrorStream(true)
         .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()));
@@ -160,7 +164,7 @@ final class TestNode {
     awaitReady(START_LIMIT);
   }
 
-  /** Waits until it serves requests; fails at once if the process ends instead. */
+  /** Waits until the node is ready to serve requests. Fails immediately if the process exits. */
   void awaitReady(Duration limit) {
     await(id + " to be ready, see " + log)
         .atMost(limit)
@@ -173,7 +177,7 @@ final class TestNode {
     try {
       return client.get("/health/ready").status() == 200;
     } catch (UncheckedIOException e) {
-      return false; // nobody listens yet
+      return false; // The node is not listening yet.
     }
   }
 
@@ -185,24 +189,24 @@ final class TestNode {
     return process.pid();
   }
 
-  /** {@code kill -9}: the process gets no chance to do anything more. Returns when it is gone. */
+  /** Kills the process with SIGKILL and waits until it has exited. */
   void kill() {
     sendKill();
     awaitExit(Duration.ofSeconds(10));
   }
 
-  /** The signal alone, without waiting for what it does. */
+  /** Sends SIGKILL without waiting for the process to exit. */
   void sendKill() {
     process.destroyForcibly();
   }
 
-  /** {@code SIGTERM}; the exit code, or a failure if it does not stop in time. */
+  /** Sends SIGTERM and returns the exit code. Fails the test if the node does not stop in time. */
   int term() {
     process.destroy();
     return awaitExit(TERM_LIMIT);
   }
 
-  /** Waits for the process to end by itself and returns its exit code. */
+  /** Waits for the process to exit and returns its exit code. */
   int awaitExit(Duration limit) {
     try {
       boolean ended = process.waitFor(limit.toMillis(), TimeUnit.MILLISECONDS);
@@ -214,7 +218,7 @@ final class TestNode {
     }
   }
 
-  /** Freezes the process: its sockets stay open, and nothing answers. */
+  /** Freezes the process with SIGSTOP. Its sockets stay open, but it does not respond. */
   void pause() {
     signal("STOP");
   }
@@ -223,14 +227,14 @@ final class TestNode {
     signal("CONT");
   }
 
-  /** Tells it that its terminal has gone, or that its log files have other names now. */
+  /** Sends SIGHUP, as a closed terminal or a log rotation would. */
   void hangUp() {
     signal("HUP");
   }
 
   /**
-   * Returns what to put before a command so that it receives SIGHUP. Under {@code nohup}, child
-   * processes inherit that the signal is ignored, and a JVM then never handles it.
+   * Returns the command prefix that lets a child process receive SIGHUP. Under {@code nohup},
+   * children inherit an ignored SIGHUP, and a JVM then never handles the signal.
    */
   private static List<String> receivingHangUps() {
     Path status = Path.of("/proc/self/status");
@@ -246,13 +250,13 @@ final class TestNode {
     }
   }
 
-  /** Throws its data away, as a replaced disk would. */
+  /** Deletes the node's data directory to simulate a replaced disk. */
   void wipe() {
     assertThat(isRunning()).as("%s is wiped while it runs", id).isFalse();
     deleteTree(dataDir());
   }
 
-  /** What it printed since its last start. */
+  /** Returns the node's log output since its last start. */
   String logSinceStart() {
     try (RandomAccessFile file = new RandomAccessFile(log.toFile(), "r")) {
       file.seek(logStart);
@@ -272,7 +276,7 @@ final class TestNode {
     }
   }
 
-  /** Deletes a directory with all that is in it, if it is there. */
+  /** Deletes a directory recursively, if it exists. */
   static void deleteTree(Path top) {
     if (!Files.exists(top)) {
       return;

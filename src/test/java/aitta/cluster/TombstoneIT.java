@@ -10,37 +10,38 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /**
- * Deletes are forgotten when no owner, hint or late message could bring back what they deleted, and
- * not before. Whether a copy remembers one shows in the context of its 404.
+ * Checks that tombstones are collected only when no owner, hint or late message could resurrect the
+ * deleted value. The causal context of a 404 shows whether a replica still has the tombstone.
  */
 @AcceptanceTest
 class TombstoneIT {
   private static final int KEYS = 40;
   private static final Duration LIMIT = Duration.ofSeconds(60);
   private final String bucket = Paths.fresh("reclaim");
-  private final Map<String, String> untouched = new TreeMap<>(); // contexts of keys nobody wrote
+  // Maps each key's path to its causal context from before the first write.
+  private final Map<String, String> untouched = new TreeMap<>();
 
   @Test
   @FaultyCluster(nodes = 3)
-  void deletesAreForgottenByAllOwnersOnlyWhenAllAreThereAndWhatWasWrittenAgainStays(Faults faults) {
+  void tombstonesAreCollectedOnlyWhenAllOwnersAreUpAndRewrittenKeysSurvive(Faults faults) {
     TestCluster cluster = faults.cluster();
     writeAll(cluster);
     TestNode away = cluster.node(2);
     away.kill();
     TestCluster.awaitUnreachable(cluster.node(0), cluster.nodes().subList(2, 3));
     deleteEven(cluster);
-    await("deletes to be remembered as long as an owner is away")
+    await("tombstones to be kept while an owner is down")
         .during(Duration.ofSeconds(5))
         .atMost(LIMIT)
         .until(
             () ->
-                // Whichever of the two is the first owner, and whichever keeps the hint.
-                evenFrom(0).allMatch(i -> remembers(cluster.node(0), i))
-                    && evenFrom(0).allMatch(i -> remembers(cluster.node(1), i)));
+                // Check both live nodes, because either may be the first owner or hold the hint.
+                evenFrom(0).allMatch(i -> hasTombstone(cluster.node(0), i))
+                    && evenFrom(0).allMatch(i -> hasTombstone(cluster.node(1), i)));
 
     away.startAndAwaitReady();
     cluster.client(1).put(path(0), "again").expect(204);
-    awaitForgotten(cluster, 2);
+    awaitTombstonesCollected(cluster, 2);
     expectOddAt(cluster);
     for (TestNode node : cluster.nodes()) {
       assertThat(node.client().get(path(0)).expect(200).text()).isEqualTo("again");
@@ -49,7 +50,7 @@ class TombstoneIT {
 
   @Test
   @FaultyCluster(nodes = 3)
-  void ownerWhoseDiskIsSetBackBehindAReclaimRevivesNothing(Faults faults) {
+  void ownerRestoredFromBeforeATombstoneCollectionResurrectsNoKeys(Faults faults) {
     TestCluster cluster = faults.cluster();
     writeAll(cluster);
     TestNode old = cluster.node(2);
@@ -58,17 +59,19 @@ class TombstoneIT {
     old.startAndAwaitReady();
     cluster.awaitAllUp();
     deleteEven(cluster);
-    awaitForgotten(cluster, 0);
+    awaitTombstonesCollected(cluster, 0);
 
     old.kill();
     copy.turnBack();
     old.startAndAwaitReady();
-    await("the copies to be built anew")
+    await("the restored node to rebuild its replicas")
         .atMost(LIMIT)
         .until(() -> old.logSinceStart().contains("it missed a tombstone collection"));
-    // An empty copy remembers no delete either: first there has to be something in it.
-    await("what was not deleted").atMost(LIMIT).untilAsserted(() -> expectOddAt(cluster));
-    awaitForgotten(cluster, 0);
+    // An empty replica has no tombstones either, so first wait until it has been refilled.
+    await("the remaining keys to be readable")
+        .atMost(LIMIT)
+        .untilAsserted(() -> expectOddAt(cluster));
+    awaitTombstonesCollected(cluster, 0);
   }
 
   private void writeAll(TestCluster cluster) {
@@ -84,18 +87,21 @@ class TombstoneIT {
     }
   }
 
-  /** For a moment an owner that has just come back may be the one that is asked. */
-  private boolean remembers(TestNode node, int i) {
+  /**
+   * Returns whether the key's tombstone is still uncollected. A read that finds a value also
+   * counts, because it may come from an owner that has just restarted.
+   */
+  private boolean hasTombstone(TestNode node, int i) {
     Reply reply = node.client().get(path(i) + "?r=one");
     return reply.status() != 404 || !reply.context().equals(untouched.get(path(i)));
   }
 
-  private void awaitForgotten(TestCluster cluster, int from) {
+  private void awaitTombstonesCollected(TestCluster cluster, int from) {
     for (TestNode node : cluster.nodes()) {
-      await("deletes to be forgotten by " + node.id())
+      await("tombstones to be collected on " + node.id())
           .atMost(LIMIT)
           .pollInterval(Duration.ofMillis(200))
-          .until(() -> evenFrom(from).noneMatch(i -> remembers(node, i)));
+          .until(() -> evenFrom(from).noneMatch(i -> hasTombstone(node, i)));
     }
   }
 

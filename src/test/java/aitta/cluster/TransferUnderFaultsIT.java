@@ -22,19 +22,20 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Many keys are imported, compared, exported and listed by processes with little memory, which are
- * killed and given the same command again, while nodes are killed and come back.
+ * Imports, verifies, exports and lists many keys with command-line processes that have a small
+ * heap. The processes are killed and rerun with the same arguments, and nodes are killed and
+ * restarted.
  *
- * <p>{@code -Daitta.transfer.keys=1000000} is the goal of the long test.
+ * <p>{@code -Daitta.transfer.keys=1000000} runs the endurance test at its full target size.
  */
 @AcceptanceTest
 class TransferUnderFaultsIT {
   private static final int MANY = Integer.getInteger("aitta.transfer.keys", 40_000);
 
-  /** A run that ends with a clear error is gone on with; this often. */
+  /** How many times a command that exits with a resumable error is run again. */
   private static final int MOST_RUNS = 10;
 
-  private static final List<Integer> MAY_BE_GONE_ON_WITH = List.of(1, 6);
+  private static final List<Integer> RESUMABLE_EXIT_CODES = List.of(1, 6);
 
   @TempDir Path folder;
   private TestCluster cluster;
@@ -43,14 +44,14 @@ class TransferUnderFaultsIT {
 
   @Test
   @FaultyCluster(nodes = 3)
-  void nothingIsLostOrTwice(Faults faults) throws IOException {
+  void interruptedImportAndExportNeitherLoseNorDuplicateKeys(Faults faults) throws IOException {
     importAndExport(faults, 3_000);
   }
 
   @Test
   @Tag("endurance")
   @FaultyCluster(nodes = 3)
-  void nothingIsLostOrTwiceAndMemoryIsBounded(Faults faults) throws IOException {
+  void interruptedImportAndExportOfManyKeysUseBoundedMemory(Faults faults) throws IOException {
     importAndExport(faults, MANY);
   }
 
@@ -61,71 +62,80 @@ class TransferUnderFaultsIT {
     Path in = folder.resolve("in.ndjson");
     Path out = folder.resolve("out.ndjson");
     write(in);
-    disturbed(in, cluster.node(1), "import", "mill", in.toString());
+    runWithKills(in, cluster.node(1), "import", "mill", in.toString());
     expectWhole(in);
-    disturbed(out, cluster.node(2), "export", "mill", out.toString());
+    runWithKills(out, cluster.node(2), "export", "mill", out.toString());
     expectEachKeyOnce(out);
     expectWhole(out);
 
     Path listed = folder.resolve("listed");
-    assertThat(end(verb(listed, "list", "mill", "-o", "raw"))).as(said(listed)).isZero();
+    assertThat(end(startCommand(listed, "list", "mill", "-o", "raw")))
+        .as(outputOf(listed))
+        .isZero();
     try (BufferedReader lines = Files.newBufferedReader(listed)) {
       assertThat(lines.lines().count()).isEqualTo(keys);
     }
   }
 
-  /** The verb is killed once, and the node; then it goes on until it is done. */
-  private void disturbed(Path file, TestNode victim, String... words) throws IOException {
-    Path note = file.resolveSibling(file.getFileName() + ".checkpoint");
+  /**
+   * Runs a subcommand to completion, killing first its process and then the victim node on the way.
+   */
+  private void runWithKills(Path file, TestNode victim, String... words) throws IOException {
+    Path checkpoint = file.resolveSibling(file.getFileName() + ".checkpoint");
     Path log = folder.resolve(words[0] + ".log");
-    Process process = verb(log, words);
-    awaitNoted(process, note, 1);
+    Process process = startCommand(log, words);
+    awaitCheckpoint(process, checkpoint, 1);
     process.destroyForcibly();
     end(process);
-    long noted = items(note);
-    System.out.printf("%s was killed behind %d keys%n", words[0], noted);
+    long noted = items(checkpoint);
+    System.out.printf("%s was killed after %d keys%n", words[0], noted);
 
-    process = verb(log, words);
-    awaitNoted(process, note, noted + 1);
+    process = startCommand(log, words);
+    awaitCheckpoint(process, checkpoint, noted + 1);
     victim.kill();
-    System.out.printf("%s: %s was killed behind %d keys%n", words[0], victim.id(), items(note));
-    long then = items(note);
-    awaitNoted(process, note, then + keys / 10); // it goes on without that node
+    System.out.printf(
+        "%s: %s was killed after %d keys%n", words[0], victim.id(), items(checkpoint));
+    long then = items(checkpoint);
+    // The command must make progress without the killed node.
+    awaitCheckpoint(process, checkpoint, then + keys / 10);
     victim.start();
     int code = end(process);
     for (int run = 0; code != 0 && run < MOST_RUNS; run++) {
-      assertThat(code).as(said(log)).isIn(MAY_BE_GONE_ON_WITH);
-      assertThat(said(log)).contains("aitta: ").doesNotContain("Exception in");
-      code = end(verb(log, words));
+      assertThat(code).as(outputOf(log)).isIn(RESUMABLE_EXIT_CODES);
+      assertThat(outputOf(log)).contains("aitta: ").doesNotContain("Exception in");
+      code = end(startCommand(log, words));
     }
-    assertThat(code).as(said(log)).isZero();
-    assertThat(said(log)).contains(keys + " keys").contains("done");
-    assertThat(note).doesNotExist();
+    assertThat(code).as(outputOf(log)).isZero();
+    assertThat(outputOf(log)).contains(keys + " keys").contains("done");
+    assertThat(checkpoint).doesNotExist();
     victim.awaitReady(TestNode.START_LIMIT);
     cluster.awaitAllUp();
   }
 
-  private void awaitNoted(Process process, Path note, long items) {
-    await("the verb to have come further")
+  private void awaitCheckpoint(Process process, Path checkpoint, long items) {
+    await("the checkpoint to advance")
         .atMost(limit)
         .pollInterval(Duration.ofMillis(50))
-        .until(() -> items(note) >= items || !process.isAlive());
+        .until(() -> items(checkpoint) >= items || !process.isAlive());
   }
 
-  /** 0 while nothing is noted. */
-  private static long items(Path note) {
+  /** Returns the number of keys recorded in the checkpoint file, or 0 if there is no checkpoint. */
+  private static long items(Path checkpoint) {
     try {
-      return Files.exists(note) ? Json.MAPPER.readTree(note.toFile()).path("items").asLong() : 0;
+      return Files.exists(checkpoint)
+          ? Json.MAPPER.readTree(checkpoint.toFile()).path("items").asLong()
+          : 0;
     } catch (IOException e) {
-      return 0; // it is done, and the note is gone
+      return 0; // The command has finished and deleted its checkpoint.
     }
   }
 
   private void expectWhole(Path file) throws IOException {
     Path log = folder.resolve("compare.log");
-    int code = end(verb(log, "import", "mill", file.toString(), "--verify-only", "-o", "raw"));
-    assertThat(code).as(said(log)).isZero();
-    assertThat(said(log)).contains("mill\t" + keys + "\t0\tyes\t0");
+    int code =
+        end(startCommand(log, "import", "mill", file.toString(), "--verify-only", "-o", "raw"));
+    assertThat(code).as(outputOf(log)).isZero();
+    assertThat(outputOf(log)).contains("mill\t" + keys + "\t0\tyes\t0");
   }
 
   private void expectEachKeyOnce(Path file) throws IOException {
@@ -135,7 +145,7 @@ class TransferUnderFaultsIT {
       for (String line = lines.readLine(); line != null; line = lines.readLine()) {
         JsonNode item = Json.MAPPER.readTree(line);
         String key = item.path("key").asText();
-        assertThat(key).isGreaterThan(last); // in order, hence each once
+        assertThat(key).isGreaterThan(last); // Strictly ascending order rules out duplicates.
         last = key;
         count++;
       }
@@ -154,8 +164,8 @@ class TransferUnderFaultsIT {
     }
   }
 
-  /** In a process of its own, which has no room for all the keys. */
-  private Process verb(Path log, String... words) throws IOException {
+  /** Starts a subcommand in a separate process whose heap is too small to hold all keys. */
+  private Process startCommand(Path log, String... words) throws IOException {
     List<String> command = new ArrayList<>(List.of("sh", System.getProperty("aitta.jar")));
     command.addAll(List.of(words));
     command.addAll(List.of("--deadline", "60s", "--url"));
@@ -172,14 +182,14 @@ class TransferUnderFaultsIT {
 
   private int end(Process process) {
     try {
-      await("the verb to end").atMost(limit).until(() -> !process.isAlive());
+      await("the command to exit").atMost(limit).until(() -> !process.isAlive());
       return process.exitValue();
     } finally {
       process.destroyForcibly();
     }
   }
 
-  private String said(Path log) {
+  private String outputOf(Path log) {
     try {
       Path errors = log.resolveSibling(log.getFileName() + ".err");
       return Files.readString(errors) + (Files.size(log) < 100_000 ? Files.readString(log) : "");

@@ -15,12 +15,12 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Nodes of two versions side by side: one after the other is upgraded, and goes back. */
+/** Tests a rolling upgrade and a rolling downgrade, during which two versions run side by side. */
 @AcceptanceTest
-@Tag("endurance") // builds the older version
+@Tag("endurance") // The test builds the older version from source.
 @Tag("external")
 class UpgradeIT {
-  /** The first commit with the current formats. */
+  /** The oldest commit that uses the current disk and wire formats. */
   private static final String OLDEST = "de9f4d8d024ff730c9f599bfce65443e3e93d806";
 
   private static final int NODES = 3;
@@ -29,7 +29,7 @@ class UpgradeIT {
   @TempDir Path folder;
 
   @Test
-  void nodesAreUpgradedAndGoBackOneByOneUnderLoad() throws Exception {
+  void rollingUpgradeAndDowngradeUnderLoadLoseNoWrites() throws Exception {
     Installed.requireProgram("git", "git");
     assertThat(isInHistory())
         .withFailMessage(
@@ -38,10 +38,10 @@ class UpgradeIT {
     Path newer = Path.of(System.getProperty("aitta.jar", "target/aitta.jar")).toAbsolutePath();
     Path older = build(folder.resolve("older"));
     Path program = Files.copy(older, folder.resolve("program"));
-    AtomicBoolean over = new AtomicBoolean();
+    AtomicBoolean stopped = new AtomicBoolean();
     try (TestCluster cluster = TestCluster.of("upgrade", NODES).program(program).start();
         Work.Running<Integer> load =
-            Work.start(WORKERS, worker -> write(cluster, worker, over::get))) {
+            Work.start(WORKERS, worker -> write(cluster, worker, stopped::get))) {
       for (Path next : List.of(newer, older)) {
         for (TestNode node : cluster.nodes()) {
           assertThat(node.term()).isZero();
@@ -49,7 +49,7 @@ class UpgradeIT {
           node.startAndAwaitReady();
         }
       }
-      over.set(true);
+      stopped.set(true);
       List<Integer> written = load.join();
       for (int worker = 0; worker < WORKERS; worker++) {
         assertThat(written.get(worker)).isPositive();
@@ -61,17 +61,19 @@ class UpgradeIT {
     }
   }
 
-  /** Writes keys, each until it is acknowledged, and returns their number. */
-  private static int write(TestCluster cluster, int worker, BooleanSupplier over) {
+  /**
+   * Writes keys until stopped, retrying each until it is acknowledged. Returns the number of keys.
+   */
+  private static int write(TestCluster cluster, int worker, BooleanSupplier stopped) {
     int count = 0;
-    for (int attempt = 0; !over.getAsBoolean(); attempt++) {
+    for (int attempt = 0; !stopped.getAsBoolean(); attempt++) {
       Work.think();
       try {
         if (cluster.client(attempt % NODES).put(key(worker, count), "v" + count).status() == 204) {
           count++;
         }
       } catch (RuntimeException e) {
-        // that node is being replaced: the next one takes the write
+        // This node is restarting, so the next attempt uses another node.
       }
     }
     return count;
@@ -81,7 +83,7 @@ class UpgradeIT {
     return Paths.key("upgrade", worker + "-" + i);
   }
 
-  /** Puts another program in its place; running nodes keep the one that they have. */
+  /** Replaces the program file atomically. Running nodes keep using the old file. */
   private static void replace(Path program, Path by) throws IOException {
     Path copy = Files.copy(by, program.resolveSibling("next"));
     Files.move(copy, program, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);

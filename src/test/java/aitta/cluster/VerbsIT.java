@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The verbs of the command line against true nodes, flag by flag. */
+/** Tests the command line's subcommands and their flags against real nodes. */
 @AcceptanceTest
 @ExtendWith(SharedCluster.class)
 class VerbsIT {
@@ -33,7 +33,7 @@ class VerbsIT {
   }
 
   @Test
-  void valuesGoInAndOut() throws IOException {
+  void putGetAndDeleteWorkWithFilesAndStandardInput() throws IOException {
     byte[] bytes = {0, 1, (byte) 0xff, '\n'};
     Path file = Files.write(folder.resolve("value"), bytes);
     assertThat(run("put BUCKET k --file " + file + " --type image/png --w all --strict")).isZero();
@@ -99,7 +99,7 @@ class VerbsIT {
   }
 
   @Test
-  void deletesAndOddKeysTakeTheFlagsOfWrites() throws IOException {
+  void deleteAcceptsEncodedKeysQuorumsAndContexts() throws IOException {
     assertThat(run("put BUCKET a%2Fb x --encoded --timeout 10s")).isZero();
     assertThat(run("explain BUCKET a%2Fb --encoded")).isZero();
     assertThat(aitta.out()).contains("n1", "n2", "n3");
@@ -111,7 +111,8 @@ class VerbsIT {
     String context = Json.MAPPER.readTree(aitta.out()).path("context").asText();
     assertThat(run("put BUCKET k two --beside")).isZero();
     assertThat(run("delete BUCKET k --context " + context)).isZero();
-    assertThat(run("get BUCKET k -o json")).isEqualTo(4); // what it did not cover survives it
+    // The sibling that the delete's context did not cover survives.
+    assertThat(run("get BUCKET k -o json")).isEqualTo(4);
     assertThat(aitta.out()).contains("dHdv").doesNotContain("b25l");
     assertThat(run("delete BUCKET k --beside")).isZero();
     assertThat(run("get BUCKET k")).isEqualTo(4);
@@ -120,7 +121,7 @@ class VerbsIT {
   }
 
   @Test
-  void fieldsAreNamedByTheirKind() {
+  void flagsAddressFieldsOfMapsSetsAndSortedSets() {
     assertThat(run("bucket create BUCKET --strong")).as(aitta.err()).isZero();
     assertThat(run("put BUCKET cart 2 --map apples")).isZero();
     assertThat(run("add BUCKET cart 3 --map apples --ttl 1h")).isZero();
@@ -134,7 +135,7 @@ class VerbsIT {
     assertThat(run("get BUCKET tags --set red")).isZero();
     assertThat(run("explain BUCKET tags --set red")).isZero();
     assertThat(run("delete BUCKET tags --set red")).isZero();
-    assertThat(run("add BUCKET tags --set red")).isNotZero(); // is no number
+    assertThat(run("add BUCKET tags --set red")).isNotZero(); // A set member is not a number.
 
     assertThat(run("put BUCKET scores 7 --ranking bob")).isZero();
     assertThat(run("add BUCKET scores 5 --ranking an%6E --encoded")).isZero();
@@ -146,7 +147,7 @@ class VerbsIT {
   }
 
   @Test
-  void batchOfLines() {
+  void batchRunsOneOperationPerInputLine() {
     StringBuilder lines = new StringBuilder();
     for (int i = 0; i < 250; i++) {
       String value = Base64.getEncoder().encodeToString(("v" + i).getBytes(StandardCharsets.UTF_8));
@@ -164,7 +165,7 @@ class VerbsIT {
   }
 
   @Test
-  void propertiesOfBuckets() {
+  void bucketPropertiesCanBeSetAndReset() {
     assertThat(run("bucket set BUCKET conflicts=latest w=all ttl=7d")).isZero();
     assertThat(aitta.out()).contains("latest", "all", "7d");
     assertThat(run("bucket set BUCKET conflicts=nonsense")).isEqualTo(2);
@@ -175,7 +176,7 @@ class VerbsIT {
   }
 
   @Test
-  void clusterShowsItself() throws IOException {
+  void statusRingAndLocateDescribeTheCluster() throws IOException {
     assertThat(run("status")).isZero();
     assertThat(aitta.out()).contains("n1", "n2", "n3");
     assertThat(run("status -o json")).isZero();
@@ -197,7 +198,7 @@ class VerbsIT {
     assertThat(run("repair --no-wait")).isZero();
     assertThat(run("repair --range 99 --no-wait")).isIn(2, 3);
     assertThat(run("repair --accept-loss --dry-run -o raw")).isZero();
-    assertThat(aitta.out()).isEmpty(); // nothing is lost
+    assertThat(aitta.out()).isEmpty(); // The report is empty because no data would be lost.
     assertThat(run("repair --range 3 --accept-loss --no-wait")).isZero();
   }
 }

@@ -29,7 +29,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Programs, examples and people that follow a bucket, at true nodes. */
+/**
+ * Tests change feeds through the Java client, the documented examples and {@code aitta watch},
+ * against real nodes.
+ */
 @AcceptanceTest
 @ExtendWith(SharedCluster.class)
 class WatchIT {
@@ -58,7 +61,7 @@ class WatchIT {
   }
 
   @Test
-  void clientIsToldOfChangesAndGoesOnFromAnyMark() {
+  void clientReceivesChangesAndResumesFromACursor() {
     WatchOptions options = WatchOptions.DEFAULT.prefix(Key.utf8("r")).withValues();
     String cursor;
     try (Changes changes = client.changes(bucket, options)) {
@@ -72,33 +75,33 @@ class WatchIT {
       client.delete(rye);
       await("the delete").until(() -> nextChange(changes).isDeleted());
     }
-    assertThat(toldUntilNow(options.since(cursor))).containsOnlyKeys(rye).containsValue(true);
+    assertThat(changesUntilNow(options.since(cursor))).containsOnlyKeys(rye).containsValue(true);
     Map<Key, Boolean> parts = new HashMap<>();
     for (int part = 1; part <= 2; part++) {
-      parts.putAll(toldUntilNow(WatchOptions.DEFAULT.sinceBeginning().part(part, 2)));
+      parts.putAll(changesUntilNow(WatchOptions.DEFAULT.sinceBeginning().part(part, 2)));
     }
-    parts.remove(rye); // whether deletes from before the beginning are told is not promised
+    parts.remove(rye); // A feed read from the beginning may or may not report earlier deletes.
     assertThat(parts).containsExactly(Map.entry(Key.of(bucket, "oats"), false));
   }
 
-  /** Keys that are told, and whether they are deleted. */
-  private Map<Key, Boolean> toldUntilNow(WatchOptions options) {
-    Map<Key, Boolean> told = new HashMap<>();
+  /** Reads the feed up to the present, and maps each reported key to whether it is deleted. */
+  private Map<Key, Boolean> changesUntilNow(WatchOptions options) {
+    Map<Key, Boolean> received = new HashMap<>();
     try (Changes changes = client.changes(bucket, options.waits(false))) {
       changes.forEachRemaining(
           event -> {
             if (event instanceof FeedEvent.Change change) {
-              told.put(change.key(), change.isDeleted());
+              received.put(change.key(), change.isDeleted());
             }
           });
     }
-    return told;
+    return received;
   }
 
   @Test
   void subscriberIsCalledForEachChange() {
     client.buckets().createStrong(bucket);
-    Set<Object> told = ConcurrentHashMap.newKeySet();
+    Set<Object> received = ConcurrentHashMap.newKeySet();
     client
         .watch(bucket)
         .subscribe(
@@ -110,29 +113,29 @@ class WatchIT {
 
               @Override
               public void onNext(FeedEvent event) {
-                told.add(event instanceof FeedEvent.Change change ? change.key() : "begun");
+                received.add(event instanceof FeedEvent.Change change ? change.key() : "begun");
               }
 
               @Override
               public void onError(Throwable failure) {
-                told.add("closed");
+                received.add("closed");
               }
 
               @Override
               public void onComplete() {
-                told.add("complete");
+                received.add("complete");
               }
             });
-    await().until(() -> told.contains("begun"));
+    await().until(() -> received.contains("begun"));
     client.put(rye.inMap("sacks"), Value.text("12"));
-    await().until(() -> told.contains(rye));
+    await().until(() -> received.contains(rye));
     client.close();
-    await().until(() -> told.contains("closed"));
-    assertThat(told).doesNotContain("complete");
+    await().until(() -> received.contains("closed"));
+    assertThat(received).doesNotContain("complete");
   }
 
   @Test
-  void cacheOfTheExamplesDropsWhatHasChanged() {
+  void exampleCacheEvictsChangedKeys() {
     ConcurrentHashMap<Key, Optional<Value>> cache = new ConcurrentHashMap<>();
     cache.put(rye, Optional.of(Value.text("from before the program began")));
     CompletableFuture<Void> following =
@@ -148,23 +151,23 @@ class WatchIT {
     }
     assertThat(cache).containsOnlyKeys(rye);
     client.close();
-    await("the end").until(following::isDone);
+    await("the feed reader to stop").until(following::isDone);
   }
 
   @Test
-  void indexOfTheExamplesSurvivesItsRestart() throws IOException {
+  void exampleSearchIndexResumesAfterARestart() throws IOException {
     Path file = folder.resolve("index");
     client.put(rye, Value.text("twelve sacks"), TO_ALL);
     Examples.SearchIndex first = new Examples.SearchIndex(file);
     CompletableFuture<Void> following;
     try (AittaClient program = AittaClient.of(urls)) {
       following = follow(first, program);
-      await("what was there").until(() -> first.find("sacks").contains("rye"));
+      await("the existing key to be indexed").until(() -> first.find("sacks").contains("rye"));
       client.put(Key.of(bucket, "oats"), Value.text("two sacks"), TO_ALL);
-      await("what has changed, on disk")
+      await("the new key to be saved in the index file")
           .until(() -> new Examples.SearchIndex(file).find("sacks").size() == 2);
     }
-    await("the end").until(following::isDone);
+    await("the feed reader to stop").until(following::isDone);
     client.delete(rye, TO_ALL);
     Examples.SearchIndex second = new Examples.SearchIndex(file);
     assertThat(second.find("sacks")).containsExactly("oats", "rye");
@@ -186,25 +189,25 @@ class WatchIT {
   }
 
   @Test
-  void verbPrintsAndHasCommandsRunAndKeepsItsPlace() throws IOException {
+  void watchSubcommandPrintsChangesRunsACommandAndSavesItsCursor() throws IOException {
     CommandLineRun aitta = new CommandLineRun(urls);
-    Path place = folder.resolve("place");
+    Path cursorFile = folder.resolve("place");
     client.put(rye, Value.text("x"), TO_ALL);
     client.put(Key.of(bucket, "oats"), Value.text("x"), TO_ALL);
     assertThat(
             aitta.run(
                 "watch BUCKET --once --all --prefix %72 --encoded --values --since PLACE"
                     .replace("BUCKET", bucket)
-                    .replace("PLACE", place.toString())))
+                    .replace("PLACE", cursorFile.toString())))
         .isZero();
     assertThat(aitta.out()).startsWith("{\"key\":\"rye\",").contains("\"value\":\"eA==\"");
-    assertThat(place).isNotEmptyFile();
+    assertThat(cursorFile).isNotEmptyFile();
     client.put(Key.of(bucket, "later"), Value.text("x"), TO_ALL);
     Path seen = folder.resolve("seen");
     String[] again = {
-      "watch", bucket, "--once", "--since", place.toString(), "--exec", "cat >> " + seen
+      "watch", bucket, "--once", "--since", cursorFile.toString(), "--exec", "cat >> " + seen
     };
-    await("the next change") // another node may tell the others once more
+    await("the next change") // Another node may deliver the earlier changes again first.
         .until(
             () ->
                 aitta.run(again) == 0

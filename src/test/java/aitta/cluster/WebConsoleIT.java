@@ -27,7 +27,7 @@ import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** The console as operators meet it: on a cluster of which one node is killed, then another. */
+/** Tests the web console in a browser, while a node joins the cluster and another is killed. */
 @AcceptanceTest
 @TestMethodOrder(OrderAnnotation.class)
 @Tag("external")
@@ -43,7 +43,7 @@ class WebConsoleIT {
   @BeforeAll
   static void start() throws IOException {
 
-    // As slow as it goes, so that what moves can be seen.
+    // Use the slowest handoff settings, so that transfers stay visible in the console.
     cluster =
         TestCluster.of("console", 3)
             .config("aitta.handoff { rate = 64KiB, concurrency = 1 }")
@@ -53,7 +53,8 @@ class WebConsoleIT {
       cluster.node(i).env().put("AITTA_ZONE", "zone-" + i % 2);
       String id = "n" + (i + 1);
       cluster.node(i).env().put("AITTA_DATA_DIR", folder.resolve(id).toString());
-      Files.createFile(folder.resolve("start-" + id)); // as aitta cluster does
+      // `aitta cluster` creates these start scripts.
+      Files.createFile(folder.resolve("start-" + id));
     }
     cluster.nodes().forEach(TestNode::start);
     cluster.nodes().forEach(node -> node.awaitReady(TestNode.START_LIMIT));
@@ -78,7 +79,7 @@ class WebConsoleIT {
   }
 
   @AfterEach
-  void nothingElseHasHappened() {
+  void expectNoBrowserErrors() {
     browser.expectNoMisdeeds();
   }
 
@@ -110,7 +111,7 @@ class WebConsoleIT {
   @Order(1)
   @ParameterizedTest
   @EnumSource(names = {"DESKTOP_LIGHT", "PHONE_DARK"})
-  void everyPageIsFitForScreensAndThemes(Look look) {
+  void everyPageRendersCorrectlyOnDesktopLightAndPhoneDark(Look look) {
     expectFit(look);
   }
 
@@ -120,7 +121,7 @@ class WebConsoleIT {
       names = {"DESKTOP_LIGHT", "PHONE_DARK"},
       mode = EnumSource.Mode.EXCLUDE)
   @Tag("endurance")
-  void everyPageIsFitForTheOtherScreensAndThemes(Look look) {
+  void everyPageRendersCorrectlyOnTheOtherScreensAndThemes(Look look) {
     expectFit(look);
   }
 
@@ -135,7 +136,7 @@ class WebConsoleIT {
 
   @Order(2)
   @Test
-  void linksGoToPagesWhoseHeadingsAreFocusedAndTheThemeIsKept() {
+  void navigationFocusesTheHeadingAndTheThemeSurvivesAReload() {
     open("", Look.DESKTOP_LIGHT);
     page.keyboard().press("Tab");
     assertThat(page.getByText("Skip to content")).isFocused();
@@ -154,7 +155,7 @@ class WebConsoleIT {
 
   @Order(3)
   @Test
-  void requestsArePlottedAsTheyCome() {
+  void requestRatesArePlottedLive() {
     open("#/traffic", Look.DESKTOP_LIGHT);
     Locator reads = page.locator(".plot").first().locator(".line-0 .value");
     TestClient client = cluster.client(0);
@@ -170,7 +171,7 @@ class WebConsoleIT {
     page.keyboard().press("ArrowLeft");
     assertThat(svg.getAttribute("aria-label")).contains("read ", "write ");
     browser.check(page, "traffic-busy");
-    page.reload(); // the nodes have kept the readings
+    page.reload(); // The plot survives a reload because the nodes keep the metric history.
     assertThat(page.locator(".plot path.line-0").first())
         .hasAttribute("d", Pattern.compile("M.*L.*L.*"));
     page.getByLabel("Plots of").selectOption("all nodes together");
@@ -179,9 +180,9 @@ class WebConsoleIT {
 
   @Order(4)
   @Test
-  void figuresAreWorkedOutAsPrometheusDoes() {
+  void ratesAndQuantilesAreComputedAsInPrometheus() {
     open("", Look.DESKTOP_LIGHT);
-    Object told =
+    Object result =
         page.evaluate(
             """
             async () => {
@@ -209,12 +210,12 @@ class WebConsoleIT {
                 rates.join(' '), history.readings.length === MOST, ceiling(0.03), ceiling(51)].join('|');
             }
             """);
-    assertThat(told).isEqualTo("a\"b,}|Infinity|false|0.30|0.50|NaN|6 NaN NaN|true|0.05|100");
+    assertThat(result).isEqualTo("a\"b,}|Infinity|false|0.30|0.50|NaN|6 NaN NaN|true|0.05|100");
   }
 
   @Order(5)
   @Test
-  void transfersAndDeparturesAreShownBeforeTheyAreDone() {
+  void showsPendingTransfersAndPreviewsALeaveBeforeExecutingIt() {
     page = browser.open(base, Look.DESKTOP_LIGHT);
     ConsoleScenes.transfers(page);
     page.navigate(base + "/");
@@ -239,7 +240,7 @@ class WebConsoleIT {
 
   @Order(6)
   @Test
-  void departureThatWouldLeaveTooFewNodesIsRefusedInWords() {
+  void leaveDialogWarnsWhenTooFewNodesWouldRemain() {
     open("", Look.PHONE_DARK);
     button("Let n2 leave").click();
     Locator dialog = page.getByRole(AriaRole.DIALOG);
@@ -265,7 +266,7 @@ class WebConsoleIT {
 
   @Order(8)
   @Test
-  void tokenIsAskedForAndSentAndForgotten() {
+  void tokenIsRequestedAtSignInAndErasedAtSignOut() {
     page = browser.open(base, Look.PHONE_LIGHT);
     ConsoleScenes.guard(page, "secret.token");
     page.navigate(base + "/#/data/" + BUCKET);
@@ -290,7 +291,7 @@ class WebConsoleIT {
 
   @Order(9)
   @Test
-  void rangesThatMoveToANewNodeAreShownOnTheirWay() {
+  void showsRangeTransfersToAJoiningNode() {
     byte[] large = new byte[200_000];
     for (int i = 0; i < 30; i++) {
       cluster.client(0).put(Paths.key("grain", "sack-" + i), large).expect(204);
@@ -306,7 +307,7 @@ class WebConsoleIT {
 
   @Order(10)
   @Test
-  void killedNodeIsNamedWithTheHintsThatWaitForIt() {
+  void showsAKilledNodeAndItsPendingHints() {
     open("", Look.DESKTOP_DARK);
     assertThat(page.locator(".nodes tbody tr")).hasCount(4);
     cluster.node(2).kill();
@@ -331,7 +332,10 @@ class WebConsoleIT {
     browser.check(page, "killed-copies");
   }
 
-  /** Fallback nodes can be reached, so that this node is named as an owner alone. */
+  /**
+   * Returns whether n3 owns the key. The response cannot name n3 as a fallback node, because it
+   * lists only reachable ones.
+   */
   private boolean isOwnedByKilledNode(String key) {
     String where = "/v1/cluster/locate?bucket=" + BUCKET + "&key=" + key;
     return cluster.client(0).get(where).expect(200).text().contains("\"n3\"");
@@ -339,18 +343,18 @@ class WebConsoleIT {
 
   @Order(11)
   @Test
-  void comparisonOfAllRangesIsBegunAndFollowed() {
+  void startsARepairOfAllRangesAndShowsItsStatus() {
     open("", Look.DESKTOP_LIGHT);
     assertThat(page.locator("main")).containsText(Pattern.compile("waiting for .*n3"));
     button("Compare all ranges now").click();
-    // It is over in a moment, as there is next to nothing to compare.
+    // The comparison may already have finished, because there is little data.
     assertThat(page.locator("#said"))
         .containsText(Pattern.compile("All (16 )?ranges (are being|have been) compared\\."));
   }
 
   @Order(12)
   @Test
-  void whatIsShownIsMarkedAsStaleOnceTheNodeIsSilent() {
+  void marksThePageAsStaleWhenTheNodeStopsResponding() {
     open("", Look.PHONE_DARK);
     awaitText("n3 cannot be reached");
     page.context().setOffline(true);
@@ -359,13 +363,14 @@ class WebConsoleIT {
             "The data shown is from",
             new LocatorAssertions.ContainsTextOptions().setTimeout(90_000));
     assertThat(page.locator("body")).hasClass("stale");
-    // What was seen last is still there, be it that more than n3 was away just then.
+    // The last known state stays visible. Nodes other than n3 may also have been unreachable then.
     assertThat(page.locator("tr.away").last()).containsText("unreachable");
     browser.check(page, "stale");
     page.getByRole(AriaRole.LINK, new Page.GetByRoleOptions().setName("Data")).click();
     awaitText("This node is not responding.");
     page.context().setOffline(false);
-    button("Try again").first().click(); // one for the buckets, one for the conflicts
+    // There are two such buttons: one for buckets and one for conflicts.
+    button("Try again").first().click();
     assertThat(page.locator("#stale"))
         .isHidden(new LocatorAssertions.IsHiddenOptions().setTimeout(60_000));
   }

@@ -10,31 +10,31 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.locks.LockSupport;
 
-/** Does things at once, and reports the first failure of any of them. */
+/** Runs test workers on parallel threads and propagates their failures. */
 final class Work {
   private Work() {}
 
-  /** One worker's share; {@code worker} counts from 0. */
+  /** The task of one worker. Workers are numbered from 0. */
   interface Share<T> {
     T run(int worker) throws Exception;
   }
 
   /**
-   * What a client does between two requests: nothing, for a while. Else a few of them would take
-   * all processor time, and nodes that start or move their data beside them none.
+   * Pauses a client for 10 ms between requests. Without this think time, a few clients would take
+   * all CPU time away from nodes that are starting or moving data.
    */
   static void think() {
     LockSupport.parkNanos(10_000_000);
     if (Thread.interrupted()) {
-      throw new CancellationException("the work is over");
+      throw new CancellationException("the worker was interrupted");
     }
   }
 
   /**
-   * Runs {@code workers} threads to their ends.
+   * Runs the task on {@code workers} threads and waits for all of them.
    *
-   * @return what each worker returned, in order
-   * @throws AssertionError if one of them failed; the others are interrupted
+   * @return each worker's result, in worker order
+   * @throws AssertionError if a worker failed; the others are interrupted
    */
   static <T> List<T> inParallel(int workers, Share<T> share) {
     try (Running<T> running = start(workers, share)) {
@@ -42,7 +42,7 @@ final class Work {
     }
   }
 
-  /** Like {@link #inParallel}, but returns at once, so that the caller can disturb the work. */
+  /** Like {@link #inParallel}, but returns immediately, so that the caller can inject faults. */
   static <T> Running<T> start(int workers, Share<T> share) {
     ExecutorService threads = Executors.newFixedThreadPool(workers);
     List<Future<T>> futures = new ArrayList<>();

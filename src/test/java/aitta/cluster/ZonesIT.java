@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
  * advertises another loopback address, at which a {@link DelayRelay} receives its peers' traffic.
  */
 @AcceptanceTest
-@Tag("external") // macOS has no second loopback address unless root adds one
+@Tag("external") // macOS has no second loopback address unless root adds one.
 class ZonesIT {
   private static final List<String> ZONES = List.of("a", "a", "b", "c");
   private static final String ADVERTISED = "127.0.0.2";

@@ -1,5 +1,5 @@
-# Four workers add to a number in the cache of Rails, until the input ends. Prints a line for each addition that was acknowledged,
-# and at last how many were tried.
+# Four workers increment a counter in the Rails cache until standard input closes.
+# The script prints a line for each acknowledged increment, and finally the number of attempts.
 require 'active_support'
 
 cache = ActiveSupport::Cache::RedisCacheStore.new(url: ENV.fetch('REDIS_URL'))
@@ -9,7 +9,7 @@ workers = Array.new(4) do
     tried = 0
     until over
       tried += 1
-      puts 'added' if cache.increment(ARGV.first) # else it may have counted
+      puts 'added' if cache.increment(ARGV.first) # A failed increment may still have been applied.
       sleep 0.01
     end
     tried

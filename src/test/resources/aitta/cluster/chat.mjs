@@ -1,4 +1,5 @@
-// One of several servers of a chat, with one of its users: says what it reads, and prints what it hears.
+// One of several Socket.IO chat servers, with one connected user.
+// The user sends each line of standard input and prints each message that it receives.
 import { createInterface } from 'node:readline';
 import { createServer } from 'node:http';
 import { createAdapter } from '@socket.io/redis-adapter';
@@ -6,12 +7,12 @@ import { createClient } from 'redis';
 import { Server } from 'socket.io';
 import { io } from 'socket.io-client';
 
-process.on('unhandledRejection', () => {}); // as the adapter waits for nothing that it publishes
+process.on('unhandledRejection', () => {}); // The adapter does not await its PUBLISH commands.
 
 const publisher = createClient({ url: process.env.REDIS_URL });
 const subscriber = publisher.duplicate();
 for (const client of [publisher, subscriber]) {
-  client.on('error', () => {}); // while its node is away
+  client.on('error', () => {}); // Errors are expected while the node is down.
   await client.connect();
 }
 

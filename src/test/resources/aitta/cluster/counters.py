@@ -1,5 +1,5 @@
-# Four workers add to two counters at once, until the input ends. Prints a line for each addition that was acknowledged,
-# and at last how many were tried.
+# Four workers increment two counters in one transaction until standard input closes.
+# The script prints a line for each acknowledged increment, and finally the number of attempts.
 import os
 import sys
 import threading
@@ -19,7 +19,7 @@ def add(worker):
                 pipeline.incr(sys.argv[1]).incr(sys.argv[1] + "-too").execute()
             print("added\n", end="", flush=True)
         except redis.RedisError:
-            pass  # it may have counted
+            pass  # The increment may still have been applied.
 
 
 workers = [threading.Thread(target=add, args=[worker]) for worker in range(4)]

@@ -1,5 +1,5 @@
-// Jobs of BullMQ: with a number, this adds so many, some for later; without, it runs them. Each job prints a line.
-// Payloads have 2 to 50 kB, and every seventh job fails on its first attempt.
+// BullMQ jobs. Given a number, this script enqueues that many jobs, some with a delay. Otherwise it runs a worker.
+// Each job prints a line. Payloads are 2 to 50 kB, and every seventh job fails on its first attempt.
 import { setTimeout as pause } from 'node:timers/promises';
 import { Queue, Worker } from 'bullmq';
 
@@ -16,7 +16,7 @@ async function run({ data: { number, payload }, attemptsMade }) {
 
 if (count === 0) {
   const worker = new Worker('jobs', run, { connection, concurrency: 10 });
-  worker.on('error', () => {}); // while its node is away
+  worker.on('error', () => {}); // Errors are expected while the node is down.
 } else {
   const queue = new Queue('jobs', { connection });
   queue.on('error', () => {});

@@ -1,5 +1,6 @@
-# Jobs of Celery: with a number, this sends so many, some for later, and a chord; Celery's worker loads it to run them. Each job
-# prints a line. Payloads have 2 to 50 kB, and every seventh job fails on its first attempt.
+# Celery jobs. Given a number, this script enqueues that many jobs, some with a delay, and then a chord.
+# The Celery worker also loads this file to run the jobs.
+# Each job prints a line. Payloads are 2 to 50 kB, and every seventh job fails on its first attempt.
 import os
 import sys
 import time
@@ -8,8 +9,8 @@ from celery import Celery, chord
 
 app = Celery("jobs", broker=os.environ["REDIS_URL"], backend=os.environ["REDIS_URL"])
 app.conf.worker_redirect_stdouts = False
-app.conf.task_acks_late = True  # otherwise a job is lost if its worker stops before it has published the retry
-app.conf.broker_transport_options = {"visibility_timeout": 5}  # then others get what a worker had that is gone
+app.conf.task_acks_late = True  # Otherwise a job is lost if its worker stops before it has published the retry.
+app.conf.broker_transport_options = {"visibility_timeout": 5}  # Redeliver a dead worker's jobs after 5 s.
 
 
 def payload_of(number):
@@ -35,7 +36,7 @@ def send(job):
     while True:
         try:
             return job()
-        except Exception:  # while its node is away
+        except Exception:  # Errors are expected while the node is down.
             time.sleep(0.1)
 
 

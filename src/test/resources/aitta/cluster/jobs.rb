@@ -1,5 +1,6 @@
-# Jobs of Sidekiq: with a number, this pushes so many, some for later; Sidekiq loads it to run them. Each job prints a line.
-# Payloads have 2 to 50 kB, and every seventh job fails on its first attempt.
+# Sidekiq jobs. Given a number, this script enqueues that many jobs, some with a delay.
+# The Sidekiq worker also loads this file to run the jobs.
+# Each job prints a line. Payloads are 2 to 50 kB, and every seventh job fails on its first attempt.
 require 'sidekiq'
 
 Redis.silence_deprecations = true
@@ -33,7 +34,7 @@ ARGV.first.to_i.times do |number|
   puts "sent #{number}"
   $stdout.flush
   sleep 0.01
-rescue StandardError # while its node is away
+rescue StandardError # Errors are expected while the node is down.
   sleep 0.1
   retry
 end if $PROGRAM_NAME == __FILE__

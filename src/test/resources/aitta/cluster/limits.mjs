@@ -1,12 +1,12 @@
-// A web application that lets its clients call 100 times an hour, or 20 times a second, and ten of them who call more often,
-// until the input ends. Prints whether each call was let through.
+// A web application with rate limits of 100 requests per hour and 20 per second, and ten clients that exceed them.
+// The script prints the path and status of each request until standard input closes.
 import express from 'express';
 import { rateLimit } from 'express-rate-limit';
 import { RedisStore } from 'rate-limit-redis';
 import { createClient } from 'redis';
 
 const client = createClient({ url: process.env.REDIS_URL });
-client.on('error', () => {}); // while its node is away
+client.on('error', () => {}); // Errors are expected while the node is down.
 await client.connect();
 
 const app = express();

@@ -1,5 +1,5 @@
-# Four workers read a number, add to it and write it, each while it has a lock, until the input ends. Prints a line for each
-# addition that was acknowledged, and at last how many were tried.
+# Four workers increment a number by read-modify-write under a lock until standard input closes.
+# The script prints a line for each acknowledged increment, and finally the number of attempts.
 import os
 import sys
 import threading
@@ -27,7 +27,7 @@ def add(worker):
                 cache.set(name, number + 1, timeout=None)
                 print("added\n", end="", flush=True)
         except RedisError:
-            pass  # it may have counted
+            pass  # The increment may still have been applied.
 
 
 workers = [threading.Thread(target=add, args=[worker]) for worker in range(4)]

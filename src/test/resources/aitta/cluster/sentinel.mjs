@@ -1,4 +1,4 @@
-// Adds numbers to a set through the master that the Sentinels name, and prints each acknowledged one and each switch.
+// Adds numbers to a set on the master found through Sentinel. Prints each acknowledged number and each failover.
 import Redis from 'ioredis';
 import { setTimeout as pause } from 'node:timers/promises';
 
@@ -6,7 +6,7 @@ const [addresses, key] = process.argv.slice(2);
 const sentinels = addresses.split(',').map(address => address.split(':')).map(([host, port]) => ({ host, port: Number(port) }));
 
 for (const sentinel of sentinels) {
-  const subscriber = new Redis(sentinel).on('error', () => {}); // One of them is killed.
+  const subscriber = new Redis(sentinel).on('error', () => {}); // The test kills one Sentinel.
   subscriber.on('message', (channel, message) => console.log(`switch ${message}`));
   await subscriber.subscribe('+switch-master');
 }

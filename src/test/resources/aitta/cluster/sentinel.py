@@ -1,4 +1,4 @@
-# Adds numbers to a set through the master that the Sentinels name, and prints each acknowledged one.
+# Adds numbers to a set on the master found through Sentinel, and prints each acknowledged number.
 import itertools
 import sys
 import time
