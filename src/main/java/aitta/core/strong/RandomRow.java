@@ -76,7 +76,8 @@ final class RandomRow {
         return first;
       }
       drawn[same] = (byte) next;
-      byte[] found = rows.first(drawn, Layout.next(last)).name();
+      // The bound is copied, because the rows may keep it in a cache of empty ranges.
+      byte[] found = rows.first(drawn.clone(), Layout.next(last)).name();
       if (found[same] == drawn[same] || i == TRIES - 1) {
         return Arrays.copyOf(found, same + 1);
       }

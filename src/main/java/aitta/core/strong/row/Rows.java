@@ -4,7 +4,8 @@ import java.util.Arrays;
 
 /**
  * A read-only view of key-value rows, sorted by name in unsigned byte order. The arrays are shared
- * and must not be modified.
+ * and must not be modified. That includes the bounds of a search, which may be kept after it
+ * returns.
  */
 public interface Rows {
   /** A key-value pair, whose key is called the row's name. */

@@ -3,7 +3,9 @@ package aitta.server.strong.table;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import aitta.core.model.Key;
+import aitta.core.strong.Fields;
 import aitta.core.strong.ObjectStore;
+import aitta.core.strong.ObjectType;
 import aitta.core.strong.StoredSortedSet;
 import aitta.core.strong.request.Cleaner;
 import aitta.core.strong.row.Transaction;
@@ -13,6 +15,7 @@ import aitta.server.persistence.state.table.RowChange;
 import aitta.server.persistence.state.table.TableId;
 import java.nio.file.Path;
 import java.util.function.Consumer;
+import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -96,6 +99,41 @@ class MassDeleteTest {
 
       assertThat(skipped).isLessThan(SMALL);
     }
+  }
+
+  /** A draw searches from random positions, and the tombstone cache remembers those searches. */
+  @Test
+  void drawingAMemberNearDeletedOnesHidesNoMember() {
+    Key key = Key.of("b", "set");
+    execute(
+        objects -> {
+          for (String letter : new String[] {"a", "m", "z"}) {
+            for (int i = 0; i < 300; i++) {
+              objects.fields(key, ObjectType.SET).add(Key.utf8(letter + i));
+            }
+          }
+        });
+    execute(
+        objects -> {
+          Fields members = objects.fields(key, ObjectType.SET);
+          IntStream.range(0, 300).forEach(i -> members.remove(Key.utf8("m" + i)));
+        });
+    RandomGenerator beforeTheDeletedThenLowest =
+        new RandomGenerator() {
+          private int draws;
+
+          @Override
+          public int nextInt(int lowest, int bound) {
+            return draws++ == 0 ? 'k' : lowest;
+          }
+
+          @Override
+          public long nextLong() {
+            return 0;
+          }
+        };
+    execute(objects -> objects.fields(key, ObjectType.SET).draw(beforeTheDeletedThenLowest));
+    execute(objects -> assertThat(objects.fields(key, ObjectType.SET).all()).hasSize(600));
   }
 
   private static Iterable<Key> keys(int from, int to) {
