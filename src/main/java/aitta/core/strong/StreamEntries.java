@@ -2,6 +2,7 @@ package aitta.core.strong;
 
 import aitta.core.codec.Input;
 import aitta.core.codec.Output;
+import aitta.core.model.FieldNames;
 import aitta.core.model.Key;
 import aitta.core.strong.ConsumerGroups.Totals;
 import aitta.core.strong.Fields.Field;
@@ -164,6 +165,9 @@ public final class StreamEntries {
     StoredObject object = object();
     if (object == null || name.length == 0) {
       return object == null ? null : object.value();
+    }
+    if (FieldNames.isLong(name)) {
+      return null; // No row of a stream has such a name, and the store may refuse to look it up.
     }
     byte[] row = store.rows().get(Layout.numbered(Layout.FIELDS, object.generation(), name));
     return row == null ? null : StoredValue.decode(row);

@@ -2,15 +2,22 @@ package aitta.server.strong.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import aitta.core.model.Key;
 import aitta.core.raft.Entry;
 import aitta.core.raft.HardState;
 import aitta.core.raft.Position;
 import aitta.core.raft.Write;
+import aitta.core.strong.ConsumerGroup;
+import aitta.core.strong.GroupRecord.Pending;
+import aitta.core.strong.ObjectStore;
+import aitta.core.strong.StreamId;
 import aitta.core.strong.row.EntryEffects;
 import aitta.core.strong.row.Rows.Row;
+import aitta.core.strong.row.Transaction;
 import aitta.server.persistence.state.StateSettings;
 import aitta.server.persistence.state.StateStore;
 import aitta.server.persistence.state.table.RowChange;
+import aitta.server.persistence.state.table.RowScan;
 import aitta.server.persistence.state.table.TableId;
 import aitta.server.strong.replica.RaftReplica.EntriesAppended;
 import aitta.server.strong.replica.RaftReplica.EntriesApplied;
@@ -22,17 +29,23 @@ import aitta.server.strong.table.LostRaftLogs;
 import aitta.server.strong.table.RaftTable;
 import aitta.server.strong.table.RaftTables;
 import aitta.server.strong.table.SnapshotChunk;
+import aitta.server.strong.table.StoredRows;
 import aitta.server.strong.table.WrittenRaftLog;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class RaftTableTest {
   private static final TableId TABLE = TableId.log(1);
   private static final byte[] ROW = {0, 'S', 'o', 'k'};
+  private static final Key JOBS = Key.of("b", "jobs");
+  private static final Key STREAM = Key.of("b", "stream");
+  private static final byte[] GROUP = Key.utf8("workers");
+  private static final byte[] WORKER = Key.utf8("anna");
 
   @TempDir Path directory;
 
@@ -92,6 +105,97 @@ class RaftTableTest {
       }
       assertThat(writer.state().applied()).isEqualTo(7);
       assertThat(old).allSatisfy(row -> assertThat(store.get(TABLE, row.row())).isNull());
+    }
+  }
+
+  @Test
+  void snapshotCarriesConsumerGroupsAndLongMembersToALaggingFollower() {
+    try (StateStore store = StateStore.open(directory, StateSettings.defaults())) {
+      TableId leader = TableId.log(2);
+      for (TableId table : List.of(leader, TABLE)) {
+        execute(store, table, 1, objects -> enqueue(objects, 1));
+      }
+      execute(
+          store,
+          leader,
+          2,
+          objects -> {
+            enqueue(objects, 2);
+            enqueue(objects, 3);
+            objects.sortedSet(JOBS).remove(longMember(1));
+            objects.stream(STREAM).groups().find(GROUP).acknowledge(new StreamId(1, 0));
+          });
+
+      RaftTableWriter follower = new RaftTableWriter(store, TABLE);
+      try (RowScan scan = SnapshotChunk.scan(store, leader)) {
+        byte[] from = {};
+        do {
+          SnapshotChunk chunk = SnapshotChunk.read(scan, new Position(1, 1, 2), from);
+          assertThat(follower.install(from, SnapshotChunk.decode(chunk.encode()))).isTrue();
+          from = chunk.next();
+        } while (from.length > 0);
+      }
+
+      try (StoredRows rows = new StoredRows(TABLE, store)) {
+        ObjectStore objects = new ObjectStore(new Transaction(rows, 3, 3));
+        assertThat(objects.sortedSet(JOBS).byScore(false))
+            .extracting(member -> member.name())
+            .containsExactly(longMember(2), longMember(3));
+        assertThat(objects.sortedSet(JOBS).score(longMember(3))).isEqualTo(1);
+        ConsumerGroup group = objects.stream(STREAM).groups().find(GROUP);
+        assertThat(group.undelivered()).isEmpty();
+        assertThat(group.pendingOf(group.consumer(WORKER), StreamId.ZERO, StreamId.MAX))
+            .extracting(Pending::id)
+            .containsExactly(new StreamId(2, 0), new StreamId(3, 0));
+      }
+    }
+  }
+
+  @Test
+  void groupOrConsumerWhoseNameCannotBeARowKeyIsAbsent() {
+    byte[] name = new byte[RowChange.MAX_ROW_BYTES];
+    try (StateStore store = StateStore.open(directory, StateSettings.defaults())) {
+      execute(
+          store,
+          TABLE,
+          1,
+          objects -> {
+            enqueue(objects, 1);
+            assertThat(objects.stream(STREAM).groups().find(name)).isNull();
+            assertThat(objects.stream(STREAM).groups().find(GROUP).consumer(name)).isNull();
+          });
+    }
+  }
+
+  /** Adds a long member to a sorted set, and delivers a new stream entry to a consumer. */
+  private static void enqueue(ObjectStore objects, int number) {
+    objects.sortedSet(JOBS).put(longMember(number), 1);
+    StreamId id = new StreamId(number, 0);
+    objects.stream(STREAM).add(id, List.of(Key.utf8("job"), Key.utf8("work")));
+    ConsumerGroup group = objects.stream(STREAM).groups().find(GROUP);
+    if (group == null) {
+      group = objects.stream(STREAM).groups().create(GROUP, StreamId.ZERO, 0);
+    }
+    group.markSeen(WORKER, number);
+    group.advanceTo(id);
+    group.assign(id, WORKER, number, 1);
+  }
+
+  /** Returns a member so long that two of them need several snapshot chunks. */
+  private static byte[] longMember(int number) {
+    return Key.utf8("j".repeat(300_000) + number);
+  }
+
+  private static void execute(
+      StateStore store, TableId table, long entry, Consumer<ObjectStore> work) {
+    try (StoredRows rows = new StoredRows(table, store)) {
+      Transaction transaction = new Transaction(rows, entry, entry);
+      work.accept(new ObjectStore(transaction));
+      List<RowChange> changes =
+          transaction.effects().rows().stream()
+              .map(row -> new RowChange(row.name(), row.value()))
+              .toList();
+      store.apply(table, entry, changes, new byte[0]);
     }
   }
 
