@@ -544,6 +544,7 @@ public final class RangeReplica
 
   private void onRecoveryCompleted(State state) {
     rows.finishReplay(lastSequenceNumber(context));
+    table.requireCurrentIndexes();
     table.tree(); // Reading the tree now detects damage before the replica serves requests.
     // Peers may have dots that this replica has lost, so each start needs a fresh writer id.
     writer = new ReplicaWriter(setup.limits(), () -> Dot.drawWriter(setup.random()));

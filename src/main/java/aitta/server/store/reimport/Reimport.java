@@ -120,11 +120,13 @@ final class Reimport {
                 RangeMessage.Leaves.class)
             .reply()
             .hashes();
+    boolean isComparable =
+        theirs.length == ours.length && state.get(replica, RowNames.STALE_INDEXES) == null;
     try (TableScan scan = state.scan(replica, RowNames.FIRST_KEY, null)) {
       while (scan.next()) {
         Key key = RowNames.keyOf(scan.row());
         int leaf = MerkleTree.leafOf(key.token(), ranges, ours.length);
-        if (theirs.length != ours.length || ours[leaf] != theirs[leaf]) {
+        if (!isComparable || ours[leaf] != theirs[leaf]) {
           take(key, SiblingsFormat.decode(scan.value()));
         }
       }

@@ -10,7 +10,10 @@ import aitta.core.ring.ReplicaSet;
 import aitta.core.version.Siblings;
 import aitta.server.cluster.peer.message.PeerMessage;
 import aitta.server.cluster.peer.message.PeerMessage.Reason;
+import aitta.server.eventual.replica.table.RowNames;
 import aitta.server.persistence.CommandQueue;
+import aitta.server.persistence.state.table.RowChange;
+import aitta.server.persistence.state.table.TableMark;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -139,6 +142,27 @@ class RangeReplicaPersistTest {
     assertThat(get(next.stored())).isInstanceOf(PeerMessage.Stored.class);
     assertThat(Writes.values(next.outcome().siblings())).containsExactly("next");
     assertThat(replica.fetch(KEY).includes(next.outcome().siblings())).isTrue();
+  }
+
+  @Test
+  void damagedRowDoesNotLoseEventsThatOnlyTheJournalHas() {
+    ReplicaUnderTest first = ReplicaUnderTest.ready(system);
+    TableMark flushed = system.store().mark(ReplicaUnderTest.TABLE).orElseThrow();
+    Siblings overwrite = Writes.set(PEER, 1, "overwrites the damaged row");
+    Siblings later = Writes.set(PEER, 2, "later");
+    get(first.store(KEY, overwrite));
+    get(first.store(OTHER, later));
+    system.close();
+    TestSystem.loseUnflushedRows(dir);
+    system = TestSystem.with(journal, dir);
+    RowChange damage = RowChange.put(RowNames.of(KEY), new byte[] {9, 9, 9});
+    system.store().apply(ReplicaUnderTest.TABLE, flushed.seqNr(), List.of(damage), flushed.note());
+
+    ReplicaUnderTest replica = ReplicaUnderTest.lost(system);
+
+    assertThat(replica.replica().table()).isEqualTo(ReplicaUnderTest.TABLE.next());
+    await().untilAsserted(() -> assertThat(replica.fetch(OTHER)).isEqualTo(later));
+    await().untilAsserted(() -> assertThat(replica.fetch(KEY)).isEqualTo(overwrite));
   }
 
   @Test

@@ -1,5 +1,6 @@
 package aitta.server.eventual.replica.table;
 
+import aitta.core.codec.MalformedException;
 import aitta.core.feed.KnownPlaces;
 import aitta.core.feed.Place;
 import aitta.core.merkle.MerkleTree;
@@ -10,14 +11,18 @@ import aitta.server.cluster.peer.ColdFormat;
 import aitta.server.cluster.peer.message.RangeMessage.DeadKey;
 import aitta.server.cluster.peer.message.RangeMessage.KeySiblings;
 import aitta.server.eventual.replica.table.KeyChange.Previous;
+import aitta.server.persistence.Damage;
 import aitta.server.persistence.EventSourcedTable;
+import aitta.server.persistence.state.table.CorruptionException;
 import aitta.server.persistence.state.table.RowChange;
+import aitta.server.persistence.state.table.StorageException;
 import aitta.server.persistence.state.table.TableId;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -57,11 +62,15 @@ public final class ReplicaTable {
    * range's key count and size.
    */
   public RangeStatistics storeVersions(List<KeySiblings> keys) {
-    List<KeyChange> changes = new ArrayList<>(keys.size());
-    for (KeySiblings key : keys) {
-      changes.add(change(key.key(), previous(key.key()), key.siblings(), changes.size()));
+    try {
+      List<KeyChange> changes = new ArrayList<>(keys.size());
+      for (KeySiblings key : keys) {
+        changes.add(change(key.key(), previous(key.key()), key.siblings(), changes.size()));
+      }
+      return stage(changes);
+    } catch (StorageException | MalformedException e) {
+      return stageForSalvage(keys, e);
     }
-    return stage(changes);
   }
 
   /**
@@ -69,6 +78,47 @@ public final class ReplicaTable {
    * change in the range's key count and size.
    */
   public RangeStatistics collectTombstones(TombstoneCollection collection) {
+    try {
+      return stageCollection(collection);
+    } catch (StorageException | MalformedException e) {
+      return stageForSalvage(List.of(), e); // Keeping the tombstones is safe.
+    }
+  }
+
+  /**
+   * Lets a replay continue although an earlier row is damaged, because the journal may hold the
+   * only copy of the remaining events. Stages just the rows that a salvage reads, and marks the
+   * table so that it is never served again, even after a crash.
+   *
+   * @param failure why the indexes could not be updated; rethrown unless a replay has found damage
+   */
+  private RangeStatistics stageForSalvage(List<KeySiblings> keys, RuntimeException failure) {
+    if (!rows.isReplaying() || !Damage.isDamage(failure)) {
+      throw failure;
+    }
+    rows.stage(RowChange.put(RowNames.STALE_INDEXES, new byte[0]));
+    for (KeySiblings key : keys) {
+      byte[] row = RowNames.of(key.key());
+      int leaf = MerkleTree.leafOf(key.key().token(), ranges, MerkleTree.leavesFor(ranges));
+      rows.stage(RowChange.put(row, new StoredSiblings(key.siblings(), 0).encode()));
+      rows.stage(RowChange.put(RowNames.listed(leaf, row), new byte[0]));
+    }
+    return RangeStatistics.NONE;
+  }
+
+  /**
+   * Checks that the indexes agree with the keys.
+   *
+   * @throws CorruptionException if a replay has skipped index updates because of a damaged row
+   */
+  public void requireCurrentIndexes() {
+    if (rows.get(RowNames.STALE_INDEXES) != null) {
+      String message = "the replay of the event journal found an unreadable row in " + id();
+      throw new CorruptionException(message, null, Set.of(id()), null);
+    }
+  }
+
+  private RangeStatistics stageCollection(TombstoneCollection collection) {
     Map<Key, KeyChange> changes = new LinkedHashMap<>();
     for (DeadKey dead : collection.keys()) {
       Previous before = previous(dead.key());

@@ -25,6 +25,7 @@ import java.util.Arrays;
  *   <li>0, r: the last applied tombstone collection
  *   <li>0, s, key row: a key with several siblings
  *   <li>0, w: the recovery sources
+ *   <li>0, x: present if a replay found damage and could not update the indexes
  *   <li>0, S: all rows of strong buckets; see {@link aitta.core.strong}
  * </ul>
  */
@@ -34,6 +35,7 @@ public final class RowNames {
   public static final byte[] COLLECTION = {0, 'r'};
   public static final byte[] PLACES = {0, 'p'};
   public static final byte[] RECOVERY_SOURCES = {0, 'w'};
+  public static final byte[] STALE_INDEXES = {0, 'x'};
   private static final byte[] DEAD = {0, 'd'};
   private static final byte[] KEYS = {0, 'k'};
   static final byte[] CHANGES = {0, 'n'};
