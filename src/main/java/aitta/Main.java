@@ -13,7 +13,7 @@ public final class Main {
 
   public static void main(String[] args) {
     int code = AittaCommand.run(args);
-    endHttpClients(Thread.currentThread().getThreadGroup());
+    stopHttpSelectorThreads(Thread.currentThread().getThreadGroup());
     System.exit(code);
   }
 
@@ -22,7 +22,7 @@ public final class Main {
    * 21. Otherwise the exiting JVM would wait 300 ms for those threads, because they are blocked in
    * a system call.
    */
-  static void endHttpClients(ThreadGroup group) {
+  static void stopHttpSelectorThreads(ThreadGroup group) {
     Thread[] threads = new Thread[group.activeCount() + SPARE_THREADS];
     int count = group.enumerate(threads);
     for (int i = 0; i < count; i++) {

@@ -9,13 +9,13 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import aitta.cli.Rehearsal;
+import aitta.cli.TrainingRun;
 import aitta.cli.local.ClusterPlan;
 import aitta.cli.transfer.Restorer;
 import aitta.server.cluster.peer.message.PeerMessage;
 import aitta.server.cluster.request.Caller;
 import aitta.server.cluster.request.RequestActor;
-import aitta.server.eventual.replica.WaitingWrite;
+import aitta.server.eventual.replica.VersionRequester;
 import aitta.server.store.Engines;
 import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaClass;
@@ -139,7 +139,7 @@ class LayersTest {
         .and()
         .haveNameNotMatching("aitta\\.cli\\.(Node|Cluster|Token|Secret|Restore)Command.*")
         .and()
-        .doNotBelongToAnyOf(ClusterPlan.class, Rehearsal.class, Restorer.class)
+        .doNotBelongToAnyOf(ClusterPlan.class, TrainingRun.class, Restorer.class)
         .should()
         .dependOnClassesThat()
         .resideInAPackage("aitta.server..")
@@ -176,12 +176,12 @@ class LayersTest {
         resideInAnyPackage(SERVER + "strong..", "aitta.core.raft..", "aitta.core.strong..")
             .or(
                 belongToAnyOf(
-                    PeerMessage.AskLeader.class,
+                    PeerMessage.ForwardToLeader.class,
                     PeerMessage.LeaderSuspected.class,
-                    PeerMessage.LeaderIs.class,
-                    PeerMessage.OfRaft.class,
+                    PeerMessage.LeaderHint.class,
+                    PeerMessage.RaftPayload.class,
                     PeerMessage.FetchObjects.class,
-                    PeerMessage.Objects.class)));
+                    PeerMessage.ObjectsPage.class)));
   }
 
   @Test
@@ -230,7 +230,8 @@ class LayersTest {
       }
     }
 
-    assertThat(seen).contains(tree.get(RequestActor.Submit.class), tree.get(WaitingWrite.class));
+    assertThat(seen)
+        .contains(tree.get(RequestActor.Submit.class), tree.get(VersionRequester.class));
     assertThat(callbacks).as("components to replace with data or an ActorRef").isEmpty();
   }
 

@@ -20,7 +20,7 @@ class MainTest {
     subcommand.join();
     assertThat(group.activeCount()).isOne();
 
-    Main.endHttpClients(group);
+    Main.stopHttpSelectorThreads(group);
 
     await().until(() -> group.activeCount() == 0);
     // Garbage collection of the client would also stop its thread.

@@ -10,9 +10,10 @@ import java.util.regex.Pattern;
 /**
  * A block of shell commands in a documentation page.
  *
- * @param answer the expected output from the text block directly below, or empty if there is none
+ * @param expectedOutput the expected output from the text block directly below, or empty if there
+ *     is none
  */
-public record ShellBlock(String commands, String answer) {
+public record ShellBlock(String commands, String expectedOutput) {
   private static final Pattern FENCED =
       Pattern.compile("(?ms)^```sh\n(.*?)^```\n(?:```text\n(.*?)^```\n)?");
 

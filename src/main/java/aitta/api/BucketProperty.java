@@ -49,11 +49,11 @@ public enum BucketProperty {
    * @param json the Java classes that a JSON value may have
    * @param parse parses a value from text, given the replication factor; returns an empty result if
    *     the text is invalid
-   * @param right describes the valid values for error messages; {@code %s} stands for the
+   * @param validValues describes the valid values for error messages; {@code %s} stands for the
    *     replication factor
    */
   private record Form(
-      List<Class<?>> json, BiFunction<String, Integer, Optional<?>> parse, String right) {
+      List<Class<?>> json, BiFunction<String, Integer, Optional<?>> parse, String validValues) {
     private static final Form LEVEL =
         new Form(
             List.of(String.class, Integer.class),
@@ -79,7 +79,7 @@ public enum BucketProperty {
     }
   }
 
-  private final Object initial;
+  private final Object defaultValue;
   private final Form form;
   private final int level;
 
@@ -94,7 +94,7 @@ public enum BucketProperty {
    *     ignore the property, so it can be set only once all nodes support that level.
    */
   BucketProperty(Object initial, Form form, int level) {
-    this.initial = initial;
+    this.defaultValue = initial;
     this.form = form;
     this.level = level;
   }
@@ -113,8 +113,8 @@ public enum BucketProperty {
   }
 
   /** Returns the default value, which applies until the property is set. */
-  public Object initial() {
-    return initial;
+  public Object defaultValue() {
+    return defaultValue;
   }
 
   public int level() {
@@ -122,13 +122,13 @@ public enum BucketProperty {
   }
 
   /** Describes the valid values for an error message, given the replication factor. */
-  public String right(int replicas) {
-    return form.right.formatted(replicas);
+  public String validValues(int replicas) {
+    return form.validValues.formatted(replicas);
   }
 
   /** Describes the values that a user can enter on the command line. */
-  public String typed() {
-    return form.right.formatted("N").replace("null", "none");
+  public String commandLineValues() {
+    return form.validValues.formatted("N").replace("null", "none");
   }
 
   /**
@@ -141,7 +141,7 @@ public enum BucketProperty {
 
   /** Formats a value for storage. The default value is stored as an empty string. */
   public String text(Object value) {
-    return value == null || value.equals(initial) ? "" : textOf(value);
+    return value == null || value.equals(defaultValue) ? "" : textOf(value);
   }
 
   /** Converts a value to its JSON representation. */
@@ -160,13 +160,13 @@ public enum BucketProperty {
    * Returns whether a JSON value has a type that this property accepts. {@link #parse} validates
    * the value itself.
    */
-  public boolean takes(Object json) {
-    return json == null ? initial == null : form.json.contains(json.getClass());
+  public boolean acceptsJsonType(Object json) {
+    return json == null ? defaultValue == null : form.json.contains(json.getClass());
   }
 
   /** Converts command-line input to a JSON value; {@code none} stands for null. */
   public Object jsonOf(String typed) {
-    if (initial == null && typed.equals("none")) {
+    if (defaultValue == null && typed.equals("none")) {
       return null;
     }
     if (form.json.contains(Integer.class) && typed.matches("[0-9]{1,4}")) {

@@ -12,7 +12,7 @@ import java.util.List;
  */
 public record MetricsReport(long now, List<String> series, List<List<Double>> readings) {
   /** The number of samples that a node keeps, which covers 15 minutes. */
-  public static final int MOST = 180;
+  public static final int MAX_READINGS = 180;
 
   public MetricsReport {
     series = List.copyOf(series);

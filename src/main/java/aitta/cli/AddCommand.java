@@ -18,7 +18,7 @@ import picocli.CommandLine.Parameters;
       "Prints the new value. A missing counter starts at zero. Needs a strong bucket"
           + " (aitta bucket create --strong)."
     })
-final class AddCommand extends ClientVerb {
+final class AddCommand extends ClientSubcommand {
   @Mixin private FieldArgument key;
 
   @Parameters(
@@ -37,14 +37,14 @@ final class AddCommand extends ClientVerb {
   private Duration ttl;
 
   @Override
-  boolean tellsWhoIsAway() {
+  boolean reportsUnreachableNodes() {
     return true;
   }
 
   @Override
   int run(AittaClient client) {
     if (!number.matches("-?\\d+([.]\\d+)?")) {
-      throw wrong("NUMBER must be a decimal number such as 5, -2 or 0.25, not " + number);
+      throw usageError("NUMBER must be a decimal number such as 5, -2 or 0.25, not " + number);
     }
     WriteOptions options = WriteOptions.DEFAULT.ttl(ttl);
     BigDecimal sum = client.add(key.of(this), new BigDecimal(number), options);

@@ -142,7 +142,7 @@ public final class AittaCommand implements Runnable {
             .toList();
     CommandLine aitta = new CommandLine(new AittaCommand(console));
     (named.isEmpty() ? SUBCOMMANDS : named).forEach(aitta::addSubcommand);
-    aitta.getSubcommands().values().forEach(AittaCommand::complete);
+    aitta.getSubcommands().values().forEach(AittaCommand::addHelpOptions);
     aitta
         .getHelpSectionMap()
         .put(UsageMessageSpec.SECTION_KEY_COMMAND_LIST, AittaCommand::groupedSubcommands);
@@ -150,7 +150,7 @@ public final class AittaCommand implements Runnable {
         .setExpandAtFiles(false) // Keys and values may begin with @.
         .registerConverter(Duration.class, AittaCommand::duration)
         .setCaseInsensitiveEnumValuesAllowed(true)
-        .setParameterExceptionHandler(AittaCommand::onWrongUse)
+        .setParameterExceptionHandler(AittaCommand::onUsageError)
         .setExecutionExceptionHandler(AittaCommand::onException);
   }
 
@@ -191,7 +191,7 @@ public final class AittaCommand implements Runnable {
   }
 
   /** Adds {@code --help} and {@code --version} to a subcommand and its nested subcommands. */
-  private static void complete(CommandLine subcommand) {
+  private static void addHelpOptions(CommandLine subcommand) {
     subcommand
         .getCommandSpec()
         .mixinStandardHelpOptions(true)
@@ -201,7 +201,7 @@ public final class AittaCommand implements Runnable {
     if (subcommand.getCommand() instanceof BucketSetCommand) {
       subcommand.getCommandSpec().usageMessage().description(BucketSetCommand.properties());
     }
-    subcommand.getSubcommands().values().forEach(AittaCommand::complete);
+    subcommand.getSubcommands().values().forEach(AittaCommand::addHelpOptions);
   }
 
   Console console() {
@@ -218,16 +218,16 @@ public final class AittaCommand implements Runnable {
    * Reports a usage error in one line, followed by a pointer to {@code --help}. Printing the full
    * usage text would push the error off the screen.
    */
-  private static int onWrongUse(ParameterException exception, String[] args) {
+  private static int onUsageError(ParameterException exception, String[] args) {
     CommandLine command = exception.getCommandLine();
-    command.getErr().println("aitta: " + inPlainWords(exception));
+    command.getErr().println("aitta: " + usageErrorMessage(exception));
     command
         .getErr()
         .println("For usage, run: " + command.getCommandSpec().qualifiedName() + " --help");
     return command.getCommandSpec().exitCodeOnInvalidInput();
   }
 
-  private static String inPlainWords(ParameterException exception) {
+  private static String usageErrorMessage(ParameterException exception) {
     CommandLine command = exception.getCommandLine();
     List<String> unmatched = command.getUnmatchedArguments();
     // An unknown argument is reported before a missing one, which it may be a typo of.
@@ -258,12 +258,12 @@ public final class AittaCommand implements Runnable {
           : ExitCodes.FAILED;
     }
     if (exception instanceof TransferException failure) {
-      command.getErr().println("aitta: " + inFlags(failure, command));
+      command.getErr().println("aitta: " + withFlagNames(failure, command));
       return ExitCodes.of(failure.reason());
     }
     if (exception instanceof AittaException failure) {
       String open = failure.mayHaveTakenEffect() ? " (an attempt may have taken effect)" : "";
-      command.getErr().println("aitta: " + inFlags(failure, command) + open);
+      command.getErr().println("aitta: " + withFlagNames(failure, command) + open);
       if (failure.getCause() instanceof ConnectException) {
         command
             .getErr()
@@ -282,7 +282,7 @@ public final class AittaCommand implements Runnable {
     throw exception;
   }
 
-  private static String inFlags(Exception failure, CommandLine command) {
+  private static String withFlagNames(Exception failure, CommandLine command) {
     return FlagNames.in(failure.getMessage(), command.getCommandSpec());
   }
 

@@ -6,7 +6,7 @@ import aitta.api.BackupReport;
 import aitta.api.BackupSchedule;
 import aitta.cli.option.ExitCodes;
 import aitta.cli.option.ProgressOptions;
-import aitta.cli.option.ProgressWait;
+import aitta.cli.option.WaitOptions;
 import aitta.cli.output.ProgressBar;
 import aitta.client.AittaClient;
 import java.time.Duration;
@@ -35,7 +35,7 @@ import picocli.CommandLine.Parameters;
       "Exit code 1 means that the backup is incomplete. Exit code 6 means that --wait"
           + " expired; the backup continues in the background."
     })
-final class BackupCommand extends ClientVerb {
+final class BackupCommand extends ClientSubcommand {
   @Parameters(arity = "0..1", paramLabel = "NAME", description = "Name of the backup; must be new.")
   private String name;
 
@@ -57,21 +57,21 @@ final class BackupCommand extends ClientVerb {
   @Option(names = "--stop", description = "Stop a continuous backup that was started with --every.")
   private boolean stop;
 
-  @Mixin private ProgressWait waiting;
+  @Mixin private WaitOptions waiting;
   @Mixin private ProgressOptions progress;
 
   @Override
   int run(AittaClient client) throws InterruptedException {
     if (keep != null && every == null || every != null && stop) {
-      throw wrong("--keep requires --every, and --stop cannot be combined with --every");
+      throw usageError("--keep requires --every, and --stop cannot be combined with --every");
     }
     if (name == null && (every != null || stop)) {
-      throw wrong("NAME is missing; --every and --stop need the name of the backup");
+      throw usageError("NAME is missing; --every and --stop need the name of the backup");
     }
     if (name == null) {
       BackupSchedule schedule = client.cluster().backupSchedule();
       if (schedule == null) {
-        say(
+        printNotice(
             "aitta: no continuous backup is running; start one with 'aitta backup NAME"
                 + " --every 1m'");
         return ExitCodes.FAILED;
@@ -89,7 +89,7 @@ final class BackupCommand extends ClientVerb {
               () -> {
                 now[0] = client.cluster().backupStatus(name);
                 bar.heldUpBy(nodes(now[0], this::isAwaited));
-                bar.at(done(now[0]), done(now[0]), now[0].nodes().size());
+                bar.update(done(now[0]), done(now[0]), now[0].nodes().size());
                 return isOver(now[0]);
               });
       bar.end(done(now[0]), over);
@@ -100,7 +100,8 @@ final class BackupCommand extends ClientVerb {
     }
     List<String> without = nodes(now[0], node -> !isSaved(node));
     if (!without.isEmpty()) {
-      say("aitta: the backup is incomplete: it lacks the share of " + String.join(", ", without));
+      printNotice(
+          "aitta: the backup is incomplete: it lacks the share of " + String.join(", ", without));
     }
     return without.isEmpty() && !now[0].nodes().isEmpty() ? ExitCodes.OK : ExitCodes.FAILED;
   }

@@ -58,7 +58,7 @@ import picocli.CommandLine.Parameters;
       "Fields, add, ifMatch and ifNoneMatch need a strong bucket.",
       "The operations are independent. Exit code 1 means that at least one failed."
     })
-final class BatchCommand extends ClientVerb {
+final class BatchCommand extends ClientSubcommand {
   /**
    * The maximum number of input characters per batch request. The server accepts 16 MiB; the margin
    * leaves room for encoding overhead.
@@ -95,14 +95,14 @@ final class BatchCommand extends ClientVerb {
   private long done; // The number of the last input line that was sent.
 
   @Override
-  boolean tellsWhoIsAway() {
+  boolean reportsUnreachableNodes() {
     return true;
   }
 
   @Override
   int run(AittaClient client) throws IOException {
     if (size < 1 || size > 1000) {
-      throw wrong("--size must be from 1 to 1000, not " + size);
+      throw usageError("--size must be from 1 to 1000, not " + size);
     }
     Printer printer = printer(OutputFormat.TABLE);
     printer.begin(List.of("STATUS", "BUCKET", "KEY", "ETAG", "DETAIL"));
@@ -159,7 +159,7 @@ final class BatchCommand extends ClientVerb {
           e instanceof JsonProcessingException json ? json.getOriginalMessage() : e.getMessage();
       String before =
           done == 0 ? "nothing was done" : "the operations up to line " + done + " were sent";
-      throw wrong("line " + number + " is not an operation: " + why + "; " + before);
+      throw usageError("line " + number + " is not an operation: " + why + "; " + before);
     }
   }
 

@@ -54,7 +54,7 @@ final class BucketCommand implements Runnable {
         "Fields, add, touch and conditional writes need a strong bucket. An eventual bucket does not have to be created: it exists as soon as it is used.",
         "The command succeeds if the bucket is already strong, and fails if an eventual bucket of this name has keys. Other properties keep their values; 'aitta bucket set' changes them."
       })
-  static final class BucketCreateCommand extends ClientVerb {
+  static final class BucketCreateCommand extends ClientSubcommand {
     @Parameters(paramLabel = "BUCKET", description = "The bucket.")
     private String bucket;
 
@@ -64,10 +64,10 @@ final class BucketCommand implements Runnable {
     @Override
     int run(AittaClient client) {
       if (!strong) {
-        throw wrong(
+        throw usageError(
             "--strong is missing. Add it to create a strong bucket; an eventual bucket exists as soon as you write to it");
       }
-      printTable(report(client.buckets().createStrong(legal(bucket))));
+      printTable(report(client.buckets().createStrong(validBucket(bucket))));
       return ExitCodes.OK;
     }
   }
@@ -76,7 +76,7 @@ final class BucketCommand implements Runnable {
   @Command(
       name = "list",
       description = {"List the buckets.", "--output json prints one document per line."})
-  static final class BucketListCommand extends ClientVerb {
+  static final class BucketListCommand extends ClientSubcommand {
     @Option(
         names = "--prefix",
         paramLabel = "NAME",
@@ -124,20 +124,20 @@ final class BucketCommand implements Runnable {
         "Show the properties of a bucket.",
         "A bucket that was never configured has the default properties."
       })
-  static final class BucketGetCommand extends ClientVerb {
+  static final class BucketGetCommand extends ClientSubcommand {
     @Parameters(paramLabel = "BUCKET", description = "The bucket.")
     private String bucket;
 
     @Override
     int run(AittaClient client) {
-      printTable(report(client.buckets().properties(legal(bucket))));
+      printTable(report(client.buckets().properties(validBucket(bucket))));
       return ExitCodes.OK;
     }
   }
 
   /** {@code aitta bucket set}: changes properties of a bucket. */
   @Command(name = "set")
-  static final class BucketSetCommand extends ClientVerb {
+  static final class BucketSetCommand extends ClientSubcommand {
     @Parameters(index = "0", paramLabel = "BUCKET", description = "The bucket.")
     private String bucket;
 
@@ -154,12 +154,13 @@ final class BucketCommand implements Runnable {
       for (String text : changes) {
         int equals = text.indexOf('=');
         if (equals < 1) {
-          throw wrong("'" + text + "' must have the form PROPERTY=VALUE, such as conflicts=latest");
+          throw usageError(
+              "'" + text + "' must have the form PROPERTY=VALUE, such as conflicts=latest");
         }
         String name = text.substring(0, equals);
         change = change.with(name, value(name, text.substring(equals + 1)));
       }
-      printTable(report(client.buckets().change(legal(bucket), change)));
+      printTable(report(client.buckets().change(validBucket(bucket), change)));
       return ExitCodes.OK;
     }
 
@@ -172,7 +173,7 @@ final class BucketCommand implements Runnable {
       return Stream.concat(
               Stream.of("Change properties of a bucket, then show all of them."),
               Arrays.stream(BucketProperty.values())
-                  .map(one -> "  " + one.label() + ": " + one.typed()))
+                  .map(one -> "  " + one.label() + ": " + one.commandLineValues()))
           .toArray(String[]::new);
     }
   }
@@ -181,13 +182,13 @@ final class BucketCommand implements Runnable {
   @Command(
       name = "reset",
       description = "Restore the default properties of a bucket. Its keys are kept.")
-  static final class BucketResetCommand extends ClientVerb {
+  static final class BucketResetCommand extends ClientSubcommand {
     @Parameters(paramLabel = "BUCKET", description = "The bucket.")
     private String bucket;
 
     @Override
     int run(AittaClient client) {
-      client.buckets().reset(legal(bucket));
+      client.buckets().reset(validBucket(bucket));
       return ExitCodes.OK;
     }
   }

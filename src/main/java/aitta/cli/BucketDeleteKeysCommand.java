@@ -3,7 +3,7 @@ package aitta.cli;
 import aitta.api.DeletionReport;
 import aitta.cli.option.ExitCodes;
 import aitta.cli.option.ProgressOptions;
-import aitta.cli.option.ProgressWait;
+import aitta.cli.option.WaitOptions;
 import aitta.cli.output.ProgressBar;
 import aitta.client.AittaClient;
 import java.util.stream.Stream;
@@ -21,7 +21,7 @@ import picocli.CommandLine.Parameters;
           + " it to complete. It cannot be undone.",
       "Exit code 6 means that --wait expired; the deletion continues in the background."
     })
-final class BucketDeleteKeysCommand extends ClientVerb {
+final class BucketDeleteKeysCommand extends ClientSubcommand {
   @Parameters(paramLabel = "BUCKET", description = "The bucket.")
   private String bucket;
 
@@ -36,23 +36,23 @@ final class BucketDeleteKeysCommand extends ClientVerb {
 
   @Mixin private KeyNames names;
 
-  @Mixin private ProgressWait waiting;
+  @Mixin private WaitOptions waiting;
   @Mixin private ProgressOptions progress;
 
   @Override
   int run(AittaClient client) throws InterruptedException {
     if (all == (prefix != null)) {
-      throw wrong("specify the keys to delete with either --prefix KEY or --all");
+      throw usageError("specify the keys to delete with either --prefix KEY or --all");
     }
     if (!all && prefix.isEmpty()) {
-      throw wrong("--prefix must not be empty; use --all to delete all keys");
+      throw usageError("--prefix must not be empty; use --all to delete all keys");
     }
     String statusUrl =
         all
-            ? client.buckets().deleteAllKeys(legal(bucket))
-            : client.buckets().deleteKeys(legal(bucket), names.typed(prefix, this));
+            ? client.buckets().deleteAllKeys(validBucket(bucket))
+            : client.buckets().deleteKeys(validBucket(bucket), names.parse(prefix, this));
     if (statusUrl == null || !waiting.isWanted()) {
-      say(
+      printNotice(
           "the deletion has started"
               + (statusUrl == null ? "" : "; its progress is at " + statusUrl));
       return ExitCodes.OK;
@@ -64,16 +64,16 @@ final class BucketDeleteKeysCommand extends ClientVerb {
             () -> {
               now[0] = client.buckets().deletion(statusUrl);
               bar.heldUpBy(Stream.ofNullable(now[0].detail()).toList());
-              bar.at(now[0].deleted(), 0, 0);
+              bar.update(now[0].deleted(), 0, 0);
               return now[0].state() != DeletionReport.State.RUNNING;
             });
     if (over && now[0].state() == DeletionReport.State.DONE) {
       bar.end(now[0].deleted());
       return ExitCodes.OK;
     }
-    bar.breakOff();
+    bar.endLine();
     String why = now[0].detail() == null ? "" : ": " + now[0].detail();
-    say(
+    printNotice(
         "aitta: "
             + (over
                 ? "the deletion failed"

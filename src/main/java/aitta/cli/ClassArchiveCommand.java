@@ -32,7 +32,7 @@ import picocli.CommandLine.Command;
           + " newest installed Java, which the launcher then uses. With Java 25 or later, it"
           + " also contains JIT profiles from half a minute under load."
     })
-final class ClassArchiveCommand extends Verb {
+final class ClassArchiveCommand extends Subcommand {
   /**
    * The first Java version whose ahead-of-time (AOT) cache also stores JIT profiles. Only nodes
    * benefit from these profiles.
@@ -146,14 +146,14 @@ final class ClassArchiveCommand extends Verb {
         java,
         work,
         List.of("-XX:+UseSerialGC", "-Xmx512m", "-XX:AOTCacheOutput=" + made, "-cp", "" + jar),
-        List.of(Rehearsal.class.getName(), work.toString(), "load"));
+        List.of(TrainingRun.class.getName(), work.toString(), "load"));
   }
 
   private static boolean list(Java java, Path jar, Path work, Path made)
       throws IOException, InterruptedException {
     String list = work.resolve("list").toString();
     List<String> jvm = List.of("-XX:TieredStopAtLevel=1", "-cp", jar.toString());
-    List<String> trainingRun = List.of(Rehearsal.class.getName(), work.toString());
+    List<String> trainingRun = List.of(TrainingRun.class.getName(), work.toString());
     return run(java, work, and(jvm, "-XX:DumpLoadedClassList=" + list), trainingRun)
         && run(
             java,

@@ -17,7 +17,7 @@ import picocli.CommandLine.Option;
       "Each node runs in its own process and listens on the loopback interface. Ctrl-C"
           + " stops all nodes. Running the same command again reuses their data."
     })
-final class ClusterCommand extends Verb {
+final class ClusterCommand extends Subcommand {
   @Option(
       names = "--nodes",
       paramLabel = "N",
@@ -68,9 +68,9 @@ final class ClusterCommand extends Verb {
       plan = new ClusterPlan(nodes, port, httpPort, data.toAbsolutePath().normalize());
       jvm = ChildJvm.likeThisOne(Heap.parse(heap));
     } catch (IllegalArgumentException e) {
-      throw wrong(e.getMessage());
+      throw usageError(e.getMessage());
     }
-    plan = plan.under(System.getenv()).offeringRedis(System.getenv());
+    plan = plan.withSettingsFrom(System.getenv()).withFreeRedisPorts(System.getenv());
     PrintWriter out = spec.commandLine().getOut();
     out.println(
         "Aitta " + AittaCommand.Version.number() + ", heap " + heap + " per node, data in " + data);

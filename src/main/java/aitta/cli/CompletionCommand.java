@@ -13,7 +13,7 @@ import picocli.CommandLine.Command;
       "  alias aitta=/path/to/target/aitta",
       "  source <(aitta completion)"
     })
-final class CompletionCommand extends Verb {
+final class CompletionCommand extends Subcommand {
 
   @Override
   public Integer call() {

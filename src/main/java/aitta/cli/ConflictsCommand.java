@@ -21,7 +21,7 @@ import picocli.CommandLine.Parameters;
       "List the keys that have siblings (concurrent versions).",
       "The list may lag writes by a few seconds. --output json prints one document per" + " line."
     })
-final class ConflictsCommand extends ClientVerb {
+final class ConflictsCommand extends ClientSubcommand {
   @Parameters(
       arity = "0..1",
       paramLabel = "BUCKET",
@@ -35,11 +35,11 @@ final class ConflictsCommand extends ClientVerb {
     Printer printer = printer(OutputFormat.TABLE);
     printer.begin(List.of("BUCKET", "KEY", "VERSIONS"));
     try (Stream<Conflict> conflicts =
-        client.buckets().conflicts(bucket == null ? null : legal(bucket))) {
+        client.buckets().conflicts(bucket == null ? null : validBucket(bucket))) {
       for (Iterator<Conflict> found = conflicts.iterator(); found.hasNext(); ) {
         Conflict conflict = found.next();
         printer.entry(
-            row(conflict.bucket(), names.shown(conflict.toKey()), conflict.siblings()), conflict);
+            row(conflict.bucket(), names.format(conflict.toKey()), conflict.siblings()), conflict);
       }
     }
     printer.end();

@@ -16,12 +16,12 @@ import picocli.CommandLine.Mixin;
           + " versions that the context covers are deleted.",
       "Exit code 5 means that the precondition failed."
     })
-final class DeleteCommand extends ClientVerb {
+final class DeleteCommand extends ClientSubcommand {
   @Mixin private FieldArgument key;
   @Mixin private WriteFlags write;
 
   @Override
-  boolean tellsWhoIsAway() {
+  boolean reportsUnreachableNodes() {
     return true;
   }
 

@@ -18,7 +18,7 @@ import picocli.CommandLine.Mixin;
       "The output covers owners and fallback nodes. For a key with fields, select one"
           + " field with --map, --set or --ranking."
     })
-final class ExplainCommand extends ClientVerb {
+final class ExplainCommand extends ClientSubcommand {
   @Mixin private FieldArgument key;
 
   @Override

@@ -9,7 +9,7 @@ import aitta.cli.output.ProgressBar;
 import aitta.cli.transfer.Export;
 import aitta.cli.transfer.Format;
 import aitta.cli.transfer.Import;
-import aitta.cli.transfer.LeftOut;
+import aitta.cli.transfer.SkippedRecords;
 import aitta.cli.transfer.Transfers;
 import aitta.client.AittaClient;
 import java.io.IOException;
@@ -31,7 +31,7 @@ import picocli.CommandLine.Parameters;
       "The export contains every key that exists for its whole duration. Keys that are"
           + " created or deleted meanwhile may be missing."
     })
-final class ExportCommand extends ClientVerb {
+final class ExportCommand extends ClientSubcommand {
   @Parameters(index = "0", paramLabel = "BUCKET", description = "The bucket.")
   private String bucket;
 
@@ -72,42 +72,42 @@ final class ExportCommand extends ClientVerb {
   @Mixin private ProgressOptions progress;
 
   @Override
-  boolean asksMuch() {
+  boolean needsRing() {
     return true;
   }
 
   @Override
-  boolean tellsWhoIsAway() {
+  boolean reportsUnreachableNodes() {
     return true;
   }
 
   @Override
   int run(AittaClient client) throws IOException {
     boolean standard = file == null || file.toString().equals("-");
-    byte[] begin = names.typed(prefix, this);
+    byte[] begin = names.parse(prefix, this);
     Format form = format != null ? format : Format.of(standard ? "" : file.toString());
     if (form.isTable()) {
-      throw wrong(
+      throw usageError(
           "export supports only ndjson and tar, because csv and tsv cannot represent all"
               + " stored data");
     }
     ProgressBar bar = progress.bar(console(), "export", "keys");
     if (!standard && file.toString().matches(".*[.]t?gz")) {
-      throw wrong(
+      throw usageError(
           "export does not compress its output; omit FILE and use a pipe: | gzip > " + file);
     }
-    Export export = new Export(client, legal(bucket), form, begin, bar);
+    Export export = new Export(client, validBucket(bucket), form, begin, bar);
     if (standard) {
       if (verify) {
-        throw wrong("--verify needs a FILE to read back");
+        throw usageError("--verify needs a FILE to read back");
       }
-      export.to(console().whole());
+      export.to(console().strictOutput());
       return ExitCodes.OK;
     }
-    Path note = checkpoint != null ? checkpoint : Transfers.beside(file);
+    Path note = checkpoint != null ? checkpoint : Transfers.checkpointPath(file);
     String refusal = export.to(file, note, restart);
     if (refusal != null) {
-      throw wrong(refusal);
+      throw usageError(refusal);
     }
     long different = verify ? countDifferences(client, form) : 0;
     Map<String, Object> document = new LinkedHashMap<>();
@@ -126,10 +126,10 @@ final class ExportCommand extends ClientVerb {
   /** Compares the exported file with the cluster and returns the number of keys that differ. */
   private long countDifferences(AittaClient client, Format form) throws IOException {
     ProgressBar bar = progress.bar(console(), "compare", "keys");
-    Import check = new Import(client, bucket, form, false, new LeftOut(null), bar);
+    Import check = new Import(client, bucket, form, false, new SkippedRecords(null), bar);
     check.compare(file, console().in());
     if (check.different() > 0) {
-      say(
+      printNotice(
           "aitta: in the file and the cluster, these keys are different: "
               + String.join(" ", check.shown()));
     }

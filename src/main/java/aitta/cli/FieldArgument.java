@@ -36,7 +36,7 @@ final class FieldArgument {
    *
    * @param command the subcommand that reports an invalid key as a usage error
    */
-  Key of(ClientVerb command) {
+  Key of(ClientSubcommand command) {
     if (field == null) {
       return key.of(command);
     }
@@ -44,9 +44,9 @@ final class FieldArgument {
         field.map != null ? PartKind.MAP : field.set != null ? PartKind.SET : PartKind.RANKING;
     String name = field.map != null ? field.map : field.set != null ? field.set : field.ranking;
     try {
-      return key.of(command).part(kind, key.names().typed(name, command));
+      return key.of(command).part(kind, key.names().parse(name, command));
     } catch (IllegalArgumentException e) {
-      throw command.wrong(e.getMessage());
+      throw command.usageError(e.getMessage());
     }
   }
 

@@ -37,7 +37,7 @@ record FieldReports(AittaClient client, KeyNames names, Printer printer) {
     ReadResult.Fields page = first;
     while (true) {
       for (Field field : page.fields()) {
-        String name = names.shown(field.key().part());
+        String name = names.format(field.key().part());
         printer.entry(
             first.kind() == PartKind.SET ? row(name) : row(name, shown(field.value())),
             NdjsonWriter.line(Item.of(field, page.expires())));

@@ -27,7 +27,7 @@ import picocli.CommandLine.Option;
       "Exit code 3 means that the key does not exist. Exit code 4 means that the key"
           + " has siblings; they are listed, and --sibling prints one of them."
     })
-final class GetCommand extends ClientVerb {
+final class GetCommand extends ClientSubcommand {
   @Mixin private FieldArgument key;
   @Mixin private ReadFlags read;
 
@@ -62,14 +62,14 @@ final class GetCommand extends ClientVerb {
   }
 
   @Override
-  boolean tellsWhoIsAway() {
+  boolean reportsUnreachableNodes() {
     return true;
   }
 
   @Override
   int run(AittaClient client) throws IOException {
     if (limit < 1) {
-      throw wrong("--limit must be at least 1, not " + limit);
+      throw usageError("--limit must be at least 1, not " + limit);
     }
     Key named = key.of(this);
     ReadResult result =
@@ -81,14 +81,14 @@ final class GetCommand extends ClientVerb {
       return ExitCodes.OK;
     }
     if (result instanceof ReadResult.Missing) {
-      say(
+      printNotice(
           sibling == null
               ? "aitta: the key does not exist"
               : "aitta: the key has no version with the ETag " + sibling);
       return ExitCodes.NOT_FOUND;
     }
     if (result instanceof ReadResult.Siblings && format(OutputFormat.RAW) == OutputFormat.RAW) {
-      say("aitta: the key has several versions; --sibling ETAG prints one of them:");
+      printNotice("aitta: the key has several versions; --sibling ETAG prints one of them:");
       new Printer(OutputFormat.TABLE, console().err()).print(VersionReports.of(result));
       return ExitCodes.SIBLINGS;
     }
@@ -105,7 +105,7 @@ final class GetCommand extends ClientVerb {
 
   private void print(AittaClient client, Key object, ReadResult.Fields found) {
     if (file != null) {
-      throw wrong(
+      throw usageError(
           "--file needs a single value, but the key has fields; select one field, or use"
               + " 'aitta export'");
     }

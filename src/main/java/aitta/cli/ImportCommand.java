@@ -7,7 +7,7 @@ import aitta.cli.option.ProgressOptions;
 import aitta.cli.output.ProgressBar;
 import aitta.cli.transfer.Format;
 import aitta.cli.transfer.Import;
-import aitta.cli.transfer.LeftOut;
+import aitta.cli.transfer.SkippedRecords;
 import aitta.cli.transfer.Transfers;
 import aitta.client.AittaClient;
 import java.io.IOException;
@@ -42,7 +42,7 @@ import picocli.CommandLine.Parameters;
           + " more than 100000 keys have fields, the keys must be sorted in byte order, as"
           + " 'aitta export' writes them."
     })
-final class ImportCommand extends ClientVerb {
+final class ImportCommand extends ClientSubcommand {
   @Parameters(index = "0", paramLabel = "BUCKET", description = "The bucket.")
   private String bucket;
 
@@ -89,7 +89,7 @@ final class ImportCommand extends ClientVerb {
   @Mixin private ProgressOptions progress;
 
   @Override
-  boolean asksMuch() {
+  boolean needsRing() {
     return true;
   }
 
@@ -98,13 +98,13 @@ final class ImportCommand extends ClientVerb {
    * its directory is not writable.
    */
   private static Path defaultCheckpoint(Path file) {
-    Path note = Transfers.beside(file);
+    Path note = Transfers.checkpointPath(file);
     Path folder = note.toAbsolutePath().getParent();
     return Files.isRegularFile(file) && Files.isWritable(folder) ? note : null;
   }
 
   @Override
-  boolean tellsWhoIsAway() {
+  boolean reportsUnreachableNodes() {
     return true;
   }
 
@@ -115,21 +115,21 @@ final class ImportCommand extends ClientVerb {
     ProgressBar bar = progress.bar(console(), verifyOnly ? "compare" : "import", "keys");
     Path note = checkpoint != null || standard ? checkpoint : defaultCheckpoint(file);
     if (bad != null && !standard && Files.exists(bad) && Files.isSameFile(bad, file)) {
-      throw wrong("--skip-bad must name a different file from the one being imported");
+      throw usageError("--skip-bad must name a different file from the one being imported");
     }
-    LeftOut leftOut = new LeftOut(bad);
-    Import work = new Import(client, legal(bucket), form, verify, leftOut, bar);
+    SkippedRecords leftOut = new SkippedRecords(bad);
+    Import work = new Import(client, validBucket(bucket), form, verify, leftOut, bar);
     if (verifyOnly) {
       work.compare(standard ? null : file, console().in());
     } else {
       String refusal = work.from(standard ? null : file, console().in(), note, restart);
       if (refusal != null) {
-        throw wrong(refusal);
+        throw usageError(refusal);
       }
     }
     boolean verified = verify || verifyOnly;
     if (verified && work.different() > 0) {
-      say(
+      printNotice(
           "aitta: in the file and the cluster, these keys are different: "
               + String.join(" ", work.shown()));
     }
@@ -138,7 +138,7 @@ final class ImportCommand extends ClientVerb {
           bad == null
               ? " archive entries that are not regular files"
               : " entries; those that could be saved are in " + bad;
-      say("aitta: skipped " + leftOut.count() + what);
+      printNotice("aitta: skipped " + leftOut.count() + what);
     }
     Map<String, Object> document = new LinkedHashMap<>();
     document.put("bucket", bucket);

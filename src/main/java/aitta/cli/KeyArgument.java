@@ -23,12 +23,12 @@ final class KeyArgument {
    *
    * @param command the subcommand that reports an invalid key as a usage error
    */
-  Key of(ClientVerb command) {
-    byte[] bytes = names.typed(name, command);
+  Key of(ClientSubcommand command) {
+    byte[] bytes = names.parse(name, command);
     try {
       return new Key(bucket, bytes);
     } catch (IllegalArgumentException e) {
-      throw command.wrong(e.getMessage());
+      throw command.usageError(e.getMessage());
     }
   }
 }

@@ -24,23 +24,23 @@ final class KeyNames {
    * @param command the subcommand that reports invalid text as a usage error
    * @return the bytes, or null if {@code typed} is null
    */
-  byte[] typed(String typed, ClientVerb command) {
+  byte[] parse(String typed, ClientSubcommand command) {
     if (typed == null) {
       return null;
     }
     try {
       return encoded ? KeyText.decode(typed) : Key.utf8(typed);
     } catch (IllegalArgumentException e) {
-      throw command.wrong(e.getMessage());
+      throw command.usageError(e.getMessage());
     }
   }
 
   /** Returns the key as text if it is printable, and percent-encoded otherwise. */
-  String shown(Key key) {
-    return shown(key.name());
+  String format(Key key) {
+    return format(key.name());
   }
 
-  String shown(byte[] name) {
+  String format(byte[] name) {
     String text = encoded ? null : printable(name);
     return text == null ? KeyText.encode(name) : text;
   }

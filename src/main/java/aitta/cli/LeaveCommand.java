@@ -14,14 +14,14 @@ import picocli.CommandLine.Option;
           + " until the node has left.",
       "Exit code 6 means that --wait expired; the node continues to leave in the" + " background."
     })
-final class LeaveCommand extends DepartureVerb {
+final class LeaveCommand extends DepartureSubcommand {
   @Option(
       names = "--force",
       description = "Proceed even if fewer nodes than replicas would remain.")
   private boolean force;
 
   @Override
-  String verb() {
+  String subcommandName() {
     return "leave";
   }
 

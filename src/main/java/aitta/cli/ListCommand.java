@@ -27,7 +27,7 @@ import picocli.CommandLine.Parameters;
       "The output is streamed, and may lag writes by a few seconds. --output json"
           + " prints one document per line."
     })
-final class ListCommand extends ClientVerb {
+final class ListCommand extends ClientSubcommand {
   private static final int PAGE = 1000;
 
   @Parameters(paramLabel = "BUCKET", description = "The bucket.")
@@ -55,12 +55,12 @@ final class ListCommand extends ClientVerb {
   @Override
   int run(AittaClient client) {
     if (limit < 1) {
-      throw wrong("--limit must be at least 1, not " + limit);
+      throw usageError("--limit must be at least 1, not " + limit);
     }
     ListOptions options =
         new ListOptions(
-            names.typed(prefix, this),
-            names.typed(after, this),
+            names.parse(prefix, this),
+            names.parse(after, this),
             isLong ? Include.META : Include.KEYS,
             (int) Math.max(1, Math.min(limit, PAGE)),
             null,
@@ -69,7 +69,7 @@ final class ListCommand extends ClientVerb {
     Printer printer = printer(isLong ? OutputFormat.TABLE : OutputFormat.RAW);
     printer.begin(
         isLong ? List.of("KEY", "SIZE", "TYPE", "MODIFIED", "EXPIRES", "ETAG") : List.of("KEY"));
-    try (Stream<ListedKey> keys = client.buckets().keys(legal(bucket), options)) {
+    try (Stream<ListedKey> keys = client.buckets().keys(validBucket(bucket), options)) {
       Iterator<ListedKey> iterator = keys.iterator();
       for (long i = 0; i < limit && iterator.hasNext(); i++) {
         print(printer, iterator.next());
@@ -99,7 +99,7 @@ final class ListCommand extends ClientVerb {
         json.withArray("versions").add(document(version));
       }
     }
-    String key = names.shown(listed.key());
+    String key = names.format(listed.key());
     if (!isLong || json != null) {
       printer.entry(row(key), json);
       return;

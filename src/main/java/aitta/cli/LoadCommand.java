@@ -31,7 +31,7 @@ import picocli.CommandLine.Option;
       "The test writes all keys, warms up, and then measures until --duration or"
           + " --operations is reached. Every read is verified."
     })
-final class LoadCommand extends Verb {
+final class LoadCommand extends Subcommand {
   private enum Protocol {
     HTTP,
     REDIS
@@ -198,7 +198,7 @@ final class LoadCommand extends Verb {
     try {
       result = new LoadRun(plan, quiet ? line -> {} : err::println).run();
     } catch (IllegalArgumentException e) {
-      throw wrong(e.getMessage());
+      throw usageError(e.getMessage());
     } catch (LoadRun.CannotRunException | IOException e) {
       err.println("aitta: " + e.getMessage());
       return e instanceof IOException ? ExitCodes.UNAVAILABLE : ExitCodes.FAILED;
@@ -235,7 +235,7 @@ final class LoadCommand extends Verb {
           seed,
           access());
     } catch (IllegalArgumentException e) {
-      throw wrong(e.getMessage());
+      throw usageError(e.getMessage());
     }
   }
 

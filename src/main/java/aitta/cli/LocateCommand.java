@@ -11,7 +11,7 @@ import picocli.CommandLine.Mixin;
 
 /** {@code aitta locate}: shows the range and owners of a key. */
 @Command(name = "locate", description = "Show a key's hash, range, owners and fallback nodes.")
-final class LocateCommand extends ClientVerb {
+final class LocateCommand extends ClientSubcommand {
   @Mixin private KeyArgument key;
 
   @Override

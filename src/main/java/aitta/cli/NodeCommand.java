@@ -56,11 +56,11 @@ final class NodeCommand implements Callable<Integer> {
               settings.node().dataDir(),
               authorities != null);
       StartRequest request = new StartRequest(node);
-      Integer done = request.toCluster(authorities, System.out);
+      Integer done = request.sendToCluster(authorities, System.out);
       if (done != null) {
         return done;
       }
-      request.tellWhenReady(authorities, System.out);
+      request.printWhenReady(authorities, System.out);
     }
     settings.log().systemProperties().forEach(System::setProperty);
     try (Credentials credentials = Credentials.open(settings.security())) {

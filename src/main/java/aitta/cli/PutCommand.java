@@ -31,7 +31,7 @@ import picocli.CommandLine.Parameters;
           + " --strong).",
       "Exit code 5 means that the precondition failed."
     })
-final class PutCommand extends ClientVerb {
+final class PutCommand extends ClientSubcommand {
   /** The largest value size, in bytes, that a cluster can be configured to accept. */
   private static final int MAX_VALUE_BYTES = 16 * 1024 * 1024;
 
@@ -73,14 +73,14 @@ final class PutCommand extends ClientVerb {
   @Mixin private WriteFlags write;
 
   @Override
-  boolean tellsWhoIsAway() {
+  boolean reportsUnreachableNodes() {
     return true;
   }
 
   @Override
   int run(AittaClient client) throws IOException {
     if (text != null && file != null) {
-      throw wrong("VALUE and --file cannot be used together; give only one of them");
+      throw usageError("VALUE and --file cannot be used together; give only one of them");
     }
     Key named = key.of(this);
     boolean isMember = named.kind() == PartKind.SET && text == null && file == null;
@@ -104,7 +104,7 @@ final class PutCommand extends ClientVerb {
     try (InputStream in = standard ? console().in() : Files.newInputStream(file)) {
       byte[] bytes = in.readNBytes(MAX_VALUE_BYTES + 1);
       if (bytes.length > MAX_VALUE_BYTES) {
-        throw wrong("the value is too large; the maximum size is 16 MiB");
+        throw usageError("the value is too large; the maximum size is 16 MiB");
       }
       return bytes;
     }

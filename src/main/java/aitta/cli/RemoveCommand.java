@@ -13,7 +13,7 @@ import picocli.CommandLine.Option;
       "The other nodes re-create its replicas, and the command waits until they are done.",
       "Exit code 6 means that --wait expired; the removal continues in the background."
     })
-final class RemoveCommand extends DepartureVerb {
+final class RemoveCommand extends DepartureSubcommand {
   @Option(
       names = "--force",
       description =
@@ -23,7 +23,7 @@ final class RemoveCommand extends DepartureVerb {
   private boolean force;
 
   @Override
-  String verb() {
+  String subcommandName() {
     return "remove";
   }
 

@@ -6,7 +6,7 @@ import aitta.api.LossReport;
 import aitta.api.RepairReport;
 import aitta.cli.option.ExitCodes;
 import aitta.cli.option.ProgressOptions;
-import aitta.cli.option.ProgressWait;
+import aitta.cli.option.WaitOptions;
 import aitta.cli.output.ProgressBar;
 import aitta.client.AittaClient;
 import java.util.HashMap;
@@ -27,7 +27,7 @@ import picocli.CommandLine.Option;
           + " listed under WAITING-FOR.",
       "Exit code 6 means that --wait expired; the repair continues in the background."
     })
-final class RepairCommand extends ClientVerb {
+final class RepairCommand extends ClientSubcommand {
   @Option(
       names = "--range",
       paramLabel = "N",
@@ -50,14 +50,14 @@ final class RepairCommand extends ClientVerb {
       description = "Only show the ranges that --accept-loss would affect.")
   private boolean dryRun;
 
-  @Mixin private ProgressWait waiting;
+  @Mixin private WaitOptions waiting;
   @Mixin private ProgressOptions progress;
 
   @Override
   int run(AittaClient client) throws InterruptedException {
     if (dryRun) {
       if (!acceptLoss) {
-        throw wrong("--dry-run requires --accept-loss");
+        throw usageError("--dry-run requires --accept-loss");
       }
       print(client.cluster().lostRanges());
       return ExitCodes.OK;
@@ -89,7 +89,7 @@ final class RepairCommand extends ClientVerb {
               now[0] = client.cluster().repairs();
               bar.heldUpBy(now[0].heldUpBy());
               long run = wanted(now[0]).stream().filter(one -> isNewer(one, earlier)).count();
-              bar.at(run, run, earlier.size());
+              bar.update(run, run, earlier.size());
               return run >= earlier.size();
             });
     bar.end(wanted(now[0]).stream().filter(one -> isNewer(one, earlier)).count(), done);
@@ -98,10 +98,10 @@ final class RepairCommand extends ClientVerb {
   }
 
   private void say(LossReport report) {
-    say("ranges whose loss was accepted: " + report.accepted());
+    printNotice("ranges whose loss was accepted: " + report.accepted());
     if (!report.silent().isEmpty()) {
       String silent = String.join(", ", report.silent());
-      say(
+      printNotice(
           "no answer from "
               + silent
               + ": their ranges may still be blocked; run this command again");

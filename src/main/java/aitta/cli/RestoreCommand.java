@@ -47,7 +47,7 @@ import picocli.CommandLine.Parameters;
       "The backup is verified first. Nothing is changed if it is damaged or lacks the"
           + " requested data."
     })
-final class RestoreCommand extends ClientVerb {
+final class RestoreCommand extends ClientSubcommand {
   private static final int MAX_BUCKETS_SHOWN = 20;
 
   /**
@@ -122,19 +122,19 @@ final class RestoreCommand extends ClientVerb {
   @Mixin private ProgressOptions progress;
 
   @Override
-  boolean asksMuch() {
+  boolean needsRing() {
     return !verifyOnly;
   }
 
   @Override
   int run(AittaClient client) throws IOException {
     if (bucket == null && (prefix != null || as != null)) {
-      throw wrong("--prefix and --as require --bucket");
+      throw usageError("--prefix and --as require --bucket");
     }
     if (verifyOnly && noVerify) {
-      throw wrong("--verify-only and --no-verify contradict each other; give only one");
+      throw usageError("--verify-only and --no-verify contradict each other; give only one");
     }
-    byte[] start = keys.typed(prefix, this);
+    byte[] start = keys.parse(prefix, this);
     Selection selection = new Selection(bucket, start == null ? new byte[0] : start, as);
     try (SavedCluster backup = SavedCluster.open(folders, at)) {
       String refusal = refusalOfBackup(backup, selection);
@@ -142,7 +142,7 @@ final class RestoreCommand extends ClientVerb {
         refusal = refusalOfCluster(client, selection);
       }
       if (refusal != null) {
-        say("aitta: " + refusal);
+        printNotice("aitta: " + refusal);
         return ExitCodes.FAILED;
       }
       if (!noVerify) {
@@ -270,7 +270,7 @@ final class RestoreCommand extends ClientVerb {
   private void verify(SavedCluster backup) throws IOException {
     ProgressBar bar = progress.bar(console(), "verify " + backup.name(), "shares");
     for (int share = 0; share < backup.shares(); share++) {
-      bar.at(share, share, backup.shares());
+      bar.update(share, share, backup.shares());
       backup.verify(share);
       if (verifyOnly) {
         backup.verifyOtherTimes(share);
@@ -299,7 +299,8 @@ final class RestoreCommand extends ClientVerb {
     document.put("missing", backup.missing());
     document.put("savedUntil", backup.savedUntil());
     printTable(List.of("NODE", "FROM", "UNTIL"), rows, document);
-    say("Backup '%s' can be restored. It contains %s.".formatted(backup.name(), list(contents)));
+    printNotice(
+        "Backup '%s' can be restored. It contains %s.".formatted(backup.name(), list(contents)));
     return ExitCodes.OK;
   }
 
@@ -307,7 +308,7 @@ final class RestoreCommand extends ClientVerb {
       throws IOException {
     ProgressBar bar = progress.bar(console(), "restore " + backup.name(), "keys");
     Restorer restorer =
-        new Restorer(client, backup, selection, merge, warning -> say("aitta: " + warning));
+        new Restorer(client, backup, selection, merge, warning -> printNotice("aitta: " + warning));
     restorer.properties(client.cluster().status().replicas());
     int first = fromRange == null ? 0 : fromRange;
     int[] next = {first};
@@ -316,11 +317,11 @@ final class RestoreCommand extends ClientVerb {
           first,
           (range, keys) -> {
             next[0] = range + 1;
-            bar.at(keys, next[0] - first, backup.ranges() - first);
+            bar.update(keys, next[0] - first, backup.ranges() - first);
           });
     } catch (AittaException | IOException e) {
-      bar.breakOff();
-      say("aitta: " + incomplete(e, restorer.written(), next[0]));
+      bar.endLine();
+      printNotice("aitta: " + incomplete(e, restorer.written(), next[0]));
       throw e;
     }
     bar.end(restorer.keys());
@@ -344,7 +345,7 @@ final class RestoreCommand extends ClientVerb {
                 restorer.buckets())),
         document);
     if (restorer.covered() > 0) {
-      say(
+      printNotice(
           ("aitta: %d of %d keys are covered by newer versions or deletes; to get their saved"
                   + " values, restore their bucket under another name with --bucket and --as")
               .formatted(restorer.covered(), restorer.keys()));

@@ -10,7 +10,7 @@ import picocli.CommandLine.Command;
 
 /** {@code aitta ring}: shows the owners of all ranges. */
 @Command(name = "ring", description = "Show which nodes own each key range.")
-final class RingCommand extends ClientVerb {
+final class RingCommand extends ClientSubcommand {
   @Override
   int run(AittaClient client) {
     RingReport ring = client.cluster().ring();

@@ -23,7 +23,7 @@ import picocli.CommandLine.Option;
       "The secret has 256 random bits. Generate it once, and copy the file that"
           + " AITTA_SECRET_FILE names to every node."
     })
-final class SecretCommand extends Verb {
+final class SecretCommand extends Subcommand {
   @Option(
       names = "--file",
       paramLabel = "FILE",
@@ -49,7 +49,7 @@ final class SecretCommand extends Verb {
     try {
       PeerSecret.parse(before + added);
     } catch (BadCredentialsException e) {
-      throw wrong(file + ": " + e.getMessage());
+      throw usageError(file + ": " + e.getMessage());
     }
     Files.writeString(file, added, StandardOpenOption.APPEND);
     return ExitCodes.OK;

@@ -18,7 +18,7 @@ import picocli.CommandLine.Command;
 
 /** {@code aitta status}: shows the nodes and the transfers between them. */
 @Command(name = "status", description = "Show the nodes and the data transfers between them.")
-final class StatusCommand extends ClientVerb {
+final class StatusCommand extends ClientSubcommand {
   @Override
   int run(AittaClient client) {
     ClusterReport report = client.cluster().status();
@@ -39,15 +39,15 @@ final class StatusCommand extends ClientVerb {
     if (format == OutputFormat.TABLE) {
       report.nodes().stream()
           .filter(node -> node.start() != null)
-          .forEach(node -> console().out().printf("%n%s.%n", away(node)));
-      report.heldUpBy().forEach(this::tellHeldUp);
+          .forEach(node -> console().out().printf("%n%s.%n", unreachableNotice(node)));
+      report.heldUpBy().forEach(this::printBlockedRanges);
       HeldUpBy.advice(report.heldUpBy()).ifPresent(console().out()::println);
-      report.nodes().stream().filter(node -> node.setAside() > 0).forEach(this::tellOrphaned);
+      report.nodes().stream().filter(node -> node.setAside() > 0).forEach(this::printOrphanedData);
     }
     return ExitCodes.OK;
   }
 
-  private void tellHeldUp(HeldUpBy node) {
+  private void printBlockedRanges(HeldUpBy node) {
     console()
         .out()
         .printf(
@@ -55,7 +55,7 @@ final class StatusCommand extends ClientVerb {
             node.ranges(), node.ranges() == 1 ? "" : "s", node);
   }
 
-  private void tellOrphaned(ClusterReport.Node node) {
+  private void printOrphanedData(ClusterReport.Node node) {
     console()
         .out()
         .printf(

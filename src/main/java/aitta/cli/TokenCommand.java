@@ -35,7 +35,7 @@ import picocli.CommandLine.TypeConversionException;
           + " file within two seconds.",
       "To rotate a token, run: aitta token ID --replace --keep 1h --file FILE"
     })
-final class TokenCommand extends Verb {
+final class TokenCommand extends Subcommand {
   @Parameters(
       index = "0",
       paramLabel = "ID",
@@ -100,15 +100,15 @@ final class TokenCommand extends Verb {
   @Override
   public Integer call() throws IOException {
     if (!TokenText.isId(id)) {
-      throw wrong("id '" + id + "' must be 1 to 64 characters of A-Z a-z 0-9 _ -");
+      throw usageError("id '" + id + "' must be 1 to 64 characters of A-Z a-z 0-9 _ -");
     }
     if (replace ? file == null : keep != null) {
-      throw wrong(replace ? "--replace requires --file" : "--keep requires --replace");
+      throw usageError(replace ? "--replace requires --file" : "--keep requires --replace");
     }
     String before = file != null && Files.exists(file) ? Files.readString(file) : "";
     List<Grant> granted = replace && grants.isEmpty() ? check(before).grants(id) : grants;
     if (granted.isEmpty()) {
-      throw wrong(
+      throw usageError(
           replace && grants.isEmpty()
               ? "there is no token '" + id + "' in " + file
               : "a role is missing; add reader, writer or admin");
@@ -131,7 +131,7 @@ final class TokenCommand extends Verb {
     try {
       return TokensFile.parse(lines);
     } catch (TokensFile.MalformedException e) {
-      throw wrong(e.getMessage());
+      throw usageError(e.getMessage());
     }
   }
 

@@ -16,7 +16,7 @@ import picocli.CommandLine.Option;
       "Needs a strong bucket (aitta bucket create --strong).",
       "Exit code 3 means that the key does not exist."
     })
-final class TouchCommand extends ClientVerb {
+final class TouchCommand extends ClientSubcommand {
   @Mixin private KeyArgument key;
 
   @Option(
@@ -26,7 +26,7 @@ final class TouchCommand extends ClientVerb {
   private Duration ttl;
 
   @Override
-  boolean tellsWhoIsAway() {
+  boolean reportsUnreachableNodes() {
     return true;
   }
 

@@ -35,7 +35,7 @@ import picocli.CommandLine.Parameters;
           + " fails, the command fails over to another node and may repeat some changes."
           + " Ctrl-C stops it."
     })
-final class WatchCommand extends ClientVerb {
+final class WatchCommand extends ClientSubcommand {
   /** How long shutdown waits for the change that is currently being processed. */
   private static final int SHUTDOWN_WAIT_SECONDS = 5;
 
@@ -90,16 +90,16 @@ final class WatchCommand extends ClientVerb {
 
   /** Returns true, because the client must know the other nodes in order to fail over to them. */
   @Override
-  boolean asksMuch() {
+  boolean needsRing() {
     return true;
   }
 
   @Override
   int run(AittaClient client) throws IOException {
     WatchOptions options =
-        new WatchOptions(names.typed(prefix, this), since(), values, part, !once);
+        new WatchOptions(names.parse(prefix, this), since(), values, part, !once);
     CountDownLatch isOver = new CountDownLatch(1);
-    try (Changes changes = client.changes(legal(bucket), options)) {
+    try (Changes changes = client.changes(validBucket(bucket), options)) {
       Thread ending = new Thread(() -> end(changes, isOver), "end-watch");
       Runtime.getRuntime().addShutdownHook(ending);
       try {
@@ -109,8 +109,9 @@ final class WatchCommand extends ClientVerb {
       }
     } catch (CursorExpiredException e) {
       String what = cursorFile == null ? "the last cursor" : "the cursor in " + cursorFile;
-      say("aitta: " + what + " has expired: it is too old, or the data was rolled back since");
-      say(
+      printNotice(
+          "aitta: " + what + " has expired: it is too old, or the data was rolled back since");
+      printNotice(
           "To start over, delete the cursor file and run with --all. Treat keys that are"
               + " not printed then as deleted.");
       return ExitCodes.FAILED;
@@ -182,7 +183,7 @@ final class WatchCommand extends ClientVerb {
 
   private void print(Printer printer, FeedEvent.Change change) {
     hasPrinted = true;
-    String key = names.shown(change.key());
+    String key = names.format(change.key());
     Object size = change.isDeleted() ? "deleted" : change.line().size();
     String modified = change.line().lastModified();
     String value = shown(change.values());
@@ -215,9 +216,9 @@ final class WatchCommand extends ClientVerb {
     if (code != 0 && !isShuttingDown) {
       String again =
           cursorFile == null ? "" : "; run the same command again to resume from the saved cursor";
-      say(
+      printNotice(
           "aitta: the command failed at "
-              + names.shown(change.key())
+              + names.format(change.key())
               + " with code "
               + code
               + again);

@@ -363,7 +363,7 @@ public final class AittaClient implements AutoCloseable {
    * the HTTP client and must not block.
    */
   public Flow.Publisher<FeedEvent> watch(String bucket, WatchOptions options) {
-    return watch(bucket, options, Watch.PATIENCE);
+    return watch(bucket, options, Watch.DEFAULT_IDLE_TIMEOUT);
   }
 
   /**

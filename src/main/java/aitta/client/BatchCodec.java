@@ -1,7 +1,7 @@
 package aitta.client;
 
-import aitta.api.BatchAnswer;
 import aitta.api.BatchRequest;
+import aitta.api.BatchResponse;
 import aitta.api.FieldPage;
 import aitta.api.Problem;
 import aitta.api.ProblemType;
@@ -11,7 +11,7 @@ import aitta.client.error.RefusedException;
 import aitta.client.error.StrongBucketRequiredException;
 import aitta.client.transport.Failures;
 import aitta.client.transport.HttpCall;
-import aitta.client.transport.HttpCall.Repeat;
+import aitta.client.transport.HttpCall.RetrySafety;
 import aitta.client.transport.HttpReply;
 import aitta.client.transport.TargetBuilder;
 import aitta.core.model.Key;
@@ -44,7 +44,7 @@ final class BatchCodec {
    */
   static HttpCall atomic(List<BatchOperation> operations, List<String> ids, BatchOptions options) {
     boolean reads = operations.stream().allMatch(one -> one instanceof BatchOperation.Get);
-    return call(operations, ids, options, true, reads ? Repeat.READ : Repeat.HARMLESS);
+    return call(operations, ids, options, true, reads ? RetrySafety.READ : RetrySafety.HARMLESS);
   }
 
   private static HttpCall call(
@@ -52,7 +52,7 @@ final class BatchCodec {
       List<String> ids,
       BatchOptions options,
       Boolean isAtomic,
-      Repeat repeat) {
+      RetrySafety repeat) {
     if (operations.size() > MAX_OPERATIONS) {
       throw new IllegalArgumentException(
           "a batch may have at most 1000 operations, but this one has " + operations.size());
@@ -73,8 +73,8 @@ final class BatchCodec {
       sent.add(operation(operations.get(i), ids.get(i)));
     }
     return HttpCall.change("POST", target.toString(), repeat)
-        .patient(timeout)
-        .within(options.timeout())
+        .withDefaultTimeout(timeout)
+        .withExplicitTimeout(options.timeout())
         .withJson(new BatchRequest(sent));
   }
 
@@ -83,18 +83,18 @@ final class BatchCodec {
    * operations, but it is capped to leave time for a retry on another node.
    */
   private static Duration defaultTimeout(int operations) {
-    return HttpCall.USUAL_PATIENCE.multipliedBy(Math.min(3, 1 + operations / 100));
+    return HttpCall.DEFAULT_TIMEOUT.multipliedBy(Math.min(3, 1 + operations / 100));
   }
 
   /** Returns the retry safety of the batch, which is that of its least safe operation. */
-  private static Repeat repeat(List<BatchOperation> operations) {
-    Repeat repeat = Repeat.READ;
+  private static RetrySafety repeat(List<BatchOperation> operations) {
+    RetrySafety repeat = RetrySafety.READ;
     for (BatchOperation operation : operations) {
       if (!isRepeatable(operation)) {
-        return Repeat.HARMFUL;
+        return RetrySafety.HARMFUL;
       }
       if (!(operation instanceof BatchOperation.Get)) {
-        repeat = Repeat.HARMLESS;
+        repeat = RetrySafety.HARMLESS;
       }
     }
     return repeat;
@@ -161,7 +161,8 @@ final class BatchCodec {
 
   static List<BatchResult> results(
       HttpCall call, HttpReply reply, List<BatchOperation> operations) {
-    List<BatchAnswer.Result> results = ResultParser.json(call, reply, BatchAnswer.class).results();
+    List<BatchResponse.Result> results =
+        ResultParser.json(call, reply, BatchResponse.class).results();
     if (results.size() != operations.size()) {
       throw Failures.bad(
           call,
@@ -181,7 +182,7 @@ final class BatchCodec {
   }
 
   private static BatchResult result(
-      HttpCall call, BatchOperation operation, BatchAnswer.Result result) {
+      HttpCall call, BatchOperation operation, BatchResponse.Result result) {
     String context = result.context();
     switch (result.status()) {
       case 200:
@@ -207,7 +208,7 @@ final class BatchCodec {
     }
   }
 
-  private static StoredVersion version(HttpCall call, BatchAnswer.Result result) {
+  private static StoredVersion version(HttpCall call, BatchResponse.Result result) {
     return ResultParser.version(
         call,
         new SiblingList.Sibling(
@@ -220,7 +221,7 @@ final class BatchCodec {
             result.value()));
   }
 
-  private static BatchResult failed(BatchOperation operation, BatchAnswer.Result result) {
+  private static BatchResult failed(BatchOperation operation, BatchResponse.Result result) {
     Problem problem =
         result.problem() != null
             ? result.problem()

@@ -103,7 +103,7 @@ final class BatchSender {
 
   private CompletionStage<List<BatchResult>> repeat(int round) {
     List<Integer> again = operationsToRetry();
-    Duration pause = RetryPolicy.pause(round, null, ThreadLocalRandom.current());
+    Duration pause = RetryPolicy.backoff(round, null, ThreadLocalRandom.current());
     if (again.isEmpty() || round >= MAX_ROUNDS || pause.compareTo(remainingTime()) >= 0) {
       return ended();
     }

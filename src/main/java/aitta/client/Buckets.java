@@ -10,7 +10,7 @@ import aitta.client.error.AittaException;
 import aitta.client.transport.CompletionStages;
 import aitta.client.transport.Dispatcher;
 import aitta.client.transport.HttpCall;
-import aitta.client.transport.HttpCall.Repeat;
+import aitta.client.transport.HttpCall.RetrySafety;
 import aitta.client.transport.HttpReply;
 import aitta.client.transport.TargetBuilder;
 import java.time.Duration;
@@ -115,8 +115,8 @@ public final class Buckets {
    */
   public BucketDocument change(String bucket, BucketChange change) {
     return document(
-        HttpCall.change("PUT", TargetBuilder.bucket(bucket).toString(), Repeat.HARMLESS)
-            .patient(CHANGE_TIMEOUT)
+        HttpCall.change("PUT", TargetBuilder.bucket(bucket).toString(), RetrySafety.HARMLESS)
+            .withDefaultTimeout(CHANGE_TIMEOUT)
             .withJson(change.properties()));
   }
 
@@ -130,8 +130,8 @@ public final class Buckets {
   /** Resets a bucket to the default properties without deleting its keys. */
   public void reset(String bucket) {
     HttpCall call =
-        HttpCall.change("DELETE", TargetBuilder.bucket(bucket).toString(), Repeat.HARMLESS)
-            .patient(CHANGE_TIMEOUT);
+        HttpCall.change("DELETE", TargetBuilder.bucket(bucket).toString(), RetrySafety.HARMLESS)
+            .withDefaultTimeout(CHANGE_TIMEOUT);
     CompletionStages.await(
         dispatcher.send(call).thenAccept(reply -> ResultParser.expect(call, reply, 204)));
   }
@@ -201,7 +201,7 @@ public final class Buckets {
   }
 
   private String delete(TargetBuilder target) {
-    HttpCall call = HttpCall.change("DELETE", target.toString(), Repeat.HARMFUL);
+    HttpCall call = HttpCall.change("DELETE", target.toString(), RetrySafety.HARMFUL);
     HttpReply reply = CompletionStages.await(dispatcher.send(call));
     ResultParser.expect(call, reply, 202);
     return reply.header("Location");
@@ -217,7 +217,7 @@ public final class Buckets {
       throw new IllegalArgumentException(
           "'" + location + "' is not the path of a deletion; pass the result of deleteKeys");
     }
-    HttpCall call = HttpCall.read(location).patient(REPORT_TIMEOUT);
+    HttpCall call = HttpCall.read(location).withDefaultTimeout(REPORT_TIMEOUT);
     return CompletionStages.await(
         dispatcher
             .send(call)

@@ -14,7 +14,7 @@ import aitta.api.RingReport;
 import aitta.client.transport.CompletionStages;
 import aitta.client.transport.Dispatcher;
 import aitta.client.transport.HttpCall;
-import aitta.client.transport.HttpCall.Repeat;
+import aitta.client.transport.HttpCall.RetrySafety;
 import aitta.client.transport.TargetBuilder;
 import aitta.core.model.Key;
 import com.fasterxml.jackson.databind.JsonNode;
@@ -67,7 +67,7 @@ public final class Cluster {
    * @param range the range to repair, or null to repair all ranges
    */
   public void repair(Integer range) {
-    accepted(TargetBuilder.at("/v1/cluster/repair").with("range", range), Repeat.HARMLESS);
+    accepted(TargetBuilder.at("/v1/cluster/repair").with("range", range), RetrySafety.HARMLESS);
   }
 
   /**
@@ -80,7 +80,8 @@ public final class Cluster {
     TargetBuilder target =
         TargetBuilder.at("/v1/cluster/repair").with("range", range).with("accept-loss", true);
     HttpCall call =
-        HttpCall.change("POST", target.toString(), Repeat.HARMLESS).patient(CHANGE_TIMEOUT);
+        HttpCall.change("POST", target.toString(), RetrySafety.HARMLESS)
+            .withDefaultTimeout(CHANGE_TIMEOUT);
     return sent(call, LossReport.class);
   }
 
@@ -100,7 +101,7 @@ public final class Cluster {
    * @param name 1 to 128 characters of {@code A-Z a-z 0-9 . _ -}, not used by an earlier backup
    */
   public BackupReport backup(String name) {
-    return backup(Map.of("name", name), Repeat.HARMFUL);
+    return backup(Map.of("name", name), RetrySafety.HARMFUL);
   }
 
   /**
@@ -114,7 +115,7 @@ public final class Cluster {
             "name", schedule.name(),
             "every", DurationText.format(schedule.every()),
             "keep", DurationText.format(schedule.keep()));
-    return backup(fields, Repeat.HARMLESS);
+    return backup(fields, RetrySafety.HARMLESS);
   }
 
   /** Returns the schedule of the continuous backup; null if there is none. */
@@ -125,13 +126,13 @@ public final class Cluster {
 
   /** Stops a continuous backup. The data that has already been backed up is kept. */
   public BackupReport stopBackup(String name) {
-    return backup(Map.of("name", name, "stop", true), Repeat.HARMLESS);
+    return backup(Map.of("name", name, "stop", true), RetrySafety.HARMLESS);
   }
 
-  private BackupReport backup(Map<String, ?> fields, Repeat repeat) {
+  private BackupReport backup(Map<String, ?> fields, RetrySafety repeat) {
     HttpCall call =
         HttpCall.change("POST", "/v1/cluster/backup", repeat)
-            .patient(CHANGE_TIMEOUT)
+            .withDefaultTimeout(CHANGE_TIMEOUT)
             .withJson(fields);
     return sent(call, BackupReport.class);
   }
@@ -153,8 +154,8 @@ public final class Cluster {
    */
   public CompletionStage<RestoreReport> restore(byte[] piece, boolean merge) {
     HttpCall call =
-        HttpCall.change("POST", "/v1/cluster/restore?merge=" + merge, Repeat.HARMLESS)
-            .patient(CHANGE_TIMEOUT)
+        HttpCall.change("POST", "/v1/cluster/restore?merge=" + merge, RetrySafety.HARMLESS)
+            .withDefaultTimeout(CHANGE_TIMEOUT)
             .with("Content-Type", "application/octet-stream")
             .with(piece);
     return dispatcher
@@ -176,7 +177,7 @@ public final class Cluster {
    * @param force whether to proceed even if fewer nodes than the replication factor would remain
    */
   public void leave(String node, boolean force) {
-    accepted(member(node, "leave").with("force", force ? "true" : null), Repeat.HARMFUL);
+    accepted(member(node, "leave").with("force", force ? "true" : null), RetrySafety.HARMFUL);
   }
 
   /**
@@ -186,7 +187,7 @@ public final class Cluster {
    *     replication factor would remain
    */
   public void remove(String node, boolean force) {
-    accepted(member(node, "remove").with("force", force ? "true" : null), Repeat.HARMFUL);
+    accepted(member(node, "remove").with("force", force ? "true" : null), RetrySafety.HARMFUL);
   }
 
   /** Returns the ranges that {@link #leave} would move, without changing the cluster. */
@@ -209,19 +210,20 @@ public final class Cluster {
 
   private <T> T dryRun(TargetBuilder target, Class<T> type) {
     HttpCall call =
-        HttpCall.change("POST", target.with("dry-run", "true").toString(), Repeat.READ)
-            .patient(CHANGE_TIMEOUT);
+        HttpCall.change("POST", target.with("dry-run", "true").toString(), RetrySafety.READ)
+            .withDefaultTimeout(CHANGE_TIMEOUT);
     return sent(call, type);
   }
 
-  private void accepted(TargetBuilder target, Repeat repeat) {
-    HttpCall call = HttpCall.change("POST", target.toString(), repeat).patient(CHANGE_TIMEOUT);
+  private void accepted(TargetBuilder target, RetrySafety repeat) {
+    HttpCall call =
+        HttpCall.change("POST", target.toString(), repeat).withDefaultTimeout(CHANGE_TIMEOUT);
     CompletionStages.await(
         dispatcher.send(call).thenAccept(reply -> ResultParser.expect(call, reply, 202)));
   }
 
   private <T> T report(TargetBuilder target, Class<T> type) {
-    HttpCall call = HttpCall.read(target.toString()).patient(REPORT_TIMEOUT);
+    HttpCall call = HttpCall.read(target.toString()).withDefaultTimeout(REPORT_TIMEOUT);
     return sent(call, type);
   }
 

@@ -90,7 +90,7 @@ public record FieldOptions(
             .with("limit", limit);
     return HttpCall.read(ObjectRequests.read(target, read).toString())
         .on(object, false)
-        .within(read.timeout());
+        .withExplicitTimeout(read.timeout());
   }
 
   private static String text(BigDecimal number) {

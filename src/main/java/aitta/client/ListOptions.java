@@ -80,7 +80,7 @@ public record ListOptions(
             .with("include", include.word)
             .with("strict", strict ? true : null)
             .with("timeout", ObjectRequests.text(timeout));
-    return HttpCall.read(target.toString()).within(timeout);
+    return HttpCall.read(target.toString()).withExplicitTimeout(timeout);
   }
 
   /** Builds the request that streams all keys in one response, one key per line. */
@@ -93,6 +93,8 @@ public record ListOptions(
             .with("include", include.word)
             .with("strict", strict ? true : null)
             .with("timeout", ObjectRequests.text(timeout));
-    return HttpCall.read(target.toString()).within(timeout).with("Accept", HttpCall.LINES);
+    return HttpCall.read(target.toString())
+        .withExplicitTimeout(timeout)
+        .with("Accept", HttpCall.LINES);
   }
 }

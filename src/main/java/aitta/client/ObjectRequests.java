@@ -2,7 +2,7 @@ package aitta.client;
 
 import aitta.api.DurationText;
 import aitta.client.transport.HttpCall;
-import aitta.client.transport.HttpCall.Repeat;
+import aitta.client.transport.HttpCall.RetrySafety;
 import aitta.client.transport.TargetBuilder;
 import aitta.core.model.Key;
 import java.math.BigDecimal;
@@ -18,7 +18,7 @@ final class ObjectRequests {
   static HttpCall read(Key key, ReadOptions options) {
     return HttpCall.read(read(TargetBuilder.key(key), options).toString())
         .on(key, false)
-        .within(options.timeout());
+        .withExplicitTimeout(options.timeout());
   }
 
   static TargetBuilder read(TargetBuilder target, ReadOptions options) {
@@ -31,7 +31,7 @@ final class ObjectRequests {
   static HttpCall sibling(Key key, String etag, ReadOptions options) {
     return HttpCall.read(read(TargetBuilder.key(key).with("sibling", etag), options).toString())
         .on(key, false)
-        .within(options.timeout());
+        .withExplicitTimeout(options.timeout());
   }
 
   static HttpCall put(Key key, Value value, WriteOptions options, boolean returnsBody) {
@@ -67,7 +67,7 @@ final class ObjectRequests {
    */
   static HttpCall touch(Key key, Duration ttl) {
     TargetBuilder target = TargetBuilder.key(key.object()).then("/touch").with("ttl", text(ttl));
-    return HttpCall.change("POST", target.toString(), Repeat.HARMLESS).on(key, true);
+    return HttpCall.change("POST", target.toString(), RetrySafety.HARMLESS).on(key, true);
   }
 
   static HttpCall explain(Key key) {
@@ -83,8 +83,9 @@ final class ObjectRequests {
 
   private static HttpCall written(
       String method, Key key, TargetBuilder target, WriteOptions options, boolean isRepeatable) {
-    Repeat repeat = isRepeatable ? Repeat.HARMLESS : Repeat.HARMFUL;
-    HttpCall call = HttpCall.change(method, target.toString(), repeat).within(options.timeout());
+    RetrySafety repeat = isRepeatable ? RetrySafety.HARMLESS : RetrySafety.HARMFUL;
+    HttpCall call =
+        HttpCall.change(method, target.toString(), repeat).withExplicitTimeout(options.timeout());
     String id = options.idOfCall();
     if (id != null) {
       call = call.with("Idempotency-Key", id);

@@ -62,7 +62,7 @@ final class ResultParser {
       }
       return new ReadResult.Fields(kind, fields, instant(page.expires()), page.next());
     } catch (RuntimeException e) {
-      throw new BadAnswerException(call.what() + ": not a page of fields: " + e, false, e);
+      throw new BadAnswerException(call.describe() + ": not a page of fields: " + e, false, e);
     }
   }
 
@@ -142,7 +142,8 @@ final class ResultParser {
           instant(sibling.lastModified()),
           instant(sibling.expires()));
     } catch (DateTimeException e) {
-      throw new BadAnswerException(call.what() + ": a sibling has an invalid date: " + e, false, e);
+      throw new BadAnswerException(
+          call.describe() + ": a sibling has an invalid date: " + e, false, e);
     }
   }
 

@@ -32,7 +32,7 @@ final class Watch implements Flow.Subscription {
    * The default idle timeout. A node sends an empty heartbeat line after 15 s without changes, so
    * this timeout spans two heartbeats.
    */
-  static final Duration PATIENCE = Duration.ofSeconds(35);
+  static final Duration DEFAULT_IDLE_TIMEOUT = Duration.ofSeconds(35);
 
   /** The reconnect backoff is reset once this much time has passed since the last disconnect. */
   private static final Duration BACKOFF_RESET_INTERVAL = Duration.ofSeconds(5);
@@ -88,16 +88,16 @@ final class Watch implements Flow.Subscription {
     opening = dispatcher.send(options.call(bucket));
     opening.whenComplete((reply, failure) -> drain());
     work();
-    listen();
+    checkIdlePeriodically();
   }
 
   /**
    * Runs the drain loop periodically, so that the idle timeout is detected even if no event occurs.
    */
-  private void listen() {
+  private void checkIdlePeriodically() {
     if (!end.isDone()) {
       drain();
-      later(idleTimeout.dividedBy(4)).execute(this::listen);
+      later(idleTimeout.dividedBy(4)).execute(this::checkIdlePeriodically);
     }
   }
 
@@ -188,7 +188,7 @@ final class Watch implements Flow.Subscription {
     hasBegun = true;
     lines = reply.lines();
     lastReceivedNanos = System.nanoTime();
-    lines.whenMore(this::drain);
+    lines.onDataAvailable(this::drain);
     return true;
   }
 
@@ -223,7 +223,7 @@ final class Watch implements Flow.Subscription {
   }
 
   private void onNoLineAvailable() {
-    if (!lines.isOver()) {
+    if (!lines.isFinished()) {
       if (System.nanoTime() - lastReceivedNanos > idleTimeout.toNanos()) {
         reopen();
       }
@@ -242,7 +242,7 @@ final class Watch implements Flow.Subscription {
     disconnects =
         now - lastDisconnectNanos > BACKOFF_RESET_INTERVAL.toNanos() ? 0 : disconnects + 1;
     lastDisconnectNanos = now;
-    Duration pause = RetryPolicy.pause(disconnects, null, ThreadLocalRandom.current());
+    Duration pause = RetryPolicy.backoff(disconnects, null, ThreadLocalRandom.current());
     opening =
         CompletableFuture.supplyAsync(() -> dispatcher.send(options.call(bucket)), later(pause))
             .thenCompose(reply -> reply);

@@ -30,7 +30,7 @@ class BucketPropertyTest {
   @ParameterizedTest
   @EnumSource
   void apiDocsShowTheDefaultValue(BucketProperty property) throws IOException {
-    Object first = property.json(property.initial());
+    Object first = property.json(property.defaultValue());
     assertThat(Files.readString(Path.of("src/site/markdown/http-api.md")))
         .containsPattern("[{,]\"" + property.label() + "\":" + Json.text(first) + "[},]");
   }
@@ -38,9 +38,9 @@ class BucketPropertyTest {
   @ParameterizedTest
   @EnumSource
   void defaultValueIsValidAsTextAndAsJson(BucketProperty property) {
-    Object first = property.initial();
+    Object first = property.defaultValue();
     assertThat(property.text(first)).isEmpty();
-    assertThat(property.takes(property.json(first))).isTrue();
+    assertThat(property.acceptsJsonType(property.json(first))).isTrue();
     if (first != null) {
       assertThat(property.parse(first.toString(), REPLICAS).get()).isEqualTo(first);
     }

@@ -6,7 +6,7 @@ import static org.awaitility.Awaitility.await;
 import aitta.Installed;
 import aitta.client.MemoryCluster;
 import aitta.client.ScriptedNode;
-import aitta.client.ScriptedNode.Answer;
+import aitta.client.ScriptedNode.ScriptedResponse;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -107,9 +107,9 @@ class CommandLineIT {
       String url = cluster.node(0).url();
       assertThat(run(Map.of("AITTA_URL", url, "AITTA_TOKEN", "secret"), "get", "b", "k"))
           .isEqualTo(3);
-      assertThat(cluster.asked("GET").get(0).header("Authorization")).isEqualTo("Bearer secret");
+      assertThat(cluster.requests("GET").get(0).header("Authorization")).isEqualTo("Bearer secret");
       assertThat(run(Map.of("AITTA_URL", url), "get", "b", "k")).isEqualTo(3);
-      assertThat(cluster.asked("GET").get(1).header("Authorization")).isNull();
+      assertThat(cluster.requests("GET").get(1).header("Authorization")).isNull();
     }
   }
 
@@ -142,7 +142,7 @@ class CommandLineIT {
   void watchFinishesTheCurrentChangeOnSigterm() throws Exception {
     try (ScriptedNode node =
         ScriptedNode.answering(
-            Answer.of(200)
+            ScriptedResponse.of(200)
                 .with("Content-Type", "application/x-ndjson")
                 .body("{\"key\":\"rye\"}\n{\"cursor\":\"c1\"}\n"))) {
       Path cursorFile = folder.resolve("place");

@@ -3,7 +3,7 @@ package aitta.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import aitta.client.ScriptedNode;
-import aitta.client.ScriptedNode.Answer;
+import aitta.client.ScriptedNode.ScriptedResponse;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -26,8 +26,8 @@ class WatchCommandTest {
     return "{\"cursor\":\"" + cursor + "\"}\n";
   }
 
-  private static Answer feed(String lines) {
-    return Answer.of(200).with("Content-Type", "application/x-ndjson").body(lines);
+  private static ScriptedResponse feed(String lines) {
+    return ScriptedResponse.of(200).with("Content-Type", "application/x-ndjson").body(lines);
   }
 
   /** Returns the change feed requests that the node received, omitting all other requests. */
@@ -64,7 +64,7 @@ class WatchCommandTest {
     assertThat(feeds())
         .containsExactly(
             "GET /v1/buckets/barn/changes?since=0", "GET /v1/buckets/barn/changes?since=c2");
-    node.script(asked -> Answer.problem(410, "cursor-expired"));
+    node.script(asked -> ScriptedResponse.problem(410, "cursor-expired"));
     assertThat(aitta.run("watch barn --once --since " + cursorFile)).isEqualTo(1);
     assertThat(aitta.err()).contains(cursorFile.toString(), "--all").doesNotContain("since=0");
     assertThat(cursorFile).hasContent("c2");

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import aitta.api.ProblemType;
-import aitta.client.ScriptedNode.Answer;
+import aitta.client.ScriptedNode.ScriptedResponse;
 import aitta.client.error.AittaException;
 import aitta.client.error.BadAnswerException;
 import aitta.client.error.NoAnswerException;
@@ -32,17 +32,17 @@ import org.junit.jupiter.api.Test;
 /** Tests the results, retries and failures of single calls against scripted nodes. */
 class AittaClientTest {
   private static final Key KEY = Key.of("b", "k");
-  private static final Answer WRITTEN =
-      Answer.of(204).with("ETag", "\"e1\"").with("Aitta-Context", "c1");
-  private static final Answer FOUND =
-      Answer.of(200)
+  private static final ScriptedResponse WRITTEN =
+      ScriptedResponse.of(204).with("ETag", "\"e1\"").with("Aitta-Context", "c1");
+  private static final ScriptedResponse FOUND =
+      ScriptedResponse.of(200)
           .with("ETag", "\"e1\"")
           .with("Aitta-Context", "c1")
           .with("Content-Type", "text/plain; charset=utf-8")
           .with("Last-Modified", "Sun, 06 Nov 1994 08:49:37 GMT")
           .with("Aitta-Expires", "Sun, 06 Nov 2044 08:49:37 GMT")
           .body("rye");
-  private static final Answer NO_QUORUM = Answer.problem(503, "quorum-not-met");
+  private static final ScriptedResponse NO_QUORUM = ScriptedResponse.problem(503, "quorum-not-met");
 
   private ScriptedNode node;
   private AittaClient client;
@@ -57,7 +57,7 @@ class AittaClientTest {
     }
   }
 
-  private void start(Answer... answers) {
+  private void start(ScriptedResponse... answers) {
     node = ScriptedNode.answering(answers);
     client = plain().node(node.url()).build();
   }
@@ -82,7 +82,7 @@ class AittaClientTest {
   @Test
   void concurrentVersionsAreReturnedAsSiblings() {
     start(
-        Answer.json(
+        ScriptedResponse.json(
                 300,
                 "{\"siblings\":[{\"etag\":\"a\",\"contentType\":\"text/plain\",\"lastModified\":"
                     + "\"1994-11-06T08:49:37.123Z\",\"value\":\"cnll\"},"
@@ -105,7 +105,7 @@ class AittaClientTest {
 
   @Test
   void missingKeyIsReturnedAsAResultInsteadOfAnException() {
-    start(Answer.problem(404, "not-found").with("Aitta-Context", "c0"));
+    start(ScriptedResponse.problem(404, "not-found").with("Aitta-Context", "c0"));
     assertThat(client.get(KEY)).isEqualTo(new ReadResult.Missing("c0"));
     assertThat(client.get(KEY).single()).isEmpty();
   }
@@ -131,7 +131,7 @@ class AittaClientTest {
             "PUT /v1/buckets/b/keys/k",
             "DELETE /v1/buckets/b/keys/k?w=all",
             "POST /v1/buckets/b/keys/k/touch?ttl=2d");
-    List<ScriptedNode.Asked> asked = node.asked();
+    List<ScriptedNode.RecordedRequest> asked = node.requests();
     assertThat(asked.get(0).header("Aitta-Context")).isEqualTo("ctx");
     assertThat(asked.get(0).header("Content-Type")).isEqualTo("image/png");
     assertThat(asked.get(0).header("Content-Encoding")).isEqualTo("br");
@@ -158,26 +158,31 @@ class AittaClientTest {
     node = ScriptedNode.answering(FOUND);
     client = plain().node(node.url()).token("secret").build();
     client.get(KEY, ReadOptions.DEFAULT.r("all").strictly());
-    assertThat(node.asked().get(0).header("Authorization")).isEqualTo("Bearer secret");
-    assertThat(node.asked().get(0).target()).endsWith("?r=all&strict=true");
+    assertThat(node.requests().get(0).header("Authorization")).isEqualTo("Bearer secret");
+    assertThat(node.requests().get(0).target()).endsWith("?r=all&strict=true");
   }
 
   @Test
   void readsAreRetriedAfterAnyTransientFailure() {
-    start(Answer.CUT, NO_QUORUM, Answer.problem(429, "overloaded"), Answer.of(502), FOUND);
+    start(
+        ScriptedResponse.DISCONNECT,
+        NO_QUORUM,
+        ScriptedResponse.problem(429, "overloaded"),
+        ScriptedResponse.of(502),
+        FOUND);
     assertThat(client.get(KEY).single()).contains(Value.text("rye"));
-    assertThat(node.asked()).hasSize(5);
+    assertThat(node.requests()).hasSize(5);
   }
 
   @Test
   void overwritesAndWritesWithAContextAreRetriedUnchanged() {
-    start(NO_QUORUM, Answer.CUT, WRITTEN);
+    start(NO_QUORUM, ScriptedResponse.DISCONNECT, WRITTEN);
     assertThat(client.put(KEY, Value.text("x"))).isEqualTo(new WriteResult("e1", "c1"));
-    assertThat(node.asked()).hasSize(3);
-    node.script(scripted(Answer.CUT, NO_QUORUM, WRITTEN));
+    assertThat(node.requests()).hasSize(3);
+    node.script(scripted(ScriptedResponse.DISCONNECT, NO_QUORUM, WRITTEN));
     client.delete(KEY, WriteOptions.DEFAULT.after("seen"));
-    assertThat(node.asked()).hasSize(6);
-    assertThat(node.asked().subList(3, 6))
+    assertThat(node.requests()).hasSize(6);
+    assertThat(node.requests().subList(3, 6))
         .allSatisfy(asked -> assertThat(asked.header("Aitta-Context")).isEqualTo("seen"));
   }
 
@@ -194,26 +199,29 @@ class AittaClientTest {
           catchThrowableOfType(
               QuorumNotMetException.class, () -> client.put(KEY, Value.text("x"), options));
       assertThat(refused.mayHaveTakenEffect()).isTrue();
-      node.script(scripted(Answer.CUT, WRITTEN));
+      node.script(scripted(ScriptedResponse.DISCONNECT, WRITTEN));
       NoAnswerException lost =
           catchThrowableOfType(
               NoAnswerException.class, () -> client.put(KEY, Value.text("x"), options));
       assertThat(lost.mayHaveTakenEffect()).isTrue();
     }
-    assertThat(node.asked()).hasSize(6);
+    assertThat(node.requests()).hasSize(6);
   }
 
   @Test
   void conditionalWritesAreRetriedIfTheyWereCertainlyNotApplied() {
-    start(Answer.problem(429, "overloaded"), Answer.problem(503, "not-ready"), WRITTEN);
+    start(
+        ScriptedResponse.problem(429, "overloaded"),
+        ScriptedResponse.problem(503, "not-ready"),
+        WRITTEN);
     client.put(KEY, Value.text("x"), WriteOptions.DEFAULT.ifAbsent());
-    assertThat(node.asked()).hasSize(3);
+    assertThat(node.requests()).hasSize(3);
   }
 
   @Test
   void failedPreconditionReportsTheCurrentEtagAndContext() {
     start(
-        Answer.problem(412, "precondition-failed")
+        ScriptedResponse.problem(412, "precondition-failed")
             .with("ETag", "\"now\"")
             .with("Aitta-Context", "c9"));
     PreconditionFailedException failed =
@@ -227,12 +235,12 @@ class AittaClientTest {
 
   @Test
   void rejectedRequestThrowsWithItsProblemTypeAndIsNotRetried() {
-    start(Answer.problem(403, "forbidden"));
+    start(ScriptedResponse.problem(403, "forbidden"));
     RefusedException refused = catchThrowableOfType(RefusedException.class, () -> client.get(KEY));
     assertThat(refused.type()).contains(ProblemType.FORBIDDEN);
     assertThat(refused).hasMessage("T: D");
-    assertThat(node.asked()).hasSize(1);
-    node.script(asked -> Answer.problem(418, "of-a-newer-node"));
+    assertThat(node.requests()).hasSize(1);
+    node.script(asked -> ScriptedResponse.problem(418, "of-a-newer-node"));
     refused = catchThrowableOfType(RefusedException.class, () -> client.get(KEY));
     assertThat(refused.type()).isEmpty();
     assertThat(refused.status()).isEqualTo(418);
@@ -240,12 +248,12 @@ class AittaClientTest {
 
   @Test
   void callGivesUpAfterThreeInternalErrors() {
-    start(Answer.problem(500, "internal-error"));
+    start(ScriptedResponse.problem(500, "internal-error"));
     RefusedException refused =
         catchThrowableOfType(RefusedException.class, () -> client.put(KEY, Value.text("x")));
     assertThat(refused.type()).contains(ProblemType.INTERNAL_ERROR);
     assertThat(refused.mayHaveTakenEffect()).isTrue();
-    assertThat(node.asked()).hasSize(3);
+    assertThat(node.requests()).hasSize(3);
   }
 
   @Test
@@ -258,7 +266,7 @@ class AittaClientTest {
     assertThatThrownBy(() -> client.get(KEY, brief))
         .isInstanceOfAny(QuorumNotMetException.class, NoAnswerException.class)
         .hasMessageContaining("T: D");
-    assertThat(node.asked()).hasSizeGreaterThan(1);
+    assertThat(node.requests()).hasSizeGreaterThan(1);
   }
 
   @Test
@@ -316,7 +324,7 @@ class AittaClientTest {
               } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
               }
-              return Answer.CUT;
+              return ScriptedResponse.DISCONNECT;
             });
     client = plain().node(node.url()).deadline(Duration.ofSeconds(3)).build();
     try {
@@ -337,7 +345,7 @@ class AittaClientTest {
         new ScriptedNode(
             any -> {
               synchronized (asked) {
-                return asked[0]++ == 0 ? NO_QUORUM : Answer.CUT;
+                return asked[0]++ == 0 ? NO_QUORUM : ScriptedResponse.DISCONNECT;
               }
             });
     client = plain().node(node.url()).deadline(Duration.ofSeconds(3)).build();
@@ -356,7 +364,7 @@ class AittaClientTest {
     for (int i = 0; i < 20; i++) {
       client.put(Key.of("b", "k" + i), Value.text("x"), WriteOptions.DEFAULT.ifAbsent());
     }
-    assertThat(node.asked()).hasSize(20);
+    assertThat(node.requests()).hasSize(20);
     node.close();
     AittaClient late = plain().node(down).deadline(Duration.ofSeconds(1)).build();
     NoAnswerException none =
@@ -395,23 +403,23 @@ class AittaClientTest {
 
   @Test
   void responsesFromNonAittaServersThrowBadAnswerException() {
-    start(Answer.of(200).with("Content-Type", "text/html").body("<html>hello"));
+    start(ScriptedResponse.of(200).with("Content-Type", "text/html").body("<html>hello"));
     assertThatThrownBy(() -> client.get(KEY))
         .isInstanceOf(BadAnswerException.class)
         .hasMessageContaining("<html>hello");
     assertThatThrownBy(() -> client.cluster().status()).isInstanceOf(BadAnswerException.class);
-    node.script(asked -> Answer.of(404).body("not here"));
+    node.script(asked -> ScriptedResponse.of(404).body("not here"));
     assertThatThrownBy(() -> client.get(KEY)).isInstanceOf(BadAnswerException.class);
     // A 404 without a context refers to the path, not the key.
-    node.script(asked -> Answer.problem(404, "not-found"));
+    node.script(asked -> ScriptedResponse.problem(404, "not-found"));
     assertThatThrownBy(() -> client.get(KEY)).isInstanceOf(BadAnswerException.class);
     assertThatThrownBy(() -> client.delete(KEY)).isInstanceOf(BadAnswerException.class);
-    node.script(asked -> Answer.of(301).with("Location", "http://127.0.0.1:1/"));
+    node.script(asked -> ScriptedResponse.of(301).with("Location", "http://127.0.0.1:1/"));
     assertThatThrownBy(() -> client.put(KEY, Value.text("x")))
         .isInstanceOf(BadAnswerException.class);
     node.script(
         asked ->
-            Answer.json(300, "{\"siblings\":[{\"lastModified\":\"?\"}]}")
+            ScriptedResponse.json(300, "{\"siblings\":[{\"lastModified\":\"?\"}]}")
                 .with("Aitta-Context", "c"));
     assertThatThrownBy(() -> client.get(KEY)).isInstanceOf(BadAnswerException.class);
     node.script(asked -> FOUND.with("Last-Modified", "yesterday"));
@@ -453,8 +461,9 @@ class AittaClientTest {
     }
   }
 
-  private static Function<ScriptedNode.Asked, Answer> scripted(Answer... answers) {
-    Iterator<Answer> next = List.of(answers).iterator();
+  private static Function<ScriptedNode.RecordedRequest, ScriptedResponse> scripted(
+      ScriptedResponse... answers) {
+    Iterator<ScriptedResponse> next = List.of(answers).iterator();
     return asked -> next.next();
   }
 }

@@ -7,7 +7,7 @@ import aitta.api.BucketProperty;
 import aitta.api.DeletionReport;
 import aitta.api.ProblemType;
 import aitta.client.ListOptions.Include;
-import aitta.client.ScriptedNode.Answer;
+import aitta.client.ScriptedNode.ScriptedResponse;
 import aitta.client.error.BadAnswerException;
 import aitta.client.error.NoAnswerException;
 import aitta.client.error.PreconditionFailedException;
@@ -58,7 +58,7 @@ class BucketsTest {
           .startsWith("k000")
           .endsWith("k024");
     }
-    assertThat(cluster.asked("GET /v1/buckets/b/keys?")).hasSize(3);
+    assertThat(cluster.requests("GET /v1/buckets/b/keys?")).hasSize(3);
     assertThat(client.buckets().keys("empty")).isEmpty();
   }
 
@@ -68,11 +68,11 @@ class BucketsTest {
     try (Stream<ListedKey> keys =
         client.buckets().keys("b", ListOptions.DEFAULT.pageSize(5).prefix(bytes("k0")))) {
       Iterator<ListedKey> iterator = keys.iterator();
-      assertThat(cluster.asked("GET /v1/buckets/b/keys?")).isEmpty();
+      assertThat(cluster.requests("GET /v1/buckets/b/keys?")).isEmpty();
       for (int i = 0; i < 5; i++) {
         iterator.next();
       }
-      assertThat(cluster.asked("GET /v1/buckets/b/keys?")).hasSizeBetween(1, 2);
+      assertThat(cluster.requests("GET /v1/buckets/b/keys?")).hasSizeBetween(1, 2);
     }
   }
 
@@ -114,10 +114,10 @@ class BucketsTest {
   void failedListingCanBeResumedAfterTheLastKey() {
     fill(30);
     AtomicInteger pages = new AtomicInteger();
-    cluster.first(
+    cluster.intercept(
         asked ->
             asked.target().contains("cursor=") && pages.incrementAndGet() > 1
-                ? Answer.problem(400, "invalid-request")
+                ? ScriptedResponse.problem(400, "invalid-request")
                 : null);
     List<Key> seen = new ArrayList<>();
     ListOptions options = ListOptions.DEFAULT.pageSize(10);
@@ -125,7 +125,7 @@ class BucketsTest {
             () -> client.buckets().keys("b", options).forEach(listed -> seen.add(listed.key())))
         .isInstanceOf(RefusedException.class);
     assertThat(seen).hasSizeBetween(10, 20);
-    cluster.first(asked -> null);
+    cluster.intercept(asked -> null);
     byte[] last = seen.get(seen.size() - 1).name();
     client.buckets().keys("b", options.after(last)).forEach(listed -> seen.add(listed.key()));
     assertThat(seen).hasSize(30).doesNotHaveDuplicates();
@@ -134,7 +134,7 @@ class BucketsTest {
   @Test
   void malformedPageThrowsBadAnswerException() {
     for (String page : List.of("{}", "[]", "{\"keys\":[\"%\"]}", "{\"keys\":[{\"key\":\"\"}]}")) {
-      cluster.first(asked -> Answer.json(200, page));
+      cluster.intercept(asked -> ScriptedResponse.json(200, page));
       assertThatThrownBy(() -> client.buckets().keys("b").toList())
           .isInstanceOf(BadAnswerException.class);
     }
@@ -208,10 +208,10 @@ class BucketsTest {
   @Test
   void strongBucketRequiredKeepsItsTypeWhenABatchIsRetried() {
     AtomicInteger attempts = new AtomicInteger();
-    cluster.first(
+    cluster.intercept(
         asked ->
             asked.path().equals("/v1/batch") && attempts.incrementAndGet() == 1
-                ? Answer.CUT
+                ? ScriptedResponse.DISCONNECT
                 : null);
     List<BatchResult> results =
         client.batch(List.of(BatchOperation.put(Key.of("b", "k").inMap("f"), Value.text("1"))));
@@ -224,10 +224,10 @@ class BucketsTest {
   @Test
   void onlyFailedBatchOperationsAreRetried() {
     AtomicInteger failures = new AtomicInteger();
-    cluster.first(
+    cluster.intercept(
         asked ->
             asked.target().contains("fails") && failures.incrementAndGet() <= 3
-                ? Answer.problem(503, "quorum-not-met")
+                ? ScriptedResponse.problem(503, "quorum-not-met")
                 : null);
     List<BatchResult> results =
         client.batch(
@@ -235,8 +235,8 @@ class BucketsTest {
                 BatchOperation.put(Key.of("b", "well"), Value.text("1")),
                 BatchOperation.put(Key.of("b", "fails"), Value.text("2"))));
     assertThat(results).allMatch(BatchResult.Done.class::isInstance);
-    assertThat(cluster.asked("POST /v1/batch")).hasSize(4);
-    assertThat(cluster.asked("POST /v1/batch").get(1).text()).doesNotContain("well");
+    assertThat(cluster.requests("POST /v1/batch")).hasSize(4);
+    assertThat(cluster.requests("POST /v1/batch").get(1).text()).doesNotContain("well");
 
     failures.set(0);
     results =
@@ -304,31 +304,33 @@ class BucketsTest {
   /** Rejects the first {@code operations} operations on the key "busy" as overloaded. */
   private void refuse(int operations) {
     AtomicInteger asked = new AtomicInteger();
-    cluster.first(
+    cluster.intercept(
         one ->
             one.target().contains("busy") && asked.incrementAndGet() <= operations
-                ? Answer.problem(429, "overloaded")
+                ? ScriptedResponse.problem(429, "overloaded")
                 : null);
   }
 
   @Test
   void bulkDeletionIsNotRetriedIfItMayHaveStarted() {
-    cluster.first(asked -> Answer.CUT);
+    cluster.intercept(asked -> ScriptedResponse.DISCONNECT);
     assertThatThrownBy(() -> client.buckets().deleteAllKeys("b"))
         .isInstanceOfSatisfying(
             NoAnswerException.class, failure -> assertThat(failure.mayHaveTakenEffect()).isTrue());
-    assertThat(cluster.asked("DELETE")).hasSize(1);
+    assertThat(cluster.requests("DELETE")).hasSize(1);
   }
 
   @Test
   void batchResultsAreReturnedEvenIfTheRetryFails() {
     AtomicInteger batches = new AtomicInteger();
-    cluster.first(
+    cluster.intercept(
         asked -> {
           if (asked.path().equals("/v1/batch") && batches.incrementAndGet() > 1) {
-            return Answer.CUT;
+            return ScriptedResponse.DISCONNECT;
           }
-          return asked.target().contains("busy") ? Answer.problem(429, "overloaded") : null;
+          return asked.target().contains("busy")
+              ? ScriptedResponse.problem(429, "overloaded")
+              : null;
         });
     WriteOptions beside = WriteOptions.DEFAULT.beside();
     List<BatchResult> results =
@@ -349,9 +351,11 @@ class BucketsTest {
   @Test
   void wholeBatchIsRetriedOnlyIfAllOperationsAreSafeToRetry() {
     AtomicInteger cuts = new AtomicInteger();
-    cluster.first(
+    cluster.intercept(
         asked ->
-            asked.path().equals("/v1/batch") && cuts.incrementAndGet() == 1 ? Answer.CUT : null);
+            asked.path().equals("/v1/batch") && cuts.incrementAndGet() == 1
+                ? ScriptedResponse.DISCONNECT
+                : null);
     client.batch(List.of(BatchOperation.put(Key.of("b", "k"), Value.text("1"))));
     cuts.set(0);
     WriteOptions absent = WriteOptions.DEFAULT.ifAbsent();
@@ -371,8 +375,8 @@ class BucketsTest {
   void largeBatchGetsALongerTimeout() {
     client.batch(Collections.nCopies(99, BatchOperation.get(Key.of("b", "k"))));
     client.batch(Collections.nCopies(1000, BatchOperation.get(Key.of("b", "k"))));
-    assertThat(cluster.asked("POST"))
-        .extracting(ScriptedNode.Asked::target)
+    assertThat(cluster.requests("POST"))
+        .extracting(ScriptedNode.RecordedRequest::target)
         .containsExactly("/v1/batch?timeout=2s", "/v1/batch?timeout=6s");
   }
 
@@ -390,8 +394,8 @@ class BucketsTest {
     assertThat(client.cluster().planRemove("n1", true).moves()).hasSize(1);
     client.cluster().leave("n1");
     client.cluster().remove("n2", true);
-    assertThat(cluster.asked("POST"))
-        .extracting(ScriptedNode.Asked::target)
+    assertThat(cluster.requests("POST"))
+        .extracting(ScriptedNode.RecordedRequest::target)
         .containsExactly(
             "/v1/cluster/repair",
             "/v1/cluster/repair?range=3&accept-loss=true",
@@ -399,7 +403,7 @@ class BucketsTest {
             "/v1/cluster/nodes/n1/remove?force=true&dry-run=true",
             "/v1/cluster/nodes/n1/leave",
             "/v1/cluster/nodes/n2/remove?force=true");
-    cluster.first(asked -> Answer.problem(404, "not-found"));
+    cluster.intercept(asked -> ScriptedResponse.problem(404, "not-found"));
     assertThatThrownBy(() -> client.cluster().leave("n9")).isInstanceOf(RefusedException.class);
   }
 }

@@ -92,7 +92,7 @@ class ExamplesTest {
       assertThat(client.buckets().properties("sessions").get(BucketProperty.TTL)).isEqualTo("30m");
       examples.saveSession(client, "42", "anna");
       assertThat(examples.useSession(client, "42")).contains("anna");
-      assertThat(cluster.asked("POST")).hasSize(1);
+      assertThat(cluster.requests("POST")).hasSize(1);
       client.delete(Key.of("sessions", "42"));
       assertThat(examples.useSession(client, "42")).isEmpty();
     }

@@ -3,8 +3,8 @@ package aitta.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import aitta.client.ScriptedNode.Answer;
-import aitta.client.ScriptedNode.Asked;
+import aitta.client.ScriptedNode.RecordedRequest;
+import aitta.client.ScriptedNode.ScriptedResponse;
 import aitta.client.error.BadAnswerException;
 import aitta.client.error.QuorumNotMetException;
 import aitta.client.error.RefusedException;
@@ -19,12 +19,12 @@ import org.junit.jupiter.api.Test;
 /** Tests operations on fields and counters against a scripted node. */
 class FieldsTest {
   private static final Key CART = Key.of("b", "cart");
-  private static final Answer NO_QUORUM = Answer.problem(503, "quorum-not-met");
+  private static final ScriptedResponse NO_QUORUM = ScriptedResponse.problem(503, "quorum-not-met");
 
   private ScriptedNode node;
   private AittaClient client;
 
-  private void start(Answer... answers) {
+  private void start(ScriptedResponse... answers) {
     node = ScriptedNode.answering(answers);
     client = AittaClient.builder().node(node.url()).followRing(false).build();
   }
@@ -35,14 +35,15 @@ class FieldsTest {
     node.close();
   }
 
-  private static Answer page(String kind, String fields, String more) {
-    return Answer.json(200, "{\"kind\":\"" + kind + "\",\"fields\":[" + fields + "]" + more + "}")
+  private static ScriptedResponse page(String kind, String fields, String more) {
+    return ScriptedResponse.json(
+            200, "{\"kind\":\"" + kind + "\",\"fields\":[" + fields + "]" + more + "}")
         .with("Aitta-Kind", kind);
   }
 
   @Test
   void fieldKeysWorkWithPutDeleteAndTouch() {
-    start(Answer.of(204).with("ETag", "\"e1\"").with("Aitta-Context", "c1"));
+    start(ScriptedResponse.of(204).with("ETag", "\"e1\"").with("Aitta-Context", "c1"));
     client.put(CART.inMap("a/b"), Value.text("1"), WriteOptions.DEFAULT.ifAbsent());
     client.put(CART.inSet(".."), Value.of(new byte[0]));
     client.delete(CART.part(PartKind.RANKING, new byte[] {0, (byte) 0xff}));
@@ -59,13 +60,13 @@ class FieldsTest {
 
   @Test
   void incrementIsRetriedOnlyWithAnIdempotencyKey() {
-    Answer sum = Answer.of(200).with("Aitta-Context", "c").body("42.5");
-    start(NO_QUORUM, NO_QUORUM, Answer.CUT, sum);
+    ScriptedResponse sum = ScriptedResponse.of(200).with("Aitta-Context", "c").body("42.5");
+    start(NO_QUORUM, NO_QUORUM, ScriptedResponse.DISCONNECT, sum);
     Key ann = CART.inRanking("ann");
     assertThatThrownBy(() -> client.add(ann, 2)).isInstanceOf(QuorumNotMetException.class);
     assertThat(client.add(ann, BigDecimal.valueOf(2), WriteOptions.DEFAULT.once()))
         .isEqualTo("42.5");
-    List<Asked> asked = List.copyOf(node.asked());
+    List<RecordedRequest> asked = List.copyOf(node.requests());
     assertThat(asked).hasSize(4);
     assertThat(asked.get(0).line())
         .isEqualTo("POST /v1/buckets/b/keys/cart/ranking/ann/add?number=2");
@@ -75,21 +76,21 @@ class FieldsTest {
     WriteOptions options = WriteOptions.DEFAULT.w("all").ttl(Duration.ofSeconds(9)).once();
     client.add(CART, new BigDecimal("-1E+2"), options);
     assertThat(node.lines().get(4)).endsWith("/cart/add?number=-100&w=all&ttl=9s");
-    assertThat(id(node.asked(), 4)).isNotEqualTo(id(asked, 1));
-    node.script(one -> Answer.of(204).with("Aitta-Context", "c"));
+    assertThat(id(node.requests(), 4)).isNotEqualTo(id(asked, 1));
+    node.script(one -> ScriptedResponse.of(204).with("Aitta-Context", "c"));
     client.delete(CART, WriteOptions.DEFAULT.once("mine"));
-    assertThat(id(node.asked(), 5)).isEqualTo("mine");
+    assertThat(id(node.requests(), 5)).isEqualTo("mine");
   }
 
-  private static String id(List<Asked> asked, int index) {
+  private static String id(List<RecordedRequest> asked, int index) {
     return asked.get(index).header("Idempotency-Key");
   }
 
   @Test
   void incrementFailsIfTheValueOrResponseIsNotANumber() {
-    start(Answer.problem(409, "wrong-kind"));
+    start(ScriptedResponse.problem(409, "wrong-kind"));
     assertThatThrownBy(() -> client.add(CART, 1)).isInstanceOf(RefusedException.class);
-    node.script(asked -> Answer.of(200).body("<html>"));
+    node.script(asked -> ScriptedResponse.of(200).body("<html>"));
     assertThatThrownBy(() -> client.add(CART, 1)).isInstanceOf(BadAnswerException.class);
   }
 
@@ -131,9 +132,10 @@ class FieldsTest {
             "GET /v1/buckets/b/keys/cart",
             "GET /v1/buckets/b/keys/cart/set?cursor=n1&limit=1000",
             "GET /v1/buckets/b/keys/cart/set?cursor=n2&limit=1000");
-    node.script(asked -> Answer.problem(404, "not-found").with("Aitta-Context", "c"));
+    node.script(asked -> ScriptedResponse.problem(404, "not-found").with("Aitta-Context", "c"));
     assertThat(client.fields(CART)).isEmpty();
-    node.script(asked -> Answer.of(200).with("Aitta-Context", "c").body("{\"kind\":\"map\"}"));
+    node.script(
+        asked -> ScriptedResponse.of(200).with("Aitta-Context", "c").body("{\"kind\":\"map\"}"));
     assertThatThrownBy(() -> client.fields(CART)).hasMessageContaining("has a value");
   }
 
@@ -160,7 +162,7 @@ class FieldsTest {
   @Test
   void batchSupportsFieldsAndIncrements() {
     start(
-        Answer.json(
+        ScriptedResponse.json(
             200,
             "{\"results\":[{\"status\":204,\"etag\":\"e\",\"context\":\"c\"},"
                 + "{\"status\":200,\"value\":\"Mw==\",\"contentType\":\"text/plain\"},"
@@ -172,7 +174,7 @@ class FieldsTest {
                 new BatchOperation.Add(
                     CART.inRanking("ann"), BigDecimal.valueOf(3), WriteOptions.DEFAULT.once("a")),
                 BatchOperation.get(CART)));
-    assertThat(node.asked().get(0).text())
+    assertThat(node.requests().get(0).text())
         .contains("\"key\":\"cart\",\"map\":\"a%2Fb\",\"value\"")
         .contains("\"op\":\"add\",\"bucket\":\"b\",\"key\":\"cart\",\"ranking\":\"ann\"")
         .contains("\"number\":\"3\",\"idempotencyKey\":\"a\"")

@@ -70,7 +70,7 @@ class KeyStreamReaderTest {
       List<ListedKey> keys = client.buckets().scan("b", options).toList();
       assertThat(keys).extracting(key -> key.key().encodedName()).containsExactly("a%2F", "b");
       assertThat(keys.get(1).size()).isEqualTo(3);
-      assertThat(node.asked())
+      assertThat(node.requestLines())
           .containsExactly("GET /v1/buckets/b/keys?prefix=a&after=x%20y&include=meta HTTP/1.1");
     }
   }
@@ -93,7 +93,7 @@ class KeyStreamReaderTest {
                 });
         AittaClient client = node.client(MAX)) {
       assertThat(read(client, ListOptions.DEFAULT)).containsExactly("a", "b", "c", "d");
-      assertThat(node.asked())
+      assertThat(node.requestLines())
           .containsExactly(
               "GET /v1/buckets/b/keys HTTP/1.1",
               "GET /v1/buckets/b/keys?after=b HTTP/1.1",
@@ -120,7 +120,7 @@ class KeyStreamReaderTest {
       for (CompletableFuture<List<String>> listing : listings) {
         assertThatThrownBy(listing::join).hasMessageContaining("interrupted repeatedly");
       }
-      assertThat(node.asked()).hasSize(40 * 6);
+      assertThat(node.requestLines()).hasSize(40 * 6);
     }
   }
 
@@ -140,7 +140,7 @@ class KeyStreamReaderTest {
       assertThatThrownBy(keys::hasNext)
           .isInstanceOf(NoAnswerException.class)
           .hasMessageContaining("interrupted repeatedly");
-      assertThat(node.asked()).hasSize(6);
+      assertThat(node.requestLines()).hasSize(6);
     }
   }
 
@@ -151,10 +151,10 @@ class KeyStreamReaderTest {
       for (String key : List.of("a", "b", "c")) {
         client.put(Key.of("b", key), Value.text("x"));
       }
-      cluster.first(
+      cluster.intercept(
           asked ->
               "application/x-ndjson".equals(asked.header("Accept"))
-                  ? ScriptedNode.Answer.problem(426, "upgrade-required")
+                  ? ScriptedNode.ScriptedResponse.problem(426, "upgrade-required")
                   : null);
       ListOptions options = ListOptions.DEFAULT.pageSize(2).after(new byte[] {'a'});
       assertThat(read(client, options)).containsExactly("b", "c");
@@ -207,12 +207,12 @@ class KeyStreamReaderTest {
       }
     }
     try (ScriptedNode node =
-            ScriptedNode.answering(ScriptedNode.Answer.json(200, "{\"keys\":[]}"));
+            ScriptedNode.answering(ScriptedNode.ScriptedResponse.json(200, "{\"keys\":[]}"));
         AittaClient client =
             AittaClient.builder().node(node.url()).followRing(false).token(null).build()) {
       assertThatThrownBy(() -> read(client, ListOptions.DEFAULT))
           .isInstanceOf(BadAnswerException.class);
-      node.script(asked -> ScriptedNode.Answer.problem(403, "forbidden"));
+      node.script(asked -> ScriptedNode.ScriptedResponse.problem(403, "forbidden"));
       assertThatThrownBy(() -> read(client, ListOptions.DEFAULT))
           .isInstanceOf(RefusedException.class);
     }

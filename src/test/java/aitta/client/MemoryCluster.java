@@ -3,9 +3,9 @@ package aitta.client;
 import aitta.api.Json;
 import aitta.api.KeyText;
 import aitta.client.MemoryStore.Cell;
-import aitta.client.MemoryStore.Held;
-import aitta.client.ScriptedNode.Answer;
-import aitta.client.ScriptedNode.Asked;
+import aitta.client.MemoryStore.FakeVersion;
+import aitta.client.ScriptedNode.RecordedRequest;
+import aitta.client.ScriptedNode.ScriptedResponse;
 import aitta.core.model.Key;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
@@ -32,8 +32,8 @@ public final class MemoryCluster implements AutoCloseable {
 
   private final MemoryStore store = new MemoryStore();
   private final List<ScriptedNode> nodes = new ArrayList<>();
-  private final List<Asked> all = new CopyOnWriteArrayList<>();
-  private volatile Function<Asked, Answer> first = asked -> null;
+  private final List<RecordedRequest> all = new CopyOnWriteArrayList<>();
+  private volatile Function<RecordedRequest, ScriptedResponse> intercept = asked -> null;
   private volatile long ringVersion = 1;
   private final String ringId = UUID.randomUUID().toString();
   private int deletionReports;
@@ -56,20 +56,20 @@ public final class MemoryCluster implements AutoCloseable {
    * Installs an interceptor that sees each request first. If the interceptor returns null, the
    * request is handled normally.
    */
-  public void first(Function<Asked, Answer> other) {
-    first = other;
+  public void intercept(Function<RecordedRequest, ScriptedResponse> other) {
+    intercept = other;
   }
 
   /** Makes buckets strong without recording a request. */
   public void createStrong(String... buckets) {
     byte[] change = "{\"consistency\":\"strong\"}".getBytes(StandardCharsets.UTF_8);
     for (String bucket : buckets) {
-      properties(new Asked("PUT", "/v1/buckets/" + bucket, Map.of(), change), bucket);
+      properties(new RecordedRequest("PUT", "/v1/buckets/" + bucket, Map.of(), change), bucket);
     }
   }
 
   /** Shifts the owners of every range by one node and increments the ring version. */
-  public void turnRing() {
+  public void rotateRing() {
     ringVersion++;
   }
 
@@ -77,7 +77,7 @@ public final class MemoryCluster implements AutoCloseable {
    * Returns the requests to any node whose request line starts with {@code start}, in order of
    * arrival.
    */
-  public List<Asked> asked(String start) {
+  public List<RecordedRequest> requests(String start) {
     return all.stream().filter(asked -> asked.line().startsWith(start)).toList();
   }
 
@@ -93,13 +93,13 @@ public final class MemoryCluster implements AutoCloseable {
     return owners(key.range(RANGES)).get(0).charAt(1) - '1';
   }
 
-  private Answer answer(Asked asked) {
+  private ScriptedResponse answer(RecordedRequest asked) {
     all.add(asked);
-    Answer before = first.apply(asked);
+    ScriptedResponse before = intercept.apply(asked);
     return before != null ? before : route(asked);
   }
 
-  private Answer route(Asked asked) {
+  private ScriptedResponse route(RecordedRequest asked) {
     Map<String, String> query = query(asked.target());
     String[] path = asked.path().substring(1).split("/");
     if (asked.path().startsWith("/v1/cluster")) {
@@ -119,7 +119,7 @@ public final class MemoryCluster implements AutoCloseable {
     }
     if (path[3].equals("deletions")) {
       boolean over = deletionReports++ > 0;
-      return Answer.json(
+      return ScriptedResponse.json(
           200,
           "{\"id\":\"1\",\"bucket\":\"%s\",\"prefix\":\"\",\"state\":\"%s\",\"deleted\":7}"
               .formatted(path[2], over ? "done" : "running"));
@@ -134,8 +134,8 @@ public final class MemoryCluster implements AutoCloseable {
         : store.object(asked, path[2], key, field, query);
   }
 
-  private Answer explain(String bucket, byte[] key) {
-    return Answer.json(
+  private ScriptedResponse explain(String bucket, byte[] key) {
+    return ScriptedResponse.json(
         200,
         ("{\"key\":\"%s\",\"range\":%d,\"replicas\":[{\"node\":\"n1\",\"role\":\"owner\","
                 + "\"answered\":true,\"catchingUp\":false,\"versions\":[{\"etag\":\"v1\","
@@ -145,7 +145,7 @@ public final class MemoryCluster implements AutoCloseable {
             .formatted(KeyText.encode(key), new Key(bucket, key).range(RANGES)));
   }
 
-  private synchronized Answer buckets(Map<String, String> query) {
+  private synchronized ScriptedResponse buckets(Map<String, String> query) {
     String prefix = query.getOrDefault("prefix", "");
     List<String> names =
         store.buckets().keySet().stream().filter(name -> name.startsWith(prefix)).toList();
@@ -153,10 +153,11 @@ public final class MemoryCluster implements AutoCloseable {
     int to = Math.min(names.size(), from + Integer.parseInt(query.getOrDefault("limit", "1000")));
     ObjectNode page = Json.MAPPER.createObjectNode();
     names.subList(from, to).forEach(page.putArray("buckets")::add);
-    return Answer.json(200, (to < names.size() ? page.put("next", "" + to) : page).toString());
+    return ScriptedResponse.json(
+        200, (to < names.size() ? page.put("next", "" + to) : page).toString());
   }
 
-  private synchronized Answer properties(Asked asked, String bucket) {
+  private synchronized ScriptedResponse properties(RecordedRequest asked, String bucket) {
     ObjectNode now =
         store
             .properties()
@@ -168,15 +169,15 @@ public final class MemoryCluster implements AutoCloseable {
                             + "\"conflicts\":\"siblings\",\"ttl\":null,\"consistency\":\"eventual\"}"));
     if (asked.method().equals("DELETE")) {
       store.properties().remove(bucket);
-      return Answer.of(204);
+      return ScriptedResponse.of(204);
     }
     if (asked.method().equals("PUT")) {
       now.setAll(json(asked.text()));
     }
-    return Answer.json(200, now.toString());
+    return ScriptedResponse.json(200, now.toString());
   }
 
-  private Answer keys(String bucket, Map<String, String> query) {
+  private ScriptedResponse keys(String bucket, Map<String, String> query) {
     byte[] prefix = KeyText.decode(query.getOrDefault("prefix", ""));
     byte[] after = KeyText.decode(query.getOrDefault("after", ""));
     if (query.containsKey("cursor")) {
@@ -203,7 +204,7 @@ public final class MemoryCluster implements AutoCloseable {
         add(keys, key, entry.getValue(), query.get("include"));
       }
     }
-    return Answer.json(200, page.toString());
+    return ScriptedResponse.json(200, page.toString());
   }
 
   private static void add(ArrayNode keys, byte[] key, Cell cell, String include) {
@@ -217,7 +218,7 @@ public final class MemoryCluster implements AutoCloseable {
     } else if (cell.versions.size() > 1) {
       long size = 0;
       ArrayNode siblings = entry.putArray("siblings");
-      for (Held version : cell.versions) {
+      for (FakeVersion version : cell.versions) {
         ObjectNode sibling = told(version, include);
         size += sibling.path("size").asLong();
         sibling.remove("size");
@@ -230,12 +231,12 @@ public final class MemoryCluster implements AutoCloseable {
     keys.add(entry);
   }
 
-  private static ObjectNode told(Held version, String include) {
+  private static ObjectNode told(FakeVersion version, String include) {
     boolean value = include.equals("value") && version.value() != null;
     return value ? version.json().put("value", version.value()) : version.json();
   }
 
-  private Answer deleteKeys(String bucket, Map<String, String> query) {
+  private ScriptedResponse deleteKeys(String bucket, Map<String, String> query) {
     byte[] prefix = KeyText.decode(query.getOrDefault("prefix", ""));
     synchronized (store) {
       store
@@ -246,16 +247,16 @@ public final class MemoryCluster implements AutoCloseable {
                   key.length >= prefix.length
                       && Arrays.equals(key, 0, prefix.length, prefix, 0, prefix.length));
     }
-    return Answer.of(202).with("Location", "/v1/buckets/" + bucket + "/deletions/1");
+    return ScriptedResponse.of(202).with("Location", "/v1/buckets/" + bucket + "/deletions/1");
   }
 
-  private Answer batch(Asked asked) {
+  private ScriptedResponse batch(RecordedRequest asked) {
     ObjectNode answer = Json.MAPPER.createObjectNode();
     ArrayNode results = answer.putArray("results");
     for (JsonNode operation : json(asked.text()).path("operations")) {
       results.add(one(operation));
     }
-    return Answer.json(200, answer.toString());
+    return ScriptedResponse.json(200, answer.toString());
   }
 
   /** Handles one operation of a batch as if it were a separate request. */
@@ -281,9 +282,10 @@ public final class MemoryCluster implements AutoCloseable {
     String method = op.equals("put") ? "PUT" : op.equals("get") ? "GET" : "DELETE";
     String bucket = operation.path("bucket").asText();
     byte[] key = KeyText.decode(operation.path("key").asText());
-    Asked alone = new Asked(method, "/" + bucket + "/" + operation.path("key"), headers, value);
-    Answer before = first.apply(alone);
-    Answer answer =
+    RecordedRequest alone =
+        new RecordedRequest(method, "/" + bucket + "/" + operation.path("key"), headers, value);
+    ScriptedResponse before = intercept.apply(alone);
+    ScriptedResponse answer =
         before != null ? before : store.object(alone, bucket, key, field(operation), query);
     ObjectNode result = Json.MAPPER.createObjectNode().put("status", answer.status());
     Map<String, String> told = answer.headers();
@@ -320,26 +322,26 @@ public final class MemoryCluster implements AutoCloseable {
     return null;
   }
 
-  private Answer cluster(Asked asked, Map<String, String> query) {
+  private ScriptedResponse cluster(RecordedRequest asked, Map<String, String> query) {
     switch (asked.path()) {
       case "/v1/cluster":
-        return Answer.json(200, report().toString());
+        return ScriptedResponse.json(200, report().toString());
       case "/v1/cluster/ring":
-        return Answer.json(200, ring().toString());
+        return ScriptedResponse.json(200, ring().toString());
       case "/v1/cluster/locate":
         Key key = new Key(query.get("bucket"), KeyText.decode(query.get("key")));
         ObjectNode place = Json.MAPPER.createObjectNode().put("hash", key.token().toString());
         place.put("range", key.range(RANGES));
         owners(key.range(RANGES)).forEach(place.putArray("owners")::add);
         place.putArray("standIns");
-        return Answer.json(200, place.toString());
+        return ScriptedResponse.json(200, place.toString());
       case "/v1/cluster/repair":
         if (query.containsKey("accept-loss") && !query.containsKey("dry-run")) {
-          return Answer.json(202, "{\"accepted\":2,\"silent\":[\"n2\",\"n3\"]}");
+          return ScriptedResponse.json(202, "{\"accepted\":2,\"silent\":[\"n2\",\"n3\"]}");
         }
         return asked.method().equals("POST") && !query.containsKey("dry-run")
-            ? Answer.of(202)
-            : Answer.json(
+            ? ScriptedResponse.of(202)
+            : ScriptedResponse.json(
                 200,
                 "{\"ranges\":[{\"range\":0,\"lastRun\":\"2026-11-22T00:00:00Z\",\"keysCompared\":2,"
                     + "\"keysRepaired\":1,\"inSync\":true,\"waitingFor\":[]},"
@@ -348,8 +350,9 @@ public final class MemoryCluster implements AutoCloseable {
                     + "\"waitingFor\":[]}],\"heldUpBy\":[]}");
       default:
         return query.containsKey("dry-run")
-            ? Answer.json(200, "{\"moves\":[{\"range\":3,\"from\":\"n1\",\"to\":\"n2\"}]}")
-            : Answer.of(202);
+            ? ScriptedResponse.json(
+                200, "{\"moves\":[{\"range\":3,\"from\":\"n1\",\"to\":\"n2\"}]}")
+            : ScriptedResponse.of(202);
     }
   }
 

@@ -3,8 +3,8 @@ package aitta.client;
 import aitta.api.DurationText;
 import aitta.api.Json;
 import aitta.api.KeyText;
-import aitta.client.ScriptedNode.Answer;
-import aitta.client.ScriptedNode.Asked;
+import aitta.client.ScriptedNode.RecordedRequest;
+import aitta.client.ScriptedNode.ScriptedResponse;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
@@ -28,7 +28,7 @@ import java.util.stream.Collectors;
  */
 final class MemoryStore {
   /** One version of a key. A null value represents a tombstone. */
-  record Held(int number, byte[] value, String type, String encoding, Instant expires) {
+  record FakeVersion(int number, byte[] value, String type, String encoding, Instant expires) {
     String etag() {
       return "v" + number;
     }
@@ -52,7 +52,7 @@ final class MemoryStore {
 
   /** The current versions of a key, and the numbers of all versions that it has ever had. */
   static final class Cell {
-    final List<Held> versions = new ArrayList<>();
+    final List<FakeVersion> versions = new ArrayList<>();
     final Set<Integer> seen = new TreeSet<>();
 
     /** The object's fields, keyed by kind and percent-encoded name, as in {@code map/apples}. */
@@ -67,7 +67,7 @@ final class MemoryStore {
     }
 
     String etag() {
-      return versions.stream().map(Held::etag).collect(Collectors.joining("+"));
+      return versions.stream().map(FakeVersion::etag).collect(Collectors.joining("+"));
     }
   }
 
@@ -99,12 +99,12 @@ final class MemoryStore {
    *
    * @param field the addressed field, as in {@code map/apples}, or null for the whole key
    */
-  synchronized Answer object(
-      Asked asked, String bucket, byte[] key, String field, Map<String, String> query) {
+  synchronized ScriptedResponse object(
+      RecordedRequest asked, String bucket, byte[] key, String field, Map<String, String> query) {
     boolean isConditional =
         asked.header("If-Match") != null || asked.header("If-None-Match") != null;
     if ((field != null || isConditional) && !isStrong(bucket)) {
-      return Answer.problem(409, "strong-bucket-required");
+      return ScriptedResponse.problem(409, "strong-bucket-required");
     }
     Cell object = bucket(bucket).computeIfAbsent(key, name -> new Cell());
     if (field == null && !asked.method().equals("GET")) {
@@ -124,7 +124,7 @@ final class MemoryStore {
   }
 
   /** Returns one page of an object's fields. Pages are small so that tests exercise pagination. */
-  private static Answer page(Cell object, String cursor) {
+  private static ScriptedResponse page(Cell object, String cursor) {
     ObjectNode page = Json.MAPPER.createObjectNode();
     NavigableMap<String, Cell> rest =
         cursor == null
@@ -138,7 +138,7 @@ final class MemoryStore {
         continue;
       }
       ObjectNode field = page.withArray("fields").addObject().put("field", kindAndName[1]);
-      List<Held> versions = entry.getValue().versions;
+      List<FakeVersion> versions = entry.getValue().versions;
       field.put("etag", entry.getValue().etag());
       if (versions.get(0).type().equals("text/plain")) {
         field.put("number", new String(versions.get(0).value(), StandardCharsets.US_ASCII));
@@ -150,25 +150,26 @@ final class MemoryStore {
         break;
       }
     }
-    return Answer.json(200, page.toString()).with("Aitta-Kind", page.path("kind").asText());
+    return ScriptedResponse.json(200, page.toString())
+        .with("Aitta-Kind", page.path("kind").asText());
   }
 
-  synchronized Answer touch(String bucket, byte[] key, String ttl) {
+  synchronized ScriptedResponse touch(String bucket, byte[] key, String ttl) {
     if (!isStrong(bucket)) {
-      return Answer.problem(409, "strong-bucket-required");
+      return ScriptedResponse.problem(409, "strong-bucket-required");
     }
     Cell cell = bucket(bucket).computeIfAbsent(key, name -> new Cell());
     if (!cell.isLive()) {
-      return Answer.problem(404, "not-found").with("Aitta-Context", context(cell.seen));
+      return ScriptedResponse.problem(404, "not-found").with("Aitta-Context", context(cell.seen));
     }
 
-    Held old = cell.versions.get(0);
+    FakeVersion old = cell.versions.get(0);
     return stored(cell, cell.seen, old.value(), old.type(), old.encoding(), expiry(ttl));
   }
 
-  private Answer read(Cell cell, String sibling) {
+  private ScriptedResponse read(Cell cell, String sibling) {
     if (!cell.isLive()) {
-      return Answer.problem(404, "not-found").with("Aitta-Context", context(cell.seen));
+      return ScriptedResponse.problem(404, "not-found").with("Aitta-Context", context(cell.seen));
     }
     if (sibling == null && cell.versions.size() > 1) {
       String body =
@@ -180,21 +181,21 @@ final class MemoryStore {
                   })
               .map(ObjectNode::toString)
               .collect(Collectors.joining(",", "{\"siblings\":[", "]}"));
-      return Answer.json(300, body)
+      return ScriptedResponse.json(300, body)
           .with("ETag", '"' + cell.etag() + '"')
           .with("Aitta-Context", context(cell.seen));
     }
-    for (Held version : cell.versions) {
+    for (FakeVersion version : cell.versions) {
       if (sibling == null || sibling.equals(version.etag())) {
         return value(version, sibling == null ? cell.seen : Set.of(version.number()));
       }
     }
-    return Answer.problem(404, "not-found").with("Aitta-Context", context(cell.seen));
+    return ScriptedResponse.problem(404, "not-found").with("Aitta-Context", context(cell.seen));
   }
 
-  private static Answer value(Held version, Set<Integer> seen) {
-    Answer answer =
-        Answer.of(200)
+  private static ScriptedResponse value(FakeVersion version, Set<Integer> seen) {
+    ScriptedResponse answer =
+        ScriptedResponse.of(200)
             .with("ETag", '"' + version.etag() + '"')
             .with("Aitta-Context", context(seen))
             .with("Content-Type", version.type())
@@ -211,25 +212,28 @@ final class MemoryStore {
                 version.expires().atOffset(ZoneOffset.UTC)));
   }
 
-  private Answer write(Cell cell, Asked asked, byte[] value, Map<String, String> query) {
+  private ScriptedResponse write(
+      Cell cell, RecordedRequest asked, byte[] value, Map<String, String> query) {
     String match = asked.header("If-Match");
     boolean fails =
         asked.header("If-None-Match") != null && cell.isLive()
             || match != null
                 && !(match.equals("*") ? cell.isLive() : match.contains('"' + cell.etag() + '"'));
     if (fails) {
-      Answer failed =
-          Answer.problem(412, "precondition-failed").with("Aitta-Context", context(cell.seen));
+      ScriptedResponse failed =
+          ScriptedResponse.problem(412, "precondition-failed")
+              .with("Aitta-Context", context(cell.seen));
       return cell.isLive() ? failed.with("ETag", '"' + cell.etag() + '"') : failed;
     }
     String type = asked.header("Content-Type");
     String encoding = asked.header("Content-Encoding");
     Set<Integer> covered = covered(cell, asked.header("Aitta-Context"));
-    Answer answer = stored(cell, covered, value, type, encoding, expiry(query.get("ttl")));
+    ScriptedResponse answer =
+        stored(cell, covered, value, type, encoding, expiry(query.get("ttl")));
     return query.containsKey("return") ? read(cell, null) : answer;
   }
 
-  private Answer stored(
+  private ScriptedResponse stored(
       Cell cell,
       Set<Integer> covered,
       byte[] value,
@@ -237,13 +241,14 @@ final class MemoryStore {
       String encoding,
       Instant expires) {
     Set<Integer> seen = new TreeSet<>(covered);
-    Held version =
-        new Held(++numbers, value, type == null ? Value.OCTET_STREAM : type, encoding, expires);
+    FakeVersion version =
+        new FakeVersion(
+            ++numbers, value, type == null ? Value.OCTET_STREAM : type, encoding, expires);
     cell.versions.removeIf(old -> seen.contains(old.number()));
     cell.versions.add(version);
     seen.add(version.number());
     cell.seen.addAll(seen);
-    Answer answer = Answer.of(204).with("Aitta-Context", context(seen));
+    ScriptedResponse answer = ScriptedResponse.of(204).with("Aitta-Context", context(seen));
     return value == null ? answer : answer.with("ETag", '"' + version.etag() + '"');
   }
 

@@ -26,7 +26,7 @@ final class RawNode implements AutoCloseable {
 
   private final ServerSocket server;
   private final ExecutorService threads = Executors.newCachedThreadPool();
-  private final List<String> asked = new CopyOnWriteArrayList<>();
+  private final List<String> requestLines = new CopyOnWriteArrayList<>();
   private final Script script;
 
   RawNode(Script script) {
@@ -49,8 +49,8 @@ final class RawNode implements AutoCloseable {
   }
 
   /** Returns the request lines received so far. */
-  List<String> asked() {
-    return asked;
+  List<String> requestLines() {
+    return requestLines;
   }
 
   String url() {
@@ -87,8 +87,8 @@ final class RawNode implements AutoCloseable {
         line = head.readLine();
       }
       if (first != null) {
-        int number = asked.size();
-        asked.add(first);
+        int number = requestLines.size();
+        requestLines.add(first);
         script.answer(number, socket.getOutputStream());
       }
     } catch (IOException e) {

@@ -3,8 +3,8 @@ package aitta.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import aitta.client.ScriptedNode.Answer;
-import aitta.client.ScriptedNode.Asked;
+import aitta.client.ScriptedNode.RecordedRequest;
+import aitta.client.ScriptedNode.ScriptedResponse;
 import aitta.client.error.PreconditionFailedException;
 import aitta.client.error.QuorumNotMetException;
 import aitta.client.error.RefusedException;
@@ -71,7 +71,7 @@ class ReadMergeWriteTest {
   @Test
   void aConcurrentWriteIsMergedToo() {
     AtomicInteger writes = new AtomicInteger();
-    cluster.first(
+    cluster.intercept(
         asked -> {
           if (asked.method().equals("PUT") && writes.incrementAndGet() == 1) {
             client.put(KEY, Value.text("other"), WriteOptions.DEFAULT.beside());
@@ -86,7 +86,7 @@ class ReadMergeWriteTest {
   @Test
   void endlessConcurrentWritesDoNotBlockAnUpdate() {
     AtomicInteger others = new AtomicInteger();
-    cluster.first(
+    cluster.intercept(
         asked -> {
           if (asked.target().contains("return=body")) {
             others.incrementAndGet();
@@ -102,20 +102,20 @@ class ReadMergeWriteTest {
   @Test
   void updateReadsAgainAfterATooManySiblingsError() {
     AtomicInteger refused = new AtomicInteger();
-    cluster.first(
+    cluster.intercept(
         asked ->
             asked.method().equals("PUT") && refused.incrementAndGet() <= 2
-                ? Answer.problem(409, "too-many-siblings")
+                ? ScriptedResponse.problem(409, "too-many-siblings")
                 : null);
     assertThat(client.update(KEY, adding("a")).single()).isPresent();
-    assertThat(cluster.asked("GET /v1/buckets")).hasSize(3);
+    assertThat(cluster.requests("GET /v1/buckets")).hasSize(3);
   }
 
   @Test
   void aMergeThatReturnsNullWritesNothing() {
     client.put(KEY, Value.text("a"));
     assertThat(client.update(KEY, versions -> null).single().map(Value::asText)).contains("a");
-    assertThat(cluster.asked("PUT")).hasSize(1);
+    assertThat(cluster.requests("PUT")).hasSize(1);
   }
 
   @Test
@@ -129,7 +129,7 @@ class ReadMergeWriteTest {
                     }))
         .isInstanceOf(ArithmeticException.class)
         .hasMessage("mine");
-    cluster.first(asked -> Answer.problem(400, "invalid-request"));
+    cluster.intercept(asked -> ScriptedResponse.problem(400, "invalid-request"));
     assertThatThrownBy(() -> client.update(KEY, adding("a"))).isInstanceOf(RefusedException.class);
   }
 
@@ -165,20 +165,24 @@ class ReadMergeWriteTest {
 
   @Test
   void compareAndUpdateIsNotRetriedIfItMayHaveTakenEffect() {
-    cluster.first(
-        asked -> asked.method().equals("PUT") ? Answer.problem(503, "quorum-not-met") : null);
+    cluster.intercept(
+        asked ->
+            asked.method().equals("PUT") ? ScriptedResponse.problem(503, "quorum-not-met") : null);
     assertThatThrownBy(() -> client.compareAndUpdate(KEY, found -> Value.text("1")))
         .isInstanceOfSatisfying(
             QuorumNotMetException.class, e -> assertThat(e.mayHaveTakenEffect()).isTrue());
-    assertThat(cluster.asked("PUT")).extracting(Asked::method).hasSize(1);
+    assertThat(cluster.requests("PUT")).extracting(RecordedRequest::method).hasSize(1);
   }
 
   @Test
   void compareAndUpdateGivesUpAfterTooManyConflicts() {
-    cluster.first(
-        asked -> asked.method().equals("PUT") ? Answer.problem(412, "precondition-failed") : null);
+    cluster.intercept(
+        asked ->
+            asked.method().equals("PUT")
+                ? ScriptedResponse.problem(412, "precondition-failed")
+                : null);
     assertThatThrownBy(() -> client.compareAndUpdate(KEY, found -> Value.text("1")))
         .isInstanceOf(PreconditionFailedException.class);
-    assertThat(cluster.asked("PUT")).hasSize(32);
+    assertThat(cluster.requests("PUT")).hasSize(32);
   }
 }

@@ -3,7 +3,7 @@ package aitta.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
-import aitta.client.ScriptedNode.Answer;
+import aitta.client.ScriptedNode.ScriptedResponse;
 import aitta.client.error.PreconditionFailedException;
 import aitta.core.model.Key;
 import java.util.ArrayDeque;
@@ -20,7 +20,8 @@ import org.junit.jupiter.api.Test;
 class RepeatedWriteTest {
   private static final Key KEY = Key.of("b", "k");
   private static final Value VALUE = Value.text("2");
-  private static final Answer REFUSED = Answer.problem(412, "precondition-failed");
+  private static final ScriptedResponse REFUSED =
+      ScriptedResponse.problem(412, "precondition-failed");
 
   private final MemoryCluster cluster = new MemoryCluster(3);
   private final AittaClient client = AittaClient.of(cluster.urls());
@@ -38,9 +39,9 @@ class RepeatedWriteTest {
     cluster.close();
   }
 
-  private void answerWrites(Answer... answers) {
-    Queue<Answer> left = new ArrayDeque<>(List.of(answers));
-    cluster.first(asked -> asked.method().equals("GET") ? null : left.poll());
+  private void answerWrites(ScriptedResponse... answers) {
+    Queue<ScriptedResponse> left = new ArrayDeque<>(List.of(answers));
+    cluster.intercept(asked -> asked.method().equals("GET") ? null : left.poll());
   }
 
   private boolean mayHaveTakenEffect(Runnable write) {
@@ -51,15 +52,16 @@ class RepeatedWriteTest {
   void retriedWriteThatFailsItsPreconditionMayHaveTakenEffect() {
     answerWrites(REFUSED);
     assertThat(mayHaveTakenEffect(() -> client.put(KEY, VALUE, afterRead))).isFalse();
-    answerWrites(Answer.CUT, REFUSED);
+    answerWrites(ScriptedResponse.DISCONNECT, REFUSED);
     assertThat(mayHaveTakenEffect(() -> client.put(KEY, VALUE, afterRead))).isTrue();
-    answerWrites(Answer.CUT, REFUSED);
+    answerWrites(ScriptedResponse.DISCONNECT, REFUSED);
     assertThat(mayHaveTakenEffect(() -> client.put(KEY, VALUE, afterRead.once("id")))).isFalse();
   }
 
   @Test
   void retriedBatchOperationThatFailsItsPreconditionMayHaveTakenEffect() {
-    for (Answer first : List.of(Answer.CUT, inBatch(503, "quorum-not-met"))) {
+    for (ScriptedResponse first :
+        List.of(ScriptedResponse.DISCONNECT, inBatch(503, "quorum-not-met"))) {
       answerWrites(first, inBatch(412, "precondition-failed"));
       BatchResult result =
           client.batch(List.of(new BatchOperation.Put(KEY, VALUE, afterRead))).get(0);
@@ -70,8 +72,8 @@ class RepeatedWriteTest {
     }
   }
 
-  private static Answer inBatch(int status, String problem) {
-    return Answer.json(
+  private static ScriptedResponse inBatch(int status, String problem) {
+    return ScriptedResponse.json(
         200,
         "{\"results\":[{\"status\":%d,\"problem\":{\"type\":\"/problems/%s\",\"status\":%d}}]}"
             .formatted(status, problem, status));
@@ -81,7 +83,7 @@ class RepeatedWriteTest {
   void updateRestartsAfterAConflictUnlessItsWriteMayHaveTakenEffect() {
     answerWrites(REFUSED, REFUSED);
     assertThat(client.update(KEY, found -> VALUE).single().map(Value::asText)).contains("2");
-    answerWrites(Answer.CUT, REFUSED);
+    answerWrites(ScriptedResponse.DISCONNECT, REFUSED);
     assertThat(mayHaveTakenEffect(() -> client.update(KEY, found -> VALUE))).isTrue();
   }
 }

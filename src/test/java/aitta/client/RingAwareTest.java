@@ -3,7 +3,7 @@ package aitta.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import aitta.client.ScriptedNode.Answer;
+import aitta.client.ScriptedNode.ScriptedResponse;
 import aitta.core.model.Key;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -34,12 +34,12 @@ class RingAwareTest {
 
   private void learn() {
     cluster.createStrong("b");
-    int known = cluster.asked("GET /v1/cluster/ring").size();
+    int known = cluster.requests("GET /v1/cluster/ring").size();
     await()
         .until(
             () -> {
               client.get(Key.of("b", "warm-up"));
-              return cluster.asked("GET /v1/cluster/ring").size() > known;
+              return cluster.requests("GET /v1/cluster/ring").size() > known;
             });
     await().until(() -> countMisdirected() == 0);
   }
@@ -53,11 +53,15 @@ class RingAwareTest {
     for (int i = 0; i < 20; i++) {
       Key key = Key.of("b", "key-" + i);
       int owner = cluster.firstOwner(key);
-      int before = cluster.node(owner).asked().size();
+      int before = cluster.node(owner).requests().size();
       client.put(key, Value.text("x"));
       client.put(key, Value.text("x"), CONDITIONAL);
       boolean came =
-          cluster.node(owner).asked().subList(before, cluster.node(owner).asked().size()).stream()
+          cluster
+              .node(owner)
+              .requests()
+              .subList(before, cluster.node(owner).requests().size())
+              .stream()
               .anyMatch(asked -> asked.headers().containsKey("if-match"));
       wrong += came ? 0 : 1;
     }
@@ -72,7 +76,7 @@ class RingAwareTest {
     }
     for (int n = 0; n < 5; n++) {
       int node = n;
-      assertThat(cluster.node(n).asked())
+      assertThat(cluster.node(n).requests())
           .filteredOn(asked -> asked.path().matches(".*/k[0-9]+"))
           .allSatisfy(
               asked -> {
@@ -87,20 +91,20 @@ class RingAwareTest {
   @Test
   void requestsGoToTheNewOwnersAfterARingChange() {
     learn();
-    cluster.turnRing();
+    cluster.rotateRing();
     await().untilAsserted(() -> assertThat(countMisdirected()).isZero());
   }
 
   @Test
   void unchangedRingIsNotFetchedAgain() {
     learn();
-    int known = cluster.asked("GET /v1/cluster/ring").size();
-    int reports = cluster.asked("GET /v1/cluster ").size();
+    int known = cluster.requests("GET /v1/cluster/ring").size();
+    int reports = cluster.requests("GET /v1/cluster ").size();
     for (int i = 0; i < 20; i++) {
       client.get(Key.of("b", "k" + i));
     }
-    assertThat(cluster.asked("GET /v1/cluster/ring")).hasSize(known);
-    assertThat(cluster.asked("GET /v1/cluster").size()).isGreaterThan(reports);
+    assertThat(cluster.requests("GET /v1/cluster/ring")).hasSize(known);
+    assertThat(cluster.requests("GET /v1/cluster").size()).isGreaterThan(reports);
   }
 
   @Test
@@ -119,16 +123,22 @@ class RingAwareTest {
 
   @Test
   void clientWorksEvenIfItCannotFetchTheRing() {
-    cluster.first(
-        asked -> asked.path().startsWith("/v1/cluster") ? Answer.problem(403, "forbidden") : null);
+    cluster.intercept(
+        asked ->
+            asked.path().startsWith("/v1/cluster")
+                ? ScriptedResponse.problem(403, "forbidden")
+                : null);
     for (int i = 0; i < 10; i++) {
       client.put(Key.of("b", "k" + i), Value.text("x"));
     }
-    assertThat(cluster.node(0).asked())
+    assertThat(cluster.node(0).requests())
         .filteredOn(asked -> asked.method().equals("PUT"))
         .hasSize(10);
-    cluster.first(
-        asked -> asked.path().startsWith("/v1/cluster") ? Answer.json(200, "{\"nodes\":7}") : null);
+    cluster.intercept(
+        asked ->
+            asked.path().startsWith("/v1/cluster")
+                ? ScriptedResponse.json(200, "{\"nodes\":7}")
+                : null);
     for (int i = 0; i < 10; i++) {
       client.put(Key.of("b", "k" + i), Value.text("x"));
     }
@@ -141,8 +151,8 @@ class RingAwareTest {
       plain.put(Key.of("b", "k" + i), Value.text("x"));
     }
     plain.close();
-    assertThat(cluster.asked("GET /v1/cluster")).isEmpty();
-    assertThat(cluster.node(0).asked()).hasSize(10);
+    assertThat(cluster.requests("GET /v1/cluster")).isEmpty();
+    assertThat(cluster.node(0).requests()).hasSize(10);
   }
 
   @Test
@@ -150,7 +160,7 @@ class RingAwareTest {
     CountDownLatch hold = new CountDownLatch(1);
     List<Integer> most = new ArrayList<>();
     int[] now = {0};
-    cluster.first(
+    cluster.intercept(
         asked -> {
           synchronized (now) {
             most.add(++now[0]);
@@ -177,7 +187,7 @@ class RingAwareTest {
       calls.add(client.async().put(Key.of("b", "k" + i), Value.text("x")).toCompletableFuture());
     }
     assertThat(calls.stream().filter(CompletableFuture::isCompletedExceptionally)).hasSize(6);
-    await().until(() -> cluster.asked("PUT").size() == 4);
+    await().until(() -> cluster.requests("PUT").size() == 4);
     hold.countDown();
     await().until(() -> calls.stream().allMatch(CompletableFuture::isDone));
     assertThat(calls.stream().filter(CompletableFuture::isCompletedExceptionally)).hasSize(6);

@@ -30,11 +30,12 @@ public final class ScriptedNode implements AutoCloseable {
 
   private final HttpServer server;
   private final ExecutorService threads = Executors.newCachedThreadPool();
-  private final List<Asked> asked = new CopyOnWriteArrayList<>();
-  private volatile Function<Asked, Answer> script;
+  private final List<RecordedRequest> requests = new CopyOnWriteArrayList<>();
+  private volatile Function<RecordedRequest, ScriptedResponse> script;
 
   /** A request that the node has received. */
-  public record Asked(String method, String target, Map<String, String> headers, byte[] body) {
+  public record RecordedRequest(
+      String method, String target, Map<String, String> headers, byte[] body) {
     public String header(String name) {
       return headers.get(name.toLowerCase(Locale.ROOT));
     }
@@ -57,18 +58,18 @@ public final class ScriptedNode implements AutoCloseable {
    *
    * @param status the HTTP status, or 0 to close the connection without responding
    */
-  public record Answer(int status, Map<String, String> headers, byte[] body) {
-    public static final Answer CUT = of(0);
+  public record ScriptedResponse(int status, Map<String, String> headers, byte[] body) {
+    public static final ScriptedResponse DISCONNECT = of(0);
 
-    public static Answer of(int status) {
-      return new Answer(status, Map.of(), new byte[0]);
+    public static ScriptedResponse of(int status) {
+      return new ScriptedResponse(status, Map.of(), new byte[0]);
     }
 
-    public static Answer json(int status, String json) {
+    public static ScriptedResponse json(int status, String json) {
       return of(status).with("Content-Type", "application/json").body(json);
     }
 
-    public static Answer problem(int status, String name) {
+    public static ScriptedResponse problem(int status, String name) {
       return of(status)
           .with("Content-Type", "application/problem+json")
           .body(
@@ -76,22 +77,22 @@ public final class ScriptedNode implements AutoCloseable {
                   .formatted(name, status));
     }
 
-    public Answer with(String header, String value) {
+    public ScriptedResponse with(String header, String value) {
       Map<String, String> more = new LinkedHashMap<>(headers);
       more.put(header, value);
-      return new Answer(status, more, body);
+      return new ScriptedResponse(status, more, body);
     }
 
-    public Answer body(String text) {
+    public ScriptedResponse body(String text) {
       return body(text.getBytes(StandardCharsets.UTF_8));
     }
 
-    public Answer body(byte[] bytes) {
-      return new Answer(status, headers, bytes);
+    public ScriptedResponse body(byte[] bytes) {
+      return new ScriptedResponse(status, headers, bytes);
     }
   }
 
-  public ScriptedNode(Function<Asked, Answer> script) {
+  public ScriptedNode(Function<RecordedRequest, ScriptedResponse> script) {
     this.script = script;
     try {
       server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 64);
@@ -104,7 +105,7 @@ public final class ScriptedNode implements AutoCloseable {
   }
 
   /** Creates a node that returns these responses in order and then repeats the last one. */
-  public static ScriptedNode answering(Answer... answers) {
+  public static ScriptedNode answering(ScriptedResponse... answers) {
     int[] at = {0};
     return new ScriptedNode(
         asked -> {
@@ -114,7 +115,7 @@ public final class ScriptedNode implements AutoCloseable {
         });
   }
 
-  public void script(Function<Asked, Answer> other) {
+  public void script(Function<RecordedRequest, ScriptedResponse> other) {
     script = other;
   }
 
@@ -126,12 +127,12 @@ public final class ScriptedNode implements AutoCloseable {
     return "127.0.0.1:" + server.getAddress().getPort();
   }
 
-  public List<Asked> asked() {
-    return asked;
+  public List<RecordedRequest> requests() {
+    return requests;
   }
 
   public List<String> lines() {
-    return asked.stream().map(Asked::line).toList();
+    return requests.stream().map(RecordedRequest::line).toList();
   }
 
   private void answer(HttpExchange exchange) throws IOException {
@@ -142,14 +143,14 @@ public final class ScriptedNode implements AutoCloseable {
                   Collectors.toMap(
                       header -> header.getKey().toLowerCase(Locale.ROOT),
                       header -> String.join(", ", header.getValue())));
-      Asked request =
-          new Asked(
+      RecordedRequest request =
+          new RecordedRequest(
               exchange.getRequestMethod(),
               exchange.getRequestURI().toString(),
               headers,
               exchange.getRequestBody().readAllBytes());
-      asked.add(request);
-      Answer answer = script.apply(request);
+      requests.add(request);
+      ScriptedResponse answer = script.apply(request);
       if (answer.status() == 0) {
         return; // Closing the exchange without a response drops the connection.
       }

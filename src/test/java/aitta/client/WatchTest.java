@@ -93,7 +93,7 @@ class WatchTest {
   }
 
   private static List<String> since(RawNode node) {
-    return node.asked().stream()
+    return node.requestLines().stream()
         .map(line -> line.replaceFirst(".*[?&]since=([^& ]*).*", "$1"))
         .toList();
   }
@@ -121,7 +121,7 @@ class WatchTest {
         assertThat(change.values()).extracting(Value::asText).containsExactly("x");
       }
       over.countDown();
-      assertThat(node.asked().get(0))
+      assertThat(node.requestLines().get(0))
           .startsWith(
               "GET /v1/buckets/b/changes?prefix=a%2F&since=0&values=true&part=1%2F4&wait=1h ");
     }
@@ -192,7 +192,7 @@ class WatchTest {
       try (both;
           Changes changes = both.changes("b")) {
         List<String> received = new ArrayList<>(next(changes, 2));
-        (first.asked().isEmpty() ? second : first).close();
+        (first.requestLines().isEmpty() ? second : first).close();
         isRead.countDown();
         over.countDown();
         received.addAll(next(changes, 2));
@@ -234,7 +234,7 @@ class WatchTest {
       assertThat(next(changes, 2)).containsExactly("c1", "a");
       assertThat(changes.hasNext()).isFalse();
       assertThat(changes.hasNext()).isFalse();
-      assertThat(node.asked()).hasSize(2).noneMatch(line -> line.contains("wait="));
+      assertThat(node.requestLines()).hasSize(2).noneMatch(line -> line.contains("wait="));
     }
   }
 
@@ -263,7 +263,7 @@ class WatchTest {
           assertThatThrownBy(changes::next).isInstanceOf(RefusedException.class);
         }
       }
-      assertThat(node.asked()).hasSize(3);
+      assertThat(node.requestLines()).hasSize(3);
     }
   }
 
@@ -286,7 +286,7 @@ class WatchTest {
         assertThatThrownBy(changes::hasNext)
             .isInstanceOf(
                 line.length() > MAX ? AnswerTooLargeException.class : BadAnswerException.class);
-        assertThat(node.asked()).hasSize(1);
+        assertThat(node.requestLines()).hasSize(1);
       }
     }
   }

@@ -79,7 +79,7 @@ class BackupIT {
         TestCluster.of("restored", 2).with("AITTA_REPLICAS", "1").with("AITTA_RANGES", "32");
     try (TestCluster restored = other.start()) {
       restoreInto(restored);
-      GatheredListings.expect(restored);
+      ScatterGatherListingCheck.expect(restored);
     }
   }
 

@@ -215,7 +215,7 @@ class BadRequestIT {
   void unsupportedMethodReturns405WithAllowHeader(String method, String path, String allowed) {
     Reply reply = client.send(method, path, new byte[0]);
     reply.expectProblem(405, "method-not-allowed");
-    assertThat(Arrays.asList(reply.need("Allow").split("\\s*,\\s*")))
+    assertThat(Arrays.asList(reply.requireHeader("Allow").split("\\s*,\\s*")))
         .containsAll(Arrays.asList(allowed.split(" ")))
         .doesNotContain(method);
   }

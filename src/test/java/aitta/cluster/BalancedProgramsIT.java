@@ -35,7 +35,7 @@ class BalancedProgramsIT {
 
   private final String fresh = Paths.fresh("balanced");
   private final List<LineProcess> programs = new ArrayList<>();
-  private DelayRelay balancer;
+  private DelayingProxy balancer;
 
   @AfterEach
   void closeAll() {
@@ -51,7 +51,7 @@ class BalancedProgramsIT {
    */
   private void startLoadBalancer(Faults faults) throws IOException {
     balancer =
-        new DelayRelay(
+        new DelayingProxy(
             "127.0.0.1",
             faults.cluster().nodes().stream()
                 .map(node -> new InetSocketAddress(node.host(), node.redisPort()))
@@ -130,7 +130,7 @@ class BalancedProgramsIT {
   @FaultyCluster(nodes = 3)
   void railsCacheCounterKeepsEveryAcknowledgedIncrement(Faults faults) throws Exception {
     Installed.requireProgram("ruby", "ruby");
-    assertThatCode(() -> Children.run(List.of("ruby", "-ractive_support", "-e", "0")))
+    assertThatCode(() -> ChildProcesses.run(List.of("ruby", "-ractive_support", "-e", "0")))
         .as("loading ActiveSupport; on Debian, run `apt-get install ruby-activesupport`")
         .doesNotThrowAnyException();
     startLoadBalancer(faults);

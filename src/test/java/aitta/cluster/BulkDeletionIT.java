@@ -45,7 +45,7 @@ class BulkDeletionIT {
             .client()
             .delete(Paths.bucket(bucket) + "/keys?prefix=p-")
             .expect(202)
-            .need("Location");
+            .requireHeader("Location");
     for (TestNode observer : observers) {
       await("progress at " + observer.id())
           .atMost(LIMIT)

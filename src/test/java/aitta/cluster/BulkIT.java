@@ -39,7 +39,7 @@ class BulkIT {
     try (TestCluster cluster = bulk.start()) {
       TestNode node = cluster.node(0);
       long start = System.nanoTime();
-      Work.inParallel(CONNECTIONS, worker -> exchange(node, worker, 1, true));
+      Workers.inParallel(CONNECTIONS, worker -> exchange(node, worker, 1, true));
       report("written", RECORDS, start);
 
       node.kill();
@@ -51,7 +51,7 @@ class BulkIT {
 
       int stride = Math.max(1, RECORDS / READ_BACK);
       start = System.nanoTime();
-      Work.inParallel(CONNECTIONS, worker -> exchange(node, worker, stride, false));
+      Workers.inParallel(CONNECTIONS, worker -> exchange(node, worker, stride, false));
       report("read", RECORDS / stride, start);
       assertThat(node.log()).content().doesNotContain("OutOfMemoryError");
     }

@@ -54,9 +54,9 @@ class CartIT {
     JsonNode ring = ring();
     try (AittaClient javaClient =
             AittaClient.builder().node(killed.url()).deadline(Duration.ofSeconds(30)).build();
-        Work.Running<Integer> calling = Work.start(2, caller -> call(javaClient, caller));
-        Work.Running<Integer> shopping =
-            Work.start(CLIENTS, client -> shop(client, new Random(seeds[client])))) {
+        Workers.Running<Integer> calling = Workers.start(2, caller -> call(javaClient, caller));
+        Workers.Running<Integer> shopping =
+            Workers.start(CLIENTS, client -> shop(client, new Random(seeds[client])))) {
       // Faults are triggered by item count, not by time, so a slow machine runs the same scenario.
       awaitItems(shopping, 10 + random.nextInt(40));
       killed.kill();
@@ -76,7 +76,8 @@ class CartIT {
     System.out.println("items acknowledged: " + count);
     for (String cart : attempted.keySet()) {
       for (TestNode node : cluster.nodes()) {
-        Collection<String> items = items(RingChecks.answer(node, cart + "?r=quorum&timeout=30s"));
+        Collection<String> items =
+            items(RingChecks.getWhenAvailable(node, cart + "?r=quorum&timeout=30s"));
         assertThat(items)
             .as("%s at %s", cart, node.id())
             .containsAll(itemsOf(acknowledged, cart))
@@ -93,7 +94,7 @@ class CartIT {
   private int call(AittaClient client, int caller) {
     int number = 0;
     for (; !closing.get(); number++) {
-      Work.think();
+      Workers.think();
       Key key = Key.of("work", caller + "-" + number % 50);
       Value value = Value.text("" + number);
       client.put(key, value);
@@ -102,7 +103,7 @@ class CartIT {
     return number;
   }
 
-  private void awaitItems(Work.Running<Integer> shopping, int more) {
+  private void awaitItems(Workers.Running<Integer> shopping, int more) {
     int target = count.get() + more;
     await("items to be added")
         .atMost(Duration.ofSeconds(60))
@@ -118,7 +119,7 @@ class CartIT {
     int group = client % CARTS;
     int number = 0;
     while (!closing.get()) {
-      Work.think();
+      Workers.think();
       int round = tries[group].getAndIncrement() / ITEMS_PER_CART;
       String cart = Paths.key("carts", "cart-" + group + "-" + round);
       String item = "item-" + client + "-" + number++;

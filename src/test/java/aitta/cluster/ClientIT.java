@@ -182,8 +182,8 @@ class ClientIT {
   void cartWithConcurrentWritersLosesNoItem() {
     Examples examples = new Examples();
     Key cart = key("cart");
-    try (Work.Running<Integer> writing =
-        Work.start(
+    try (Workers.Running<Integer> writing =
+        Workers.start(
             6,
             writer -> {
               for (int i = 0; i < 10; i++) {

@@ -59,7 +59,7 @@ class ClientJarIT {
 
     Path output = folder.resolve("output");
     Process program =
-        Children.start(
+        ChildProcesses.start(
             new ProcessBuilder(
                     java,
                     "-cp",

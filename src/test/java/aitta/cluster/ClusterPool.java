@@ -18,19 +18,19 @@ final class ClusterPool {
    * Resumes the cluster with the configuration {@code kind}, or starts one if there is none, and
    * suspends the others. When this method returns, all nodes of the cluster accept writes.
    */
-  static synchronized Faults wake(Object kind, Supplier<Faults> start) {
+  static synchronized Faults acquire(Object kind, Supplier<Faults> start) {
     Faults wanted = POOL.get(kind);
     if (wanted == null || wanted != active) {
-      freeze();
+      suspendAll();
     }
     if (wanted == null) {
       wanted = start.get();
       POOL.put(kind, wanted);
-      Children.atEnd(wanted::close);
+      ChildProcesses.onShutdown(wanted::close);
     } else if (wanted != active) {
       try {
         wanted.cluster().thaw();
-        wanted.cluster().awaitWhole();
+        wanted.cluster().awaitHealthy();
       } catch (RuntimeException | Error e) {
         drop(wanted);
         throw e;
@@ -41,7 +41,7 @@ final class ClusterPool {
   }
 
   /** Suspends all pooled clusters. Call this before a test that uses none of them. */
-  static synchronized void freeze() {
+  static synchronized void suspendAll() {
     POOL.values().forEach(one -> one.cluster().freeze());
     active = null;
   }

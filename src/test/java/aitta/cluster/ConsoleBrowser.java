@@ -76,7 +76,7 @@ final class ConsoleBrowser implements AutoCloseable {
   }
 
   /** A viewport size and color scheme. */
-  enum Look {
+  enum Viewport {
     DESKTOP_LIGHT(1280, 800, ColorScheme.LIGHT),
     DESKTOP_DARK(1280, 800, ColorScheme.DARK),
     PHONE_LIGHT(360, 740, ColorScheme.LIGHT),
@@ -86,7 +86,7 @@ final class ConsoleBrowser implements AutoCloseable {
     private final int height;
     private final ColorScheme scheme;
 
-    Look(int width, int height, ColorScheme scheme) {
+    Viewport(int width, int height, ColorScheme scheme) {
       this.width = width;
       this.height = height;
       this.scheme = scheme;
@@ -94,7 +94,7 @@ final class ConsoleBrowser implements AutoCloseable {
   }
 
   /** Opens a new page in a new browser context, without cookies or local storage. */
-  Page open(String base, Look look) {
+  Page open(String base, Viewport look) {
     if (context != null) {
       // Remove the routes first: a mocked response sent while the page closes would fail the next
       // call.
@@ -147,18 +147,18 @@ final class ConsoleBrowser implements AutoCloseable {
   @SuppressWarnings("unchecked")
   void check(Page page, String what) {
     List<String> faults = (List<String>) page.evaluate(FAULTS);
-    picture(page, what);
+    screenshot(page, what);
     assertThat(faults)
         .as("accessibility and layout problems of %s; see the screenshot in %s", what, SCREENSHOTS)
         .isEmpty();
-    expectNoMisdeeds();
+    expectNoViolations();
   }
 
-  void expectNoMisdeeds() {
+  void expectNoViolations() {
     assertThat(violations).isEmpty();
   }
 
-  void picture(Page page, String name) {
+  void screenshot(Page page, String name) {
     page.screenshot(
         new Page.ScreenshotOptions().setPath(SCREENSHOTS.resolve(name + ".png")).setFullPage(true));
   }

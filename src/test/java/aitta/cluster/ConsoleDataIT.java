@@ -3,7 +3,7 @@ package aitta.cluster;
 import static com.microsoft.playwright.assertions.PlaywrightAssertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import aitta.cluster.ConsoleBrowser.Look;
+import aitta.cluster.ConsoleBrowser.Viewport;
 import com.microsoft.playwright.Download;
 import com.microsoft.playwright.Locator;
 import com.microsoft.playwright.Page;
@@ -51,7 +51,7 @@ class ConsoleDataIT {
 
   @AfterEach
   void expectNoBrowserViolations() {
-    browser.expectNoMisdeeds();
+    browser.expectNoViolations();
   }
 
   @AfterAll
@@ -62,7 +62,7 @@ class ConsoleDataIT {
   }
 
   private void open(String hash) {
-    page = browser.open(base, Look.DESKTOP_LIGHT);
+    page = browser.open(base, Viewport.DESKTOP_LIGHT);
     page.navigate(base + "/" + hash);
   }
 
@@ -104,7 +104,7 @@ class ConsoleDataIT {
     done("Created.");
     String path = Paths.key(bucket, "lunch/menü 1");
     assertThat(client.get(path).expect(200).text()).isEqualTo("soup\nbread");
-    assertThat(client.get(path).need("Content-Type"))
+    assertThat(client.get(path).requireHeader("Content-Type"))
         .isEqualToIgnoringCase("text/plain; charset=utf-8");
 
     button("Edit").press("Enter");
@@ -272,7 +272,7 @@ class ConsoleDataIT {
     assertThat(page.locator(".done")).containsText("is kept.");
     Reply kept = client.get(path).expect(200);
     assertThat(kept.text()).isEqualTo("twelve");
-    assertThat(kept.need("Content-Type")).isEqualTo("text/x-odd");
+    assertThat(kept.requireHeader("Content-Type")).isEqualTo("text/x-odd");
 
     client.delete(path, "Aitta-Context", "none").expect(204);
     page.reload();

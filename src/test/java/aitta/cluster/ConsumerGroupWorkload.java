@@ -32,12 +32,12 @@ final class ConsumerGroupWorkload {
     this.dying = dying;
   }
 
-  Work.Running<Integer> start() {
+  Workers.Running<Integer> start() {
     try (RespClient client = living.get(0).redis()) {
       assertThat(ask(client, "XGROUP CREATE %s g 0 MKSTREAM", stream)).isEqualTo("+OK");
     }
     int consumers = 2 * (living.size() + 1);
-    return Work.start(
+    return Workers.start(
         consumers + living.size(),
         number -> {
           if (number >= consumers) {
@@ -65,7 +65,7 @@ final class ConsumerGroupWorkload {
   private void produce(TestNode node) {
     try (RespClient client = node.redis()) {
       while (!stopped.get()) {
-        Work.think();
+        Workers.think();
         added.addAll(ids(ask(client, "XADD %s * job x", stream)));
       }
     }
@@ -74,7 +74,7 @@ final class ConsumerGroupWorkload {
   private void consume(TestNode node, String name, String options) {
     try (RespClient client = node.redis()) {
       while (!stopped.get()) {
-        Work.think();
+        Workers.think();
         for (String id : read(client, name, options)) {
           // Some entries are never acknowledged, as if their consumer had crashed.
           boolean isAbandoned = id.hashCode() % 10 == 0;
@@ -103,7 +103,7 @@ final class ConsumerGroupWorkload {
    * Stops the clients and claims what is still pending. Every added entry must then have reached a
    * consumer, and no acknowledged entry may have been claimed.
    */
-  void finish(Work.Running<Integer> running) {
+  void finish(Workers.Running<Integer> running) {
     stopped.set(true);
     running.join();
     try (RespClient client = living.get(0).redis()) {

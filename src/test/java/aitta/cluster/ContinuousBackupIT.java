@@ -115,7 +115,7 @@ class ContinuousBackupIT {
       second.startAndAwaitReady();
       // The new node now has a replica of every range.
       RingChecks.awaitAtTarget(second, Set.of("n1", "n2"));
-      cluster.awaitWhole();
+      cluster.awaitHealthy();
       Instant joined = Instant.now();
       awaitIncrementalBackups(aitta, 2);
       Instant after = Instant.now();

@@ -119,7 +119,7 @@ class ContractAdminIT {
       client.get("/v1/buckets?limit=1&cursor=" + page.path("next").asText()).expect(200);
     }
 
-    String place = client.delete(keys + "?prefix=k").expect(202).need("Location");
+    String place = client.delete(keys + "?prefix=k").expect(202).requireHeader("Location");
     assertThat(place).startsWith("/v1/buckets/" + bucket + "/deletions/");
     await().atMost(LAG).until(() -> client.get(place).json().path("state").asText().equals("done"));
     assertThat(client.get(place).json().path("deleted").asInt()).isEqualTo(5);

@@ -38,7 +38,7 @@ class ContractBatchIT {
   /** Sends the operations added so far, returns their results, and starts a new batch. */
   private JsonNode send(String query) {
     Reply reply = post(query, batch.toString()).expect(200);
-    assertThat(reply.need("Content-Type")).startsWith("application/json");
+    assertThat(reply.requireHeader("Content-Type")).startsWith("application/json");
     JsonNode results = reply.json().path("results");
     assertThat(results).hasSize(operations.size());
     operations = batch.putArray("operations");
@@ -74,7 +74,7 @@ class ContractBatchIT {
     for (TestNode node : cluster.nodes()) {
       Reply slash = node.client().get(Paths.key(bucket, "/")).expect(200);
       assertThat(slash.text()).isEqualTo("2");
-      assertThat(slash.need("Content-Encoding")).isEqualTo("br");
+      assertThat(slash.requireHeader("Content-Encoding")).isEqualTo("br");
       assertThat(node.client().get(Paths.key(bucket, "..")).expect(200).text()).isEqualTo("3");
     }
     add("delete", "a");

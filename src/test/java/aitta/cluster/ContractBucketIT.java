@@ -73,9 +73,11 @@ class ContractBucketIT {
   @Test
   void bucketQuorumAppliesUnlessTheRequestOverridesIt() {
     awaitEverywhere(client.putJson(path, "{\"r\":\"all\",\"w\":\"all\"}").expect(200).json());
-    assertThat(client.put(key, "x").expect(204).need("Aitta-Quorum")).isEqualTo("3/3");
-    assertThat(cluster.client(1).get(key).expect(200).need("Aitta-Quorum")).isEqualTo("3/3");
-    assertThat(client.get(key + "?r=one").expect(200).need("Aitta-Quorum")).matches("[123]/3");
+    assertThat(client.put(key, "x").expect(204).requireHeader("Aitta-Quorum")).isEqualTo("3/3");
+    assertThat(cluster.client(1).get(key).expect(200).requireHeader("Aitta-Quorum"))
+        .isEqualTo("3/3");
+    assertThat(client.get(key + "?r=one").expect(200).requireHeader("Aitta-Quorum"))
+        .matches("[123]/3");
   }
 
   @Test
@@ -95,7 +97,7 @@ class ContractBucketIT {
   @Test
   void concurrentWritesToALastWriteWinsBucketConvergeOnOneValue() {
     awaitEverywhere(client.putJson(path, "{\"conflicts\":\"latest\"}").expect(200).json());
-    Work.inParallel(
+    Workers.inParallel(
         12, writer -> cluster.client(writer % 3).put(key, "w" + writer).expect(204).status());
     String winner = client.get(key + "?r=all").expect(200).text();
     assertThat(winner).matches("w\\d+");

@@ -56,7 +56,7 @@ class ContractFieldIT {
     Reply read = cluster.client(1).get(field(kind, "a") + "?r=all&strict=true&timeout=10s");
     assertThat(read.expect(200).text()).isEqualTo(value);
     assertThat(read.etag()).isEqualTo(written.etag());
-    assertThat(read.need("Aitta-Expires")).isNotBlank();
+    assertThat(read.requireHeader("Aitta-Expires")).isNotBlank();
     client.get(field(kind, "a") + "?sibling=" + read.etag().replace("\"", "")).expect(200);
     client.get(field(kind, "a") + "?explain=true").expect(200);
     client.put(field(kind, "a"), value, "If-None-Match", "*").expect(412);
@@ -78,7 +78,7 @@ class ContractFieldIT {
       }
       Reply first = client.get(object + kind + "?after=a&limit=2&r=all&strict=true&timeout=10s");
       assertThat(names(first.expect(200).json())).containsExactly("b", "c");
-      assertThat(first.need("Aitta-Kind")).isEqualTo(kind.substring(1));
+      assertThat(first.requireHeader("Aitta-Kind")).isEqualTo(kind.substring(1));
       String next = first.json().path("next").asText();
       JsonNode last = client.get(object + kind + "?limit=2&cursor=" + next).expect(200).json();
       assertThat(names(last)).containsExactly("d");
@@ -251,7 +251,7 @@ class ContractFieldIT {
   @Test
   void concurrentFieldWritesSetATtlThatALaterWriteDoesNotShorten() {
     List<Integer> statuses =
-        Work.inParallel(
+        Workers.inParallel(
             24,
             i -> {
               String query = "?ttl=1h&timeout=30s";

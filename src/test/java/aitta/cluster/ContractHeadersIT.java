@@ -47,7 +47,7 @@ class ContractHeadersIT {
   void contentTypeIsKeptWithAllItsParameters(String type) {
     client.put(path, "x", "Content-Type", type).expect(204);
     for (TestNode node : cluster.nodes()) {
-      assertThat(normalize(node.client().get(path).expect(200).need("Content-Type")))
+      assertThat(normalize(node.client().get(path).expect(200).requireHeader("Content-Type")))
           .isEqualTo(normalize(type));
     }
   }
@@ -63,7 +63,8 @@ class ContractHeadersIT {
   @Test
   void contentTypeDefaultsToOctetStream() {
     client.put(path, "x").expect(204);
-    assertThat(client.get(path).need("Content-Type")).isEqualTo("application/octet-stream");
+    assertThat(client.get(path).requireHeader("Content-Type"))
+        .isEqualTo("application/octet-stream");
   }
 
   @ParameterizedTest
@@ -72,7 +73,8 @@ class ContractHeadersIT {
     byte[] bytes = {0x1f, (byte) 0x8b, 0, 1, 2, (byte) 0xff}; // deliberately not valid gzip data
     client.put(path, bytes, "Content-Encoding", encoding).expect(204);
     Reply read = cluster.client(1).get(path).expect(200);
-    assertThat(read.need("Content-Encoding").replace(" ", "")).isEqualTo(encoding.replace(" ", ""));
+    assertThat(read.requireHeader("Content-Encoding").replace(" ", ""))
+        .isEqualTo(encoding.replace(" ", ""));
     assertThat(read.body()).isEqualTo(bytes);
     client.put(path, bytes).expect(204);
     assertThat(client.get(path, "Accept-Encoding", "gzip").header("Content-Encoding")).isEmpty();
@@ -82,7 +84,7 @@ class ContractHeadersIT {
   void lastModifiedIsTheTimeOfTheWrite() {
     Instant before = Instant.now();
     client.put(path, "x").expect(204);
-    String text = cluster.client(1).get(path).expect(200).need("Last-Modified");
+    String text = cluster.client(1).get(path).expect(200).requireHeader("Last-Modified");
     Instant lastModified =
         ZonedDateTime.parse(text, DateTimeFormatter.RFC_1123_DATE_TIME).toInstant();
     // HTTP dates are truncated to seconds, and the logical clock may be slightly ahead.
@@ -107,10 +109,10 @@ class ContractHeadersIT {
           "X-Content-Type-Options",
           "Content-Security-Policy"
         }) {
-      assertThat(head.need(name)).as(name).isEqualTo(get.need(name));
+      assertThat(head.requireHeader(name)).as(name).isEqualTo(get.requireHeader(name));
     }
     assertThat(head.context()).isNotBlank();
-    assertThat(head.need("Aitta-Quorum")).matches("[123]/3");
+    assertThat(head.requireHeader("Aitta-Quorum")).matches("[123]/3");
     String none = Paths.key("contract", Paths.fresh("none"));
     assertThat(client.head(none).expect(404).context()).isNotBlank();
   }
@@ -133,8 +135,8 @@ class ContractHeadersIT {
       client.get("/v1/nothing").expect(404),
     };
     for (Reply response : responses) {
-      assertThat(response.need("Cache-Control")).as("%s", response).isEqualTo("no-cache");
-      assertThat(response.need("Vary")).as("%s", response).isEqualToIgnoringCase("Accept");
+      assertThat(response.requireHeader("Cache-Control")).as("%s", response).isEqualTo("no-cache");
+      assertThat(response.requireHeader("Vary")).as("%s", response).isEqualToIgnoringCase("Accept");
     }
   }
 
@@ -142,8 +144,8 @@ class ContractHeadersIT {
   void securityHeadersPreventBrowsersFromExecutingValues() {
     client.put(path, "<script>", "Content-Type", "text/html").expect(204);
     Reply read = client.get(path).expect(200);
-    assertThat(read.need("X-Content-Type-Options")).isEqualTo("nosniff");
-    assertThat(read.need("Content-Security-Policy")).isEqualTo("sandbox");
+    assertThat(read.requireHeader("X-Content-Type-Options")).isEqualTo("nosniff");
+    assertThat(read.requireHeader("Content-Security-Policy")).isEqualTo("sandbox");
   }
 
   @Test
@@ -160,7 +162,7 @@ class ContractHeadersIT {
     };
     for (Reply response : responses) {
       assertThat(response.context()).as("%s", response).isNotBlank();
-      assertThat(response.need("Aitta-Quorum")).as("%s", response).matches("[23]/3");
+      assertThat(response.requireHeader("Aitta-Quorum")).as("%s", response).matches("[23]/3");
     }
   }
 

@@ -85,7 +85,7 @@ class ContractListingIT {
     } while (cursor != null);
     assertThat(found).containsExactlyElementsOf(expected);
     Reply stream = client.get(keys, "Accept", "application/x-ndjson").expect(200);
-    assertThat(stream.need("Content-Type")).startsWith("application/x-ndjson");
+    assertThat(stream.requireHeader("Content-Type")).startsWith("application/x-ndjson");
     assertThat(stream.text().lines().toList())
         .containsExactlyElementsOf(
             expected.stream().map(name -> "{\"key\":\"" + name + "\"}").toList());
@@ -132,7 +132,7 @@ class ContractListingIT {
             .expect(200)
             .json();
     assertThat(second.toString()).isEqualTo("{\"conflicts\":[" + sibling.formatted("b") + "]}");
-    String seen = client.get(keys + "/a").expect(300).need("Aitta-Context");
+    String seen = client.get(keys + "/a").expect(300).requireHeader("Aitta-Context");
     client.put(keys + "/a?w=all", "333", "Aitta-Context", seen).expect(204);
     assertThat(
             client
@@ -203,7 +203,7 @@ class ContractListingIT {
     }
     put("o", "q");
     Reply begun = client.delete(keys + "?prefix=p-").expect(202);
-    String progress = begun.need("Location");
+    String progress = begun.requireHeader("Location");
     for (TestNode node : cluster.nodes()) {
       await("progress through " + node.id())
           .atMost(Duration.ofSeconds(60))

@@ -43,7 +43,7 @@ class ContractObjectIT {
     client.put(path, "").expect(204);
     Reply read = client.get(path).expect(200);
     assertThat(read.body()).isEmpty();
-    assertThat(read.need("Content-Length")).isEqualTo("0");
+    assertThat(read.requireHeader("Content-Length")).isEqualTo("0");
   }
 
   @Test
@@ -123,7 +123,7 @@ class ContractObjectIT {
             .expect(204)
             .etag();
     Reply both = any(2).get(path).expect(300);
-    assertThat(both.need("Content-Type")).startsWith("application/json");
+    assertThat(both.requireHeader("Content-Type")).startsWith("application/json");
     assertThat(both.etag()).matches("\"[^\"]+\"").isNotIn(left, right);
     List<Reply.Sibling> siblings = both.siblings();
     assertThat(siblings)
@@ -165,7 +165,7 @@ class ContractObjectIT {
     Reply written =
         client.put(path + "?return=body", "one", "Content-Type", "text/plain").expect(200);
     assertThat(written.text()).isEqualTo("one");
-    assertThat(written.need("Content-Type")).startsWith("text/plain");
+    assertThat(written.requireHeader("Content-Type")).startsWith("text/plain");
     assertThat(written.etag()).isEqualTo(client.get(path).expect(200).etag());
     Reply both = client.put(path + "?return=body", "two", "Aitta-Context", "none").expect(300);
     assertThat(both.siblingTexts()).containsExactly("one", "two");

@@ -115,7 +115,7 @@ class ContractPreconditionIT {
   @Test
   void ifUnmodifiedSinceIsRefusedOnWrites() {
     client.put(path, "x").expect(204);
-    String now = client.get(path).need("Last-Modified");
+    String now = client.get(path).requireHeader("Last-Modified");
     client.put(path, "y", "If-Unmodified-Since", now).expectProblem(400, "invalid-request");
     client.delete(path, "If-Unmodified-Since", now).expectProblem(400, "invalid-request");
     assertThat(client.get(path).expect(200).text()).isEqualTo("x");
@@ -129,7 +129,7 @@ class ContractPreconditionIT {
       String name = etag.isEmpty() ? "If-None-Match" : "If-Match";
       String tag = etag.orElse("*");
       List<Reply> replies =
-          Work.inParallel(
+          Workers.inParallel(
               WRITERS,
               writer ->
                   cluster
@@ -151,7 +151,7 @@ class ContractPreconditionIT {
   @Test
   void concurrentCompareAndSetLoopsLoseNoIncrement() {
     client.put(path, "0").expect(204);
-    Work.inParallel(6, this::addFive);
+    Workers.inParallel(6, this::addFive);
     assertThat(client.get(path).expect(200).text()).isEqualTo("30");
   }
 

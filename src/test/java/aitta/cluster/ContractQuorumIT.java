@@ -40,7 +40,7 @@ class ContractQuorumIT {
   }
 
   private static int responseCount(Reply reply) {
-    String[] parts = reply.need("Aitta-Quorum").split("/");
+    String[] parts = reply.requireHeader("Aitta-Quorum").split("/");
     assertThat(parts[1]).isEqualTo("3");
     return Integer.parseInt(parts[0]);
   }
@@ -119,7 +119,7 @@ class ContractQuorumIT {
     }
     String free = Paths.key(bucket, "free") + timeout;
     List<Reply> racing =
-        Work.inParallel(
+        Workers.inParallel(
             8, one -> cluster.client(one % 2).put(free, "" + one, "If-None-Match", "*"));
     assertThat(racing).extracting(Reply::status).containsOnlyOnce(204).containsOnly(204, 412);
 

@@ -35,7 +35,7 @@ class ContractSiblingIT {
     Reply json = client.get(path).expect(300);
     Reply mixed = other.get(path, "Accept", "multipart/mixed").expect(300);
     assertThat(mixed.etag()).isEqualTo(json.etag());
-    String type = mixed.need("Content-Type");
+    String type = mixed.requireHeader("Content-Type");
     assertThat(type).startsWith("multipart/mixed; boundary=");
     String boundary = "--" + type.substring(type.indexOf('=') + 1);
     String text = new String(mixed.body(), StandardCharsets.ISO_8859_1);
@@ -67,7 +67,7 @@ class ContractSiblingIT {
         both.siblings().stream().filter(s -> s.text().equals("one")).findAny().orElseThrow();
     Reply single = other.get(path + "?sibling=" + one.etag()).expect(200);
     assertThat(single.text()).isEqualTo("one");
-    assertThat(single.need("Content-Type")).isEqualTo("text/plain");
+    assertThat(single.requireHeader("Content-Type")).isEqualTo("text/plain");
     assertThat(single.etag()).isEqualTo('"' + one.etag() + '"');
     assertThat(client.head(path + "?sibling=" + one.etag()).expect(200).context()).isNotBlank();
     other.put(path, "instead of one", "Aitta-Context", single.context()).expect(204);

@@ -233,6 +233,6 @@ class ContractStrongIT {
     PastedBlock pasted =
         PastedBlock.start(PastedBlock.Shell.BASH, cluster.home(), Map.of(), commands);
     assertThat(pasted.await()).as("%s", pasted).isZero();
-    assertThat(pasted.output()).as("%s", pasted).isEqualTo(block.answer().strip());
+    assertThat(pasted.output()).as("%s", pasted).isEqualTo(block.expectedOutput().strip());
   }
 }

@@ -97,7 +97,7 @@ class ContractTimeToLiveIT {
   }
 
   private void assertExpires(Instant before, Duration ttl) {
-    String text = client.get(path).expect(200).need("Aitta-Expires");
+    String text = client.get(path).expect(200).requireHeader("Aitta-Expires");
     Instant expires = ZonedDateTime.parse(text, DateTimeFormatter.RFC_1123_DATE_TIME).toInstant();
     assertThat(expires)
         .isBetween(

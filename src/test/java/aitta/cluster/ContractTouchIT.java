@@ -30,7 +30,7 @@ class ContractTouchIT {
   }
 
   private Instant expiry(TestClient asked) {
-    String text = asked.get(path).expect(200).need("Aitta-Expires");
+    String text = asked.get(path).expect(200).requireHeader("Aitta-Expires");
     return ZonedDateTime.parse(text, DateTimeFormatter.RFC_1123_DATE_TIME).toInstant();
   }
 
@@ -52,7 +52,7 @@ class ContractTouchIT {
     for (TestNode node : cluster.nodes()) {
       Reply now = node.client().get(path).expect(200);
       assertThat(now.text()).isEqualTo("session");
-      assertThat(now.need("Content-Type")).isEqualTo("text/x-session");
+      assertThat(now.requireHeader("Content-Type")).isEqualTo("text/x-session");
       assertThat(now.etag()).isEqualTo(touched.etag());
       assertThat(expiry(node.client())).isAfter(Instant.now().plus(Duration.ofMinutes(55)));
     }

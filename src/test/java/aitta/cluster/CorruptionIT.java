@@ -83,7 +83,7 @@ class CorruptionIT {
     TestNode node = cluster.node(VICTIM);
     await("the periodic truncation of the journal")
         .atMost(LIMIT)
-        .until(() -> Holdings.metric(node, "aitta_journal_in_use_bytes") <= 64 << 20);
+        .until(() -> NodeContents.metric(node, "aitta_journal_in_use_bytes") <= 64 << 20);
     assertThat(node.term()).isZero();
     TestNode.deleteTree(node.dataDir().resolve("state"));
     node.startAndAwaitReady();
@@ -94,7 +94,7 @@ class CorruptionIT {
         .untilAsserted(
             () -> {
               for (int i = 0; i < 10; i++) {
-                assertThat(Holdings.of(node, path(i)))
+                assertThat(NodeContents.of(node, path(i)))
                     .hasSize(3)
                     .allSatisfy(copy -> assertThat(copy.versions()).hasSize(1));
               }
@@ -111,9 +111,9 @@ class CorruptionIT {
     String[] parts = damageAndKind.split(" ");
     TestNode node = cluster.node(VICTIM);
     assertThat(node.term()).isZero(); // A clean shutdown flushes all data to files.
-    DataCopy whole = DataCopy.of(node);
+    DataDirectoryCopy whole = DataDirectoryCopy.of(node);
     List<Path> files =
-        DataCopy.filesOf(node).stream()
+        DataDirectoryCopy.filesOf(node).stream()
             .filter(file -> node.dataDir().relativize(file).toString().matches(parts[1]))
             .toList();
     assertThat(files).as("files like " + parts[1]).isNotEmpty();
@@ -126,7 +126,7 @@ class CorruptionIT {
       assertThat(node.awaitExit(LIMIT)).as("exit code").isNotZero();
       String name = files.get(0).getFileName().toString();
       assertThat(node.logSinceStart()).contains(name);
-      whole.turnBack();
+      whole.rollBackInPlace();
       node.startAndAwaitReady();
     }
     awaitHealed(node);
@@ -141,7 +141,7 @@ class CorruptionIT {
           channel.truncate(channel.size() / 2);
         }
       } else {
-        DataCopy.flipBits(file, 8, random);
+        DataDirectoryCopy.flipBits(file, 8, random);
       }
     } catch (IOException e) {
       throw new UncheckedIOException(e);
@@ -197,7 +197,7 @@ class CorruptionIT {
                 // separately.
                 Reply read = node.client().get(path(i) + "?r=one").expect(200);
                 assertThat(read.text()).isEqualTo(value(i));
-                assertThat(Holdings.of(node, path(i)))
+                assertThat(NodeContents.of(node, path(i)))
                     .hasSize(3)
                     .allSatisfy(copy -> assertThat(copy.versions()).containsExactly(read.etag()));
               }

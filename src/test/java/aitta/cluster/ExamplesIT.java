@@ -57,8 +57,9 @@ class ExamplesIT {
     try (AittaClient client = client(cluster.nodes(), true)) {
       client.buckets().createStrong(bucket);
       client.buckets().createStrong("limits");
-      try (Work.Running<Integer> working =
-          Work.start(WORKERS, worker -> repeat(worker, round -> useAll(client, worker, round)))) {
+      try (Workers.Running<Integer> working =
+          Workers.start(
+              WORKERS, worker -> repeat(worker, round -> useAll(client, worker, round)))) {
         awaitRounds(working, 10);
         killed.kill();
         awaitRounds(working, 10);
@@ -106,7 +107,7 @@ class ExamplesIT {
     }
     PastedBlock pasted = PastedBlock.start(PastedBlock.Shell.BASH, folder, Map.of(), commands);
     assertThat(pasted.await()).as("%s", pasted).isZero();
-    assertThat(pasted.output()).as("%s", pasted).isEqualTo(block.answer().strip());
+    assertThat(pasted.output()).as("%s", pasted).isEqualTo(block.expectedOutput().strip());
   }
 
   @Test
@@ -116,8 +117,8 @@ class ExamplesIT {
     TestCluster cluster = faults.cluster();
     try (AittaClient left = client(cluster.nodes().subList(0, 2), false);
         AittaClient right = client(cluster.nodes().subList(2, 4), false);
-        Work.Running<Integer> working =
-            Work.start(
+        Workers.Running<Integer> working =
+            Workers.start(
                 WORKERS,
                 worker ->
                     repeat(worker, round -> shop(worker % 2 == 0 ? left : right, worker, round)))) {
@@ -143,7 +144,7 @@ class ExamplesIT {
   /** Runs the rounds of one worker, numbered from 1, until the test is over. */
   private int repeat(int worker, IntConsumer round) {
     while (!stopped.get()) {
-      Work.think();
+      Workers.think();
       round.accept(rounds.get(worker) + 1);
       rounds.incrementAndGet(worker);
     }
@@ -171,7 +172,7 @@ class ExamplesIT {
   }
 
   /** Waits until each worker has completed {@code more} further rounds. */
-  private void awaitRounds(Work.Running<Integer> working, int more) {
+  private void awaitRounds(Workers.Running<Integer> working, int more) {
     for (int worker = 0; worker < WORKERS; worker++) {
       int one = worker;
       int target = rounds.get(one) + more;

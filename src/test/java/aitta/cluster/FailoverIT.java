@@ -3,8 +3,8 @@ package aitta.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import aitta.cluster.AdditionWorkload.Access;
-import aitta.cluster.AdditionWorkload.Port;
+import aitta.cluster.OrderedUpdateWorkload.Access;
+import aitta.cluster.OrderedUpdateWorkload.Port;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.time.Duration;
 import java.util.List;
@@ -32,10 +32,10 @@ class FailoverIT {
   @Test
   @FaultyCluster(nodes = NODES, config = FaultyCluster.LONG_TIMEOUT)
   void writesResumeAndStayLinearizableAfterTheLeaderIsKilled(Faults faults) {
-    AdditionWorkload work = workload(faults);
+    OrderedUpdateWorkload work = workload(faults);
     failOver(faults, work, Duration.ofSeconds(2), TestNode::kill);
     // The new leader knows the outcome of every command, so no reply may be indeterminate.
-    assertThat(work.unclearOfRedis()).isEmpty();
+    assertThat(work.indeterminateRedisReplies()).isEmpty();
   }
 
   @Test
@@ -92,8 +92,8 @@ class FailoverIT {
         faults.cluster().nodes().stream().filter(node -> node != leader).limit(2).toList();
     JobWorkload work = new JobWorkload(others, leader);
     ConsumerGroupWorkload group = new ConsumerGroupWorkload(others, leader);
-    try (Work.Running<Integer> running = work.start();
-        Work.Running<Integer> consuming = group.start()) {
+    try (Workers.Running<Integer> running = work.start();
+        Workers.Running<Integer> consuming = group.start()) {
       await("jobs").until(() -> running.isDone() || work.acknowledged() > 200);
       await("entries").until(() -> consuming.isDone() || group.acknowledged() > 100);
       leader.kill();
@@ -117,9 +117,9 @@ class FailoverIT {
   }
 
   /** Creates a workload with clients on every node except the leader that will fail. */
-  private static AdditionWorkload workload(Faults faults) {
+  private static OrderedUpdateWorkload workload(Faults faults) {
     TestNode leader = leaderOfRedisDatabaseZero(faults.cluster());
-    return new AdditionWorkload(
+    return new OrderedUpdateWorkload(
         faults.cluster().nodes().stream().filter(node -> node != leader).toList(), OBJECTS);
   }
 
@@ -130,17 +130,17 @@ class FailoverIT {
    * @return for each object, the time in ms for which it accepted no writes
    */
   private static Map<Access, Long> failOver(
-      Faults faults, AdditionWorkload work, Duration usual, Consumer<TestNode> fault) {
+      Faults faults, OrderedUpdateWorkload work, Duration usual, Consumer<TestNode> fault) {
     TestNode leader = leaderOfRedisDatabaseZero(faults.cluster());
-    try (Work.Running<Integer> running = work.start()) {
+    try (Workers.Running<Integer> running = work.start()) {
       await("additions").until(() -> running.isDone() || work.answered() > 2_000);
-      work.disturbed();
+      work.markFaultStart();
       fault.accept(leader);
-      Faults.pass(usual);
+      Faults.sleep(usual);
       await("all objects to accept writes").until(() -> running.isDone() || work.hasRecovered());
       work.finish(running);
     }
-    Map<Access, Long> pauses = work.pauses();
+    Map<Access, Long> pauses = work.recoveryMillis();
     show(pauses, work.answered());
     assertThat(work.violations()).isEmpty();
     return pauses;

@@ -35,7 +35,7 @@ final class FaultInjection implements ParameterResolver, AfterEachCallback {
     if (wanted.separate()) {
       assertThat(context.getTags()).as("tags of a test that needs root").contains("external");
     }
-    Faults faults = ClusterPool.wake(wanted, () -> start(wanted));
+    Faults faults = ClusterPool.acquire(wanted, () -> start(wanted));
     faults.begin(Seeds.random(context.getDisplayName()));
     context.getStore(NAMESPACE).put(Faults.class, faults);
     return faults;
@@ -84,12 +84,12 @@ final class FaultInjection implements ParameterResolver, AfterEachCallback {
       return;
     }
     FaultyCluster wanted = context.getRequiredTestMethod().getAnnotation(FaultyCluster.class);
-    if (wanted.spoilt() || context.getExecutionException().isPresent()) {
+    if (wanted.discardAfterTest() || context.getExecutionException().isPresent()) {
       ClusterPool.drop(faults);
       return;
     }
     try {
-      faults.undo();
+      faults.repair();
     } catch (RuntimeException | Error e) {
       ShowLogs.print("repairing the cluster after " + context.getDisplayName());
       ClusterPool.drop(faults);

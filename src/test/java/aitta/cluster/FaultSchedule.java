@@ -30,8 +30,8 @@ record FaultSchedule(List<Step> steps) {
   record Paused(int node) implements Fault {}
 
   /** A network partition between two groups of nodes. A group of one is an isolated node. */
-  record Split(Set<Integer> left, Set<Integer> right) implements Fault {
-    Split {
+  record Partition(Set<Integer> left, Set<Integer> right) implements Fault {
+    Partition {
       left = Set.copyOf(left);
       right = Set.copyOf(right);
     }
@@ -51,10 +51,10 @@ record FaultSchedule(List<Step> steps) {
   /**
    * Determines how often faults occur and how long they last.
    *
-   * @param noticed the failure detection time; faults last from a fraction of it, so that some go
-   *     undetected, to a multiple of it, so that all nodes react
+   * @param detectionTime the failure detection time; faults last from a fraction of it, so that
+   *     some go undetected, to a multiple of it, so that all nodes react
    */
-  record Pace(Duration noticed) {
+  record Pace(Duration detectionTime) {
     /**
      * The pace for the default failure detector: a heartbeat every 0.5 s, an acceptable pause of
      * 2.5 s, and time for the periodic checks.
@@ -62,11 +62,11 @@ record FaultSchedule(List<Step> steps) {
     static final Pace DEFAULT = new Pace(Duration.ofSeconds(4));
 
     long gap(RandomGenerator random) {
-      return random.nextLong(noticed.toMillis() / 4, noticed.toMillis() * 3 / 2);
+      return random.nextLong(detectionTime.toMillis() / 4, detectionTime.toMillis() * 3 / 2);
     }
 
     long length(RandomGenerator random) {
-      return random.nextLong(noticed.toMillis() / 8, noticed.toMillis() * 5 / 2);
+      return random.nextLong(detectionTime.toMillis() / 8, detectionTime.toMillis() * 5 / 2);
     }
   }
 
@@ -98,7 +98,9 @@ record FaultSchedule(List<Step> steps) {
         int node = healthy.get(random.nextInt(healthy.size()));
         fault = random.nextInt(3) > 0 ? new Killed(node) : new Paused(node);
         busyUntil[node] =
-            end + pace.noticed().toMillis(); // The node gets time to recover before its next fault.
+            end
+                + pace.detectionTime()
+                    .toMillis(); // The node gets time to recover before its next fault.
       } else {
         continue;
       }
@@ -128,6 +130,6 @@ record FaultSchedule(List<Step> steps) {
         right.add(node);
       }
     }
-    return new Split(left, right);
+    return new Partition(left, right);
   }
 }

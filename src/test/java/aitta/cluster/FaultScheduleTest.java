@@ -6,8 +6,8 @@ import aitta.cluster.FaultSchedule.Fault;
 import aitta.cluster.FaultSchedule.Killed;
 import aitta.cluster.FaultSchedule.OneWay;
 import aitta.cluster.FaultSchedule.Pace;
+import aitta.cluster.FaultSchedule.Partition;
 import aitta.cluster.FaultSchedule.Paused;
-import aitta.cluster.FaultSchedule.Split;
 import aitta.cluster.FaultSchedule.Step;
 import java.time.Duration;
 import java.util.HashSet;
@@ -38,7 +38,7 @@ class FaultScheduleTest {
         assertThat(step.begins() ? open.add(step.fault()) : open.remove(step.fault()))
             .as("seed %d, %s", seed, step)
             .isTrue();
-        assertThat(open.stream().filter(f -> f instanceof Split || f instanceof OneWay))
+        assertThat(open.stream().filter(f -> f instanceof Partition || f instanceof OneWay))
             .as("active network faults, seed %d", seed)
             .hasSizeLessThan(2);
         assertThat(open.stream().filter(f -> f instanceof Killed || f instanceof Paused))
@@ -62,7 +62,7 @@ class FaultScheduleTest {
   void partitionDividesAllNodesIntoAMinorityAndAMajority() {
     for (int seed = 0; seed < 50; seed++) {
       for (Step step : schedule(seed, true).steps()) {
-        if (step.fault() instanceof Split split) {
+        if (step.fault() instanceof Partition split) {
           assertThat(split.left()).isNotEmpty().doesNotContainAnyElementsOf(split.right());
           assertThat(split.left().size() + split.right().size()).isEqualTo(5);
           assertThat(split.right().size()).isGreaterThan(split.left().size());

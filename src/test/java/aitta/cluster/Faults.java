@@ -5,8 +5,8 @@ import static org.awaitility.Awaitility.await;
 import aitta.cluster.FaultSchedule.Fault;
 import aitta.cluster.FaultSchedule.Killed;
 import aitta.cluster.FaultSchedule.OneWay;
+import aitta.cluster.FaultSchedule.Partition;
 import aitta.cluster.FaultSchedule.Paused;
-import aitta.cluster.FaultSchedule.Split;
 import aitta.cluster.FaultSchedule.Step;
 import java.time.Duration;
 import java.util.Objects;
@@ -17,8 +17,8 @@ import java.util.Random;
  * {@link FaultyCluster} receives an instance, and the cluster is cleaned up whether the test passes
  * or fails.
  *
- * <p>Use {@link TestNode} to kill, pause or wipe a node, {@link DataCopy} to change its data
- * directory, and {@link TestNetwork} for partitions and packet loss.
+ * <p>Use {@link TestNode} to kill, pause or wipe a node, {@link DataDirectoryCopy} to change its
+ * data directory, and {@link TestNetwork} for partitions and packet loss.
  */
 final class Faults {
   private final TestCluster cluster;
@@ -88,7 +88,7 @@ final class Faults {
   /**
    * Sleeps for a duration that is part of the scenario. Do not use this to wait for a condition.
    */
-  static void pass(Duration time) {
+  static void sleep(Duration time) {
     long start = System.nanoTime();
     await("time to pass")
         .atMost(time.plusSeconds(10))
@@ -100,14 +100,14 @@ final class Faults {
    * Heals the network, resumes or restarts all nodes, and waits until the cluster has fully
    * recovered.
    */
-  void undo() {
+  void repair() {
     if (network() != null) {
       network().heal();
     }
     cluster.thaw();
     cluster.nodes().stream().filter(node -> !node.isRunning()).forEach(TestNode::start);
     cluster.nodes().forEach(node -> node.awaitReady(TestNode.START_LIMIT));
-    cluster.awaitWhole();
+    cluster.awaitHealthy();
   }
 
   private void begin(Fault fault) {
@@ -115,7 +115,7 @@ final class Faults {
       node(killed.node()).kill();
     } else if (fault instanceof Paused paused) {
       node(paused.node()).pause();
-    } else if (fault instanceof Split split) {
+    } else if (fault instanceof Partition split) {
       network().cut(split.left(), split.right());
     } else if (fault instanceof OneWay oneWay) {
       network().cutOneWay(oneWay.from(), oneWay.to());

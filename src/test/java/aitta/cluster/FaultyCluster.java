@@ -31,7 +31,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
   boolean separate() default false;
 
   /** Whether to discard the cluster after the test, because the test leaves it unfit for reuse. */
-  boolean spoilt() default false;
+  boolean discardAfterTest() default false;
 
   /** Environment variables for all nodes, each as {@code NAME=value}. */
   String[] settings() default {};

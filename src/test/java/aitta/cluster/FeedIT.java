@@ -45,8 +45,9 @@ class FeedIT {
     }
     AtomicBoolean stopped = new AtomicBoolean();
     SteadyWorkload work = new SteadyWorkload(bucket, cluster.nodes());
-    try (Work.Running<Integer> writing = work.start(4, faults.random());
-        Work.Running<Boolean> reading = Work.start(READERS, i -> follow(readers.get(i), stopped))) {
+    try (Workers.Running<Integer> writing = work.start(4, faults.random());
+        Workers.Running<Boolean> reading =
+            Workers.start(READERS, i -> follow(readers.get(i), stopped))) {
       awaitMore(work, writing);
       TestNode killed = cluster.node(2);
       work.avoid(killed); // Otherwise the writers would spend their time waiting for the dead node.
@@ -62,7 +63,7 @@ class FeedIT {
       work.use(frozen);
       awaitMore(work, writing);
       work.finish(writing);
-      cluster.awaitWhole();
+      cluster.awaitHealthy();
       stopped.set(true);
       reading.join();
     }
@@ -77,13 +78,13 @@ class FeedIT {
 
   private static boolean follow(BucketFollower reader, AtomicBoolean stopped) {
     while (!stopped.get()) {
-      Work.think();
+      Workers.think();
       reader.follow("2s");
     }
     return true;
   }
 
-  private static void awaitMore(SteadyWorkload work, Work.Running<Integer> running) {
+  private static void awaitMore(SteadyWorkload work, Workers.Running<Integer> running) {
     int before = work.operations();
     await("operations").until(() -> running.isDone() || work.operations() > before + 300);
   }

@@ -44,16 +44,16 @@ class FloodIT {
 
   @Test
   @Tag("endurance")
-  @FaultyCluster(nodes = 3, spoilt = true)
+  @FaultyCluster(nodes = 3, discardAfterTest = true)
   void responsesArriveWithinTheTimeoutUnderOverloadWithAPausedNode(Faults faults) {
     random = faults.random();
-    try (Work.Running<Integer> loops =
-            Work.start(Runtime.getRuntime().availableProcessors(), loop -> spin());
-        Work.Running<Integer> clients = Work.start(1, all -> flood(faults))) {
+    try (Workers.Running<Integer> loops =
+            Workers.start(Runtime.getRuntime().availableProcessors(), loop -> spin());
+        Workers.Running<Integer> clients = Workers.start(1, all -> flood(faults))) {
       try {
-        Faults.pass(Duration.ofSeconds(6));
+        Faults.sleep(Duration.ofSeconds(6));
         faults.node(2).pause();
-        Faults.pass(Duration.ofSeconds(10));
+        Faults.sleep(Duration.ofSeconds(10));
       } finally {
         stopped = true;
       }

@@ -42,7 +42,7 @@ public final class FreeTestPorts {
   }
 
   /** Allocates {@code count} consecutive ports and returns the first. */
-  public static synchronized int freeRow(int count) {
+  public static synchronized int freeConsecutive(int count) {
     for (int tries = 0; tries < 1000; tries++) {
       int first = free();
       if (IntStream.range(first + 1, first + count).allMatch(FreeTestPorts::take)) {

@@ -49,7 +49,7 @@ class FullDiskIT {
     }
     writeStrongly(cluster); // Other owners take over as Raft leaders.
     int ownedKey = 0;
-    while (!Holdings.owners(full, bucket, "k" + ownedKey).contains(full.id())) {
+    while (!NodeContents.owners(full, bucket, "k" + ownedKey).contains(full.id())) {
       ownedKey++;
     }
     String context = full.client().get(path(ownedKey)).expect(200).context();

@@ -28,7 +28,7 @@ class GrowthIT {
   @Test
   @FaultyCluster(
       nodes = 1,
-      spoilt = true,
+      discardAfterTest = true,
       settings = "AITTA_RANGES=" + RANGES,
       config = {"aitta.handoff.rate = 64KiB", "aitta.handoff.concurrency = 1"})
   void growsToTwoNodesDespiteHandoffRateChangesAndACrashOfBoth(Faults faults) {

@@ -33,13 +33,13 @@ class HandoffIT {
   private static final Duration LIMIT = Duration.ofSeconds(120);
 
   @Test
-  @FaultyCluster(nodes = 3, spoilt = true)
+  @FaultyCluster(nodes = 3, discardAfterTest = true)
   void nodesJoinAndLeaveUnderLoadWithoutClientErrors(Faults faults) {
     TestCluster cluster = faults.cluster();
     fill(cluster);
     SteadyWorkload steady = new SteadyWorkload("steady", cluster.nodes());
     TestNode leaver = cluster.node(1);
-    try (Work.Running<Integer> running = steady.start(CLIENTS, faults.random())) {
+    try (Workers.Running<Integer> running = steady.start(CLIENTS, faults.random())) {
       TestNode fourth = cluster.addNode("n4");
       TestNode fifth = cluster.addNode("n5");
       for (TestNode node : List.of(fourth, fifth)) {
@@ -61,30 +61,30 @@ class HandoffIT {
     assertThat(steady.operations()).isGreaterThan(CLIENTS);
     cluster.nodes().remove(leaver);
     expectEverything(cluster, steady);
-    RingChecks.expectNoMoreCopiesThanShould(
+    RingChecks.expectNoSurplusReplicas(
         cluster.node(0), KEYS + steady.acknowledged().size(), "filled", "steady");
 
     replaceDeadNode(faults);
     expectEverything(cluster, steady);
-    RingChecks.expectNoMoreCopiesThanShould(
+    RingChecks.expectNoSurplusReplicas(
         cluster.node(0), KEYS + steady.acknowledged().size(), "filled", "steady");
   }
 
   @Test
   @Tag("endurance")
-  @FaultyCluster(nodes = 4, spoilt = true)
+  @FaultyCluster(nodes = 4, discardAfterTest = true)
   void nodeMovesToAnotherZoneWithoutClientErrors(Faults faults) {
     TestCluster cluster = faults.cluster();
     fill(cluster);
     SteadyWorkload steady = new SteadyWorkload("moved", cluster.nodes());
-    try (Work.Running<Integer> running = steady.start(CLIENTS, faults.random())) {
-      ChangedPlace.move(cluster.node(1), cluster.node(3), cluster);
+    try (Workers.Running<Integer> running = steady.start(CLIENTS, faults.random())) {
+      ZoneChange.move(cluster.node(1), cluster.node(3), cluster);
       steady.finish(running);
     }
     assertThat(steady.failures()).isEmpty();
     assertThat(steady.violations()).isEmpty();
     expectEverything(cluster, steady);
-    RingChecks.expectNoMoreCopiesThanShould(
+    RingChecks.expectNoSurplusReplicas(
         cluster.node(0), KEYS + steady.acknowledged().size(), "filled", "moved");
   }
 
@@ -97,7 +97,7 @@ class HandoffIT {
     TestNode dead = cluster.nodes().remove(0);
     List<TestNode> known = new CopyOnWriteArrayList<>(cluster.nodes());
     ListingWorkload listings = new ListingWorkload("filled", filled(), () -> known, cluster.home());
-    try (Work.Running<Integer> listing = listings.start(faults.random())) {
+    try (Workers.Running<Integer> listing = listings.start(faults.random())) {
       dead.kill();
       TestNode observer = cluster.node(1);
       TestCluster.awaitUnreachable(observer, List.of(dead));
@@ -112,7 +112,7 @@ class HandoffIT {
 
   @Test
   @Tag("endurance")
-  @FaultyCluster(nodes = 4, spoilt = true)
+  @FaultyCluster(nodes = 4, discardAfterTest = true)
   void handoffSurvivesACrashOfAnyNode(Faults faults) {
     TestCluster cluster = faults.cluster();
     fill(cluster);
@@ -121,8 +121,8 @@ class HandoffIT {
     Set<String> members = new HashSet<>(Set.of("n1", "n2", "n3", "n4"));
     List<TestNode> known = new CopyOnWriteArrayList<>(cluster.nodes());
     ListingWorkload listings = new ListingWorkload("filled", filled(), () -> known, cluster.home());
-    try (Work.Running<Integer> adding = sets.start(3, random);
-        Work.Running<Integer> listing = listings.start(random)) {
+    try (Workers.Running<Integer> adding = sets.start(3, random);
+        Workers.Running<Integer> listing = listings.start(random)) {
       for (int change = 0; change < DISTURBED; change++) {
         boolean grows = change % 2 == 0;
         if (grows) {
@@ -138,7 +138,7 @@ class HandoffIT {
           asked.client().post("/v1/cluster/nodes/" + leaver.id() + "/leave", "").expect(202);
         }
         TestNode victim = cluster.node(random.nextInt(cluster.nodes().size()));
-        Faults.pass(Duration.ofMillis(random.nextInt(3000)));
+        Faults.sleep(Duration.ofMillis(random.nextInt(3000)));
         System.out.printf("change %d: %s is killed%n", change, victim.id());
         if (victim.isRunning()) {
           victim.kill();
@@ -157,25 +157,26 @@ class HandoffIT {
     assertThat(ledger.acknowledgedCount()).isGreaterThan(DISTURBED);
     for (String key : ledger.keys()) {
       Reply reply =
-          RingChecks.answer(cluster.node(0), SetWorkload.path(key) + "?r=all&strict=true");
+          RingChecks.getWhenAvailable(
+              cluster.node(0), SetWorkload.path(key) + "?r=all&strict=true");
       wrong.addAll(ledger.violations(key, SetWorkload.elements(reply)));
     }
     assertThat(wrong).isEmpty();
     for (int i = 0; i < KEYS; i++) {
       String path = Paths.key("filled", "k" + i) + "?r=all&strict=true";
-      assertThat(RingChecks.answer(cluster.node(i % cluster.nodes().size()), path).text())
+      assertThat(RingChecks.getWhenAvailable(cluster.node(i % cluster.nodes().size()), path).text())
           .isEqualTo("v" + i);
     }
   }
 
   @Test
   @Tag("endurance")
-  @FaultyCluster(nodes = 5, spoilt = true)
+  @FaultyCluster(nodes = 5, discardAfterTest = true)
   void rollingRestartCausesNoClientErrors(Faults faults) {
     TestCluster cluster = faults.cluster();
     JsonNode ring = cluster.client(0).get("/v1/cluster/ring").expect(200).json();
     SteadyWorkload steady = new SteadyWorkload("steady", cluster.nodes());
-    try (Work.Running<Integer> running = steady.start(CLIENTS, faults.random())) {
+    try (Workers.Running<Integer> running = steady.start(CLIENTS, faults.random())) {
       for (TestNode node : cluster.nodes()) {
         assertThat(node.term()).as("exit code of %s after SIGTERM", node.id()).isZero();
         node.startAndAwaitReady();
@@ -237,10 +238,10 @@ class HandoffIT {
     int at = 0;
     for (int i = 0; i < KEYS; i++) {
       String path = Paths.key("filled", "k" + i) + "?r=all&strict=true";
-      assertThat(RingChecks.answer(any(cluster, at++), path).text()).isEqualTo("v" + i);
+      assertThat(RingChecks.getWhenAvailable(any(cluster, at++), path).text()).isEqualTo("v" + i);
     }
     for (String path : steady.acknowledged().keySet()) {
-      Reply reply = RingChecks.answer(any(cluster, at++), path + "?r=all&strict=true");
+      Reply reply = RingChecks.getWhenAvailable(any(cluster, at++), path + "?r=all&strict=true");
       assertThat(steady.isShown(path, reply)).as("%s", reply).isTrue();
     }
   }

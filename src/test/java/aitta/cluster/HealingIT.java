@@ -42,7 +42,7 @@ class HealingIT {
     awaitSteady(cluster);
     for (int i = 0; i < KEYS; i++) {
       String etag = back.client().get(path(i)).expect(200).etag();
-      assertThat(Holdings.of(back, path(i)))
+      assertThat(NodeContents.of(back, path(i)))
           .hasSize(3)
           .allSatisfy(copy -> assertThat(copy.versions()).containsExactly(etag));
     }
@@ -93,7 +93,7 @@ class HealingIT {
     TestNode observer = cluster.node(1);
     List<String> missed = new ArrayList<>();
     for (int i = 0; missed.size() < 20; i++) {
-      if (!Holdings.owners(observer, bucket, "k" + i).contains(oldest.id())) {
+      if (!NodeContents.owners(observer, bucket, "k" + i).contains(oldest.id())) {
         missed.add(path(i));
       }
     }
@@ -110,7 +110,7 @@ class HealingIT {
           .atMost(LIMIT)
           .untilAsserted(
               () ->
-                  assertThat(Holdings.of(observer, path))
+                  assertThat(NodeContents.of(observer, path))
                       .hasSize(3)
                       .allSatisfy(copy -> assertThat(copy.versions()).hasSize(1)));
     }
@@ -151,7 +151,7 @@ class HealingIT {
    * that earlier tests left behind.
    */
   private static long keys(TestNode node) {
-    return Holdings.eventualKeys(node);
+    return NodeContents.eventualKeys(node);
   }
 
   /**

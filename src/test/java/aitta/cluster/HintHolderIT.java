@@ -28,7 +28,7 @@ class HintHolderIT {
     List<String> paths =
         IntStream.iterate(0, i -> i + 1)
             .mapToObj(i -> "k" + i)
-            .filter(key -> !Holdings.owners(coordinator, bucket, key).contains(holder.id()))
+            .filter(key -> !NodeContents.owners(coordinator, bucket, key).contains(holder.id()))
             .limit(10)
             .map(key -> Paths.key(bucket, key))
             .toList();
@@ -43,13 +43,13 @@ class HintHolderIT {
     holder.startAndAwaitReady();
 
     await("the restarted node to report its hints")
-        .until(() -> Holdings.hintsHeld(holder, absent.id()) >= paths.size());
+        .until(() -> NodeContents.hintsHeld(holder, absent.id()) >= paths.size());
     absent.resume();
     await("the delivery of all hints")
-        .until(() -> Holdings.hintsDelivered(holder, absent.id()) >= paths.size());
+        .until(() -> NodeContents.hintsDelivered(holder, absent.id()) >= paths.size());
     faults.cluster().awaitAllUp();
     for (String path : paths) {
-      assertThat(Holdings.of(absent, path))
+      assertThat(NodeContents.of(absent, path))
           .hasSize(3)
           .allSatisfy(copy -> assertThat(copy.versions()).isNotEmpty());
     }
@@ -60,7 +60,7 @@ class HintHolderIT {
   @Tag("endurance")
   @FaultyCluster(
       nodes = 4,
-      spoilt = true,
+      discardAfterTest = true,
       settings = "AITTA_REPAIR_INTERVAL=1h",
       config = {
         "aitta.hint.max-size = 1GiB",
@@ -101,7 +101,7 @@ class HintHolderIT {
             () ->
                 etags.forEach(
                     (i, etag) ->
-                        assertThat(Holdings.of(others.get(i % 3), path(i)))
+                        assertThat(NodeContents.of(others.get(i % 3), path(i)))
                             .as("copies of key %d", i)
                             .hasSize(3)
                             .allSatisfy(
@@ -125,8 +125,8 @@ class HintHolderIT {
                     .map(TestNode::id)
                     .anyMatch(
                         target ->
-                            Holdings.hintsDelivered(holder, target) > 0
-                                && Holdings.hintsHeld(holder, target) > 0));
+                            NodeContents.hintsDelivered(holder, target) > 0
+                                && NodeContents.hintsHeld(holder, target) > 0));
   }
 
   private static String value(int i) {

@@ -33,7 +33,7 @@ class HostileInputIT {
   private static final int MEBIBYTE = 1 << 20;
 
   private static TestNode node;
-  private static Bystander bystander;
+  private static WellBehavedClient bystander;
 
   /**
    * A request whose body stops arriving. The node times it out after 10 s, while other tests run.
@@ -43,7 +43,7 @@ class HostileInputIT {
   @BeforeAll
   static void start(TestCluster cluster) throws IOException {
     node = cluster.node(0);
-    bystander = new Bystander(node);
+    bystander = new WellBehavedClient(node);
     stalled = node.connect();
     stalled.send(
         "PUT "
@@ -64,7 +64,7 @@ class HostileInputIT {
   void nodeAndBystanderAreUnharmed() throws IOException {
     assertThat(node.isRunning()).as("the node runs").isTrue();
     assertThat(node.isReady()).as("the node is ready").isTrue();
-    Bystander current = bystander;
+    WellBehavedClient current = bystander;
     int before = current.rounds();
     try {
       await("the well-behaved client to make progress")
@@ -72,12 +72,12 @@ class HostileInputIT {
           .pollInterval(Duration.ofMillis(50))
           .until(
               () -> {
-                current.assertUntroubled();
+                current.assertNoFailure();
                 return current.rounds() > before;
               });
     } catch (AssertionError | ConditionTimeoutException e) {
       current.close();
-      bystander = new Bystander(node); // Keep this failure from affecting later tests.
+      bystander = new WellBehavedClient(node); // Keep this failure from affecting later tests.
       throw e;
     }
   }

@@ -34,9 +34,9 @@ final class JobWorkload {
     this.dying = dying;
   }
 
-  Work.Running<Integer> start() {
+  Workers.Running<Integer> start() {
     int workers = (living.size() + 1) * WORKERS_AT_A_NODE;
-    return Work.start(
+    return Workers.start(
         workers + PRODUCERS,
         number -> {
           int place = number % (living.size() + 1);
@@ -51,7 +51,7 @@ final class JobWorkload {
     int count = 0;
     try (RespClient client = node.redis()) {
       while (!over.get()) {
-        Work.think();
+        Workers.think();
         String job = number + "-" + count++;
         if (client.ask("RPUSH", fresh, job).matches("[0-9]+")) {
           acknowledged.add(job);
@@ -102,7 +102,7 @@ final class JobWorkload {
    * Stops the workload and asserts that each acknowledged job went to exactly one worker or is
    * still queued.
    */
-  void finish(Work.Running<Integer> running) {
+  void finish(Workers.Running<Integer> running) {
     over.set(true);
     int workers = (living.size() + 1) * WORKERS_AT_A_NODE;
     try (RespClient client = living.get(0).redis()) {

@@ -76,7 +76,7 @@ class LargeValueIT {
         TestCluster.of("large-16", 3)
             .heap("768m")
             .config(
-                SharedCluster.PATIENT_PEERS,
+                SharedCluster.LENIENT_FAILURE_DETECTOR,
                 "aitta.limits { max-value-size = 16MiB, max-siblings-size = 16MiB }",
                 "aitta.journal { segment-size = 72MiB, max-size = 512MiB }");
     try (TestCluster cluster = large.start()) {
@@ -93,8 +93,8 @@ class LargeValueIT {
     cluster.awaitAllUp();
     Random seeds = Seeds.random("large values");
     long[] seed = seeds.longs(clientCount).toArray();
-    try (Work.Running<Integer> clients =
-        Work.start(clientCount, i -> write(cluster, i, new Random(seed[i]), size, each))) {
+    try (Workers.Running<Integer> clients =
+        Workers.start(clientCount, i -> write(cluster, i, new Random(seed[i]), size, each))) {
       await("the clients")
           .atMost(Duration.ofMinutes(3))
           .pollInterval(Duration.ofMillis(250))
@@ -105,7 +105,7 @@ class LargeValueIT {
               });
       clients.join();
     }
-    Work.inParallel(clientCount, i -> read(cluster, i, new Random(seed[i]), size, each));
+    Workers.inParallel(clientCount, i -> read(cluster, i, new Random(seed[i]), size, each));
     assertAllUp(cluster);
     assertThat(cluster.nodes())
         .allSatisfy(node -> assertThat(node.log()).content().doesNotContain("OutOfMemoryError"));

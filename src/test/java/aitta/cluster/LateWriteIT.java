@@ -49,7 +49,7 @@ class LateWriteIT {
       }
     }
 
-    faults.cluster().awaitWhole();
+    faults.cluster().awaitHealthy();
     for (int i = 0; i < KEYS; i++) {
       Reply read = other.get(path(i) + "&r=all");
       assertThat(read.status() == 300 ? read.siblingTexts() : List.of(read.expect(200).text()))

@@ -28,7 +28,7 @@ final class LineProcess implements AutoCloseable {
     ProcessBuilder builder = new ProcessBuilder(command);
     builder.redirectError(ProcessBuilder.Redirect.INHERIT);
     builder.environment().putAll(env);
-    process = Children.start(builder);
+    process = ChildProcesses.start(builder);
     input = process.outputWriter(StandardCharsets.UTF_8);
     BufferedReader output = process.inputReader(StandardCharsets.UTF_8);
     reading = new Thread(() -> output.lines().forEach(lines::add), command.toString());

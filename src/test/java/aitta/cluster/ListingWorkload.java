@@ -58,9 +58,9 @@ final class ListingWorkload {
     this.folder = folder;
   }
 
-  Work.Running<Integer> start(Random random) {
+  Workers.Running<Integer> start(Random random) {
     long[] seeds = random.longs(3).toArray();
-    return Work.start(
+    return Workers.start(
         3,
         worker -> {
           Random own = new Random(seeds[worker]);
@@ -72,14 +72,14 @@ final class ListingWorkload {
               default -> export(done);
             }
             done++;
-            Faults.pass(PAUSE);
+            Faults.sleep(PAUSE);
           }
           return done;
         });
   }
 
   /** Stops the clients and asserts that each kind of listing has completed at least once. */
-  void finish(Work.Running<Integer> running) {
+  void finish(Workers.Running<Integer> running) {
     stopped.set(true);
     List<Integer> done = running.join();
     System.out.printf(
@@ -127,7 +127,7 @@ final class ListingWorkload {
         refusals.add(e.toString());
       }
       retried.incrementAndGet();
-      Faults.pass(PAUSE);
+      Faults.sleep(PAUSE);
     }
     throw new AssertionError("no answer to " + query + ": " + refusals);
   }

@@ -60,7 +60,7 @@ final class LockedCounter {
   static LineProcess start(Library library, String host, int port, Path folder) throws IOException {
     List<String> command = new ArrayList<>();
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-    command.addAll(List.of(TestCluster.SOON_OVER.split(" ")));
+    command.addAll(List.of(TestCluster.FAST_STARTUP_OPTIONS.split(" ")));
     command.addAll(List.of("-Xmx128m", "-cp", System.getProperty("java.class.path")));
     command.addAll(List.of(LockedCounter.class.getName(), library.name(), host, "" + port));
     command.add(folder.toString());
@@ -97,7 +97,7 @@ final class LockedCounter {
         System.out.println(FREE + count(folder, wantedMillis));
         release(lock);
       }
-      Work.think();
+      Workers.think();
     }
     System.exit(0);
   }
@@ -115,7 +115,7 @@ final class LockedCounter {
             }
           };
       while (!tryTo(all)) {
-        Work.think();
+        Workers.think();
       }
     } else {
       tryTo(lock::unlock);

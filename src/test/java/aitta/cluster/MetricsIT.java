@@ -27,7 +27,7 @@ class MetricsIT {
     client.put(path, "value").expect(204);
     client.get(path).expect(200);
     Reply answer = client.get("/metrics").expect(200);
-    assertThat(answer.need("Content-Type")).startsWith("text/plain");
+    assertThat(answer.requireHeader("Content-Type")).startsWith("text/plain");
     Set<String> exported = names(NAME, answer.text());
     Set<String> documented = names(ROW, Files.readString(Path.of("src/site/markdown/metrics.md")));
     documented.removeAll(exported);
@@ -63,7 +63,7 @@ class MetricsIT {
     for (TestNode node : cluster.nodes()) {
       Reply answer =
           node.client().get(Paths.key("metrics", "none"), "X-Request-Id", "from-the-client");
-      assertThat(answer.need("X-Request-Id")).isEqualTo("from-the-client");
+      assertThat(answer.requireHeader("X-Request-Id")).isEqualTo("from-the-client");
     }
   }
 

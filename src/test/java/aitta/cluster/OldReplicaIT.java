@@ -32,7 +32,7 @@ class OldReplicaIT {
     }
     writeAll(node, "first");
     node.kill();
-    DataCopy copy = DataCopy.of(node);
+    DataDirectoryCopy copy = DataDirectoryCopy.of(node);
     node.startAndAwaitReady();
     writeAll(node, "second");
     faults.cluster().awaitAllUp();

@@ -152,7 +152,7 @@ class PartitionIT {
   void oneWayPartitionLosesNoAcknowledgedWrite(Faults faults) {
     begin(faults);
     RegisterWorkload registers = new RegisterWorkload(cluster, bucket, 3, false);
-    try (Work.Running<Integer> running = registers.start(faults.random())) {
+    try (Workers.Running<Integer> running = registers.start(faults.random())) {
       cluster.network().cutOneWay(0, 1);
       await("a node to be marked unreachable")
           .atMost(Duration.ofSeconds(30))
@@ -178,9 +178,9 @@ class PartitionIT {
     begin(faults);
     RegisterWorkload registers = new RegisterWorkload(cluster, bucket, 3, false);
     Random random = faults.random();
-    long noticedMillis = FaultSchedule.Pace.DEFAULT.noticed().toMillis();
+    long noticedMillis = FaultSchedule.Pace.DEFAULT.detectionTime().toMillis();
     List<FaultSchedule.Step> steps = new ArrayList<>();
-    FaultSchedule.Fault split = new FaultSchedule.Split(Set.of(0, 1), Set.of(2, 3));
+    FaultSchedule.Fault split = new FaultSchedule.Partition(Set.of(0, 1), Set.of(2, 3));
     long at = 0;
     for (int i = 0; i < 8; i++) {
       at += random.nextLong(noticedMillis / 20, noticedMillis / 2);
@@ -188,7 +188,7 @@ class PartitionIT {
       at += random.nextLong(noticedMillis / 20, noticedMillis / 2);
       steps.add(new FaultSchedule.Step(at, split, false));
     }
-    try (Work.Running<Integer> running = registers.start(random)) {
+    try (Workers.Running<Integer> running = registers.start(random)) {
       faults.play(new FaultSchedule(steps));
       registers.finish(running);
     }

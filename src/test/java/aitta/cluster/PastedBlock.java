@@ -86,7 +86,7 @@ final class PastedBlock {
     variables.put("PATH", java + File.pathSeparator + variables.get("PATH"));
     variables.put("HOME", folder.toString()); // Keep the commands out of the user's shell history.
     variables.putAll(environment);
-    return new PastedBlock(Children.start(builder), output, complaints, commands);
+    return new PastedBlock(ChildProcesses.start(builder), output, complaints, commands);
   }
 
   boolean isRunning() {

@@ -35,12 +35,12 @@ class ReadmeIT {
   /**
    * The first of three reserved ports. Other tests could take the default Redis ports at any time.
    */
-  private static final int REDIS_PORT = FreeTestPorts.freeRow(NODES);
+  private static final int REDIS_PORT = FreeTestPorts.freeConsecutive(NODES);
 
   private static final Map<String, String> REDIS =
       Map.of(
           "AITTA_REDIS_PORT", "" + REDIS_PORT,
-          "AITTA_REDIS_CLUSTER_PORT", "" + FreeTestPorts.freeRow(NODES));
+          "AITTA_REDIS_CLUSTER_PORT", "" + FreeTestPorts.freeConsecutive(NODES));
 
   private final Path jar =
       Path.of(System.getProperty("aitta.jar", "target/aitta.jar")).toAbsolutePath();
@@ -48,7 +48,7 @@ class ReadmeIT {
   @TempDir Path home;
 
   /** The first of three consecutive ports that replace the README's 8080 to 8082. */
-  private final int http = FreeTestPorts.freeRow(NODES);
+  private final int http = FreeTestPorts.freeConsecutive(NODES);
 
   private final List<PastedBlock> pasted = new ArrayList<>();
 
@@ -82,7 +82,8 @@ class ReadmeIT {
 
   private void start(String commands) throws IOException {
     assertThat(commands).startsWith(BUILD);
-    String ports = " --http-port " + http + " --port " + FreeTestPorts.freeRow(NODES) + "\n";
+    String ports =
+        " --http-port " + http + " --port " + FreeTestPorts.freeConsecutive(NODES) + "\n";
     PastedBlock cluster =
         paste(Shell.BASH, REDIS, commands.substring(BUILD.length()).strip() + ports);
     awaitOrEnd(cluster, () -> cluster.output().contains("All 3 nodes are ready"));
@@ -106,7 +107,9 @@ class ReadmeIT {
       token = running.output();
       return;
     }
-    assertThat(running.output()).as("%s: %s", shell, running).isEqualTo(block.answer().strip());
+    assertThat(running.output())
+        .as("%s: %s", shell, running)
+        .isEqualTo(block.expectedOutput().strip());
   }
 
   /**
@@ -147,7 +150,7 @@ class ReadmeIT {
    * node.
    */
   private void replaceKilledNode() throws IOException {
-    Process another = Children.start(new ProcessBuilder("sleep", "600"));
+    Process another = ChildProcesses.start(new ProcessBuilder("sleep", "600"));
     Path lock = folder(Shell.ZSH).resolve("data/cluster/n2/journal/journal.lock");
     Files.createDirectories(lock.getParent());
     Files.writeString(lock, "process " + another.pid());
@@ -166,7 +169,7 @@ class ReadmeIT {
     }
     Map<String, String> variables = new HashMap<>(environment);
     variables.put("AITTA_RANGES", "16"); // With fewer ranges, nodes start faster.
-    variables.put("JAVA_OPTS", TestCluster.SOON_OVER);
+    variables.put("JAVA_OPTS", TestCluster.FAST_STARTUP_OPTIONS);
     PastedBlock block = PastedBlock.start(shell, folder(shell), variables, here);
     pasted.add(block);
     return block;

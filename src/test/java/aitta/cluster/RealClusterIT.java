@@ -187,7 +187,7 @@ class RealClusterIT {
     }
     Map<String, String> environment = new HashMap<>();
     environment.put("AITTA_RANGES", "16"); // With fewer ranges, nodes start faster.
-    environment.put("JAVA_OPTS", TestCluster.SOON_OVER);
+    environment.put("JAVA_OPTS", TestCluster.FAST_STARTUP_OPTIONS);
     PastedBlock block =
         PastedBlock.start(network.runIn(host), Shell.BASH, folder, environment, here);
     running.add(block);

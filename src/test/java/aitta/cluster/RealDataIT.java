@@ -65,7 +65,7 @@ class RealDataIT {
           String path = record.pathIn("") + TIMEOUT;
           Reply reply = session.exchange(node(i + 1), "GET", path, null).expect(200);
           assertThat(reply.body()).as("%s", reply).isEqualTo(record.value());
-          assertThat(reply.need("Content-Type").replace(" ", ""))
+          assertThat(reply.requireHeader("Content-Type").replace(" ", ""))
               .isEqualToIgnoringCase(record.contentType().replace(" ", ""));
         });
   }
@@ -179,7 +179,8 @@ class RealDataIT {
           reply.expect(204);
           done.incrementAndGet();
         };
-    try (Work.Running<Integer> load = Work.start(WORKERS, worker -> steps(records, worker, step))) {
+    try (Workers.Running<Integer> load =
+        Workers.start(WORKERS, worker -> steps(records, worker, step))) {
       await("a third of the records")
           .atMost(Duration.ofMinutes(3))
           .pollInterval(Duration.ofMillis(10))
@@ -205,7 +206,8 @@ class RealDataIT {
             done.incrementAndGet();
           }
         };
-    try (Work.Running<Integer> load = Work.start(WORKERS, worker -> steps(records, worker, step))) {
+    try (Workers.Running<Integer> load =
+        Workers.start(WORKERS, worker -> steps(records, worker, step))) {
       await("half of the writes")
           .atMost(Duration.ofMinutes(3))
           .pollInterval(Duration.ofMillis(10))
@@ -337,7 +339,7 @@ class RealDataIT {
   }
 
   private static void forEach(List<?> items, Step step) {
-    Work.inParallel(WORKERS, worker -> steps(items, worker, step));
+    Workers.inParallel(WORKERS, worker -> steps(items, worker, step));
   }
 
   private static int steps(List<?> items, int worker, Step step) throws IOException {

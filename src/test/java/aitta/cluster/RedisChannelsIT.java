@@ -31,7 +31,7 @@ class RedisChannelsIT {
     List<RespClient> listeners = nodes.stream().map(this::listen).toList();
     AtomicBoolean isKilled = new AtomicBoolean();
     int[] published = new int[3];
-    Work.inParallel(
+    Workers.inParallel(
         3,
         worker -> {
           for (int left = 200; left > 0; left -= isKilled.get() ? 1 : 0) {

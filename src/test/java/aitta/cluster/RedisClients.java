@@ -75,7 +75,7 @@ final class RedisClients {
       List<String> command = new ArrayList<>(List.of("redis-cli", "-e"));
       command.addAll(List.of("-h", node.host(), "-p", "" + node.redisPort()));
       command.addAll(List.of(words));
-      return Children.run(command).strip();
+      return ChildProcesses.run(command).strip();
     }
 
     @Override
@@ -104,7 +104,7 @@ final class RedisClients {
       String test = TESTS.get(round % TESTS.size());
       String options = " -q -n 20 -c 4 -P 2 -t " + test.toLowerCase(Locale.ROOT);
       String address = "redis-benchmark -h " + node.host() + " -p " + node.redisPort();
-      assertThat(Children.run(List.of((address + options).split(" "))))
+      assertThat(ChildProcesses.run(List.of((address + options).split(" "))))
           .contains(test, "requests per second")
           .doesNotContain("rror");
     }
@@ -129,7 +129,7 @@ final class RedisClients {
       ProcessBuilder builder = new ProcessBuilder("node", SCRIPT.toString()).inheritIO();
       builder.environment().put("PORT", "" + port);
       builder.environment().put("REDIS_URL", "redis://" + node.host() + ":" + node.redisPort());
-      server = Children.start(builder);
+      server = ChildProcesses.start(builder);
       request =
           HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port))
               .timeout(Duration.ofSeconds(10))

@@ -165,7 +165,7 @@ class RedisIT {
       try (RespClient client = node.redisCluster()) {
         client.ask("SET", fresh + "-" + node.id(), "x");
       }
-      assertThat(Children.run(List.of((shell + node.id()).split(" ")))).isEqualTo("x\n");
+      assertThat(ChildProcesses.run(List.of((shell + node.id()).split(" ")))).isEqualTo("x\n");
     }
   }
 
@@ -175,7 +175,7 @@ class RedisIT {
     for (int round = 0; round < 5; round++) {
       for (String command : List.of("SADD", "SREM")) {
         List<String> replies =
-            Work.inParallel(
+            Workers.inParallel(
                 WORKERS,
                 worker -> {
                   try (RespClient client = cluster.node(worker % 3).redis()) {
@@ -192,7 +192,7 @@ class RedisIT {
   void concurrentIncrementsReturnDistinctValues(TestCluster cluster) {
     Set<String> numbers = ConcurrentHashMap.newKeySet();
     int each = 50;
-    Work.inParallel(
+    Workers.inParallel(
         WORKERS,
         worker -> {
           try (RespClient client = cluster.node(worker % 3).redis()) {
@@ -210,7 +210,7 @@ class RedisIT {
   @ExtendWith(SharedCluster.class)
   void changesOfOneKeyByManyClientsAllSucceed(TestCluster cluster) {
     int clients = 12; // The clients run serially, and all must finish within one request timeout.
-    Work.inParallel(
+    Workers.inParallel(
         clients,
         worker -> {
           try (RespClient client = cluster.node(worker % 3).redis()) {
@@ -229,7 +229,7 @@ class RedisIT {
   void expireSucceedsDuringConcurrentIncrements(TestCluster cluster) {
     String counter = fresh + "-limit";
     AtomicBoolean over = new AtomicBoolean();
-    Work.inParallel(
+    Workers.inParallel(
         8,
         worker -> {
           try (RespClient client = cluster.node(worker % 3).redis()) {
@@ -255,7 +255,7 @@ class RedisIT {
     for (int round = 0; round < 5; round++) {
       String lock = fresh + "-lock-" + round;
       List<String> replies =
-          Work.inParallel(
+          Workers.inParallel(
               WORKERS,
               worker -> {
                 try (RespClient client = cluster.node(worker % 3).redis()) {
@@ -280,7 +280,7 @@ class RedisIT {
       listeners.add(cluster.node(i).redis());
       listeners.get(i).ask("SUBSCRIBE", fresh);
     }
-    Work.inParallel(
+    Workers.inParallel(
         3,
         worker -> {
           try (RespClient client = cluster.node(worker).redis()) {

@@ -69,7 +69,7 @@ class RedisListenersIT {
         faults.cluster().nodes().stream()
             .map(node -> new InetSocketAddress(node.host(), node.redisPort()))
             .toList();
-    DelayRelay balancer = new DelayRelay("127.0.0.1", nodes, Duration.ZERO);
+    DelayingProxy balancer = new DelayingProxy("127.0.0.1", nodes, Duration.ZERO);
     cleanups.add(balancer::close);
     followASession(
         connect("127.0.0.1", balancer.port()),

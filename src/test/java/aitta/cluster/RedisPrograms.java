@@ -93,7 +93,7 @@ final class RedisPrograms {
     @Override
     public void use(int round) {
       while (!RedisExamples.runAlone(redis, name + "-lock", this::count)) {
-        Work.think();
+        Workers.think();
       }
     }
 

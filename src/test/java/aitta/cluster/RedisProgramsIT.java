@@ -63,8 +63,8 @@ class RedisProgramsIT {
     addClusters(killed, others.get(0));
     AtomicIntegerArray done = new AtomicIntegerArray(programs.size());
     AtomicReferenceArray<Exception> failures = new AtomicReferenceArray<>(programs.size());
-    try (Work.Running<Integer> working =
-        Work.start(programs.size(), worker -> use(worker, done, failures))) {
+    try (Workers.Running<Integer> working =
+        Workers.start(programs.size(), worker -> use(worker, done, failures))) {
       awaitMore(4, working, done, failures);
       killed.kill();
       awaitMore(10, working, done, failures);
@@ -73,7 +73,7 @@ class RedisProgramsIT {
       stopped.set(true);
       working.join();
     }
-    faults.cluster().awaitWhole();
+    faults.cluster().awaitHealthy();
     for (RedisProgram program : programs) {
       program.check();
     }
@@ -142,7 +142,7 @@ class RedisProgramsIT {
   /** Runs a program until the test stops. Failures are recorded, and the next round tries again. */
   private int use(int worker, AtomicIntegerArray done, AtomicReferenceArray<Exception> failures) {
     for (int round = 0; !stopped.get(); round++) {
-      Work.think();
+      Workers.think();
       try {
         programs.get(worker).use(round);
         done.incrementAndGet(worker);
@@ -157,7 +157,7 @@ class RedisProgramsIT {
 
   private void awaitMore(
       int more,
-      Work.Running<Integer> working,
+      Workers.Running<Integer> working,
       AtomicIntegerArray done,
       AtomicReferenceArray<Exception> failures) {
     List<Integer> targets = new ArrayList<>();

@@ -71,16 +71,16 @@ final class RegisterWorkload {
   /**
    * Starts the writers and the same number of readers. They run until {@link #finish} is called.
    */
-  Work.Running<Integer> start(Random random) {
+  Workers.Running<Integer> start(Random random) {
     long[] seeds = random.longs(2L * writers).toArray();
-    return Work.start(
+    return Workers.start(
         2 * writers,
         worker -> {
           Random own = new Random(seeds[worker]);
           try (Session session = new Session(CLIENT_TIMEOUT)) {
             int done = 0;
             for (; !stopped.get(); done++) {
-              Work.think();
+              Workers.think();
               if (worker < writers) {
                 change(session, worker, done, own);
               } else {
@@ -92,7 +92,7 @@ final class RegisterWorkload {
         });
   }
 
-  void finish(Work.Running<Integer> running) {
+  void finish(Workers.Running<Integer> running) {
     stopped.set(true);
     running.join();
     finished.set(true);

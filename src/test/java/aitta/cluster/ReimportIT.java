@@ -82,7 +82,7 @@ class ReimportIT {
     deleted.keySet().forEach(path -> collectedRanges.add(range(observer, path)));
     List<String> missing = new ArrayList<>();
     for (int i = 0; i < KEYS; i++) {
-      Reply reply = RingChecks.answer(observer, path(i) + "?r=all&strict=true");
+      Reply reply = RingChecks.getWhenAvailable(observer, path(i) + "?r=all&strict=true");
       // For keys that n4 did not own, it never saw the earlier value, so both are kept as siblings.
       boolean isBack = SetWorkload.elements(reply).contains("alone-" + i);
       if (!isBack && collectedRanges.add(range(observer, path(i)))) {
@@ -94,11 +94,13 @@ class ReimportIT {
     // more ranges.
     assertThat(missing).as("keys that were not re-imported, one per range").hasSizeLessThan(8);
     if (!collectedRanges.contains(range(observer, given))) {
-      assertThat(RingChecks.answer(observer, given + "?r=all").status()).isEqualTo(404);
+      assertThat(RingChecks.getWhenAvailable(observer, given + "?r=all").status()).isEqualTo(404);
     }
     for (String path : deleted.keySet()) {
       for (TestNode node : cluster.nodes()) {
-        assertThat(RingChecks.answer(node, path + "?r=all").status()).as(path).isEqualTo(404);
+        assertThat(RingChecks.getWhenAvailable(node, path + "?r=all").status())
+            .as(path)
+            .isEqualTo(404);
       }
     }
     expectLeftoversReportedAndImportable(alone, folder, listed);
@@ -172,7 +174,7 @@ class ReimportIT {
       assertThat(aitta.run("import", BUCKET, file)).as(aitta.err()).isZero();
       for (String key : listed) {
         String path = Paths.key(BUCKET, key.substring(2));
-        Reply reply = RingChecks.answer(node, path + "?r=all&strict=true");
+        Reply reply = RingChecks.getWhenAvailable(node, path + "?r=all&strict=true");
         assertThat(reply.text()).isEqualTo(key.startsWith("b/alone") ? key.substring(2) : "old");
       }
     }

@@ -37,17 +37,17 @@ record Reply(String request, int status, Map<String, List<String>> headers, byte
   }
 
   /** Returns the header's value, or fails the test if the header is missing. */
-  String need(String name) {
+  String requireHeader(String name) {
     assertThat(header(name)).as("header %s of %s", name, this).isPresent();
     return header(name).orElseThrow();
   }
 
   String context() {
-    return need("Aitta-Context");
+    return requireHeader("Aitta-Context");
   }
 
   String etag() {
-    return need("ETag");
+    return requireHeader("ETag");
   }
 
   String text() {
@@ -93,7 +93,9 @@ record Reply(String request, int status, Map<String, List<String>> headers, byte
   /** Asserts that this is a complete RFC 9457 problem document with the given status and type. */
   Reply expectProblem(int wanted, String name) {
     expect(wanted);
-    assertThat(need("Content-Type")).as("type of %s", this).startsWith("application/problem+json");
+    assertThat(requireHeader("Content-Type"))
+        .as("type of %s", this)
+        .startsWith("application/problem+json");
     JsonNode problem = json();
     assertThat(problem.path("type").asText()).as("type in %s", this).isEqualTo("/problems/" + name);
     assertThat(problem.path("title").asText()).as("title in %s", this).isNotBlank();

@@ -32,7 +32,7 @@ class RestartIT {
       node.startAndAwaitReady();
       String path = Paths.key("single", "k");
       Reply written = node.client().put(path, "kept").expect(204);
-      assertThat(written.need("Aitta-Quorum")).isEqualTo("1/1");
+      assertThat(written.requireHeader("Aitta-Quorum")).isEqualTo("1/1");
       TestNode second = cluster.addNode("second");
       second.env().put("AITTA_SEEDS", second.peerAddress());
       node.env().remove("AITTA_SEEDS");
@@ -44,7 +44,7 @@ class RestartIT {
       node.start();
       node.awaitReady(ALONE_LIMIT);
       assertThat(node.client().get(path).expect(200).text()).isEqualTo("kept");
-      assertThat(node.client().get(path).need("ETag")).isEqualTo(written.etag());
+      assertThat(node.client().get(path).requireHeader("ETag")).isEqualTo(written.etag());
 
       node.client().put(path, "new", "Aitta-Context", written.context()).expect(204);
       assertThat(node.client().get(path).expect(200).text()).isEqualTo("new");
@@ -135,7 +135,7 @@ class RestartIT {
         .atMost(TestCluster.HEAL_LIMIT)
         .untilAsserted(
             () -> {
-              assertThat(living).allMatch(node -> Holdings.hintsHeld(node, back.id()) == 0);
+              assertThat(living).allMatch(node -> NodeContents.hintsHeld(node, back.id()) == 0);
               assertThat(back.client().get(meanwhile).expect(200).text()).isEqualTo("meanwhile");
               // With r=one, the node reads its own replica of the keys that it owns.
               for (int i = 0; i < 40; i++) {
@@ -143,7 +143,7 @@ class RestartIT {
                 assertThat(back.client().get(path).expect(200).text()).isEqualTo("m" + i);
               }
             });
-    assertThat(living).anyMatch(node -> Holdings.hintsHeld(node, "n4") > 0);
+    assertThat(living).anyMatch(node -> NodeContents.hintsHeld(node, "n4") > 0);
     for (TestNode observer : cluster.nodes().subList(0, 3)) {
       await(observer.id() + " to see " + back.id() + " up")
           .atMost(TestCluster.HEAL_LIMIT)

@@ -47,7 +47,7 @@ final class RingChecks {
   }
 
   /** Reads a path, retrying on 503: a replica may still be catching up just after a handoff. */
-  static Reply answer(TestNode node, String path) {
+  static Reply getWhenAvailable(TestNode node, String path) {
     Reply[] reply = new Reply[1];
     await("an answer of " + node.id())
         .atMost(LIMIT)
@@ -69,7 +69,7 @@ final class RingChecks {
    * @param least the minimum number of keys expected
    * @param buckets all buckets in the cluster
    */
-  static void expectNoMoreCopiesThanShould(TestNode observer, int least, String... buckets) {
+  static void expectNoSurplusReplicas(TestNode observer, int least, String... buckets) {
     Set<String> keys = new HashSet<>();
     for (String bucket : buckets) {
       String path = Paths.bucket(bucket) + "/keys?limit=10000";

@@ -137,7 +137,7 @@ class SecureClusterIT {
   @Test
   @Order(2)
   void everyEndpointRefusesUnauthorizedCallersDespiteSpoofedHeaders() throws Exception {
-    new Strangers(nodes, nodes.cluster.node(1), admin, SECRET).tryEverything(shop);
+    new UnauthorizedAccessProbe(nodes, nodes.cluster.node(1), admin, SECRET).tryEverything(shop);
   }
 
   @Test
@@ -195,8 +195,8 @@ class SecureClusterIT {
     awaitStatus(first, "200");
     AtomicReference<String> valid = new AtomicReference<>(first);
     try (AittaClient client = nodes.client(admin);
-        Work.Running<Integer> working =
-            Work.start(
+        Workers.Running<Integer> working =
+            Workers.start(
                 done.length(),
                 worker -> {
                   for (int i = 0; !closing.get(); i++) {
@@ -217,7 +217,7 @@ class SecureClusterIT {
                 })) {
       awaitMore(working, done);
       TestAuthority.Issued second = nodes.authority.issue("second");
-      nodes.take(second);
+      nodes.installCertificate(second);
       nodes.awaitShown(second.parsed(), RELOAD_TIMEOUT);
       awaitMore(working, done);
       String next = token("first", "--replace", "--keep", "1h");
@@ -238,7 +238,7 @@ class SecureClusterIT {
    * Waits until each worker has completed 30 more requests, or one has failed. The failure is
    * thrown when the workers are joined.
    */
-  private static void awaitMore(Work.Running<Integer> working, AtomicIntegerArray done) {
+  private static void awaitMore(Workers.Running<Integer> working, AtomicIntegerArray done) {
     int[] targets = IntStream.range(0, done.length()).map(i -> done.get(i) + 30).toArray();
     await("requests to continue")
         .atMost(Duration.ofSeconds(60))
@@ -279,7 +279,7 @@ class SecureClusterIT {
     assertThat(node.logSinceStart())
         .contains("Tokens could not be reloaded", "no certificate in PEM");
     Files.writeString(nodes.tokens, before);
-    nodes.take(nodes.authority.issue("third"));
+    nodes.installCertificate(nodes.authority.issue("third"));
     await("the node to reload both files")
         .atMost(RELOAD_TIMEOUT)
         .until(
@@ -307,9 +307,10 @@ class SecureClusterIT {
   void expiredCertificateIsReportedAndCanBeReplacedWithoutARestart() throws Exception {
     TestNode node = nodes.cluster.node(0);
     Duration soon = Duration.ofSeconds(12);
-    nodes.take(
+    nodes.installCertificate(
         nodes.authority.issue(
-            "short", new TestAuthority.Wish("EC", Duration.ofHours(-1), soon, false)));
+            "short",
+            new TestAuthority.CertificateOptions("EC", Duration.ofHours(-1), soon, false)));
     await("the node to log that its certificate expired")
         .atMost(TestCluster.HEAL_LIMIT)
         .until(() -> node.logSinceStart().contains("The certificate of this node expired at"));
@@ -326,10 +327,10 @@ class SecureClusterIT {
                 aitta.run("get barn rye --deadline 2s" + credentials) == 6
                     && aitta.err().contains("its certificate has expired"));
     // A scraper that skips certificate checks, like curl -k, can still read the expiry metric.
-    assertThat(nodes.askBlindly(node, "GET /metrics", shop))
+    assertThat(nodes.askWithoutVerification(node, "GET /metrics", shop))
         .containsPattern("aitta_security_certificate_expiry_seconds -[0-9]");
     TestAuthority.Issued fourth = nodes.authority.issue("fourth");
-    nodes.take(fourth);
+    nodes.installCertificate(fourth);
     nodes.awaitShown(fourth.parsed(), RELOAD_TIMEOUT);
     assertThat(nodes.ask(node, FROM_ALL, shop)).contains("HTTP/1.1 200", "Aitta-Quorum: 3/3");
   }
@@ -378,7 +379,7 @@ class SecureClusterIT {
     ProcessBuilder builder =
         new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(said.toFile());
     builder.environment().keySet().removeIf(name -> name.startsWith("AITTA_"));
-    builder.environment().putAll(nodes.guards());
+    builder.environment().putAll(nodes.securityEnvironment());
     builder.environment().put("AITTA_RANGES", "16");
     Process process = builder.start();
     try {

@@ -8,7 +8,7 @@ import aitta.cli.CommandLineRun;
 import aitta.client.AittaClient;
 import aitta.client.Value;
 import aitta.client.WriteOptions;
-import aitta.cluster.ConsoleBrowser.Look;
+import aitta.cluster.ConsoleBrowser.Viewport;
 import aitta.core.model.Key;
 import com.microsoft.playwright.Locator;
 import com.microsoft.playwright.Page;
@@ -70,11 +70,11 @@ class SecureConsoleIT {
   @Test
   @Order(1)
   void consoleIsEncryptedAndShowsWhatTheTokenPermits() {
-    Page stranger = browser.open(base, Look.DESKTOP_LIGHT);
+    Page stranger = browser.open(base, Viewport.DESKTOP_LIGHT);
     // The browser does not know the cluster's certificate authority.
     assertThatThrownBy(() -> stranger.navigate(base + "/")).hasMessageContaining("ERR_CERT");
 
-    Page page = browser.ignoringCertificates().open(base, Look.PHONE_DARK);
+    Page page = browser.ignoringCertificates().open(base, Viewport.PHONE_DARK);
     Locator main = page.locator("main");
     page.navigate(base + "/#/data/barn");
     signIn(page, admin + "x");
@@ -93,7 +93,7 @@ class SecureConsoleIT {
   @Test
   @Order(2)
   void onlyAnAdminCanDecommissionANode() {
-    Page page = browser.ignoringCertificates().open(base, Look.DESKTOP_LIGHT);
+    Page page = browser.ignoringCertificates().open(base, Viewport.DESKTOP_LIGHT);
     page.navigate(base + "/");
     signIn(page, reader);
     click(page, "Let n3 leave");
@@ -111,7 +111,7 @@ class SecureConsoleIT {
 
     assertThat(nodes.cluster.node(2).awaitExit(Duration.ofMinutes(2))).as("exit code").isZero();
     assertThat(page.locator("main")).containsText("All 2 nodes are up", LONG_WAIT);
-    browser.expectNoMisdeeds();
+    browser.expectNoViolations();
     try (AittaClient client = nodes.client(admin)) {
       for (int i = 0; i < KEYS; i++) {
         assertThat(client.get(Key.of("barn", "k" + i)).values())

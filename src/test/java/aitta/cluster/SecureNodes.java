@@ -41,10 +41,10 @@ final class SecureNodes implements AutoCloseable {
     TestAuthority.Issued first = authority.issue("first");
     certificate = folder.resolve("node-cert.pem");
     key = folder.resolve("node-key.pem");
-    take(first);
+    installCertificate(first);
     trusting = authority.client(null);
 
-    guards().forEach(unstarted::with);
+    securityEnvironment().forEach(unstarted::with);
     cluster = unstarted.prepare();
     try {
       cluster.nodes().forEach(TestNode::start);
@@ -56,7 +56,7 @@ final class SecureNodes implements AutoCloseable {
   }
 
   /** Returns the environment variables that turn on token authentication and TLS. */
-  Map<String, String> guards() {
+  Map<String, String> securityEnvironment() {
     return Map.of(
         "AITTA_TOKENS_FILE", tokens.toString(),
         "AITTA_TLS_CERT", certificate.toString(),
@@ -68,7 +68,7 @@ final class SecureNodes implements AutoCloseable {
    * Copies a certificate and then its key to the paths that the nodes watch. The change is not
    * atomic.
    */
-  void take(TestAuthority.Issued issued) {
+  void installCertificate(TestAuthority.Issued issued) {
     try {
       Files.copy(issued.certificate(), certificate, StandardCopyOption.REPLACE_EXISTING);
       Files.copy(issued.key(), key, StandardCopyOption.REPLACE_EXISTING);
@@ -163,7 +163,7 @@ final class SecureNodes implements AutoCloseable {
   }
 
   /** Like {@link #ask}, but accepts any server certificate, as {@code curl -k} does. */
-  String askBlindly(TestNode node, String head, String token)
+  String askWithoutVerification(TestNode node, String head, String token)
       throws IOException, GeneralSecurityException {
     SSLContext context = SSLContext.getInstance("TLS");
     context.init(null, new TrustManager[] {new AnyCertificate()}, null);

@@ -52,7 +52,7 @@ class SentinelIT {
                       .anyMatch(line -> line.endsWith(" " + successor.redisPort())));
 
       master.startAndAwaitReady();
-      faults.cluster().awaitWhole();
+      faults.cluster().awaitHealthy();
       assertThat(agreedMaster(nodes)).as("the master after the restart").isSameAs(successor);
       for (var client : Map.of("-ioredis", ioredis, "-python", python).entrySet()) {
         List<String> acknowledged =

@@ -36,8 +36,8 @@ final class ServedPages {
         Reply response = client.get(path).expect(200);
         String imageType = IMAGE_TYPES.get(path.substring(path.lastIndexOf('.') + 1));
         if (imageType != null) {
-          assertThat(response.need("Content-Type")).as(path).isEqualTo(imageType);
-          assertThat(response.need("Content-Security-Policy")).contains("img-src 'self'");
+          assertThat(response.requireHeader("Content-Type")).as(path).isEqualTo(imageType);
+          assertThat(response.requireHeader("Content-Security-Policy")).contains("img-src 'self'");
         }
         String text = path.endsWith(".png") ? "" : response.text();
         found.texts.put(path, text);
@@ -55,7 +55,7 @@ final class ServedPages {
         .filter(link -> link.getHost() == null);
   }
 
-  void assertAllAreThereAndEveryAnchorToo() throws IOException {
+  void assertAllPagesAndAnchorsExist() throws IOException {
     try (Stream<Path> sources = Files.list(SOURCES)) {
       assertThat(sources.map(file -> BOOK + file.getFileName().toString().replace(".md", ".html")))
           .isNotEmpty()

@@ -9,6 +9,6 @@ import org.junit.jupiter.api.extension.ExtendWith;
 class ServedPagesIT {
   @Test
   void everyLinkLeadsToAPageAndAnAnchor(TestCluster cluster) throws Exception {
-    ServedPages.from(cluster.client(0)).assertAllAreThereAndEveryAnchorToo();
+    ServedPages.from(cluster.client(0)).assertAllPagesAndAnchorsExist();
   }
 }

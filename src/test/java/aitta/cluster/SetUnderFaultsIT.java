@@ -38,8 +38,8 @@ class SetUnderFaultsIT {
         FaultSchedule.random(faults.random(), NODES, length, Pace.DEFAULT, true);
     SetWorkload sets = new SetWorkload(faults.cluster());
     RegisterWorkload registers = new RegisterWorkload(faults.cluster(), "registers", 1, true);
-    try (Work.Running<Integer> adding = sets.start(CLIENTS, faults.random());
-        Work.Running<Integer> overwriting = registers.start(faults.random())) {
+    try (Workers.Running<Integer> adding = sets.start(CLIENTS, faults.random());
+        Workers.Running<Integer> overwriting = registers.start(faults.random())) {
       faults.play(schedule);
       sets.finish(adding);
       registers.finish(overwriting);

@@ -48,12 +48,12 @@ final class SetWorkload {
   }
 
   /** Starts the clients. They run until {@link #finish} is called. */
-  Work.Running<Integer> start(int clients, Random random) {
+  Workers.Running<Integer> start(int clients, Random random) {
     long[] seeds = random.longs(clients).toArray();
-    return Work.start(clients, client -> work(client, new Random(seeds[client])));
+    return Workers.start(clients, client -> work(client, new Random(seeds[client])));
   }
 
-  void finish(Work.Running<Integer> running) {
+  void finish(Workers.Running<Integer> running) {
     stopped.set(true);
     running.join();
   }
@@ -62,7 +62,7 @@ final class SetWorkload {
     int number = 0;
     try (Session session = new Session(CLIENT_TIMEOUT)) {
       while (!stopped.get()) {
-        Work.think();
+        Workers.think();
         int set = random.nextInt(SETS);
         int generation = tries[set].getAndIncrement() / ELEMENTS_PER_SET;
         add(session, "set-" + set + "-" + generation, "e" + client + "-" + number++, random);

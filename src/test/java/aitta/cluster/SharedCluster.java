@@ -12,7 +12,7 @@ final class SharedCluster implements ParameterResolver {
   /**
    * Relaxes the failure detector, so that a stalled test machine does not mark nodes unreachable.
    */
-  static final String PATIENT_PEERS =
+  static final String LENIENT_FAILURE_DETECTOR =
       "pekko.cluster.failure-detector.acceptable-heartbeat-pause = 10s";
 
   @Override
@@ -22,13 +22,16 @@ final class SharedCluster implements ParameterResolver {
 
   @Override
   public Object resolveParameter(ParameterContext parameter, ExtensionContext context) {
-    return ClusterPool.wake(SharedCluster.class, SharedCluster::start).cluster();
+    return ClusterPool.acquire(SharedCluster.class, SharedCluster::start).cluster();
   }
 
   private static Faults start() {
     TestCluster cluster =
         TestCluster.of("shared-" + FreeTestPorts.FORK, 3)
-            .config(PATIENT_PEERS, "aitta.request.timeout = 30s", "aitta.http.body-timeout = 10s")
+            .config(
+                LENIENT_FAILURE_DETECTOR,
+                "aitta.request.timeout = 30s",
+                "aitta.http.body-timeout = 10s")
             .start();
     return new Faults(cluster, null);
   }

@@ -9,13 +9,13 @@ import java.util.List;
 
 /**
  * Adds latency, in both directions, to the links between one host and all others. The kernel may
- * lack {@code netem}, so peer connections are redirected through a {@link DelayRelay} in the test
- * JVM. Existing connections are reset, because they would bypass the relay.
+ * lack {@code netem}, so peer connections are redirected through a {@link DelayingProxy} in the
+ * test JVM. Existing connections are reset, because they would bypass the relay.
  */
 final class SlowLinks implements AutoCloseable {
   private final TestNetwork network;
   private final int peerPort;
-  private final List<DelayRelay> relays = new ArrayList<>();
+  private final List<DelayingProxy> relays = new ArrayList<>();
 
   private SlowLinks(TestNetwork network, int peerPort) {
     this.network = network;
@@ -30,7 +30,7 @@ final class SlowLinks implements AutoCloseable {
   static SlowLinks around(TestNetwork network, int slow, int peerPort, Duration delay) {
     SlowLinks links = new SlowLinks(network, peerPort);
     try {
-      DelayRelay toSlow = links.relay(slow, delay);
+      DelayingProxy toSlow = links.relay(slow, delay);
       for (int other = 0; other < network.hosts(); other++) {
         if (other != slow) {
           links.redirect(slow, other, links.relay(other, delay));
@@ -44,14 +44,14 @@ final class SlowLinks implements AutoCloseable {
     }
   }
 
-  private DelayRelay relay(int target, Duration delay) throws IOException {
+  private DelayingProxy relay(int target, Duration delay) throws IOException {
     InetSocketAddress peer = new InetSocketAddress(network.address(target), peerPort);
-    DelayRelay relay = new DelayRelay(network.testAddress(), List.of(peer), delay);
+    DelayingProxy relay = new DelayingProxy(network.testAddress(), List.of(peer), delay);
     relays.add(relay);
     return relay;
   }
 
-  private void redirect(int from, int to, DelayRelay relay) {
+  private void redirect(int from, int to, DelayingProxy relay) {
     String port = Integer.toString(peerPort);
     String there = network.testAddress() + ":" + relay.port();
     network.filter(
@@ -88,7 +88,7 @@ final class SlowLinks implements AutoCloseable {
 
   /** Returns the number of bytes that have passed through the relays. */
   long passed() {
-    return relays.stream().mapToLong(DelayRelay::passed).sum();
+    return relays.stream().mapToLong(DelayingProxy::passed).sum();
   }
 
   /** Restores the direct links and closes the connections that went through the relays. */
@@ -98,6 +98,6 @@ final class SlowLinks implements AutoCloseable {
       network.filter(host, "-t", "nat", "-F", "OUTPUT");
       network.filter(host, "-F", "OUTPUT");
     }
-    relays.forEach(DelayRelay::close);
+    relays.forEach(DelayingProxy::close);
   }
 }

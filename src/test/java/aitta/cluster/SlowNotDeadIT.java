@@ -40,7 +40,8 @@ class SlowNotDeadIT {
    */
   private static final int REQUESTS = 300;
 
-  private static final Duration WATCHED = FaultSchedule.Pace.DEFAULT.noticed().multipliedBy(2);
+  private static final Duration WATCHED =
+      FaultSchedule.Pace.DEFAULT.detectionTime().multipliedBy(2);
 
   private final String bucket = Paths.fresh("slow");
   private final AtomicBoolean stopped = new AtomicBoolean();
@@ -99,7 +100,7 @@ class SlowNotDeadIT {
               .as("statuses of writes with w=all")
               .contains(503);
         },
-        disk::go);
+        disk::resume);
     assertThat(succeeded.get()).isGreaterThan(answered.get() / 2);
     // The log must show no full disk: a node with a full disk rejects writes instead of blocking,
     // so the stall would not have been tested.
@@ -114,8 +115,8 @@ class SlowNotDeadIT {
   private void underLoad(Faults faults, List<TestNode> nodes, Runnable begin, Runnable end) {
     long[] seeds = faults.random().longs(CLIENTS).toArray();
     boolean begun = false;
-    try (Work.Running<Integer> load =
-        Work.start(CLIENTS, client -> ask(nodes, new Random(seeds[client])))) {
+    try (Workers.Running<Integer> load =
+        Workers.start(CLIENTS, client -> ask(nodes, new Random(seeds[client])))) {
       awaitAnswers(load, REQUESTS / 10);
       begun = true;
       begin.run();
@@ -141,7 +142,7 @@ class SlowNotDeadIT {
         .isLessThan(TIMEOUT.plus(SLACK));
   }
 
-  private void awaitAnswers(Work.Running<Integer> load, int count) {
+  private void awaitAnswers(Workers.Running<Integer> load, int count) {
     await("answers")
         .atMost(Duration.ofMinutes(2))
         .pollInterval(Duration.ofMillis(10))
@@ -155,7 +156,7 @@ class SlowNotDeadIT {
     int count = 0;
     try (Session session = new Session()) {
       for (; !stopped.get(); count++) {
-        Work.think();
+        Workers.think();
         TestNode node = nodes.get(random.nextInt(nodes.size()));
         String path =
             Paths.key(bucket, "k" + random.nextInt(KEYS)) + "?timeout=" + TIMEOUT.toMillis() + "ms";

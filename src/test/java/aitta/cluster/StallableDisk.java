@@ -27,18 +27,18 @@ final class StallableDisk implements AutoCloseable {
     Installed.requireProgram("fsfreeze", "util-linux");
     try {
       StallableDisk disk = new StallableDisk(Files.createTempDirectory("aitta-disk-"));
-      Children.atEnd(disk::close);
+      ChildProcesses.onShutdown(disk::close);
       Path image = disk.home.resolve("image");
       Files.createDirectory(disk.mount);
       try (RandomAccessFile file = new RandomAccessFile(image.toFile(), "rw")) {
         file.setLength(SIZE);
       }
       try {
-        Children.run(List.of("mkfs.ext4", "-q", "-F", image.toString()));
-        Children.run(List.of("mount", "-o", "loop", image.toString(), disk.mount.toString()));
+        ChildProcesses.run(List.of("mkfs.ext4", "-q", "-F", image.toString()));
+        ChildProcesses.run(List.of("mount", "-o", "loop", image.toString(), disk.mount.toString()));
         disk.mounted = true;
         disk.stall();
-        disk.go();
+        disk.resume();
       } catch (IOException | UncheckedIOException e) {
         disk.close();
         throw new IllegalStateException(
@@ -59,7 +59,7 @@ final class StallableDisk implements AutoCloseable {
     run("fsfreeze", "--freeze", mount.toString());
   }
 
-  void go() {
+  void resume() {
     run("fsfreeze", "--unfreeze", mount.toString());
   }
 
@@ -68,7 +68,7 @@ final class StallableDisk implements AutoCloseable {
     try {
       long free = Files.getFileStore(mount).getUsableSpace();
       String size = Long.toString(Math.max(0, free - freeBytes));
-      Children.run(List.of("fallocate", "--length", size, filler().toString()));
+      ChildProcesses.run(List.of("fallocate", "--length", size, filler().toString()));
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
@@ -92,7 +92,7 @@ final class StallableDisk implements AutoCloseable {
     if (mounted) {
       mounted = false;
       try {
-        Children.run(List.of("umount", "--lazy", mount.toString()));
+        ChildProcesses.run(List.of("umount", "--lazy", mount.toString()));
       } catch (IOException e) {
         System.out.println("a test's disk is left behind: " + e.getMessage());
       }
@@ -102,7 +102,7 @@ final class StallableDisk implements AutoCloseable {
 
   private static void run(String... command) {
     try {
-      Children.run(List.of(command));
+      ChildProcesses.run(List.of(command));
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

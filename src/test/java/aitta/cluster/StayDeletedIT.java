@@ -83,7 +83,7 @@ class StayDeletedIT {
     String bucket = Paths.fresh("stay-deleted");
     List<String> paths = new ArrayList<>();
     for (int i = 0; paths.size() < 2 * KEYS; i++) {
-      if (!Holdings.owners(observer, bucket, prefix + i).contains(noOwner.id())) {
+      if (!NodeContents.owners(observer, bucket, prefix + i).contains(noOwner.id())) {
         String path = Paths.key(bucket, prefix + i);
         untouched.put(path, observer.client().get(path).expect(404).context());
         (paths.size() < KEYS ? deleted : rewritten).add(path);
@@ -101,7 +101,7 @@ class StayDeletedIT {
   private static void awaitHeld(TestNode fallback, TestNode owner) {
     await(fallback.id() + " to hold hints for " + owner.id())
         .atMost(TestCluster.HEAL_LIMIT)
-        .until(() -> Holdings.hintsHeld(fallback, owner.id()) >= 2 * KEYS);
+        .until(() -> NodeContents.hintsHeld(fallback, owner.id()) >= 2 * KEYS);
   }
 
   private void awaitTombstonesCollected(List<TestNode> nodes) {
@@ -112,7 +112,7 @@ class StayDeletedIT {
           .until(() -> deleted.stream().allMatch(path -> isTombstoneCollected(node, path)));
     }
     for (String path : deleted) {
-      assertThat(Holdings.of(nodes.get(0), path))
+      assertThat(NodeContents.of(nodes.get(0), path))
           .as("copies of %s", path)
           .hasSize(3)
           .allSatisfy(copy -> assertThat(copy.versions()).isEmpty());

@@ -62,12 +62,12 @@ final class SteadyWorkload {
     serving.remove(node);
   }
 
-  Work.Running<Integer> start(int clients, Random random) {
+  Workers.Running<Integer> start(int clients, Random random) {
     long[] seeds = random.longs(clients).toArray();
-    return Work.start(clients, client -> work(client, new Random(seeds[client])));
+    return Workers.start(clients, client -> work(client, new Random(seeds[client])));
   }
 
-  void finish(Work.Running<Integer> running) {
+  void finish(Workers.Running<Integer> running) {
     stopped.set(true);
     running.join();
     System.out.printf(
@@ -100,7 +100,7 @@ final class SteadyWorkload {
     int done = 0;
     try (Session session = new Session(CLIENT_TIMEOUT)) {
       for (; !stopped.get(); done++) {
-        Work.think();
+        Workers.think();
         String path = Paths.key(bucket, client + "-" + random.nextInt(KEYS_PER_CLIENT));
         if (random.nextInt(3) == 0 && acknowledged.containsKey(path)) {
           read(session, path, random);

@@ -31,7 +31,7 @@ class StrictReadsIT {
     // While only one owner is up to date, older writes may remain as siblings of newer ones.
     RegisterWorkload registers =
         new RegisterWorkload(faults.cluster(), "strict", WRITERS, true, false);
-    try (Work.Running<Integer> running = registers.start(faults.random())) {
+    try (Workers.Running<Integer> running = registers.start(faults.random())) {
       awaitWrites(registers, running);
       // The next writes reach only the node that will be wiped and the node that will be killed.
       behind.pause();
@@ -62,7 +62,7 @@ class StrictReadsIT {
     assertThat(registers.violations()).isEmpty();
   }
 
-  private static void awaitWrites(RegisterWorkload registers, Work.Running<Integer> running) {
+  private static void awaitWrites(RegisterWorkload registers, Workers.Running<Integer> running) {
     int target = registers.acknowledged() + WRITES_PER_PHASE;
     await("writes to be acknowledged")
         .atMost(TestCluster.HEAL_LIMIT)

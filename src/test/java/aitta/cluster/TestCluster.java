@@ -43,7 +43,8 @@ final class TestCluster implements AutoCloseable {
   /**
    * JVM options that favour fast startup over peak speed, because most test nodes live for seconds.
    */
-  static final String SOON_OVER = "-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:-UsePerfData";
+  static final String FAST_STARTUP_OPTIONS =
+      "-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:-UsePerfData";
 
   /** How long tests wait for the cluster to recover after a fault has ended. */
   static final Duration HEAL_LIMIT = Duration.ofSeconds(60);
@@ -131,7 +132,7 @@ final class TestCluster implements AutoCloseable {
 
   /** Creates the nodes and their configuration without starting them. */
   TestCluster prepare() {
-    ClusterPool.freeze();
+    ClusterPool.suspendAll();
     assertThat(program).as("the jar to test; 'mvn -DskipTests package' builds it").exists();
     try {
       home = Files.createTempDirectory("aitta-" + name + "-");
@@ -167,7 +168,7 @@ final class TestCluster implements AutoCloseable {
     node.env().put("AITTA_REDIS_PORT", Integer.toString(redisPort));
     node.env().put("AITTA_REDIS_CLUSTER_PORT", Integer.toString(redisClusterPort));
     node.env().put("JAVA_HOME", System.getProperty("java.home"));
-    node.env().put("JAVA_OPTS", SOON_OVER + " -Xmx" + heap);
+    node.env().put("JAVA_OPTS", FAST_STARTUP_OPTIONS + " -Xmx" + heap);
     node.env().putAll(settings);
     nodes.add(node);
     nodes.forEach(other -> other.env().put("AITTA_SEEDS", seeds()));
@@ -261,14 +262,14 @@ final class TestCluster implements AutoCloseable {
       return;
     }
     try {
-      Children.run(List.of("sh", "-c", "kill -" + name + " " + running));
+      ChildProcesses.run(List.of("sh", "-c", "kill -" + name + " " + running));
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
   }
 
   /** Waits until all nodes are up, have caught up, hold no hints, and accept writes. */
-  void awaitWhole() {
+  void awaitHealthy() {
     awaitAllUp();
     for (TestNode node : nodes) {
       await(node + " to have caught up and to accept writes")

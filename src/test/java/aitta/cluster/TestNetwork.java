@@ -49,7 +49,7 @@ final class TestNetwork implements AutoCloseable {
   static TestNetwork open(int hosts) {
     Installed.requireProgram("ip", "iproute2");
     TestNetwork network = new TestNetwork(hosts);
-    Children.atEnd(network::close);
+    ChildProcesses.onShutdown(network::close);
     try {
       removeLeftovers();
       network.make();
@@ -206,7 +206,7 @@ final class TestNetwork implements AutoCloseable {
     command.addAll(words);
     command.addAll(more);
     try {
-      Children.run(command);
+      ChildProcesses.run(command);
     } catch (IOException e) {
       throw new UncheckedIOException(
           "Cannot change packet filter rules. This test needs a kernel with netfilter.", e);
@@ -263,6 +263,6 @@ final class TestNetwork implements AutoCloseable {
   private static String ip(String... words) throws IOException {
     List<String> command = new ArrayList<>(List.of("ip"));
     command.addAll(List.of(words));
-    return Children.run(command);
+    return ChildProcesses.run(command);
   }
 }

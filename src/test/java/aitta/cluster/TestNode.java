@@ -152,7 +152,7 @@ final class TestNode {
       Files.createDirectories(home);
       Files.createDirectories(log.getParent());
       logStart = Files.exists(log) ? Files.size(log) : 0;
-      process = Children.start(builder);
+      process = ChildProcesses.start(builder);
     } catch (IOException e) {
       throw new UncheckedIOException("cannot start " + command, e);
     }
@@ -270,7 +270,7 @@ final class TestNode {
 
   private void signal(String name) {
     try {
-      Children.run(List.of("sh", "-c", "kill -" + name + " " + pid()));
+      ChildProcesses.run(List.of("sh", "-c", "kill -" + name + " " + pid()));
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

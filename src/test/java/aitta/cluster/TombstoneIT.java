@@ -55,14 +55,14 @@ class TombstoneIT {
     writeAll(cluster);
     TestNode old = cluster.node(2);
     assertThat(old.term()).isZero();
-    DataCopy copy = DataCopy.of(old);
+    DataDirectoryCopy copy = DataDirectoryCopy.of(old);
     old.startAndAwaitReady();
     cluster.awaitAllUp();
     deleteEven(cluster);
     awaitTombstonesCollected(cluster, 0);
 
     old.kill();
-    copy.turnBack();
+    copy.rollBackInPlace();
     old.startAndAwaitReady();
     await("the restored node to rebuild its replicas")
         .atMost(LIMIT)

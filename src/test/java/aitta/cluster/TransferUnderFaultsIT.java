@@ -172,7 +172,7 @@ class TransferUnderFaultsIT {
     command.add(cluster.nodes().stream().map(TestNode::url).collect(Collectors.joining(",")));
     ProcessBuilder builder = new ProcessBuilder(command);
     builder.environment().put("JAVA_HOME", System.getProperty("java.home"));
-    String options = TestCluster.SOON_OVER + " -Xmx64m -XX:+ExitOnOutOfMemoryError";
+    String options = TestCluster.FAST_STARTUP_OPTIONS + " -Xmx64m -XX:+ExitOnOutOfMemoryError";
     builder.environment().put("JAVA_OPTS", options);
     return builder
         .redirectError(log.resolveSibling(log.getFileName() + ".err").toFile())

@@ -40,8 +40,8 @@ class UpgradeIT {
     Path program = Files.copy(older, folder.resolve("program"));
     AtomicBoolean stopped = new AtomicBoolean();
     try (TestCluster cluster = TestCluster.of("upgrade", NODES).program(program).start();
-        Work.Running<Integer> load =
-            Work.start(WORKERS, worker -> write(cluster, worker, stopped::get))) {
+        Workers.Running<Integer> load =
+            Workers.start(WORKERS, worker -> write(cluster, worker, stopped::get))) {
       for (Path next : List.of(newer, older)) {
         for (TestNode node : cluster.nodes()) {
           assertThat(node.term()).isZero();
@@ -67,7 +67,7 @@ class UpgradeIT {
   private static int write(TestCluster cluster, int worker, BooleanSupplier stopped) {
     int count = 0;
     for (int attempt = 0; !stopped.getAsBoolean(); attempt++) {
-      Work.think();
+      Workers.think();
       try {
         if (cluster.client(attempt % NODES).put(key(worker, count), "v" + count).status() == 204) {
           count++;

@@ -3,7 +3,7 @@ package aitta.cluster;
 import static com.microsoft.playwright.assertions.PlaywrightAssertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import aitta.cluster.ConsoleBrowser.Look;
+import aitta.cluster.ConsoleBrowser.Viewport;
 import com.microsoft.playwright.Locator;
 import com.microsoft.playwright.Page;
 import com.microsoft.playwright.assertions.LocatorAssertions;
@@ -80,7 +80,7 @@ class WebConsoleIT {
 
   @AfterEach
   void expectNoBrowserErrors() {
-    browser.expectNoMisdeeds();
+    browser.expectNoViolations();
   }
 
   @AfterAll
@@ -93,7 +93,7 @@ class WebConsoleIT {
     }
   }
 
-  private void open(String hash, Look look) {
+  private void open(String hash, Viewport look) {
     page = browser.open(base, look);
     page.navigate(base + "/" + hash);
   }
@@ -111,7 +111,7 @@ class WebConsoleIT {
   @Order(1)
   @ParameterizedTest
   @EnumSource(names = {"DESKTOP_LIGHT", "PHONE_DARK"})
-  void everyPageRendersCorrectlyOnDesktopLightAndPhoneDark(Look look) {
+  void everyPageRendersCorrectlyOnDesktopLightAndPhoneDark(Viewport look) {
     expectFit(look);
   }
 
@@ -121,23 +121,23 @@ class WebConsoleIT {
       names = {"DESKTOP_LIGHT", "PHONE_DARK"},
       mode = EnumSource.Mode.EXCLUDE)
   @Tag("endurance")
-  void everyPageRendersCorrectlyOnTheOtherScreensAndThemes(Look look) {
+  void everyPageRendersCorrectlyOnTheOtherScreensAndThemes(Viewport look) {
     expectFit(look);
   }
 
-  private void expectFit(Look look) {
+  private void expectFit(Viewport look) {
     String name = look.name().toLowerCase(Locale.ROOT).replace('_', '-');
     open("", look);
     awaitText("All 3 nodes are up");
     assertThat(page.locator(".segment")).hasCount(16 * 3);
     assertThat(page.locator(".nodes tbody tr")).hasCount(3);
-    new ConsoleTour(browser, page, name).walk();
+    new ConsoleKeyboardTour(browser, page, name).walk();
   }
 
   @Order(2)
   @Test
   void navigationFocusesTheHeadingAndTheThemeSurvivesAReload() {
-    open("", Look.DESKTOP_LIGHT);
+    open("", Viewport.DESKTOP_LIGHT);
     page.keyboard().press("Tab");
     assertThat(page.getByText("Skip to content")).isFocused();
     page.getByRole(AriaRole.LINK, new Page.GetByRoleOptions().setName("Traffic")).click();
@@ -156,7 +156,7 @@ class WebConsoleIT {
   @Order(3)
   @Test
   void requestRatesArePlottedLive() {
-    open("#/traffic", Look.DESKTOP_LIGHT);
+    open("#/traffic", Viewport.DESKTOP_LIGHT);
     Locator reads = page.locator(".plot").first().locator(".line-0 .value");
     TestClient client = cluster.client(0);
     Awaitility.await()
@@ -181,7 +181,7 @@ class WebConsoleIT {
   @Order(4)
   @Test
   void ratesAndQuantilesAreComputedAsInPrometheus() {
-    open("", Look.DESKTOP_LIGHT);
+    open("", Viewport.DESKTOP_LIGHT);
     Object result =
         page.evaluate(
             """
@@ -216,8 +216,8 @@ class WebConsoleIT {
   @Order(5)
   @Test
   void showsPendingTransfersAndPreviewsALeaveBeforeExecutingIt() {
-    page = browser.open(base, Look.DESKTOP_LIGHT);
-    ConsoleScenes.transfers(page);
+    page = browser.open(base, Viewport.DESKTOP_LIGHT);
+    ConsoleMockResponses.transfers(page);
     page.navigate(base + "/");
     awaitText("n4 is joining");
     awaitText("Range 3: n1 → n4");
@@ -232,16 +232,16 @@ class WebConsoleIT {
     assertThat(dialog).containsText("2 replicas would move");
     assertThat(dialog).containsText("n2 → n4: 2");
     browser.check(page, "leave");
-    assertThat(ConsoleScenes.posted()).containsExactly("/leave?dry-run=true");
+    assertThat(ConsoleMockResponses.posted()).containsExactly("/leave?dry-run=true");
     dialog.getByText("Let n2 leave", new Locator.GetByTextOptions().setExact(true)).click();
     assertThat(dialog).hasCount(0);
-    assertThat(ConsoleScenes.posted()).containsExactly("/leave?dry-run=true", "/leave");
+    assertThat(ConsoleMockResponses.posted()).containsExactly("/leave?dry-run=true", "/leave");
   }
 
   @Order(6)
   @Test
   void leaveDialogWarnsWhenTooFewNodesWouldRemain() {
-    open("", Look.PHONE_DARK);
+    open("", Viewport.PHONE_DARK);
     button("Let n2 leave").click();
     Locator dialog = page.getByRole(AriaRole.DIALOG);
     assertThat(dialog.getByRole(AriaRole.ALERT)).isVisible();
@@ -256,8 +256,8 @@ class WebConsoleIT {
   @Order(7)
   @Test
   void ringOfManyRangesStaysReadable() {
-    page = browser.open(base, Look.PHONE_DARK);
-    ConsoleScenes.large(page);
+    page = browser.open(base, Viewport.PHONE_DARK);
+    ConsoleMockResponses.large(page);
     page.navigate(base + "/");
     awaitText("4 096 ranges".replace(' ', '\u202f').replace("\u202franges", " ranges"));
     assertThat(page.locator(".segment").count()).isLessThanOrEqualTo(512 * 3);
@@ -267,8 +267,8 @@ class WebConsoleIT {
   @Order(8)
   @Test
   void tokenIsRequestedAtSignInAndErasedAtSignOut() {
-    page = browser.open(base, Look.PHONE_LIGHT);
-    ConsoleScenes.guard(page, "secret.token");
+    page = browser.open(base, Viewport.PHONE_LIGHT);
+    ConsoleMockResponses.requireToken(page, "secret.token");
     page.navigate(base + "/#/data/" + BUCKET);
     Locator field = page.getByLabel("Token");
     assertThat(field).isFocused();
@@ -296,7 +296,7 @@ class WebConsoleIT {
     for (int i = 0; i < 30; i++) {
       cluster.client(0).put(Paths.key("grain", "sack-" + i), large).expect(204);
     }
-    open("", Look.DESKTOP_LIGHT);
+    open("", Viewport.DESKTOP_LIGHT);
     awaitText("All 3 nodes are up");
     cluster.addNode("n4").start();
     assertThat(page.locator(".transfers li").first())
@@ -308,7 +308,7 @@ class WebConsoleIT {
   @Order(10)
   @Test
   void showsAKilledNodeAndItsPendingHints() {
-    open("", Look.DESKTOP_DARK);
+    open("", Viewport.DESKTOP_DARK);
     assertThat(page.locator(".nodes tbody tr")).hasCount(4);
     cluster.node(2).kill();
     awaitText("n3 cannot be reached");
@@ -344,7 +344,7 @@ class WebConsoleIT {
   @Order(11)
   @Test
   void startsARepairOfAllRangesAndShowsItsStatus() {
-    open("", Look.DESKTOP_LIGHT);
+    open("", Viewport.DESKTOP_LIGHT);
     assertThat(page.locator("main")).containsText(Pattern.compile("waiting for .*n3"));
     button("Compare all ranges now").click();
     // The comparison may already have finished, because there is little data.
@@ -355,7 +355,7 @@ class WebConsoleIT {
   @Order(12)
   @Test
   void marksThePageAsStaleWhenTheNodeStopsResponding() {
-    open("", Look.PHONE_DARK);
+    open("", Viewport.PHONE_DARK);
     awaitText("n3 cannot be reached");
     page.context().setOffline(true);
     assertThat(page.locator("#stale"))

@@ -16,7 +16,8 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Three zones with a round trip of 40 ms between them. Each node listens on 127.0.0.1 and
- * advertises another loopback address, at which a {@link DelayRelay} receives its peers' traffic.
+ * advertises another loopback address, at which a {@link DelayingProxy} receives its peers'
+ * traffic.
  */
 @AcceptanceTest
 @Tag("external") // macOS has no second loopback address unless root adds one.
@@ -28,12 +29,12 @@ class ZonesIT {
   private static final String STRICT = "?strict=true&timeout=30s";
 
   private final TestCluster cluster = TestCluster.of("zones", ZONES.size());
-  private final List<DelayRelay> relays = new ArrayList<>();
+  private final List<DelayingProxy> relays = new ArrayList<>();
 
   @AfterEach
   void stop() {
     cluster.close();
-    relays.forEach(DelayRelay::close);
+    relays.forEach(DelayingProxy::close);
   }
 
   @Test
@@ -72,7 +73,7 @@ class ZonesIT {
       int port = Integer.parseInt(node.env().get("AITTA_PORT"));
       try {
         relays.add(
-            new DelayRelay(
+            new DelayingProxy(
                 ADVERTISED, port, List.of(new InetSocketAddress(node.host(), port)), ONE_WAY));
       } catch (BindException e) {
         fail("This test needs the loopback address " + ADVERTISED + ". Add it, or use Linux.", e);
@@ -88,6 +89,6 @@ class ZonesIT {
     cluster.nodes().forEach(node -> node.env().put("AITTA_SEEDS", seeds));
     cluster.nodes().forEach(TestNode::start);
     cluster.nodes().forEach(node -> node.awaitReady(TestNode.START_LIMIT));
-    cluster.awaitWhole();
+    cluster.awaitHealthy();
   }
 }

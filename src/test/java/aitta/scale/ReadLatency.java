@@ -24,7 +24,7 @@ record ReadLatency(long[] micros, double asked) {
   private static final List<NodeId> OWNERS =
       List.of(new NodeId("a"), new NodeId("b"), new NodeId("c"));
 
-  private record Reply(long at, ReadRound.Ask to) {}
+  private record Reply(long at, ReadRound.ReplicaRequest to) {}
 
   static ReadLatency of(int reads, int r, boolean hedged) {
     SplittableRandom random = new SplittableRandom(7);
@@ -43,9 +43,9 @@ record ReadLatency(long[] micros, double asked) {
       long now = 0;
       ReadRound.Step step = round.step();
       boolean slow = !hedged;
-      while (!(step instanceof ReadRound.Answer)) {
-        if (step instanceof ReadRound.Asking asking) {
-          for (ReadRound.Ask ask : asking.asks()) {
+      while (!(step instanceof ReadRound.Respond)) {
+        if (step instanceof ReadRound.SendRequests asking) {
+          for (ReadRound.ReplicaRequest ask : asking.requests()) {
             asked++;
             waited.put(ask.node(), true);
             replies.add(new Reply(now + delay(random), ask));

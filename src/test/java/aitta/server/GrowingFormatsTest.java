@@ -31,7 +31,8 @@ class GrowingFormatsTest {
   private static final Map<String, String> SAMPLES =
       Map.ofEntries(
           Map.entry(
-              "core.feed.KnownPlaces#decode", "01050100000000000000070901000000000000000b0c0800"),
+              "core.feed.KnownFeedPositions#decode",
+              "01050100000000000000070901000000000000000b0c0800"),
           Map.entry("core.strong.BucketSize#decode", "030102"),
           Map.entry("core.strong.row.EntryEffects#decode", "0105010161010102"),
           Map.entry("core.strong.StoredValue#decode", "070903612f62000080000000000000010000"),
@@ -44,7 +45,8 @@ class GrowingFormatsTest {
           Map.entry("server.cluster.peer.Chunk#decode", "01016eac020102020708"),
           Map.entry("server.eventual.replica.table.RangeStatistics#decode", "03ac02"),
           Map.entry(
-              "server.frontend.redis.command.CommandRequest#decode", "01020005060101016107010101620100"),
+              "server.frontend.redis.command.CommandRequest#decode",
+              "01020005060101016107010101620100"),
           Map.entry(
               "server.eventual.replica.RangeReplicaSerializer#decodeState",
               "0103ac02fffffffffffffffb1104010161000000000000000b0501"),
@@ -70,17 +72,21 @@ class GrowingFormatsTest {
           Map.entry("core.strong.StoredObject", "needs its key; ends with a StoredValue"),
           Map.entry("core.version.ContextTokens", "has a checksum: ContextTokensTest"),
           Map.entry("server.store.backup.format.ChecksummedBytes", "has a checksum: FormatsTest"),
-          Map.entry("server.store.backup.continuous.IncrementReader", "has a checksum: IncrementFilesTest"),
+          Map.entry(
+              "server.store.backup.continuous.IncrementReader",
+              "has a checksum: IncrementFilesTest"),
           Map.entry("core.strong.SavedObjects", "reads the beginning: a change"),
           Map.entry(
               "server.eventual.replica.table.EventualListing", "reads a time in a row's name"),
           Map.entry("server.eventual.hint.HintStoreSerializer", "HintFormatTest"),
           Map.entry(
-              "server.cluster.membership.directory.AtomicFile", "has a checksum: GoldenDirectoryTest"),
+              "server.cluster.membership.directory.AtomicFile",
+              "has a checksum: GoldenDirectoryTest"),
           Map.entry("server.strong.replica.RaftReplica", "reads the beginning of a note"),
           Map.entry("server.strong.replica.RaftSalvage", "reads what RaftFormat writes"),
           Map.entry("server.strong.table.RaftTable", "reads what RaftFormat writes"),
-          Map.entry("server.cluster.membership.directory.DirectoryFingerprint", "reads the beginning"),
+          Map.entry(
+              "server.cluster.membership.directory.DirectoryFingerprint", "reads the beginning"),
           Map.entry("server.support.serialization.Cbor", "GrowingMessagesTest"),
           Map.entry("server.cluster.peer.PeerFormat", "GrowingMessagesTest"),
           Map.entry(

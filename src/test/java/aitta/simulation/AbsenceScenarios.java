@@ -87,7 +87,7 @@ final class AbsenceScenarios {
   /** Adds writes through a node that is suspended just before or just after it receives them. */
   private void suspendWriters(int nodes) {
     for (int times = 1 + random.nextInt(3); times > 0; times--) {
-      int node = Plan.itself(random.nextInt(nodes));
+      int node = Plan.nodeAt(random.nextInt(nodes));
       script.strictWrites(0, 1);
       script.after(random.nextLong(100));
       boolean stopped = random.nextBoolean();
@@ -111,11 +111,11 @@ final class AbsenceScenarios {
     script.strictWrites(0, 1);
     script.after(100);
     for (int node = 0; node < nodes; node++) {
-      script.add(Kind.ISOLATE, 0, Plan.itself(node), 8_000 + random.nextLong(4_000));
+      script.add(Kind.ISOLATE, 0, Plan.nodeAt(node), 8_000 + random.nextLong(4_000));
     }
     script.after(4_000);
     for (int writes = 0; writes < 5 * nodes; writes++) {
-      script.add(Kind.WRITE, 0, Plan.itself(writes % nodes), 0);
+      script.add(Kind.WRITE, 0, Plan.nodeAt(writes % nodes), 0);
       script.after(random.nextLong(50));
     }
     script.after(random.nextLong(8_000));

@@ -17,7 +17,7 @@ final class AcknowledgementBugs {
   static BugHooks reusedRequestIds() {
     return new BugHooks() {
       @Override
-      RandomGenerator numbers(RandomGenerator random) {
+      RandomGenerator requestIds(RandomGenerator random) {
         return () -> 0;
       }
     };
@@ -41,7 +41,7 @@ final class AcknowledgementBugs {
         (node, request, reply) ->
             request instanceof PeerMessage.Forward forward
                 ? new PeerMessage.Forward(
-                    forward.id(), forward.write(), forward.patienceMillis(), ClientContext.NOTHING)
+                    forward.id(), forward.write(), forward.extraWaitMillis(), ClientContext.NOTHING)
                 : request);
   }
 
@@ -94,7 +94,7 @@ final class AcknowledgementBugs {
   }
 
   static BugHooks siblingNotReported() {
-    return BugHooks.answered(
+    return BugHooks.rewritingResponses(
         (node, request, reply) ->
             reply instanceof PeerMessage.Stored stored
                 ? new PeerMessage.Stored(
@@ -116,7 +116,7 @@ final class AcknowledgementBugs {
   }
 
   static BugHooks refusalCounts() {
-    return BugHooks.answered(
+    return BugHooks.rewritingResponses(
         (node, request, reply) -> {
           boolean refused = reply instanceof PeerMessage.Refused;
           return refused && request instanceof PeerMessage.Store
@@ -134,7 +134,7 @@ final class AcknowledgementBugs {
 
       // Stop early, because nodes that know the newest ring rarely send hints to a leaving node.
       @Override
-      boolean leavesUnheard() {
+      boolean leavesBeforeRingSpreads() {
         return true;
       }
     };
@@ -173,7 +173,7 @@ final class AcknowledgementBugs {
   }
 
   static BugHooks hintCountsForAnyOwner() {
-    return BugHooks.answered(
+    return BugHooks.rewritingResponses(
         (node, request, reply) ->
             request instanceof PeerMessage.StoreHint hint && reply instanceof PeerMessage.HintStored
                 ? new PeerMessage.HintStored(
@@ -202,13 +202,13 @@ final class AcknowledgementBugs {
    * node to confirm that the write is still wanted.
    */
   private static BugHooks approvingForwards() {
-    return BugHooks.answered(
+    return BugHooks.rewritingResponses(
         (node, request, reply) -> {
           if (request instanceof PeerMessage.Forward
-              && reply instanceof PeerMessage.Underway underway
-              && underway.back() != 0) {
-            node.process().peers().tell(node.id, new PeerMessage.GoOn(underway.back()));
-            return new PeerMessage.Underway(underway.id(), 0, ClientContext.NOTHING);
+              && reply instanceof PeerMessage.InProgress underway
+              && underway.proceedId() != 0) {
+            node.process().peers().tell(node.id, new PeerMessage.Proceed(underway.proceedId()));
+            return new PeerMessage.InProgress(underway.id(), 0, ClientContext.NOTHING);
           }
           return reply;
         });

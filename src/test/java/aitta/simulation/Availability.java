@@ -41,7 +41,7 @@ final class Availability {
    * Registers a request that a client is sending. Returns a callback that checks the outcome, if
    * the request is required to succeed.
    */
-  Consumer<Outcome> asked(SimulatedNode node, Request request) {
+  Consumer<Outcome> onRequest(SimulatedNode node, Request request) {
     Requirement made = requirement;
     if (made == null || !made.covers().test(node, request)) {
       return outcome -> {};
@@ -102,10 +102,10 @@ final class Availability {
   }
 
   private void suspectAll(SimulatedNode node) {
-    cluster.tell(() -> node.id + " reports all others as unreachable");
+    cluster.log(() -> node.id + " reports all others as unreachable");
     cluster.nodes().stream()
         .filter(other -> other != node)
-        .forEach(other -> node.sees(other.id, false));
+        .forEach(other -> node.setReachable(other.id, false));
   }
 
   /**
@@ -119,7 +119,7 @@ final class Availability {
       boolean isWith = node == sealed || !owners.contains(node) && random.nextInt(4) != 0;
       (isWith ? with : without).add(node);
     }
-    cluster.tell(() -> sealed.id + " is sealed");
+    cluster.log(() -> sealed.id + " is sealed");
     for (SimulatedNode one : with) {
       for (SimulatedNode other : without) {
         cut(one, other);
@@ -145,7 +145,7 @@ final class Availability {
   }
 
   private void cut(SimulatedNode from, SimulatedNode to) {
-    cluster.tell(() -> "cut: from " + from.id + " to " + to.id);
+    cluster.log(() -> "cut: from " + from.id + " to " + to.id);
     cluster.network().cut(from.id, to.id);
   }
 
@@ -155,7 +155,7 @@ final class Availability {
   }
 
   private void heal() {
-    cluster.tell(() -> "links are repaired");
+    cluster.log(() -> "links are repaired");
     requirement = null;
     cluster.network().calm();
     cluster.detect();

@@ -38,7 +38,7 @@ final class AvailabilityBugs {
   }
 
   private static BugHooks refusedWhileSealed(
-      BiPredicate<SimulatedNode, PeerMessage.Question> isRefused) {
+      BiPredicate<SimulatedNode, PeerMessage.PeerRequest> isRefused) {
     return BugHooks.asked(
         (node, request, reply) -> {
           if (!isRefused.test(node, request) || !isSealed(node)) {

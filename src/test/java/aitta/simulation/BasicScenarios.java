@@ -28,7 +28,7 @@ final class BasicScenarios {
   }
 
   static Plan randomFaults(long seed, SplittableRandom random) {
-    return plan(seed, random, nodes(random), Plan::manyKeys, Script::anything);
+    return plan(seed, random, nodes(random), Plan::manyKeys, Script::randomActions);
   }
 
   /**
@@ -63,7 +63,7 @@ final class BasicScenarios {
       }
       for (int writes = 0; writes < 3; writes++) {
         script.add(random.nextBoolean() ? Kind.WRITE_TO_ALL : Kind.WRITE, 0, Plan.ANY, 0);
-        script.brief();
+        script.shortPause();
       }
       script.after(3_000 + random.nextLong(5_000));
     }
@@ -87,18 +87,18 @@ final class BasicScenarios {
     for (int key = 0; key < keys.size(); key++) {
       script.strictWrites(key, 1);
     }
-    script.some(random.nextInt(4));
+    script.randomRequests(random.nextInt(4));
     script.after(random.nextLong(20_000));
     int owner = random.nextInt(3);
     long lasts = 5_000 + random.nextLong(15_000);
     script.add(Kind.ISOLATE, 0, owner, lasts + 2_000);
     for (int writes = 1 + random.nextInt(3); writes > 0; writes--) {
       script.add(Kind.WRITE, script.key(), owner, 0);
-      script.brief();
+      script.shortPause();
     }
     script.after(lasts);
     script.add(random.nextInt(4) == 0 ? Kind.CRASH : Kind.LOSE_DISK, 0, owner, 200);
-    script.some(random.nextInt(3));
+    script.randomRequests(random.nextInt(3));
     return new Plan(seed, 3, 3, 3, keys, script.actions());
   }
 

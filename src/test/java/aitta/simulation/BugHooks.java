@@ -26,35 +26,40 @@ class BugHooks {
   /**
    * Rewrites a peer request before the receiving node handles it. Returning null drops the request.
    */
-  interface Asked {
-    PeerMessage.Question instead(
-        SimulatedNode node, PeerMessage.Question request, ActorRef<PeerMessage.Reply> reply);
+  interface RequestRewriter {
+    PeerMessage.PeerRequest instead(
+        SimulatedNode node,
+        PeerMessage.PeerRequest request,
+        ActorRef<PeerMessage.PeerResponse> reply);
   }
 
   /** Rewrites a node's response to a peer request before the response is sent. */
-  interface Answered {
-    PeerMessage.Reply instead(
-        SimulatedNode node, PeerMessage.Question request, PeerMessage.Reply reply);
+  interface ResponseRewriter {
+    PeerMessage.PeerResponse instead(
+        SimulatedNode node, PeerMessage.PeerRequest request, PeerMessage.PeerResponse reply);
   }
 
-  static BugHooks asked(Asked change) {
+  static BugHooks asked(RequestRewriter change) {
     return new BugHooks() {
       @Override
-      PeerMessage.Question question(
+      PeerMessage.PeerRequest rewriteRequest(
           SimulatedNode node,
           NodeId from,
-          PeerMessage.Question request,
-          ActorRef<PeerMessage.Reply> reply) {
+          PeerMessage.PeerRequest request,
+          ActorRef<PeerMessage.PeerResponse> reply) {
         return change.instead(node, request, reply);
       }
     };
   }
 
-  static BugHooks answered(Answered change) {
+  static BugHooks rewritingResponses(ResponseRewriter change) {
     return new BugHooks() {
       @Override
-      PeerMessage.Reply reply(
-          SimulatedNode node, NodeId to, PeerMessage.Question request, PeerMessage.Reply reply) {
+      PeerMessage.PeerResponse rewriteResponse(
+          SimulatedNode node,
+          NodeId to,
+          PeerMessage.PeerRequest request,
+          PeerMessage.PeerResponse reply) {
         return change.instead(node, request, reply);
       }
     };
@@ -65,7 +70,7 @@ class BugHooks {
   }
 
   /** Returns the executor that the node uses for requests on strong buckets. */
-  RequestExecutor judge(SimulatedNode node, RequestExecutor executor) {
+  RequestExecutor executor(SimulatedNode node, RequestExecutor executor) {
     return executor;
   }
 
@@ -81,7 +86,7 @@ class BugHooks {
   }
 
   /** Whether listings take into account which owners are reported to be missing writes. */
-  boolean knowsWhoLacks() {
+  boolean tracksStaleOwners() {
     return true;
   }
 
@@ -137,7 +142,7 @@ class BugHooks {
   }
 
   /** Returns the random generator that chooses the first request id after the node starts. */
-  RandomGenerator numbers(RandomGenerator random) {
+  RandomGenerator requestIds(RandomGenerator random) {
     return random;
   }
 
@@ -169,12 +174,12 @@ class BugHooks {
   }
 
   /** Whether a leaving node stops without making sure that the other nodes know the newest ring. */
-  boolean leavesUnheard() {
+  boolean leavesBeforeRingSpreads() {
     return false;
   }
 
   /** Whether a leaving node sends its final ring to the other nodes before it stops. */
-  boolean saysGoodbye() {
+  boolean sendsFinalRing() {
     return true;
   }
 
@@ -191,17 +196,20 @@ class BugHooks {
    *
    * @return the request to handle, or null to drop it
    */
-  PeerMessage.Question question(
+  PeerMessage.PeerRequest rewriteRequest(
       SimulatedNode node,
       NodeId from,
-      PeerMessage.Question request,
-      ActorRef<PeerMessage.Reply> reply) {
+      PeerMessage.PeerRequest request,
+      ActorRef<PeerMessage.PeerResponse> reply) {
     return request;
   }
 
   /** Rewrites a node's response to a peer request before the response is sent. */
-  PeerMessage.Reply reply(
-      SimulatedNode node, NodeId to, PeerMessage.Question request, PeerMessage.Reply reply) {
+  PeerMessage.PeerResponse rewriteResponse(
+      SimulatedNode node,
+      NodeId to,
+      PeerMessage.PeerRequest request,
+      PeerMessage.PeerResponse reply) {
     return reply;
   }
 }

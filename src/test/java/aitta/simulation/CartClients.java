@@ -63,11 +63,11 @@ final class CartClients {
         new Request.Content(
             String.join(" ", cart).getBytes(StandardCharsets.US_ASCII), "text/plain", "", 0);
     Request.Supersedes seen = new Request.Supersedes.Exactly(cluster.contextOfRead(read));
-    cluster.tell(() -> "client of " + node.id + ": items " + cart + " after " + read.versions());
+    cluster.log(() -> "client of " + node.id + ": items " + cart + " after " + read.versions());
     node.submit(
         new Request.Write(CART, content, seen, null, levelOf(isStrict), isStrict, false, TIMEOUT),
         outcome -> {
-          cluster.tell(() -> "  item " + item + ": " + outcome.getClass().getSimpleName());
+          cluster.log(() -> "  item " + item + ": " + outcome.getClass().getSimpleName());
           if (outcome instanceof Outcome.WriteDone done) {
             acknowledged.add(new Acknowledged(item, done, isStrict));
           }

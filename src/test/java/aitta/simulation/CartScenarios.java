@@ -49,7 +49,7 @@ final class CartScenarios {
   private static void fill(Script script, int owner, SplittableRandom random) {
     for (int clients = 1 + random.nextInt(4); clients > 0; clients--) {
       script.add(Kind.FILL_CART, 0, owner, 0);
-      script.brief();
+      script.shortPause();
     }
   }
 }

@@ -45,7 +45,7 @@ final class Clients {
 
   Clients(SimulatedCluster cluster, Plan plan) {
     this.cluster = cluster;
-    this.isQuiet = plan.isQuiet();
+    this.isQuiet = plan.isFaultFree();
 
     this.keys = plan.keys();
     this.carts = new CartClients(cluster);
@@ -67,8 +67,8 @@ final class Clients {
     }
     PendingRequest open = new PendingRequest(node, node.process(), cluster.timeline().now(), what);
     waiting.add(open);
-    Consumer<Outcome> promised = cluster.availability().asked(node, request);
-    cluster.tell(() -> "client of " + node.id + ": " + what.get());
+    Consumer<Outcome> promised = cluster.availability().onRequest(node, request);
+    cluster.log(() -> "client of " + node.id + ": " + what.get());
     node.run(
         () ->
             open.process()
@@ -85,7 +85,7 @@ final class Clients {
                               Check.ONE_RESPONSE,
                               waiting.remove(open),
                               () -> what.get() + " got two responses");
-                      cluster.tell(() -> "  " + what.get() + ": " + describe(outcome));
+                      cluster.log(() -> "  " + what.get() + ": " + describe(outcome));
                       requireQuorum(request, outcome);
                       promised.accept(outcome);
                       then.accept(outcome);
@@ -120,7 +120,7 @@ final class Clients {
   private void giveUp(PendingRequest open, Request.Write write, SplittableRandom random) {
     if (waiting.remove(open)) {
       givenUp.add(open);
-      cluster.tell(() -> "  " + open.what().get() + ": the client gives up");
+      cluster.log(() -> "  " + open.what().get() + ": the client gives up");
       cluster.ledger().givenUp(write);
       boolean delete = random.nextInt(4) == 0;
       Plan.Kind kind = delete ? Plan.Kind.STRICT_DELETE : Plan.Kind.STRICT_WRITE;
@@ -273,7 +273,7 @@ final class Clients {
     if (outcome instanceof Outcome.WriteDone done) {
       cluster.ledger().acknowledged(write, done, asked, isQuiet);
       cluster.copies().check(write, done, asked, ownersBefore);
-      cluster.watch().look(write.key());
+      cluster.watch().check(write.key());
       memory.written(write.key(), done);
     }
     if (write.supersedes() instanceof Request.Supersedes.Exactly) {
@@ -299,7 +299,7 @@ final class Clients {
    * Reads and overwrites a key whose siblings together exceed the limits. Replicas refuse to merge
    * such siblings, so they cannot converge until a client resolves them.
    */
-  void mergeCrowd(Key key) {
+  void resolveExcessSiblings(Key key) {
     Siblings all =
         cluster.nodes().stream()
             .filter(SimulatedNode::isUp)
@@ -378,7 +378,7 @@ final class Clients {
    * Describes a request that still has no response, or returns null if there is none. Requests to
    * killed processes are ignored.
    */
-  String whoWaits() {
+  String describePendingRequest() {
     waiting.removeIf(open -> open.node().process() != open.process());
     return waiting.isEmpty() ? null : waiting.get(0).what().get() + " never received a response";
   }

@@ -1,7 +1,7 @@
 package aitta.simulation;
 
 import aitta.core.feed.FeedPart;
-import aitta.core.feed.Place;
+import aitta.core.feed.FeedPosition;
 import aitta.core.model.Key;
 import aitta.server.cluster.peer.message.RangeMessage;
 import aitta.server.store.feed.Feed;
@@ -31,8 +31,8 @@ final class ConnectedReaders {
   /**
    * A feed position, and the version of each key that the reader had received up to that position.
    */
-  private record Cursor(Place place, Map<Key, String> known) {
-    static final Cursor BEGINNING = new Cursor(Place.BEGINNING, Map.of());
+  private record Cursor(FeedPosition place, Map<Key, String> known) {
+    static final Cursor BEGINNING = new Cursor(FeedPosition.BEGINNING, Map.of());
   }
 
   private final SimulatedCluster cluster;
@@ -85,12 +85,12 @@ final class ConnectedReaders {
   private void readFromLeader() {
     RangeMessage.FetchChanges all =
         new RangeMessage.FetchChanges(
-            1, range, 0, true, bucket, new byte[0], Place.BEGINNING, 1_000, false, false);
+            1, range, 0, true, bucket, new byte[0], FeedPosition.BEGINNING, 1_000, false, false);
     for (SimulatedNode owner : cluster.ownersOf(range)) {
       if (owner.isUp()) {
         owner
             .process()
-            .answer(
+            .handleRequest(
                 owner.id,
                 all,
                 reply -> {
@@ -233,8 +233,8 @@ final class ConnectedReaders {
                   return;
                 }
                 for (Feed.Line line : news.lines()) {
-                  if (line instanceof Feed.Mark mark) {
-                    cursors.add(new Cursor(mark.cursor().places().get(0), new TreeMap<>(known)));
+                  if (line instanceof Feed.Checkpoint mark) {
+                    cursors.add(new Cursor(mark.cursor().positions().get(0), new TreeMap<>(known)));
                   } else {
                     apply(((Feed.Change) line).changed(), known);
                   }

@@ -110,7 +110,7 @@ final class DecisionTrigger {
 
   private void later(
       Kind kind, SplittableRandom random, Action of, SimulatedNode who, long millis) {
-    int node = Plan.itself(cluster.nodes().indexOf(who));
+    int node = Plan.nodeAt(cluster.nodes().indexOf(who));
     Action action = new Action(0, kind, random.nextLong(), of.key(), node, of.lastsMillis());
     cluster.timeline().after(millis * MILLI, () -> act.accept(action));
   }
@@ -121,7 +121,7 @@ final class DecisionTrigger {
    */
   private void straggle(Action action, SimulatedNode late, SimulatedNode voter, NodeId rebalancer) {
     SplittableRandom random = new SplittableRandom(action.number());
-    cluster.tell(
+    cluster.log(
         () ->
             late.id
                 + " receives nothing from "
@@ -175,7 +175,7 @@ final class DecisionTrigger {
   private void split(SimulatedNode one, SimulatedNode other, boolean cut) {
     cluster.network().set(one.id, other.id, cut);
     cluster.network().set(other.id, one.id, cut);
-    cluster.tell(() -> one.id + (cut ? " is cut off from " : " is connected again to ") + other.id);
+    cluster.log(() -> one.id + (cut ? " is cut off from " : " is connected again to ") + other.id);
     cluster.detect();
   }
 
@@ -215,7 +215,7 @@ final class DecisionTrigger {
               Kind.CRASH,
               random.nextLong(),
               action.key(),
-              Plan.itself(cluster.nodes().indexOf(other)),
+              Plan.nodeAt(cluster.nodes().indexOf(other)),
               20 + random.nextLong(100));
       act.accept(crash);
     }

@@ -19,12 +19,12 @@ final class DelayedMessageScenarios {
   static Plan throughAnyNode(long seed, SplittableRandom random) {
     List<Key> keys = List.of(Key.of("plain", "k" + random.nextInt(24)));
     Script script = new Script(random, keys);
-    int node = Plan.itself(random.nextInt(NODES));
+    int node = Plan.nodeAt(random.nextInt(NODES));
     for (int times = 1 + random.nextInt(3); times > 0; times--) {
       script.strictWrites(0, 1);
       script.after(200);
       script.add(Kind.ISOLATE, 0, node, 500 + random.nextLong(2_000));
-      script.brief();
+      script.shortPause();
       script.add(Kind.STRICT_WRITE, 0, node, 0);
       script.after(3_000);
       script.strictReads(0, 1);
@@ -43,7 +43,7 @@ final class DelayedMessageScenarios {
     Script script = new Script(random, keys);
     script.strictWrites(0, 1);
     for (int times = 1 + random.nextInt(2); times > 0; times--) {
-      script.brief();
+      script.shortPause();
       long lasts = 800 + random.nextLong(3_000);
       int owner = random.nextInt(3);
       script.add(Kind.ISOLATE, 0, owner, lasts);

@@ -14,7 +14,7 @@ final class DepartureScenarios {
 
   static Plan plan(long seed, SplittableRandom random) {
     int nodes = 2 + random.nextInt(3);
-    int leaving = Plan.itself(random.nextInt(nodes));
+    int leaving = Plan.nodeAt(random.nextInt(nodes));
     List<Key> keys = Plan.keys(random);
     Script script = new Script(random, keys);
     script.strictWrites(script.key(), 1 + random.nextInt(2));

@@ -16,9 +16,9 @@ final class DiskRollback {
   private DiskRollback() {}
 
   /** Whether all peers would detect the rollback if the node were restored from its backup now. */
-  static boolean isFoundOut(SimulatedCluster cluster, SimulatedNode node) {
+  static boolean isDetectedByPeers(SimulatedCluster cluster, SimulatedNode node) {
     SimulatedDisk backup = node.backup();
-    if (backup == null || !node.isUp() || backup.hasHints || cluster.isMoving()) {
+    if (backup == null || !node.isUp() || backup.hasHints || cluster.changesMembership()) {
       return false;
     }
     for (int range : cluster.rangesOf(node.id)) {
@@ -69,7 +69,7 @@ final class DiskRollback {
    * backup. It would not if the backup has no ring, or has a range whose only owner is this node,
    * since it cannot know of later owners.
    */
-  static boolean asksOthers(SimulatedCluster cluster, SimulatedNode node) {
+  static boolean consultsOtherOwners(SimulatedCluster cluster, SimulatedNode node) {
     SimulatedDisk backup = node.backup();
     if (backup == null) {
       return true;
@@ -84,7 +84,7 @@ final class DiskRollback {
    * Whether the node's backup is safe from clock skew: either it has no hints, whose age the
    * restored node would have to compute, or the clocks agree.
    */
-  static boolean isExact(SimulatedNode node) {
+  static boolean isSafeFromClockSkew(SimulatedNode node) {
     return node.backup() == null || !node.backup().hasHints || node.clocksAgree();
   }
 }

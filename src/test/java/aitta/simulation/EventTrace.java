@@ -4,8 +4,8 @@ import java.util.List;
 import java.util.function.Supplier;
 
 /** The trace of a run. Its lines are formatted lazily, only when they are requested. */
-record EventTrace(List<Told> told) {
-  record Told(long atNanos, Supplier<String> what) {}
+record EventTrace(List<TraceEntry> told) {
+  record TraceEntry(long atNanos, Supplier<String> what) {}
 
   List<String> lines() {
     return told.stream()

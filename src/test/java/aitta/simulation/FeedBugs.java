@@ -1,12 +1,12 @@
 package aitta.simulation;
 
-import aitta.core.feed.Place;
+import aitta.core.feed.FeedPosition;
 import aitta.core.model.NodeId;
 import aitta.server.cluster.peer.message.FeedMessage;
 import aitta.server.cluster.peer.message.PeerMessage;
-import aitta.server.cluster.peer.message.PeerMessage.Question;
+import aitta.server.cluster.peer.message.PeerMessage.PeerRequest;
+import aitta.server.cluster.peer.message.PeerMessage.PeerResponse;
 import aitta.server.cluster.peer.message.PeerMessage.Reason;
-import aitta.server.cluster.peer.message.PeerMessage.Reply;
 import aitta.server.cluster.peer.message.RangeMessage;
 import java.util.List;
 import java.util.Map;
@@ -32,13 +32,13 @@ final class FeedBugs {
                     compare.range(),
                     compare.mine(),
                     compare.root(),
-                    new Place(compare.at().start(), compare.had().number()),
-                    new Place(compare.had().start(), compare.at().number()))
+                    new FeedPosition(compare.at().start(), compare.had().number()),
+                    new FeedPosition(compare.had().start(), compare.at().number()))
                 : request);
   }
 
   static BugHooks emptyFeedWhileCatchingUp() {
-    return BugHooks.answered(
+    return BugHooks.rewritingResponses(
         (node, request, reply) ->
             request instanceof RangeMessage.FetchChanges fetch
                     && reply instanceof PeerMessage.Refused refused
@@ -56,16 +56,16 @@ final class FeedBugs {
         (node, request, reply) ->
             after(
                 request,
-                at -> new Place(at.start(), at.number(), Long.MAX_VALUE, at.provisional())));
+                at -> new FeedPosition(at.start(), at.number(), Long.MAX_VALUE, at.provisional())));
   }
 
   static BugHooks signalsOfFirstOwnerOnly() {
-    return BugHooks.answered(
+    return BugHooks.rewritingResponses(
         (node, request, reply) ->
-            reply instanceof FeedMessage.Noticed noticed
+            reply instanceof FeedMessage.WatchResponse noticed
                     && noticed.changes().length > 0
                     && !isFirstOwner(node, (int) noticed.changes()[0])
-                ? new FeedMessage.Noticed(
+                ? new FeedMessage.WatchResponse(
                     noticed.id(), noticed.number(), noticed.lost(), new long[0])
                 : reply);
   }
@@ -74,7 +74,7 @@ final class FeedBugs {
     return node.process().state().replicaSetOf(range).owners().get(0).equals(node.id);
   }
 
-  private static Question after(Question request, UnaryOperator<Place> change) {
+  private static PeerRequest after(PeerRequest request, UnaryOperator<FeedPosition> change) {
     return request instanceof RangeMessage.FetchChanges fetch && fetch.after().start() != 0
         ? new RangeMessage.FetchChanges(
             fetch.id(),
@@ -95,18 +95,20 @@ final class FeedBugs {
     private final Map<SimulatedNode, Map<Integer, Long>> starts = new WeakHashMap<>();
 
     @Override
-    Question question(SimulatedNode node, NodeId from, Question request, ActorRef<Reply> reply) {
+    PeerRequest rewriteRequest(
+        SimulatedNode node, NodeId from, PeerRequest request, ActorRef<PeerResponse> reply) {
       return after(
           request,
           at -> {
             int range = ((RangeMessage.FetchChanges) request).range();
             long start = of(node).getOrDefault(range, at.start());
-            return new Place(start, at.number(), at.began());
+            return new FeedPosition(start, at.number(), at.began());
           });
     }
 
     @Override
-    Reply reply(SimulatedNode node, NodeId to, Question request, Reply reply) {
+    PeerResponse rewriteResponse(
+        SimulatedNode node, NodeId to, PeerRequest request, PeerResponse reply) {
       if (reply instanceof RangeMessage.Changes changes) {
         of(node).put(((RangeMessage.FetchChanges) request).range(), changes.at().start());
       }

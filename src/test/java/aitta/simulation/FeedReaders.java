@@ -1,6 +1,6 @@
 package aitta.simulation;
 
-import aitta.core.feed.Place;
+import aitta.core.feed.FeedPosition;
 import aitta.core.model.Key;
 import aitta.core.quorum.ListEntry;
 import aitta.core.version.ClientView;
@@ -34,8 +34,8 @@ final class FeedReaders {
   private static final int MAX_RESPONSES = 20;
 
   /** A reader's feed position, and the keys that it had received up to that position. */
-  private record Cursor(Place place, Map<Key, ListEntry> known) {
-    static final Cursor BEGINNING = new Cursor(Place.BEGINNING, Map.of());
+  private record Cursor(FeedPosition place, Map<Key, ListEntry> known) {
+    static final Cursor BEGINNING = new Cursor(FeedPosition.BEGINNING, Map.of());
   }
 
   private static final class Reader {
@@ -147,7 +147,7 @@ final class FeedReaders {
             false);
     owner
         .process()
-        .answer(
+        .handleRequest(
             owner.id,
             request,
             reply -> {
@@ -155,7 +155,7 @@ final class FeedReaders {
                 checkCursorAccepted(reader, cursor, reply);
               }
               if (reply instanceof RangeMessage.Changes changes) {
-                cluster.tell(
+                cluster.log(
                     () -> reader + " at " + owner.id + ": " + cursor.place() + ", " + changes);
 
                 Cursor next = new Cursor(changes.at(), known(cursor.known(), changes));
@@ -166,14 +166,13 @@ final class FeedReaders {
               } else if (reply instanceof PeerMessage.Refused refused
                   && (refused.reason() == Reason.FORGOTTEN
                       || refused.reason() == Reason.ROLLED_BACK)) {
-                cluster.tell(
-                    () -> reader + " at " + owner.id + ": must restart from the beginning");
+                cluster.log(() -> reader + " at " + owner.id + ": must restart from the beginning");
                 then.accept(Cursor.BEGINNING);
               }
             });
   }
 
-  private void checkCursorAccepted(Reader reader, Cursor cursor, PeerMessage.Reply reply) {
+  private void checkCursorAccepted(Reader reader, Cursor cursor, PeerMessage.PeerResponse reply) {
     boolean isRolledBack =
         reply instanceof PeerMessage.Refused refused && refused.reason() == Reason.ROLLED_BACK;
     cluster

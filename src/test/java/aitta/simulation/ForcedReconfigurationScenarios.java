@@ -21,12 +21,12 @@ final class ForcedReconfigurationScenarios {
     int leaver = (missing + 1 + random.nextInt(2)) % 3;
     script.strictWrites(0, random.nextInt(2));
     script.after(300);
-    script.add(Kind.FORCED_RECONFIGURATION, 0, Plan.itself(missing), 0);
-    script.add(Kind.ISOLATE, 0, Plan.itself(missing), 500 + random.nextLong(700));
+    script.add(Kind.FORCED_RECONFIGURATION, 0, Plan.nodeAt(missing), 0);
+    script.add(Kind.ISOLATE, 0, Plan.nodeAt(missing), 500 + random.nextLong(700));
     script.after(100);
     script.strictWrites(0, 1 + random.nextInt(2));
     script.after(50);
-    script.add(Kind.LEAVE_BY_FORCE, 0, Plan.itself(leaver), 0);
+    script.add(Kind.LEAVE_BY_FORCE, 0, Plan.nodeAt(leaver), 0);
     script.after(2_000 + random.nextLong(4_000));
     script.strictReads(0, 1);
     return new Plan(seed, 3, 3, 3, keys, script.actions());

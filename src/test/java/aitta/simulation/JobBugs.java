@@ -19,10 +19,10 @@ final class JobBugs {
       private long lookedMillis;
 
       @Override
-      RequestExecutor judge(SimulatedNode node, RequestExecutor executor) {
+      RequestExecutor executor(SimulatedNode node, RequestExecutor executor) {
         return (request, objects, n) -> {
           Outcome outcome = executor.run(request, objects, n);
-          if (outcome instanceof Outcome.NothingYet) {
+          if (outcome instanceof Outcome.Blocked) {
             lookedMillis = objects.millis();
           } else if (isOfProducer(request) && objects.millis() - lookedMillis < LATE) {
             objects.takeChanged();

@@ -30,9 +30,9 @@ final class JobClients {
    *
    * @param number the sequence number of the pop among that worker's requests
    */
-  record Turn(long worker, long number) {
-    static Turn of(Request.Waiter waiter) {
-      return new Turn(waiter.id(), waiter.number());
+  record PopId(long worker, long number) {
+    static PopId of(Request.Waiter waiter) {
+      return new PopId(waiter.id(), waiter.number());
     }
   }
 
@@ -73,7 +73,7 @@ final class JobClients {
   private final Set<String> acknowledged = new LinkedHashSet<>();
   private final Set<String> refused = new HashSet<>();
   private final Map<String, Worker> given = new HashMap<>();
-  private final Set<Turn> answered = new HashSet<>(); // pops that returned a job or timed out
+  private final Set<PopId> answered = new HashSet<>(); // pops that returned a job or timed out
   private int pushed;
   private boolean hasStartedFinalRound;
 
@@ -106,7 +106,7 @@ final class JobClients {
 
   private void release(Worker worker, boolean isGone) {
     worker.isGone = isGone;
-    cluster.tell(() -> worker + (isGone ? " disconnects" : " is unblocked"));
+    cluster.log(() -> worker + (isGone ? " disconnects" : " is unblocked"));
     worker.node.run(() -> worker.process.release(worker.id, isGone));
   }
 
@@ -114,7 +114,7 @@ final class JobClients {
     List<String> jobs = Stream.generate(() -> "j" + ++pushed).limit(count).toList();
     List<List<String>> pushes = jobs.stream().map(job -> List.of("RPUSH", name(), job)).toList();
     SimulatedProcess process = node.process();
-    cluster.tell(() -> "client of " + node.id + " pushes " + String.join(" ", jobs));
+    cluster.log(() -> "client of " + node.id + " pushes " + String.join(" ", jobs));
     node.run(
         () -> process.submit(commands(null, pushes), () -> true, outcome -> pushed(jobs, outcome)));
   }
@@ -124,7 +124,7 @@ final class JobClients {
    * reply must never be executed, because their client would send them again.
    */
   private void pushed(List<String> jobs, Outcome outcome) {
-    cluster.tell(() -> "  " + String.join(" ", jobs) + ": " + outcome.getClass().getSimpleName());
+    cluster.log(() -> "  " + String.join(" ", jobs) + ": " + outcome.getClass().getSimpleName());
     if (outcome instanceof Outcome.CommandsDone done) {
       int replies = new String(done.reply(), StandardCharsets.US_ASCII).split("\r\n").length;
       acknowledged.addAll(jobs.subList(0, replies));
@@ -144,17 +144,17 @@ final class JobClients {
     worker.isWaiting = true;
     long max = millis == 0 ? Request.Waiter.FOR_EVER : millis;
     Request.Waiter waiter = new Request.Waiter(worker.id, ++worker.turn, max);
-    cluster.tell(() -> worker + " waits" + (millis == 0 ? "" : " for " + millis + " ms"));
+    cluster.log(() -> worker + " waits" + (millis == 0 ? "" : " for " + millis + " ms"));
     worker.node.run(
         () ->
             worker.process.await(
                 commands(waiter, List.of(List.of("BLPOP", name(), "" + millis / 1e3))),
-                outcome -> taken(worker, Turn.of(waiter), outcome)));
+                outcome -> taken(worker, PopId.of(waiter), outcome)));
   }
 
-  private void taken(Worker worker, Turn turn, Outcome outcome) {
+  private void taken(Worker worker, PopId turn, Outcome outcome) {
     String job = outcome instanceof Outcome.CommandsDone done ? jobIn(done) : null;
-    cluster.tell(() -> "  " + worker + ": " + (job == null ? outcome : job));
+    cluster.log(() -> "  " + worker + ": " + (job == null ? outcome : job));
     cluster
         .audit()
         .require(
@@ -264,10 +264,10 @@ final class JobClients {
   }
 
   private void checkThatNoneIsLost(Set<String> left) {
-    Map<String, Set<Turn>> taken = cluster.strongJudge().taken();
+    Map<String, Set<PopId>> taken = cluster.strongExecutor().taken();
     for (String job : acknowledged) {
       boolean isGiven = given.containsKey(job);
-      Set<Turn> turns = taken.getOrDefault(job, Set.of());
+      Set<PopId> turns = taken.getOrDefault(job, Set.of());
       boolean isOfNobody = turns.stream().allMatch(answered::contains);
       cluster
           .audit()

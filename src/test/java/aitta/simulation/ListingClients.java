@@ -44,7 +44,7 @@ final class ListingClients {
    */
   void act(Plan.Action action, SplittableRandom random, String bucket) {
     if (action.kind() == Plan.Kind.LIST) {
-      if (cluster.isWhole()) {
+      if (cluster.isFullyConnected()) {
         cluster.timeline().after(REPORTED_NANOS, () -> listNow(action, random, bucket));
       }
       return;
@@ -58,14 +58,14 @@ final class ListingClients {
   }
 
   private void listNow(Plan.Action action, SplittableRandom random, String bucket) {
-    if (cluster.isWhole()) {
+    if (cluster.isFullyConnected()) {
       list(cluster.nodeOf(action, random), bucket, ConsistencyLevel.ONE);
     }
   }
 
   private void deleteAll(SimulatedNode node, String bucket) {
     long began = cluster.timeline().now();
-    cluster.tell(() -> "client of " + node.id + ": delete all keys of " + bucket);
+    cluster.log(() -> "client of " + node.id + ": delete all keys of " + bucket);
     SimulatedProcess process = node.process();
     DeletionJob job =
         new DeletionJob(node.id + "." + began, bucket, "", bucket + '\1', node.clock.millis());
@@ -115,7 +115,7 @@ final class ListingClients {
 
   /** Checks that no version acknowledged before the deletion began is left. */
   private void checkDeleted(SimulatedNode node, String bucket, long began) {
-    cluster.tell(() -> node.id + " has deleted all keys of " + bucket);
+    cluster.log(() -> node.id + " has deleted all keys of " + bucket);
     for (Key key : keys) {
       if (key.bucket().equals(bucket)) {
         List<SimulatedNode> owners = cluster.ownersOf(key);
@@ -127,7 +127,8 @@ final class ListingClients {
                 .versions()
                 .stream()
                 .filter(version -> !version.deleted())
-                .filter(version -> cluster.ledger().wasSure(key, version.dot(), began))
+                .filter(
+                    version -> cluster.ledger().wasStrictlyAcknowledged(key, version.dot(), began))
                 .toList();
         cluster
             .audit()
@@ -160,7 +161,7 @@ final class ListingClients {
       SimulatedNode node, String bucket, long before, boolean isQuorum, ListOutcome outcome) {
     if (outcome instanceof ListOutcome.Page page) {
       List<String> names = page.entries().stream().map(ListEntry::name).toList();
-      cluster.tell(() -> node.id + " lists " + names.size() + " keys");
+      cluster.log(() -> node.id + " lists " + names.size() + " keys");
       for (Key key : keys) {
         boolean listed = names.contains(bucket + '\0' + key.encodedName());
         if (key.bucket().equals(bucket) && cluster.ledger().mustBeListed(key, before)) {

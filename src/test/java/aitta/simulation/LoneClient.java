@@ -79,7 +79,7 @@ final class LoneClient {
       long at = expire() + random.nextLong(-CLOSE, CLOSE);
       cluster.timeline().at(Math.max(at, now()), () -> continueAfter(replaceAtExpiry(random)));
     } else {
-      cluster.tell(() -> "the client waits until the value has expired");
+      cluster.log(() -> "the client waits until the value has expired");
       cluster.timeline().at(Math.max(expire() + SKEW, now()), this::next);
     }
   }
@@ -253,11 +253,11 @@ final class LoneClient {
   private <T> CompletableFuture<T> submit(Request request, String description, Class<T> expected) {
     SimulatedNode asked = node;
     CompletableFuture<T> response = new CompletableFuture<>();
-    cluster.tell(() -> "client of " + asked.id + ": " + description);
+    cluster.log(() -> "client of " + asked.id + ": " + description);
     asked.submit(
         request,
         outcome -> {
-          cluster.tell(() -> "  " + Clients.describe(outcome));
+          cluster.log(() -> "  " + Clients.describe(outcome));
           if (expected.isInstance(outcome)) {
             response.complete(expected.cast(outcome));
           }

@@ -121,7 +121,7 @@ public final class LongRun {
     long deadline =
         System.nanoTime()
             + (long) (Double.parseDouble(options.getOrDefault("--minutes", "1")) * 60e9);
-    Tally tally = new Tally(scenarios);
+    SearchStatistics tally = new SearchStatistics(scenarios);
     List<Thread> threads =
         Stream.generate(() -> new Thread(() -> work(tally, series, deadline)))
             .limit(number("--threads"))
@@ -136,7 +136,8 @@ public final class LongRun {
     return tally.failedRuns() == 0;
   }
 
-  private void work(Tally tally, BiFunction<Scenario, Long, Schedule> series, long deadline) {
+  private void work(
+      SearchStatistics tally, BiFunction<Scenario, Long, Schedule> series, long deadline) {
     World world = new World();
     while (!isCaught && System.nanoTime() - deadline < 0) {
       Schedule schedule = tally.next(series);

@@ -64,7 +64,7 @@ final class LostEntryBugs {
 
     @Override
     void sent(SimulatedNode node, NodeId to, PeerMessage message) {
-      if (message instanceof PeerMessage.OfRaft ofLog) {
+      if (message instanceof PeerMessage.RaftPayload ofLog) {
         Message told = RaftMessages.of(ofLog);
         if (told.body() instanceof Message.Append append && !append.entries().isEmpty()) {
           sentBy(node).put(new Link(to, ofLog.range(), told.term()), append);
@@ -73,12 +73,12 @@ final class LostEntryBugs {
     }
 
     @Override
-    PeerMessage.Question question(
+    PeerMessage.PeerRequest rewriteRequest(
         SimulatedNode node,
         NodeId from,
-        PeerMessage.Question request,
-        ActorRef<PeerMessage.Reply> reply) {
-      if (!(request instanceof PeerMessage.OfRaft ofLog)) {
+        PeerMessage.PeerRequest request,
+        ActorRef<PeerMessage.PeerResponse> reply) {
+      if (!(request instanceof PeerMessage.RaftPayload ofLog)) {
         return request;
       }
       Message response = RaftMessages.of(ofLog);
@@ -128,21 +128,22 @@ final class LostEntryBugs {
     }
 
     @Override
-    PeerMessage.Question question(
+    PeerMessage.PeerRequest rewriteRequest(
         SimulatedNode node,
         NodeId from,
-        PeerMessage.Question request,
-        ActorRef<PeerMessage.Reply> reply) {
-      if (request instanceof PeerMessage.OfRaft ofLog
+        PeerMessage.PeerRequest request,
+        ActorRef<PeerMessage.PeerResponse> reply) {
+      if (request instanceof PeerMessage.RaftPayload ofLog
           && RaftMessages.of(ofLog).body() instanceof Message.Append append) {
         List<Entry> older = older(append, RaftMessages.of(ofLog).term());
         return older.isEmpty()
             ? request
             : RaftMessages.with(
                 ofLog,
-                new Message.Append(append.before(), older, append.decided(), append.everywhere()));
+                new Message.Append(
+                    append.before(), older, append.commitIndex(), append.minMatchIndex()));
       }
-      return super.question(node, from, request, reply);
+      return super.rewriteRequest(node, from, request, reply);
     }
   }
 
@@ -152,12 +153,12 @@ final class LostEntryBugs {
    */
   private static final class AcknowledgesSealed extends BugHooks {
     @Override
-    PeerMessage.Question question(
+    PeerMessage.PeerRequest rewriteRequest(
         SimulatedNode node,
         NodeId from,
-        PeerMessage.Question request,
-        ActorRef<PeerMessage.Reply> reply) {
-      if (request instanceof PeerMessage.OfRaft ofLog
+        PeerMessage.PeerRequest request,
+        ActorRef<PeerMessage.PeerResponse> reply) {
+      if (request instanceof PeerMessage.RaftPayload ofLog
           && RaftMessages.of(ofLog).body() instanceof Message.Append append
           && RaftMessages.of(ofLog).epoch()
               < node.process().state().replicaSetOf(ofLog.range()).epoch()) {

@@ -64,7 +64,7 @@ final class LostEntryScenarios {
     requests(A, 4, 60);
     long lasts = 1_000 + random.nextLong(7_000);
     for (int node = 0; node < nodes; node++) {
-      loseEntries(Plan.itself(node), lasts);
+      loseEntries(Plan.nodeAt(node), lasts);
     }
     script.add(Kind.LEAVE, 0, A, 0);
     if (nodes == 5) {

@@ -40,12 +40,12 @@ final class Machine {
   }
 
   /** A task that the guardian actor runs with its own context. */
-  record Order(Consumer<ActorContext<Order>> what) {}
+  record GuardianTask(Consumer<ActorContext<GuardianTask>> what) {}
 
   private final String name;
   private final Timeline timeline;
-  private final Lane lane;
-  private final ActorSystem<Order> system;
+  private final NodeExecutor lane;
+  private final ActorSystem<GuardianTask> system;
   private OpenDisk open;
   private JournalWrites writes;
 
@@ -101,12 +101,12 @@ final class Machine {
         .withFallback(ConfigFactory.load());
   }
 
-  private static Behavior<Order> guardian() {
+  private static Behavior<GuardianTask> guardian() {
     return Behaviors.setup(
         context ->
-            Behaviors.receive(Order.class)
+            Behaviors.receive(GuardianTask.class)
                 .onMessage(
-                    Order.class,
+                    GuardianTask.class,
                     order -> {
                       order.what().accept(context);
                       return Behaviors.same();
@@ -118,13 +118,13 @@ final class Machine {
     return name;
   }
 
-  Lane lane() {
+  NodeExecutor lane() {
     return lane;
   }
 
   /** Runs a task in the guardian actor, and returns after the task has run. */
-  void order(Consumer<ActorContext<Order>> what) {
-    system.tell(new Order(what));
+  void runInGuardian(Consumer<ActorContext<GuardianTask>> what) {
+    system.tell(new GuardianTask(what));
     timeline.drain();
   }
 

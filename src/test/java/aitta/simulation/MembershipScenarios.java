@@ -38,9 +38,9 @@ final class MembershipScenarios {
   private void move() {
     int key = script.key();
     script.strictWrites(key, 1 + random.nextInt(3));
-    script.some(random.nextInt(4));
+    script.randomRequests(random.nextInt(4));
     if (variant == 8) {
-      script.brief();
+      script.shortPause();
       script.add(Kind.BACK_UP, key, random.nextInt(3), 0);
     }
     begin(key);
@@ -78,7 +78,7 @@ final class MembershipScenarios {
       case 0, 1 -> script.strictWrites(key, 1);
       case 2 -> script.strictReads(key, 1);
       case 3 -> script.add(variant == 10 ? Kind.STRICT_DELETE : Kind.OVERWRITE, key, Plan.ANY, 0);
-      default -> script.some(1 + random.nextInt(3));
+      default -> script.randomRequests(1 + random.nextInt(3));
     }
   }
 

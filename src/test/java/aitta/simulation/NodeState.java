@@ -17,10 +17,10 @@ import java.util.Arrays;
 /** A read-only view of a simulated process, for use by the checks. */
 final class NodeState {
   private final SimulatedNode node;
-  private final NodeParts parts;
+  private final SimulatedWiring parts;
   private final OpenDisk disk;
 
-  NodeState(SimulatedNode node, NodeParts parts, OpenDisk disk) {
+  NodeState(SimulatedNode node, SimulatedWiring parts, OpenDisk disk) {
     this.node = node;
     this.parts = parts;
     this.disk = disk;

@@ -125,7 +125,7 @@ final class OpenDisk implements RowStore {
     SimulatedDisk.Table table = table(id);
     TreeMap<byte[], byte[]> rows =
         table.mark() == null ? new TreeMap<>(Arrays::compareUnsigned) : table.rows();
-    if (id.kind() == TableId.LOG && read.remove(id)) {
+    if (id.kind() == TableId.RAFT_LOG && read.remove(id)) {
       rows = new TreeMap<>(rows);
     }
     if (table.mark() != null && table.mark().seqNr() >= seqNr) {

@@ -43,7 +43,7 @@ final class Operator {
         .filter(node -> cluster.nodes().stream().anyMatch(SimulatedNode::isUp))
         .ifPresent(
             node -> {
-              cluster.tell(() -> node.id + " joins");
+              cluster.log(() -> node.id + " joins");
               node.join();
               cluster.detect();
             });
@@ -56,8 +56,8 @@ final class Operator {
       return;
     }
     Ring before = asked.register().ring();
-    if (DeparturePlan.judgeLeave(before, node.id, force) instanceof DeparturePlan.Granted) {
-      cluster.tell(
+    if (DeparturePlan.evaluateLeave(before, node.id, force) instanceof DeparturePlan.Granted) {
+      cluster.log(
           () -> node.id + " is asked to leave, through " + asked.id + (force ? ", by force" : ""));
       SimulatedProcess process = asked.process();
       asked.register().change(ring -> DeparturePlan.leaving(ring, node.id, force));
@@ -70,7 +70,8 @@ final class Operator {
                   if (asked.process() == process) {
                     asked
                         .register()
-                        .change(ring -> DeparturePlan.unlessTooMany(ring, before, node.id));
+                        .change(
+                            ring -> DeparturePlan.revertIfNoLongerAllowed(ring, before, node.id));
                   }
                 });
       }
@@ -89,7 +90,7 @@ final class Operator {
 
   private void remove(SimulatedNode node, SplittableRandom random) {
     if (mayBeLost(node)) {
-      cluster.tell(() -> node.id + " fails permanently");
+      cluster.log(() -> node.id + " fails permanently");
       node.leave();
       cluster.detect();
       later(node, random, 1);
@@ -103,12 +104,12 @@ final class Operator {
   private boolean mayBeLost(SimulatedNode node) {
     boolean may =
         !faults.hasLostDisk()
-            && faults.isHeldTwice()
+            && faults.allRangesAreReplicated()
             && !node.isAbsent()
             && cluster.ring().members().size() > 2
             && hasRemainingMember(node);
     if (may) {
-      faults.loseWhatOneHas();
+      faults.recordDiskLoss();
       node.writeOffDisk();
     }
     return may;
@@ -155,10 +156,10 @@ final class Operator {
     boolean alive = asked.believesReachable(node.id);
     // Treat all other nodes as reachable, since they could fail just after the check anyway.
     DeparturePlan.Verdict verdict =
-        DeparturePlan.judgeRemoval(ring, node.id, id -> alive || !id.equals(node.id), force);
+        DeparturePlan.evaluateRemoval(ring, node.id, id -> alive || !id.equals(node.id), force);
     if (verdict instanceof DeparturePlan.Granted granted) {
-      node.isDeclaredGone();
-      cluster.tell(
+      node.onRemovedByOperator();
+      cluster.log(
           () ->
               node.id
                   + " is removed by an operator, through "
@@ -180,7 +181,7 @@ final class Operator {
   }
 
   /** Removes members that have stopped before the other nodes learned of their departure. */
-  void tidy() {
+  void removeStoppedMembers() {
     SplittableRandom random = new SplittableRandom(cluster.timeline().now());
     Ring ring = cluster.ring();
     cluster.nodes().stream()
@@ -189,7 +190,7 @@ final class Operator {
   }
 
   /** Describes an unfinished membership or ownership change, or returns null if there is none. */
-  String whatIsOnItsWay() {
+  String describePendingChange() {
     if (toRemove != null) { // even if the node has rejoined meanwhile
       return toRemove.id + " is still to be removed";
     }

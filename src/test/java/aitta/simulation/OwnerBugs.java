@@ -37,19 +37,19 @@ final class OwnerBugs {
   static BugHooks silentDeparture() {
     return new BugHooks() {
       @Override
-      boolean leavesUnheard() {
+      boolean leavesBeforeRingSpreads() {
         return true;
       }
 
       @Override
-      boolean saysGoodbye() {
+      boolean sendsFinalRing() {
         return false;
       }
     };
   }
 
   static BugHooks newOwnerVerifiesNobody() {
-    return BugHooks.answered(
+    return BugHooks.rewritingResponses(
         (node, request, reply) ->
             reply instanceof RangeMessage.Confirmed said
                 ? new RangeMessage.Confirmed(
@@ -76,7 +76,7 @@ final class OwnerBugs {
   }
 
   static BugHooks formerOwnerHidesReplica() {
-    return BugHooks.answered(
+    return BugHooks.rewritingResponses(
         (node, request, reply) ->
             request instanceof RangeMessage.Compare compare
                     && !node.process().state().replicaSetOf(compare.range()).isOwner(node.id)
@@ -88,13 +88,13 @@ final class OwnerBugs {
     return BugHooks.asked(
         (node, request, reply) -> {
           if (request instanceof PeerMessage.Fetch fetch
-              && fetch.epoch() != PeerMessage.OfReplica.ANY_EPOCH
+              && fetch.epoch() != PeerMessage.ReplicaRequest.ANY_EPOCH
               && isOf(
                   node,
                   fetch,
                   replica -> replica.sealed() && fetch.epoch() == replica.replicaSet().epoch())) {
             return new PeerMessage.Fetch(
-                fetch.id(), fetch.key(), fetch.maxBytes(), PeerMessage.OfReplica.ANY_EPOCH);
+                fetch.id(), fetch.key(), fetch.maxBytes(), PeerMessage.ReplicaRequest.ANY_EPOCH);
           }
           return request;
         });
@@ -105,7 +105,7 @@ final class OwnerBugs {
   }
 
   static BugHooks acceptedSetHidden() {
-    return BugHooks.answered(
+    return BugHooks.rewritingResponses(
         (node, request, reply) ->
             reply instanceof OwnerMessage.Voted voted && voted.reply() instanceof Acceptor.Promised
                 ? new OwnerMessage.Voted(voted.id(), new Acceptor.Promised(null))
@@ -154,7 +154,7 @@ final class OwnerBugs {
 
   private static boolean isOf(
       SimulatedNode node,
-      PeerMessage.OfReplica request,
+      PeerMessage.ReplicaRequest request,
       Predicate<ReplicaStatistics.ReplicaSummary> is) {
     int range = request.key().range(SimulatedCluster.RANGES);
     return node.process().state().statistics().of(range).filter(is).isPresent();
@@ -164,11 +164,11 @@ final class OwnerBugs {
    * Returns a hook that makes replicas ignore the epoch of a write if {@code where} matches the
    * replica and that epoch.
    */
-  private static BugHooks.Asked takingWrites(
+  private static BugHooks.RequestRewriter takingWrites(
       BiPredicate<ReplicaStatistics.ReplicaSummary, Integer> where) {
     return (node, request, reply) -> {
       if (!(request instanceof PeerMessage.Store store)
-          || store.epoch() == PeerMessage.OfReplica.ANY_EPOCH) {
+          || store.epoch() == PeerMessage.ReplicaRequest.ANY_EPOCH) {
         return request;
       }
       boolean taken = isOf(node, store, replica -> where.test(replica, store.epoch()));
@@ -179,7 +179,7 @@ final class OwnerBugs {
               store.siblings(),
               store.incarnation(),
               store.seqNr(),
-              PeerMessage.OfReplica.ANY_EPOCH)
+              PeerMessage.ReplicaRequest.ANY_EPOCH)
           : request;
     };
   }

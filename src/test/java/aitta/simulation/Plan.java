@@ -168,11 +168,11 @@ record Plan(
 
   /**
    * The base of the {@link Action#owner} values that select a node by its index in the cluster; see
-   * {@link #itself}.
+   * {@link #nodeAt}.
    */
   static final int NODES = -10;
 
-  static int itself(int node) {
+  static int nodeAt(int node) {
     return NODES - node;
   }
 
@@ -198,7 +198,7 @@ record Plan(
     }
 
     /** Returns a copy of this action with another seed for its random choices. */
-    Action drawn(long other) {
+    Action withSeed(long other) {
       return new Action(atMillis, kind, other, key, owner, lastsMillis);
     }
   }
@@ -306,7 +306,7 @@ record Plan(
   }
 
   /** Whether members join or leave. */
-  boolean isMoving() {
+  boolean changesMembership() {
     return actions.stream().anyMatch(action -> action.kind().isMove());
   }
 
@@ -315,7 +315,7 @@ record Plan(
   }
 
   /** Whether the plan has only client requests, and no faults or membership changes. */
-  boolean isQuiet() {
+  boolean isFaultFree() {
     return actions.stream().allMatch(action -> action.kind().isOfClient());
   }
 

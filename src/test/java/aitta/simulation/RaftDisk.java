@@ -19,7 +19,7 @@ import java.util.Optional;
  */
 final class RaftDisk implements RowStore {
   /** How much free space a disk has. */
-  enum Room {
+  enum FreeSpace {
     ENOUGH,
     /** The node reports its disk as full, but can still write to reserved space. */
     RESERVE,
@@ -42,7 +42,7 @@ final class RaftDisk implements RowStore {
    */
   static final class Faults {
     final Map<TableId, Block> damaged = new HashMap<>();
-    Room room = Room.ENOUGH;
+    FreeSpace room = FreeSpace.ENOUGH;
     Runnable atStep = () -> {}; // runs at each step of replacing a damaged table
   }
 
@@ -123,7 +123,7 @@ final class RaftDisk implements RowStore {
 
   @Override
   public void apply(TableId table, long seqNr, List<RowChange> changes, byte[] note) {
-    if (faults.room == Room.NONE) {
+    if (faults.room == FreeSpace.NONE) {
       throw new DiskFullException("no room for " + table, null);
     }
     if (seqNr > 0 || recordsDamage) {

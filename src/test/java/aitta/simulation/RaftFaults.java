@@ -46,7 +46,7 @@ final class RaftFaults {
   }
 
   /** Whether a damaged table has yet to be replaced and refilled. */
-  boolean isMending() {
+  boolean isRepairing() {
     return damagedRange >= 0 && !canTolerateLoss(damagedRange);
   }
 
@@ -68,7 +68,7 @@ final class RaftFaults {
     }
     disk.flush(); // only flushed rows can be damaged
     int block = isScripted ? BLOCKS.size() - 1 : random.nextInt(BLOCKS.size());
-    cluster.tell(() -> "block " + block + " of " + table + " is damaged at " + node.id);
+    cluster.log(() -> "block " + block + " of " + table + " is damaged at " + node.id);
     damagedRange = range;
     RaftDisk.Faults faults = node.disk().logFaults;
     faults.damaged.put(table, BLOCKS.get(block));
@@ -131,16 +131,17 @@ final class RaftFaults {
 
   /** Fills the disk of this node, or sometimes of all nodes, for {@code lasts} nanoseconds. */
   void fill(SimulatedNode node, long lasts, SplittableRandom random) {
-    RaftDisk.Room room = random.nextInt(4) == 0 ? RaftDisk.Room.NONE : RaftDisk.Room.RESERVE;
+    RaftDisk.FreeSpace room =
+        random.nextInt(4) == 0 ? RaftDisk.FreeSpace.NONE : RaftDisk.FreeSpace.RESERVE;
     for (SimulatedNode one : random.nextInt(3) == 0 ? cluster.nodes() : List.of(node)) {
       leave(one, room);
-      cluster.timeline().after(lasts, () -> leave(one, RaftDisk.Room.ENOUGH));
+      cluster.timeline().after(lasts, () -> leave(one, RaftDisk.FreeSpace.ENOUGH));
     }
   }
 
-  private void leave(SimulatedNode node, RaftDisk.Room room) {
+  private void leave(SimulatedNode node, RaftDisk.FreeSpace room) {
     if (node.disk().logFaults.room != room) {
-      cluster.tell(() -> "free space on the disk of " + node.id + ": " + room);
+      cluster.log(() -> "free space on the disk of " + node.id + ": " + room);
       node.disk().logFaults.room = room;
     }
   }
@@ -152,7 +153,7 @@ final class RaftFaults {
    */
   void heal() {
     for (SimulatedNode node : cluster.nodes()) {
-      leave(node, RaftDisk.Room.ENOUGH);
+      leave(node, RaftDisk.FreeSpace.ENOUGH);
       RaftDisk.Faults faults = node.disk().logFaults;
       faults.atStep = () -> {};
       List<TableId> onlyCopies =

@@ -28,12 +28,11 @@ final class RaftStorage {
   private final SimulatedCluster cluster;
   private final OpenDisk disk;
   private final SimulatedDisk directory;
-  private final DroppedTablesCheck dropped;
+  private final TableDropper dropped;
   private final boolean hasFaults;
   private final Map<Integer, TableId> tables = new HashMap<>();
 
-  RaftStorage(
-      SimulatedNode node, SimulatedCluster cluster, OpenDisk disk, DroppedTablesCheck dropped) {
+  RaftStorage(SimulatedNode node, SimulatedCluster cluster, OpenDisk disk, TableDropper dropped) {
     this.node = node;
     this.cluster = cluster;
     this.disk = disk;
@@ -50,7 +49,7 @@ final class RaftStorage {
    */
   static TableId tableOf(OpenDisk disk, int range) {
     return disk.tables().stream()
-        .filter(table -> table.kind() == TableId.LOG && table.range() == range)
+        .filter(table -> table.kind() == TableId.RAFT_LOG && table.range() == range)
         .reduce(TableId.log(range), (earlier, later) -> later);
   }
 
@@ -66,7 +65,7 @@ final class RaftStorage {
   }
 
   boolean isFull() {
-    return directory.logFaults.room != RaftDisk.Room.ENOUGH;
+    return directory.logFaults.room != RaftDisk.FreeSpace.ENOUGH;
   }
 
   TableId table(int range) {
@@ -82,7 +81,7 @@ final class RaftStorage {
         failure instanceof ActorInitializationException ? failure.getCause() : failure;
     if (hasFaults
         && (cause instanceof CorruptionException || cause instanceof UncheckedIOException)) {
-      cluster.tell(() -> node.id + " restarts a Raft replica: " + cause.getMessage());
+      cluster.log(() -> node.id + " restarts a Raft replica: " + cause.getMessage());
     } else if (!disk.isClosed()) {
       String detail = cause + " at " + cause.getStackTrace()[0];
       cluster
@@ -140,9 +139,9 @@ final class RaftStorage {
         () -> {
           if (!disk.isClosed()) {
             try {
-              lost.keep();
+              lost.persistIfChanged();
             } catch (UncheckedIOException e) {
-              cluster.tell(() -> node.id + " cannot record which logs are lost");
+              cluster.log(() -> node.id + " cannot record which logs are lost");
             }
             keepLater(lost);
           }
@@ -151,7 +150,7 @@ final class RaftStorage {
   }
 
   private void store(Set<Integer> ranges, long loss) {
-    if (directory.logFaults.room == RaftDisk.Room.NONE) {
+    if (directory.logFaults.room == RaftDisk.FreeSpace.NONE) {
       throw new UncheckedIOException(new IOException("no room"));
     }
     disk.flush();
@@ -163,7 +162,7 @@ final class RaftStorage {
   }
 
   private TableId replace(TableId damaged) {
-    cluster.tell(() -> node.id + " replaces " + damaged);
+    cluster.log(() -> node.id + " replaces " + damaged);
     tables.put(damaged.range(), damaged.next());
     dropped.drop(damaged);
     return damaged.next();

@@ -18,7 +18,7 @@ final class ReplicaBugs {
   static BugHooks staleOwnerListed() {
     return new BugHooks() {
       @Override
-      boolean knowsWhoLacks() {
+      boolean tracksStaleOwners() {
         return false;
       }
     };
@@ -55,7 +55,7 @@ final class ReplicaBugs {
   }
 
   static BugHooks rollbackUnnoticed() {
-    return BugHooks.answered(
+    return BugHooks.rewritingResponses(
         (node, request, reply) ->
             request instanceof RangeMessage.Confirm confirm
                 ? new RangeMessage.Confirmed(
@@ -77,7 +77,7 @@ final class ReplicaBugs {
   }
 
   static BugHooks catchingUpRead() {
-    return BugHooks.answered(
+    return BugHooks.rewritingResponses(
         (node, request, reply) -> {
           if (reply instanceof PeerMessage.DataReply full) {
             return new PeerMessage.DataReply(full.id(), full.siblings(), true);
@@ -89,7 +89,7 @@ final class ReplicaBugs {
   }
 
   static BugHooks catchingUpContext() {
-    return BugHooks.answered(
+    return BugHooks.rewritingResponses(
         (node, request, reply) ->
             reply instanceof PeerMessage.ContextReply known
                 ? new PeerMessage.ContextReply(known.id(), known.context(), true)
@@ -97,7 +97,7 @@ final class ReplicaBugs {
   }
 
   static BugHooks catchingUpTimestamp() {
-    return BugHooks.answered(
+    return BugHooks.rewritingResponses(
         (node, request, reply) ->
             reply instanceof PeerMessage.Stored stored
                 ? new PeerMessage.Stored(

@@ -117,7 +117,7 @@ final class RingRegister {
     spread();
     if (removed) {
       disk.ring = ring;
-      node.isRemoved();
+      node.onRemovalLearned();
     } else if (!saving) {
       saving = true;
       soon(
@@ -164,9 +164,9 @@ final class RingRegister {
    * @return whether at least one member received the ring, and so did every member that this node
    *     believes to be reachable
    */
-  boolean isToldToAll(Predicate<NodeId> believedReachable) {
+  boolean broadcastAndConfirm(Predicate<NodeId> believedReachable) {
     take();
-    tellAtOnce();
+    broadcast();
     List<SimulatedNode> others =
         cluster.nodes().stream()
             .filter(other -> other != node && ring.members().containsKey(other.id))
@@ -178,7 +178,7 @@ final class RingRegister {
   }
 
   /** Sends the ring to all reachable nodes. */
-  void tellAtOnce() {
+  void broadcast() {
     for (SimulatedNode other : cluster.nodes()) {
       if (other != node && !other.isAbsent() && cluster.isReachable(node, other)) {
         RingRegister receiver = other.register();

@@ -98,7 +98,7 @@ record Schedule(Scenario scenario, long seed, List<Long> variations, List<String
     Action other = actions.get(random.nextInt(actions.size()));
     switch (random.nextInt(7)) {
       case 0 -> actions.remove(index);
-      case 1 -> actions.set(index, one.drawn(random.nextLong()));
+      case 1 -> actions.set(index, one.withSeed(random.nextLong()));
       case 2 -> actions.set(index, one.at(before + pause));
       case 3 -> {
         long shift = before + pause - one.atMillis();
@@ -107,7 +107,7 @@ record Schedule(Scenario scenario, long seed, List<Long> variations, List<String
       default -> {
         // Repeat only requests: scenarios rely on their exact number of faults.
         if (other.kind().isOfClient()) {
-          Action again = random.nextBoolean() ? other : other.drawn(random.nextLong());
+          Action again = random.nextBoolean() ? other : other.withSeed(random.nextLong());
           actions.add(index + 1, again.at(one.atMillis() + pause));
         }
       }

@@ -44,7 +44,7 @@ final class Script {
       boolean restored = random.nextBoolean();
       strictWrites(key, 1 + random.nextInt(2));
       if (restored) {
-        brief();
+        shortPause();
         add(Kind.BACK_UP, key, owners[0], 0);
         strictWrites(key, 4 + random.nextInt(3));
         at += 50;
@@ -59,7 +59,7 @@ final class Script {
       outage(key, owners[1], 1_500 + random.nextLong(2_000));
       at = Math.max(at + 150, back + random.nextLong(200));
       strictReads(key, 4 + random.nextInt(5));
-      some(random.nextInt(3));
+      randomRequests(random.nextInt(3));
       pause();
     }
   }
@@ -87,7 +87,7 @@ final class Script {
         outage(key, owners[1], 500 + random.nextLong(2_000));
       }
       strictReads(key, 2 + random.nextInt(3));
-      some(random.nextInt(3));
+      randomRequests(random.nextInt(3));
       strictReads(key, random.nextInt(3));
     }
   }
@@ -102,23 +102,23 @@ final class Script {
       int[] owners = someOrder();
       strictWrites(key, 1 + random.nextInt(2));
       if (random.nextInt(2) == 0) {
-        brief();
+        shortPause();
         add(Kind.BACK_UP, key, owners[0], 0);
       }
-      brief();
+      shortPause();
       if (random.nextInt(3) != 0) {
         outage(key, owners[0], 300 + random.nextLong(9_000));
       }
-      brief();
+      shortPause();
       add(random.nextInt(3) == 0 ? Kind.WRITE : Kind.STRICT_DELETE, key, Plan.ANY, 0);
-      brief();
+      shortPause();
       add(Kind.STRICT_DELETE, key, Plan.ANY, 0);
       if (random.nextInt(2) == 0) { // long enough for the tombstone to be collected
         at += 15_000 + random.nextLong(15_000);
       } else {
         pause();
       }
-      some(random.nextInt(3));
+      randomRequests(random.nextInt(3));
       if (random.nextInt(2) == 0) {
         add(Kind.RESTORE, key, owners[0], 50 + random.nextLong(400));
         pause();
@@ -135,7 +135,7 @@ final class Script {
     int key = key();
     int owner = 1 + random.nextInt(2);
     strictWrites(key, 1);
-    brief();
+    shortPause();
     add(Kind.CUT_OFF_FALLBACKS, key, owner, 24_000 + random.nextLong(12_000));
     outage(key, owner, 500 + random.nextLong(1_500));
     for (int writes = 1 + random.nextInt(3); writes > 0; writes--) {
@@ -144,7 +144,7 @@ final class Script {
     }
     at += 2_000;
     add(Kind.STRICT_DELETE, key, Plan.ANY, 0);
-    brief();
+    shortPause();
     add(Kind.STRICT_DELETE, key, Plan.ANY, 0);
     at += 20_000 + random.nextLong(15_000);
     strictReads(key, 1);
@@ -166,7 +166,7 @@ final class Script {
       at += random.nextInt(2) == 0 ? 0 : random.nextLong(3_000);
       for (int writes = 1 + random.nextInt(4); writes > 0; writes--) {
         add(random.nextInt(4) == 0 ? Kind.STRICT_WRITE : Kind.WRITE, key, Plan.ANY, 0);
-        brief();
+        shortPause();
       }
       if (random.nextBoolean()) {
         at += random.nextLong(250);
@@ -174,7 +174,7 @@ final class Script {
       }
       strictReads(key, 1 + random.nextInt(3));
       pause();
-      some(random.nextInt(4));
+      randomRequests(random.nextInt(4));
     }
   }
 
@@ -197,7 +197,7 @@ final class Script {
       pause();
       if (random.nextBoolean()) {
         add(Kind.READ, key, Plan.ANY, 0);
-        brief();
+        shortPause();
         add(Kind.STRICT_READ, key, Plan.ANY, 0);
       }
     }
@@ -255,14 +255,14 @@ final class Script {
 
   /** Adds random client requests and no faults. */
   void quiet() {
-    some(10 + random.nextInt(40));
+    randomRequests(10 + random.nextInt(40));
   }
 
   /**
    * Adds random requests and faults, often in bursts. The frequency of each kind depends on the
    * seed.
    */
-  void anything() {
+  void randomActions() {
     int count = 20 + random.nextInt(50);
     int[] weights = new int[KINDS.size()];
     for (Kind kind : KINDS) {
@@ -322,20 +322,20 @@ final class Script {
 
   void strictWrites(int key, int count) {
     for (int i = 0; i < count; i++) {
-      brief();
+      shortPause();
       add(isRegister(key) ? Kind.OVERWRITE : Kind.STRICT_WRITE, key, Plan.ANY, 0);
     }
   }
 
   void strictReads(int key, int count) {
     for (int i = 0; i < count; i++) {
-      brief();
+      shortPause();
       add(Kind.STRICT_READ, key, Plan.ANY, 0);
     }
   }
 
   /** Adds {@code count} random client requests. */
-  void some(int count) {
+  void randomRequests(int count) {
     for (int i = 0; i < count; i++) {
       int dice = random.nextInt(5);
       add(dice < 3 ? Kind.WRITE : dice == 3 ? Kind.READ : Kind.OVERWRITE, Plan.ANY, Plan.ANY, 0);
@@ -347,7 +347,7 @@ final class Script {
     at += millis;
   }
 
-  void brief() {
+  void shortPause() {
     at += random.nextInt(3) == 0 ? random.nextLong(10) : random.nextLong(200);
   }
 

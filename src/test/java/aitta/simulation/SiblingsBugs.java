@@ -42,7 +42,7 @@ final class SiblingsBugs {
   }
 
   static BugHooks cartSiblingHidden() {
-    return BugHooks.answered(
+    return BugHooks.rewritingResponses(
         (node, request, reply) ->
             reply instanceof PeerMessage.DataReply data && data.siblings().versions().size() > 1
                 ? new PeerMessage.DataReply(
@@ -74,7 +74,7 @@ final class SiblingsBugs {
   }
 
   static BugHooks newerTimestampIgnored() {
-    return BugHooks.answered(
+    return BugHooks.rewritingResponses(
         (node, request, reply) ->
             reply instanceof PeerMessage.Stored stored
                 ? new PeerMessage.Stored(
@@ -88,7 +88,7 @@ final class SiblingsBugs {
   }
 
   static BugHooks readWithoutContext() {
-    return BugHooks.answered(
+    return BugHooks.rewritingResponses(
         (node, request, reply) ->
             reply instanceof PeerMessage.DataReply full
                 ? new PeerMessage.DataReply(
@@ -151,7 +151,7 @@ final class SiblingsBugs {
           boolean repair =
               request instanceof PeerMessage.Store store
                   && store.id() == 0
-                  && store.epoch() == PeerMessage.OfReplica.ANY_EPOCH;
+                  && store.epoch() == PeerMessage.ReplicaRequest.ANY_EPOCH;
           if (!repair) {
             return request;
           }
@@ -168,7 +168,7 @@ final class SiblingsBugs {
         request.write(),
         new ClientContext(Context.EMPTY, request.replaced().timestamp()),
         request.mode(),
-        request.waiting());
+        request.requester());
   }
 
   /**
@@ -225,11 +225,14 @@ final class SiblingsBugs {
     }
 
     @Override
-    PeerMessage.Reply reply(
-        SimulatedNode node, NodeId to, PeerMessage.Question request, PeerMessage.Reply reply) {
+    PeerMessage.PeerResponse rewriteResponse(
+        SimulatedNode node,
+        NodeId to,
+        PeerMessage.PeerRequest request,
+        PeerMessage.PeerResponse reply) {
       if (isNextFetchForHistory
           && request instanceof PeerMessage.Fetch fetch
-          && fetch.epoch() == PeerMessage.OfReplica.ANY_EPOCH) {
+          && fetch.epoch() == PeerMessage.ReplicaRequest.ANY_EPOCH) {
         isNextFetchForHistory = false;
         historyFetch = fetch.id();
       }

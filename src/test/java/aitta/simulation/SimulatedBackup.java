@@ -96,7 +96,7 @@ final class SimulatedBackup implements AutoCloseable {
               if (random.nextInt(8) == 0 && !isFailing(node) && mayFail) {
                 failingUntil.put(node, cluster.timeline().now() + random.nextLong(90 * SECOND));
                 long until = failingUntil.get(node);
-                cluster.tell(
+                cluster.log(
                     () -> node.id + " cannot save its backup until " + until / SECOND + " s");
               }
               if (!node.isFrozen()) {

@@ -65,15 +65,15 @@ final class SimulatedCluster {
   private final List<SimulatedNode> nodes = new ArrayList<>();
   private final Map<NodeId, SimulatedNode> byId = new HashMap<>();
   private final List<Key> keys;
-  private final StrongJudge strongExecutor;
+  private final RecordingExecutor strongExecutor;
   private final int[] ranges;
 
-  private final List<EventTrace.Told> trace = new ArrayList<>();
-  private final Audit audit = new Audit(this::tell);
+  private final List<EventTrace.TraceEntry> trace = new ArrayList<>();
+  private final Audit audit = new Audit(this::log);
   private final LostDisks lostDisks = new LostDisks();
   private final WriteLedger ledger = new WriteLedger(audit, lostDisks, () -> timeline().now());
   private final CopiesOnDisk copies = new CopiesOnDisk(this);
-  private final QuorumWatch watch;
+  private final QuorumIntersectionCheck watch;
   private final Availability availability = new Availability(this);
   private DecisionTrigger trigger;
   private SimulatedBackup backup; // null in runs without a backup
@@ -103,13 +103,13 @@ final class SimulatedCluster {
             });
     this.plan = plan;
     this.founders = plan.founders();
-    this.moving = plan.isMoving();
+    this.moving = plan.changesMembership();
     this.keys = plan.keys();
-    this.strongExecutor = new StrongJudge(StrongScenarios.history(keys.get(0)), plan.seed());
+    this.strongExecutor = new RecordingExecutor(StrongScenarios.history(keys.get(0)), plan.seed());
     this.clocksAgree = plan.clocksAgree();
     this.ranges = plan.keys().stream().mapToInt(key -> key.range(RANGES)).distinct().toArray();
     this.bootstrapped = withUnused(ring(founders, plan.replicas()));
-    this.watch = new QuorumWatch(this, ledger);
+    this.watch = new QuorumIntersectionCheck(this, ledger);
     this.decidedSets = new DecidedReplicaSets(ranges, bootstrapped, audit, this::onDecision);
     this.maxHintBytes = plan.maxHintBytes();
     this.limits = plan.limits();
@@ -193,7 +193,7 @@ final class SimulatedCluster {
   }
 
   /** Whether members join or leave in this run. */
-  boolean isMoving() {
+  boolean changesMembership() {
     return moving;
   }
 
@@ -220,7 +220,7 @@ final class SimulatedCluster {
   }
 
   /** Returns the executor that all leaders use for requests on strong buckets. */
-  StrongJudge strongJudge() {
+  RecordingExecutor strongExecutor() {
     return strongExecutor;
   }
 
@@ -232,7 +232,7 @@ final class SimulatedCluster {
     return availability;
   }
 
-  QuorumWatch watch() {
+  QuorumIntersectionCheck watch() {
     return watch;
   }
 
@@ -245,7 +245,7 @@ final class SimulatedCluster {
   }
 
   /** Whether the continuous backup, if there is one, still needs the tombstones of a range. */
-  boolean needs(SimulatedNode node, RangeMessage.ApproveCollection approve) {
+  boolean backupNeedsTombstones(SimulatedNode node, RangeMessage.ApproveCollection approve) {
     return backup != null && backup.needs(node, approve);
   }
 
@@ -259,8 +259,8 @@ final class SimulatedCluster {
   }
 
   private void onDecision(ReplicaSet replicaSet) {
-    tell(() -> "decided: " + replicaSet);
-    watch.look(replicaSet.range());
+    log(() -> "decided: " + replicaSet);
+    watch.check(replicaSet.range());
   }
 
   /** Returns the ring of a random running node, or null if no node is running. */
@@ -358,7 +358,7 @@ final class SimulatedCluster {
   }
 
   /** Whether every node is up and believes that it can reach all others. */
-  boolean isWhole() {
+  boolean isFullyConnected() {
     return nodes.stream()
         .allMatch(
             node ->
@@ -388,17 +388,20 @@ final class SimulatedCluster {
   void send(NodeId to, Envelope envelope) {
     if (MESSAGES) {
       Object message =
-          envelope.message() instanceof PeerMessage.OfRaft ofLog
+          envelope.message() instanceof PeerMessage.RaftPayload ofLog
               ? RaftMessages.of(ofLog)
               : envelope.message();
-      tell(() -> envelope.from() + " to " + to + ": " + message);
+      log(() -> envelope.from() + " to " + to + ": " + message);
     }
     network.send(to, envelope);
   }
 
   /** Called before a node sends any response to a peer request. */
-  void answered(
-      SimulatedNode by, NodeId to, PeerMessage.Question request, PeerMessage.Reply answer) {
+  void onResponse(
+      SimulatedNode by,
+      NodeId to,
+      PeerMessage.PeerRequest request,
+      PeerMessage.PeerResponse answer) {
     if (request instanceof OwnerMessage.Accept accept
         && answer instanceof OwnerMessage.Voted voted
         && voted.reply() instanceof Acceptor.Sealed) {
@@ -407,7 +410,7 @@ final class SimulatedCluster {
   }
 
   /** Called whenever a peer request arrives at a node. */
-  void asked(SimulatedNode to, PeerMessage.Question request) {
+  void onRequest(SimulatedNode to, PeerMessage.PeerRequest request) {
     if (request instanceof PeerMessage.Store store) {
       ledger.sent(store.key(), store.siblings());
     } else if (request instanceof PeerMessage.StoreHint hint) {
@@ -433,7 +436,7 @@ final class SimulatedCluster {
         if (node != other) {
           timeline.after(
               random.nextLong(200_000_000, DETECTION_NANOS),
-              () -> node.sees(other.id, isReachable(node, other)));
+              () -> node.setReachable(other.id, isReachable(node, other)));
         }
       }
     }
@@ -450,9 +453,9 @@ final class SimulatedCluster {
    *
    * @param what the text, which is evaluated only if the trace is printed
    */
-  void tell(Supplier<String> what) {
+  void log(Supplier<String> what) {
     if (trace.size() < (MESSAGES ? 100_000 : 2_000)) {
-      trace.add(new EventTrace.Told(timeline.now(), what));
+      trace.add(new EventTrace.TraceEntry(timeline.now(), what));
     }
   }
 

@@ -27,23 +27,25 @@ final class SimulatedDecommission {
   }
 
   /** Takes the next decommissioning step if possible. Must be called once a second. */
-  void look() {
+  void tick() {
     boolean empty =
-        DeparturePlan.mayGo(register.ring(), node.id)
-            && Decommission.isHeard(register.ring(), node.id, node::believesReachable)
+        DeparturePlan.canShutDown(register.ring(), node.id)
+            && Decommission.canNotifyRemainingMember(
+                register.ring(), node.id, node::believesReachable)
             && isEmptied.getAsBoolean();
     emptyChecks = empty ? emptyChecks + 1 : 0;
     if (emptyChecks >= REQUIRED_EMPTY_CHECKS) {
-      if (!cluster.bug().leavesUnheard() && !register.isToldToAll(node::believesReachable)) {
+      if (!cluster.bug().leavesBeforeRingSpreads()
+          && !register.broadcastAndConfirm(node::believesReachable)) {
         emptyChecks = 0;
         return;
       }
       register.change(
-          ring -> DeparturePlan.mayGo(ring, node.id) ? ring.withoutMember(node.id) : ring);
+          ring -> DeparturePlan.canShutDown(ring, node.id) ? ring.withoutMember(node.id) : ring);
       if (register.ring().isRemoved(node.id)) {
-        cluster.tell(() -> node.id + " has left");
-        if (cluster.bug().saysGoodbye()) {
-          register.tellAtOnce();
+        cluster.log(() -> node.id + " has left");
+        if (cluster.bug().sendsFinalRing()) {
+          register.broadcast();
         }
         SimulatedProcess leaving = node.process();
         cluster.timeline().after(2 * LOOK_NANOS, () -> end(leaving));

@@ -57,15 +57,15 @@ final class SimulatedFaults {
       case SUSPECT -> {
         SimulatedNode other = cluster.nodes().get(random.nextInt(cluster.nodes().size()));
         if (other != node) {
-          cluster.tell(() -> node.id + " believes that " + other.id + " is unreachable");
-          node.sees(other.id, false);
+          cluster.log(() -> node.id + " believes that " + other.id + " is unreachable");
+          node.setReachable(other.id, false);
           cluster.detect();
         }
       }
       case DISK_FAILS -> {
         if (node.isUp()) {
           boolean written = random.nextBoolean();
-          cluster.tell(
+          cluster.log(
               () ->
                   "the next write of " + node.id + " fails" + (written ? ", but is on disk" : ""));
           node.process()
@@ -80,7 +80,7 @@ final class SimulatedFaults {
         }
       }
       case BACK_UP -> {
-        cluster.tell(() -> "a backup of " + node.id);
+        cluster.log(() -> "a backup of " + node.id);
         node.backUp();
       }
       case RESTORE -> restore(node, random.nextBoolean(), lasts(action, random));
@@ -100,7 +100,7 @@ final class SimulatedFaults {
         }
       }
       case COPY_DISKS -> {
-        cluster.tell(() -> "all nodes stop, and start from copies of their disks");
+        cluster.log(() -> "all nodes stop, and start from copies of their disks");
         for (SimulatedNode each : cluster.nodes()) {
           if (!each.isAbsent()) {
             each.copyDisk();
@@ -123,7 +123,7 @@ final class SimulatedFaults {
 
   private void crash(SimulatedNode node, long down) {
     if (node.isUp()) {
-      cluster.tell(() -> node.id + " crashes");
+      cluster.log(() -> node.id + " crashes");
       node.crash();
       startLater(node, down);
     }
@@ -136,25 +136,25 @@ final class SimulatedFaults {
 
   private void start(SimulatedNode node) {
     if (!node.isUp()) {
-      cluster.tell(() -> node.id + " starts");
+      cluster.log(() -> node.id + " starts");
       node.start();
       cluster.detect();
     }
   }
 
   private void loseEntries(SimulatedNode node, long lasts) {
-    cluster.tell(() -> "entries for " + node.id + " are lost for " + lasts / MILLI + " ms");
+    cluster.log(() -> "entries for " + node.id + " are lost for " + lasts / MILLI + " ms");
     node.losesEntriesUntil = cluster.timeline().now() + lasts;
   }
 
   private void loseVersions(SimulatedNode node, long lasts) {
-    cluster.tell(() -> "versions for " + node.id + " are lost for " + lasts / MILLI + " ms");
+    cluster.log(() -> "versions for " + node.id + " are lost for " + lasts / MILLI + " ms");
     node.losesVersionsUntil = cluster.timeline().now() + lasts;
   }
 
   private void freeze(SimulatedNode node, long lasts) {
     if (node.isUp() && !node.isFrozen()) {
-      cluster.tell(() -> node.id + " is suspended");
+      cluster.log(() -> node.id + " is suspended");
       node.freeze();
       cluster.detect();
       cluster.timeline().after(lasts, () -> thaw(node));
@@ -163,7 +163,7 @@ final class SimulatedFaults {
 
   private void thaw(SimulatedNode node) {
     if (node.isFrozen()) {
-      cluster.tell(() -> node.id + " resumes");
+      cluster.log(() -> node.id + " resumes");
       node.thaw();
       cluster.detect();
     }
@@ -192,7 +192,7 @@ final class SimulatedFaults {
         }
       }
     }
-    cluster.tell(
+    cluster.log(
         () ->
             (oneWay ? "one way from " : "cut off: ")
                 + IntStream.range(0, nodes.size())
@@ -206,7 +206,7 @@ final class SimulatedFaults {
   private void cutFromNext(SimulatedNode node, Key key, long lasts) {
     List<SimulatedNode> owners = cluster.ownersOf(key);
     SimulatedNode next = owners.get((owners.indexOf(node) + 1) % owners.size());
-    cluster.tell(() -> "cut: the link between " + node.id + " and " + next.id);
+    cluster.log(() -> "cut: the link between " + node.id + " and " + next.id);
     setLink(node, next, true);
     cluster.timeline().after(lasts, () -> setLink(node, next, false));
   }
@@ -218,7 +218,7 @@ final class SimulatedFaults {
   }
 
   private void cutOffFallbacks(SimulatedNode node, Key key, long lasts) {
-    cluster.tell(() -> "cut off: " + node.id + " from all but the owners of " + key);
+    cluster.log(() -> "cut off: " + node.id + " from all but the owners of " + key);
     cutOffFallbacks(node, key, true);
     cluster.timeline().after(lasts, () -> cutOffFallbacks(node, key, false));
   }
@@ -243,13 +243,13 @@ final class SimulatedFaults {
         }
       }
     }
-    cluster.tell(() -> "links are repaired");
+    cluster.log(() -> "links are repaired");
     cluster.detect();
   }
 
   private void disturb(SplittableRandom random) {
     double loss = random.nextInt(3) == 0 ? 0 : random.nextDouble() * 0.2;
-    cluster.tell(() -> "links lose " + Math.round(100 * loss) + " % of messages from now on");
+    cluster.log(() -> "links lose " + Math.round(100 * loss) + " % of messages from now on");
     cluster
         .network()
         .disturb(
@@ -265,8 +265,8 @@ final class SimulatedFaults {
    */
   private void loseDisk(SimulatedNode node, long down) {
     if (mayLoseDisk()) {
-      loseWhatOneHas();
-      cluster.tell(() -> node.id + " loses its disk");
+      recordDiskLoss();
+      cluster.log(() -> node.id + " loses its disk");
       node.loseDisk();
       startLater(node, down);
     }
@@ -274,27 +274,30 @@ final class SimulatedFaults {
 
   private void restore(SimulatedNode node, boolean noticed, long down) {
     boolean silent =
-        !noticed && !cluster.has(Option.STRONG_BUCKET) && DiskRollback.isFoundOut(cluster, node);
-    boolean sound = DiskRollback.isExact(node) && DiskRollback.asksOthers(cluster, node);
+        !noticed
+            && !cluster.has(Option.STRONG_BUCKET)
+            && DiskRollback.isDetectedByPeers(cluster, node);
+    boolean sound =
+        DiskRollback.isSafeFromClockSkew(node) && DiskRollback.consultsOtherOwners(cluster, node);
     if (mayLoseDisk() && sound && node.restoreBackup(!silent)) {
-      loseWhatOneHas();
-      cluster.tell(
+      recordDiskLoss();
+      cluster.log(
           () -> node.id + " is restored from its backup" + (silent ? " without noticing it" : ""));
       startLater(node, down);
     }
   }
 
   private boolean mayLoseDisk() {
-    return !lostDisk && isHeldTwice() && !logs.isMending();
+    return !lostDisk && allRangesAreReplicated() && !logs.isRepairing();
   }
 
   /** Records that a disk is lost. No other disk may be lost in this run. */
-  void loseWhatOneHas() {
+  void recordDiskLoss() {
     lostDisk = true;
   }
 
   /** Whether every range has at least two owners. */
-  boolean isHeldTwice() {
+  boolean allRangesAreReplicated() {
     return IntStream.of(cluster.ranges()).allMatch(range -> cluster.ownersOf(range).size() > 1);
   }
 

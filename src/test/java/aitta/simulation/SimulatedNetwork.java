@@ -129,7 +129,7 @@ final class SimulatedNetwork {
     if (message instanceof RelayMessage.Carried carried) {
       return isDoneTwice(PeerFormat.decode(carried.envelope()).message());
     }
-    return message instanceof PeerMessage.Forward || message instanceof PeerMessage.AskLeader;
+    return message instanceof PeerMessage.Forward || message instanceof PeerMessage.ForwardToLeader;
   }
 
   private SplittableRandom randomOf(Link link) {

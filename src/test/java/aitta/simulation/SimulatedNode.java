@@ -135,7 +135,7 @@ final class SimulatedNode {
   }
 
   /** Records that an operator has removed the node, whether or not the node knows it. */
-  void isDeclaredGone() {
+  void onRemovedByOperator() {
     goneSince = cluster.timeline().now();
     if (!absent && !cluster.lostDisks().contains(disk)) {
       // The node has come back with a new disk since the operator decided to remove it.
@@ -147,13 +147,13 @@ final class SimulatedNode {
    * Called when the node learns that it was removed. Marks its data as orphaned, and rejoins the
    * cluster with an empty disk.
    */
-  void isRemoved() {
+  void onRemovalLearned() {
     cluster
         .timeline()
         .after(
             MILLI,
             () -> {
-              cluster.tell(() -> id + " learns that it was removed");
+              cluster.log(() -> id + " learns that it was removed");
               if (process != null) {
                 cluster.ledger().orphan(goneSince, key -> process.state().all(key));
               }
@@ -183,7 +183,7 @@ final class SimulatedNode {
       machine.open(open, writes);
       process = new SimulatedProcess(this, cluster, open, writes, random.split());
       SimulatedProcess started = process;
-      machine.order(context -> started.start(context));
+      machine.runInGuardian(context -> started.start(context));
     } else if (process == null && !absent) {
       cluster.timeline().after(1_000 * MILLI, this::start); // retry: no running node has a ring
     }
@@ -223,7 +223,7 @@ final class SimulatedNode {
       killed.kill(random);
       machine.open(null, null);
       thaw();
-      machine.order(killed::stop);
+      machine.runInGuardian(killed::stop);
       machine.resetPermits();
     }
   }
@@ -288,7 +288,7 @@ final class SimulatedNode {
   private void newDisk() {
     incarnations++;
     disk = new SimulatedDisk(id + "-" + incarnations);
-    disk.ring = cluster.isMoving() ? null : cluster.bootstrapped();
+    disk.ring = cluster.changesMembership() ? null : cluster.bootstrapped();
     disk.isNew = true;
   }
 
@@ -352,7 +352,7 @@ final class SimulatedNode {
 
   // View of other nodes
 
-  void sees(NodeId other, boolean reachable) {
+  void setReachable(NodeId other, boolean reachable) {
     boolean changed = reachable ? unreachable.remove(other) : unreachable.add(other);
     if (changed) {
       view = null;

@@ -44,12 +44,12 @@ final class SimulatedProcess {
   private final JournalWrites writes;
   private final RingRegister register;
   private final SimulatedDecommission decommission;
-  private final NodeAnswers answers;
+  private final SimulatedPeerHandlers answers;
   private final SimulatedReachability reachability; // null without Option.RELAYS
   private final Peers peers;
-  private final NodeParts parts;
+  private final SimulatedWiring parts;
   private final NodeState state;
-  private ActorRef<NodeParts.Nothing> root;
+  private ActorRef<SimulatedWiring.Nothing> root;
   private ActorRef<?> prober; // null unless the node probes for relays
   private final long startedNanos;
   private boolean dead;
@@ -67,7 +67,7 @@ final class SimulatedProcess {
     this.writes = writes;
     this.register = node.register();
     this.startedNanos = cluster.timeline().now();
-    this.answers = new NodeAnswers(node, cluster, () -> dead);
+    this.answers = new SimulatedPeerHandlers(node, cluster, () -> dead);
     PeerTransport network =
         (to, envelope) -> {
           if (!dead) {
@@ -91,13 +91,13 @@ final class SimulatedProcess {
               return true;
             },
             DirectRef::of,
-            cluster.bug().numbers(random.split()));
+            cluster.bug().requestIds(random.split()));
     this.parts =
-        new NodeParts(
+        new SimulatedWiring(
             node,
             cluster,
             disk,
-            new DroppedTablesCheck(disk, writes, cluster.timeline(), node),
+            new TableDropper(disk, writes, cluster.timeline(), node),
             register::ring,
             peers,
             random);
@@ -112,20 +112,20 @@ final class SimulatedProcess {
    * Sends a peer request like {@link Peers#request}, but with a timeout in simulated time. The
    * result is null after a timeout.
    */
-  CompletionStage<PeerMessage.Reply> request(
-      NodeId to, LongFunction<PeerMessage.Question> request, int millis) {
-    CompletableFuture<PeerMessage.Reply> answer = new CompletableFuture<>();
+  CompletionStage<PeerMessage.PeerResponse> request(
+      NodeId to, LongFunction<PeerMessage.PeerRequest> request, int millis) {
+    CompletableFuture<PeerMessage.PeerResponse> answer = new CompletableFuture<>();
     long id = peers.open((from, reply) -> answer.complete(reply));
     peers.ask(to, request.apply(id), millis);
     cluster.timeline().after(millis * 1_000_000L, () -> answer.complete(null));
     return answer.whenComplete((reply, failure) -> peers.close(id));
   }
 
-  void start(ActorContext<Machine.Order> guardian) {
+  void start(ActorContext<Machine.GuardianTask> guardian) {
     root = parts.start(guardian, answers::by);
     awaitReady();
     register.begin();
-    if (cluster.isMoving()) {
+    if (cluster.changesMembership()) {
       look();
     }
     if (reachability != null) {
@@ -184,7 +184,7 @@ final class SimulatedProcess {
                 node.run(
                     () -> {
                       if (!dead) {
-                        decommission.look();
+                        decommission.tick();
                         look();
                       }
                     }));
@@ -203,7 +203,7 @@ final class SimulatedProcess {
     disk.close();
   }
 
-  void stop(ActorContext<Machine.Order> guardian) {
+  void stop(ActorContext<Machine.GuardianTask> guardian) {
     guardian.stop(root);
     if (prober != null) {
       guardian.stop(prober);
@@ -273,7 +273,7 @@ final class SimulatedProcess {
     return parts.feeds().watchers();
   }
 
-  ListingParts listings() {
+  SimulatedListings listings() {
     return parts.listings();
   }
 
@@ -294,12 +294,13 @@ final class SimulatedProcess {
    * Injects a forged request from another node and discards the response. Used only by planted
    * bugs.
    */
-  void answer(NodeId from, PeerMessage.Question request) {
-    answer(from, request, reply -> {});
+  void handleRequest(NodeId from, PeerMessage.PeerRequest request) {
+    handleRequest(from, request, reply -> {});
   }
 
   /** Handles a peer request and passes the response to {@code reply}, bypassing the network. */
-  void answer(NodeId from, PeerMessage.Question request, Consumer<PeerMessage.Reply> reply) {
+  void handleRequest(
+      NodeId from, PeerMessage.PeerRequest request, Consumer<PeerMessage.PeerResponse> reply) {
     node.run(() -> answers.answer(from, request, Long.MAX_VALUE, DirectRef.of(reply)));
   }
 

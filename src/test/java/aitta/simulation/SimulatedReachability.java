@@ -72,7 +72,7 @@ final class SimulatedReachability implements Relays.Links {
   }
 
   private void setRelayed(Set<NodeId> now) {
-    cluster.tell(() -> node.id + " uses a relay for " + now.stream().sorted().toList());
+    cluster.log(() -> node.id + " uses a relay for " + now.stream().sorted().toList());
     relayed = now;
     node.discardView();
   }

@@ -98,7 +98,7 @@ final class Simulation {
     for (Plan.Action action : plan.actions()) {
       timeline.runUntil((500 + action.atMillis()) * MILLI);
       act(action);
-      cluster.watch().lookAtAll();
+      cluster.watch().checkAll();
       if (!cluster.audit().isClean()) {
         return result();
       }
@@ -131,18 +131,18 @@ final class Simulation {
   }
 
   private void rest() {
-    cluster.tell(() -> "everything heals");
+    cluster.log(() -> "everything heals");
     faults.heal();
     int steps = 0;
     String unsettled = whatIsUnsettled(); // call only once per step: it may send new requests
     while (cluster.audit().isClean() && steps < MAX_REST_STEPS && unsettled != null) {
       world.timeline().runUntil(world.timeline().now() + REST_STEP);
       steps++;
-      if (cluster.isMoving() && steps % 5 == 0) {
-        operator.tidy();
+      if (cluster.changesMembership() && steps % 5 == 0) {
+        operator.removeStoppedMembers();
       }
       if (steps % 5 == 0) {
-        plan.keys().forEach(clients::mergeCrowd);
+        plan.keys().forEach(clients::resolveExcessSiblings);
       }
       for (int range : cluster.ranges()) {
         if (steps >= MAX_REST_STEPS / 3 && hasTooFewVerifyingOwners(range)) {
@@ -151,7 +151,7 @@ final class Simulation {
               .forEach(node -> node.process().acceptLoss(range));
         }
       }
-      if (steps == MAX_REST_STEPS / 3 && cluster.isMoving()) {
+      if (steps == MAX_REST_STEPS / 3 && cluster.changesMembership()) {
         acceptLostLogsOfSingleOwners();
       }
       unsettled = whatIsUnsettled();
@@ -159,7 +159,7 @@ final class Simulation {
     if (unsettled != null && cluster.audit().isClean()) {
       for (SimulatedNode node : present()) {
         String statuses = node.isUp() ? node.process().state().statuses() : "is down";
-        cluster.tell(() -> node.id + " " + statuses);
+        cluster.log(() -> node.id + " " + statuses);
       }
       cluster.audit().fail(Check.COMES_TO_REST, unsettled);
     }
@@ -199,7 +199,7 @@ final class Simulation {
             .anyMatch(owner -> !cluster.bootstrapped().replicaSetOf(range).isOwner(owner.id));
     boolean haveTwoRestarted =
         owners.size() == 2 && owners.stream().allMatch(owner -> owner.starts() > 1);
-    return hasLostDisk && (cluster.isMoving() || plan.replicas() == 2)
+    return hasLostDisk && (cluster.changesMembership() || plan.replicas() == 2)
         || hasNewOwner && (plan.replicas() == 2 || haveTwoRestarted);
   }
 
@@ -219,7 +219,7 @@ final class Simulation {
         return unsettled;
       }
     }
-    String moving = cluster.isMoving() ? operator.whatIsOnItsWay() : null;
+    String moving = cluster.changesMembership() ? operator.describePendingChange() : null;
     if (moving != null) {
       return moving;
     }
@@ -244,7 +244,7 @@ final class Simulation {
         return "the tombstone of " + key + " is not collected: " + WriteLedger.describe(first);
       }
     }
-    String waiting = clients.whoWaits();
+    String waiting = clients.describePendingRequest();
     waiting = waiting == null ? strong.whatIsUnsettled() : waiting;
     waiting = waiting == null ? jobs.whatIsUnsettled() : waiting;
     return waiting == null ? readers.whatIsUnsettled() : waiting;
@@ -270,7 +270,8 @@ final class Simulation {
     if (backup != null && cluster.audit().isClean()) {
       backup.checkAtRest();
     }
-    if (!cluster.isWhole()) { // failure detectors must recover before a leader can be found
+    if (!cluster
+        .isFullyConnected()) { // failure detectors must recover before a leader can be found
       world.timeline().runUntil(world.timeline().now() + SimulatedCluster.DETECTION_NANOS);
     }
     IntPredicate mayNeedOperator =

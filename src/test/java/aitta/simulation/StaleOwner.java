@@ -59,13 +59,13 @@ final class StaleOwner {
   }
 
   private void connect(SimulatedNode owner, boolean isConnected) {
-    cluster.tell(() -> owner.id + (isConnected ? " is back" : " is cut off"));
+    cluster.log(() -> owner.id + (isConnected ? " is back" : " is cut off"));
     for (SimulatedNode other : cluster.nodes()) {
       if (other != owner) {
         cluster.network().set(owner.id, other.id, !isConnected);
         cluster.network().set(other.id, owner.id, !isConnected);
-        owner.sees(other.id, isConnected);
-        other.sees(owner.id, isConnected);
+        owner.setReachable(other.id, isConnected);
+        other.setReachable(owner.id, isConnected);
       }
     }
   }

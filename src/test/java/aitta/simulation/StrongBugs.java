@@ -58,12 +58,12 @@ final class StrongBugs {
   static BugHooks applyBeforeCommit() {
     return BugHooks.asked(
         (node, request, reply) ->
-            request instanceof PeerMessage.OfRaft ofLog
+            request instanceof PeerMessage.RaftPayload ofLog
                     && RaftMessages.of(ofLog).body() instanceof Message.Append append
                 ? RaftMessages.with(
                     ofLog,
                     new Message.Append(
-                        append.before(), append.entries(), last(append), append.everywhere()))
+                        append.before(), append.entries(), last(append), append.minMatchIndex()))
                 : request);
   }
 
@@ -81,9 +81,9 @@ final class StrongBugs {
   static BugHooks duplicateNotDetected() {
     return BugHooks.asked(
         (node, request, reply) ->
-            request instanceof PeerMessage.AskLeader ask
+            request instanceof PeerMessage.ForwardToLeader ask
                     && ask.request() instanceof Request.RunCommands run
-                ? new PeerMessage.AskLeader(ask.id(), ask.range(), run.at(null))
+                ? new PeerMessage.ForwardToLeader(ask.id(), ask.range(), run.at(null))
                 : request);
   }
 
@@ -96,7 +96,7 @@ final class StrongBugs {
       private int requests;
 
       @Override
-      RequestExecutor judge(SimulatedNode node, RequestExecutor executor) {
+      RequestExecutor executor(SimulatedNode node, RequestExecutor executor) {
         return (request, objects, n) ->
             OtherTime.run(
                 objects, requests++, node.clock.millis(), own -> executor.run(request, own, n));
@@ -141,12 +141,12 @@ final class StrongBugs {
     }
 
     @Override
-    PeerMessage.Question question(
+    PeerMessage.PeerRequest rewriteRequest(
         SimulatedNode node,
         NodeId from,
-        PeerMessage.Question request,
-        ActorRef<PeerMessage.Reply> reply) {
-      return request instanceof PeerMessage.OfRaft ofLog
+        PeerMessage.PeerRequest request,
+        ActorRef<PeerMessage.PeerResponse> reply) {
+      return request instanceof PeerMessage.RaftPayload ofLog
               && RaftMessages.of(ofLog).body() instanceof Message.RecoveryResponse told
           ? RaftMessages.with(
               ofLog,
@@ -156,16 +156,19 @@ final class StrongBugs {
     }
   }
 
-  private static PeerMessage.Question halving(
-      SimulatedNode node, PeerMessage.Question request, ActorRef<PeerMessage.Reply> reply) {
-    if (!(request instanceof PeerMessage.OfRaft ofLog)
+  private static PeerMessage.PeerRequest halving(
+      SimulatedNode node,
+      PeerMessage.PeerRequest request,
+      ActorRef<PeerMessage.PeerResponse> reply) {
+    if (!(request instanceof PeerMessage.RaftPayload ofLog)
         || !(RaftMessages.of(ofLog).body() instanceof Message.Append append)) {
       return request;
     }
     List<Entry> halves =
         append.entries().stream().map(one -> RaftMessages.withRows(one, StrongBugs::half)).toList();
     return RaftMessages.with(
-        ofLog, new Message.Append(append.before(), halves, append.decided(), append.everywhere()));
+        ofLog,
+        new Message.Append(append.before(), halves, append.commitIndex(), append.minMatchIndex()));
   }
 
   /** Drops the rows of object "b" from a transaction that also changes object "a". */
@@ -192,9 +195,9 @@ final class StrongBugs {
       private byte[] before; // null if the counter did not exist
 
       @Override
-      RequestExecutor judge(SimulatedNode node, RequestExecutor executor) {
+      RequestExecutor executor(SimulatedNode node, RequestExecutor executor) {
         return (request, objects, n) -> {
-          StrongRequest asked = ((StrongJudge) executor).requestIn(request);
+          StrongRequest asked = ((RecordingExecutor) executor).requestIn(request);
           if (asked != null && asked.kind() == StrongRequest.Kind.ADD) {
             if (objects != entry) {
               entry = objects;
@@ -220,10 +223,10 @@ final class StrongBugs {
     return new BugHooks() {
       @Override
       void sent(SimulatedNode node, NodeId to, PeerMessage message) {
-        if (message instanceof PeerMessage.OfRaft ofLog) {
+        if (message instanceof PeerMessage.RaftPayload ofLog) {
           Message.Body answer = forged.answer(RaftMessages.of(ofLog).body());
           if (answer != null) {
-            node.process().answer(to, RaftMessages.with(ofLog, answer));
+            node.process().handleRequest(to, RaftMessages.with(ofLog, answer));
           }
         }
       }
@@ -235,7 +238,7 @@ final class StrongBugs {
    * be committed.
    */
   private static final class EarlyRefusals extends BugHooks {
-    private final Map<String, ActorRef<PeerMessage.Reply>> waiting = new HashMap<>();
+    private final Map<String, ActorRef<PeerMessage.PeerResponse>> waiting = new HashMap<>();
     private final Map<String, Long> ids = new HashMap<>();
 
     private static String number(Request request) {
@@ -243,12 +246,12 @@ final class StrongBugs {
     }
 
     @Override
-    PeerMessage.Question question(
+    PeerMessage.PeerRequest rewriteRequest(
         SimulatedNode node,
         NodeId from,
-        PeerMessage.Question request,
-        ActorRef<PeerMessage.Reply> reply) {
-      if (request instanceof PeerMessage.AskLeader ask
+        PeerMessage.PeerRequest request,
+        ActorRef<PeerMessage.PeerResponse> reply) {
+      if (request instanceof PeerMessage.ForwardToLeader ask
           && ask.request() instanceof Request.RunCommands) {
         waiting.put(number(ask.request()), reply);
         ids.put(number(ask.request()), ask.id());
@@ -257,11 +260,11 @@ final class StrongBugs {
     }
 
     @Override
-    RequestExecutor judge(SimulatedNode node, RequestExecutor executor) {
+    RequestExecutor executor(SimulatedNode node, RequestExecutor executor) {
       return (request, objects, n) -> {
         Outcome outcome = executor.run(request, objects, n);
         if (outcome instanceof Outcome.CommandsDone done
-            && ((StrongJudge) executor).textOf(done).contains("|refused")) {
+            && ((RecordingExecutor) executor).textOf(done).contains("|refused")) {
           String number = number(request);
           waiting.get(number).tell(new PeerMessage.Forwarded(ids.get(number), outcome));
         }

@@ -41,7 +41,7 @@ final class StrongClients {
     Content of(Content content) {
       return ttlMillis == 0
           ? content
-          : content.lasting(Duration.ofMillis(ttlMillis), atMillis - ttlMillis);
+          : content.withTtl(Duration.ofMillis(ttlMillis), atMillis - ttlMillis);
     }
   }
 
@@ -68,7 +68,7 @@ final class StrongClients {
   private final SimulatedCluster cluster;
   private final Key sameRangeKey;
   private final List<Key> objects;
-  private final StrongJudge executor;
+  private final RecordingExecutor executor;
   private final StrongHistory history;
   private final Map<Key, Seen> seen = new HashMap<>();
   private final Map<StrongRequest, SimulatedProcess> waiting = new HashMap<>();
@@ -78,7 +78,7 @@ final class StrongClients {
     this.cluster = cluster;
     this.sameRangeKey = sameRangeKey;
     this.objects = StrongScenarios.objects(sameRangeKey);
-    this.executor = cluster.strongJudge();
+    this.executor = cluster.strongExecutor();
     this.history = new StrongHistory(executor::request, cluster.audit());
   }
 
@@ -120,12 +120,12 @@ final class StrongClients {
             key,
             shown == null ? 0 : shown.write(),
             requestOf(done, key, number, shown, end));
-    Request sent = executor.asked(request);
+    Request sent = executor.register(request);
     StrongHistory.Known known = history.known();
     SimulatedProcess process = node.process();
     waiting.put(request, process);
-    Consumer<Outcome> promised = cluster.availability().asked(node, sent);
-    cluster.tell(() -> "client of " + node.id + ": " + request);
+    Consumer<Outcome> promised = cluster.availability().onRequest(node, sent);
+    cluster.log(() -> "client of " + node.id + ": " + request);
     node.run(
         () ->
             process.submit(
@@ -147,7 +147,7 @@ final class StrongClients {
     if (kind == Kind.PUT_BOTH || kind == Kind.READ_BOTH) {
       boolean reads = kind == Kind.READ_BOTH;
       Kind ofOther = reads ? Kind.READ : number % 4 == 0 ? Kind.CREATE : Kind.PUT;
-      return new Request.Several(
+      return new Request.Batch(
           List.of(
               requestOf(reads ? Kind.READ : Kind.PUT, key, number, null, Expiry.NEVER),
               requestOf(ofOther, objects.get(1), number, null, Expiry.NEVER)),
@@ -185,7 +185,7 @@ final class StrongClients {
   private void answered(
       SimulatedNode node, StrongRequest request, StrongHistory.Known known, Outcome outcome) {
     if (!(outcome instanceof Outcome.CommandsDone done)) {
-      cluster.tell(() -> "  " + request + ": " + outcome);
+      cluster.log(() -> "  " + request + ": " + outcome);
       asked.remove(node);
       if (!(outcome instanceof Outcome.QuorumNotMet notMet)
           || notMet.detail().endsWith("nothing was done")) {
@@ -200,9 +200,9 @@ final class StrongClients {
             !executor.hadNoRoom(done),
             () -> request + " was executed by a leader whose disk was full");
     String[] answer = executor.textOf(done).split("\\|", -1);
-    cluster.tell(() -> "  " + request + ": " + answer[2] + after(answer[0]));
+    cluster.log(() -> "  " + request + ": " + answer[2] + after(answer[0]));
     StrongModel after =
-        history.answered(request, known, answer[0], Long.parseLong(answer[1]), answer[2]);
+        history.checkResponse(request, known, answer[0], Long.parseLong(answer[1]), answer[2]);
     if (after.writeOf(request.key()) != 0 && !answer[3].equals("null")) {
       seen.put(request.key(), new Seen(after.writeOf(request.key()), answer[3]));
     }

@@ -63,7 +63,7 @@ final class StrongHistory {
    *     wrote
    * @return the model's state after the request
    */
-  StrongModel answered(
+  StrongModel checkResponse(
       StrongRequest request, Known asked, String told, long millis, String answer) {
     List<Write> writes = check(told);
     audit.require(

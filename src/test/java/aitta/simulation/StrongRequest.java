@@ -47,7 +47,7 @@ record StrongRequest(int number, Kind kind, Key key, int seen, Request request) 
 
   /** Returns the second key of a request on two objects. */
   Key other() {
-    return ((Request.Several) request).requests().get(1).key();
+    return ((Request.Batch) request).requests().get(1).key();
   }
 
   /** Whether this write of two objects requires that the second object does not exist. */
@@ -85,9 +85,9 @@ record StrongRequest(int number, Kind kind, Key key, int seen, Request request) 
           .collect(Collectors.joining(","));
     } else if (outcome instanceof Outcome.WriteDone done) {
       return valueOf(done.siblings());
-    } else if (outcome instanceof Outcome.AllDone all) {
+    } else if (outcome instanceof Outcome.BatchDone all) {
       return all.outcomes().stream().map(StrongRequest::describe).collect(Collectors.joining(","));
-    } else if (outcome instanceof Outcome.OneRefused one) {
+    } else if (outcome instanceof Outcome.BatchRefused one) {
       return describe(one.outcome());
     } else if (outcome instanceof Outcome.PreconditionFailed failed) {
       return "refused, since there is " + valueOf(failed.current());

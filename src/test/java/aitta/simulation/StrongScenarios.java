@@ -144,7 +144,7 @@ final class StrongScenarios {
         burst(script, random, FAULTS_OF_DISKS);
       }
       if (random.nextInt(4) == 0) {
-        script.some(1 + random.nextInt(3));
+        script.randomRequests(1 + random.nextInt(3));
       }
       if (isMoving && random.nextInt(3) == 0) {
         boolean leaves = founders > 3 && random.nextBoolean();

@@ -55,7 +55,7 @@ final class Timeline {
   private final int id = LAST.incrementAndGet();
   private final PriorityQueue<Event> events = new PriorityQueue<>();
   private final Queue<Runnable> ready = new ConcurrentLinkedQueue<>();
-  private final Map<String, Lane> lanes = new ConcurrentHashMap<>();
+  private final Map<String, NodeExecutor> lanes = new ConcurrentHashMap<>();
   private long now;
   private long number;
   private long steps;
@@ -76,8 +76,8 @@ final class Timeline {
     return id;
   }
 
-  Lane lane(String node) {
-    return lanes.computeIfAbsent(node, name -> new Lane(ready::add));
+  NodeExecutor lane(String node) {
+    return lanes.computeIfAbsent(node, name -> new NodeExecutor(ready::add));
   }
 
   /** Returns the simulated time since the beginning of the run, in ns. */

@@ -6,9 +6,12 @@ import org.apache.pekko.dispatch.DispatcherPrerequisites;
 import org.apache.pekko.dispatch.ExecutorServiceConfigurator;
 import org.apache.pekko.dispatch.ExecutorServiceFactory;
 
-/** Makes every dispatcher of an actor system run on its node's {@link Lane}. Created by Pekko. */
+/**
+ * Makes every dispatcher of an actor system run on its node's {@link NodeExecutor}. Created by
+ * Pekko.
+ */
 public final class TimelineDispatching extends ExecutorServiceConfigurator {
-  private final Lane lane;
+  private final NodeExecutor lane;
 
   public TimelineDispatching(Config config, DispatcherPrerequisites prerequisites) {
     super(config, prerequisites);

@@ -4,8 +4,8 @@ import aitta.core.model.Key;
 import aitta.core.model.NodeId;
 import aitta.core.version.Siblings;
 import aitta.server.cluster.peer.message.PeerMessage;
-import aitta.server.cluster.peer.message.PeerMessage.Question;
-import aitta.server.cluster.peer.message.PeerMessage.Reply;
+import aitta.server.cluster.peer.message.PeerMessage.PeerRequest;
+import aitta.server.cluster.peer.message.PeerMessage.PeerResponse;
 import aitta.server.cluster.peer.message.RangeMessage;
 import aitta.server.cluster.peer.message.ReplicaStatus;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -35,7 +35,8 @@ final class TombstoneBugs {
   static BugHooks collectionsNotCompared() {
     return new BugHooks() {
       @Override
-      Question question(SimulatedNode node, NodeId from, Question request, ActorRef<Reply> reply) {
+      PeerRequest rewriteRequest(
+          SimulatedNode node, NodeId from, PeerRequest request, ActorRef<PeerResponse> reply) {
         if (request instanceof RangeMessage.StoreSiblings store) {
           long own = node.process().ownReplica(store.range()).collections();
           return new RangeMessage.StoreSiblings(
@@ -53,7 +54,8 @@ final class TombstoneBugs {
       }
 
       @Override
-      Reply reply(SimulatedNode node, NodeId to, Question request, Reply reply) {
+      PeerResponse rewriteResponse(
+          SimulatedNode node, NodeId to, PeerRequest request, PeerResponse reply) {
         return reply instanceof RangeMessage.Compared compared
             ? new RangeMessage.Compared(
                 compared.id(),
@@ -79,7 +81,7 @@ final class TombstoneBugs {
   static BugHooks collectionIgnoresHints() {
     return BugHooks.asked(
         (node, request, reply) -> {
-          if (request instanceof RangeMessage.HintsAbout about) {
+          if (request instanceof RangeMessage.FindHints about) {
             reply.tell(new RangeMessage.HeldHints(about.id(), new int[0]));
             return null;
           }

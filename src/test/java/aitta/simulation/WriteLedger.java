@@ -290,7 +290,7 @@ final class WriteLedger {
   // Checks
 
   /** Returns the versions that a strict quorum has acknowledged. */
-  List<Dot> sure(Key key) {
+  List<Dot> strictlyAcknowledged(Key key) {
     return of(key).acknowledged.values().stream()
         .filter(Acknowledged::isStrictQuorumWrite)
         .map(Acknowledged::dot)
@@ -316,7 +316,8 @@ final class WriteLedger {
    */
   boolean mustBeListed(Key key, long at) {
     Account account = of(key);
-    return account.acknowledged.values().stream().anyMatch(one -> wasSure(key, one.dot(), at))
+    return account.acknowledged.values().stream()
+            .anyMatch(one -> wasStrictlyAcknowledged(key, one.dot(), at))
         && tombstones(key).isEmpty();
   }
 
@@ -328,7 +329,7 @@ final class WriteLedger {
    * Whether a strict quorum acknowledged this version before {@code at}, and the version was not
    * lost with a disk.
    */
-  boolean wasSure(Key key, Dot dot, long at) {
+  boolean wasStrictlyAcknowledged(Key key, Dot dot, long at) {
     Acknowledged one = of(key).acknowledged.get(dot);
     return one != null && one.isStrictQuorumWrite() && one.at() < at && !isLost(key, one);
   }

@@ -36,7 +36,7 @@ final class HttpRequestWriter implements RequestWriter {
   }
 
   @Override
-  public int longest(int valueBytes) {
+  public int maxRequestBytes(int valueBytes) {
     return Math.max(readBefore.length + readAfter.length, writeBefore.length + writeAfter.length)
         + DIGITS
         + valueBytes;

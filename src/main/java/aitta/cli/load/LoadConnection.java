@@ -44,7 +44,7 @@ final class LoadConnection {
     this.encryption = encryption;
     this.writer = writer;
     this.parser = parser;
-    this.out = ByteBuffer.allocateDirect(writer.longest(valueBytes));
+    this.out = ByteBuffer.allocateDirect(writer.maxRequestBytes(valueBytes));
   }
 
   /** Returns whether the connection is established, including any TLS handshake. */
@@ -71,7 +71,7 @@ final class LoadConnection {
     if (encryption != null) {
       tls = new TlsChannel(encryption, address.getHostString(), address.getPort());
     }
-    return at && goOn();
+    return at && continueConnecting();
   }
 
   /**
@@ -79,7 +79,7 @@ final class LoadConnection {
    *
    * @return whether the connection is established
    */
-  boolean goOn() throws IOException {
+  boolean continueConnecting() throws IOException {
     if (!channel.finishConnect()) {
       return false;
     }
@@ -91,7 +91,7 @@ final class LoadConnection {
   /** Sends the request for {@link #operation}. */
   void send(TestValues values) throws IOException {
     out.clear();
-    parser.reset(needsSetup ? writer.greet(out) : 0);
+    parser.reset(needsSetup ? writer.writeSetupCommands(out) : 0);
     needsSetup = false;
     writer.write(out, operation, values);
     out.flip();
@@ -146,7 +146,7 @@ final class LoadConnection {
 
   private boolean taken(ByteBuffer more) throws IOException {
     try {
-      return parser.take(more);
+      return parser.feed(more);
     } catch (IllegalStateException e) {
       throw new IOException(e.getMessage(), e);
     }

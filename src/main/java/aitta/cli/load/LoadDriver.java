@@ -58,7 +58,7 @@ final class LoadDriver implements AutoCloseable {
     long sent = 0;
     boolean more = true;
     long nextSweep = now + SWEEP_NANOS;
-    sweep(now, bounds.patience().toNanos());
+    sweep(now, bounds.timeout().toNanos());
     long nextInterval = now + INTERVAL_NANOS;
     while (more || inFlight > 0) {
       more = more && now - end < 0 && sent < bounds.operations();
@@ -70,7 +70,7 @@ final class LoadDriver implements AutoCloseable {
       await(more ? Math.min(end, schedule.isOpen() ? schedule.dueNanos(now) : end) : end, now);
       now = System.nanoTime();
       if (now - nextSweep >= 0) {
-        sweep(now, bounds.patience().toNanos());
+        sweep(now, bounds.timeout().toNanos());
         nextSweep = now + SWEEP_NANOS;
       }
       if (now - nextInterval >= 0) {
@@ -117,7 +117,7 @@ final class LoadDriver implements AutoCloseable {
     LoadConnection connection = (LoadConnection) key.attachment();
     try {
       if (!connection.isReady()) {
-        if (connection.goOn()) {
+        if (connection.continueConnecting()) {
           idle.add(connection);
         }
         return;
@@ -137,7 +137,7 @@ final class LoadDriver implements AutoCloseable {
     ResponseParser response = connection.parser;
     LoadOperation operation = connection.operation;
     OperationSource.Verdict verdict =
-        source.answered(
+        source.onResponse(
             operation,
             response.status(),
             response.bytes(),
@@ -167,7 +167,7 @@ final class LoadDriver implements AutoCloseable {
   }
 
   private void failed(LoadConnection connection, String failure) {
-    source.answered(connection.operation, 0, new byte[0], 0, 0);
+    source.onResponse(connection.operation, 0, new byte[0], 0, 0);
     statistics.done(connection.operation.read, OperationSource.Verdict.FAILED, failure, 0);
     inFlight--;
   }
@@ -226,7 +226,7 @@ final class LoadDriver implements AutoCloseable {
    *
    * @param duration the time after which no more operations are sent
    * @param operations the maximum number of operations to send
-   * @param patience the time after which an operation in flight counts as failed
+   * @param timeout the time after which an operation in flight counts as failed
    */
-  record PhaseBounds(Duration duration, long operations, Duration patience) {}
+  record PhaseBounds(Duration duration, long operations, Duration timeout) {}
 }

@@ -82,15 +82,19 @@ public record LoadReport(
       Map<Long, Double> cpuMicrosEach) {
 
     static Servers of(
-        Map<Long, ServerCpu.Used> before, Map<Long, ServerCpu.Used> after, long operations) {
+        Map<Long, ServerCpu.ResourceUsage> before,
+        Map<Long, ServerCpu.ResourceUsage> after,
+        long operations) {
       if (after.isEmpty() || operations == 0) {
         return null;
       }
-      ServerCpu.Used all = ServerCpu.Used.NOTHING;
+      ServerCpu.ResourceUsage all = ServerCpu.ResourceUsage.NOTHING;
       Map<Long, Double> each = new TreeMap<>();
-      for (Map.Entry<Long, ServerCpu.Used> server : after.entrySet()) {
-        ServerCpu.Used used =
-            server.getValue().minus(before.getOrDefault(server.getKey(), ServerCpu.Used.NOTHING));
+      for (Map.Entry<Long, ServerCpu.ResourceUsage> server : after.entrySet()) {
+        ServerCpu.ResourceUsage used =
+            server
+                .getValue()
+                .minus(before.getOrDefault(server.getKey(), ServerCpu.ResourceUsage.NOTHING));
         all = all.plus(used);
         each.put(server.getKey(), round(used.seconds() * 1e6 / operations));
       }
@@ -107,9 +111,9 @@ public record LoadReport(
   static LoadReport of(
       LoadPlan plan,
       LoadStatistics statistics,
-      Map<Long, ServerCpu.Used> before,
-      Map<Long, ServerCpu.Used> after,
-      ServerCpu.Used client) {
+      Map<Long, ServerCpu.ResourceUsage> before,
+      Map<Long, ServerCpu.ResourceUsage> after,
+      ServerCpu.ResourceUsage client) {
     long operations = statistics.operations();
     return new LoadReport(
         plan.describe(),

@@ -80,11 +80,11 @@ public final class LoadRun {
       if (!plan.warmup().isZero()) {
         driver.run(mix, schedule(), bounds(plan.warmup(), Long.MAX_VALUE), progress("warm-up"));
       }
-      Map<Long, ServerCpu.Used> before = servers.read();
-      ServerCpu.Used selfBefore = ServerCpu.self();
+      Map<Long, ServerCpu.ResourceUsage> before = servers.read();
+      ServerCpu.ResourceUsage selfBefore = ServerCpu.self();
       LoadStatistics statistics =
           driver.run(mix, schedule(), bounds(plan.duration(), plan.operations()), progress("run"));
-      ServerCpu.Used self = ServerCpu.self().minus(selfBefore);
+      ServerCpu.ResourceUsage self = ServerCpu.self().minus(selfBefore);
       return new Result(LoadReport.of(plan, statistics, before, servers.read(), self), statistics);
     }
   }
@@ -256,7 +256,7 @@ public final class LoadRun {
     }
 
     @Override
-    public Verdict answered(
+    public Verdict onResponse(
         LoadOperation operation, int status, byte[] body, int offset, int length) {
       if (status == 204) {
         acknowledged[operation.key] = operation.number;

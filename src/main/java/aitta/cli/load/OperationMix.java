@@ -61,7 +61,7 @@ final class OperationMix implements OperationSource {
   }
 
   @Override
-  public Verdict answered(
+  public Verdict onResponse(
       LoadOperation operation, int status, byte[] body, int offset, int length) {
     if (!operation.read) {
       beingWritten.clear(operation.key);

@@ -21,7 +21,7 @@ interface OperationSource {
    * @param status the HTTP status, or 0 if no response arrived
    * @param body a buffer that holds the value from {@code offset} to {@code offset + length}
    */
-  Verdict answered(LoadOperation operation, int status, byte[] body, int offset, int length);
+  Verdict onResponse(LoadOperation operation, int status, byte[] body, int offset, int length);
 
   /** The outcome of verifying a response. */
   enum Verdict {

@@ -46,12 +46,12 @@ final class RedisRequestWriter implements RequestWriter {
   }
 
   @Override
-  public int longest(int valueBytes) {
+  public int maxRequestBytes(int valueBytes) {
     return greeting.length + write.length + DIGITS + size.length + valueBytes + END.length;
   }
 
   @Override
-  public int greet(ByteBuffer out) {
+  public int writeSetupCommands(ByteBuffer out) {
     out.put(greeting);
     return greetings;
   }

@@ -9,14 +9,14 @@ interface RequestWriter {
   int DIGITS = 10;
 
   /** Returns the maximum size of a request in bytes, including any connection setup commands. */
-  int longest(int valueBytes);
+  int maxRequestBytes(int valueBytes);
 
   /**
    * Writes the setup commands that a new connection sends before its first request.
    *
    * @return the number of responses that these commands produce
    */
-  default int greet(ByteBuffer out) {
+  default int writeSetupCommands(ByteBuffer out) {
     return 0;
   }
 

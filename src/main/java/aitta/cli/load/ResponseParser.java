@@ -31,7 +31,7 @@ abstract class ResponseParser {
    * @return whether the response is complete
    * @throws IllegalStateException if the response is malformed or unsupported
    */
-  final boolean take(ByteBuffer more) {
+  final boolean feed(ByteBuffer more) {
     int count = more.remaining();
     if (end + count > bytes.length) {
       bytes = Arrays.copyOf(bytes, Math.max(end + count, bytes.length * 2));
@@ -41,7 +41,7 @@ abstract class ResponseParser {
     return parse();
   }
 
-  /** Parses the bytes received so far, with the same result and exceptions as {@link #take}. */
+  /** Parses the bytes received so far, with the same result and exceptions as {@link #feed}. */
   abstract boolean parse();
 
   /** Returns the HTTP status of the response, or its equivalent for a Redis reply. */

@@ -22,18 +22,18 @@ import java.util.stream.Stream;
  */
 final class ServerCpu {
   /** The CPU time that a process has used, and the bytes that it has written to disk. */
-  record Used(double userSeconds, double systemSeconds, long writtenBytes) {
-    static final Used NOTHING = new Used(0, 0, 0);
+  record ResourceUsage(double userSeconds, double systemSeconds, long writtenBytes) {
+    static final ResourceUsage NOTHING = new ResourceUsage(0, 0, 0);
 
-    Used minus(Used before) {
-      return new Used(
+    ResourceUsage minus(ResourceUsage before) {
+      return new ResourceUsage(
           userSeconds - before.userSeconds,
           systemSeconds - before.systemSeconds,
           writtenBytes - before.writtenBytes);
     }
 
-    Used plus(Used other) {
-      return new Used(
+    ResourceUsage plus(ResourceUsage other) {
+      return new ResourceUsage(
           userSeconds + other.userSeconds,
           systemSeconds + other.systemSeconds,
           writtenBytes + other.writtenBytes);
@@ -132,8 +132,8 @@ final class ServerCpu {
   }
 
   /** Returns the cumulative usage of each running server, by process id. */
-  Map<Long, Used> read() {
-    Map<Long, Used> used = new TreeMap<>();
+  Map<Long, ResourceUsage> read() {
+    Map<Long, ResourceUsage> used = new TreeMap<>();
     for (long pid : pids) {
       try {
         used.put(pid, read(proc.resolve(Long.toString(pid))));
@@ -145,19 +145,19 @@ final class ServerCpu {
   }
 
   /** Returns the cumulative usage of this process, or zeros if it is unavailable. */
-  static Used self() {
+  static ResourceUsage self() {
     try {
       return read(Path.of("/proc/self"));
     } catch (IOException e) {
-      return Used.NOTHING;
+      return ResourceUsage.NOTHING;
     }
   }
 
-  private static Used read(Path process) throws IOException {
+  private static ResourceUsage read(Path process) throws IOException {
     String stat = Files.readString(process.resolve("stat"));
     // The process name is in parentheses and may contain spaces, so count fields after it.
     String[] cells = stat.substring(stat.lastIndexOf(')') + 2).split(" ");
-    return new Used(
+    return new ResourceUsage(
         Long.parseLong(cells[11]) / TICKS_A_SECOND,
         Long.parseLong(cells[12]) / TICKS_A_SECOND,
         writtenBytes(process.resolve("io")));

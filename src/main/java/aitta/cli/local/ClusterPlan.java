@@ -20,7 +20,7 @@ import java.util.stream.IntStream;
  * @param firstHttpPort the HTTP port of n1
  * @param data the parent of the nodes' data directories
  * @param authorities the PEM file of the CAs that sign the nodes' certificates, or null without TLS
- * @param asksForTokens whether access control is enabled
+ * @param requiresTokens whether access control is enabled
  * @param firstRedisPort the Redis port of n1, or 0 if disabled
  * @param firstRedisClusterPort the Redis Cluster port of n1, or 0 if disabled
  */
@@ -30,7 +30,7 @@ public record ClusterPlan(
     int firstHttpPort,
     Path data,
     Path authorities,
-    boolean asksForTokens,
+    boolean requiresTokens,
     int firstRedisPort,
     int firstRedisClusterPort) {
   public static final int MAX_NODES = 9;
@@ -85,7 +85,7 @@ public record ClusterPlan(
   }
 
   /** Returns the data directories that remain from an earlier run with more nodes. */
-  List<Path> leftOut() {
+  List<Path> unusedDataDirectories() {
     return IntStream.rangeClosed(nodes + 1, MAX_NODES)
         .mapToObj(i -> data.resolve("n" + i))
         .filter(Files::isDirectory)
@@ -131,7 +131,7 @@ public record ClusterPlan(
    * @return a copy of this plan with the TLS, access control and Redis ports of those settings
    * @throws aitta.server.support.config.InvalidSettingException if the settings are invalid
    */
-  public ClusterPlan under(Map<String, String> inherited) {
+  public ClusterPlan withSettingsFrom(Map<String, String> inherited) {
     Settings settings = null;
     for (NodePlan node : list()) {
       Map<String, String> environment = new HashMap<>(inherited);
@@ -156,19 +156,20 @@ public record ClusterPlan(
    * @param inherited the nodes' environment; a Redis port that it sets or disables is left
    *     unchanged
    */
-  public ClusterPlan offeringRedis(Map<String, String> inherited) {
+  public ClusterPlan withFreeRedisPorts(Map<String, String> inherited) {
     boolean hasPort = inherited.containsKey("AITTA_REDIS_PORT");
     boolean hasClusterPort = inherited.containsKey("AITTA_REDIS_CLUSTER_PORT");
     ClusterPlan plan =
         withRedis(
-            hasPort ? firstRedisPort : FreePorts.findRow(REDIS_PORT, this), firstRedisClusterPort);
+            hasPort ? firstRedisPort : FreePorts.findConsecutive(REDIS_PORT, this),
+            firstRedisClusterPort);
     return hasClusterPort
         ? plan
-        : plan.withRedis(plan.firstRedisPort, FreePorts.findRow(REDIS_CLUSTER_PORT, plan));
+        : plan.withRedis(plan.firstRedisPort, FreePorts.findConsecutive(REDIS_CLUSTER_PORT, plan));
   }
 
   private ClusterPlan withRedis(int port, int clusterPort) {
     return new ClusterPlan(
-        nodes, firstPeerPort, firstHttpPort, data, authorities, asksForTokens, port, clusterPort);
+        nodes, firstPeerPort, firstHttpPort, data, authorities, requiresTokens, port, clusterPort);
   }
 }

@@ -62,7 +62,7 @@ final class FreePorts {
    *
    * @return the first port of the block, or 0 if there is no such block
    */
-  static int findRow(int from, ClusterPlan plan) {
+  static int findConsecutive(int from, ClusterPlan plan) {
     Set<Integer> planned = new HashSet<>();
     for (NodePlan node : plan.list()) {
       planned.add(node.peerPort());

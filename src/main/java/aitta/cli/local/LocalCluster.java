@@ -26,7 +26,7 @@ public final class LocalCluster {
 
   private final ClusterPlan plan;
   private final Function<NodePlan, List<String>> command;
-  private final Announcer announcer;
+  private final ClusterStatusPrinter announcer;
   private final Duration stopTimeout;
   private final ReadyProbe probe;
 
@@ -54,7 +54,7 @@ public final class LocalCluster {
     this.plan = plan;
     this.stopTimeout = stopTimeout;
     this.command = command;
-    this.announcer = new Announcer(plan, out);
+    this.announcer = new ClusterStatusPrinter(plan, out);
     this.probe = new ReadyProbe(plan.authorities());
   }
 
@@ -66,9 +66,9 @@ public final class LocalCluster {
    */
   public int run() throws InterruptedException {
     FreePorts.check(plan);
-    plan.leftOut().forEach(announcer::leftOut);
+    plan.unusedDataDirectories().forEach(announcer::leftOut);
     // Clear any restart requests that a killed cluster left behind.
-    plan.list().forEach(node -> new StartRequest(node).end());
+    plan.list().forEach(node -> new StartRequest(node).complete());
     Runtime.getRuntime().addShutdownHook(new Thread(this::stopAll, "stop-nodes"));
     try {
       plan.list().forEach(this::start);
@@ -114,14 +114,14 @@ public final class LocalCluster {
         }
         return false;
       }
-      List<Announcer.Waiting> reasons = new ArrayList<>();
+      List<ClusterStatusPrinter.UnreadyNode> reasons = new ArrayList<>();
       for (NodePlan node : List.copyOf(waiting)) {
-        ReadyProbe.Answer answer = probe.ask(node);
+        ReadyProbe.ProbeResult answer = probe.probe(node);
         if (answer.ready()) {
           waiting.remove(node);
           announcer.ready(node);
         } else {
-          reasons.add(new Announcer.Waiting(node.id(), answer.detail()));
+          reasons.add(new ClusterStatusPrinter.UnreadyNode(node.id(), answer.detail()));
         }
       }
       announcer.waiting(reasons);
@@ -141,10 +141,10 @@ public final class LocalCluster {
         if (!isStopping()) {
           announcer.ended(last, plan.nodes() - ended.size());
         }
-        new StartRequest(last.plan()).end();
+        new StartRequest(last.plan()).complete();
       }
       for (NodePlan node : plan.list()) {
-        if (new StartRequest(node).take()) {
+        if (new StartRequest(node).accept()) {
           returning.add(node);
           if (ended.remove(node)) {
             start(node);
@@ -152,10 +152,10 @@ public final class LocalCluster {
         }
       }
       for (NodePlan node : List.copyOf(returning)) {
-        if (probe.ask(node).ready()) {
+        if (probe.probe(node).ready()) {
           returning.remove(node);
           announcer.ready(node);
-          new StartRequest(node).end();
+          new StartRequest(node).complete();
         }
       }
     }

@@ -19,7 +19,7 @@ final class ReadyProbe {
    * The result of a probe. {@code detail} is the reason why the node is not ready, taken from the
    * node's response if it has one.
    */
-  record Answer(boolean ready, String detail) {}
+  record ProbeResult(boolean ready, String detail) {}
 
   private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
@@ -50,20 +50,20 @@ final class ReadyProbe {
     client = builder.build();
   }
 
-  Answer ask(NodePlan node) throws InterruptedException {
+  ProbeResult probe(NodePlan node) throws InterruptedException {
     HttpRequest request =
         HttpRequest.newBuilder(node.http().resolve("/health/ready")).timeout(timeout).build();
     try {
       HttpResponse<String> response = client.send(request, BodyHandlers.ofString());
       return response.statusCode() == 200
-          ? new Answer(true, "ready")
-          : new Answer(false, detail(response));
+          ? new ProbeResult(true, "ready")
+          : new ProbeResult(false, detail(response));
     } catch (SSLException e) {
-      return new Answer(
+      return new ProbeResult(
           false, "its TLS certificate cannot be verified with AITTA_TLS_CA: " + messageOf(e));
     } catch (IOException e) {
       // The node is not listening yet. If its startup fails, the caller sees the process exit.
-      return new Answer(false, "starting");
+      return new ProbeResult(false, "starting");
     }
   }
 

@@ -43,7 +43,7 @@ public final class StartRequest {
    * @param authorities the PEM file of trusted CA certificates, or null without TLS
    * @return the exit code, or null if no cluster process is running
    */
-  public Integer toCluster(Path authorities, PrintStream out)
+  public Integer sendToCluster(Path authorities, PrintStream out)
       throws IOException, InterruptedException {
     Files.createDirectories(node.data());
     Files.write(made, new byte[0]);
@@ -51,7 +51,7 @@ public final class StartRequest {
       return null;
     }
     out.println("starting " + node.id() + " ...");
-    if (isGone(taken, READY_WITHIN) && new ReadyProbe(authorities).ask(node).ready()) {
+    if (isGone(taken, READY_WITHIN) && new ReadyProbe(authorities).probe(node).ready()) {
       out.println(node.id() + " is ready: " + node.http());
       return 0;
     }
@@ -60,13 +60,13 @@ public final class StartRequest {
   }
 
   /** Starts a background thread that prints a message once the node in this process is ready. */
-  public void tellWhenReady(Path authorities, PrintStream out) {
+  public void printWhenReady(Path authorities, PrintStream out) {
     ReadyProbe probe = new ReadyProbe(authorities);
     Thread watch =
         new Thread(
             () -> {
               try {
-                while (!probe.ask(node).ready()) {
+                while (!probe.probe(node).ready()) {
                   Thread.sleep(POLL_MILLIS);
                 }
                 out.println(node.id() + " is ready: " + node.http() + "; Ctrl-C stops it");
@@ -93,7 +93,7 @@ public final class StartRequest {
   // The following methods run in the `aitta cluster` process.
 
   /** Accepts the pending request. Returns false if there is none. */
-  boolean take() {
+  boolean accept() {
     if (!Files.exists(made)) {
       return false;
     }
@@ -106,7 +106,7 @@ public final class StartRequest {
   }
 
   /** Completes the accepted request, if any, because the node is ready or has exited. */
-  void end() {
+  void complete() {
     try {
       Files.deleteIfExists(taken);
     } catch (IOException e) {

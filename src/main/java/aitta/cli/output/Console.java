@@ -58,7 +58,7 @@ public record Console(InputStream in, PrintStream out, PrintStream err, boolean 
   }
 
   /** Returns whether a write failed because the reading end of the pipe was closed. */
-  public static boolean isLeft(IOException failure) {
+  public static boolean isBrokenPipe(IOException failure) {
     return String.valueOf(failure.getMessage()).contains("Broken pipe");
   }
 
@@ -66,7 +66,7 @@ public record Console(InputStream in, PrintStream out, PrintStream err, boolean 
    * Returns a view of standard output whose {@code flush} throws if any write has failed. Use it
    * for data that is useless if incomplete, such as an export.
    */
-  public OutputStream whole() {
+  public OutputStream strictOutput() {
     return new OutputStream() {
       @Override
       public void write(int b) {

@@ -55,7 +55,7 @@ public final class ProgressBar {
    * Reports that the operation resumes an earlier run that completed {@code count} items. Those
    * items do not count towards the displayed rate.
    */
-  public void startAt(long count) {
+  public void resumeAt(long count) {
     base = count;
     if (style != Style.NONE) {
       out.println(what + ": continues after " + count + " " + unit + " of an earlier run");
@@ -69,7 +69,7 @@ public final class ProgressBar {
    * @param done the completed amount of work, in the unit of {@code total}
    * @param total the total amount of work, or 0 or less if unknown
    */
-  public void at(long count, long done, long total) {
+  public void update(long count, long done, long total) {
     long now = nanos.getAsLong();
     if (style != Style.NONE && now - lastShown >= (style == Style.BAR ? BAR_NANOS : PLAIN_NANOS)) {
       lastShown = now;
@@ -110,7 +110,7 @@ public final class ProgressBar {
   }
 
   /** Ends the bar's line, so that an error message starts on a new one. */
-  public void breakOff() {
+  public void endLine() {
     if (style == Style.BAR && lastLength > 0) {
       out.println();
       lastLength = 0;
@@ -144,7 +144,7 @@ public final class ProgressBar {
       out.flush();
       lastLength = text.length();
       if (last) {
-        breakOff();
+        endLine();
       }
     } else {
       out.println(text);

@@ -54,7 +54,7 @@ public record Checkpoint(
   }
 
   /** Returns whether this checkpoint and {@code other} belong to the same transfer. */
-  boolean isOf(Checkpoint other) {
+  boolean isSameTransfer(Checkpoint other) {
     return verb.equals(other.verb)
         && Objects.equals(cluster, other.cluster)
         && bucket.equals(other.bucket)

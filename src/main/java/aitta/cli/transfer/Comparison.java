@@ -42,12 +42,14 @@ public final class Comparison {
   }
 
   /** Compares all items of the reader. */
-  public void run(ItemReader reader, Importer.Watcher watcher) throws IOException {
-    InOrder<List<Item>> inFlight = new InOrder<>(Exporter.MOST_UNDER_WAY, watcher::done);
+  public void run(ItemReader reader, Importer.ProgressListener watcher) throws IOException {
+    OrderedPipeline<List<Item>> inFlight =
+        new OrderedPipeline<>(Exporter.MAX_BATCHES_IN_FLIGHT, watcher::done);
     List<Item> group = new ArrayList<>();
     long size = 0;
     for (Item item = reader.read(); item != null; item = reader.read()) {
-      if (group.size() == Exporter.MOST_KEYS || size + item.size() > Exporter.MOST_BYTES) {
+      if (group.size() == Exporter.MAX_BATCH_KEYS
+          || size + item.size() > Exporter.MAX_BATCH_BYTES) {
         inFlight.add(of(group));
         group = new ArrayList<>();
         size = 0;
@@ -68,7 +70,7 @@ public final class Comparison {
   CompletionStage<List<Item>> of(List<Item> items) {
     List<Key> keys = items.stream().map(item -> item.in(bucket)).toList();
     Instant now = Instant.now();
-    return Reading.of(client.async(), keys)
+    return BulkReader.read(client.async(), keys)
         .thenApply(
             results -> {
               for (int i = 0; i < results.size(); i++) {

@@ -53,7 +53,7 @@ final class CsvReader implements ItemReader {
   private final CSVFormat format;
   private final CSVParser parser;
   private final Iterator<CSVRecord> records;
-  private final LeftOut leftOut;
+  private final SkippedRecords leftOut;
   private final List<String> columns;
   private final int keyColumn;
   private final boolean hasValues;
@@ -68,7 +68,7 @@ final class CsvReader implements ItemReader {
    * @param delimiters the candidate delimiters; the most frequent one in the header line is used
    * @param isStrong whether the target bucket is strong
    */
-  CsvReader(InputStream in, String delimiters, LeftOut leftOut, boolean isStrong)
+  CsvReader(InputStream in, String delimiters, SkippedRecords leftOut, boolean isStrong)
       throws IOException {
     this.isStrong = isStrong;
     this.leftOut = leftOut;
@@ -166,11 +166,11 @@ final class CsvReader implements ItemReader {
         add(row);
       } catch (IllegalArgumentException e) {
         items.clear();
-        if (!leftOut.isKept()) {
+        if (!leftOut.isSkippingEnabled()) {
           throw new IOException("line " + line + " can't be read: " + e.getMessage(), e);
         }
         String text = format.format((Object[]) row.values()) + "\n";
-        leftOut.keep(text.getBytes(StandardCharsets.UTF_8));
+        leftOut.save(text.getBytes(StandardCharsets.UTF_8));
       }
     }
     return items.poll();

@@ -82,7 +82,9 @@ public final class Export {
       return file + " exists already; --restart overwrites it";
     }
     if (earlier != null
-        && (!earlier.isOf(fresh) || !Files.exists(file) || Files.size(file) < earlier.position())) {
+        && (!earlier.isSameTransfer(fresh)
+            || !Files.exists(file)
+            || Files.size(file) < earlier.position())) {
       return checkpointFile
           + " belongs to another export, or the output file has changed; --restart starts over";
     }
@@ -101,7 +103,7 @@ public final class Export {
               (count, last) -> recordProgress(checkpointFile, channel, count, last));
       exporter.startAt(done.items());
       if (earlier != null) {
-        bar.startAt(done.items());
+        bar.resumeAt(done.items());
       }
       before = done.items();
       try {
@@ -120,7 +122,7 @@ public final class Export {
 
   private void showProgress(long count) {
     items = count;
-    bar.at(count, count - before, expected - before);
+    bar.update(count, count - before, expected - before);
   }
 
   /**
@@ -143,7 +145,7 @@ public final class Export {
     try {
       exporter.run(prefix, after, writer);
     } catch (IOException | RuntimeException e) {
-      bar.breakOff();
+      bar.endLine();
       throw e;
     }
     items = exporter.items();

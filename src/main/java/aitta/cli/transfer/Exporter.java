@@ -22,7 +22,7 @@ import java.util.stream.Stream;
  */
 public final class Exporter {
   /** A progress listener that is called after each batch has been written. */
-  public interface Watcher {
+  public interface ProgressListener {
     /**
      * Reports progress.
      *
@@ -38,9 +38,9 @@ public final class Exporter {
    */
   private record Fetched(List<Key> keys, List<ReadResult> results) {}
 
-  static final int MOST_UNDER_WAY = 4;
-  static final int MOST_KEYS = 200;
-  static final long MOST_BYTES = 2 * 1024 * 1024;
+  static final int MAX_BATCHES_IN_FLIGHT = 4;
+  static final int MAX_BATCH_KEYS = 200;
+  static final long MAX_BATCH_BYTES = 2 * 1024 * 1024;
 
   /**
    * The assumed size of an object's first page of fields, because listings report no size for such
@@ -50,10 +50,10 @@ public final class Exporter {
 
   private final AittaClient client;
   private final String bucket;
-  private final Watcher watcher;
+  private final ProgressListener watcher;
   private long items;
 
-  public Exporter(AittaClient client, String bucket, Watcher watcher) {
+  public Exporter(AittaClient client, String bucket, ProgressListener watcher) {
     this.client = client;
     this.bucket = bucket;
     this.watcher = watcher;
@@ -76,14 +76,16 @@ public final class Exporter {
    */
   public void run(byte[] prefix, byte[] after, ItemWriter writer) throws IOException {
     ListOptions options = ListOptions.DEFAULT.prefix(prefix).after(after).include(Include.META);
-    InOrder<Fetched> inFlight = new InOrder<>(MOST_UNDER_WAY, fetched -> write(fetched, writer));
+    OrderedPipeline<Fetched> inFlight =
+        new OrderedPipeline<>(MAX_BATCHES_IN_FLIGHT, fetched -> write(fetched, writer));
     try (Stream<ListedKey> keys = client.buckets().keys(bucket, options)) {
       List<Key> group = new ArrayList<>();
       long size = 0;
       for (Iterator<ListedKey> listed = keys.iterator(); listed.hasNext(); ) {
         ListedKey next = listed.next();
         long nextSize = next.size() == null ? FIELDS_BYTES : next.size();
-        if (!group.isEmpty() && (group.size() == MOST_KEYS || size + nextSize > MOST_BYTES)) {
+        if (!group.isEmpty()
+            && (group.size() == MAX_BATCH_KEYS || size + nextSize > MAX_BATCH_BYTES)) {
           inFlight.add(fetch(group));
           group = new ArrayList<>();
           size = 0;
@@ -100,7 +102,7 @@ public final class Exporter {
   }
 
   private CompletionStage<Fetched> fetch(List<Key> keys) {
-    return Reading.of(client.async(), keys).thenApply(results -> new Fetched(keys, results));
+    return BulkReader.read(client.async(), keys).thenApply(results -> new Fetched(keys, results));
   }
 
   private void write(Fetched fetched, ItemWriter writer) throws IOException {

@@ -11,9 +11,11 @@ public enum Format {
   /** One line of JSON per key. The reader also accepts arrays and multi-line objects. */
   NDJSON {
     @Override
-    ItemReader reader(InputStream in, LeftOut leftOut, BooleanSupplier isStrong)
+    ItemReader reader(InputStream in, SkippedRecords leftOut, BooleanSupplier isStrong)
         throws IOException {
-      return leftOut.isKept() ? new LineReader(in, leftOut) : new NdjsonReader(in);
+      return leftOut.isSkippingEnabled()
+          ? new LenientNdjsonReader(in, leftOut)
+          : new NdjsonReader(in);
     }
 
     @Override
@@ -24,7 +26,7 @@ public enum Format {
   /** A tar archive with one file per value. */
   TAR {
     @Override
-    ItemReader reader(InputStream in, LeftOut leftOut, BooleanSupplier isStrong) {
+    ItemReader reader(InputStream in, SkippedRecords leftOut, BooleanSupplier isStrong) {
       return new TarReader(in, leftOut);
     }
 
@@ -39,7 +41,7 @@ public enum Format {
    */
   CSV {
     @Override
-    ItemReader reader(InputStream in, LeftOut leftOut, BooleanSupplier isStrong)
+    ItemReader reader(InputStream in, SkippedRecords leftOut, BooleanSupplier isStrong)
         throws IOException {
       return new CsvReader(in, ",;\t", leftOut, isStrong.getAsBoolean());
     }
@@ -47,7 +49,7 @@ public enum Format {
   /** Like {@link #CSV}, but with tab-separated cells. */
   TSV {
     @Override
-    ItemReader reader(InputStream in, LeftOut leftOut, BooleanSupplier isStrong)
+    ItemReader reader(InputStream in, SkippedRecords leftOut, BooleanSupplier isStrong)
         throws IOException {
       return new CsvReader(in, "\t", leftOut, isStrong.getAsBoolean());
     }
@@ -59,7 +61,7 @@ public enum Format {
    * @param isStrong returns whether the target bucket is strong. It costs a request, so only the
    *     CSV and TSV readers call it.
    */
-  abstract ItemReader reader(InputStream in, LeftOut leftOut, BooleanSupplier isStrong)
+  abstract ItemReader reader(InputStream in, SkippedRecords leftOut, BooleanSupplier isStrong)
       throws IOException;
 
   ItemWriter writer(OutputStream out) {

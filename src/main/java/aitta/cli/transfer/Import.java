@@ -34,7 +34,7 @@ public final class Import {
   private final Format format;
   private final boolean verifies;
   private final Comparison comparison;
-  private final LeftOut leftOut;
+  private final SkippedRecords leftOut;
   private final ProgressBar bar;
   private final long checkpointIntervalNanos;
   private final Checksum sum = new CRC32();
@@ -53,7 +53,7 @@ public final class Import {
       String bucket,
       Format format,
       boolean verifies,
-      LeftOut leftOut,
+      SkippedRecords leftOut,
       ProgressBar bar) {
     this(client, bucket, format, verifies, leftOut, bar, CHECKPOINT_INTERVAL);
   }
@@ -63,7 +63,7 @@ public final class Import {
       String bucket,
       Format format,
       boolean verifies,
-      LeftOut leftOut,
+      SkippedRecords leftOut,
       ProgressBar bar,
       Duration checkpointInterval) {
     this.client = client;
@@ -116,7 +116,7 @@ public final class Import {
       throws IOException {
     cluster = checkpointFile == null ? null : client.cluster().ring().id();
     Checkpoint found = restart || checkpointFile == null ? null : Checkpoint.read(checkpointFile);
-    if (found != null && !found.isOf(checkpoint(null))) {
+    if (found != null && !found.isSameTransfer(checkpoint(null))) {
       return checkpointFile + " belongs to another import; --restart starts over";
     }
     Checkpoint earlier = found == null || isMissing(found.last()) ? null : found;
@@ -164,15 +164,15 @@ public final class Import {
    * their count and checksum still match the checkpoint.
    */
   private boolean skipImportedItems(
-      Checkpoint earlier, ItemReader reader, Importer importer, Importer.Watcher watcher)
+      Checkpoint earlier, ItemReader reader, Importer importer, Importer.ProgressListener watcher)
       throws IOException {
-    bar.startAt(earlier.items());
+    bar.resumeAt(earlier.items());
     long[] left = {earlier.items()};
     ItemReader before =
         () -> {
           Item item = left[0]-- > 0 ? reader.read() : null;
           if (item != null) {
-            importer.passOver(item);
+            importer.skip(item);
           }
           return item;
         };
@@ -188,7 +188,7 @@ public final class Import {
 
   private interface Work {
     /** Processes all items. Returns null on success, or the reason why processing did not start. */
-    String run(ItemReader reader, Importer.Watcher watcher) throws IOException;
+    String run(ItemReader reader, Importer.ProgressListener watcher) throws IOException;
   }
 
   private String processInput(Path file, InputStream stdin, Work work) throws IOException {
@@ -204,14 +204,14 @@ public final class Import {
               finished -> {
                 items += finished.size();
                 finished.forEach(item -> item.addTo(sum));
-                bar.at(items, in.getCount(), total);
+                bar.update(items, in.getCount(), total);
               });
       if (refusal == null) {
         bar.end(items);
       }
       return refusal;
     } catch (IOException | RuntimeException e) {
-      bar.breakOff();
+      bar.endLine();
       throw e;
     }
   }

@@ -33,7 +33,7 @@ public final class Importer {
    * A progress listener that is called after each batch has been acknowledged and, if requested,
    * verified.
    */
-  public interface Watcher {
+  public interface ProgressListener {
     /**
      * Reports progress.
      *
@@ -43,9 +43,10 @@ public final class Importer {
   }
 
   private static final int MAX_ATTEMPTS = 3;
-  private static final int MAX_TRACKED_KEYS = 2 * Exporter.MOST_UNDER_WAY * Exporter.MOST_KEYS;
+  private static final int MAX_TRACKED_KEYS =
+      2 * Exporter.MAX_BATCHES_IN_FLIGHT * Exporter.MAX_BATCH_KEYS;
 
-  /** The number of objects that {@link BegunObjects} remembers, which takes about 10 MB. */
+  /** The number of objects that {@link SeenObjects} remembers, which takes about 10 MB. */
   private static final int MAX_TRACKED_OBJECTS = 100_000;
 
   private static final Duration MIN_TTL = Duration.ofSeconds(1);
@@ -53,9 +54,9 @@ public final class Importer {
   private final AittaClient client;
   private final String bucket;
   private final Comparison comparison;
-  private final LeftOut leftOut;
-  private final InOrder<List<Item>> inFlight;
-  private final BegunObjects begun;
+  private final SkippedRecords leftOut;
+  private final OrderedPipeline<List<Item>> inFlight;
+  private final SeenObjects begun;
   // Objects whose first field is in a batch that is in flight.
   private final Set<Key> clearing = new HashSet<>();
   private final AtomicLong recordsWritten = new AtomicLong();
@@ -73,14 +74,14 @@ public final class Importer {
       String bucket,
       Format format,
       Comparison comparison,
-      LeftOut leftOut,
-      Watcher watcher) {
-    this.begun = new BegunObjects(MAX_TRACKED_OBJECTS, format.isTable());
+      SkippedRecords leftOut,
+      ProgressListener watcher) {
+    this.begun = new SeenObjects(MAX_TRACKED_OBJECTS, format.isTable());
     this.client = client;
     this.bucket = bucket;
     this.comparison = comparison;
     this.leftOut = leftOut;
-    this.inFlight = new InOrder<>(Exporter.MOST_UNDER_WAY, watcher::done);
+    this.inFlight = new OrderedPipeline<>(Exporter.MAX_BATCHES_IN_FLIGHT, watcher::done);
   }
 
   /** Returns the number of items that were skipped because they had already expired. */
@@ -92,8 +93,8 @@ public final class Importer {
    * Skips an item that an earlier run has written, but remembers its object, so that later fields
    * do not delete the fields already imported.
    */
-  void passOver(Item item) throws IOException {
-    begun.begins(item.in(bucket));
+  void skip(Item item) throws IOException {
+    begun.isFirstField(item.in(bucket));
   }
 
   /** Writes all remaining items of the reader. */
@@ -106,7 +107,7 @@ public final class Importer {
         requireStrongBucket(item);
         acceptsFields = true;
       }
-      boolean begins = begun.begins(key);
+      boolean begins = begun.isFirstField(key);
       boolean isDuplicate = keys.contains(key) || begins && keys.contains(key.object());
       if (group.isFull(item) || isDuplicate || item.versions().size() > 1) {
         send();
@@ -173,7 +174,8 @@ public final class Importer {
     private long size;
 
     boolean isFull(Item next) {
-      return items.size() == Exporter.MOST_KEYS || size + next.size() > Exporter.MOST_BYTES;
+      return items.size() == Exporter.MAX_BATCH_KEYS
+          || size + next.size() > Exporter.MAX_BATCH_BYTES;
     }
 
     void add(Item item) {
@@ -191,8 +193,8 @@ public final class Importer {
             .toList();
     expired += items.size() - alive.size();
     boolean needsOwnRequest =
-        items.get(0).versions().size() > 1 || group.size > Exporter.MOST_BYTES;
-    if (needsOwnRequest && !alive.isEmpty() && !Reading.needsBatch(items.get(0).in(bucket))) {
+        items.get(0).versions().size() > 1 || group.size > Exporter.MAX_BATCH_BYTES;
+    if (needsOwnRequest && !alive.isEmpty() && !BulkReader.needsBatch(items.get(0).in(bucket))) {
       // Use a single request, because a large value may not fit into a batch once it is
       // base64-encoded.
       return deleteReplacedObjects(group, now)
@@ -263,11 +265,11 @@ public final class Importer {
   private void skipOrFail(Item item, RefusedException problem) {
     // 409 means that the item has more siblings than this cluster allows.
     boolean isInvalidItem = Set.of(400, 409, 413).contains(problem.status());
-    if (!isInvalidItem || !leftOut.isKept()) {
+    if (!isInvalidItem || !leftOut.isSkippingEnabled()) {
       throw new TransferException(item.name(), problem);
     }
     try {
-      leftOut.keep(item);
+      leftOut.save(item);
     } catch (IOException e) {
       throw new CompletionException(e);
     }

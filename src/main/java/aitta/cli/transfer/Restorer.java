@@ -34,7 +34,7 @@ public final class Restorer {
   private static final int MAX_BATCH_BYTES = 1 << 20;
 
   /** A progress listener that is called after each range has been restored. */
-  public interface Watcher {
+  public interface ProgressListener {
     /**
      * Reports progress.
      *
@@ -120,7 +120,7 @@ public final class Restorer {
    */
   public void properties(int replicas) throws IOException {
     Map<String, BucketProperties> all = new TreeMap<>(backup.buckets());
-    if (selection.as() != null && BucketProperties.isOfRedis(selection.bucket())) {
+    if (selection.as() != null && BucketProperties.isRedisDatabase(selection.bucket())) {
       // A Redis database is implicitly strong, so its renamed copy must be made strong too.
       all.putIfAbsent(selection.bucket(), BucketProperties.DEFAULT);
     }
@@ -178,8 +178,9 @@ public final class Restorer {
    *     for an eventual bucket. The restore can resume after the last range reported to {@code
    *     watcher}.
    */
-  public void run(int fromRange, Watcher watcher) throws IOException {
-    InOrder<Acknowledged> inFlight = new InOrder<>(MAX_BATCHES_IN_FLIGHT, this::count);
+  public void run(int fromRange, ProgressListener watcher) throws IOException {
+    OrderedPipeline<Acknowledged> inFlight =
+        new OrderedPipeline<>(MAX_BATCHES_IN_FLIGHT, this::count);
     for (int range = fromRange; range < backup.ranges(); range++) {
       backup.visit(range, warnings, entry -> add(entry, inFlight));
       send(inFlight);
@@ -193,7 +194,8 @@ public final class Restorer {
     covered += batch.report().covered();
   }
 
-  private void add(RestoreBatch.Entry saved, InOrder<Acknowledged> inFlight) throws IOException {
+  private void add(RestoreBatch.Entry saved, OrderedPipeline<Acknowledged> inFlight)
+      throws IOException {
     Key key = selection.target(saved.key());
     if (key == null) {
       return;
@@ -220,7 +222,7 @@ public final class Restorer {
     groupBytes += size;
   }
 
-  private void send(InOrder<Acknowledged> inFlight) throws IOException {
+  private void send(OrderedPipeline<Acknowledged> inFlight) throws IOException {
     if (!group.isEmpty()) {
       deleteLists();
       long live = group.stream().filter(entry -> entry.siblings().hasLive(nowMillis)).count();

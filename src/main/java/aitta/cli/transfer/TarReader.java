@@ -39,13 +39,13 @@ final class TarReader implements ItemReader {
    */
   private static final int MAX_CACHED_BYTES = 32 * 1024 * 1024;
 
-  private final LeftOut leftOut;
+  private final SkippedRecords leftOut;
   private final Map<String, byte[]> earlier = new LinkedHashMap<>();
   private long earlierBytes;
   private final Tail tail;
   private final TarArchiveInputStream in;
 
-  TarReader(InputStream in, LeftOut leftOut) {
+  TarReader(InputStream in, SkippedRecords leftOut) {
     this.leftOut = leftOut;
     this.tail = new Tail(new BufferedInputStream(in, BUFFER));
     this.in = new TarArchiveInputStream(tail, StandardCharsets.ISO_8859_1.name());

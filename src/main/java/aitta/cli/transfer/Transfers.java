@@ -15,7 +15,7 @@ public final class Transfers {
    * Returns the default checkpoint path for a data file: the same path with {@code .checkpoint}
    * appended.
    */
-  public static Path beside(Path file) {
+  public static Path checkpointPath(Path file) {
     return file.resolveSibling(file.getFileName() + ".checkpoint");
   }
 

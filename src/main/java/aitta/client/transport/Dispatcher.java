@@ -71,7 +71,7 @@ public final class Dispatcher {
   }
 
   CompletableFuture<Void> slot() {
-    return slots.take();
+    return slots.acquire();
   }
 
   /**
@@ -88,7 +88,7 @@ public final class Dispatcher {
     return reply.whenComplete(
         (answer, failure) -> {
           answered |= failure == null;
-          slots.give();
+          slots.release();
         });
   }
 
@@ -96,11 +96,11 @@ public final class Dispatcher {
    * Returns whether any node has ever responded. If so, the configured addresses are correct, and
    * connection failures are probably temporary.
    */
-  boolean knowsNodes() {
+  boolean hasReachedCluster() {
     return answered;
   }
 
-  void tell(URI node, RetryPolicy.Verdict verdict) {
+  void recordOutcome(URI node, RetryPolicy.Verdict verdict) {
     if (verdict.blamesNode()) {
       health.failed(node, System.nanoTime());
       ring.suspect();

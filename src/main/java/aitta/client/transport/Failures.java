@@ -76,7 +76,7 @@ public final class Failures {
         "the HTTP "
             + reply.status()
             + " response to "
-            + call.what()
+            + call.describe()
             + " "
             + what
             + "; is this an Aitta node?"

@@ -14,9 +14,9 @@ import java.util.Map;
  * @param key the key whose owners are tried first, or null if no node is preferred
  * @param firstOwner whether to try the first owner before the other owners
  * @param repeat whether the request may be retried when the outcome of an attempt is unknown
- * @param patience how long the cluster may take to respond
- * @param isWanted whether the caller set the timeout explicitly, in which case it may exceed the
- *     client's deadline
+ * @param timeout how long the cluster may take to respond
+ * @param isTimeoutExplicit whether the caller set the timeout explicitly, in which case it may
+ *     exceed the client's deadline
  */
 public record HttpCall(
     String method,
@@ -25,11 +25,11 @@ public record HttpCall(
     byte[] body,
     Key key,
     boolean firstOwner,
-    Repeat repeat,
-    Duration patience,
-    boolean isWanted) {
+    RetrySafety repeat,
+    Duration timeout,
+    boolean isTimeoutExplicit) {
   /** Specifies whether a request may be retried when the outcome of an attempt is unknown. */
-  public enum Repeat {
+  public enum RetrySafety {
     /** The request changes nothing and can always be retried. */
     READ,
     /** The request changes data, but applying it twice does no harm. */
@@ -44,30 +44,33 @@ public record HttpCall(
   public static final String LINES = "application/x-ndjson";
 
   /** The server's default request timeout. */
-  public static final Duration USUAL_PATIENCE = Duration.ofSeconds(2);
+  public static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(2);
 
   public static HttpCall read(String target) {
     return new HttpCall(
-        "GET", target, Map.of(), null, null, false, Repeat.READ, USUAL_PATIENCE, false);
+        "GET", target, Map.of(), null, null, false, RetrySafety.READ, DEFAULT_TIMEOUT, false);
   }
 
-  public static HttpCall change(String method, String target, Repeat repeat) {
-    return new HttpCall(method, target, Map.of(), null, null, false, repeat, USUAL_PATIENCE, false);
+  public static HttpCall change(String method, String target, RetrySafety repeat) {
+    return new HttpCall(
+        method, target, Map.of(), null, null, false, repeat, DEFAULT_TIMEOUT, false);
   }
 
   public HttpCall on(Key key, boolean firstOwner) {
-    return new HttpCall(method, target, headers, body, key, firstOwner, repeat, patience, isWanted);
+    return new HttpCall(
+        method, target, headers, body, key, firstOwner, repeat, timeout, isTimeoutExplicit);
   }
 
   public HttpCall with(String header, String value) {
     Map<String, String> more = new LinkedHashMap<>(headers);
     more.put(header, value);
-    return new HttpCall(method, target, more, body, key, firstOwner, repeat, patience, isWanted);
+    return new HttpCall(
+        method, target, more, body, key, firstOwner, repeat, timeout, isTimeoutExplicit);
   }
 
   public HttpCall with(byte[] bytes) {
     return new HttpCall(
-        method, target, headers, bytes, key, firstOwner, repeat, patience, isWanted);
+        method, target, headers, bytes, key, firstOwner, repeat, timeout, isTimeoutExplicit);
   }
 
   public HttpCall withJson(Object document) {
@@ -79,14 +82,14 @@ public record HttpCall(
    *
    * @param limit the timeout, or null to keep the default
    */
-  public HttpCall within(Duration limit) {
+  public HttpCall withExplicitTimeout(Duration limit) {
     return limit == null
         ? this
         : new HttpCall(method, target, headers, body, key, firstOwner, repeat, limit, true);
   }
 
   /** Sets a longer default timeout for a slow operation. The client's deadline still applies. */
-  public HttpCall patient(Duration limit) {
+  public HttpCall withDefaultTimeout(Duration limit) {
     return new HttpCall(method, target, headers, body, key, firstOwner, repeat, limit, false);
   }
 
@@ -96,10 +99,10 @@ public record HttpCall(
   }
 
   boolean isRead() {
-    return repeat == Repeat.READ;
+    return repeat == RetrySafety.READ;
   }
 
-  public String what() {
+  public String describe() {
     return method + " " + target;
   }
 }

@@ -78,7 +78,7 @@ public final class HttpTransport {
     boolean isLines =
         info.headers().firstValue("Content-Type").filter(HttpCall.LINES::equals).isPresent();
     Supplier<AnswerTooLargeException> refusal =
-        () -> new AnswerTooLargeException(call.what(), !call.isRead(), maxBytes);
+        () -> new AnswerTooLargeException(call.describe(), !call.isRead(), maxBytes);
     if (call.isScan() && info.statusCode() == 200 && isLines) {
       LineBody lines = new LineBody(maxBytes, refusal);
       HttpReply begun = new HttpReply(info.statusCode(), info.headers(), NOTHING, lines);

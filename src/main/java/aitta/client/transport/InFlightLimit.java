@@ -20,13 +20,13 @@ public final class InFlightLimit {
   }
 
   /**
-   * Acquires a slot, which the caller must release with {@link #give}.
+   * Acquires a slot, which the caller must release with {@link #release}.
    *
    * @return a future that completes once the slot is acquired, or fails with {@link
    *     ClientBusyException} if the queue is full. A caller can leave the queue by completing the
    *     future itself.
    */
-  synchronized CompletableFuture<Void> take() {
+  synchronized CompletableFuture<Void> acquire() {
     if (free > 0) {
       free--;
       return CompletableFuture.completedFuture(null);
@@ -43,7 +43,7 @@ public final class InFlightLimit {
   }
 
   /** Releases a slot and passes it to the first waiter in the queue, if there is one. */
-  void give() {
+  void release() {
     while (true) {
       CompletableFuture<Void> next;
       synchronized (this) {

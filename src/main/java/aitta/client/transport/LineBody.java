@@ -97,7 +97,7 @@ public final class LineBody implements BodySubscriber<LineBody> {
   }
 
   /** Registers a callback that runs whenever {@link #poll} may have new data. */
-  public void whenMore(Runnable callback) {
+  public void onDataAvailable(Runnable callback) {
     reader = callback;
   }
 
@@ -126,8 +126,8 @@ public final class LineBody implements BodySubscriber<LineBody> {
   /**
    * Returns the next line without its line break, and does not block.
    *
-   * @return null if no complete line is available yet or the response has ended; {@link #isOver}
-   *     distinguishes the two cases
+   * @return null if no complete line is available yet or the response has ended; {@link
+   *     #isFinished} distinguishes the two cases
    * @throws IOException if the response was interrupted
    */
   public byte[] poll() throws IOException {
@@ -143,7 +143,7 @@ public final class LineBody implements BodySubscriber<LineBody> {
   }
 
   /** Returns whether the response completed normally and has been read to the end. */
-  public boolean isOver() {
+  public boolean isFinished() {
     return arrived.peek() == END;
   }
 

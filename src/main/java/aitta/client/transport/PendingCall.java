@@ -70,8 +70,8 @@ final class PendingCall {
   PendingCall(Dispatcher dispatcher, HttpCall call, Duration deadline) {
     this.dispatcher = dispatcher;
     this.call = call;
-    Duration least = call.patience().plus(NETWORK_ALLOWANCE.dividedBy(3));
-    this.budget = call.isWanted() && deadline.compareTo(least) < 0 ? least : deadline;
+    Duration least = call.timeout().plus(NETWORK_ALLOWANCE.dividedBy(3));
+    this.budget = call.isTimeoutExplicit() && deadline.compareTo(least) < 0 ? least : deadline;
   }
 
   CompletableFuture<HttpReply> result() {
@@ -85,7 +85,9 @@ final class PendingCall {
     }
     // Always make at least one attempt, however short the deadline is.
     boolean late = left <= 0 && attempts > 0;
-    if (late || attempts >= RetryPolicy.MAX_ATTEMPTS || internalErrors >= RetryPolicy.MAX_DEFECTS) {
+    if (late
+        || attempts >= RetryPolicy.MAX_ATTEMPTS
+        || internalErrors >= RetryPolicy.MAX_INTERNAL_ERRORS) {
       giveUp();
       return;
     }
@@ -117,7 +119,7 @@ final class PendingCall {
 
   private void attempt(URI node) {
     attempts++;
-    long allowed = call.patience().plus(NETWORK_ALLOWANCE).toMillis();
+    long allowed = call.timeout().plus(NETWORK_ALLOWANCE).toMillis();
     if (call.body() != null) {
       allowed += call.body().length / MIN_BYTES_PER_MILLI;
     }
@@ -129,10 +131,10 @@ final class PendingCall {
 
   private void onEnd(URI node, HttpReply reply, Throwable wrapped) {
     Throwable failure = wrapped == null ? null : HttpTransport.unwrapped(wrapped);
-    Verdict verdict = failure == null ? RetryPolicy.judge(reply) : RetryPolicy.judge(failure);
-    dispatcher.tell(node, verdict);
+    Verdict verdict = failure == null ? RetryPolicy.classify(reply) : RetryPolicy.classify(failure);
+    dispatcher.recordOutcome(node, verdict);
     onlyConnectionErrors &= failure != null && !(failure instanceof TimeoutException);
-    mayHaveTakenEffect |= verdict.isOpen() && !call.isRead();
+    mayHaveTakenEffect |= verdict.isIndeterminate() && !call.isRead();
     internalErrors += verdict == Verdict.INTERNAL_ERROR ? 1 : 0;
     last = new Attempt(node, reply, failure);
     best = best == null || last.rank() >= best.rank() ? last : best;
@@ -157,13 +159,13 @@ final class PendingCall {
     }
     String retryAfter = last.reply() == null ? null : last.reply().header("Retry-After");
     Duration pause =
-        RetryPolicy.pause(rounds, all ? retryAfter : null, ThreadLocalRandom.current());
+        RetryPolicy.backoff(rounds, all ? retryAfter : null, ThreadLocalRandom.current());
     rounds += all ? 1 : 0;
     // Reduce the minimum attempt time for a short deadline, to leave room for retries.
     long least = Math.min(MIN_ATTEMPT_MILLIS, budget.toMillis() / 10);
     boolean neverReachedCluster =
         onlyConnectionErrors
-            && !dispatcher.knowsNodes()
+            && !dispatcher.hasReachedCluster()
             && budget.toMillis() - leftMillis() + pause.toMillis() > FIRST_CONTACT_MILLIS;
     if (neverReachedCluster || pause.toMillis() + least >= leftMillis()) {
       giveUp(); // Fail now, because waiting for the deadline would not help.
@@ -175,7 +177,7 @@ final class PendingCall {
   private void giveUp() {
     if (last != null && last.reply() != null) {
       result.completeExceptionally(Failures.failure(call, last.reply(), mayHaveTakenEffect));
-    } else if (last != null && RetryPolicy.judge(last.failure()) == Verdict.FINAL) {
+    } else if (last != null && RetryPolicy.classify(last.failure()) == Verdict.FINAL) {
       result.completeExceptionally(last.failure()); // The cause is a bug or an invalid request.
     } else {
       result.completeExceptionally(noAnswer());
@@ -187,7 +189,7 @@ final class PendingCall {
    * attempt and, if an earlier attempt was more informative, that attempt too.
    */
   private NoAnswerException noAnswer() {
-    StringBuilder text = new StringBuilder(call.what());
+    StringBuilder text = new StringBuilder(call.describe());
     boolean answered = best != null && best.reply() != null;
     text.append(answered ? " had no usable answer: " : " had no answer: ").append(attempts);
     text.append(attempts == 1 ? " attempt in " : " attempts in ");

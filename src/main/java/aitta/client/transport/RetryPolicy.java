@@ -22,7 +22,7 @@ public final class RetryPolicy {
    * The maximum number of internal server errors per call. The limit is low because a bug that
    * affects several nodes will not go away with more retries.
    */
-  static final int MAX_DEFECTS = 3;
+  static final int MAX_INTERNAL_ERRORS = 3;
 
   private static final long FIRST_PAUSE_MILLIS = 40;
   private static final long MAX_PAUSE_MILLIS = 1_000;
@@ -48,7 +48,7 @@ public final class RetryPolicy {
     /** The request may have been applied, but no response arrived and the node may be down. */
     RESPONSE_LOST;
 
-    boolean isOpen() {
+    boolean isIndeterminate() {
       return this == QUORUM_NOT_MET || this == INTERNAL_ERROR || this == RESPONSE_LOST;
     }
 
@@ -57,17 +57,17 @@ public final class RetryPolicy {
     }
   }
 
-  static Verdict judge(HttpReply reply) {
+  static Verdict classify(HttpReply reply) {
     return switch (reply.status()) {
       case 408, 429 -> Verdict.NOT_APPLIED;
       case 500 -> Verdict.INTERNAL_ERROR;
       case 502, 504 -> Verdict.RESPONSE_LOST; // Sent by a proxy in front of the nodes.
-      case 503 -> judge503(reply);
+      case 503 -> classify503(reply);
       default -> Verdict.FINAL;
     };
   }
 
-  private static Verdict judge503(HttpReply reply) {
+  private static Verdict classify503(HttpReply reply) {
     ProblemType type = Failures.problemType(reply);
     if (type == ProblemType.NOT_READY) {
       return Verdict.NODE_UNAVAILABLE;
@@ -83,7 +83,7 @@ public final class RetryPolicy {
    *
    * @param failure the unwrapped exception from the HTTP client
    */
-  static Verdict judge(Throwable failure) {
+  static Verdict classify(Throwable failure) {
     for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
       if (cause instanceof ConnectException
           || cause instanceof HttpConnectTimeoutException
@@ -104,7 +104,7 @@ public final class RetryPolicy {
   }
 
   static boolean mayRetry(Verdict verdict, HttpCall call) {
-    boolean forbidden = verdict.isOpen() && call.repeat() == HttpCall.Repeat.HARMFUL;
+    boolean forbidden = verdict.isIndeterminate() && call.repeat() == HttpCall.RetrySafety.HARMFUL;
     return verdict != Verdict.FINAL && !forbidden;
   }
 
@@ -115,7 +115,7 @@ public final class RetryPolicy {
    * @param round the number of passes over all nodes, counted from 0
    * @param retryAfter the response's {@code Retry-After} header in seconds, or null if it had none
    */
-  public static Duration pause(int round, String retryAfter, RandomGenerator random) {
+  public static Duration backoff(int round, String retryAfter, RandomGenerator random) {
     long bound = FIRST_PAUSE_MILLIS << Math.min(round, DOUBLINGS);
     long least = retryAfterMillis(retryAfter);
     long millis = Math.min(MAX_PAUSE_MILLIS, bound / 2 + random.nextLong(bound / 2 + 1));

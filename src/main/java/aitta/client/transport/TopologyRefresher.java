@@ -89,7 +89,7 @@ public final class TopologyRefresher {
         .whenComplete(
             (done, failure) -> {
               if (failure != null
-                  && RetryPolicy.judge(HttpTransport.unwrapped(failure)).blamesNode()) {
+                  && RetryPolicy.classify(HttpTransport.unwrapped(failure)).blamesNode()) {
                 // Marking the node as failed makes the next refresh use another node.
                 health.failed(node, System.nanoTime());
                 suspected = true;

@@ -34,7 +34,8 @@ public record FeatureLevel(int number, String build, String what) {
    * @param members the number of the newest level that each member supports, or 0 for a member that
    *     has not reported it yet
    */
-  public static FeatureLevel ofAll(List<FeatureLevel> known, Collection<Integer> members) {
+  public static FeatureLevel highestSupportedByAll(
+      List<FeatureLevel> known, Collection<Integer> members) {
     FeatureLevel all = known.get(0);
     for (FeatureLevel level : known) {
       all = members.stream().allMatch(newest -> newest >= level.number) ? level : all;
@@ -56,7 +57,7 @@ public record FeatureLevel(int number, String build, String what) {
    * Returns the part of an error message that names this unsupported level and the version of Aitta
    * that it requires.
    */
-  public String needed() {
+  public String describeRequirement() {
     return "feature level "
         + number
         + " ("

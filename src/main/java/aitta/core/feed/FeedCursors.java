@@ -41,12 +41,12 @@ public final class FeedCursors {
   }
 
   public String encode(String bucket, FeedCursor cursor) {
-    Output out = new Output(32 + 16 * cursor.places().size());
+    Output out = new Output(32 + 16 * cursor.positions().size());
     out.putByte(FORMAT).putByte(cursor.strong() ? 1 : 0);
     out.putVarint(cursor.part().number()).putVarint(cursor.part().of());
-    out.putVarint(cursor.places().size());
+    out.putVarint(cursor.positions().size());
     Map<Long, Integer> starts = new HashMap<>();
-    for (Place place : cursor.places()) {
+    for (FeedPosition place : cursor.positions()) {
       Integer known = starts.putIfAbsent(place.start(), starts.size());
       int start = known == null ? starts.size() - 1 : known;
       out.putVarint((long) start << 1 | (place.began() == 0 ? 0 : 1));
@@ -58,8 +58,10 @@ public final class FeedCursors {
         out.putVarint(place.began());
       }
     }
-    if (cursor.places().stream().anyMatch(Place::isProvisional)) {
-      cursor.places().forEach(one -> out.putVarint(one.isProvisional() ? one.complete() + 1 : 0));
+    if (cursor.positions().stream().anyMatch(FeedPosition::isProvisional)) {
+      cursor
+          .positions()
+          .forEach(one -> out.putVarint(one.isProvisional() ? one.complete() + 1 : 0));
     }
     byte[] content = out.toBytes();
     out.putRaw(checksum(bucket, content));
@@ -107,7 +109,7 @@ public final class FeedCursors {
     boolean strong = in.getByte() == 1;
     FeedPart part = new FeedPart((int) in.getVarint(), (int) in.getVarint());
     int count = in.getCount(2);
-    List<Place> places = new ArrayList<>(count);
+    List<FeedPosition> places = new ArrayList<>(count);
     List<Long> starts = new ArrayList<>();
     for (int i = 0; i < count; i++) {
       long head = in.getVarint();
@@ -116,16 +118,16 @@ public final class FeedCursors {
         starts.add(in.getLong());
       }
       long number = in.getVarint();
-      places.add(new Place(starts.get(start), number, (head & 1) == 0 ? 0 : in.getVarint()));
+      places.add(new FeedPosition(starts.get(start), number, (head & 1) == 0 ? 0 : in.getVarint()));
     }
     places.replaceAll(place -> withComplete(place, in.optional().getVarint() - 1));
     return new FeedCursor(strong, part, places);
   }
 
-  private static Place withComplete(Place place, long complete) {
+  private static FeedPosition withComplete(FeedPosition place, long complete) {
     return complete < 0
         ? place
-        : new Place(place.start(), complete, place.began()).pausedAt(place.number());
+        : new FeedPosition(place.start(), complete, place.began()).pausedAt(place.number());
   }
 
   private byte[] checksum(String bucket, byte[] content) {
@@ -167,11 +169,11 @@ public final class FeedCursors {
    *
    * @param strong whether the bucket is strong, in which case the positions refer to Raft logs
    * @param part the subset of the bucket's ranges that the client follows
-   * @param places one position for each of these ranges, in range order
+   * @param positions one position for each of these ranges, in range order
    */
-  public record FeedCursor(boolean strong, FeedPart part, List<Place> places) {
+  public record FeedCursor(boolean strong, FeedPart part, List<FeedPosition> positions) {
     public FeedCursor {
-      places = List.copyOf(places);
+      positions = List.copyOf(positions);
     }
   }
 }

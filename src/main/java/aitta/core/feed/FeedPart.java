@@ -26,7 +26,7 @@ public record FeedPart(int number, int of) {
   }
 
   /** Returns the minimum number of parts needed to follow a bucket that spans this many ranges. */
-  public static int leastFor(int ranges) {
+  public static int minimumParts(int ranges) {
     return (ranges + MAX_RANGES - 1) / MAX_RANGES;
   }
 

@@ -3,9 +3,10 @@
  * another owner. The Dynamo paper has no change feeds.
  *
  * <p>Each owner numbers the changes that it stores in its own order, and keeps only the newest
- * change of each key. A {@link aitta.core.feed.Place} is therefore meaningful only to the owner
- * that issued it. Each anti-entropy exchange gives both owners a {@link aitta.core.feed.Match},
- * which {@link aitta.core.feed.KnownPlaces} uses to translate positions.
+ * change of each key. A {@link aitta.core.feed.FeedPosition} is therefore meaningful only to the
+ * owner that issued it. Each anti-entropy exchange gives both owners a {@link
+ * aitta.core.feed.FeedSyncPoint}, which {@link aitta.core.feed.KnownFeedPositions} uses to
+ * translate positions.
  *
  * <p>For example, owners A and B synchronize when A is at change 90 and B is at change 40. A reader
  * follows A up to 100, and then A dies. B has recorded that A at 90 had everything that B had at

@@ -43,7 +43,7 @@ public final class ContextRound {
   }
 
   /** Updates whether the coordinator's own replica has caught up. */
-  public void ownIs(boolean caughtUp) {
+  public void setOwnCaughtUp(boolean caughtUp) {
     ownCaughtUp = caughtUp;
   }
 
@@ -52,7 +52,7 @@ public final class ContextRound {
   }
 
   /** Returns the owners to send a request to now: as many as the quorum still needs. */
-  public List<NodeId> asks() {
+  public List<NodeId> nextTargets() {
     List<NodeId> asks = new ArrayList<>();
     while (counted + waiting.size() < wanted() && !candidates.isEmpty()) {
       NodeId next = candidates.poll();
@@ -126,11 +126,11 @@ public final class ContextRound {
    * catching up.
    */
   public boolean hasQuorum() {
-    return answers() >= quorum;
+    return responseCount() >= quorum;
   }
 
   /** Returns the number of other owners that responded, whether or not they have caught up. */
-  public int answers() {
+  public int responseCount() {
     return counted + catchingUp.size();
   }
 

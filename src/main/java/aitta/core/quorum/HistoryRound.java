@@ -48,7 +48,7 @@ public final class HistoryRound {
    * Returns the owners to ask now, each of them once. This node's own replica comes first, since it
    * usually has the history and costs no message. The others are asked together.
    */
-  public List<NodeId> asks() {
+  public List<NodeId> nextTargets() {
     if (isFound || !waiting.isEmpty()) {
       return List.of();
     }

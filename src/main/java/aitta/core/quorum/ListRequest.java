@@ -92,7 +92,7 @@ public record ListRequest(
    * Returns the exclusive upper bound of all strings that start with {@code prefix}, or the empty
    * string if there is no such bound.
    */
-  public static String behind(String prefix) {
+  public static String prefixEnd(String prefix) {
     int length = prefix.length();
     while (length > 0 && prefix.charAt(length - 1) == 0xff) {
       length--;

@@ -22,7 +22,7 @@ final class NewerVersions {
    * Returns whether the response reports a version newer than {@code timestamp}. Returns false if
    * this owner has already responded in the same catch-up state.
    */
-  boolean isAt(WriteRound.Stored reply, long timestamp) {
+  boolean reportsNewerThan(WriteRound.Stored reply, long timestamp) {
     return considered.add(new Response(reply.from(), reply.caughtUp()))
         && reply.newestTimestamp() > timestamp;
   }

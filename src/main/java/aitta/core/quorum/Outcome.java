@@ -51,8 +51,8 @@ public sealed interface Outcome {
    *
    * @param outcomes one outcome per request, in request order
    */
-  record AllDone(List<Outcome> outcomes) implements Outcome {
-    public AllDone {
+  record BatchDone(List<Outcome> outcomes) implements Outcome {
+    public BatchDone {
       outcomes = List.copyOf(outcomes);
     }
   }
@@ -63,7 +63,7 @@ public sealed interface Outcome {
    * @param index zero-based index of the refused request
    * @param outcome the outcome that this request would have had on its own
    */
-  record OneRefused(int index, Outcome outcome) implements Outcome {}
+  record BatchRefused(int index, Outcome outcome) implements Outcome {}
 
   /** The response would exceed the size limit, so the request was not executed. */
   record TooLarge(long maxBytes) implements Outcome {}
@@ -75,8 +75,8 @@ public sealed interface Outcome {
    * @param keys the client stays blocked until one of these keys changes
    * @param commands the commands, rewritten so that they keep their meaning when they are retried
    */
-  record NothingYet(List<Key> keys, byte[] commands) implements Outcome {
-    public NothingYet {
+  record Blocked(List<Key> keys, byte[] commands) implements Outcome {
+    public Blocked {
       keys = List.copyOf(keys);
     }
   }
@@ -117,7 +117,7 @@ public sealed interface Outcome {
     private static final Set<String> OF_REDIS = Set.of("a list", "a stream");
 
     /** Returns whether the object is a list or a stream, which only Redis commands can access. */
-    public boolean isOfRedis() {
+    public boolean isRedisOnly() {
       return OF_REDIS.contains(detail);
     }
   }

@@ -42,7 +42,7 @@ final class OverwriteCheck {
    * Creates a check for a version whose context was not read from a quorum. The check waits for no
    * owner, and passes unless an owner that stores the version reports a sibling.
    */
-  static OverwriteCheck ofLatecomers() {
+  static OverwriteCheck unlessSiblingReported() {
     return new OverwriteCheck(0, new HashSet<>(), true);
   }
 
@@ -59,7 +59,7 @@ final class OverwriteCheck {
    * Call this only after this check has passed.
    */
   OverwriteCheck ofSameContext() {
-    return isNeeded && wanted == 0 ? ofLatecomers() : passed();
+    return isNeeded && wanted == 0 ? unlessSiblingReported() : passed();
   }
 
   void replied(WriteRound.Reply reply) {

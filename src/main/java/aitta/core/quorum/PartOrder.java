@@ -34,7 +34,7 @@ public enum PartOrder {
   }
 
   /** Returns the first position after all members that have this score. */
-  public byte[] behind(double number) {
+  public byte[] after(double number) {
     return bytes((this == LOWEST ? sortable(number) : ~sortable(number)) + 1).array();
   }
 

@@ -13,7 +13,7 @@ final class Preparing extends WritePhase {
   private OverwriteCheck check = OverwriteCheck.passed();
   private boolean isReading;
 
-  Preparing(PlainWrite write) {
+  Preparing(EventualWrite write) {
     super(write);
   }
 
@@ -24,7 +24,7 @@ final class Preparing extends WritePhase {
    */
   void begin(boolean isInformed) {
     if (write.isReplacingByTime()) {
-      check = OverwriteCheck.ofLatecomers();
+      check = OverwriteCheck.unlessSiblingReported();
     } else if (write.request.replacesAll()) {
       check = OverwriteCheck.of(write.self, write.route, write.w(), isInformed);
     }
@@ -39,7 +39,7 @@ final class Preparing extends WritePhase {
   @Override
   public void contextRead(ClientContext context, boolean isQuorum) {
     isReading = false;
-    check = isQuorum ? OverwriteCheck.passed() : OverwriteCheck.ofLatecomers();
+    check = isQuorum ? OverwriteCheck.passed() : OverwriteCheck.unlessSiblingReported();
     write.assign(context);
   }
 

@@ -20,14 +20,14 @@ public final class ReadRound {
   public sealed interface Step {}
 
   /** The coordinator must send these requests, if there are any, and wait for responses. */
-  public record Asking(List<Ask> asks) implements Step {}
+  public record SendRequests(List<ReplicaRequest> requests) implements Step {}
 
   /**
    * The read is complete, and the coordinator must respond to the client.
    *
    * @param repairs stale owners, to which the coordinator then sends {@code merged} as read repair
    */
-  public record Answer(Siblings merged, int answered, List<NodeId> repairs) implements Step {}
+  public record Respond(Siblings merged, int answered, List<NodeId> repairs) implements Step {}
 
   /**
    * The read has failed, because too few replicas can respond.
@@ -46,7 +46,7 @@ public final class ReadRound {
    * @param fallback whether to read the node's hints instead of its replica
    * @param full whether to fetch the values, or only a digest
    */
-  public record Ask(NodeId node, boolean fallback, boolean full) {}
+  public record ReplicaRequest(NodeId node, boolean fallback, boolean full) {}
 
   /**
    * The nodes that a read may contact, and the quorum that it needs.
@@ -175,7 +175,7 @@ public final class ReadRound {
     boolean all = !enoughCaughtUp && !isWaitingForCaughtUp();
     int answered = answered(all);
     Siblings merged = merged(all);
-    List<Ask> asks = new ArrayList<>();
+    List<ReplicaRequest> asks = new ArrayList<>();
     if (answered >= plan.r()) {
       if (fetchesMissing(merged, all, asks)) {
         askMore(
@@ -184,7 +184,7 @@ public final class ReadRound {
       } else {
         boolean ownerAnswered = merged.hasLive(nowMillis) || ownersAnswered(all) > 0;
         if (ownerAnswered) {
-          return new Answer(merged, answered, repairs(merged));
+          return new Respond(merged, answered, repairs(merged));
         }
         askMore(answered, plan.r() + 1 + slow, asks);
       }
@@ -194,7 +194,7 @@ public final class ReadRound {
     boolean hopeless =
         asks.isEmpty()
             && slots.values().stream().noneMatch(s -> s.waiting && !(s.away && slow > 0));
-    return late || hopeless ? new GiveUp(plan.r(), answered, catchingUp()) : new Asking(asks);
+    return late || hopeless ? new GiveUp(plan.r(), answered, catchingUp()) : new SendRequests(asks);
   }
 
   /**
@@ -276,7 +276,7 @@ public final class ReadRound {
    *
    * @return whether any value is missing
    */
-  private boolean fetchesMissing(Siblings merged, boolean all, List<Ask> asks) {
+  private boolean fetchesMissing(Siblings merged, boolean all, List<ReplicaRequest> asks) {
     boolean missing = false;
     Context known = merged.context();
     for (Map.Entry<NodeId, Slot> entry : slots.entrySet()) {
@@ -288,14 +288,14 @@ public final class ReadRound {
         known = slow > 0 ? known : known.join(slot.digest.context());
         if (!slot.waiting) {
           slot.waiting = true;
-          asks.add(new Ask(entry.getKey(), slot.fallback, true));
+          asks.add(new ReplicaRequest(entry.getKey(), slot.fallback, true));
         }
       }
     }
     return missing;
   }
 
-  private void askMore(int answered, int wanted, List<Ask> asks) {
+  private void askMore(int answered, int wanted, List<ReplicaRequest> asks) {
     long outstanding = slots.values().stream().filter(s -> s.waiting && !s.hasReplied()).count();
     boolean fullOnItsWay =
         slots.values().stream()
@@ -305,7 +305,7 @@ public final class ReadRound {
       boolean full = next.fallback() || !fullOnItsWay || slow > 0;
       fullOnItsWay |= full && !next.fallback();
       slots.put(next.node(), new Slot(next.fallback(), next.away(), slow));
-      asks.add(new Ask(next.node(), next.fallback(), full));
+      asks.add(new ReplicaRequest(next.node(), next.fallback(), full));
       outstanding++;
     }
   }

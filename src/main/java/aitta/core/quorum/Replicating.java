@@ -34,7 +34,7 @@ final class Replicating extends WritePhase {
   private Next next = Next.NOTHING;
   private long newerTimestamp; // timestamp that a follow-up version must exceed, or 0
 
-  Replicating(PlainWrite write, AssignedVersion version, OverwriteCheck check) {
+  Replicating(EventualWrite write, AssignedVersion version, OverwriteCheck check) {
     super(write);
     this.version = version;
     this.check = check;
@@ -63,7 +63,7 @@ final class Replicating extends WritePhase {
 
     if (write.request.latest()
         && reply instanceof WriteRound.Stored stored
-        && newer.isAt(stored, version.timestamp())) {
+        && newer.reportsNewerThan(stored, version.timestamp())) {
 
       // Remember the timestamp until the overwrite check has passed, because each owner's response
       // is considered only once.
@@ -94,7 +94,7 @@ final class Replicating extends WritePhase {
     if (next == Next.CONTEXT) {
       nextCheck =
           !isQuorum && write.mayReadAgain()
-              ? OverwriteCheck.ofLatecomers()
+              ? OverwriteCheck.unlessSiblingReported()
               : OverwriteCheck.passed();
       assignAnother(context);
     }
@@ -132,10 +132,10 @@ final class Replicating extends WritePhase {
 
   @Override
   public boolean waitsForOwners() {
-    boolean isTime = write.isTimeForOwners();
+    boolean isTime = write.hasTimeForOwnerChange();
     if (isTime && next != Next.VERSION) {
       next = Next.OWNERS;
-      write.wakeWithOwners();
+      write.wakeAfterOwnerChange();
     }
     return isTime;
   }
@@ -167,9 +167,9 @@ final class Replicating extends WritePhase {
       readContext();
       return;
     }
-    write.wakeAfterPatience();
+    write.wakeAfterResponseTimeout();
     if (present.epoch() == epoch) {
-      write.send(round.again());
+      write.send(round.resend());
       respondIfDecided();
     } else {
       newer = new NewerVersions();
@@ -193,11 +193,13 @@ final class Replicating extends WritePhase {
     }
     if (round.isMet()) {
       write.add(new WriteStep.Succeed(round.count()));
-      write.become(new Answered(write, round)).settle();
-    } else if (next == Next.NOTHING && !round.catchingUp().isEmpty() && write.isTimeForOwners()) {
+      write.become(new Responded(write, round)).settle();
+    } else if (next == Next.NOTHING
+        && !round.catchingUp().isEmpty()
+        && write.hasTimeForOwnerChange()) {
       next = Next.OWNERS;
-      write.wakeAfterPatience();
-    } else if (next == Next.NOTHING && round.isHopeless()) {
+      write.wakeAfterResponseTimeout();
+    } else if (next == Next.NOTHING && round.cannotMeetQuorum()) {
       fail();
     }
   }
@@ -207,7 +209,7 @@ final class Replicating extends WritePhase {
     // report fewer than w acknowledgements.
     int count = Math.min(round.count(), write.w() - 1);
     write.add(new WriteStep.Fail(count, round.catchingUp()));
-    write.become(new Answered(write, round)).settle();
+    write.become(new Responded(write, round)).settle();
   }
 
   @Override

@@ -36,7 +36,7 @@ public sealed interface Request {
     }
     if (this instanceof Write write) {
       boolean isTouch = write.content() != null && write.content().isPresent();
-      return write.precondition() != null || write.adds() || isTouch;
+      return write.precondition() != null || write.isIncrement() || isTouch;
     }
     return !(this instanceof Read);
   }
@@ -48,10 +48,10 @@ public sealed interface Request {
    * @param commands the commands, encoded in the client's protocol
    * @param isRead whether the commands are read-only
    * @param waiter the client of a blocking command; null if the commands do not block
-   * @param place lets a leader deduplicate retries of this request; may be null
+   * @param dedupId lets a leader deduplicate retries of this request; may be null
    */
   record RunCommands(
-      Key key, byte[] commands, boolean isRead, Duration timeout, Waiter waiter, Place place)
+      Key key, byte[] commands, boolean isRead, Duration timeout, Waiter waiter, DedupId dedupId)
       implements Request {
     public RunCommands(Key key, byte[] commands, boolean isRead, Duration timeout) {
       this(key, commands, isRead, timeout, null, null);
@@ -63,22 +63,22 @@ public sealed interface Request {
 
     /** Returns a copy with the given state of the blocked client. */
     public RunCommands with(Waiter other) {
-      return new RunCommands(key, commands, isRead, timeout, other, place);
+      return new RunCommands(key, commands, isRead, timeout, other, dedupId);
     }
 
     /** Returns a copy with the given commands. */
     public RunCommands with(byte[] other) {
-      return new RunCommands(key, other, isRead, timeout, waiter, place);
+      return new RunCommands(key, other, isRead, timeout, waiter, dedupId);
     }
 
     /** Returns a copy with the given deduplication id. */
-    public RunCommands at(Place other) {
+    public RunCommands at(DedupId other) {
       return new RunCommands(key, commands, isRead, timeout, waiter, other);
     }
 
     @Override
     public boolean mayRepeat() {
-      return isRead || waiter != null || place != null;
+      return isRead || waiter != null || dedupId != null;
     }
   }
 
@@ -91,17 +91,17 @@ public sealed interface Request {
    * @param node random id of the sender, which changes at every restart
    * @param isRepeated whether an earlier attempt at this write may still be in flight
    */
-  record Place(long node, int number, long turn, boolean isRepeated) {
-    public Place(long node, int number, long turn) {
+  record DedupId(long node, int number, long sequence, boolean isRepeated) {
+    public DedupId(long node, int number, long turn) {
       this(node, number, turn, false);
     }
 
-    public Place repeated() {
-      return new Place(node, number, turn, true);
+    public DedupId repeated() {
+      return new DedupId(node, number, sequence, true);
     }
 
-    public Place next() {
-      return new Place(node, number, turn + 1);
+    public DedupId next() {
+      return new DedupId(node, number, sequence + 1);
     }
   }
 
@@ -115,9 +115,9 @@ public sealed interface Request {
    * @param maxMillis total time that the client may block; {@link #FOR_EVER} for no limit
    * @param waitedMillis time that the client has been blocked; the longest-waiting client is served
    *     first
-   * @param back request id to which a deferred reply is sent; 0 to reply now instead of blocking
+   * @param replyId request id to which a deferred reply is sent; 0 to reply now instead of blocking
    */
-  record Waiter(long id, long number, long maxMillis, long waitedMillis, long back) {
+  record Waiter(long id, long number, long maxMillis, long waitedMillis, long replyId) {
     public static final long FOR_EVER = Long.MAX_VALUE;
 
     public Waiter(long id, long number, long maxMillis) {
@@ -125,18 +125,18 @@ public sealed interface Request {
     }
 
     public boolean mayWait() {
-      return back != 0;
+      return replyId != 0;
     }
   }
 
   /**
    * An atomic batch of requests on strong objects in one range: either all are executed, or none.
-   * The outcome is {@link Outcome.AllDone} or {@link Outcome.OneRefused}.
+   * The outcome is {@link Outcome.BatchDone} or {@link Outcome.BatchRefused}.
    *
    * @param requests at least one read or write; their own timeouts are ignored
    */
-  record Several(List<Request> requests, Duration timeout) implements Request {
-    public Several {
+  record Batch(List<Request> requests, Duration timeout) implements Request {
+    public Batch {
       requests = List.copyOf(requests);
     }
 
@@ -213,7 +213,7 @@ public sealed interface Request {
     }
 
     /** Returns whether this write increments a counter. An increment is not idempotent. */
-    public boolean adds() {
+    public boolean isIncrement() {
       return supersedes == Supersedes.Increment.INSTANCE;
     }
 
@@ -295,7 +295,7 @@ public sealed interface Request {
      * @param ttl null to leave the content unchanged
      * @param nowMillis start of the TTL, in ms since 1970
      */
-    public Content lasting(Duration ttl, long nowMillis) {
+    public Content withTtl(Duration ttl, long nowMillis) {
       return ttl == null
           ? this
           : new Content(
@@ -304,7 +304,7 @@ public sealed interface Request {
 
     /** Returns a copy whose TTL, if there is one, starts at {@code nowMillis}. */
     public Content from(long nowMillis) {
-      return ttlMillis == 0 ? this : lasting(Duration.ofMillis(ttlMillis), nowMillis);
+      return ttlMillis == 0 ? this : withTtl(Duration.ofMillis(ttlMillis), nowMillis);
     }
 
     /** Returns whether this is the content of a touch, which keeps the current value. */

@@ -5,13 +5,13 @@ import aitta.core.version.AssignedVersion;
 import aitta.core.version.ClientContext;
 
 /**
- * One phase of a {@link PlainWrite}. The coordinator reports events by calling these methods. A
+ * One phase of a {@link EventualWrite}. The coordinator reports events by calling these methods. A
  * phase ignores events that it does not wait for, because they are outdated.
  */
-public abstract sealed class WritePhase permits Preparing, Replicating, Answered {
-  final PlainWrite write;
+public abstract sealed class WritePhase permits Preparing, Replicating, Responded {
+  final EventualWrite write;
 
-  WritePhase(PlainWrite write) {
+  WritePhase(EventualWrite write) {
     this.write = write;
   }
 
@@ -48,7 +48,7 @@ public abstract sealed class WritePhase permits Preparing, Replicating, Answered
   }
 
   /**
-   * Handles the timer that was set for {@link PlainWrite#wakeAt}.
+   * Handles the timer that was set for {@link EventualWrite#wakeAt}.
    *
    * @param present the current route of the key
    */

@@ -142,7 +142,7 @@ public final class WriteRound {
    * Returns the messages that resend the version to owners that did not store it, or that did not
    * count because they were catching up.
    */
-  public List<Send> again() {
+  public List<Send> resend() {
     List<Send> sends = new ArrayList<>();
     Set<NodeId> done = lacksCaughtUp() ? caughtUp : replicas;
     for (NodeId owner : plan.owners()) {
@@ -273,7 +273,7 @@ public final class WriteRound {
    * Replaces the hint holders that have not responded, since they may be down too, and returns the
    * new hints to send.
    */
-  public List<Send> holdersAreSilent() {
+  public List<Send> replaceSilentHolders() {
     List<Send> sends = new ArrayList<>();
     for (NodeId holder : List.copyOf(storingHints)) {
       if (!holder.equals(plan.self())) {
@@ -422,7 +422,7 @@ public final class WriteRound {
    * Returns whether w can no longer be met: either no response is outstanding, or responses are
    * overdue and too few nodes could still acknowledge.
    */
-  public boolean isHopeless() {
+  public boolean cannotMeetQuorum() {
     if (storing.isEmpty() && storingHints.isEmpty()) {
       return !isMet();
     }

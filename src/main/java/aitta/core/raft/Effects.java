@@ -10,23 +10,23 @@ import java.util.List;
  *
  * @param write the state to persist, or null. No further write is requested until this one is
  *     reported as persisted
- * @param decided newly committed entries, to be applied in order and exactly once. Their effects
+ * @param committed newly committed entries, to be applied in order and exactly once. Their effects
  *     must be persisted together with {@code write} or earlier, because that write may compact the
  *     entries
- * @param answers notifications to handle after {@code decided} has been applied
+ * @param notifications notifications to handle after {@code decided} has been applied
  * @param wakeAtMillis time of the next {@link Fact.Signal#TICK}, or {@link RaftProtocol#NEVER}; it
  *     replaces any earlier timer
  */
 public record Effects(
     Write write,
     List<OutgoingMessage> messages,
-    List<Entry> decided,
-    List<Answer> answers,
+    List<Entry> committed,
+    List<Notification> notifications,
     long wakeAtMillis) {
   public Effects {
     messages = List.copyOf(messages);
-    decided = List.copyOf(decided);
-    answers = List.copyOf(answers);
+    committed = List.copyOf(committed);
+    notifications = List.copyOf(notifications);
   }
 
   public record OutgoingMessage(NodeId to, Message message) {}
@@ -35,40 +35,40 @@ public record Effects(
    * A notification for the shell about a proposal, a read or the state machine. A successful
    * proposal has no notification: its entry appears among the committed entries.
    */
-  public sealed interface Answer {}
+  public sealed interface Notification {}
 
   /**
    * The proposal was rejected and will never be committed, so it may be retried at another leader.
    */
-  public record ProposalRejected(Position at) implements Answer {}
+  public record ProposalRejected(Position at) implements Notification {}
 
   /**
    * This replica has lost its leadership. The proposal may still be committed, so it must not be
    * proposed again.
    */
-  public record ProposalUncertain(Position at) implements Answer {}
+  public record ProposalUncertain(Position at) implements Notification {}
 
   /**
    * A majority has confirmed the leadership, so the reads numbered up to {@code number} may be
    * served from the entries applied so far.
    */
-  public record ReadConfirmed(long number) implements Answer {}
+  public record ReadConfirmed(long number) implements Notification {}
 
   /**
    * This replica is not the leader, so the reads numbered up to {@code number} must be retried
    * elsewhere.
    */
-  public record ReadRejected(long number) implements Answer {}
+  public record ReadRejected(long number) implements Notification {}
 
   /**
    * The shell must replace its state machine with a snapshot from {@code leader}, and then report
    * {@link Fact.SnapshotInstalled}.
    */
-  public record FetchSnapshot(NodeId leader) implements Answer {}
+  public record FetchSnapshot(NodeId leader) implements Notification {}
 
   /**
    * The range has moved to other owners, which no longer need this replica. The shell may delete
    * the replica's data.
    */
-  public record OwnershipEnded() implements Answer {}
+  public record OwnershipEnded() implements Notification {}
 }

@@ -1,6 +1,6 @@
 package aitta.core.raft;
 
-import aitta.core.raft.Effects.Answer;
+import aitta.core.raft.Effects.Notification;
 import aitta.core.raft.Effects.OutgoingMessage;
 import java.util.ArrayList;
 import java.util.List;
@@ -13,16 +13,16 @@ final class EffectsBuilder {
   final List<OutgoingMessage> messages = new ArrayList<>();
 
   /** Messages that are sent only after all pending state is on disk. */
-  final List<OutgoingMessage> replies = new ArrayList<>();
+  final List<OutgoingMessage> deferred = new ArrayList<>();
 
-  final List<Entry> decided = new ArrayList<>();
-  final List<Answer> answers = new ArrayList<>();
+  final List<Entry> committed = new ArrayList<>();
+  final List<Notification> notifications = new ArrayList<>();
 
   EffectsBuilder(long nowMillis) {
     this.nowMillis = nowMillis;
   }
 
   Effects effects(Write write, long wakeAtMillis) {
-    return new Effects(write, messages, decided, answers, wakeAtMillis);
+    return new Effects(write, messages, committed, notifications, wakeAtMillis);
   }
 }

@@ -24,8 +24,8 @@ final class Election {
 
   /** Becomes a follower without a leader and starts the election timer. */
   static void begin(RaftProtocol raft) {
-    raft.become(Follower.OF_NOBODY);
-    await(raft);
+    raft.become(Follower.WITHOUT_LEADER);
+    startElectionTimer(raft);
   }
 
   /**
@@ -36,15 +36,15 @@ final class Election {
    * campaigns immediately. The other owners then wait longer than usual, because all Raft groups of
    * a cluster may be starting at once on slow nodes.
    */
-  static void await(RaftProtocol raft) {
+  static void startElectionTimer(RaftProtocol raft) {
     long before =
         raft.members.all().stream()
             .takeWhile(owner -> !owner.equals(raft.self))
-            .filter(owner -> !raft.isGone(owner))
+            .filter(owner -> !raft.isUnreachable(owner))
             .count();
-    before += raft.isReluctant() ? raft.members.owners().size() : 0;
+    before += raft.avoidsLeadership() ? raft.members.owners().size() : 0;
     if (raft.state.term() == 0) {
-      raft.wakeIn(before * RaftProtocol.ANSWER_MILLIS / 2);
+      raft.wakeIn(before * RaftProtocol.RESPONSE_TIMEOUT_MILLIS / 2);
     } else {
       raft.wakeIn(
           (before * STAGGER_MILLIS + raft.random.nextInt(STAGGER_MILLIS / 2)) << raft.trials);
@@ -53,23 +53,25 @@ final class Election {
 
   /** Sets a randomized election timeout, so that the replicas do not all campaign at once. */
   private static void setRandomTimeout(RaftProtocol raft) {
-    raft.wakeIn(RaftProtocol.ANSWER_MILLIS + raft.random.nextInt(RaftProtocol.ANSWER_MILLIS));
+    raft.wakeIn(
+        RaftProtocol.RESPONSE_TIMEOUT_MILLIS
+            + raft.random.nextInt(RaftProtocol.RESPONSE_TIMEOUT_MILLIS));
   }
 
   /**
    * Starts a pre-vote or an election if this replica is a voter and can reach a majority. A replica
    * with incomplete data cannot lead, so it only searches for a leader.
    */
-  static void stand(RaftProtocol raft, boolean isTrial) {
+  static void campaign(RaftProtocol raft, boolean isTrial) {
     Set<NodeId> reachable = reachable(raft);
     if (!reachable.contains(raft.self) || !canWin(raft, reachable)) {
-      raft.become(Follower.OF_NOBODY);
+      raft.become(Follower.WITHOUT_LEADER);
       raft.wakeAt = RaftProtocol.NEVER;
       return;
     }
     setRandomTimeout(raft);
     if (!raft.canLead()) {
-      raft.become(Follower.OF_NOBODY);
+      raft.become(Follower.WITHOUT_LEADER);
       raft.others().forEach(peer -> raft.send(peer, Signal.FIND_LEADER));
       return;
     }
@@ -82,12 +84,14 @@ final class Election {
       raft.state = raft.state.vote(raft.state.term() + 1, raft.self);
     }
     raft.become(new Candidate(isTrial, Set.of(raft.self)));
-    raft.others().forEach(peer -> raft.reply(peer, new RequestVote(raft.entries.last(), isTrial)));
+    raft.others()
+        .forEach(
+            peer -> raft.sendAfterPersist(peer, new RequestVote(raft.entries.last(), isTrial)));
   }
 
   private static Set<NodeId> reachable(RaftProtocol raft) {
     Set<NodeId> reachable = raft.members.all();
-    reachable.removeIf(raft::isGone);
+    reachable.removeIf(raft::isUnreachable);
     return reachable;
   }
 
@@ -102,27 +106,28 @@ final class Election {
       heard = new HashSet<>(voters);
       heard.addAll(members.departed());
     }
-    return members.hasMajority(voters) && members.isInAllMajorities(heard, raft.hasBegun());
+    return members.hasMajority(voters)
+        && members.intersectsAllMajorities(heard, raft.hasEntryOfCurrentEpoch());
   }
 
   static void vote(RaftProtocol raft, NodeId from, RequestVote request) {
-    if (request.isTrial() && !mayGrantPreVote(raft, from)) {
+    if (request.isPreVote() && !mayGrantPreVote(raft, from)) {
       return;
     }
     NodeId vote = raft.state.vote();
-    boolean isFree = request.isTrial() || vote == null || vote.equals(from);
+    boolean isFree = request.isPreVote() || vote == null || vote.equals(from);
     if (!isFree && isSplitBy(raft, from)) {
-      await(raft);
+      startElectionTimer(raft);
     }
     if (!isFree || request.last().compareTo(raft.newest()) < 0) {
       return;
     }
-    if (!request.isTrial() && vote == null) {
+    if (!request.isPreVote() && vote == null) {
       raft.state = raft.state.vote(raft.state.term(), from);
-      raft.become(Follower.OF_NOBODY);
+      raft.become(Follower.WITHOUT_LEADER);
       setRandomTimeout(raft);
     }
-    raft.reply(from, new Vote(request.isTrial()));
+    raft.sendAfterPersist(from, new Vote(request.isPreVote()));
   }
 
   /**
@@ -133,7 +138,7 @@ final class Election {
   private static boolean isSplitBy(RaftProtocol raft, NodeId rival) {
     Set<NodeId> left = reachable(raft);
     left.remove(rival);
-    return raft.phase instanceof Candidate own && !own.isTrial() && !canWin(raft, left);
+    return raft.role instanceof Candidate own && !own.isPreVote() && !canWin(raft, left);
   }
 
   /**
@@ -141,29 +146,30 @@ final class Election {
    * leader, it pings that leader; if the leader does not respond, the next pre-vote is granted.
    */
   private static boolean mayGrantPreVote(RaftProtocol raft, NodeId candidate) {
-    if (raft.phase instanceof Leader leader) {
+    if (raft.role instanceof Leader leader) {
       leader.probe(raft, candidate);
       return false;
     }
-    raft.leader().ifPresent(leader -> doubt(raft, leader));
+    raft.leader().ifPresent(leader -> pingLeader(raft, leader));
     return raft.leader().isEmpty();
   }
 
   /** Pings the leader. If the leader does not respond in time, this replica starts an election. */
-  static void doubt(RaftProtocol raft, NodeId leader) {
+  static void pingLeader(RaftProtocol raft, NodeId leader) {
     raft.send(leader, Signal.FIND_LEADER);
     if (raft.wakeAt == RaftProtocol.NEVER) {
-      raft.wakeIn(RaftProtocol.ANSWER_MILLIS);
+      raft.wakeIn(RaftProtocol.RESPONSE_TIMEOUT_MILLIS);
     }
   }
 
   /**
    * The candidate role.
    *
-   * @param isTrial whether the replica is collecting pre-votes and has not incremented its term yet
+   * @param isPreVote whether the replica is collecting pre-votes and has not incremented its term
+   *     yet
    * @param votes the replicas that have granted their vote or pre-vote, including this one
    */
-  record Candidate(boolean isTrial, Set<NodeId> votes) implements Phase {
+  record Candidate(boolean isPreVote, Set<NodeId> votes) implements RaftRole {
     Candidate {
       votes = Set.copyOf(votes);
     }
@@ -171,17 +177,17 @@ final class Election {
     @Override
     public void received(RaftProtocol raft, NodeId from, Message.Body body) {
       if (body instanceof Vote vote) {
-        if (!vote.isTrial()) {
+        if (!vote.isPreVote()) {
           Promise.note(raft, from, promise -> promise.vote(raft.state.term()));
         }
-        if (vote.isTrial() == isTrial) {
+        if (vote.isPreVote() == isPreVote) {
           Set<NodeId> more = new HashSet<>(votes);
           more.add(from);
-          raft.become(new Candidate(isTrial, more));
+          raft.become(new Candidate(isPreVote, more));
         }
-      } else if (body.isOfLeader()) {
+      } else if (body.isFromLeader()) {
         raft.follow(from);
-        raft.phase.received(raft, from, body);
+        raft.role.received(raft, from, body);
       }
     }
 
@@ -190,21 +196,21 @@ final class Election {
      * leader. The candidate's own vote counts only once it is on disk.
      */
     @Override
-    public void settle(RaftProtocol raft) {
+    public void advance(RaftProtocol raft) {
       if (!canWin(raft, votes)) {
         return;
       }
-      if (isTrial) {
-        Election.stand(raft, false);
+      if (isPreVote) {
+        Election.campaign(raft, false);
       } else if (raft.isAllOnDisk()) {
         raft.become(Leader.begin(raft));
-        raft.phase.settle(raft);
+        raft.role.advance(raft);
       }
     }
 
     @Override
-    public void wake(RaftProtocol raft) {
-      Election.stand(raft, true);
+    public void onTimeout(RaftProtocol raft) {
+      Election.campaign(raft, true);
     }
   }
 }

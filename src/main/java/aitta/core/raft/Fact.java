@@ -13,7 +13,8 @@ public sealed interface Fact {
   /**
    * Asks the leader to append and replicate an entry.
    *
-   * @param at the position that {@link RaftProtocol#turn} returned before the content was computed
+   * @param at the position that {@link RaftProtocol#nextProposalPosition} returned before the
+   *     content was computed
    */
   record Propose(Position at, Entry.Content content) implements Fact {}
 

@@ -15,14 +15,14 @@ import java.util.stream.Stream;
  * The follower role.
  *
  * @param leader the current leader, or null if it is unknown
- * @param isCopying whether the shell has been asked to fetch a snapshot from this leader
+ * @param isInstallingSnapshot whether the shell has been asked to fetch a snapshot from this leader
  */
-record Follower(NodeId leader, boolean isCopying) implements Phase {
-  static final Follower OF_NOBODY = new Follower(null, false);
+record Follower(NodeId leader, boolean isInstallingSnapshot) implements RaftRole {
+  static final Follower WITHOUT_LEADER = new Follower(null, false);
 
   @Override
   public void received(RaftProtocol raft, NodeId from, Message.Body body) {
-    if (!body.isOfLeader()) {
+    if (!body.isFromLeader()) {
       return;
     }
     raft.follow(from);
@@ -31,7 +31,7 @@ record Follower(NodeId leader, boolean isCopying) implements Phase {
         SnapshotTransfer.leave(raft);
       } else {
         // Do not retire yet: a candidate may still need this replica's vote.
-        raft.wakeIn(RaftProtocol.ANSWER_MILLIS);
+        raft.wakeIn(RaftProtocol.RESPONSE_TIMEOUT_MILLIS);
       }
       return;
     }
@@ -43,9 +43,9 @@ record Follower(NodeId leader, boolean isCopying) implements Phase {
     } else if (body instanceof SnapshotRequired needed && raft.isWhole()) {
       if (matchesUpTo(raft, needed.base())) {
         // The leader may not announce this commit index again.
-        raft.decided = Math.max(raft.decided, needed.base().index());
+        raft.commitIndex = Math.max(raft.commitIndex, needed.base().index());
         // The snapshot request was stale, so report the log position instead.
-        raft.reply(from, new Appended(needed.base().index()));
+        raft.sendAfterPersist(from, new Appended(needed.base().index()));
       } else {
         SnapshotTransfer.begin(raft);
       }
@@ -57,23 +57,23 @@ record Follower(NodeId leader, boolean isCopying) implements Phase {
     } else if (body instanceof Committed decided) {
       decided(raft, from, decided.last());
     } else if (body == Signal.TAKE_OVER
-        && raft.isReluctant()
+        && raft.avoidsLeadership()
         && raft.members.owners().contains(from)) {
       // Decline the transfer, so that the leader stays. A transfer from a former owner is never
       // declined.
       raft.send(from, Signal.FIND_LEADER);
     } else if (body == Signal.TAKE_OVER && raft.canLead()) {
-      Election.stand(raft, false);
+      Election.campaign(raft, false);
     }
-    if (raft.entries.at(raft.decided).term() == raft.state.term()) {
-      Promise.note(raft, from, promise -> promise.has(raft.state.term(), raft.decided));
+    if (raft.entries.at(raft.commitIndex).term() == raft.state.term()) {
+      Promise.note(raft, from, promise -> promise.has(raft.state.term(), raft.commitIndex));
     }
   }
 
   private static void decided(RaftProtocol raft, NodeId from, Position last) {
     if (raft.entries.has(last)) {
-      raft.decided = Math.max(raft.decided, last.index());
-    } else if (last.index() > raft.decided) {
+      raft.commitIndex = Math.max(raft.commitIndex, last.index());
+    } else if (last.index() > raft.commitIndex) {
       rejectAppend(raft, from, last.index());
     }
   }
@@ -90,9 +90,9 @@ record Follower(NodeId leader, boolean isCopying) implements Phase {
     }
     append.entries().forEach(entry -> appendEntry(raft, entry));
     long last = before.index() + append.entries().size();
-    raft.decided = Math.max(raft.decided, Math.min(append.decided(), last));
-    raft.everywhere = Math.max(raft.everywhere, append.everywhere());
-    raft.reply(from, new Appended(last));
+    raft.commitIndex = Math.max(raft.commitIndex, Math.min(append.commitIndex(), last));
+    raft.minMatchIndex = Math.max(raft.minMatchIndex, append.minMatchIndex());
+    raft.sendAfterPersist(from, new Appended(last));
   }
 
   /**
@@ -101,10 +101,11 @@ record Follower(NodeId leader, boolean isCopying) implements Phase {
    * entries or forced a change of owners.
    */
   private static boolean conflictsWithCommitted(RaftProtocol raft, Message.Body body) {
-    Position own = raft.entries.at(raft.decided);
+    Position own = raft.entries.at(raft.commitIndex);
     boolean hasMissedEpochs = own.epoch() + 1 < raft.state.epoch();
     return (hasMissedEpochs || Recovering.isLossBetween(own.term(), raft.state.term()))
-        && positionsIn(body).anyMatch(at -> at.index() <= raft.decided && !matchesUpTo(raft, at));
+        && positionsIn(body)
+            .anyMatch(at -> at.index() <= raft.commitIndex && !matchesUpTo(raft, at));
   }
 
   private static Stream<Position> positionsIn(Message.Body body) {
@@ -135,7 +136,7 @@ record Follower(NodeId leader, boolean isCopying) implements Phase {
       return;
     }
     if (index <= raft.entries.lastIndex()) {
-      if (index <= raft.decided) {
+      if (index <= raft.commitIndex) {
         throw new IllegalStateException(entry + " would replace a decided entry of " + raft);
       }
       raft.entries = raft.entries.upTo(index - 1);
@@ -146,12 +147,12 @@ record Follower(NodeId leader, boolean isCopying) implements Phase {
 
   private static void rejectAppend(RaftProtocol raft, NodeId leader, long index) {
     long next = Math.min(raft.entries.lastIndex(), index - 1);
-    raft.reply(leader, new AppendRejected(index, Math.max(raft.decided, next)));
+    raft.sendAfterPersist(leader, new AppendRejected(index, Math.max(raft.commitIndex, next)));
   }
 
   @Override
-  public void wake(RaftProtocol raft) {
-    Election.stand(raft, true);
+  public void onTimeout(RaftProtocol raft) {
+    Election.campaign(raft, true);
   }
 
   @Override
@@ -159,9 +160,9 @@ record Follower(NodeId leader, boolean isCopying) implements Phase {
     if (!isReachable && peer.equals(leader)) {
       Election.begin(raft);
     } else if (isReachable && leader == null) {
-      Election.await(raft);
+      Election.startElectionTimer(raft);
     } else if (isReachable && peer.equals(leader)) {
-      Election.doubt(raft, leader);
+      Election.pingLeader(raft, leader);
     }
   }
 }

@@ -3,16 +3,21 @@ package aitta.core.raft;
 /**
  * The leader's replication state for one follower.
  *
- * @param has highest index that the follower is known to have on disk (Raft's matchIndex)
- * @param next index of the next entry to send (Raft's nextIndex)
- * @param isAsked whether an append is unacknowledged; no further entries are sent until the
- *     follower responds
+ * @param matchIndex highest index that the follower is known to have on disk (Raft's matchIndex)
+ * @param nextIndex index of the next entry to send (Raft's nextIndex)
+ * @param isAwaitingResponse whether an append is unacknowledged; no further entries are sent until
+ *     the follower responds
  * @param misses number of consecutive timer ticks without the expected response
- * @param isCopying whether the follower is installing a snapshot and accepts no entries
+ * @param isInstallingSnapshot whether the follower is installing a snapshot and accepts no entries
  * @param wasOffered whether the follower has been offered the leadership
  */
 record FollowerProgress(
-    long has, long next, boolean isAsked, int misses, boolean isCopying, boolean wasOffered) {
+    long matchIndex,
+    long nextIndex,
+    boolean isAwaitingResponse,
+    int misses,
+    boolean isInstallingSnapshot,
+    boolean wasOffered) {
   private static final int MAX_MISSES = 4;
 
   static FollowerProgress after(long last) {
@@ -24,16 +29,18 @@ record FollowerProgress(
    * probes for them.
    */
   FollowerProgress sent(long last) {
-    return new FollowerProgress(has, last + 1, true, misses, isCopying, wasOffered);
+    return new FollowerProgress(
+        matchIndex, last + 1, true, misses, isInstallingSnapshot, wasOffered);
   }
 
   FollowerProgress appended(long index) {
-    boolean isOld = index < next - 1;
-    return new FollowerProgress(Math.max(has, index), next, isAsked && isOld, 0, false, wasOffered);
+    boolean isOld = index < nextIndex - 1;
+    return new FollowerProgress(
+        Math.max(matchIndex, index), nextIndex, isAwaitingResponse && isOld, 0, false, wasOffered);
   }
 
-  FollowerProgress lacks(long index) {
-    return new FollowerProgress(Math.min(has, index), index + 1, false, 0, false, false);
+  FollowerProgress rejected(long index) {
+    return new FollowerProgress(Math.min(matchIndex, index), index + 1, false, 0, false, false);
   }
 
   /**
@@ -41,19 +48,22 @@ record FollowerProgress(
    * follower's message that the installation is complete may be lost.
    */
   FollowerProgress copying() {
-    return new FollowerProgress(0, next, true, 0, true, false);
+    return new FollowerProgress(0, nextIndex, true, 0, true, false);
   }
 
   FollowerProgress heard() {
-    return new FollowerProgress(has, next, isAsked, 0, isCopying, wasOffered);
+    return new FollowerProgress(
+        matchIndex, nextIndex, isAwaitingResponse, 0, isInstallingSnapshot, wasOffered);
   }
 
   FollowerProgress missed() {
-    return new FollowerProgress(has, next, isAsked, misses + 1, isCopying, wasOffered);
+    return new FollowerProgress(
+        matchIndex, nextIndex, isAwaitingResponse, misses + 1, isInstallingSnapshot, wasOffered);
   }
 
   FollowerProgress offered(boolean now) {
-    return new FollowerProgress(has, next, isAsked, misses, isCopying, now);
+    return new FollowerProgress(
+        matchIndex, nextIndex, isAwaitingResponse, misses, isInstallingSnapshot, now);
   }
 
   /**
@@ -61,11 +71,11 @@ record FollowerProgress(
    * never does, because it would have to start over if this leader stepped down.
    */
   boolean isSilent() {
-    return misses >= MAX_MISSES && !isCopying;
+    return misses >= MAX_MISSES && !isInstallingSnapshot;
   }
 
   /** Returns whether to probe the follower on this tick. The interval doubles up to 64 ticks. */
-  boolean isToBeAsked() {
+  boolean isProbeDue() {
     return misses > 1 && (Integer.bitCount(misses) == 1 || misses % 64 == 0);
   }
 }

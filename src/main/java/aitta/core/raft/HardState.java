@@ -61,7 +61,7 @@ public record HardState(
    * Returns a copy with the given term, vote, floor and table state, and with the data-loss flag
    * cleared.
    */
-  HardState recalled(long in, NodeId candidate, Position newest, Table now) {
+  HardState recovered(long in, NodeId candidate, Position newest, Table now) {
     return new HardState(epoch, in, candidate, newest, now, false);
   }
 }

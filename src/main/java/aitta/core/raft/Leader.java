@@ -19,12 +19,16 @@ import java.util.TreeMap;
  * The leader role: replicates and commits entries, confirms reads and transfers leadership.
  *
  * @param first index of the no-op entry that starts this leader's term
- * @param told the commit index that was last announced to the followers
- * @param heir the target of a pending leadership transfer, or null
+ * @param announcedCommitIndex the commit index that was last announced to the followers
+ * @param transferTarget the target of a pending leadership transfer, or null
  */
 record Leader(
-    long first, Map<NodeId, FollowerProgress> peers, long told, PendingReads reads, NodeId heir)
-    implements Phase {
+    long first,
+    Map<NodeId, FollowerProgress> peers,
+    long announcedCommitIndex,
+    PendingReads reads,
+    NodeId transferTarget)
+    implements RaftRole {
   private static final int RETRY_MILLIS = 250;
   private static final int COMMIT_NOTICE_MILLIS = 200;
   private static final int BATCH_BYTES = 1 << 20;
@@ -41,17 +45,17 @@ record Leader(
         .forEach(owner -> peers.put(owner, FollowerProgress.after(last)));
     raft.add(Entry.Content.NONE);
     raft.wakeAt = RaftProtocol.NEVER;
-    return new Leader(last + 1, peers, raft.delivered, PendingReads.NONE, null);
+    return new Leader(last + 1, peers, raft.lastApplied, PendingReads.NONE, null);
   }
 
   private void with(RaftProtocol raft, NodeId id, FollowerProgress peer) {
     Map<NodeId, FollowerProgress> changed = new TreeMap<>(peers);
     changed.put(id, peer);
-    raft.become(new Leader(first, changed, told, reads, heir));
+    raft.become(new Leader(first, changed, announcedCommitIndex, reads, transferTarget));
   }
 
   private void with(RaftProtocol raft, PendingReads now) {
-    raft.become(new Leader(first, peers, told, now, heir));
+    raft.become(new Leader(first, peers, announcedCommitIndex, now, transferTarget));
   }
 
   private void with(RaftProtocol raft, long nowTold, NodeId nowHeir) {
@@ -59,20 +63,21 @@ record Leader(
   }
 
   private static Leader now(RaftProtocol raft) {
-    return (Leader) raft.phase;
+    return (Leader) raft.role;
   }
 
   /**
    * Returns whether a new entry may be proposed: all earlier entries are applied, and no leadership
    * transfer is pending.
    */
-  boolean isFree(RaftProtocol raft) {
-    return heir == null && isReady(raft) && raft.delivered == raft.entries.lastIndex();
+  boolean canPropose(RaftProtocol raft) {
+    return transferTarget == null && isReady(raft) && raft.lastApplied == raft.entries.lastIndex();
   }
 
   /** See {@link RaftProtocol#isReplicated}. */
   boolean isReplicated(RaftProtocol raft) {
-    return peers.values().stream().anyMatch(peer -> !peer.isCopying() && peer.has() >= raft.decided)
+    return peers.values().stream()
+            .anyMatch(peer -> !peer.isInstallingSnapshot() && peer.matchIndex() >= raft.commitIndex)
         || isWithFormerOwner(raft);
   }
 
@@ -86,23 +91,25 @@ record Leader(
    */
   private static boolean isWithFormerOwner(RaftProtocol raft) {
     return raft.members.owners().size() > 1
-        && raft.entries.at(raft.decided).epoch() < raft.state.epoch()
+        && raft.entries.at(raft.commitIndex).epoch() < raft.state.epoch()
         && raft.formerOwnerHas.entrySet().stream()
             .filter(
                 has ->
-                    !raft.isGone(has.getKey()) && raft.members.remaining().contains(has.getKey()))
+                    !raft.isUnreachable(has.getKey())
+                        && raft.members.remaining().contains(has.getKey()))
             .anyMatch(
-                has -> has.getValue().compareTo(raft.entries.lastWithContent(raft.decided)) >= 0);
+                has ->
+                    has.getValue().compareTo(raft.entries.lastWithContent(raft.commitIndex)) >= 0);
   }
 
   private boolean isReady(RaftProtocol raft) {
-    return raft.delivered >= first;
+    return raft.lastApplied >= first;
   }
 
   void propose(RaftProtocol raft, Entry.Content content) {
     raft.add(content);
     // The append that carries the new entry also announces the commit index.
-    with(raft, raft.delivered, null);
+    with(raft, raft.lastApplied, null);
   }
 
   void read(RaftProtocol raft, long number) {
@@ -129,11 +136,12 @@ record Leader(
       with(raft, from, peer.heard());
       now(raft).with(raft, reads.confirm(from, confirmed.read()));
     } else if (body == Signal.FIND_LEADER) {
-      if (from.equals(heir)) {
-        with(raft, told, null); // The follower has declined the leadership transfer.
+      if (from.equals(transferTarget)) {
+        with(
+            raft, announcedCommitIndex, null); // The follower has declined the leadership transfer.
       }
       now(raft).probe(raft, from);
-    } else if (body.isOfLeader()) {
+    } else if (body.isFromLeader()) {
       throw new IllegalStateException(from + " leads in the same term as " + raft);
     }
   }
@@ -144,7 +152,7 @@ record Leader(
    */
   private void lacks(RaftProtocol raft, NodeId id, AppendRejected lacks) {
     long base = raft.entries.base().index();
-    with(raft, id, peers.get(id).lacks(Math.max(lacks.last(), base)));
+    with(raft, id, peers.get(id).rejected(Math.max(lacks.last(), base)));
     if (lacks.index() <= base) {
       raft.send(id, new SnapshotRequired(raft.entries.base()));
       now(raft).with(raft, id, now(raft).peers.get(id).sent(base));
@@ -154,21 +162,22 @@ record Leader(
   /** Sends an empty append to check whether a follower has all the entries that were sent to it. */
   void probe(RaftProtocol raft, NodeId id) {
     if (!peers.containsKey(id)) { // A former owner only needs the commit position.
-      raft.send(id, new Committed(raft.entries.at(raft.delivered)));
+      raft.send(id, new Committed(raft.entries.at(raft.lastApplied)));
       return;
     }
     FollowerProgress peer = peers.get(id);
-    long before = Math.max(peer.next() - 1, raft.entries.base().index());
+    long before = Math.max(peer.nextIndex() - 1, raft.entries.base().index());
     append(raft, id, before, List.of());
     with(raft, id, peer.sent(before));
   }
 
   private static void append(RaftProtocol raft, NodeId to, long before, List<Entry> entries) {
-    raft.send(to, new Append(raft.entries.at(before), entries, raft.delivered, raft.everywhere));
+    raft.send(
+        to, new Append(raft.entries.at(before), entries, raft.lastApplied, raft.minMatchIndex));
   }
 
   @Override
-  public void settle(RaftProtocol raft) {
+  public void advance(RaftProtocol raft) {
     advanceCommitIndex(raft);
     raft.deliver();
     for (NodeId id : peers.keySet()) {
@@ -188,21 +197,24 @@ record Leader(
     long[] has = new long[owners.size()];
     Arrays.setAll(
         has,
-        i -> owners.get(i).equals(raft.self) ? raft.disk.safe() : peers.get(owners.get(i)).has());
+        i ->
+            owners.get(i).equals(raft.self)
+                ? raft.disk.durableIndex()
+                : peers.get(owners.get(i)).matchIndex());
     Arrays.sort(has);
     long byMajority = has[(has.length - 1) / 2];
     if (byMajority >= first) {
-      raft.decided = Math.max(raft.decided, byMajority);
+      raft.commitIndex = Math.max(raft.commitIndex, byMajority);
     }
-    raft.everywhere = Math.max(raft.everywhere, has[0]);
+    raft.minMatchIndex = Math.max(raft.minMatchIndex, has[0]);
   }
 
   private void sendEntries(RaftProtocol raft, NodeId id) {
     FollowerProgress peer = peers.get(id);
-    if (peer.isAsked() || peer.isCopying() || raft.isGone(id)) {
+    if (peer.isAwaitingResponse() || peer.isInstallingSnapshot() || raft.isUnreachable(id)) {
       return;
     }
-    long before = peer.next() - 1;
+    long before = peer.nextIndex() - 1;
     if (before < raft.entries.base().index()) {
       probe(raft, id);
     } else if (before < raft.entries.lastIndex()) {
@@ -219,7 +231,7 @@ record Leader(
     if (!reads.isRoundOpen()) {
       PendingReads round = reads.begin(raft.self);
       peers.keySet().stream()
-          .filter(id -> !raft.isGone(id))
+          .filter(id -> !raft.isUnreachable(id))
           .sorted(Comparator.comparingInt(id -> peers.get(id).misses()))
           .limit(raft.members.owners().size() / 2)
           .forEach(id -> raft.send(id, new Confirm(round.round())));
@@ -228,7 +240,7 @@ record Leader(
         now(raft).confirmReads(raft);
       }
     } else if (raft.members.hasMajority(reads.confirmed())) {
-      raft.answer(new Effects.ReadConfirmed(reads.round()));
+      raft.notifyShell(new Effects.ReadConfirmed(reads.round()));
       with(raft, reads.end());
       now(raft).confirmReads(raft);
     }
@@ -236,7 +248,7 @@ record Leader(
 
   /** Transfers leadership to a more preferred owner, if one is reachable and fully caught up. */
   private void handOver(RaftProtocol raft) {
-    if (!isFree(raft)) {
+    if (!canPropose(raft)) {
       return;
     }
     for (NodeId owner : raft.members.owners()) {
@@ -244,29 +256,30 @@ record Leader(
         return;
       }
       FollowerProgress peer = peers.get(owner);
-      boolean hasAll = peer.has() == raft.entries.lastIndex() && peer.misses() == 0;
-      if (hasAll && !peer.wasOffered() && !raft.isGone(owner)) {
+      boolean hasAll = peer.matchIndex() == raft.entries.lastIndex() && peer.misses() == 0;
+      if (hasAll && !peer.wasOffered() && !raft.isUnreachable(owner)) {
         offer(raft, owner);
         return;
       }
     }
-    giveAway(raft); // A former owner keeps offering the leadership, because offers may be lost.
+    transferLeadership(
+        raft); // A former owner keeps offering the leadership, because offers may be lost.
   }
 
   private void offer(RaftProtocol raft, NodeId id) {
     raft.send(id, Signal.TAKE_OVER);
     with(raft, id, peers.get(id).offered(true));
-    now(raft).with(raft, told, id);
+    now(raft).with(raft, announcedCommitIndex, id);
   }
 
   /**
    * Offers the leadership to the most up-to-date follower that has not had an offer yet. If that
    * follower declines, later calls try the other followers.
    */
-  void giveAway(RaftProtocol raft) {
+  void transferLeadership(RaftProtocol raft) {
     List<NodeId> reachable =
         peers.keySet().stream()
-            .filter(id -> !raft.isGone(id) && !peers.get(id).isCopying())
+            .filter(id -> !raft.isUnreachable(id) && !peers.get(id).isInstallingSnapshot())
             .toList();
     if (reachable.stream().allMatch(id -> peers.get(id).wasOffered())) {
       reachable.forEach(id -> now(raft).with(raft, id, peers.get(id).offered(false)));
@@ -274,20 +287,20 @@ record Leader(
     Leader now = now(raft);
     reachable.stream()
         .filter(id -> !now.peers.get(id).wasOffered())
-        .max(Comparator.comparingLong(id -> peers.get(id).has()))
+        .max(Comparator.comparingLong(id -> peers.get(id).matchIndex()))
         .ifPresent(id -> now.offer(raft, id));
   }
 
   private boolean awaits(RaftProtocol raft, NodeId id) {
-    return !raft.isGone(id) && (peers.get(id).isAsked() || reads.lacks(id));
+    return !raft.isUnreachable(id) && (peers.get(id).isAwaitingResponse() || reads.lacks(id));
   }
 
   private void setTimer(RaftProtocol raft) {
-    boolean isAwaiting = heir != null;
+    boolean isAwaiting = transferTarget != null;
     for (NodeId id : peers.keySet()) {
       isAwaiting |= awaits(raft, id);
     }
-    if (!isAwaiting && told == raft.delivered) {
+    if (!isAwaiting && announcedCommitIndex == raft.lastApplied) {
       raft.wakeAt = RaftProtocol.NEVER;
     } else if (raft.wakeAt == RaftProtocol.NEVER) {
       raft.wakeIn(isAwaiting ? RETRY_MILLIS : COMMIT_NOTICE_MILLIS);
@@ -295,12 +308,14 @@ record Leader(
   }
 
   @Override
-  public void wake(RaftProtocol raft) {
-    if (told < raft.delivered) {
-      Committed decided = new Committed(raft.entries.at(raft.delivered));
-      peers.keySet().stream().filter(id -> !raft.isGone(id)).forEach(id -> raft.send(id, decided));
+  public void onTimeout(RaftProtocol raft) {
+    if (announcedCommitIndex < raft.lastApplied) {
+      Committed decided = new Committed(raft.entries.at(raft.lastApplied));
+      peers.keySet().stream()
+          .filter(id -> !raft.isUnreachable(id))
+          .forEach(id -> raft.send(id, decided));
     }
-    with(raft, raft.delivered, null);
+    with(raft, raft.lastApplied, null);
     for (NodeId id : peers.keySet()) {
       if (awaits(raft, id)) {
         now(raft).missed(raft, id);
@@ -315,7 +330,7 @@ record Leader(
     if (reads.lacks(id)) {
       raft.send(id, new Confirm(reads.round()));
     }
-    if (peer.isAsked() && peer.isToBeAsked()) {
+    if (peer.isAwaitingResponse() && peer.isProbeDue()) {
       now(raft).probe(raft, id);
     }
   }
@@ -323,7 +338,7 @@ record Leader(
   private void stepDownIfAlone(RaftProtocol raft) {
     List<NodeId> reachable =
         raft.members.owners().stream()
-            .filter(id -> !raft.isGone(id))
+            .filter(id -> !raft.isUnreachable(id))
             .filter(id -> id.equals(raft.self) || !peers.get(id).isSilent())
             .toList();
     if (!raft.members.hasMajority(reachable)) {
@@ -344,11 +359,11 @@ record Leader(
   /** Notifies the shell of the pending proposal and reads when this leader steps down. */
   void end(RaftProtocol raft) {
     Position last = raft.entries.last();
-    if (last.index() > Math.max(first, raft.delivered)) {
-      raft.answer(new Effects.ProposalUncertain(last));
+    if (last.index() > Math.max(first, raft.lastApplied)) {
+      raft.notifyShell(new Effects.ProposalUncertain(last));
     }
     if (reads.isWaiting()) {
-      raft.answer(new Effects.ReadRejected(reads.asked()));
+      raft.notifyShell(new Effects.ReadRejected(reads.asked()));
     }
   }
 }

@@ -21,14 +21,15 @@ import java.util.Set;
  * on the removed one.
  *
  * @param owners the current owners, in order of preference for leadership
- * @param before the owners of the previous epoch; empty in the first epoch
+ * @param previousOwners the owners of the previous epoch; empty in the first epoch
  * @param departed the members of {@code before} that have left the cluster. Unlike a node that is
  *     down, they will never report their logs. This set may change within an epoch.
  */
-public record Members(int epoch, List<NodeId> owners, List<NodeId> before, Set<NodeId> departed) {
+public record Members(
+    int epoch, List<NodeId> owners, List<NodeId> previousOwners, Set<NodeId> departed) {
   public Members {
     owners = List.copyOf(owners);
-    before = List.copyOf(before);
+    previousOwners = List.copyOf(previousOwners);
     departed = Set.copyOf(departed);
   }
 
@@ -40,13 +41,13 @@ public record Members(int epoch, List<NodeId> owners, List<NodeId> before, Set<N
   /** Returns all voters: the current owners, followed by the owners of the previous epoch. */
   public Set<NodeId> all() {
     Set<NodeId> all = new LinkedHashSet<>(owners);
-    all.addAll(before);
+    all.addAll(previousOwners);
     return all;
   }
 
   /** Returns whether a majority of the previous epoch's owners are still owners. */
   public boolean keepsMajority() {
-    return before.isEmpty() || isMajority(before, owners);
+    return previousOwners.isEmpty() || isMajority(previousOwners, owners);
   }
 
   boolean hasMajority(Collection<NodeId> nodes) {
@@ -66,10 +67,10 @@ public record Members(int epoch, List<NodeId> owners, List<NodeId> before, Set<N
    * @param hasBegun whether some replica has an entry of this epoch; if so, majorities of the
    *     previous epoch no longer matter
    */
-  boolean isInAllMajorities(Collection<NodeId> nodes, boolean hasBegun) {
+  boolean intersectsAllMajorities(Collection<NodeId> nodes, boolean hasBegun) {
     Set<NodeId> others = all();
     others.removeAll(nodes);
-    return !hasMajority(others) && (hasBegun || !isMajority(before, others));
+    return !hasMajority(others) && (hasBegun || !isMajority(previousOwners, others));
   }
 
   private static boolean isMajority(List<NodeId> of, Collection<NodeId> nodes) {

@@ -13,7 +13,7 @@ public record Message(int epoch, long term, Body body) {
   /** The payload of a Raft message. */
   public sealed interface Body {
     /** Returns whether only a leader sends this type of message. */
-    default boolean isOfLeader() {
+    default boolean isFromLeader() {
       return this instanceof Append
           || this instanceof Committed
           || this instanceof Confirm
@@ -25,12 +25,12 @@ public record Message(int epoch, long term, Body body) {
      * Returns whether this message implies that the sender has voted for itself in its current
      * term.
      */
-    default boolean isOfVoter() {
-      return isOfLeader() || this instanceof RequestVote request && !request.isTrial();
+    default boolean impliesSelfVote() {
+      return isFromLeader() || this instanceof RequestVote request && !request.isPreVote();
     }
 
     /** Returns whether this message implies that the sender knows of no leader. */
-    default boolean isOfSeeker() {
+    default boolean impliesNoLeader() {
       return this instanceof RequestVote
           || this instanceof RecoveryRequest
           || this == Signal.FIND_LEADER;
@@ -41,21 +41,21 @@ public record Message(int epoch, long term, Body body) {
    * Raft's RequestVote request.
    *
    * @param last position of the candidate's last log entry
-   * @param isTrial whether this is a pre-vote, which changes no term or vote. Ongaro, section 9.6
+   * @param isPreVote whether this is a pre-vote, which changes no term or vote. Ongaro, section 9.6
    */
-  public record RequestVote(Position last, boolean isTrial) implements Body {}
+  public record RequestVote(Position last, boolean isPreVote) implements Body {}
 
   /** Grants a vote or pre-vote. A replica that denies its vote sends no response. */
-  public record Vote(boolean isTrial) implements Body {}
+  public record Vote(boolean isPreVote) implements Body {}
 
   /**
    * Raft's AppendEntries request. Without entries, it probes whether the follower has the entry at
    * {@code before}.
    *
-   * @param decided highest index that is committed and on the leader's disk
-   * @param everywhere highest index that all owners have on disk
+   * @param commitIndex highest index that is committed and on the leader's disk
+   * @param minMatchIndex highest index that all owners have on disk
    */
-  public record Append(Position before, List<Entry> entries, long decided, long everywhere)
+  public record Append(Position before, List<Entry> entries, long commitIndex, long minMatchIndex)
       implements Body {
     public Append {
       entries = List.copyOf(entries);

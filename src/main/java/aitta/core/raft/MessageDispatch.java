@@ -20,12 +20,12 @@ final class MessageDispatch {
     if (!raft.isOther(from) || message.epoch() != raft.state.epoch()) {
       return;
     }
-    if (raft.isGone(from)) {
+    if (raft.isUnreachable(from)) {
       raft.reachable(from, true);
     }
     Body body = message.body();
-    if (body.isOfSeeker()
-        && raft.phase instanceof Follower follower
+    if (body.impliesNoLeader()
+        && raft.role instanceof Follower follower
         && from.equals(follower.leader())) {
       Election.begin(raft); // The leader itself is looking for a leader, so it has restarted.
     }
@@ -35,29 +35,29 @@ final class MessageDispatch {
       raft.formerOwnerHas = Map.of(); // The former owner has restarted and may have lost its data.
     }
     if (body instanceof RecoveryRequest recoveryRequest) {
-      Recovering.answer(raft, from, message.term(), recoveryRequest);
-    } else if (raft.phase instanceof Recovering recovering) {
+      Recovering.respond(raft, from, message.term(), recoveryRequest);
+    } else if (raft.role instanceof Recovering recovering) {
       if (body instanceof RecoveryResponse response) {
-        raft.phase = recovering.with(from, message.term(), response);
+        raft.role = recovering.with(from, message.term(), response);
       } else {
         recovering.received(raft, from, body);
       }
     } else if (message.term() < raft.state.term()) {
-      if (body.isOfLeader() || body.isOfSeeker()) {
-        raft.reply(from, Signal.NEWER_TERM);
+      if (body.isFromLeader() || body.impliesNoLeader()) {
+        raft.sendAfterPersist(from, Signal.NEWER_TERM);
       }
     } else {
       if (message.term() > raft.state.term()) {
         raft.state = raft.state.vote(message.term(), null);
         Election.begin(raft);
       }
-      if (body.isOfVoter()) {
+      if (body.impliesSelfVote()) {
         Promise.note(raft, from, promise -> promise.vote(raft.state.term()));
       }
       if (body instanceof RequestVote request) {
         Election.vote(raft, from, request);
       } else {
-        raft.phase.received(raft, from, body);
+        raft.role.received(raft, from, body);
       }
     }
   }

@@ -1,7 +1,7 @@
 package aitta.core.raft;
 
 import aitta.core.model.NodeId;
-import aitta.core.raft.Effects.Answer;
+import aitta.core.raft.Effects.Notification;
 import aitta.core.raft.Effects.OutgoingMessage;
 import aitta.core.raft.Message.Body;
 import java.util.Collections;
@@ -20,9 +20,9 @@ import java.util.stream.Stream;
  * thread-safe.
  *
  * <p>The first input must be a {@link Fact.Signal#TICK}. To commit a change, the shell gets the
- * next position from {@link #turn}, executes all waiting commands against the applied state, and
- * proposes one entry at that position. Any input may change or revoke the position, so the shell
- * must check it again after each one.
+ * next position from {@link #nextProposalPosition}, executes all waiting commands against the
+ * applied state, and proposes one entry at that position. Any input may change or revoke the
+ * position, so the shell must check it again after each one.
  *
  * <pre>
  * effects = raft.on(fact, now)
@@ -41,7 +41,7 @@ public final class RaftProtocol {
   /** The wake-up time that means that no timer is set. */
   public static final long NEVER = Long.MAX_VALUE;
 
-  static final int ANSWER_MILLIS = 500;
+  static final int RESPONSE_TIMEOUT_MILLIS = 500;
 
   final NodeId self;
   private long maxBytes = Long.MAX_VALUE;
@@ -51,10 +51,10 @@ public final class RaftProtocol {
   HardState state;
   Entries entries;
   WriteProgress disk;
-  Phase phase;
-  long decided; // highest index known to be committed
-  long delivered; // highest index handed to the shell to apply
-  long everywhere; // highest index that all owners have stored
+  RaftRole role;
+  long commitIndex; // highest index known to be committed
+  long lastApplied; // highest index handed to the shell to apply
+  long minMatchIndex; // highest index that all owners have stored
   Map<NodeId, Promise> promises; // votes and acknowledgements received from each peer
   // The last entry of the former owner, as reported in this epoch. Cleared if either node restarts.
   Map<NodeId, Position> formerOwnerHas = Map.of();
@@ -62,7 +62,7 @@ public final class RaftProtocol {
   long wakeAt = Long.MIN_VALUE / 2; // the first tick is due immediately
   int trials; // pre-vote rounds since a leader was last known (capped); the backoff exponent
   private Set<NodeId> unreachable = Set.of();
-  private boolean isReluctant;
+  private boolean avoidsLeadership;
   private DeferredResponses held = DeferredResponses.NONE;
   private EffectsBuilder reaction; // effects of the input being processed; null between inputs
 
@@ -86,18 +86,18 @@ public final class RaftProtocol {
     }
     HardState onDisk = state.isLost() ? null : saved.state();
     disk = new WriteProgress(0, false, onDisk, entries.lastIndex(), entries.lastIndex());
-    decided = saved.applied();
-    delivered = saved.applied();
+    commitIndex = saved.applied();
+    lastApplied = saved.applied();
     promises = saved.promises();
-    phase = Recovering.begin(this, false);
+    role = Recovering.begin(this, false);
   }
 
   /**
    * Returns the position of the next entry if this replica may propose one now, that is, if it is
    * the leader and has applied all earlier entries.
    */
-  public Optional<Position> turn() {
-    return phase instanceof Leader leader && leader.isFree(this)
+  public Optional<Position> nextProposalPosition() {
+    return role instanceof Leader leader && leader.canPropose(this)
         ? Optional.of(new Position(state.epoch(), state.term(), entries.lastIndex() + 1))
         : Optional.empty();
   }
@@ -109,9 +109,9 @@ public final class RaftProtocol {
 
   /** Returns the current leader as far as this replica knows, which may be the replica itself. */
   public Optional<NodeId> leader() {
-    return phase instanceof Leader
+    return role instanceof Leader
         ? Optional.of(self)
-        : Optional.ofNullable(phase instanceof Follower follower ? follower.leader() : null);
+        : Optional.ofNullable(role instanceof Follower follower ? follower.leader() : null);
   }
 
   /**
@@ -120,7 +120,7 @@ public final class RaftProtocol {
    * lose entries that were committed before the first change.
    */
   public boolean canReconfigure() {
-    return canLead() && entries.at(disk.safe()).epoch() == state.epoch();
+    return canLead() && entries.at(disk.durableIndex()).epoch() == state.epoch();
   }
 
   /**
@@ -136,7 +136,7 @@ public final class RaftProtocol {
    * resolve it. Either the replica has lost data itself, or too many nodes that may have had the
    * last entry have left the cluster.
    */
-  public boolean isWaiting() {
+  public boolean isBlockedByDataLoss() {
     boolean isOwner = members.owners().contains(self);
     return isOwner && leader().isEmpty() && (state.isLost() || !canLead() || isDeserted());
   }
@@ -148,7 +148,7 @@ public final class RaftProtocol {
 
   /** Returns whether another node is known to have all committed data. */
   public boolean isReplicated() {
-    return phase instanceof Leader leader ? leader.isReplicated(this) : leader().isPresent();
+    return role instanceof Leader leader ? leader.isReplicated(this) : leader().isPresent();
   }
 
   /** Returns the total size of the log entries in memory. */
@@ -174,7 +174,7 @@ public final class RaftProtocol {
    * now.
    */
   public Position applied() {
-    return entries.at(delivered);
+    return entries.at(lastApplied);
   }
 
   /**
@@ -211,36 +211,36 @@ public final class RaftProtocol {
     if (signal == Fact.Signal.TICK) {
       if (reaction.nowMillis >= wakeAt) {
         wakeAt = NEVER;
-        phase.wake(this);
+        role.onTimeout(this);
       }
     } else if (signal == Fact.Signal.LEADER_SILENT) {
-      if (phase instanceof Follower follower && follower.leader() != null) {
-        Election.doubt(this, follower.leader());
+      if (role instanceof Follower follower && follower.leader() != null) {
+        Election.pingLeader(this, follower.leader());
       }
     } else if (signal == Fact.Signal.LOSS_ACCEPTED) {
       Recovering.lossAccepted(this);
     } else {
-      isReluctant = signal == Fact.Signal.HAND_OVER;
-      if (isReluctant && phase instanceof Leader leader) {
-        leader.giveAway(this);
+      avoidsLeadership = signal == Fact.Signal.HAND_OVER;
+      if (avoidsLeadership && role instanceof Leader leader) {
+        leader.transferLeadership(this);
       }
     }
   }
 
   private Effects effects() {
-    phase.settle(this);
+    role.advance(this);
     deliver();
     Write write = null;
     if (!disk.isBusy() && disk.lacks(state, entries)) {
-      long keep = disk.handed();
+      long keep = disk.submittedIndex();
       disk = disk.writing(state, entries);
       List<Entry> added = entries.between(keep, entries.lastIndex());
       write = new Write(disk.number(), state, entries.base(), keep, added);
     }
     if (isAllOnDisk()) {
-      reaction.messages.addAll(reaction.replies);
+      reaction.messages.addAll(reaction.deferred);
     } else {
-      held = held.with(disk.number() + (disk.lacks(state, entries) ? 1 : 0), reaction.replies);
+      held = held.with(disk.number() + (disk.lacks(state, entries) ? 1 : 0), reaction.deferred);
     }
     Effects effects = reaction.effects(write, wakeAt);
     reaction = null;
@@ -248,18 +248,18 @@ public final class RaftProtocol {
   }
 
   private void propose(Fact.Propose propose) {
-    if (turn().filter(propose.at()::equals).isPresent()) {
-      ((Leader) phase).propose(this, propose.content());
+    if (nextProposalPosition().filter(propose.at()::equals).isPresent()) {
+      ((Leader) role).propose(this, propose.content());
     } else {
-      answer(new Effects.ProposalRejected(propose.at()));
+      notifyShell(new Effects.ProposalRejected(propose.at()));
     }
   }
 
   private void read(long number) {
-    if (phase instanceof Leader leader) {
+    if (role instanceof Leader leader) {
       leader.read(this, number);
     } else {
-      answer(new Effects.ReadRejected(number));
+      notifyShell(new Effects.ReadRejected(number));
     }
   }
 
@@ -274,7 +274,7 @@ public final class RaftProtocol {
       changed.add(peer);
     }
     unreachable = Set.copyOf(changed);
-    phase.reachable(this, peer, isReachable);
+    role.reachable(this, peer, isReachable);
   }
 
   // ---- Operations used by the roles
@@ -283,7 +283,7 @@ public final class RaftProtocol {
    * Removes nodes that are no longer voters from the unreachable set, because the shell would never
    * report that they are reachable again.
    */
-  void forgetStrangers() {
+  void forgetNonVoters() {
     unreachable =
         unreachable.stream().filter(this::isOther).collect(Collectors.toUnmodifiableSet());
   }
@@ -296,24 +296,24 @@ public final class RaftProtocol {
   }
 
   /** Sends a message once all pending state is on disk. */
-  void reply(NodeId to, Body body) {
-    reaction.replies.add(new OutgoingMessage(to, new Message(state.epoch(), state.term(), body)));
+  void sendAfterPersist(NodeId to, Body body) {
+    reaction.deferred.add(new OutgoingMessage(to, new Message(state.epoch(), state.term(), body)));
   }
 
-  void answer(Answer answer) {
-    reaction.answers.add(answer);
+  void notifyShell(Notification answer) {
+    reaction.notifications.add(answer);
   }
 
-  void become(Phase next) {
-    if (phase instanceof Leader leader && !(next instanceof Leader)) {
+  void become(RaftRole next) {
+    if (role instanceof Leader leader && !(next instanceof Leader)) {
       leader.end(this);
     }
-    phase = next;
+    role = next;
     trials = leader().isPresent() ? 0 : trials;
   }
 
   void follow(NodeId leader) {
-    if (!(phase instanceof Follower follower && leader.equals(follower.leader()))) {
+    if (!(role instanceof Follower follower && leader.equals(follower.leader()))) {
       become(new Follower(leader, false));
     }
     wakeAt = NEVER;
@@ -326,12 +326,12 @@ public final class RaftProtocol {
 
   /** Hands committed entries to the shell once they are on the local disk, and compacts the log. */
   void deliver() {
-    long upTo = Math.min(decided, disk.safe());
-    if (upTo > delivered) {
-      reaction.decided.addAll(entries.between(delivered, upTo));
-      delivered = upTo;
+    long upTo = Math.min(commitIndex, disk.durableIndex());
+    if (upTo > lastApplied) {
+      reaction.committed.addAll(entries.between(lastApplied, upTo));
+      lastApplied = upTo;
     }
-    entries = entries.trimmed(everywhere, delivered, maxBytes);
+    entries = entries.trimmed(minMatchIndex, lastApplied, maxBytes);
   }
 
   void wakeIn(long millis) {
@@ -339,7 +339,7 @@ public final class RaftProtocol {
   }
 
   /** Returns whether this replica has an entry of the current epoch. */
-  boolean hasBegun() {
+  boolean hasEntryOfCurrentEpoch() {
     return entries.last().epoch() == state.epoch();
   }
 
@@ -350,10 +350,10 @@ public final class RaftProtocol {
 
   boolean isOther(NodeId node) {
     return !node.equals(self)
-        && (members.owners().contains(node) || members.before().contains(node));
+        && (members.owners().contains(node) || members.previousOwners().contains(node));
   }
 
-  boolean isGone(NodeId peer) {
+  boolean isUnreachable(NodeId peer) {
     return unreachable.contains(peer);
   }
 
@@ -369,7 +369,7 @@ public final class RaftProtocol {
    * Returns whether the state machine is complete, and is not an empty or stale replacement for
    * lost data.
    */
-  public boolean hasItsTable() {
+  public boolean hasIntactStateMachine() {
     return !state.isLost() && canLead();
   }
 
@@ -385,8 +385,8 @@ public final class RaftProtocol {
    * Returns whether this replica avoids leadership, because its node is about to stop or cannot
    * write.
    */
-  boolean isReluctant() {
-    return isReluctant;
+  boolean avoidsLeadership() {
+    return avoidsLeadership;
   }
 
   boolean isAllOnDisk() {
@@ -404,6 +404,6 @@ public final class RaftProtocol {
   /** Describes the role, hard state and entries for diagnostics. */
   @Override
   public String toString() {
-    return self + " " + phase + " " + state + " decided " + decided + " of " + entries;
+    return self + " " + role + " " + state + " decided " + commitIndex + " of " + entries;
   }
 }

@@ -17,20 +17,20 @@ final class Reconfiguration {
       raft.promises = next.epoch() == raft.state.epoch() + 1 ? ofVoters(raft, next) : Map.of();
       raft.members = next;
       raft.formerOwnerHas = Map.of();
-      raft.forgetStrangers();
+      raft.forgetNonVoters();
       raft.state = raft.state.epoch(next.epoch());
-      if (raft.phase instanceof Recovering) {
+      if (raft.role instanceof Recovering) {
         raft.wakeIn(0);
       } else if (next.all().contains(raft.self)) {
         Election.begin(raft);
       } else {
-        raft.become(Follower.OF_NOBODY);
+        raft.become(Follower.WITHOUT_LEADER);
         SnapshotTransfer.leave(raft);
       }
     } else if (next.epoch() == raft.state.epoch() && !next.equals(raft.members)) {
       raft.members = next;
-      if (raft.phase.equals(Follower.OF_NOBODY) && next.all().contains(raft.self)) {
-        Election.await(raft);
+      if (raft.role.equals(Follower.WITHOUT_LEADER) && next.all().contains(raft.self)) {
+        Election.startElectionTimer(raft);
       }
     }
   }

@@ -25,13 +25,13 @@ import java.util.stream.Collectors;
  * permanently. A sole owner needs no response.
  *
  * @param id a random request id, which filters out responses to an earlier start
- * @param told the responses received so far
+ * @param responses the responses received so far
  * @param rounds the number of times that the request has been sent
  * @param isAccepted whether an operator has accepted data loss, in which case the newest reachable
  *     log wins
  */
-record Recovering(long id, Map<NodeId, Answer> told, int rounds, boolean isAccepted)
-    implements Phase {
+record Recovering(long id, Map<NodeId, PeerReport> responses, int rounds, boolean isAccepted)
+    implements RaftRole {
   /**
    * The low bits of a term count elections, and the bits above them count the losses that an
    * operator has accepted. The term after such a loss is therefore higher than that of an absent
@@ -47,10 +47,10 @@ record Recovering(long id, Map<NodeId, Answer> told, int rounds, boolean isAccep
 
   private static final long TERMS_SKIPPED = 1 << 8;
 
-  record Answer(long term, RecoveryResponse body) {}
+  record PeerReport(long term, RecoveryResponse body) {}
 
   Recovering {
-    told = Map.copyOf(told);
+    responses = Map.copyOf(responses);
   }
 
   static Recovering begin(RaftProtocol raft, boolean isAccepted) {
@@ -61,26 +61,26 @@ record Recovering(long id, Map<NodeId, Answer> told, int rounds, boolean isAccep
     if (recalled.id() != id) {
       return this;
     }
-    Map<NodeId, Answer> more = new HashMap<>(told);
-    more.put(from, new Answer(itsTerm, recalled));
+    Map<NodeId, PeerReport> more = new HashMap<>(responses);
+    more.put(from, new PeerReport(itsTerm, recalled));
     return new Recovering(id, more, rounds, isAccepted);
   }
 
   /** Responds to the recovery request of a peer that has just started. */
-  static void answer(RaftProtocol raft, NodeId from, long itsTerm, RecoveryRequest recall) {
+  static void respond(RaftProtocol raft, NodeId from, long itsTerm, RecoveryRequest recall) {
     Promise promise = raft.promises.getOrDefault(from, Promise.NONE);
     boolean isKept = promise.isKept(itsTerm, recall.hasVoted(), recall.newest());
     Position has = raft.isWhole() ? raft.entries.last() : Position.START;
-    raft.reply(
+    raft.sendAfterPersist(
         from, new RecoveryResponse(recall.id(), raft.newest(), has, !isKept, raft.state.isLost()));
   }
 
   /** Restarts recovery without the lost data, if this replica is blocked by a data loss. */
   static void lossAccepted(RaftProtocol raft) {
-    if (raft.isWaiting()) {
+    if (raft.isBlockedByDataLoss()) {
       raft.lossAcceptedIn = raft.members.epoch();
       raft.become(begin(raft, true));
-      raft.phase.wake(raft);
+      raft.role.onTimeout(raft);
     }
   }
 
@@ -96,8 +96,8 @@ record Recovering(long id, Map<NodeId, Answer> told, int rounds, boolean isAccep
    */
   @Override
   public void received(RaftProtocol raft, NodeId from, Message.Body body) {
-    Answer answer = told.get(from);
-    if (body.isOfLeader()
+    PeerReport answer = responses.get(from);
+    if (body.isFromLeader()
         && answer != null
         && answer.body().newest().epoch() < raft.state.epoch()) {
       raft.send(from, recoveryRequest(raft));
@@ -109,16 +109,16 @@ record Recovering(long id, Map<NodeId, Answer> told, int rounds, boolean isAccep
   }
 
   @Override
-  public void wake(RaftProtocol raft) {
+  public void onTimeout(RaftProtocol raft) {
     RecoveryRequest recall = recoveryRequest(raft);
     Set<NodeId> intactPeers = intactPeers();
-    raft.phase = new Recovering(id, told, rounds + 1, isAccepted);
+    raft.role = new Recovering(id, responses, rounds + 1, isAccepted);
     raft.others()
-        .filter(peer -> !intactPeers.contains(peer) && !raft.isGone(peer))
+        .filter(peer -> !intactPeers.contains(peer) && !raft.isUnreachable(peer))
         .forEach(
             peer -> {
               raft.send(peer, recall);
-              raft.wakeIn(RaftProtocol.ANSWER_MILLIS);
+              raft.wakeIn(RaftProtocol.RESPONSE_TIMEOUT_MILLIS);
             });
   }
 
@@ -130,13 +130,14 @@ record Recovering(long id, Map<NodeId, Answer> told, int rounds, boolean isAccep
   }
 
   @Override
-  public void settle(RaftProtocol raft) {
+  public void advance(RaftProtocol raft) {
     if (!raft.members.all().contains(raft.self)) {
-      raft.become(Follower.OF_NOBODY);
+      raft.become(Follower.WITHOUT_LEADER);
       SnapshotTransfer.leave(raft);
       return;
     }
-    if (!isAccepted && told.values().stream().anyMatch(answer -> answer.body().isForgotten())) {
+    if (!isAccepted
+        && responses.values().stream().anyMatch(answer -> answer.body().isForgotten())) {
       raft.state = raft.state.lost();
     }
     boolean isAlone = raft.others().findAny().isEmpty();
@@ -144,11 +145,11 @@ record Recovering(long id, Map<NodeId, Answer> told, int rounds, boolean isAccep
         rounds > MAX_ROUNDS
             || rounds > 0
                 && awaited(raft).stream()
-                    .allMatch(peer -> told.containsKey(peer) || raft.isGone(peer));
+                    .allMatch(peer -> responses.containsKey(peer) || raft.isUnreachable(peer));
     if (isAlone) {
       end(
           raft,
-          raft.state.recalled(raft.state.term(), raft.state.vote(), raft.newest(), Table.WHOLE));
+          raft.state.recovered(raft.state.term(), raft.state.vote(), raft.newest(), Table.WHOLE));
     } else if (isAccepted) {
       if (isHeard) {
         accept(raft);
@@ -156,7 +157,7 @@ record Recovering(long id, Map<NodeId, Answer> told, int rounds, boolean isAccep
     } else if (raft.state.isLost()) {
       if (isHeard && isKnownToOthers(raft)) {
         recall(raft);
-      } else if (told.keySet().containsAll(awaited(raft)) && isNothingMissing(raft)) {
+      } else if (responses.keySet().containsAll(awaited(raft)) && isNothingMissing(raft)) {
         end(raft, raft.state.found());
       }
     } else if (isHeard && (!intactPeers().isEmpty() || isOnlyOwner(raft))) {
@@ -172,7 +173,8 @@ record Recovering(long id, Map<NodeId, Answer> told, int rounds, boolean isAccep
    */
   private static List<NodeId> awaited(RaftProtocol raft) {
     Members members = raft.members;
-    boolean areOwnersEnough = raft.hasBegun() || members.keepsMajority() && !raft.state.isLost();
+    boolean areOwnersEnough =
+        raft.hasEntryOfCurrentEpoch() || members.keepsMajority() && !raft.state.isLost();
     return raft.others()
         .filter(peer -> !areOwnersEnough || members.owners().contains(peer))
         .toList();
@@ -184,8 +186,8 @@ record Recovering(long id, Map<NodeId, Answer> told, int rounds, boolean isAccep
 
   /** Returns the peers that have responded and have not lost data themselves. */
   private Set<NodeId> intactPeers() {
-    return told.keySet().stream()
-        .filter(peer -> !told.get(peer).body().isLost())
+    return responses.keySet().stream()
+        .filter(peer -> !responses.get(peer).body().isLost())
         .collect(Collectors.toSet());
   }
 
@@ -195,8 +197,8 @@ record Recovering(long id, Map<NodeId, Answer> told, int rounds, boolean isAccep
    */
   private boolean isKnownToOthers(RaftProtocol raft) {
     boolean hasBegun =
-        told.values().stream().anyMatch(a -> a.body().newest().epoch() == raft.state.epoch());
-    return raft.members.isInAllMajorities(intactPeers(), hasBegun);
+        responses.values().stream().anyMatch(a -> a.body().newest().epoch() == raft.state.epoch());
+    return raft.members.intersectsAllMajorities(intactPeers(), hasBegun);
   }
 
   /**
@@ -206,8 +208,8 @@ record Recovering(long id, Map<NodeId, Answer> told, int rounds, boolean isAccep
    */
   private boolean isNothingMissing(RaftProtocol raft) {
     boolean isEmpty = raft.newest().equals(Position.START);
-    return told.values().stream()
-        .map(Answer::body)
+    return responses.values().stream()
+        .map(PeerReport::body)
         .allMatch(
             other ->
                 !other.isForgotten()
@@ -222,18 +224,19 @@ record Recovering(long id, Map<NodeId, Answer> told, int rounds, boolean isAccep
    */
   private void recall(RaftProtocol raft) {
     Position newest = raft.newest();
-    for (Answer answer : told.values()) {
+    for (PeerReport answer : responses.values()) {
       newest = Position.newer(newest, answer.body().newest());
     }
     boolean isEmpty = raft.entries.last().equals(Position.START) && !newest.equals(Position.START);
     Table table = isEmpty ? Table.COPYING : raft.state.table();
-    long term = newestTerm(raft) + (raft.others().allMatch(told::containsKey) ? 0 : TERMS_SKIPPED);
-    end(raft, raft.state.recalled(term, raft.self, newest, table));
+    long term =
+        newestTerm(raft) + (raft.others().allMatch(responses::containsKey) ? 0 : TERMS_SKIPPED);
+    end(raft, raft.state.recovered(term, raft.self, newest, table));
   }
 
   private long newestTerm(RaftProtocol raft) {
     return Math.max(
-        raft.state.term(), told.values().stream().mapToLong(Answer::term).max().orElse(0));
+        raft.state.term(), responses.values().stream().mapToLong(PeerReport::term).max().orElse(0));
   }
 
   /**
@@ -242,12 +245,12 @@ record Recovering(long id, Map<NodeId, Answer> told, int rounds, boolean isAccep
   private void accept(RaftProtocol raft) {
     Position own = raft.isWhole() ? raft.entries.last() : Position.START;
     Position newest = own;
-    for (Answer answer : told.values()) {
+    for (PeerReport answer : responses.values()) {
       newest = Position.newer(newest, answer.body().has());
     }
     boolean isFirst =
         raft.members.all().stream()
-            .filter(owner -> owner.equals(raft.self) || told.containsKey(owner))
+            .filter(owner -> owner.equals(raft.self) || responses.containsKey(owner))
             .findFirst()
             .filter(raft.self::equals)
             .isPresent();
@@ -256,14 +259,14 @@ record Recovering(long id, Map<NodeId, Answer> told, int rounds, boolean isAccep
     boolean isSource = own.equals(newest) && (isFirst || !own.equals(Position.START));
     Table table = isSource ? Table.WHOLE : own.equals(Position.START) ? Table.COPYING : Table.WHOLE;
     long term = newestTerm(raft) + (1L << TERM_BITS);
-    end(raft, raft.state.recalled(term, raft.self, newest, table));
+    end(raft, raft.state.recovered(term, raft.self, newest, table));
   }
 
   /** Ends recovery: becomes a follower, searches for the leader and starts the election timer. */
   private static void end(RaftProtocol raft, HardState state) {
     raft.state = state;
-    raft.become(Follower.OF_NOBODY);
+    raft.become(Follower.WITHOUT_LEADER);
     raft.others().forEach(peer -> raft.send(peer, Signal.FIND_LEADER));
-    Election.await(raft);
+    Election.startElectionTimer(raft);
   }
 }

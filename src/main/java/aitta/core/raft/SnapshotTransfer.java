@@ -14,7 +14,7 @@ final class SnapshotTransfer {
   /** Marks the state machine as incomplete, so that a snapshot will replace it. */
   static void begin(RaftProtocol raft) {
     HardState now = raft.state;
-    raft.state = now.recalled(now.term(), now.vote(), raft.newest(), HardState.Table.COPYING);
+    raft.state = now.recovered(now.term(), now.vote(), raft.newest(), HardState.Table.COPYING);
   }
 
   /**
@@ -24,9 +24,9 @@ final class SnapshotTransfer {
     if (raft.isWhole()) {
       begin(raft);
     }
-    raft.everywhere = raft.delivered;
+    raft.minMatchIndex = raft.lastApplied;
     raft.wakeAt = RaftProtocol.NEVER;
-    raft.answer(new Effects.OwnershipEnded());
+    raft.notifyShell(new Effects.OwnershipEnded());
   }
 
   /**
@@ -34,9 +34,9 @@ final class SnapshotTransfer {
    * running.
    */
   static void from(RaftProtocol raft, NodeId leader) {
-    raft.reply(leader, Signal.COPYING);
-    if (raft.phase instanceof Follower now && !now.isCopying()) {
-      raft.answer(new Effects.FetchSnapshot(leader));
+    raft.sendAfterPersist(leader, Signal.COPYING);
+    if (raft.role instanceof Follower now && !now.isInstallingSnapshot()) {
+      raft.notifyShell(new Effects.FetchSnapshot(leader));
       raft.become(new Follower(leader, true));
     }
   }
@@ -53,14 +53,16 @@ final class SnapshotTransfer {
     raft.state = raft.state.table(HardState.Table.WHOLE);
     raft.entries = Entries.after(at);
     raft.disk = raft.disk.copied(at.index());
-    raft.decided = at.index();
-    raft.delivered = at.index();
-    raft.everywhere = 0;
-    if (raft.phase instanceof Follower follower) {
-      raft.phase = new Follower(follower.leader(), false);
+    raft.commitIndex = at.index();
+    raft.lastApplied = at.index();
+    raft.minMatchIndex = 0;
+    if (raft.role instanceof Follower follower) {
+      raft.role = new Follower(follower.leader(), false);
     }
     raft.leader()
         .ifPresent(
-            leader -> raft.reply(leader, new Message.AppendRejected(at.index() + 1, at.index())));
+            leader ->
+                raft.sendAfterPersist(
+                    leader, new Message.AppendRejected(at.index() + 1, at.index())));
   }
 }

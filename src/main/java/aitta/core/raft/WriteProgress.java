@@ -6,23 +6,24 @@ package aitta.core.raft;
  *
  * @param number number of the latest write
  * @param state the hard state on disk after that write; null if the disk may have none
- * @param handed highest index that has been handed to the shell for writing
- * @param safe highest index that is on disk
+ * @param submittedIndex highest index that has been handed to the shell for writing
+ * @param durableIndex highest index that is on disk
  */
-record WriteProgress(long number, boolean isBusy, HardState state, long handed, long safe) {
+record WriteProgress(
+    long number, boolean isBusy, HardState state, long submittedIndex, long durableIndex) {
   boolean lacks(HardState now, Entries entries) {
-    return !now.equals(state) || handed < entries.lastIndex();
+    return !now.equals(state) || submittedIndex < entries.lastIndex();
   }
 
   WriteProgress writing(HardState now, Entries entries) {
-    return new WriteProgress(number + 1, true, now, entries.lastIndex(), safe);
+    return new WriteProgress(number + 1, true, now, entries.lastIndex(), durableIndex);
   }
 
   WriteProgress persisted(long reported) {
     if (!isBusy || reported != number) {
       throw new IllegalStateException("write " + reported + " is on disk, expected " + this);
     }
-    return new WriteProgress(number, false, state, handed, handed);
+    return new WriteProgress(number, false, state, submittedIndex, submittedIndex);
   }
 
   /**
@@ -30,7 +31,8 @@ record WriteProgress(long number, boolean isBusy, HardState state, long handed, 
    * written.
    */
   WriteProgress truncated(long index) {
-    return new WriteProgress(number, isBusy, state, Math.min(handed, index), Math.min(safe, index));
+    return new WriteProgress(
+        number, isBusy, state, Math.min(submittedIndex, index), Math.min(durableIndex, index));
   }
 
   /** Records that a snapshot as of {@code index} has replaced the state machine and the log. */

@@ -4,7 +4,7 @@ import aitta.core.ring.AcceptorState.AcceptedReplicaSet;
 
 /**
  * The Paxos acceptor with which an owner votes on the next replica set of its range. Instances are
- * immutable. The state in {@link Answered} must be persisted before its reply is sent.
+ * immutable. The state in {@link Transition} must be persisted before its reply is sent.
  *
  * @param replicaSet the newest decided replica set that this owner knows
  * @param promised the highest promised proposal, below which proposals are rejected, or null
@@ -46,7 +46,7 @@ public record Acceptor(
   public record Unaware(int epoch) implements Reply {}
 
   /** The acceptor's new state, and the reply to send once that state is persisted. */
-  public record Answered(Acceptor state, Reply reply) {}
+  public record Transition(Acceptor state, Reply reply) {}
 
   public Acceptor {
     if (accepted != null
@@ -76,25 +76,25 @@ public record Acceptor(
   }
 
   /** Handles a prepare request (Paxos phase 1) for the successor of {@code epoch}. */
-  public Answered prepare(int epoch, ProposalNumber proposal) {
+  public Transition prepare(int epoch, ProposalNumber proposal) {
     if (epoch != replicaSet.epoch()) {
-      return new Answered(this, elsewhere(epoch));
+      return new Transition(this, elsewhere(epoch));
     }
     if (promised != null && promised.compareTo(proposal) > 0) {
-      return new Answered(this, new Rejected(promised));
+      return new Transition(this, new Rejected(promised));
     }
-    return new Answered(new Acceptor(replicaSet, proposal, accepted), new Promised(accepted));
+    return new Transition(new Acceptor(replicaSet, proposal, accepted), new Promised(accepted));
   }
 
   /** Handles an accept request (Paxos phase 2). */
-  public Answered accept(ProposalNumber proposal, ReplicaSet next) {
+  public Transition accept(ProposalNumber proposal, ReplicaSet next) {
     if (next.epoch() != replicaSet.epoch() + 1) {
-      return new Answered(this, elsewhere(next.epoch() - 1));
+      return new Transition(this, elsewhere(next.epoch() - 1));
     }
     if (promised != null && promised.compareTo(proposal) > 0) {
-      return new Answered(this, new Rejected(promised));
+      return new Transition(this, new Rejected(promised));
     }
-    return new Answered(
+    return new Transition(
         new Acceptor(replicaSet, proposal, new AcceptedReplicaSet(proposal, next)), new Sealed());
   }
 

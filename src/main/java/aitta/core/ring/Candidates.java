@@ -29,7 +29,7 @@ final class Candidates {
    * @param extras how many owners of a range may be in the same zone as an earlier owner
    */
   static Candidates of(
-      Tokens[] tokens, double[] rates, int[] zones, int ranges, int wanted, int extras) {
+      NodeTokens[] tokens, double[] rates, int[] zones, int ranges, int wanted, int extras) {
     Candidates candidates = new Candidates(ranges);
     double[] zoneRates = new double[FairShares.count(zones)];
     for (int node = 0; node < rates.length; node++) {
@@ -44,11 +44,11 @@ final class Candidates {
     return candidates;
   }
 
-  private void addAll(int node, Tokens tokens, double rate, double horizon) {
+  private void addAll(int node, NodeTokens tokens, double rate, double horizon) {
     int last = (int) (nodes.length * -StrictMath.expm1(-horizon * rate));
     for (int range = 0; range < nodes.length; range++) {
-      if (tokens.number(range) <= last) {
-        add(range, node, Tokens.distance(tokens.place(range), rate));
+      if (tokens.rank(range) <= last) {
+        add(range, node, NodeTokens.distance(tokens.scaledRank(range), rate));
       }
     }
   }

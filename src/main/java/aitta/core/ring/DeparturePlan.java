@@ -18,7 +18,7 @@ public final class DeparturePlan {
    * The number of epochs that a forced reconfiguration skips, so that its epoch does not collide
    * with one that the lost owners may have decided.
    */
-  static final int FORCED_BEYOND = 16;
+  static final int FORCED_EPOCH_GAP = 16;
 
   private DeparturePlan() {}
 
@@ -52,7 +52,7 @@ public final class DeparturePlan {
   }
 
   /** Decides whether {@code node} may hand off its data and leave the cluster. */
-  public static Verdict judgeLeave(Ring ring, NodeId node, boolean force) {
+  public static Verdict evaluateLeave(Ring ring, NodeId node, boolean force) {
     if (!ring.members().containsKey(node)) {
       return Unknown.INSTANCE;
     }
@@ -78,13 +78,13 @@ public final class DeparturePlan {
    * @param current the current ring
    * @param before the ring in which the departure was granted without force
    */
-  public static Ring unlessTooMany(Ring current, Ring before, NodeId node) {
+  public static Ring revertIfNoLongerAllowed(Ring current, Ring before, NodeId node) {
     Ring without = current.withEntryOf(node, before);
     boolean removed = current.isRemoved(node);
     Verdict again =
         removed
-            ? judgeRemoval(without, node, other -> !other.equals(node), false)
-            : judgeLeave(without, node, false);
+            ? evaluateRemoval(without, node, other -> !other.equals(node), false)
+            : evaluateLeave(without, node, false);
     return again instanceof Refused ? without : current;
   }
 
@@ -93,7 +93,7 @@ public final class DeparturePlan {
    *
    * @param reachable tests whether a node is currently reachable
    */
-  public static Verdict judgeRemoval(
+  public static Verdict evaluateRemoval(
       Ring ring, NodeId node, Predicate<NodeId> reachable, boolean force) {
     boolean member = ring.members().containsKey(node);
     if (!member && ring.rangesOwnedBy(node).isEmpty()) {
@@ -144,7 +144,7 @@ public final class DeparturePlan {
    * owners if none survive. Writes that only the lost owners had are abandoned once an operator
    * accepts the loss.
    *
-   * <p>A forced reconfiguration skips {@value #FORCED_BEYOND} epochs. The lost owners may have
+   * <p>A forced reconfiguration skips {@value #FORCED_EPOCH_GAP} epochs. The lost owners may have
    * decided further epochs without this node's knowledge, and may still do so if they are in fact
    * alive.
    */
@@ -153,13 +153,13 @@ public final class DeparturePlan {
     List<List<NodeId>> target = next.target();
     List<ReplicaSet> forced = new ArrayList<>();
     for (ReplicaSet replicaSet : withoutMajority(next)) {
-      Set<NodeId> gone = next.goneFrom(replicaSet);
+      Set<NodeId> gone = next.removedOwnersOf(replicaSet);
       List<NodeId> left =
           replicaSet.owners().stream().filter(owner -> !gone.contains(owner)).toList();
       forced.add(
           new ReplicaSet(
               replicaSet.range(),
-              replicaSet.epoch() + FORCED_BEYOND,
+              replicaSet.epoch() + FORCED_EPOCH_GAP,
               left.isEmpty() ? target.get(replicaSet.range()) : left,
               left));
     }
@@ -173,7 +173,8 @@ public final class DeparturePlan {
   private static List<ReplicaSet> withoutMajority(Ring ring) {
     return ring.replicaSets().stream()
         .filter(
-            replicaSet -> replicaSet.n() - ring.goneFrom(replicaSet).size() < replicaSet.majority())
+            replicaSet ->
+                replicaSet.n() - ring.removedOwnersOf(replicaSet).size() < replicaSet.majority())
         .toList();
   }
 
@@ -243,7 +244,7 @@ public final class DeparturePlan {
    * Returns whether a leaving node can shut down, because it neither owns a range nor is needed to
    * keep N replicas.
    */
-  public static boolean mayGo(Ring ring, NodeId self) {
+  public static boolean canShutDown(Ring ring, NodeId self) {
     return ring.isLeaving(self)
         && ring.rangesOwnedBy(self).isEmpty()
         && ring.placed().stream().noneMatch(member -> member.id().equals(self));

@@ -19,7 +19,7 @@ final class FallbackNodes {
 
   private record Choice(RingMember member, boolean sharesZone, int round) {}
 
-  private final Map<RingMember, Tokens> tokens = new LinkedHashMap<>();
+  private final Map<RingMember, NodeTokens> tokens = new LinkedHashMap<>();
 
   /**
    * Caches the order of the members for each range. Racing threads compute the same lists, so no
@@ -30,7 +30,7 @@ final class FallbackNodes {
   @SuppressWarnings({"unchecked", "rawtypes"})
   FallbackNodes(Collection<RingMember> members, int ranges) {
     for (RingMember member : members) {
-      tokens.put(member, new Tokens(member.id(), ranges));
+      tokens.put(member, new NodeTokens(member.id(), ranges));
     }
     walks = new List[ranges];
   }
@@ -72,7 +72,7 @@ final class FallbackNodes {
     return known;
   }
 
-  private static Walker walker(int range, RingMember member, Tokens tokens) {
-    return new Walker(member, Tokens.distance(tokens.place(range), member.weight()));
+  private static Walker walker(int range, RingMember member, NodeTokens tokens) {
+    return new Walker(member, NodeTokens.distance(tokens.scaledRank(range), member.weight()));
   }
 }

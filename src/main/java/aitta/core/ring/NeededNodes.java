@@ -23,7 +23,7 @@ public final class NeededNodes {
     List<List<NodeId>> target = ring.target();
     Map<NodeId, Integer> waiting = new TreeMap<>();
     for (ReplicaSet replicaSet : ring.replicaSets()) {
-      Set<NodeId> gone = ring.goneFrom(replicaSet);
+      Set<NodeId> gone = ring.removedOwnersOf(replicaSet);
       NextReplicaSet.towards(replicaSet, target.get(replicaSet.range()), gone)
           .ifPresent(
               next -> {

@@ -19,7 +19,7 @@ public final class Owners {
   private final Supplier<Ring> ring;
   private final Predicate<NodeId> reachable;
   private final AtomicReferenceArray<ReplicaSet> learned;
-  private final AtomicLong news = new AtomicLong();
+  private final AtomicLong learnedCount = new AtomicLong();
   private volatile Consumer<ReplicaSet> listener = replicaSet -> {};
 
   /**
@@ -97,7 +97,7 @@ public final class Owners {
    * Returns whether a forced reconfiguration has left this node as the only owner of the range.
    * Only an operator can then declare its replica authoritative.
    */
-  public boolean isLeftAlone(int range) {
+  public boolean isSoleSurvivingOwner(int range) {
     return othersOf(range).isEmpty() && isForced(replicaSet(range));
   }
 
@@ -116,7 +116,7 @@ public final class Owners {
    *
    * @param listener runs on the thread that calls {@link #learn}, and must not block
    */
-  public void tell(Consumer<ReplicaSet> listener) {
+  public void setListener(Consumer<ReplicaSet> listener) {
     this.listener = listener;
   }
 
@@ -137,13 +137,13 @@ public final class Owners {
             // If the compare-and-set fails, another thread has won the race and notifies the
             // listener.
             replicaSet)) {
-      news.incrementAndGet();
+      learnedCount.incrementAndGet();
       listener.accept(replicaSet);
     }
   }
 
   /** Returns how many new replica sets {@link #learn} has recorded so far. */
-  public long news() {
-    return news.get();
+  public long learnedCount() {
+    return learnedCount.get();
   }
 }

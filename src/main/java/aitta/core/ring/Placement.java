@@ -22,7 +22,7 @@ public final class Placement {
   private final int ranges;
   private final RingMember[] members;
   private final int wanted;
-  private final Tokens[] tokens;
+  private final NodeTokens[] tokens;
   private final int[] zones;
   private final FairShares fair;
 
@@ -32,7 +32,9 @@ public final class Placement {
         members.stream().sorted(Comparator.comparing(RingMember::id)).toArray(RingMember[]::new);
     this.wanted = Math.min(replicas, members.size());
     this.tokens =
-        Arrays.stream(this.members).map(m -> new Tokens(m.id(), ranges)).toArray(Tokens[]::new);
+        Arrays.stream(this.members)
+            .map(m -> new NodeTokens(m.id(), ranges))
+            .toArray(NodeTokens[]::new);
     this.zones = zones(this.members);
     double[] weights = Arrays.stream(this.members).mapToDouble(RingMember::weight).toArray();
     this.fair = new FairShares(ranges, wanted, weights, zones);
@@ -107,7 +109,7 @@ public final class Placement {
   private void sortByNeed(int range, int[] owners, double[] distances) {
     for (int i = 0; i < wanted; i++) {
       int node = owners[i];
-      double distance = tokens[node].place(range) * ranges / fair.share(node);
+      double distance = tokens[node].scaledRank(range) * ranges / fair.share(node);
       int at = i;
       for (; at > 0 && distances[at - 1] > distance; at--) {
         owners[at] = owners[at - 1];

@@ -72,7 +72,7 @@ public record ReplicaSet(int range, int epoch, List<NodeId> owners, List<NodeId>
    * replica set. A forced reconfiguration skips epochs, so a large gap indicates one.
    */
   public boolean mayBeForcedAfter(ReplicaSet before) {
-    return epoch - before.epoch >= DeparturePlan.FORCED_BEYOND;
+    return epoch - before.epoch >= DeparturePlan.FORCED_EPOCH_GAP;
   }
 
   /**

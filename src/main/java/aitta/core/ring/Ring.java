@@ -145,7 +145,7 @@ public final class Ring {
    * an entry does not count as removed, because it has joined recently and its entry has not
    * arrived yet.
    */
-  public Set<NodeId> goneFrom(ReplicaSet replicaSet) {
+  public Set<NodeId> removedOwnersOf(ReplicaSet replicaSet) {
     return replicaSet.owners().stream().filter(this::isRemoved).collect(Collectors.toSet());
   }
 

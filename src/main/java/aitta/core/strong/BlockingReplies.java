@@ -76,9 +76,9 @@ public final class BlockingReplies {
     long end = (rows.millis() / keptMillis + 2) * keptMillis;
     if (end != endBefore) {
       if (endBefore != 0) {
-        rows.put(Layout.end(endBefore, name), null);
+        rows.put(Layout.expiryRow(endBefore, name), null);
       }
-      rows.put(Layout.end(end, name), NOTHING);
+      rows.put(Layout.expiryRow(end, name), NOTHING);
     }
     return end;
   }

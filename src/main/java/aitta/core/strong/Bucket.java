@@ -39,7 +39,7 @@ public final class Bucket {
    */
   public Iterable<StoredObject> objects(byte[] from, byte[] to) {
     byte[] all = Layout.objects(name);
-    byte[] end = to == null ? Layout.behind(all) : Layout.joined(all, to);
+    byte[] end = to == null ? Layout.prefixEnd(all) : Layout.joined(all, to);
     return new Scan<>(
         store.rows(),
         Layout.joined(all, from),
@@ -49,7 +49,7 @@ public final class Bucket {
   }
 
   /** Returns an object chosen approximately uniformly at random, or null if the bucket is empty. */
-  public StoredObject draw(RandomGenerator random) {
+  public StoredObject randomObject(RandomGenerator random) {
     while (size().keys() > 0) {
       Rows.Row row = RandomRow.from(store.rows(), Layout.objects(name), size().keys(), random);
       StoredObject drawn = store.live(Layout.keyOf(row.name()), row.value());

@@ -2,7 +2,7 @@ package aitta.core.strong;
 
 import aitta.core.codec.Input;
 import aitta.core.codec.Output;
-import aitta.core.feed.KnownPlaces;
+import aitta.core.feed.KnownFeedPositions;
 import aitta.core.model.Key;
 import aitta.core.quorum.ListEntry;
 import aitta.core.quorum.ListRequest.Show;
@@ -28,7 +28,7 @@ public final class ChangeIndex {
   static final int MAX_DELETED = 100_000;
 
   /** The feed history of a range that has had no change yet. */
-  private static final KnownPlaces UNCHANGED = KnownPlaces.NONE.started(1, 0);
+  private static final KnownFeedPositions UNCHANGED = KnownFeedPositions.NONE.started(1, 0);
 
   /**
    * The current state of an object that has changed.
@@ -100,7 +100,7 @@ public final class ChangeIndex {
    * @return whether more deletions may be due for removal
    */
   public static boolean forget(Transaction rows, long graceMillis, int max) {
-    KnownPlaces places = places(rows);
+    KnownFeedPositions places = places(rows);
     long count = deleted(rows);
     int left = max;
     for (Row row : count == 0 ? List.<Row>of() : Scan.of(rows, Layout.DELETED_LAST)) {
@@ -112,7 +112,7 @@ public final class ChangeIndex {
       long change = Layout.numberOf(row.name());
       Key key = Key.readFrom(in);
       forget(rows, key, change);
-      places = places.forgotten(key.bucket(), change);
+      places = places.withCollectedTombstone(key.bucket(), change);
       count--;
       left--;
     }
@@ -127,7 +127,7 @@ public final class ChangeIndex {
    * Returns the time at which the grace period of the oldest deletion is over, or {@link
    * ObjectStore#NEVER} if there is no deletion.
    */
-  public static long nextEnd(Rows rows, long graceMillis) {
+  public static long nextCleanupMillis(Rows rows, long graceMillis) {
     Row first = rows.first(Layout.DELETED_LAST);
     return first != null ? new Input(first.value()).getVarint() + graceMillis : ObjectStore.NEVER;
   }
@@ -140,7 +140,7 @@ public final class ChangeIndex {
    * @param leader a fresh random id for the leader's term
    */
   public static void begin(Transaction entry, long leader) {
-    KnownPlaces places = places(entry).started(leader, next(entry, entry.beforeFirst()));
+    KnownFeedPositions places = places(entry).started(leader, next(entry, entry.beforeFirst()));
     entry.putAnyway(Layout.PLACES, places.encode());
   }
 
@@ -168,15 +168,15 @@ public final class ChangeIndex {
    * start over.
    */
   public static Row forgetBefore(long change) {
-    return new Row(Layout.PLACES, UNCHANGED.forgotten(change - 1).encode());
+    return new Row(Layout.PLACES, UNCHANGED.withCollectedTombstone(change - 1).encode());
   }
 
   /**
    * Returns the history against which feed cursors are validated. It is the same on every owner.
    */
-  public static KnownPlaces places(Rows rows) {
+  public static KnownFeedPositions places(Rows rows) {
     byte[] row = rows.get(Layout.PLACES);
-    return row == null ? UNCHANGED : KnownPlaces.decode(row);
+    return row == null ? UNCHANGED : KnownFeedPositions.decode(row);
   }
 
   /**
@@ -189,7 +189,7 @@ public final class ChangeIndex {
     return new Scan<>(
         rows,
         Layout.change(bucket, from),
-        Layout.behind(Layout.changes(bucket)),
+        Layout.prefixEnd(Layout.changes(bucket)),
         false,
         row -> changed(rows, bucket, row, show));
   }
@@ -209,7 +209,7 @@ public final class ChangeIndex {
     List<Key> keys = new ArrayList<>();
     byte[] at = Layout.CHANGES;
     while (keys.size() <= max) {
-      Row row = rows.first(at, Layout.behind(Layout.CHANGES));
+      Row row = rows.first(at, Layout.prefixEnd(Layout.CHANGES));
       if (row == null) {
         return keys;
       }

@@ -184,7 +184,7 @@ public final class ConsumerGroup {
     byte[] prefix = byId();
     return backlog.count() == 1
         ? backlog.first()
-        : new Scan<>(store.rows(), prefix, Layout.behind(prefix), true, ConsumerGroup::idOf)
+        : new Scan<>(store.rows(), prefix, Layout.prefixEnd(prefix), true, ConsumerGroup::idOf)
             .iterator()
             .next();
   }

@@ -143,7 +143,7 @@ public final class ConsumerGroups {
    */
   <T> Iterable<T> scan(byte[] prefix, long count, Function<Row, T> decoder) {
     byte[] from = count == 0 ? prefix : rowName(Layout.FIELDS, prefix);
-    return limit(count, new Scan<>(store.rows(), from, Layout.behind(from), false, decoder));
+    return limit(count, new Scan<>(store.rows(), from, Layout.prefixEnd(from), false, decoder));
   }
 
   /**

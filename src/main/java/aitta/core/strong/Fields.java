@@ -133,7 +133,7 @@ public class Fields {
     index(generation, name, before, after, count);
     long bytes = owner.bytes() + size(name, after) - size(name, before);
     StoredValue last =
-        after != null ? after.without() : store.changed(NOTHING, Version.DEFAULT_TYPE, "");
+        after != null ? after.withoutContent() : store.changed(NOTHING, Version.DEFAULT_TYPE, "");
     store.replace(
         object,
         new StoredObject(key, kind, last, owner.expiresAtMillis(), generation, count, bytes));
@@ -169,15 +169,15 @@ public class Fields {
       return List.of();
     }
     byte[] all = Layout.numbered(Layout.FIELDS, object.generation());
-    byte[] end = to == null ? Layout.behind(all) : Layout.joined(all, to);
+    byte[] end = to == null ? Layout.prefixEnd(all) : Layout.joined(all, to);
     return new Scan<>(store.rows(), Layout.joined(all, from), end, reversed, Field::of);
   }
 
-  /** The approximate number of rows that one call of {@link #draw} reads. */
-  public static final int ROWS_A_DRAW = RandomRow.COUNTED / 2;
+  /** The approximate number of rows that one call of {@link #randomField} reads. */
+  public static final int ROWS_PER_RANDOM_FIELD = RandomRow.WINDOW_ROWS / 2;
 
   /** Returns a field chosen approximately uniformly at random, or null if there are no fields. */
-  public Field draw(RandomGenerator random) {
+  public Field randomField(RandomGenerator random) {
     StoredObject object = object();
     return object == null
         ? null
@@ -193,7 +193,7 @@ public class Fields {
    * Returns the smallest name greater than {@code name}. As a lower bound it excludes {@code name},
    * and as an upper bound it includes {@code name}.
    */
-  public static byte[] behind(byte[] name) {
+  public static byte[] successor(byte[] name) {
     return Layout.next(name);
   }
 }

@@ -235,7 +235,7 @@ final class LongKeyMap {
       byte[] toRow = containsTo ? rowName(node, to, offset) : null;
       // The link of a long upper bound may still lead to keys below that bound.
       byte[] end =
-          !containsTo ? Layout.behind(node) : isLong(to, offset) ? Layout.next(toRow) : toRow;
+          !containsTo ? Layout.prefixEnd(node) : isLong(to, offset) ? Layout.next(toRow) : toRow;
       Scan<Row> scan = new Scan<>(rows, containsFrom ? fromRow : node, end, reversed, row -> row);
       levels.push(new Level(branch, node, fromRow, toRow, scan.iterator()));
     }

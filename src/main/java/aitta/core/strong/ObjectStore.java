@@ -103,12 +103,12 @@ public final class ObjectStore {
   }
 
   /** Returns the stored replies to blocking commands. */
-  public BlockingReplies answers() {
+  public BlockingReplies blockingReplies() {
     return new BlockingReplies(rows);
   }
 
   /** Returns the stored replies that deduplicate retried writes. */
-  public RetryReplies recent() {
+  public RetryReplies retryReplies() {
     return new RetryReplies(rows);
   }
 
@@ -146,17 +146,17 @@ public final class ObjectStore {
    * Queues a notification for subscribers. It is discarded if the enclosing {@link #atomically}
    * call is rolled back.
    */
-  public void note(Notice notice) {
+  public void addNotice(Notice notice) {
     notices.add(notice);
   }
 
-  /** Inserts a notification at a queue index that {@link #noted} returned earlier. */
-  public void note(int place, Notice notice) {
+  /** Inserts a notification at a queue index that {@link #noticeCount} returned earlier. */
+  public void addNotice(int place, Notice notice) {
     notices.add(place, notice);
   }
 
   /** Returns the queue index that the next notification will have. */
-  public int noted() {
+  public int noticeCount() {
     return notices.size();
   }
 
@@ -185,7 +185,7 @@ public final class ObjectStore {
   /** Decodes an object's row. If the object has expired, deletes it and returns null. */
   public StoredObject live(Key key, byte[] row) {
     StoredObject found = row == lastRow ? last : StoredObject.decode(key, row);
-    if (!found.hasEndedBy(rows.millis())) {
+    if (!found.isExpiredAt(rows.millis())) {
       return found;
     }
     ended.add(key);
@@ -412,13 +412,13 @@ public final class ObjectStore {
   void replace(StoredObject before, StoredObject after) {
     boolean isGone =
         after == null
-            || after.hasEndedBy(rows.millis())
-            || after.kind().endsEmpty() && after.count() == 0;
+            || after.isExpiredAt(rows.millis())
+            || after.kind().isDeletedWhenEmpty() && after.count() == 0;
     StoredObject next = isGone ? null : after;
     if (before != null && (next == null || next.generation() != before.generation())) {
       boolean isSame = after != null && after.generation() == before.generation();
       if ((isSame ? after : before).rows() > 0) {
-        rows.put(Layout.numbered(Layout.ENDED, before.generation()), NOTHING);
+        rows.put(Layout.numbered(Layout.ORPHANED, before.generation()), NOTHING);
       }
     }
     if (before != null || next != null) {
@@ -449,10 +449,10 @@ public final class ObjectStore {
     long ends = after == null ? NEVER : after.expiresAtMillis();
     if (endedBefore != ends) {
       if (endedBefore != NEVER) {
-        rows.put(Layout.end(endedBefore, row), null);
+        rows.put(Layout.expiryRow(endedBefore, row), null);
       }
       if (ends != NEVER) {
-        rows.put(Layout.end(ends, row), NOTHING);
+        rows.put(Layout.expiryRow(ends, row), NOTHING);
       }
     }
     long keys = (after == null ? 0 : 1) - (before == null ? 0 : 1);

@@ -43,7 +43,7 @@ public enum ObjectType {
   }
 
   /** Returns whether an object of this type is deleted when its last field is removed. */
-  boolean endsEmpty() {
+  boolean isDeletedWhenEmpty() {
     return this != VALUE && this != STREAM;
   }
 

@@ -9,7 +9,7 @@ import java.util.random.RandomGenerator;
 /** Picks a random row under a prefix without reading all rows. */
 final class RandomRow {
   /** The size of the window of consecutive rows from which one row is picked uniformly. */
-  static final int COUNTED = 128;
+  static final int WINDOW_ROWS = 128;
 
   /**
    * Maximum number of attempts to pick a random byte that some row name has at the current offset.
@@ -19,8 +19,8 @@ final class RandomRow {
   private RandomRow() {}
 
   /**
-   * Picks one of the {@link #COUNTED} rows that follow a random position, wrapping around at the
-   * end. With at most that many rows, the choice is exactly uniform. With more, no row has a
+   * Picks one of the {@link #WINDOW_ROWS} rows that follow a random position, wrapping around at
+   * the end. With at most that many rows, the choice is exactly uniform. With more, no row has a
    * probability above 1 / {@code COUNTED}, however unusual its name is.
    *
    * @param count the number of rows with the prefix
@@ -30,9 +30,9 @@ final class RandomRow {
     if (count < 1) {
       return null;
     }
-    Row row = count <= COUNTED ? rows.first(prefix) : randomStart(rows, prefix, random);
-    byte[] end = Layout.behind(prefix);
-    for (int i = random.nextInt((int) Math.min(count, COUNTED)); i > 0; i--) {
+    Row row = count <= WINDOW_ROWS ? rows.first(prefix) : randomStart(rows, prefix, random);
+    byte[] end = Layout.prefixEnd(prefix);
+    for (int i = random.nextInt((int) Math.min(count, WINDOW_ROWS)); i > 0; i--) {
       Row next = rows.first(Layout.next(row.name()), end);
       row = next != null ? next : rows.first(prefix);
     }
@@ -48,7 +48,7 @@ final class RandomRow {
     byte[] at = prefix;
     while (true) {
       byte[] first = rows.first(at).name();
-      Row last = rows.last(at, Layout.behind(at));
+      Row last = rows.last(at, Layout.prefixEnd(at));
       int same = Arrays.mismatch(first, last.name());
       if (same < 0) {
         return last;

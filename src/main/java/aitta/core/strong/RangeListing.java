@@ -38,7 +38,7 @@ public final class RangeListing {
       return size(name, value);
     }
     StoredObject object = StoredObject.decode(Layout.keyOf(bytes(OBJECTS + name)), value);
-    return object.hasEndedBy(millis) ? null : of(name, object, show);
+    return object.isExpiredAt(millis) ? null : of(name, object, show);
   }
 
   private static ListEntry size(String name, byte[] value) {

@@ -15,10 +15,10 @@ import java.util.Iterator;
  */
 final class RankIndex {
   /** Maximum number of members in a segment. A sorted set that was never larger has no segments. */
-  static final int MOST = 1024;
+  static final int MAX_SEGMENT_SIZE = 1024;
 
   /** A shrinking sorted set drops its segments when it reaches this number of members. */
-  static final int LEAST = MOST / 4;
+  static final int MIN_INDEXED_SIZE = MAX_SEGMENT_SIZE / 4;
 
   private static final byte[] START = {};
 
@@ -36,12 +36,12 @@ final class RankIndex {
    * @param count the size of the sorted set, including the new member
    */
   void added(byte[] position, long count) {
-    Entry segment = count <= LEAST ? null : segmentOf(position);
+    Entry segment = count <= MIN_INDEXED_SIZE ? null : segmentOf(position);
     if (segment == null) {
-      if (count > MOST) {
+      if (count > MAX_SEGMENT_SIZE) {
         split(START, count);
       }
-    } else if (size(segment) < MOST) {
+    } else if (size(segment) < MAX_SEGMENT_SIZE) {
       segment.setValue(encode(size(segment) + 1));
     } else {
       split(segment.key(), size(segment) + 1);
@@ -54,10 +54,10 @@ final class RankIndex {
    * @param count the size of the sorted set after the removal
    */
   void removed(byte[] position, long count) {
-    if (count == LEAST) {
+    if (count == MIN_INDEXED_SIZE) {
       segments.all().forEach(segment -> segments.remove(segment.key()));
     }
-    Entry segment = count <= LEAST ? null : segmentOf(position);
+    Entry segment = count <= MIN_INDEXED_SIZE ? null : segmentOf(position);
     if (segment != null && size(segment) == 1 && segment.key().length > 0) {
       segments.remove(segment.key());
     } else if (segment != null) {

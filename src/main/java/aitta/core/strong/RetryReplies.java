@@ -2,7 +2,7 @@ package aitta.core.strong;
 
 import aitta.core.codec.Input;
 import aitta.core.codec.Output;
-import aitta.core.quorum.Request.Place;
+import aitta.core.quorum.Request.DedupId;
 import aitta.core.strong.row.Layout;
 import aitta.core.strong.row.Transaction;
 import java.nio.charset.StandardCharsets;
@@ -11,7 +11,7 @@ import java.util.Arrays;
 /**
  * Stores the replies that deduplicate retried writes. A node retries a write after a failover,
  * because it cannot know whether the old leader committed it. The last reply is kept for each of
- * the node's request slots ({@link Place}). Slots share rows and most replies are short, so this
+ * the node's request slots ({@link DedupId}). Slots share rows and most replies are short, so this
  * costs about four bytes per write under load.
  */
 public final class RetryReplies {
@@ -53,7 +53,7 @@ public final class RetryReplies {
     this.rows = rows;
   }
 
-  private static byte[] nameOf(Place place) {
+  private static byte[] nameOf(DedupId place) {
     int block = place.number() / SLOTS_PER_ROW;
     return Layout.numbered(Layout.RECENT, place.node(), new Output(3).putVarint(block).toBytes());
   }
@@ -64,7 +64,7 @@ public final class RetryReplies {
    * @return null if the write has not been applied; {@link #FORGOTTEN} if its reply was too long,
    *     or if a newer write has reused the slot so that no caller waits for the reply
    */
-  public byte[] find(Place place) {
+  public byte[] find(DedupId place) {
     byte[] row = rows.get(nameOf(place));
     if (row == null) {
       return null;
@@ -77,45 +77,45 @@ public final class RetryReplies {
       }
     }
     long turn = in.remaining() == 0 ? 0 : in.getVarint();
-    if (turn != place.turn()) {
-      return turn < place.turn() ? null : FORGOTTEN;
+    if (turn != place.sequence()) {
+      return turn < place.sequence() ? null : FORGOTTEN;
     }
     byte[] reply = readReply(in);
     return reply == FORGOTTEN ? findLong(place) : reply;
   }
 
-  private static byte[] ownRowOf(Place place) {
+  private static byte[] ownRowOf(DedupId place) {
     return Layout.joined(nameOf(place), new byte[] {(byte) (place.number() % SLOTS_PER_ROW)});
   }
 
-  private byte[] findLong(Place place) {
+  private byte[] findLong(DedupId place) {
     byte[] row = rows.get(ownRowOf(place));
     if (row == null) {
       return FORGOTTEN;
     }
     Input in = new Input(row);
     in.getVarint(); // Skip the expiry time.
-    return in.getVarint() == place.turn() ? in.getBytes() : FORGOTTEN;
+    return in.getVarint() == place.sequence() ? in.getBytes() : FORGOTTEN;
   }
 
-  private void keepLong(Place place, byte[] reply) {
+  private void keepLong(DedupId place, byte[] reply) {
     byte[] name = ownRowOf(place);
     byte[] row = rows.get(name);
     long endBefore = row == null ? 0 : new Input(row).getVarint();
     long end = BlockingReplies.keepUntil(rows, name, endBefore, KEPT_MILLIS);
     Output out = new Output(reply.length + 24);
-    rows.put(name, out.putVarint(end).putVarint(place.turn()).putBytes(reply).toBytes());
+    rows.put(name, out.putVarint(end).putVarint(place.sequence()).putBytes(reply).toBytes());
   }
 
   /**
    * Deletes a long reply that a newer reply has replaced, instead of waiting a day for it to
    * expire.
    */
-  private void dropLong(Place place) {
+  private void dropLong(DedupId place) {
     byte[] name = ownRowOf(place);
     byte[] row = rows.get(name);
     if (row != null) {
-      rows.put(Layout.end(new Input(row).getVarint(), name), null);
+      rows.put(Layout.expiryRow(new Input(row).getVarint(), name), null);
       rows.put(name, null);
     }
   }
@@ -126,7 +126,7 @@ public final class RetryReplies {
   }
 
   /** Stores a reply, which replaces the previous reply in the same request slot. */
-  public void keep(Place place, byte[] answer) {
+  public void keep(DedupId place, byte[] answer) {
     byte[] name = nameOf(place);
     byte[] row = rows.get(name);
     Input in = new Input(row == null ? NOTHING : row);
@@ -140,7 +140,7 @@ public final class RetryReplies {
       byte[] kept = turn == 0 ? null : readReply(in);
       if (i == own) {
         wasLong = kept == FORGOTTEN;
-        write(out.putVarint(place.turn()), answer);
+        write(out.putVarint(place.sequence()), answer);
       } else if (turn == 0) {
         out.putVarint(0);
       } else {

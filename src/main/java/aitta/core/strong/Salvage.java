@@ -45,7 +45,8 @@ public final class Salvage {
     for (byte[] list : List.of(Layout.OBJECTS, Layout.CHANGES)) {
       for (boolean isBackwards : List.of(false, true)) {
         names.add(
-            new Scan<>(damaged, list, Layout.behind(list), isBackwards, Salvage::keyOf).iterator());
+            new Scan<>(damaged, list, Layout.prefixEnd(list), isBackwards, Salvage::keyOf)
+                .iterator());
       }
     }
   }
@@ -56,7 +57,7 @@ public final class Salvage {
         : new Key(Layout.bucketOf(row.name()), row.value());
   }
 
-  public boolean isOver() {
+  public boolean isDone() {
     return names.isEmpty();
   }
 
@@ -69,7 +70,7 @@ public final class Salvage {
     Overlay rows = new Overlay(copy);
     List<Row> part = new ArrayList<>();
     long bytes = 0;
-    for (int steps = 0; steps < PART_STEPS && bytes < PART_BYTES && !isOver(); steps++) {
+    for (int steps = 0; steps < PART_STEPS && bytes < PART_BYTES && !isDone(); steps++) {
       Transaction step = new Transaction(rows, 0, 0); // At time 0, no object has expired.
       if (object == null) {
         findObject(rows);
@@ -107,7 +108,7 @@ public final class Salvage {
    * fields are marked as garbage, so that an incomplete copy is cleaned up.
    */
   private void copyRow(Transaction step) {
-    byte[] ended = Layout.numbered(Layout.ENDED, object.generation());
+    byte[] ended = Layout.numbered(Layout.ORPHANED, object.generation());
     try {
       // Check the count first: to detect its end, the scan would read the following row, which may
       // be damaged.

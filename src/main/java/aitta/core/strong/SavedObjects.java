@@ -52,7 +52,7 @@ public final class SavedObjects {
       throws E {
     for (Row row : Scan.of(rows, Layout.OBJECTS)) {
       StoredObject object = StoredObject.decode(Layout.keyOf(row.name()), row.value());
-      if (!object.hasEndedBy(millis)) {
+      if (!object.isExpiredAt(millis)) {
         visit(rows, object, visitor);
       }
     }
@@ -72,7 +72,7 @@ public final class SavedObjects {
     for (Row one : Scan.of(rows, Layout.numbered(Layout.FIELDS, object.generation()))) {
       Field field = Field.of(one);
       boolean isElement = object.kind() == ObjectType.LIST;
-      byte[] name = isElement ? StoredList.placeOf(object, field.name()) : field.name();
+      byte[] name = isElement ? StoredList.indexOf(object, field.name()) : field.name();
       Key key = object.key().part(object.kind().part(), name);
       visitor.visit(key, Versions.of(field.value(), expires));
     }
@@ -114,7 +114,7 @@ public final class SavedObjects {
   }
 
   private static Siblings marker(long change) {
-    return Versions.without(new Dot(Dot.DECIDED, change));
+    return Versions.contextOnly(new Dot(Dot.DECIDED, change));
   }
 
   /** Visits all objects as {@link #visitForJoin} does. */

@@ -100,7 +100,7 @@ public final class StoredList {
    * Restores an element from a backup. Elements may arrive out of order, so any gap before the
    * index is filled with empty placeholders.
    *
-   * @param name the index, encoded as by {@link #placeOf}
+   * @param name the index, encoded as by {@link #indexOf}
    */
   public void restore(byte[] name, byte[] element) {
     long index = ByteBuffer.wrap(name).getLong();
@@ -230,7 +230,7 @@ public final class StoredList {
    *
    * @param to the exclusive upper bound
    */
-  public void keep(long from, long to) {
+  public void trim(long from, long to) {
     StoredObject object = object();
     if (object == null || from >= to) {
       store.delete(key);
@@ -278,7 +278,7 @@ public final class StoredList {
   }
 
   /** Converts an element's stored position into its encoded index in the list. */
-  static byte[] placeOf(StoredObject list, byte[] position) {
+  static byte[] indexOf(StoredObject list, byte[] position) {
     return encoded(ByteBuffer.wrap(position).getLong() - first(list));
   }
 

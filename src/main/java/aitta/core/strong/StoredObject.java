@@ -37,7 +37,7 @@ public record StoredObject(
     return kind == ObjectType.STREAM ? count + ConsumerGroups.Totals.of(this).rows() : count;
   }
 
-  boolean hasEndedBy(long millis) {
+  boolean isExpiredAt(long millis) {
     return expiresAtMillis != 0 && expiresAtMillis <= millis;
   }
 

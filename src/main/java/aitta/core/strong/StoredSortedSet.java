@@ -62,7 +62,7 @@ public final class StoredSortedSet extends Fields {
   /**
    * Returns the members between two bounds, in score order.
    *
-   * @param from the inclusive lower bound: a result of {@link #before}, {@link #behind} or {@link
+   * @param from the inclusive lower bound: a result of {@link #before}, {@link #after} or {@link
    *     #position}
    * @param to the exclusive upper bound in the same form, or null for no bound
    * @param reversed whether to start with the highest score
@@ -139,8 +139,8 @@ public final class StoredSortedSet extends Fields {
   }
 
   /** Returns a bound that sorts after all members with the given score. */
-  public static byte[] behind(double score) {
-    return PartOrder.LOWEST.behind(score);
+  public static byte[] after(double score) {
+    return PartOrder.LOWEST.after(score);
   }
 
   /** Returns the key under which a member sorts in the score index. */

@@ -26,7 +26,7 @@ public record StoredValue(
   static final int MAX_METADATA = 50;
 
   /** Returns a copy with the same change id, dot and time, but with empty content. */
-  public StoredValue without() {
+  public StoredValue withoutContent() {
     return new StoredValue(NOTHING, Version.DEFAULT_TYPE, "", change, dot, millis);
   }
 

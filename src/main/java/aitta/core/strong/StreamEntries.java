@@ -186,7 +186,7 @@ public final class StreamEntries {
     }
     byte[] all = Layout.numbered(Layout.FIELDS, object.generation());
     Iterable<Field> entries =
-        new Scan<>(store.rows(), Layout.joined(all, from), Layout.behind(all), false, Field::of);
+        new Scan<>(store.rows(), Layout.joined(all, from), Layout.prefixEnd(all), false, Field::of);
     Field head = new Field(from, object.value());
     return from.length > 0
         ? entries

@@ -32,7 +32,7 @@ public final class Versions {
   }
 
   /** Returns siblings that have no version, only a causal context that covers the given dot. */
-  public static Siblings without(Dot dot) {
+  public static Siblings contextOnly(Dot dot) {
     return new Siblings(Context.upTo(dot.writer(), dot.counter()), List.of(), Newest.NONE);
   }
 }

@@ -170,7 +170,7 @@ public final class Context {
    * Returns a copy that keeps the whole vector but only the {@code most} highest single dots of
    * each writer.
    */
-  Context withFewSingles(int most) {
+  Context withSingleDotsLimitedTo(int most) {
     List<Dot> kept = new ArrayList<>(dots.size());
     for (int i = 0; i < dots.size(); i++) {
       int later = i + most;

@@ -18,7 +18,7 @@ import javax.crypto.Mac;
  */
 public final class ContextTokens {
   /** The default maximum length of a token, in characters. */
-  public static final int USUAL_MAX = 8192;
+  public static final int DEFAULT_MAX_CHARACTERS = 8192;
 
   private static final int FORMAT = 3;
 
@@ -32,7 +32,7 @@ public final class ContextTokens {
    *     belong to clusters whose data was restored into this one, and only verify tokens
    */
   public ContextTokens(List<byte[]> secrets) {
-    this(secrets, USUAL_MAX);
+    this(secrets, DEFAULT_MAX_CHARACTERS);
   }
 
   /**

@@ -197,7 +197,7 @@ public record Siblings(Context context, List<Version> versions, Newest newest) {
    * #abbreviated abbreviated} if it would have more than {@link ClientContext#MAX_ENTRIES} entries.
    */
   public ClientContext seen() {
-    Context full = context.withFewSingles(SINGLES_KEPT);
+    Context full = context.withSingleDotsLimitedTo(SINGLES_KEPT);
     return full.size() <= ClientContext.MAX_ENTRIES
         ? new ClientContext(full, highestTimestamp())
         : abbreviated();
@@ -231,7 +231,7 @@ public record Siblings(Context context, List<Version> versions, Newest newest) {
       return seen();
     }
     long timestamp = version == null ? highestTimestamp() : version.timestamp();
-    Context full = superseded.withFewSingles(SINGLES_KEPT).with(dot);
+    Context full = superseded.withSingleDotsLimitedTo(SINGLES_KEPT).with(dot);
     return full.size() <= ClientContext.MAX_ENTRIES
         ? new ClientContext(full, timestamp)
         : new ClientContext(Context.ofDot(dot), timestamp, true);

@@ -21,7 +21,7 @@ import org.apache.pekko.actor.typed.ActorRef;
  * @param runtimeSettings the settings that may change while the node runs
  * @param settingsKeeper the actor that changes bucket properties and runtime settings
  * @param membership the actor that accepts {@link Membership.Watch} to subscribe to views, and
- *     {@link Membership.End} if the node cannot continue
+ *     {@link Membership.Terminate} if the node cannot continue
  * @param keeper the actor that changes the ring
  */
 public record NodeContext(

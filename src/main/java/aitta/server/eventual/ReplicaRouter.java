@@ -66,7 +66,7 @@ public final class ReplicaRouter implements VersionAssigner, LocalReplicas {
   }
 
   /** Returns whether all replicas have recovered from the event journal. */
-  public boolean areRead() {
+  public boolean haveRecovered() {
     return statistics.readyRanges() >= replicas.size();
   }
 
@@ -76,8 +76,8 @@ public final class ReplicaRouter implements VersionAssigner, LocalReplicas {
    * Serves a request from the row cache if possible, and otherwise sends it to the range's replica.
    * The request is refused if this node has no replica of the range.
    */
-  public void ask(int range, ReplicaGuardian.PeerRequest message) {
-    PeerMessage.Reply answer = reads.to(range, message);
+  public void ask(int range, ReplicaGuardian.HandleReplicaRequest message) {
+    PeerMessage.PeerResponse answer = reads.tryRead(range, message);
     if (answer != null) {
       message.replyTo().tell(answer);
     } else if (!tell(range, message)) {
@@ -93,13 +93,13 @@ public final class ReplicaRouter implements VersionAssigner, LocalReplicas {
     return replica != null;
   }
 
-  private PeerMessage.Reply noReplica(int range, PeerMessage.Question question) {
+  private PeerMessage.PeerResponse noReplica(int range, PeerMessage.PeerRequest question) {
     ReplicaSet replicaSet = owners.replicaSet(range);
     boolean isOld =
-        question instanceof PeerMessage.OfReplica ofReplica
+        question instanceof PeerMessage.ReplicaRequest ofReplica
             && ofReplica.epoch() < replicaSet.epoch();
     return isOld
-        ? new OwnerMessage.ReplicaSetIs(question.id(), replicaSet)
+        ? new OwnerMessage.NewerReplicaSet(question.id(), replicaSet)
         : new PeerMessage.Refused(question.id(), PeerMessage.Reason.NOT_OWNER, noReplicaOf(range));
   }
 
@@ -143,7 +143,7 @@ public final class ReplicaRouter implements VersionAssigner, LocalReplicas {
   public void assign(int range, RangeReplica.AssignVersion request) {
     if (!tell(range, request)) {
       PeerMessage.Reason reason = PeerMessage.Reason.NOT_OWNER;
-      request.waiting().refuse(reason, noReplicaOf(range));
+      request.requester().refuse(reason, noReplicaOf(range));
     }
   }
 

@@ -32,7 +32,7 @@ final class ChannelWiring {
     boolean hasTokens = node.settings().security().tokensFile().isPresent();
     UnaryOperator<String> sharing =
         bucket ->
-            hasTokens || bucket.equals(BucketProperties.OF_REDIS_CLUSTER)
+            hasTokens || bucket.equals(BucketProperties.REDIS_CLUSTER_BUCKET)
                 ? bucket
                 : SHARED_DATABASE;
     UnaryOperator<String> events =
@@ -45,7 +45,7 @@ final class ChannelWiring {
     Channels channels =
         new Channels(
             peers, node.view().get().start(), new ReachablePeers(node.view()), sharing, events);
-    Supervision.every(system, INTERVAL, channels::look);
+    Supervision.every(system, INTERVAL, channels::refreshInterests);
     return channels;
   }
 

@@ -82,7 +82,7 @@ public final class DataPlane implements Part {
   @Override
   public CompletionStage<Done> start(ActorContext<?> guardian, NodeContext context) {
     ActorSystem<?> system = guardian.getSystem();
-    storage.disk().look();
+    storage.disk().checkFreeSpace();
     DataWiring started = new DataWiring(guardian, context, storage, clock, metrics);
     actors = started;
     storeServices.set(started.storeServices());
@@ -92,16 +92,16 @@ public final class DataPlane implements Part {
     JournalMonitor journal = JournalMonitor.get(system);
     Checkpointer checkpointer =
         new Checkpointer(storage.store(), journal, settings.journal().maxBytes());
-    Decommission decommission = new Decommission(context, system, started::isEmptied);
+    Decommission decommission = new Decommission(context, system, started::isDrained);
     timers =
         List.of(
-            every(system, CHECK_INTERVAL, () -> look(context, journal)),
-            every(system, CHECK_INTERVAL, decommission::look),
-            every(system, CHECK_INTERVAL, started.consistency()::look),
-            every(system, CHECKPOINT_INTERVAL, checkpointer::look),
-            every(system, POSITIONS_INTERVAL, local.positionsFile()::keep),
-            every(system, POSITIONS_INTERVAL, started.lostLogs()::keep),
-            every(system, EVENT_CLEANUP_INTERVAL, () -> storage.dropped().forget(journal)),
+            every(system, CHECK_INTERVAL, () -> checkStorageHealth(context, journal)),
+            every(system, CHECK_INTERVAL, decommission::check),
+            every(system, CHECK_INTERVAL, started.consistency()::finishAbandoned),
+            every(system, CHECKPOINT_INTERVAL, checkpointer::checkpointIfNeeded),
+            every(system, POSITIONS_INTERVAL, local.positionsFile()::save),
+            every(system, POSITIONS_INTERVAL, started.lostLogs()::persistIfChanged),
+            every(system, EVENT_CLEANUP_INTERVAL, () -> storage.dropped().deleteEvents(journal)),
             every(system, NodeReports.INTERVAL, () -> started.report(context.view().get())));
     started.report(
         // Report now, so that peers learn of this start before the first request.
@@ -116,11 +116,11 @@ public final class DataPlane implements Part {
             });
   }
 
-  private void look(NodeContext context, JournalMonitor journal) {
-    storage.disk().look();
-    if (storage.tables().noteDamage()) {
+  private void checkStorageHealth(NodeContext context, JournalMonitor journal) {
+    storage.disk().checkFreeSpace();
+    if (storage.tables().recordCorruption()) {
       restart(context, "data corruption has stopped all writes");
-    } else if (storage.disk().isStuck()) {
+    } else if (storage.disk().needsReopen()) {
       restart(context, "the storage accepts no writes until it is opened again");
     } else if (journal.hasStopped()) {
       restart(context, "the event journal has stopped and must be reopened");
@@ -128,7 +128,7 @@ public final class DataPlane implements Part {
   }
 
   static void restart(NodeContext context, String why) {
-    context.membership().tell(new Membership.End(ExitReason.restart(why)));
+    context.membership().tell(new Membership.Terminate(ExitReason.restart(why)));
   }
 
   /** Returns the components that work on the data, or null if the node has no ring yet. */
@@ -174,8 +174,8 @@ public final class DataPlane implements Part {
   public void close() {
     storage.close(); // This flushes all acknowledged writes.
     if (actors != null) {
-      actors.local().positionsFile().keep();
+      actors.local().positionsFile().save();
     }
-    storage.closed();
+    storage.markCleanShutdown();
   }
 }

@@ -30,7 +30,7 @@ import aitta.server.cluster.request.PeerHealth;
 import aitta.server.cluster.settings.BucketRegistry;
 import aitta.server.cluster.settings.RuntimeSetting;
 import aitta.server.cluster.settings.SettingsClient;
-import aitta.server.cluster.settings.ThrottlingSources;
+import aitta.server.cluster.settings.TransferRates;
 import aitta.server.eventual.antientropy.TombstoneCollector;
 import aitta.server.eventual.coordinator.CoordinatorContext;
 import aitta.server.eventual.coordinator.ReadMemory;
@@ -66,7 +66,7 @@ import aitta.server.strong.replica.Leadership;
 import aitta.server.strong.replica.RaftListing;
 import aitta.server.strong.replica.RaftRouter;
 import aitta.server.strong.replica.RaftStatistics;
-import aitta.server.strong.routing.Leaders;
+import aitta.server.strong.routing.LeaderCache;
 import aitta.server.strong.routing.StrongExplanation;
 import aitta.server.strong.table.LostRaftLogs;
 import aitta.server.strong.table.RaftTables;
@@ -116,7 +116,7 @@ final class DataWiring {
   private final RouteTable routes;
   private final NodeReports reports;
   private final RepairReports repairs;
-  private final ThrottlingSources throttling;
+  private final TransferRates throttling;
   private final EventualWiring local;
   private final RaftStatistics logStatistics = new RaftStatistics();
   private final Channels channels;
@@ -129,7 +129,7 @@ final class DataWiring {
   private final ListingService listings;
   private final Deletions deletions;
   private final FeedService feeds;
-  private final RepairWiring healing;
+  private final RepairWiring repairWiring;
   private final ControlPlane control;
   private final ConsistencyChange consistency;
   private final KeyExplainer explainer;
@@ -167,8 +167,8 @@ final class DataWiring {
     shared = new SharedContext(clock, new SecureRandom(), peers, owners);
     routes = new RouteTable(views, owners, bucket -> node.buckets().propertiesOf(bucket).spread());
     reports = new NodeReports(clock::nanos);
-    repairs = new RepairReports(peers, owners, () -> reports.awaited(views.get()));
-    throttling = new ThrottlingSources(system, clock, node.runtimeSettings());
+    repairs = new RepairReports(peers, owners, () -> reports.hintTargets(views.get()));
+    throttling = new TransferRates(system, clock, node.runtimeSettings());
     local =
         new EventualWiring(
             guardian, node, shared, storage, routes, throttling.hints(), this::mayVote);
@@ -188,10 +188,10 @@ final class DataWiring {
             settings,
             shared,
             routes,
-            () -> reports.lacking(views.get()),
+            () -> reports.staleness(views.get()),
             node.buckets(),
             local.signals());
-    healing = new RepairWiring(guardian, node, shared, storage, throttling, local, logs);
+    repairWiring = new RepairWiring(guardian, node, shared, storage, throttling, local, logs);
     control = new ControlPlane(shared);
     consistency =
         new ConsistencyChange(
@@ -201,7 +201,7 @@ final class DataWiring {
             engines::settled,
             bucket -> HintedHandoff.mayHaveLive(local.hints(), bucket, system.scheduler()),
             listings::list,
-            ConsistencyChange.PATIENCE);
+            ConsistencyChange.STEP_TIMEOUT);
     Executor blocking = system.dispatchers().lookup(DispatcherSelector.blocking());
     explainer =
         new KeyExplainer(peers, routes, new StrongExplanation(control, logTables, blocking));
@@ -218,7 +218,7 @@ final class DataWiring {
             feeds,
             control,
             (from, question, deadline, replyTo) ->
-                channels.answer(from, (ChannelMessage.OfListeners) question, replyTo)));
+                channels.answer(from, (ChannelMessage.PubSubRequest) question, replyTo)));
     // The endpoints start last, because peers can send requests as soon as they exist.
     Consumer<Envelope> receiver = envelope -> relays.received(envelope, peers::received);
     guardian.spawn(restarting(relays.prober()), "relay-prober");
@@ -232,7 +232,7 @@ final class DataWiring {
         Listings.create(
             shared,
             routes::all,
-            () -> reports.lacking(views.get()),
+            () -> reports.staleness(views.get()),
             bucket -> buckets.propertiesOf(bucket).spread(),
             engines.leaders()::of,
             this::submit);
@@ -308,7 +308,7 @@ final class DataWiring {
    * lose committed entries.
    */
   private boolean mayVote(int range) {
-    boolean haveLogs = logs != null && !logs.running().isEmpty() || reports.haveLogs();
+    boolean haveLogs = logs != null && !logs.running().isEmpty() || reports.anyNodeHasRaftLogs();
     return !haveLogs || logs != null && logs.isSettled(shared.owners(), range);
   }
 
@@ -352,12 +352,12 @@ final class DataWiring {
             settings.request().fallbackAfter(),
             new CoordinatorStatistics(shared.clock()),
             ReadMemory.Budgets.of(runtime.maxMemory() / HEAP_SHARE_OF_READS)),
-        new Leaders(shared.owners().ranges()));
+        new LeaderCache(shared.owners().ranges()));
   }
 
   /** Runs a request that originates on this node, such as one step of a deletion by prefix. */
   private CompletionStage<Outcome> submit(Request request) {
-    throttling.requested();
+    throttling.countRequest();
     return engines.submit(request, Caller.THIS_NODE);
   }
 
@@ -382,11 +382,11 @@ final class DataWiring {
         logs,
         local.hints(),
         engines::accept,
-        healing.answers(),
-        healing.ownerAnswers()::to,
+        repairWiring.answers(),
+        repairWiring.ownerAnswers()::handle,
         throttling.served(),
-        throttling::requested,
-        backups::needs);
+        throttling::countRequest,
+        backups::needsTombstones);
   }
 
   /**
@@ -394,10 +394,14 @@ final class DataWiring {
    * have come back.
    */
   void report(ClusterView view) {
-    healing.compareReturned(reports.hinted(view).keySet());
+    repairWiring.compareReturned(reports.hintCounts(view).keySet());
     NodeReport report =
         local.report(
-            healing.toCompare(), healing.transfers(), reimporter.count().kept(), logs, logTables);
+            repairWiring.toCompare(),
+            repairWiring.transfers(),
+            reimporter.count().kept(),
+            logs,
+            logTables);
     for (NodeId node : view.peers().keySet()) {
       if (view.isReachable(node)) {
         shared.peers().ask(node, report, 0);
@@ -409,8 +413,8 @@ final class DataWiring {
    * Returns whether this node has handed all of its data to other nodes, including the data of
    * strong buckets.
    */
-  boolean isEmptied() {
-    return local.isEmptied() && logHandoff.isDone(logs.running().keySet());
+  boolean isDrained() {
+    return local.isDrained() && logHandoff.isDone(logs.running().keySet());
   }
 
   ClusterStore.Services storeServices() {
@@ -436,7 +440,7 @@ final class DataWiring {
     return reports;
   }
 
-  ThrottlingSources throttling() {
+  TransferRates throttling() {
     return throttling;
   }
 
@@ -477,8 +481,8 @@ final class DataWiring {
     return feeds;
   }
 
-  RepairWiring healing() {
-    return healing;
+  RepairWiring repairWiring() {
+    return repairWiring;
   }
 
   RepairReports repairs() {

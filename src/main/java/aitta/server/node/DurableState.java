@@ -135,7 +135,7 @@ final class DurableState {
    * Returns the ranges whose Raft log tables were dropped because of corruption and start empty.
    */
   Set<Integer> droppedLogs() {
-    return ranges(TableId.LOG, dropped);
+    return ranges(TableId.RAFT_LOG, dropped);
   }
 
   /** Returns the ranges that have a table of the given kind. */
@@ -191,7 +191,7 @@ final class DurableState {
    *
    * @return whether this call has recorded such corruption
    */
-  boolean noteDamage() {
+  boolean recordCorruption() {
     CorruptionException damage = store.damage().orElse(null);
     if (damage == null || isNoted) {
       return false;

@@ -249,7 +249,7 @@ final class EventualWiring {
    * Returns whether this node can leave without losing data: it owns no ranges, and holds no
    * replicas or hints.
    */
-  boolean isEmptied() {
+  boolean isDrained() {
     Map<NodeId, Long> counted = hintStatistics.counts();
     return ownedRanges() == 0
         && router.replicas().isEmpty()

@@ -99,7 +99,7 @@ public final class FrontEnds implements Part {
                       () -> leaders(data.actors()),
                       metrics);
               metrics.observe(
-                  () -> new NodeReadings(node, bound, redis.traffic(), system, data),
+                  () -> new NodeScrapeBuilder(node, bound, redis.traffic(), system, data),
                   system.dispatchers().lookup(DispatcherSelector.blocking()));
               Supervision.every(system, MetricsHistory.INTERVAL, metrics::remember);
               return Done.getInstance();

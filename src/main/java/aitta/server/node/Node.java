@@ -265,7 +265,7 @@ public final class Node extends AbstractBehavior<Node.Command> {
   private CompletionStage<Done> goodbye() {
     return AskPattern.ask(
         node.membership(),
-        Membership.SayGoodbye::new,
+        Membership.AnnounceShutdown::new,
         GOODBYE_TIMEOUT.multipliedBy(2),
         getContext().getSystem().scheduler());
   }

@@ -36,15 +36,15 @@ public final class NodeProcess {
     try (DataDirectory directory =
         DataDirectory.open(
             settings.node().dataDir(), settings.node().id(), settings.cluster().name())) {
-      Ports.refuseUsed(settings);
-      warnOf(settings);
+      Ports.requireFree(settings);
+      logWarnings(settings);
       if (settings.security().auditFile().isPresent()) {
         AuditFile.open(settings.security().auditFile().get(), settings.log());
       }
       NodeLoop loop =
           new NodeLoop(
               settings, directory, parts, JoinTimeouts.of(settings.cluster().joinTimeout()));
-      if (!Signals.onRequestToEnd(() -> stop(loop))) {
+      if (!Signals.onTermination(() -> stop(loop))) {
         LOG.warn("This Java runtime cannot handle signals, so the node cannot stop gracefully");
       }
       Signals.onHangUp(LogFiles::reopen);
@@ -62,9 +62,9 @@ public final class NodeProcess {
   }
 
   /** Logs warnings about settings that are probably mistakes but do not prevent startup. */
-  static void warnOf(Settings settings) {
+  static void logWarnings(Settings settings) {
     settings.warnings().forEach(LOG::warn);
-    settings.exposures().forEach(LOG::warn);
+    settings.securityWarnings().forEach(LOG::warn);
   }
 
   private static void stop(NodeLoop loop) {

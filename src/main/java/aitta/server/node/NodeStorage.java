@@ -6,7 +6,7 @@ import aitta.server.cluster.membership.directory.DataDirectory;
 import aitta.server.cluster.membership.directory.DataDirectory.KeptLostLogs;
 import aitta.server.cluster.membership.directory.ExcusedMarks;
 import aitta.server.cluster.membership.directory.RunMark;
-import aitta.server.persistence.DiskWatch;
+import aitta.server.persistence.DiskMonitor;
 import aitta.server.persistence.DroppedTables;
 import aitta.server.persistence.journal.JournalMonitor;
 import aitta.server.persistence.journal.index.JournalExpectation;
@@ -56,7 +56,7 @@ final class NodeStorage {
   private final DurableState tables;
   private final Optional<JournalExpectation> expectation;
   private final RunMark mark;
-  private final DiskWatch disk;
+  private final DiskMonitor disk;
   private final DroppedTables dropped;
   private final Map<Integer, TableId> logTables = new ConcurrentHashMap<>();
 
@@ -67,7 +67,7 @@ final class NodeStorage {
     this.tables = DurableState.open(directory, stateSettings());
     this.expectation = expectation(directory, tables.marks());
     this.mark = begin(settings, directory);
-    this.disk = new DiskWatch(store()::diskSpace, store()::failure, store()::flush);
+    this.disk = new DiskMonitor(store()::diskSpace, store()::failure, store()::flush);
     this.dropped = new DroppedTables(tables.store());
   }
 
@@ -158,7 +158,7 @@ final class NodeStorage {
     return tables;
   }
 
-  DiskWatch disk() {
+  DiskMonitor disk() {
     return disk;
   }
 
@@ -266,13 +266,13 @@ final class NodeStorage {
               if (unusable != null) {
                 poll[0].cancel();
                 ready.completeExceptionally(unusable);
-              } else if (journal.isEndLost()) {
+              } else if (journal.isTailLost()) {
                 poll[0].cancel();
                 recordLostEvents(context, ready);
               } else if (areRecovered.getAsBoolean() && !ready.isDone()) {
                 poll[0].cancel();
                 noteThatRangesAreMade();
-                dropped.takeUp(journal.found());
+                dropped.collectOrphanedEvents(journal.idsAtStartup());
                 ready.complete(Done.getInstance());
               }
             });
@@ -333,7 +333,7 @@ final class NodeStorage {
   }
 
   /** Records a clean shutdown, after which all data is on disk. This must be the last call. */
-  void closed() {
+  void markCleanShutdown() {
     try {
       mark.close();
     } catch (IOException e) {

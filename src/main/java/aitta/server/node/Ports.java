@@ -23,21 +23,21 @@ final class Ports {
    *
    * @throws IOException with a message that names the address or port, and the setting to change
    */
-  static void refuseUsed(Settings settings) throws IOException {
+  static void requireFree(Settings settings) throws IOException {
     String bind = settings.cluster().bind();
-    refuseForeign(bind);
-    refuseUsed(bind, settings.cluster().port(), "AITTA_PORT");
-    refuseUsed(bind, settings.http().port(), "AITTA_HTTP_PORT");
+    requireLocalAddress(bind);
+    requireFree(bind, settings.cluster().port(), "AITTA_PORT");
+    requireFree(bind, settings.http().port(), "AITTA_HTTP_PORT");
     if (settings.redis().port() != 0) {
-      refuseUsed(bind, settings.redis().port(), "AITTA_REDIS_PORT");
+      requireFree(bind, settings.redis().port(), "AITTA_REDIS_PORT");
     }
     if (settings.redis().clusterPort() != 0) {
-      refuseUsed(bind, settings.redis().clusterPort(), "AITTA_REDIS_CLUSTER_PORT");
+      requireFree(bind, settings.redis().clusterPort(), "AITTA_REDIS_CLUSTER_PORT");
     }
   }
 
   /** Checks that the bind address belongs to this machine, by binding an arbitrary port on it. */
-  static void refuseForeign(String bind) throws IOException {
+  static void requireLocalAddress(String bind) throws IOException {
     try {
       listen(bind, ANY);
     } catch (IOException e) {
@@ -55,7 +55,7 @@ final class Ports {
     }
   }
 
-  static void refuseUsed(String bind, int port, String variable) throws IOException {
+  static void requireFree(String bind, int port, String variable) throws IOException {
     try {
       listen(bind, port);
     } catch (IOException e) {

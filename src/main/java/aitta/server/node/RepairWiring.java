@@ -2,7 +2,7 @@ package aitta.server.node;
 
 import static aitta.server.support.concurrent.Supervision.STORAGE;
 import static aitta.server.support.concurrent.Supervision.restarting;
-import static aitta.server.support.concurrent.Supervision.restartingAlone;
+import static aitta.server.support.concurrent.Supervision.restartingKeepingChildren;
 
 import aitta.core.model.NodeId;
 import aitta.server.cluster.NodeContext;
@@ -12,15 +12,15 @@ import aitta.server.cluster.peer.SharedContext;
 import aitta.server.cluster.peer.message.RangeTransfer;
 import aitta.server.cluster.settings.RuntimeSetting;
 import aitta.server.cluster.settings.RuntimeSettings;
-import aitta.server.cluster.settings.ThrottlingSources;
+import aitta.server.cluster.settings.TransferRates;
 import aitta.server.eventual.ReplicaRouter;
 import aitta.server.eventual.antientropy.ComparedEpochs;
 import aitta.server.eventual.antientropy.RecoverySupervisor;
 import aitta.server.eventual.antientropy.RepairScheduler;
 import aitta.server.eventual.antientropy.TombstoneCollector;
-import aitta.server.eventual.ownership.OwnershipAnswers;
+import aitta.server.eventual.ownership.OwnershipRequestHandler;
 import aitta.server.eventual.ownership.ReplicaSupervisor;
-import aitta.server.store.admin.RepairAnswers;
+import aitta.server.store.admin.RepairRequestHandler;
 import aitta.server.strong.replica.RaftRouter;
 import aitta.server.support.config.Settings;
 import aitta.server.support.throttle.Rate;
@@ -41,11 +41,11 @@ final class RepairWiring {
 
   private final Settings settings;
   private final RuntimeSettings runtimeSettings;
-  private final ThrottlingSources rates;
+  private final TransferRates rates;
   private final SharedContext shared;
   private final ReplicaRouter router;
-  private final RepairAnswers answers;
-  private final OwnershipAnswers ownerAnswers;
+  private final RepairRequestHandler answers;
+  private final OwnershipRequestHandler ownerAnswers;
   private final ActorRef<RepairScheduler.Command> repairs;
   private final ComparedEpochs comparedEpochs = new ComparedEpochs();
   private volatile List<RangeTransfer> transfers = List.of();
@@ -55,7 +55,7 @@ final class RepairWiring {
       NodeContext node,
       SharedContext shared,
       NodeStorage storage,
-      ThrottlingSources rates,
+      TransferRates rates,
       EventualWiring local,
       RaftRouter logs) {
     this.settings = node.settings();
@@ -82,7 +82,7 @@ final class RepairWiring {
         guardian.spawn(
             restarting(TombstoneCollector.create(shared, router, settings.tombstone())),
             "tombstone-collector");
-    answers = new RepairAnswers(repairs, collector, router, router.peerPositions(), logs);
+    answers = new RepairRequestHandler(repairs, collector, router, router.peerPositions(), logs);
     guardian.spawn(
         restarting(
             RecoverySupervisor.create(
@@ -97,7 +97,7 @@ final class RepairWiring {
         STORAGE);
     ActorRef<ReplicaSupervisor.Command> replicaSupervisor =
         guardian.spawn(
-            restartingAlone(
+            restartingKeepingChildren(
                 ReplicaSupervisor.create(
                     shared,
                     new ReplicaSupervisor.Setup(
@@ -112,7 +112,7 @@ final class RepairWiring {
             STORAGE);
     shared
         .owners()
-        .tell(
+        .setListener(
             replicaSet -> {
               replicaSupervisor.tell(new ReplicaSupervisor.Learn(replicaSet));
               logs.learn(shared.owners(), replicaSet.range());
@@ -123,7 +123,7 @@ final class RepairWiring {
         "rebalancer",
         STORAGE);
     ownerAnswers =
-        new OwnershipAnswers(
+        new OwnershipRequestHandler(
             shared.owners(),
             router.statistics(),
             router.replicas(),
@@ -163,11 +163,11 @@ final class RepairWiring {
     return transfers;
   }
 
-  RepairAnswers answers() {
+  RepairRequestHandler answers() {
     return answers;
   }
 
-  OwnershipAnswers ownerAnswers() {
+  OwnershipRequestHandler ownerAnswers() {
     return ownerAnswers;
   }
 }

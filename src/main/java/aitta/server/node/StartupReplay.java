@@ -41,12 +41,13 @@ public final class StartupReplay {
    * exist only in the journal.
    */
   boolean isDone() {
-    if (!journal.isOpen() || !local.router().areRead()) {
+    if (!journal.isOpen() || !local.router().haveRecovered()) {
       return false;
     }
     int[] replaying =
         IntStream.range(0, owners.ranges())
-            .filter(range -> journal.found().containsKey(logTables.of(range).persistenceId()))
+            .filter(
+                range -> journal.idsAtStartup().containsKey(logTables.of(range).persistenceId()))
             .filter(range -> !logs.states().hasReplayed(range))
             .toArray();
     IntStream.of(replaying).forEach(logs::begin);

@@ -48,7 +48,7 @@ final class StrongWiring {
       ChangeSignals signals) {
     RaftStates states = new RaftStates();
     RedisCommandExecutor commands =
-        new RedisCommandExecutor(shared.random(), new LuaScripts(), RequestExecutor.LONGEST);
+        new RedisCommandExecutor(shared.random(), new LuaScripts(), RequestExecutor.MAX_RUN_TIME);
     RaftSetup setup =
         new RaftSetup(
             shared.self(),
@@ -85,7 +85,10 @@ final class StrongWiring {
             }));
     // Start the Raft replicas eagerly. A replica that has lost data must recover while the other
     // owners are still available, not after one of them has failed.
-    Stream.of(storage.tables().ranges(TableId.LOG), storage.tables().droppedLogs(), lost.ranges())
+    Stream.of(
+            storage.tables().ranges(TableId.RAFT_LOG),
+            storage.tables().droppedLogs(),
+            lost.ranges())
         .flatMap(Collection::stream)
         .distinct()
         .forEach(logs::begin);

@@ -39,7 +39,7 @@ public final class Checkpointer {
    * Takes a checkpoint if the journal exceeds its limit. Call this every few seconds, from one
    * thread at a time. It blocks on disk I/O.
    */
-  public void look() {
+  public void checkpointIfNeeded() {
     long bytes = journal.bytesInUse();
     if (bytes <= maxBytes || pending.get() > 0) {
       return;

@@ -51,7 +51,7 @@ public final class DroppedTables {
    *     to which its events were deleted. Deleted events exist only in the table, so the later
    *     events are useless without the table.
    */
-  public void takeUp(Map<String, Long> found) {
+  public void collectOrphanedEvents(Map<String, Long> found) {
     NavigableSet<TableId> kept = new TreeSet<>(store.tables());
     found.forEach(
         (id, deletedTo) -> {
@@ -69,12 +69,12 @@ public final class DroppedTables {
   /**
    * Returns the unused tables that have not been dropped yet or still have events in the journal.
    */
-  List<TableId> waiting() {
+  List<TableId> pending() {
     return Stream.concat(failedDrops.stream(), dropped.stream()).toList();
   }
 
   /** Retries failed drops, flushes the store once, and deletes the events of all dropped tables. */
-  public void forget(JournalMonitor journal) {
+  public void deleteEvents(JournalMonitor journal) {
     for (int left = failedDrops.size(); left > 0; left--) {
       drop(failedDrops.poll());
     }
@@ -92,10 +92,10 @@ public final class DroppedTables {
       dropped.addAll(gone);
       return;
     }
-    gone.forEach(table -> forget(journal, table));
+    gone.forEach(table -> deleteEvents(journal, table));
   }
 
-  private void forget(JournalMonitor journal, TableId table) {
+  private void deleteEvents(JournalMonitor journal, TableId table) {
     journal
         .discard(table.persistenceId())
         .whenComplete(

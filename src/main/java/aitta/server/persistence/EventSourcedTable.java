@@ -1,7 +1,7 @@
 package aitta.server.persistence;
 
 import aitta.core.codec.MalformedException;
-import aitta.server.persistence.journal.ClosedJournal;
+import aitta.server.persistence.journal.OfflineJournal;
 import aitta.server.persistence.journal.segment.JournalCorruptException;
 import aitta.server.persistence.state.table.RowChange;
 import aitta.server.persistence.state.table.RowStore;
@@ -152,7 +152,7 @@ public final class EventSourcedTable<S> {
    * The replay ends at a gap, since the events after it belong to a table that was dropped.
    */
   public <E> void replay(
-      ClosedJournal journal, S restored, Class<E> type, EventHandler<S, E> handler)
+      OfflineJournal journal, S restored, Class<E> type, EventHandler<S, E> handler)
       throws InterruptedException {
     AtomicReference<S> state = new AtomicReference<>(restored);
     committedSeqNr = mark().seqNr();

@@ -16,7 +16,7 @@ import aitta.server.cluster.request.Caller;
 import aitta.server.cluster.request.NodeReply;
 import aitta.server.cluster.settings.BucketProperties;
 import aitta.server.cluster.settings.BucketUpdate;
-import aitta.server.cluster.settings.ThrottlingSources;
+import aitta.server.cluster.settings.TransferRates;
 import aitta.server.store.admin.Administration;
 import aitta.server.store.admin.ConsistencyChange;
 import aitta.server.store.feed.FeedOutcome;
@@ -44,7 +44,7 @@ public final class ClusterStore implements Store {
       Deletions deletions,
       ConsistencyChange consistency,
       KeyExplainer explainer,
-      ThrottlingSources throttling) {}
+      TransferRates throttling) {}
 
   /**
    * The codecs that sign context tokens and feed cursors, cached until the ring's secrets change.
@@ -81,7 +81,7 @@ public final class ClusterStore implements Store {
     if (started == null) {
       outcome = CompletableFuture.completedFuture(new Outcome.NotReady("this node is starting"));
     } else {
-      started.throttling().requested();
+      started.throttling().countRequest();
       outcome = started.engines().submit(request, caller);
     }
     return outcome.thenApply(
@@ -145,7 +145,7 @@ public final class ClusterStore implements Store {
                   + "' yet; upgrade them"));
     }
     ConsistencyChange consistency = services.get().consistency();
-    return consistency.isFor(bucket, change)
+    return consistency.isRequiredFor(bucket, change)
         ? consistency.run(bucket, change)
         : node.buckets().change(bucket, change).thenApply(NodeReply.Given::new);
   }

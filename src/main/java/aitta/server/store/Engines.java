@@ -10,10 +10,10 @@ import aitta.server.cluster.request.RequestActor;
 import aitta.server.cluster.request.RequestPool;
 import aitta.server.eventual.coordinator.CoordinatorActor;
 import aitta.server.eventual.coordinator.CoordinatorContext;
+import aitta.server.strong.routing.BlockingCommandTracker;
+import aitta.server.strong.routing.LeaderCache;
 import aitta.server.strong.routing.LeaderRouter;
-import aitta.server.strong.routing.Leaders;
 import aitta.server.strong.routing.RoutingContext;
-import aitta.server.strong.routing.WaitingClients;
 import aitta.server.support.concurrent.Spawner;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -48,10 +48,10 @@ public final class Engines {
   private final Scheduler scheduler;
   private final Duration askTimeout;
   private final CoordinatorContext eventual;
-  private final Leaders leaders;
+  private final LeaderCache leaders;
   private final RequestPool coordinators;
   private final RequestPool leaderRouters;
-  private final ActorRef<WaitingClients.Command> waitingClients;
+  private final ActorRef<BlockingCommandTracker.Command> waitingClients;
 
   /** Spawns the actors that run requests. */
   public Engines(
@@ -59,7 +59,7 @@ public final class Engines {
       ActorSystem<?> system,
       Setup setup,
       CoordinatorContext eventual,
-      Leaders leaders) {
+      LeaderCache leaders) {
     this.isStrong = setup.isStrong();
     this.scheduler = system.scheduler();
     // The actors enforce request timeouts themselves, and a blocking Redis command may have no
@@ -89,7 +89,8 @@ public final class Engines {
             LeaderRouter.create(actorSetup(setup, admission, true), strong),
             "leader-router",
             setup.poolSize());
-    waitingClients = spawner.spawn(WaitingClients.create(strong, leaderRouters), "waiting-clients");
+    waitingClients =
+        spawner.spawn(BlockingCommandTracker.create(strong, leaderRouters), "waiting-clients");
   }
 
   /**
@@ -109,7 +110,7 @@ public final class Engines {
   public void tell(Request request, Caller caller, ActorRef<Outcome> replyTo) {
     if (isBlocking(request)) {
       waitingClients.tell(
-          new WaitingClients.Submit((Request.RunCommands) request, caller, replyTo));
+          new BlockingCommandTracker.Submit((Request.RunCommands) request, caller, replyTo));
     } else {
       actorFor(request.key()).tell(new RequestActor.Submit(request, caller, replyTo));
     }
@@ -125,7 +126,8 @@ public final class Engines {
             ? AskPattern.ask(
                 waitingClients,
                 replyTo ->
-                    new WaitingClients.Submit((Request.RunCommands) request, caller, replyTo),
+                    new BlockingCommandTracker.Submit(
+                        (Request.RunCommands) request, caller, replyTo),
                 askTimeout,
                 scheduler)
             : AskPattern.ask(
@@ -155,7 +157,7 @@ public final class Engines {
 
   /** Cancels the wait of a blocked client; see {@link Store#release}. */
   public void release(long client, boolean isGone) {
-    waitingClients.tell(new WaitingClients.Release(client, isGone));
+    waitingClients.tell(new BlockingCommandTracker.Release(client, isGone));
   }
 
   /** Returns a stage that completes once all requests that are now in flight have finished. */
@@ -170,7 +172,7 @@ public final class Engines {
             .toArray(CompletableFuture<?>[]::new));
   }
 
-  public Leaders leaders() {
+  public LeaderCache leaders() {
     return leaders;
   }
 

@@ -10,9 +10,9 @@ import aitta.server.eventual.ReplicaRouter;
 import aitta.server.eventual.coordinator.CoordinatorActor;
 import aitta.server.eventual.hint.HintedHandoff;
 import aitta.server.eventual.replica.ReplicaGuardian;
-import aitta.server.store.admin.RepairAnswers;
+import aitta.server.store.admin.RepairRequestHandler;
 import aitta.server.strong.replica.RaftRouter;
-import aitta.server.support.throttle.ServedTransfers;
+import aitta.server.support.throttle.ResponseThrottle;
 import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -29,9 +29,9 @@ public final class PeerRequests implements LocalHandlers {
    * @param ranges number of ranges in the ring
    * @param owners handles requests about replica sets; returns false for any other request
    * @param served throttles the data that other nodes fetch to fill their replicas
-   * @param asked called for each request that another node sends to a local replica
-   * @param saving whether a backup still needs the tombstones of a range. If only some of the
-   *     backed-up replicas held a tombstone, a restore would resurrect deleted data
+   * @param onRemoteRequest called for each request that another node sends to a local replica
+   * @param isNeededByBackup whether a backup still needs the tombstones of a range. If only some of
+   *     the backed-up replicas held a tombstone, a restore would resurrect deleted data
    */
   public record DataParts(
       int ranges,
@@ -39,11 +39,11 @@ public final class PeerRequests implements LocalHandlers {
       RaftRouter logs,
       ActorRef<HintedHandoff.Command> hints,
       Consumer<CoordinatorActor.Accept> coordinators,
-      RepairAnswers repairs,
-      BiPredicate<PeerMessage.Question, ActorRef<PeerMessage.Reply>> owners,
-      ServedTransfers served,
-      Runnable asked,
-      Predicate<RangeMessage.ApproveCollection> saving) {}
+      RepairRequestHandler repairs,
+      BiPredicate<PeerMessage.PeerRequest, ActorRef<PeerMessage.PeerResponse>> owners,
+      ResponseThrottle served,
+      Runnable onRemoteRequest,
+      Predicate<RangeMessage.ApproveCollection> isNeededByBackup) {}
 
   private LocalHandlers others; // safely published by the volatile write to data
   private volatile DataParts data;
@@ -61,67 +61,66 @@ public final class PeerRequests implements LocalHandlers {
   @Override
   public void answer(
       NodeId from,
-      PeerMessage.Question request,
+      PeerMessage.PeerRequest request,
       long deadlineNanos,
-      ActorRef<PeerMessage.Reply> replyTo) {
+      ActorRef<PeerMessage.PeerResponse> replyTo) {
     DataParts parts = data;
     if (parts == null
-        || parts.repairs.to(from, request, replyTo)
+        || parts.repairs.handle(from, request, replyTo)
         || parts.owners.test(request, replyTo)) {
       return;
     }
-    if (request instanceof PeerMessage.OfReplica ofReplica) {
+    if (request instanceof PeerMessage.ReplicaRequest ofReplica) {
       int range = ofReplica.key().range(parts.ranges);
       if (!from.equals(parts.replicas.self())) {
-        parts.asked.run();
+        parts.onRemoteRequest.run();
       }
       parts.replicas.ask(
-          range, new ReplicaGuardian.PeerRequest(from, request, deadlineNanos, replyTo));
+          range, new ReplicaGuardian.HandleReplicaRequest(from, request, deadlineNanos, replyTo));
     } else if (request instanceof PeerMessage.Forward forward) {
       parts.coordinators.accept(new CoordinatorActor.Accept(forward, deadlineNanos, replyTo));
     } else if (parts.logs.answer(from, request, deadlineNanos, replyTo)) {
       return;
-    } else if (request instanceof RangeMessage.HintsAbout about) {
-      parts.hints.tell(new HintedHandoff.PeerRequest(about, deadlineNanos, replyTo));
-    } else if (request instanceof PeerMessage.OfHints ofHints) {
-      parts.hints.tell(new HintedHandoff.PeerRequest(ofHints, deadlineNanos, replyTo));
+    } else if (request instanceof RangeMessage.FindHints about) {
+      parts.hints.tell(new HintedHandoff.HandleHintRequest(about, deadlineNanos, replyTo));
+    } else if (request instanceof PeerMessage.HintRequest ofHints) {
+      parts.hints.tell(new HintedHandoff.HandleHintRequest(ofHints, deadlineNanos, replyTo));
     } else if (request instanceof RangeMessage.ApproveCollection approve
-        && parts.saving.test(approve)) {
+        && parts.isNeededByBackup.test(approve)) {
       replyTo.tell(
           new PeerMessage.Refused(
               request.id(),
               PeerMessage.Reason.NOT_CAUGHT_UP,
               "a backup still needs the tombstones of this range"));
-    } else if (request instanceof OwnerMessage.OfOwners ofOwners) {
+    } else if (request instanceof OwnerMessage.OwnershipRequest ofOwners) {
       int range = ofOwners.range();
       parts.replicas.ask(
-          range, new ReplicaGuardian.PeerRequest(from, request, deadlineNanos, replyTo));
-    } else if (isToBeFilledWith(request) && !from.equals(parts.replicas.self())) {
-      parts.served.answer(
+          range, new ReplicaGuardian.HandleReplicaRequest(from, request, deadlineNanos, replyTo));
+    } else if (isRangeTransfer(request) && !from.equals(parts.replicas.self())) {
+      parts.served.respond(
           () ->
               parts.replicas.ask(
-                  ((RangeMessage.OfRange) request).range(),
-                  new ReplicaGuardian.PeerRequest(from, request, deadlineNanos, replyTo)));
-    } else if (request instanceof RangeMessage.OfRange ofRange) {
+                  ((RangeMessage.RangeMaintenanceRequest) request).range(),
+                  new ReplicaGuardian.HandleReplicaRequest(from, request, deadlineNanos, replyTo)));
+    } else if (request instanceof RangeMessage.RangeMaintenanceRequest ofRange) {
       int range = ofRange.range();
       parts.replicas.ask(
-          range, new ReplicaGuardian.PeerRequest(from, request, deadlineNanos, replyTo));
+          range, new ReplicaGuardian.HandleReplicaRequest(from, request, deadlineNanos, replyTo));
     } else {
       others.answer(from, request, deadlineNanos, replyTo);
     }
   }
 
-  private static boolean isToBeFilledWith(PeerMessage.Question request) {
+  private static boolean isRangeTransfer(PeerMessage.PeerRequest request) {
     return request instanceof RangeMessage.FetchSiblings
         || request instanceof RangeMessage.ListKeys;
   }
 
   /**
-   * Charges range transfer responses against the transfer rate limit; see {@link
-   * #isToBeFilledWith}.
+   * Charges range transfer responses against the transfer rate limit; see {@link #isRangeTransfer}.
    */
   @Override
-  public void responded(PeerMessage.Reply response) {
+  public void responded(PeerMessage.PeerResponse response) {
     if (response instanceof RangeMessage.SiblingsPage || response instanceof RangeMessage.KeyList) {
       data.served.sent(PeerFormat.sizeOf(response));
     }

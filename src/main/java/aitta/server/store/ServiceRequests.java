@@ -30,18 +30,18 @@ public record ServiceRequests(
   @Override
   public void answer(
       NodeId from,
-      PeerMessage.Question request,
+      PeerMessage.PeerRequest request,
       long deadlineNanos,
-      ActorRef<PeerMessage.Reply> replyTo) {
+      ActorRef<PeerMessage.PeerResponse> replyTo) {
     if (request instanceof NodeReport report) {
       reports.put(from, report);
     } else if (request instanceof ListingMessage.ListRows list) {
       listings.answer(list, deadlineNanos, replyTo);
-    } else if (request instanceof ChannelMessage.OfListeners) {
+    } else if (request instanceof ChannelMessage.PubSubRequest) {
       channels.answer(from, request, deadlineNanos, replyTo);
-    } else if (request instanceof FeedMessage.OfFeeds ofFeeds) {
+    } else if (request instanceof FeedMessage.FeedWatchRequest ofFeeds) {
       feeds.answer(from, ofFeeds, replyTo);
-    } else if (request instanceof ControlMessage.Ask ask) {
+    } else if (request instanceof ControlMessage.ControlRequest ask) {
       control.answer(ask, replyTo);
     }
   }

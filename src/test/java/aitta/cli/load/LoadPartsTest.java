@@ -75,8 +75,8 @@ class LoadPartsTest {
         ascii("HTTP/1.1 200 OK\r\nX: y\r\nCONTENT-Length: 5\r\nConnection: close\r\n\r\nhello");
     for (int cut = 1; cut < whole.length; cut++) {
       ResponseParser parser = new HttpResponseParser();
-      assertThat(parser.take(ByteBuffer.wrap(whole, 0, cut))).isFalse();
-      assertThat(parser.take(ByteBuffer.wrap(whole, cut, whole.length - cut))).isTrue();
+      assertThat(parser.feed(ByteBuffer.wrap(whole, 0, cut))).isFalse();
+      assertThat(parser.feed(ByteBuffer.wrap(whole, cut, whole.length - cut))).isTrue();
       assertThat(parser.status()).isEqualTo(200);
       assertThat(parser.closes()).isTrue();
       assertThat(new String(parser.bytes(), parser.bodyOffset(), parser.bodyLength()))
@@ -94,8 +94,8 @@ class LoadPartsTest {
           for (int cut = 1; cut < whole.length; cut++) {
             ResponseParser parser = new RedisReplyParser();
             parser.reset(2);
-            assertThat(parser.take(ByteBuffer.wrap(whole, 0, cut))).isFalse();
-            assertThat(parser.take(ByteBuffer.wrap(whole, cut, whole.length - cut))).isTrue();
+            assertThat(parser.feed(ByteBuffer.wrap(whole, 0, cut))).isFalse();
+            assertThat(parser.feed(ByteBuffer.wrap(whole, cut, whole.length - cut))).isTrue();
             assertThat(parser.status()).isEqualTo(status);
             assertThat(new String(parser.bytes(), parser.bodyOffset(), parser.bodyLength()))
                 .isEqualTo(status == 200 ? "r\r\ny" : "");
@@ -107,7 +107,7 @@ class LoadPartsTest {
   void authenticationFailureIncludesTheRedisErrorText() {
     ResponseParser parser = new RedisReplyParser();
     parser.reset(1);
-    assertThatThrownBy(() -> parser.take(ByteBuffer.wrap(ascii("-WRONGPASS no such token\r\n"))))
+    assertThatThrownBy(() -> parser.feed(ByteBuffer.wrap(ascii("-WRONGPASS no such token\r\n"))))
         .hasMessage("the node rejected AUTH or SELECT: -WRONGPASS no such token");
   }
 
@@ -119,7 +119,7 @@ class LoadPartsTest {
             "ICY 200 whatever there is\r\n\r\n",
             "HTTP/1.1 204 No Content\r\n\r\nmore",
             "HTTP/1.1 200 OK\r\nContent-Length: 99999999999\r\n\r\n")) {
-      assertThatThrownBy(() -> new HttpResponseParser().take(ByteBuffer.wrap(ascii(answer))))
+      assertThatThrownBy(() -> new HttpResponseParser().feed(ByteBuffer.wrap(ascii(answer))))
           .as(answer)
           .isInstanceOf(IllegalStateException.class);
     }
@@ -147,7 +147,7 @@ class LoadPartsTest {
             proc,
             List.of(URI.create("http://127.0.0.1:8080"), URI.create("http://127.0.0.1:8081")));
     assertThat(servers.read()).containsOnlyKeys(10L);
-    assertThat(servers.read().get(10L)).isEqualTo(new ServerCpu.Used(1.5, 0.5, 4096));
+    assertThat(servers.read().get(10L)).isEqualTo(new ServerCpu.ResourceUsage(1.5, 0.5, 4096));
   }
 
   private static byte[] ascii(String text) {

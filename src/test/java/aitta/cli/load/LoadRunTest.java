@@ -73,7 +73,7 @@ class LoadRunTest {
 
   @Test
   void droppedWritesAreReportedAsStaleReads() throws Exception {
-    store.onWrite = FakeStoreAnswers.keepingTheFirst();
+    store.onWrite = FakeStoreFaults.keepingTheFirst();
     assertThat(run(plan(Workload.A, 2_000, 0)).report().stale()).isPositive();
   }
 
@@ -92,7 +92,7 @@ class LoadRunTest {
   @Test
   void latencyCountsFromWhenAnOperationWasDue() throws Exception {
     // One connection at 50 ms per write can send only 20 of the 100 operations due per second.
-    store.onWrite = FakeStoreAnswers.taking(Duration.ofMillis(50));
+    store.onWrite = FakeStoreFaults.taking(Duration.ofMillis(50));
     LoadPlan plan =
         new LoadPlan(
             List.of(store.url()),

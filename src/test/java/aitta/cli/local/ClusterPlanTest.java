@@ -49,16 +49,17 @@ class ClusterPlanTest {
 
   @Test
   void planOverridesInheritedVariablesAndRejectsInvalidOnes() {
-    ClusterPlan open = plan(2).under(Map.of("AITTA_HOST", "192.0.2.1", "AITTA_HTTP_PORT", "1"));
+    ClusterPlan open =
+        plan(2).withSettingsFrom(Map.of("AITTA_HOST", "192.0.2.1", "AITTA_HTTP_PORT", "1"));
     assertThat(open).isEqualTo(plan(2));
-    assertThatThrownBy(() -> plan(2).under(Map.of("AITTA_REPLICAS", "99")))
+    assertThatThrownBy(() -> plan(2).withSettingsFrom(Map.of("AITTA_REPLICAS", "99")))
         .isInstanceOf(InvalidSettingException.class)
         .hasMessageContaining("AITTA_REPLICAS");
   }
 
   @Test
   void eachNodeGetsItsOwnRedisPort() {
-    ClusterPlan plan = plan(2).under(Map.of("AITTA_REDIS_PORT", "6379"));
+    ClusterPlan plan = plan(2).withSettingsFrom(Map.of("AITTA_REDIS_PORT", "6379"));
     assertThat(plan.list())
         .extracting(node -> plan.environment(node).get("AITTA_REDIS_PORT"))
         .containsExactly("6379", "6380");
@@ -67,20 +68,20 @@ class ClusterPlanTest {
 
   @Test
   void freeRedisPortsAreChosenUnlessConfigured() throws IOException {
-    ClusterPlan offered = plan(2).offeringRedis(Map.of());
+    ClusterPlan offered = plan(2).withFreeRedisPorts(Map.of());
     assertThat(offered.firstRedisPort()).isBetween(6379, 6478);
     assertThat(offered.firstRedisClusterPort()).isBetween(7379, 7478);
-    int first = FreeTestPorts.freeRow(4);
+    int first = FreeTestPorts.freeConsecutive(4);
     try (ServerSocket taken = new ServerSocket(first + 1, 1, InetAddress.getLoopbackAddress())) {
-      assertThat(FreePorts.findRow(first, plan(2))).isEqualTo(taken.getLocalPort() + 1);
+      assertThat(FreePorts.findConsecutive(first, plan(2))).isEqualTo(taken.getLocalPort() + 1);
     }
     Map<String, String> chosen =
         Map.of("AITTA_REDIS_PORT", "0", "AITTA_REDIS_CLUSTER_PORT", "7000");
-    ClusterPlan own = plan(2).under(chosen).offeringRedis(chosen);
+    ClusterPlan own = plan(2).withSettingsFrom(chosen).withFreeRedisPorts(chosen);
     assertThat(own.environment(own.list().get(1)))
         .doesNotContainKey("AITTA_REDIS_PORT")
         .containsEntry("AITTA_REDIS_CLUSTER_PORT", "7001");
-    assertThat(new ClusterPlan(1, 6379, 6380, folder).offeringRedis(Map.of()).firstRedisPort())
+    assertThat(new ClusterPlan(1, 6379, 6380, folder).withFreeRedisPorts(Map.of()).firstRedisPort())
         .isGreaterThan(6380);
   }
 
@@ -89,14 +90,14 @@ class ClusterPlanTest {
     Path tokens = folder.resolve("tokens");
     ClusterPlan guarded =
         plan(2)
-            .under(
+            .withSettingsFrom(
                 Map.of(
                     "AITTA_TOKENS_FILE", tokens.toString(),
                     "AITTA_TLS_CERT", "cert.pem",
                     "AITTA_TLS_KEY", "key.pem",
                     "AITTA_TLS_CA", "ca.pem"));
     assertThat(guarded.authorities()).isEqualTo(Path.of("ca.pem"));
-    assertThat(guarded.asksForTokens()).isTrue();
+    assertThat(guarded.requiresTokens()).isTrue();
     assertThat(guarded.list().get(1).http()).hasToString("https://127.0.0.1:8081");
   }
 
@@ -122,8 +123,8 @@ class ClusterPlanTest {
   void findsDataDirectoriesOfAnEarlierLargerCluster() throws IOException {
     Files.createDirectories(folder.resolve("n1"));
     Files.createDirectories(folder.resolve("n4"));
-    assertThat(plan(3).leftOut()).containsExactly(folder.resolve("n4"));
-    assertThat(plan(4).leftOut()).isEmpty();
+    assertThat(plan(3).unusedDataDirectories()).containsExactly(folder.resolve("n4"));
+    assertThat(plan(4).unusedDataDirectories()).isEmpty();
   }
 
   private ClusterPlan plan(int nodes) {

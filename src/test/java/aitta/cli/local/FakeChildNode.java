@@ -34,11 +34,11 @@ final class FakeChildNode {
     if (orders.contains("--again")) {
       int http = Integer.parseInt(System.getenv("AITTA_HTTP_PORT"));
       NodePlan node = new NodePlan(id, 0, http, Path.of(System.getenv("AITTA_DATA_DIR")), false);
-      Integer done = new StartRequest(node).toCluster(null, System.out);
+      Integer done = new StartRequest(node).sendToCluster(null, System.out);
       if (done != null) {
         System.exit(done);
       }
-      new StartRequest(node).tellWhenReady(null, System.out);
+      new StartRequest(node).printWhenReady(null, System.out);
     }
     ParentWatch.start(System.in);
     log("started");

@@ -130,7 +130,7 @@ class LocalClusterIT {
 
   private void launch(int count, String... orders) throws IOException {
     List<String> args = new ArrayList<>();
-    int ports = FreeTestPorts.freeRow(2 * count);
+    int ports = FreeTestPorts.freeConsecutive(2 * count);
     args.add(Integer.toString(count));
     args.add(Integer.toString(ports));
     args.add(Integer.toString(ports + count));

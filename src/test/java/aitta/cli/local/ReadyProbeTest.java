@@ -3,7 +3,7 @@ package aitta.cli.local;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import aitta.cli.local.ReadyProbe.Answer;
+import aitta.cli.local.ReadyProbe.ProbeResult;
 import aitta.server.support.security.TestAuthority;
 import com.sun.net.httpserver.HttpServer;
 import com.sun.net.httpserver.HttpsConfigurator;
@@ -48,16 +48,16 @@ class ReadyProbeTest {
   @Test
   void returnsTheReasonFromTheNodesResponse() throws InterruptedException {
     body = "{\"type\":\"/problems/not-ready\",\"detail\":\"joining\"}";
-    assertThat(ask()).isEqualTo(new Answer(false, "joining"));
+    assertThat(ask()).isEqualTo(new ProbeResult(false, "joining"));
     status = 200;
-    assertThat(ask()).isEqualTo(new Answer(true, "ready"));
+    assertThat(ask()).isEqualTo(new ProbeResult(true, "ready"));
   }
 
   @Test
   void reportsTheHttpStatusIfTheResponseHasNoDetail() throws InterruptedException {
     for (String nothing : new String[] {"", "[]", "not JSON", "{\"detail\":7}"}) {
       body = nothing;
-      assertThat(ask()).isEqualTo(new Answer(false, "responds with HTTP status 503"));
+      assertThat(ask()).isEqualTo(new ProbeResult(false, "responds with HTTP status 503"));
     }
   }
 
@@ -65,7 +65,7 @@ class ReadyProbeTest {
   void reportsStartingIfTheConnectionIsRefused() throws InterruptedException {
     int port = server.getAddress().getPort();
     server.stop(0);
-    assertThat(ask(port)).isEqualTo(new Answer(false, "starting"));
+    assertThat(ask(port)).isEqualTo(new ProbeResult(false, "starting"));
   }
 
   @Test
@@ -85,9 +85,9 @@ class ReadyProbeTest {
     secure.start();
     try {
       NodePlan node = new NodePlan("n1", 7600, secure.getAddress().getPort(), Path.of("n1"), true);
-      assertThat(new ReadyProbe(farm.authorities(), TIMEOUT).ask(node))
-          .isEqualTo(new Answer(true, "ready"));
-      Answer refused = new ReadyProbe(stranger.authorities(), TIMEOUT).ask(node);
+      assertThat(new ReadyProbe(farm.authorities(), TIMEOUT).probe(node))
+          .isEqualTo(new ProbeResult(true, "ready"));
+      ProbeResult refused = new ReadyProbe(stranger.authorities(), TIMEOUT).probe(node);
       assertThat(refused.ready()).isFalse();
       assertThat(refused.detail()).contains("AITTA_TLS_CA", "certification path");
     } finally {
@@ -98,11 +98,12 @@ class ReadyProbeTest {
         .hasMessageContaining("none.pem");
   }
 
-  private Answer ask() throws InterruptedException {
+  private ProbeResult ask() throws InterruptedException {
     return ask(server.getAddress().getPort());
   }
 
-  private static Answer ask(int port) throws InterruptedException {
-    return new ReadyProbe(null, TIMEOUT).ask(new NodePlan("n1", 7600, port, Path.of("n1"), false));
+  private static ProbeResult ask(int port) throws InterruptedException {
+    return new ReadyProbe(null, TIMEOUT)
+        .probe(new NodePlan("n1", 7600, port, Path.of("n1"), false));
   }
 }

@@ -71,10 +71,10 @@ class OutputTest {
   @Test
   void progressBarRedrawsInPlaceWithPercentRateAndTimeLeft() {
     ProgressBar bar = bar(ProgressBar.Style.BAR);
-    bar.at(1, 1, 100);
+    bar.update(1, 1, 100);
     assertThat(printed()).isEmpty();
     afterSeconds(10);
-    bar.at(50, 25, 100);
+    bar.update(50, 25, 100);
     assertThat(printed())
         .isEqualTo("\rimport: [######..................] 25%, 50 keys, 5/s, 30s left");
     afterSeconds(20);
@@ -85,15 +85,15 @@ class OutputTest {
   @Test
   void plainProgressPrintsALineEveryTenSeconds() {
     ProgressBar bar = bar(ProgressBar.Style.PLAIN);
-    bar.startAt(1000);
+    bar.resumeAt(1000);
     afterSeconds(5);
-    bar.at(1010, 0, 0);
+    bar.update(1010, 0, 0);
     String begun = "import: continues after 1000 keys of an earlier run\n";
     assertThat(printed()).isEqualTo(begun);
     afterSeconds(10);
-    bar.at(1100, 0, 0);
+    bar.update(1100, 0, 0);
     afterSeconds(12);
-    bar.at(1200, 0, 0);
+    bar.update(1200, 0, 0);
     bar.end(1240);
     assertThat(printed())
         .isEqualTo(begun + "import: 1100 keys, 10/s\nimport: 1240 keys, 20/s, done\n");
@@ -103,10 +103,10 @@ class OutputTest {
   void abortedProgressBarTerminatesItsLineOnce() {
     ProgressBar bar = bar(ProgressBar.Style.BAR);
     afterSeconds(1);
-    bar.at(1, 0, 0);
-    bar.breakOff();
+    bar.update(1, 0, 0);
+    bar.endLine();
     assertThat(printed()).isEqualTo("\rimport: 1 keys, 1/s\n");
-    bar.breakOff();
+    bar.endLine();
     bar(ProgressBar.Style.NONE).end(5);
     assertThat(printed()).isEqualTo("\rimport: 1 keys, 1/s\n");
   }

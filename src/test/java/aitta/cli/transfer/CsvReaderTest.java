@@ -24,7 +24,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class CsvReaderTest {
   @TempDir Path folder;
 
-  private static List<String> read(InputStream in, Format format, LeftOut leftOut)
+  private static List<String> read(InputStream in, Format format, SkippedRecords leftOut)
       throws IOException {
     ItemReader reader = format.reader(in, leftOut, () -> true);
     List<String> items = new ArrayList<>();
@@ -35,7 +35,7 @@ class CsvReaderTest {
   }
 
   private static List<String> read(byte[] table) throws IOException {
-    return read(new ByteArrayInputStream(table), Format.CSV, new LeftOut(null));
+    return read(new ByteArrayInputStream(table), Format.CSV, new SkippedRecords(null));
   }
 
   private static List<String> read(String table) throws IOException {
@@ -59,7 +59,7 @@ class CsvReaderTest {
     byte[] table =
         "name;key;price\n\"Rye \"\"A\"\"\";17;2,50\n;18;3\n".getBytes(StandardCharsets.UTF_8);
     ItemReader reader =
-        Format.CSV.reader(new ByteArrayInputStream(table), new LeftOut(null), () -> false);
+        Format.CSV.reader(new ByteArrayInputStream(table), new SkippedRecords(null), () -> false);
     Item first = reader.read();
     assertThat(first.name()).isEqualTo("17");
     Value value = first.versions().get(0).value();
@@ -79,7 +79,7 @@ class CsvReaderTest {
   @Test
   void utf16IsDetectedByItsByteOrderMark() throws IOException {
     byte[] table = "\ufeffkey\tvalue\njyvä\tä".getBytes(StandardCharsets.UTF_16LE);
-    assertThat(read(new ByteArrayInputStream(table), Format.TSV, new LeftOut(null)))
+    assertThat(read(new ByteArrayInputStream(table), Format.TSV, new SkippedRecords(null)))
         .containsExactly("jyv%C3%A4=ä");
   }
 
@@ -117,7 +117,7 @@ class CsvReaderTest {
   void badRowsAreSkippedAndSavedIfRequested() throws IOException {
     Path bad = folder.resolve("bad");
     byte[] table = "key;value\n;\"x;y\"\nb;c\n".getBytes(StandardCharsets.UTF_8);
-    assertThat(read(new ByteArrayInputStream(table), Format.CSV, new LeftOut(bad)))
+    assertThat(read(new ByteArrayInputStream(table), Format.CSV, new SkippedRecords(bad)))
         .containsExactly("b=c");
     assertThat(bad).hasContent("\"\";\"x;y\"");
   }
@@ -140,7 +140,7 @@ class CsvReaderTest {
           }
         };
     InputStream in = new SequenceInputStream(new ByteArrayInputStream(start), endless);
-    assertThatThrownBy(() -> read(in, Format.CSV, new LeftOut(null)))
+    assertThatThrownBy(() -> read(in, Format.CSV, new SkippedRecords(null)))
         .hasMessageContaining("line 2 can't be read: it is longer than 32 MiB");
   }
 }

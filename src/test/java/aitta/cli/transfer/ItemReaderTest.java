@@ -37,7 +37,7 @@ class ItemReaderTest {
 
   private static List<Item> read(String json, Charset charset) throws IOException {
     InputStream in = new ByteArrayInputStream(json.getBytes(charset));
-    return read(Format.NDJSON.reader(in, new LeftOut(null), () -> true));
+    return read(Format.NDJSON.reader(in, new SkippedRecords(null), () -> true));
   }
 
   private static List<String> keys(List<Item> items) {
@@ -95,7 +95,7 @@ class ItemReaderTest {
         .isInstanceOf(IOException.class)
         .hasMessageMatching("line 2 can't be read: [^\n]*");
     Path bad = folder.resolve("bad");
-    LeftOut leftOut = new LeftOut(bad);
+    SkippedRecords leftOut = new SkippedRecords(bad);
     InputStream in = new ByteArrayInputStream(all.getBytes(StandardCharsets.UTF_8));
     assertThat(keys(read(Format.NDJSON.reader(in, leftOut, () -> true)))).containsExactly("a", "b");
     assertThat(leftOut.count()).isEqualTo(1);
@@ -112,7 +112,7 @@ class ItemReaderTest {
             + " printf 1 > $'k\\xc3\\xa4se'; printf 2 > $'k\\xc3\\xb6se';"
             + " truncate -s 1M holes; printf end >> holes; tar -cSf a.tar [!a]*";
     for (String format : List.of("gnu", "pax")) {
-      LeftOut leftOut = new LeftOut(null);
+      SkippedRecords leftOut = new SkippedRecords(null);
       Map<String, String> values = archived(script + " --format " + format, leftOut);
       assertThat(values)
           .containsEntry("file", "rye")
@@ -126,13 +126,13 @@ class ItemReaderTest {
     assertThatThrownBy(() -> archived("printf 1 > k; tar -c k | head -c 1000 > a.tar", null))
         .isInstanceOf(IOException.class);
     String latin1 = "printf 1 > $'k\\xe4se'; printf 2 > $'k\\xf6se'; tar -cf a.tar k*";
-    assertThat(archived(latin1, new LeftOut(null))).hasSize(2);
-    assertThatThrownBy(() -> archived(latin1 + " --format pax", new LeftOut(null)))
+    assertThat(archived(latin1, new SkippedRecords(null))).hasSize(2);
+    assertThatThrownBy(() -> archived(latin1 + " --format pax", new SkippedRecords(null)))
         .hasMessageContaining("not UTF-8");
   }
 
   /** Runs a script that creates {@code a.tar} and returns the values of the archive by key. */
-  private Map<String, String> archived(String script, LeftOut leftOut) throws Exception {
+  private Map<String, String> archived(String script, SkippedRecords leftOut) throws Exception {
     Path here = Files.createTempDirectory(folder, "tar");
     ProcessBuilder shell = new ProcessBuilder("bash", "-c", script).directory(here.toFile());
     assertThat(shell.inheritIO().start().waitFor()).isZero();

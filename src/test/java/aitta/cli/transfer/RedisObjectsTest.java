@@ -15,7 +15,7 @@ import aitta.core.strong.StreamId;
 import aitta.core.strong.request.ObjectRequestExecutor;
 import aitta.core.strong.row.RangePages;
 import aitta.server.cluster.settings.BucketProperties;
-import aitta.server.frontend.http.RunningEdge;
+import aitta.server.frontend.http.TestHttpServer;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -39,8 +39,8 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 class RedisObjectsTest {
   @RegisterExtension
-  static final RunningEdge edge =
-      RunningEdge.start(RunningEdge.settings(64, 40_000_000, Duration.ofSeconds(30)));
+  static final TestHttpServer edge =
+      TestHttpServer.start(TestHttpServer.settings(64, 40_000_000, Duration.ofSeconds(30)));
 
   private static final Key JOBS = Key.of("old", "jobs");
   private static final Key EVENTS = Key.of("old", "events");
@@ -99,11 +99,11 @@ class RedisObjectsTest {
 
   /** Exports the old bucket and imports it into the new one; returns the export. */
   private static String copy() throws IOException {
-    String url = "http://127.0.0.1:" + edge.edge.address().getPort();
+    String url = "http://127.0.0.1:" + edge.server.address().getPort();
     ByteArrayOutputStream lines = new ByteArrayOutputStream();
     try (AittaClient client = AittaClient.builder().node(url).followRing(false).build()) {
       new Exporter(client, "old", (items, last) -> {}).run(null, null, new NdjsonWriter(lines));
-      new Importer(client, "new", Format.NDJSON, null, new LeftOut(null), done -> {})
+      new Importer(client, "new", Format.NDJSON, null, new SkippedRecords(null), done -> {})
           .run(new NdjsonReader(new ByteArrayInputStream(lines.toByteArray())));
       Comparison comparison = new Comparison(client, "new");
       comparison.run(new NdjsonReader(new ByteArrayInputStream(lines.toByteArray())), done -> {});
@@ -130,14 +130,14 @@ class RedisObjectsTest {
         List.of(
             "{".repeat(2_000) + "a",
             "{".repeat(2_000) + "b",
-            "}".repeat(RunningEdge.MAX_VALUE),
+            "}".repeat(TestHttpServer.MAX_VALUE),
             "~");
     rows.run(objects -> objects.bucket("old").delete(new byte[0], Integer.MAX_VALUE));
     for (String name : names) {
       rows.run(objects -> objects.sortedSet(RANKS).put(bytes(name), 1));
       rows.run(objects -> objects.fields(JOBS, ObjectType.MAP).put(bytes(name), bytes(name)));
     }
-    String url = "http://127.0.0.1:" + edge.edge.address().getPort();
+    String url = "http://127.0.0.1:" + edge.server.address().getPort();
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     try (AittaClient client = AittaClient.builder().node(url).followRing(false).build()) {
       ItemWriter writer = isTar ? new TarWriter(out) : new NdjsonWriter(out);
@@ -150,9 +150,9 @@ class RedisObjectsTest {
               "new",
               isTar ? Format.TAR : Format.NDJSON,
               comparison,
-              new LeftOut(null),
+              new SkippedRecords(null),
               done -> {})
-          .run(isTar ? new TarReader(in, new LeftOut(null)) : new NdjsonReader(in));
+          .run(isTar ? new TarReader(in, new SkippedRecords(null)) : new NdjsonReader(in));
       assertThat(comparison.different()).isZero();
     }
     decide(

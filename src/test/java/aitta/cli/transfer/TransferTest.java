@@ -9,7 +9,7 @@ import aitta.client.BatchOperation;
 import aitta.client.ListOptions;
 import aitta.client.MemoryCluster;
 import aitta.client.ReadResult;
-import aitta.client.ScriptedNode.Answer;
+import aitta.client.ScriptedNode.ScriptedResponse;
 import aitta.client.Value;
 import aitta.client.WriteOptions;
 import aitta.client.error.StrongBucketRequiredException;
@@ -101,7 +101,8 @@ class TransferTest {
   }
 
   private Import importing(String bucket, Format format, boolean verifies) {
-    return new Import(client, bucket, format, verifies, new LeftOut(null), bar, Duration.ZERO);
+    return new Import(
+        client, bucket, format, verifies, new SkippedRecords(null), bar, Duration.ZERO);
   }
 
   private List<String> contents(String bucket) {
@@ -130,7 +131,7 @@ class TransferTest {
   void bucketIsIdenticalAfterExportAndImport(Format format) throws IOException {
     fill("from", 1500);
     Path file = folder.resolve("file");
-    Path checkpointFile = Transfers.beside(file);
+    Path checkpointFile = Transfers.checkpointPath(file);
     Export export = export("from", format);
     assertThat(export.to(file, checkpointFile, false)).isNull();
     assertThat(export.items()).isEqualTo(1505);
@@ -141,7 +142,7 @@ class TransferTest {
     assertThat(importRun.different()).isZero();
     assertThat(checkpointFile).doesNotExist();
     assertThat(contents("to")).isEqualTo(contents("from"));
-    assertThat(cluster.asked("POST /v1/batch").size()).isLessThan(50);
+    assertThat(cluster.requests("POST /v1/batch").size()).isLessThan(50);
 
     client.put(Key.of("to", "key-0007"), Value.text("changed"));
     client.delete(Key.of("to", "key-0008"));
@@ -193,7 +194,7 @@ class TransferTest {
   void exportedFieldsReplaceExistingObjectsOnImport(Format format) throws IOException {
     fillFields("from");
     Path file = folder.resolve("file");
-    export("from", format).to(file, Transfers.beside(file), false);
+    export("from", format).to(file, Transfers.checkpointPath(file), false);
     client.put(Key.of("to", "cart").inMap("old"), Value.text("gone"));
     client.put(Key.of("to", "tags"), Value.text("no set"));
     Import importRun = importing("to", format, true);
@@ -214,16 +215,18 @@ class TransferTest {
   void importResumedInsideAnObjectKeepsItsEarlierFields(Format format) throws IOException {
     fillFields("from");
     Path file = folder.resolve("file");
-    Path checkpointFile = Transfers.beside(file);
+    Path checkpointFile = Transfers.checkpointPath(file);
     export("from", format).to(file, checkpointFile, false);
-    cluster.first(
+    cluster.intercept(
         asked ->
-            asked.text().contains("member-450") ? Answer.problem(400, "invalid-request") : null);
+            asked.text().contains("member-450")
+                ? ScriptedResponse.problem(400, "invalid-request")
+                : null);
     assertThatThrownBy(
             () -> importing("to", format, false).from(file, NOTHING, checkpointFile, false))
         .hasMessageContaining("T: D");
     assertThat(Checkpoint.read(checkpointFile).last()).isEqualTo("scores");
-    cluster.first(asked -> null);
+    cluster.intercept(asked -> null);
     assertThat(importing("to", format, false).from(file, NOTHING, checkpointFile, false)).isNull();
     assertThat(fields("to")).isEqualTo(fields("from"));
   }
@@ -243,7 +246,7 @@ class TransferTest {
             {"key":"later","value":"MQ=="}
             """);
     Path bad = folder.resolve("bad");
-    Import importing = new Import(client, "to", Format.NDJSON, false, new LeftOut(bad), bar);
+    Import importing = new Import(client, "to", Format.NDJSON, false, new SkippedRecords(bad), bar);
     assertThatThrownBy(() -> importing.from(file, NOTHING, null, false))
         .hasCauseInstanceOf(StrongBucketRequiredException.class)
         .hasMessage("key cart/map/apples: T: D (the import stopped here; records written: 2)");
@@ -262,8 +265,9 @@ class TransferTest {
     ProgressBar all =
         new ProgressBar(out, ProgressBar.Style.PLAIN, "export", "keys", () -> now[0] += 1L << 36);
     String sizes = "{\"buckets\":[{\"bucket\":\"from\",\"keys\":40,\"bytes\":9}]}";
-    cluster.first(
-        asked -> asked.target().contains("include=size") ? Answer.of(200).body(sizes) : null);
+    cluster.intercept(
+        asked ->
+            asked.target().contains("include=size") ? ScriptedResponse.of(200).body(sizes) : null);
     new Export(client, "from", Format.NDJSON, null, all).to(new ByteArrayOutputStream());
     assertThat(shown.toString()).startsWith("export: 50%, 20 keys");
   }
@@ -273,14 +277,14 @@ class TransferTest {
   void interruptedExportResumesAndProducesTheSameFile(Format format) throws IOException {
     fill("from", 1500);
     Path whole = folder.resolve("whole");
-    export("from", format).to(whole, Transfers.beside(whole), false);
+    export("from", format).to(whole, Transfers.checkpointPath(whole), false);
     Path file = folder.resolve("file");
-    Path checkpointFile = Transfers.beside(file);
+    Path checkpointFile = Transfers.checkpointPath(file);
     AtomicInteger batches = new AtomicInteger();
-    cluster.first(
+    cluster.intercept(
         asked ->
             asked.path().equals("/v1/batch") && batches.incrementAndGet() > 5
-                ? Answer.problem(400, "invalid-request")
+                ? ScriptedResponse.problem(400, "invalid-request")
                 : null);
     assertThatThrownBy(() -> export("from", format).to(file, checkpointFile, false))
         .hasMessageContaining("T: D");
@@ -288,12 +292,12 @@ class TransferTest {
     Checkpoint checkpoint = Checkpoint.read(checkpointFile);
     assertThat(checkpoint.items()).isBetween(200L, 1200L);
     Files.write(file, "torn".getBytes(StandardCharsets.UTF_8), StandardOpenOption.APPEND);
-    cluster.first(asked -> null);
-    int before = cluster.asked("POST").size();
+    cluster.intercept(asked -> null);
+    int before = cluster.requests("POST").size();
     assertThat(export("from", format).to(file, checkpointFile, false)).isNull();
     assertThat(file).hasSameBinaryContentAs(whole);
     assertThat(checkpointFile).doesNotExist();
-    assertThat(cluster.asked("POST").size() - before).isLessThan(8);
+    assertThat(cluster.requests("POST").size() - before).isLessThan(8);
   }
 
   @ParameterizedTest
@@ -301,12 +305,12 @@ class TransferTest {
   void interruptedImportResumesFromItsCheckpoint(Format format) throws IOException {
     fill("from", 1500);
     Path file = folder.resolve("file");
-    Path checkpointFile = Transfers.beside(file);
+    Path checkpointFile = Transfers.checkpointPath(file);
     export("from", format).to(file, checkpointFile, false);
-    cluster.first(
+    cluster.intercept(
         asked ->
             asked.method().equals("PUT") && asked.target().contains("key-1100")
-                ? Answer.problem(413, "value-too-large")
+                ? ScriptedResponse.problem(413, "value-too-large")
                 : null);
     assertThatThrownBy(
             () -> importing("to", format, false).from(file, NOTHING, checkpointFile, false))
@@ -314,12 +318,12 @@ class TransferTest {
         .hasMessageContaining("key key-1100");
     long done = Checkpoint.read(checkpointFile).items();
     assertThat(done).isBetween(200L, 1100L);
-    cluster.first(asked -> null);
-    int before = cluster.asked("POST").size();
+    cluster.intercept(asked -> null);
+    int before = cluster.requests("POST").size();
     Import again = importing("to", format, false);
     assertThat(again.from(file, NOTHING, checkpointFile, false)).isNull();
     assertThat(again.items()).isEqualTo(1505);
-    assertThat(cluster.asked("POST").size() - before).isLessThan(8);
+    assertThat(cluster.requests("POST").size() - before).isLessThan(8);
     assertThat(contents("to")).isEqualTo(contents("from"));
   }
 
@@ -327,7 +331,7 @@ class TransferTest {
   void checkpointFromADifferentTransferIsRejected() throws IOException {
     fill("from", 3);
     Path file = folder.resolve("file");
-    Path checkpointFile = Transfers.beside(file);
+    Path checkpointFile = Transfers.checkpointPath(file);
     export("from", Format.NDJSON).to(file, checkpointFile, false);
     assertThat(export("from", Format.NDJSON).to(file, checkpointFile, false))
         .contains("exists already");
@@ -358,7 +362,7 @@ class TransferTest {
   void resumedImportDetectsKeysDeletedSinceTheInterruption() throws IOException {
     fill("from", 1500);
     Path file = folder.resolve("file");
-    Path checkpointFile = Transfers.beside(file);
+    Path checkpointFile = Transfers.checkpointPath(file);
     export("from", Format.NDJSON).to(file, checkpointFile, false);
     String good = Files.readString(file);
     Files.writeString(file, good.replace("\"key\":\"key-1100\"", "\"kez\":\"key-1100\""));
@@ -406,16 +410,18 @@ class TransferTest {
       }
     }
     Path file = Files.writeString(folder.resolve("file"), lines);
-    Path checkpointFile = Transfers.beside(file);
+    Path checkpointFile = Transfers.checkpointPath(file);
     client.put(Key.of("to", "k7").inMap("old"), Value.text("gone"));
-    cluster.first(
+    cluster.intercept(
         asked ->
-            asked.text().contains("second-250") ? Answer.problem(400, "invalid-request") : null);
+            asked.text().contains("second-250")
+                ? ScriptedResponse.problem(400, "invalid-request")
+                : null);
     assertThatThrownBy(
             () -> importing("to", Format.NDJSON, false).from(file, NOTHING, checkpointFile, false))
         .hasMessageContaining("T: D");
     assertThat(Checkpoint.read(checkpointFile).items()).isGreaterThan(300);
-    cluster.first(asked -> null);
+    cluster.intercept(asked -> null);
     assertThat(importing("to", Format.NDJSON, false).from(file, NOTHING, checkpointFile, false))
         .isNull();
     assertThat(fields("to")).hasSize(600).noneMatch(field -> field.contains("old"));
@@ -423,21 +429,21 @@ class TransferTest {
 
   @Test
   void objectTrackerForgetsTheSmallestKeysWhenFull() throws IOException {
-    BegunObjects begun = new BegunObjects(2, false);
+    SeenObjects begun = new SeenObjects(2, false);
     for (String key : List.of("a", "b", "c")) {
-      assertThat(begun.begins(Key.of("b", key).inMap("1"))).isTrue();
-      assertThat(begun.begins(Key.of("b", key).inMap("2"))).isFalse();
+      assertThat(begun.isFirstField(Key.of("b", key).inMap("1"))).isTrue();
+      assertThat(begun.isFirstField(Key.of("b", key).inMap("2"))).isFalse();
     }
-    assertThat(begun.begins(Key.of("b", "b").inMap("3"))).isFalse();
-    assertThat(begun.begins(Key.of("b", "b"))).isFalse();
+    assertThat(begun.isFirstField(Key.of("b", "b").inMap("3"))).isFalse();
+    assertThat(begun.isFirstField(Key.of("b", "b"))).isFalse();
     // The field replaces the plain value.
-    assertThat(begun.begins(Key.of("b", "b").inMap("4"))).isTrue();
-    assertThatThrownBy(() -> begun.begins(Key.of("b", "a").inMap("3")))
+    assertThat(begun.isFirstField(Key.of("b", "b").inMap("4"))).isTrue();
+    assertThatThrownBy(() -> begun.isFirstField(Key.of("b", "a").inMap("3")))
         .hasMessageContaining("key a is out of order");
-    BegunObjects rows = new BegunObjects(2, true);
+    SeenObjects rows = new SeenObjects(2, true);
     for (String key : List.of("c", "b", "d", "a")) {
-      assertThat(rows.begins(Key.of("b", key).inMap("1"))).isTrue();
-      assertThat(rows.begins(Key.of("b", key).inMap("2"))).isFalse();
+      assertThat(rows.isFirstField(Key.of("b", key).inMap("1"))).isTrue();
+      assertThat(rows.isFirstField(Key.of("b", key).inMap("2"))).isFalse();
     }
   }
 
@@ -446,10 +452,10 @@ class TransferTest {
     client.put(Key.of("from", "large"), Value.of(new byte[3 << 20]));
     client.put(Key.of("from", "small"), Value.text("x"));
     Path file = folder.resolve("file");
-    export("from", Format.NDJSON).to(file, Transfers.beside(file), false);
+    export("from", Format.NDJSON).to(file, Transfers.checkpointPath(file), false);
     assertThat(importing("to", Format.NDJSON, true).from(file, NOTHING, null, false)).isNull();
     assertThat(contents("to")).isEqualTo(contents("from"));
-    assertThat(cluster.asked("PUT /v1/buckets/to/")).hasSize(1);
+    assertThat(cluster.requests("PUT /v1/buckets/to/")).hasSize(1);
   }
 
   @Test
@@ -468,7 +474,7 @@ class TransferTest {
   void duplicateKeyIsNeverWrittenByConcurrentBatches() throws IOException {
     Set<String> inFlight = ConcurrentHashMap.newKeySet();
     Set<String> raced = ConcurrentHashMap.newKeySet();
-    cluster.first(
+    cluster.intercept(
         asked -> {
           if (asked.path().equals("/v1/batch")) {
             List<String> keys = new ArrayList<>();
@@ -502,7 +508,8 @@ class TransferTest {
     assertThat(importRun.items()).isEqualTo(2);
     assertThat(importRun.different()).isZero();
     assertThat(client.get(Key.of("to", "a"))).isInstanceOf(ReadResult.Missing.class);
-    assertThat(cluster.asked("POST /v1/batch").get(0).text()).containsPattern("\"ttl\":\"(99|100)");
+    assertThat(cluster.requests("POST /v1/batch").get(0).text())
+        .containsPattern("\"ttl\":\"(99|100)");
   }
 
   @Test
@@ -525,8 +532,11 @@ class TransferTest {
   @Test
   void exportFetchesKeysIndividuallyIfTheBatchIsTooLarge() throws IOException {
     fill("from", 20);
-    cluster.first(
-        asked -> asked.path().equals("/v1/batch") ? Answer.problem(413, "value-too-large") : null);
+    cluster.intercept(
+        asked ->
+            asked.path().equals("/v1/batch")
+                ? ScriptedResponse.problem(413, "value-too-large")
+                : null);
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();
     Export export = export("from", Format.NDJSON);
     export.to(bytes);
@@ -541,13 +551,13 @@ class TransferTest {
   void exportFetchesKeysIndividuallyIfTheBatchResponseIsFull() throws IOException {
     fill("from", 20);
     AtomicInteger refused = new AtomicInteger();
-    cluster.first(
+    cluster.intercept(
         asked -> {
           boolean isOfBatch = asked.target().contains("/\"key-001");
           if (isOfBatch) {
             refused.incrementAndGet();
           }
-          return isOfBatch ? Answer.problem(413, "value-too-large") : null;
+          return isOfBatch ? ScriptedResponse.problem(413, "value-too-large") : null;
         });
     Export export = export("from", Format.NDJSON);
     export.to(new ByteArrayOutputStream());
@@ -559,12 +569,12 @@ class TransferTest {
   void importRewritesAllSiblingsAfterAWriteWithUnknownOutcome() throws IOException {
     fill("from", 0);
     Path file = folder.resolve("file");
-    export("from", Format.NDJSON).to(file, Transfers.beside(file), false);
+    export("from", Format.NDJSON).to(file, Transfers.checkpointPath(file), false);
     AtomicInteger cuts = new AtomicInteger();
-    cluster.first(
+    cluster.intercept(
         asked -> {
           boolean beside = "none".equals(asked.header("Aitta-Context"));
-          return beside && cuts.incrementAndGet() == 1 ? Answer.CUT : null;
+          return beside && cuts.incrementAndGet() == 1 ? ScriptedResponse.DISCONNECT : null;
         });
     importing("to", Format.NDJSON, true).from(file, NOTHING, null, false);
     assertThat(contents("to")).isEqualTo(contents("from"));

@@ -13,26 +13,26 @@ class InFlightLimitTest {
   @Test
   void callsWithoutASlotWaitInOrder() {
     InFlightLimit slots = new InFlightLimit(2, 10);
-    assertThat(slots.take()).isCompleted();
-    assertThat(slots.take()).isCompleted();
-    CompletableFuture<Void> third = slots.take();
-    CompletableFuture<Void> fourth = slots.take();
+    assertThat(slots.acquire()).isCompleted();
+    assertThat(slots.acquire()).isCompleted();
+    CompletableFuture<Void> third = slots.acquire();
+    CompletableFuture<Void> fourth = slots.acquire();
     assertThat(third).isNotDone();
-    slots.give();
+    slots.release();
     assertThat(third).isCompleted();
     assertThat(fourth).isNotDone();
-    slots.give();
+    slots.release();
     assertThat(fourth).isCompleted();
-    slots.give();
-    assertThat(slots.take()).isCompleted();
+    slots.release();
+    assertThat(slots.acquire()).isCompleted();
   }
 
   @Test
   void theQueueIsBounded() {
     InFlightLimit slots = new InFlightLimit(1, 1);
-    slots.take();
-    slots.take();
-    assertThat(slots.take())
+    slots.acquire();
+    slots.acquire();
+    assertThat(slots.acquire())
         .isCompletedExceptionally()
         .failsWithin(Duration.ZERO)
         .withThrowableOfType(ExecutionException.class)
@@ -42,12 +42,12 @@ class InFlightLimitTest {
   @Test
   void cancelledCallsOccupyNeitherSlotNorQueue() {
     InFlightLimit slots = new InFlightLimit(1, 1);
-    slots.take();
-    CompletableFuture<Void> late = slots.take();
+    slots.acquire();
+    CompletableFuture<Void> late = slots.acquire();
     late.completeExceptionally(new TimeoutException());
-    CompletableFuture<Void> next = slots.take();
+    CompletableFuture<Void> next = slots.acquire();
     assertThat(slots.waiting()).isEqualTo(1);
-    slots.give();
+    slots.release();
     assertThat(next).isCompleted();
   }
 }

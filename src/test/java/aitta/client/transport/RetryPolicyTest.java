@@ -2,7 +2,7 @@ package aitta.client.transport;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import aitta.client.transport.HttpCall.Repeat;
+import aitta.client.transport.HttpCall.RetrySafety;
 import aitta.client.transport.RetryPolicy.Verdict;
 import java.io.IOException;
 import java.net.ConnectException;
@@ -41,33 +41,34 @@ class RetryPolicyTest {
     "504, , RESPONSE_LOST"
   })
   void responsesAreClassifiedByStatusAndProblemType(int status, String problem, Verdict verdict) {
-    assertThat(RetryPolicy.judge(reply(status, problem))).isEqualTo(verdict);
+    assertThat(RetryPolicy.classify(reply(status, problem))).isEqualTo(verdict);
   }
 
   @Test
   void connectFailuresMeanTheRequestWasNotApplied() {
-    assertThat(RetryPolicy.judge(new ConnectException())).isEqualTo(Verdict.NODE_UNAVAILABLE);
-    assertThat(RetryPolicy.judge(new HttpConnectTimeoutException("x")))
+    assertThat(RetryPolicy.classify(new ConnectException())).isEqualTo(Verdict.NODE_UNAVAILABLE);
+    assertThat(RetryPolicy.classify(new HttpConnectTimeoutException("x")))
         .isEqualTo(Verdict.NODE_UNAVAILABLE);
-    assertThat(RetryPolicy.judge(new IOException(new ConnectException())))
+    assertThat(RetryPolicy.classify(new IOException(new ConnectException())))
         .isEqualTo(Verdict.NODE_UNAVAILABLE);
   }
 
   @Test
   void resetsAndTimeoutsMeanTheRequestMayHaveBeenApplied() {
-    assertThat(RetryPolicy.judge(new IOException("reset"))).isEqualTo(Verdict.RESPONSE_LOST);
-    assertThat(RetryPolicy.judge(new HttpTimeoutException("x"))).isEqualTo(Verdict.RESPONSE_LOST);
-    assertThat(RetryPolicy.judge(new TimeoutException())).isEqualTo(Verdict.RESPONSE_LOST);
+    assertThat(RetryPolicy.classify(new IOException("reset"))).isEqualTo(Verdict.RESPONSE_LOST);
+    assertThat(RetryPolicy.classify(new HttpTimeoutException("x")))
+        .isEqualTo(Verdict.RESPONSE_LOST);
+    assertThat(RetryPolicy.classify(new TimeoutException())).isEqualTo(Verdict.RESPONSE_LOST);
   }
 
   @Test
   void clientBugsAreNotRetried() {
-    assertThat(RetryPolicy.judge(new IllegalStateException())).isEqualTo(Verdict.FINAL);
+    assertThat(RetryPolicy.classify(new IllegalStateException())).isEqualTo(Verdict.FINAL);
   }
 
   @Test
   void nonIdempotentRequestsAreRetriedOnlyIfCertainlyNotApplied() {
-    HttpCall call = HttpCall.change("PUT", "/", Repeat.HARMFUL);
+    HttpCall call = HttpCall.change("PUT", "/", RetrySafety.HARMFUL);
     assertThat(Verdict.values())
         .filteredOn(verdict -> RetryPolicy.mayRetry(verdict, call))
         .containsExactly(Verdict.NOT_APPLIED, Verdict.NODE_UNAVAILABLE);
@@ -75,7 +76,7 @@ class RetryPolicyTest {
 
   @Test
   void idempotentRequestsAreRetriedUntilAFinalResponse() {
-    for (Repeat repeat : List.of(Repeat.READ, Repeat.HARMLESS)) {
+    for (RetrySafety repeat : List.of(RetrySafety.READ, RetrySafety.HARMLESS)) {
       HttpCall call = HttpCall.change("PUT", "/", repeat);
       assertThat(Verdict.values())
           .filteredOn(verdict -> !RetryPolicy.mayRetry(verdict, call))
@@ -87,14 +88,15 @@ class RetryPolicyTest {
   void backoffGrowsUpToALimitAndHonorsRetryAfter() {
     Random random = new Random(7);
     for (int round = 0; round < 40; round++) {
-      assertThat(RetryPolicy.pause(round, null, random))
+      assertThat(RetryPolicy.backoff(round, null, random))
           .isBetween(Duration.ofMillis(20), Duration.ofSeconds(1));
     }
-    assertThat(RetryPolicy.pause(0, null, random)).isLessThanOrEqualTo(Duration.ofMillis(40));
-    assertThat(RetryPolicy.pause(9, null, random)).isGreaterThanOrEqualTo(Duration.ofMillis(500));
-    assertThat(RetryPolicy.pause(0, "3", random)).isEqualTo(Duration.ofSeconds(3));
-    assertThat(RetryPolicy.pause(0, "999999", random)).isEqualTo(Duration.ofSeconds(60));
-    assertThat(RetryPolicy.pause(0, "Sun, 06 Nov 1994", random)).isLessThan(Duration.ofSeconds(1));
+    assertThat(RetryPolicy.backoff(0, null, random)).isLessThanOrEqualTo(Duration.ofMillis(40));
+    assertThat(RetryPolicy.backoff(9, null, random)).isGreaterThanOrEqualTo(Duration.ofMillis(500));
+    assertThat(RetryPolicy.backoff(0, "3", random)).isEqualTo(Duration.ofSeconds(3));
+    assertThat(RetryPolicy.backoff(0, "999999", random)).isEqualTo(Duration.ofSeconds(60));
+    assertThat(RetryPolicy.backoff(0, "Sun, 06 Nov 1994", random))
+        .isLessThan(Duration.ofSeconds(1));
   }
 
   static HttpReply reply(int status, String problem) {

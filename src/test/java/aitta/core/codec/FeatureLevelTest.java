@@ -12,9 +12,9 @@ class FeatureLevelTest {
 
   @Test
   void ringLevelIsTheHighestThatAllMembersSupport() {
-    assertThat(FeatureLevel.ofAll(KNOWN, List.of(2, 2, 3))).isEqualTo(TWO);
-    assertThat(FeatureLevel.ofAll(KNOWN, List.of(2, 1, 2))).isEqualTo(ONE);
-    assertThat(FeatureLevel.ofAll(KNOWN, List.of(2, 0)))
+    assertThat(FeatureLevel.highestSupportedByAll(KNOWN, List.of(2, 2, 3))).isEqualTo(TWO);
+    assertThat(FeatureLevel.highestSupportedByAll(KNOWN, List.of(2, 1, 2))).isEqualTo(ONE);
+    assertThat(FeatureLevel.highestSupportedByAll(KNOWN, List.of(2, 0)))
         .as("one member has not reported its level")
         .isEqualTo(ONE);
   }

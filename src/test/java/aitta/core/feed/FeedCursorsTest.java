@@ -18,10 +18,11 @@ class FeedCursorsTest {
 
   private static FeedCursor random(long seed, int ranges) {
     Random random = new Random(seed);
-    List<Place> places = new ArrayList<>();
+    List<FeedPosition> places = new ArrayList<>();
     for (int i = 0; i < ranges; i++) {
       long start = random.nextInt(4) == 0 ? random.nextInt(3) : random.nextLong();
-      Place place = new Place(start, random.nextLong() >>> 30, random.nextInt(2) * 300L);
+      FeedPosition place =
+          new FeedPosition(start, random.nextLong() >>> 30, random.nextInt(2) * 300L);
       places.add(place.pausedAt(place.number() + random.nextInt(3)));
     }
     return new FeedCursor(random.nextBoolean(), new FeedPart(3, 32), places);
@@ -71,7 +72,7 @@ class FeedCursorsTest {
   @ValueSource(ints = {1, 16, 257, 8192})
   void feedPartsCoverEachRangeExactlyOnce(int count) {
     List<Integer> all = IntStream.range(0, count).boxed().toList();
-    for (int of : new int[] {FeedPart.leastFor(count), count}) {
+    for (int of : new int[] {FeedPart.minimumParts(count), count}) {
       List<Integer> found = new ArrayList<>();
       for (int number = 1; number <= of; number++) {
         List<Integer> part = new FeedPart(number, of).among(all);

@@ -2,9 +2,9 @@ package aitta.core.feed;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import aitta.core.feed.World.Kind;
-import aitta.core.feed.World.Mistake;
-import aitta.core.feed.World.Step;
+import aitta.core.feed.FeedModel.Kind;
+import aitta.core.feed.FeedModel.Mistake;
+import aitta.core.feed.FeedModel.Step;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -24,7 +24,7 @@ class ReaderSearchTest {
   private static final int STATES = Integer.getInteger("aitta.feed.states", 20_000);
   private static final int WALKS = Integer.getInteger("aitta.feed.walks", 5_000);
 
-  private record Trace(World world, List<Step> steps) {}
+  private record Trace(FeedModel world, List<Step> steps) {}
 
   /** Explores the short histories of two owners and one key breadth-first. */
   @Test
@@ -33,12 +33,13 @@ class ReaderSearchTest {
   }
 
   private static String search(Mistake mistake) {
-    Deque<Trace> open = new ArrayDeque<>(List.of(new Trace(new World(2, 1, mistake), List.of())));
+    Deque<Trace> open =
+        new ArrayDeque<>(List.of(new Trace(new FeedModel(2, 1, mistake), List.of())));
     Set<String> seen = new HashSet<>();
     while (!open.isEmpty() && seen.size() < STATES) {
       Trace trace = open.poll();
       for (Step step : trace.world().steps()) {
-        World next = trace.world().copy();
+        FeedModel next = trace.world().copy();
         if (next.play(step) && seen.add(next.name())) {
           List<Step> steps = new ArrayList<>(trace.steps());
           steps.add(step);
@@ -53,7 +54,7 @@ class ReaderSearchTest {
     return "";
   }
 
-  private static String wrong(World world, int owners) {
+  private static String wrong(FeedModel world, int owners) {
     for (int last = 0; last < owners; last++) {
       String wrong = world.wrong(last);
       if (!wrong.isEmpty()) {
@@ -78,7 +79,7 @@ class ReaderSearchTest {
   }
 
   private static String afterLostChange(Mistake mistake) {
-    World world = new World(2, 1, mistake);
+    FeedModel world = new FeedModel(2, 1, mistake);
     List.of(
             new Step(Kind.WRITE, 0, 0),
             new Step(Kind.SEND, 0, 1),
@@ -106,7 +107,7 @@ class ReaderSearchTest {
   private static String walk(long seed, Mistake mistake) {
     Random random = new Random(seed);
     int owners = 2 + random.nextInt(2);
-    World world = new World(owners, 1 + random.nextInt(2), mistake);
+    FeedModel world = new FeedModel(owners, 1 + random.nextInt(2), mistake);
     List<Step> all = world.steps();
     List<Step> steps = new ArrayList<>();
     for (int i = 0; i < 40; i++) {

@@ -16,7 +16,7 @@ class ContextRoundTest {
   @Test
   void asksOnlyAsManyOwnersAsTheQuorumNeeds() {
     ContextRound round = new ContextRound(1, true, nodes("b", "c"));
-    assertThat(round.asks()).containsExactly(node("b"));
+    assertThat(round.nextTargets()).containsExactly(node("b"));
     assertThat(round.isDone()).isFalse();
     round.replied(node("b"), WRITTEN.seen(), true);
     assertThat(round.isDone()).isTrue();
@@ -26,17 +26,17 @@ class ContextRoundTest {
   @Test
   void aReplyOfAnOwnerThatIsCatchingUpIsUsedButDoesNotCount() {
     ContextRound round = new ContextRound(1, true, nodes("b", "c"));
-    round.asks();
+    round.nextTargets();
     round.replied(node("b"), WRITTEN.seen(), false);
     assertThat(round.isDone()).isFalse();
-    assertThat(round.asks()).containsExactly(node("c"));
+    assertThat(round.nextTargets()).containsExactly(node("c"));
     assertThat(round.context().context().covers(new Dot(101, 1))).isTrue();
   }
 
   @Test
   void hasQuorumCountsOwnersThatAreCatchingUp() {
     ContextRound round = new ContextRound(1, false, nodes("b", "c"));
-    round.asks();
+    round.nextTargets();
     round.failed(node("c"));
     assertThat(round.hasQuorum()).isFalse();
     round.replied(node("b"), WRITTEN.seen(), false);
@@ -47,7 +47,7 @@ class ContextRoundTest {
   @Test
   void ownersThatAreCatchingUpMayBeAskedAgain() {
     ContextRound round = new ContextRound(1, true, nodes("b"));
-    round.asks();
+    round.nextTargets();
     round.replied(node("b"), Siblings.EMPTY.seen(), false);
     assertThat(round.isDone()).isTrue();
     assertThat(round.lacksCaughtUp()).isTrue();
@@ -55,7 +55,7 @@ class ContextRoundTest {
     round.replied(node("b"), WRITTEN.seen(), true);
     assertThat(round.lacksCaughtUp()).isFalse();
     assertThat(round.catchingUp()).isEmpty();
-    assertThat(round.answers()).isEqualTo(1);
+    assertThat(round.responseCount()).isEqualTo(1);
     assertThat(round.context().context().covers(new Dot(101, 1))).isTrue();
   }
 
@@ -63,7 +63,7 @@ class ContextRoundTest {
   void countsTheLocalReplicaOnceItHasCaughtUp() {
     ContextRound round = new ContextRound(0, false, List.of());
     assertThat(round.lacksCaughtUp()).isTrue();
-    round.ownIs(true);
+    round.setOwnCaughtUp(true);
     assertThat(round.lacksCaughtUp()).isFalse();
     assertThat(new ContextRound(1, true, List.of()).lacksCaughtUp())
         .as("no replica is catching up")
@@ -73,7 +73,7 @@ class ContextRoundTest {
   @Test
   void isDoneOnceAllOwnersHaveFailed() {
     ContextRound round = new ContextRound(2, true, nodes("b", "c"));
-    assertThat(round.asks()).hasSize(2);
+    assertThat(round.nextTargets()).hasSize(2);
     round.failed(node("b"));
     assertThat(round.isDone()).isFalse();
     round.failed(node("c"));
@@ -84,7 +84,7 @@ class ContextRoundTest {
   @Test
   void asksAllRemainingOwnersWhenResponsesAreSlow() {
     ContextRound round = new ContextRound(1, true, nodes("b", "c"));
-    round.asks();
+    round.nextTargets();
     assertThat(round.slow()).containsExactly(node("c"));
     round.replied(node("c"), WRITTEN.seen(), true);
     assertThat(round.isDone()).isTrue();
@@ -93,7 +93,7 @@ class ContextRoundTest {
   @Test
   void aCoordinatorThatIsCatchingUpDoesNotCountItself() {
     ContextRound round = new ContextRound(1, false, nodes("b", "c"));
-    assertThat(round.asks()).containsExactly(node("b"), node("c"));
+    assertThat(round.nextTargets()).containsExactly(node("b"), node("c"));
     round.replied(node("b"), Siblings.EMPTY.seen(), true);
     assertThat(round.isDone()).isFalse();
     round.replied(node("c"), WRITTEN.seen(), true);
@@ -104,7 +104,7 @@ class ContextRoundTest {
   @Test
   void usesContextOfReachableOwnersWithoutACaughtUpQuorum() {
     ContextRound round = new ContextRound(1, false, nodes("b"));
-    assertThat(round.asks()).containsExactly(node("b"));
+    assertThat(round.nextTargets()).containsExactly(node("b"));
     round.replied(node("b"), WRITTEN.seen(), false);
     assertThat(round.isDone()).isTrue();
     assertThat(round.context().context().covers(new Dot(101, 1))).isTrue();

@@ -1,9 +1,9 @@
 package aitta.core.quorum;
 
-import static aitta.core.quorum.SiblingsSamples.beside;
 import static aitta.core.quorum.SiblingsSamples.node;
 import static aitta.core.quorum.SiblingsSamples.nodes;
 import static aitta.core.quorum.SiblingsSamples.overwritten;
+import static aitta.core.quorum.SiblingsSamples.withSibling;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import aitta.core.version.ClientContext;
@@ -30,11 +30,11 @@ class HistoryRoundTest {
   @Test
   void anOwnerThatHasTheVersionAsksOnlyItsOwnReplica() {
     HistoryRound round = at("b");
-    assertThat(round.asks()).containsExactly(node("b"));
-    assertThat(round.asks()).isEmpty();
+    assertThat(round.nextTargets()).containsExactly(node("b"));
+    assertThat(round.nextTargets()).isEmpty();
     assertThat(round.isDone()).isFalse();
     round.replied(node("b"), B1.digest());
-    assertThat(round.asks()).isEmpty();
+    assertThat(round.nextTargets()).isEmpty();
     assertThat(round.isDone()).isTrue();
     assertThat(round.context()).isEqualTo(WITH_HISTORY).isNotEqualTo(WITHOUT_HISTORY);
   }
@@ -42,11 +42,11 @@ class HistoryRoundTest {
   @Test
   void staleOwnerAsksAllOtherOwnersAndStopsAtTheFirstWithTheVersion() {
     HistoryRound round = at("a");
-    round.asks();
+    round.nextTargets();
     round.replied(node("a"), A1.digest());
     assertThat(round.isDone()).isFalse();
     assertThat(round.context()).as("a1 could be concurrent with b1").isEqualTo(WITHOUT_HISTORY);
-    assertThat(round.asks()).containsExactly(node("b"), node("c"));
+    assertThat(round.nextTargets()).containsExactly(node("b"), node("c"));
     round.replied(node("c"), B1.digest());
     assertThat(round.isDone()).isTrue();
     assertThat(round.context()).isEqualTo(WITH_HISTORY);
@@ -55,17 +55,17 @@ class HistoryRoundTest {
   @Test
   void nonOwnerAsksEachOwnerOnce() {
     HistoryRound round = at("d");
-    assertThat(round.asks()).isEqualTo(nodes("a", "b", "c"));
+    assertThat(round.nextTargets()).isEqualTo(nodes("a", "b", "c"));
     round.replied(node("a"), A1.digest());
-    assertThat(round.asks()).isEmpty();
+    assertThat(round.nextTargets()).isEmpty();
     assertThat(round.isDone()).isFalse();
   }
 
   @Test
   void aDigestWithAnUnseenVersionIsNotUsed() {
-    for (Siblings newer : List.of(beside(B1, 103, 1), overwritten(B1, 103, 1))) {
+    for (Siblings newer : List.of(withSibling(B1, 103, 1), overwritten(B1, 103, 1))) {
       HistoryRound round = at("b");
-      round.asks();
+      round.nextTargets();
       round.replied(node("b"), newer.digest());
       assertThat(round.isDone()).isTrue();
       assertThat(round.context()).isEqualTo(WITHOUT_HISTORY);
@@ -77,7 +77,7 @@ class HistoryRoundTest {
     Siblings other = overwritten(overwritten(Siblings.EMPTY, 103, 1), 104, 1);
     Siblings both = B1.join(other);
     HistoryRound round = new HistoryRound(both.abbreviated(), node("d"), nodes("b", "c"));
-    round.asks();
+    round.nextTargets();
     round.replied(node("b"), B1.digest());
     assertThat(round.isDone()).isFalse();
     round.replied(node("c"), other.digest());
@@ -88,9 +88,9 @@ class HistoryRoundTest {
   @Test
   void finishesWithoutHistoryWhenAllOwnersRefuse() {
     HistoryRound round = at("a");
-    round.asks().forEach(round::failed);
+    round.nextTargets().forEach(round::failed);
     assertThat(round.isDone()).isFalse();
-    round.asks().forEach(round::failed);
+    round.nextTargets().forEach(round::failed);
     assertThat(round.isDone()).isTrue();
     assertThat(round.context()).isEqualTo(WITHOUT_HISTORY);
   }
@@ -98,7 +98,7 @@ class HistoryRoundTest {
   @Test
   void finishesImmediatelyWhenNoOwnerIsReachable() {
     HistoryRound round = new HistoryRound(SEEN, node("d"), List.of());
-    assertThat(round.asks()).isEmpty();
+    assertThat(round.nextTargets()).isEmpty();
     assertThat(round.isDone()).isTrue();
   }
 }

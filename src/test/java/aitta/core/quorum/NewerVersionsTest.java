@@ -9,7 +9,7 @@ class NewerVersionsTest {
   private final NewerVersions newer = new NewerVersions();
 
   private boolean isAt(String owner, long newest, boolean caughtUp) {
-    return newer.isAt(new WriteRound.Stored(node(owner), caughtUp, false, newest), 10);
+    return newer.reportsNewerThan(new WriteRound.Stored(node(owner), caughtUp, false, newest), 10);
   }
 
   @Test

@@ -1,18 +1,18 @@
 package aitta.core.quorum;
 
-import static aitta.core.quorum.SiblingsSamples.beside;
 import static aitta.core.quorum.SiblingsSamples.deleted;
 import static aitta.core.quorum.SiblingsSamples.node;
 import static aitta.core.quorum.SiblingsSamples.nodes;
 import static aitta.core.quorum.SiblingsSamples.overwritten;
+import static aitta.core.quorum.SiblingsSamples.withSibling;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import aitta.core.model.NodeId;
-import aitta.core.quorum.ReadRound.Answer;
-import aitta.core.quorum.ReadRound.Ask;
-import aitta.core.quorum.ReadRound.Asking;
 import aitta.core.quorum.ReadRound.GiveUp;
 import aitta.core.quorum.ReadRound.Plan;
+import aitta.core.quorum.ReadRound.ReplicaRequest;
+import aitta.core.quorum.ReadRound.Respond;
+import aitta.core.quorum.ReadRound.SendRequests;
 import aitta.core.version.Context;
 import aitta.core.version.Dot;
 import aitta.core.version.Newest;
@@ -35,15 +35,17 @@ class ReadRoundTest {
     return new ReadRound(new Plan(here, away, fallbacks, r, false), 0);
   }
 
-  private static List<Ask> asks(ReadRound round) {
-    return ((Asking) round.step()).asks();
+  private static List<ReplicaRequest> asks(ReadRound round) {
+    return ((SendRequests) round.step()).requests();
   }
 
   @Test
   void asksOneOwnerForDataAndTheOthersForDigests() {
     ReadRound round = round(2, nodes("a", "b", "c"), List.of(), List.of());
     assertThat(asks(round))
-        .containsExactly(new Ask(node("a"), false, true), new Ask(node("b"), false, false));
+        .containsExactly(
+            new ReplicaRequest(node("a"), false, true),
+            new ReplicaRequest(node("b"), false, false));
     assertThat(asks(round)).isEmpty();
   }
 
@@ -53,9 +55,9 @@ class ReadRoundTest {
     round.step();
     round.replied(node("a"), NEW.digest(), true); // the value is too large for the first response
     round.replied(node("b"), NEW.digest(), true);
-    assertThat(asks(round)).containsExactly(new Ask(node("a"), false, true));
+    assertThat(asks(round)).containsExactly(new ReplicaRequest(node("a"), false, true));
     round.failed(node("a"));
-    assertThat(asks(round)).contains(new Ask(node("c"), false, true));
+    assertThat(asks(round)).contains(new ReplicaRequest(node("c"), false, true));
   }
 
   @Test
@@ -65,7 +67,7 @@ class ReadRoundTest {
     round.replied(node("b"), NEW.digest(), true);
     assertThat(asks(round)).isEmpty();
     round.replied(node("a"), NEW, true);
-    assertThat(round.step()).isEqualTo(new Answer(NEW, 2, List.of()));
+    assertThat(round.step()).isEqualTo(new Respond(NEW, 2, List.of()));
   }
 
   @Test
@@ -74,10 +76,10 @@ class ReadRoundTest {
     round.step();
     round.replied(node("a"), OLD, true);
     round.replied(node("b"), NEW.digest(), true);
-    assertThat(asks(round)).containsExactly(new Ask(node("b"), false, true));
+    assertThat(asks(round)).containsExactly(new ReplicaRequest(node("b"), false, true));
     assertThat(asks(round)).isEmpty();
     round.replied(node("b"), NEW, true);
-    assertThat(round.step()).isEqualTo(new Answer(NEW, 2, nodes("a")));
+    assertThat(round.step()).isEqualTo(new Respond(NEW, 2, nodes("a")));
   }
 
   /**
@@ -90,13 +92,13 @@ class ReadRoundTest {
     round.step();
     round.replied(node("a"), NEW, false);
     round.replied(node("b"), Siblings.EMPTY.digest(), true);
-    assertThat(round.step()).isEqualTo(new Answer(NEW, 2, List.of()));
+    assertThat(round.step()).isEqualTo(new Respond(NEW, 2, List.of()));
 
     ReadRound other = round(2, nodes("a", "b"), List.of(), List.of());
     other.step();
     other.replied(node("a"), NEW, true);
     other.replied(node("b"), OLD.digest(), false);
-    assertThat(other.step()).isEqualTo(new Answer(NEW, 2, nodes("b")));
+    assertThat(other.step()).isEqualTo(new Respond(NEW, 2, nodes("b")));
   }
 
   /**
@@ -108,11 +110,11 @@ class ReadRoundTest {
     ReadRound round = round(2, nodes("a", "b", "c"), List.of(), List.of());
     round.step();
     round.replied(node("a"), OLD, false);
-    assertThat(asks(round)).containsExactly(new Ask(node("c"), false, false));
+    assertThat(asks(round)).containsExactly(new ReplicaRequest(node("c"), false, false));
     round.replied(node("b"), Siblings.EMPTY.digest(), true);
     assertThat(asks(round)).isEmpty();
     round.replied(node("c"), Siblings.EMPTY.digest(), true);
-    assertThat(round.step()).isEqualTo(new Answer(Siblings.EMPTY, 2, List.of()));
+    assertThat(round.step()).isEqualTo(new Respond(Siblings.EMPTY, 2, List.of()));
   }
 
   @Test
@@ -120,9 +122,9 @@ class ReadRoundTest {
     ReadRound round = round(1, nodes("a", "b"), List.of(), List.of());
     round.step();
     round.replied(node("a"), OLD, false);
-    assertThat(asks(round)).containsExactly(new Ask(node("b"), false, true));
+    assertThat(asks(round)).containsExactly(new ReplicaRequest(node("b"), false, true));
     round.replied(node("b"), NEW, true);
-    assertThat(round.step()).isEqualTo(new Answer(NEW, 1, nodes("a")));
+    assertThat(round.step()).isEqualTo(new Respond(NEW, 1, nodes("a")));
   }
 
   @Test
@@ -140,7 +142,7 @@ class ReadRoundTest {
       } else {
         round.late();
       }
-      assertThat(round.step()).isEqualTo(new Answer(NEW, 2, List.of()));
+      assertThat(round.step()).isEqualTo(new Respond(NEW, 2, List.of()));
     }
   }
 
@@ -149,12 +151,12 @@ class ReadRoundTest {
     ReadRound round = round(1, nodes("a"), nodes("b", "c"), List.of());
     round.step();
     round.replied(node("a"), OLD, false);
-    assertThat(round.step()).isEqualTo(new Answer(OLD, 1, List.of()));
+    assertThat(round.step()).isEqualTo(new Respond(OLD, 1, List.of()));
     ReadRound withFallbacks = round(2, nodes("a"), nodes("b", "c"), nodes("d", "e"));
     withFallbacks.step();
     withFallbacks.replied(node("a"), OLD, false);
     withFallbacks.replied(node("d"), Siblings.EMPTY, true);
-    assertThat(withFallbacks.step()).isEqualTo(new Answer(OLD, 2, List.of()));
+    assertThat(withFallbacks.step()).isEqualTo(new Respond(OLD, 2, List.of()));
   }
 
   @Test
@@ -166,7 +168,7 @@ class ReadRoundTest {
     round.step();
     round.replied(node("b"), Siblings.EMPTY.digest(), true);
     round.replied(node("c"), Siblings.EMPTY.digest(), true);
-    assertThat(round.step()).isEqualTo(new Answer(Siblings.EMPTY, 2, List.of()));
+    assertThat(round.step()).isEqualTo(new Respond(Siblings.EMPTY, 2, List.of()));
   }
 
   @Test
@@ -177,9 +179,9 @@ class ReadRoundTest {
     round.replied(node("b"), NEW.digest(), true);
     round.step();
     round.slow();
-    assertThat(asks(round)).containsExactly(new Ask(node("c"), false, true));
+    assertThat(asks(round)).containsExactly(new ReplicaRequest(node("c"), false, true));
     round.replied(node("c"), NEW, true);
-    assertThat(round.step()).isEqualTo(new Answer(NEW, 3, nodes("a")));
+    assertThat(round.step()).isEqualTo(new Respond(NEW, 3, nodes("a")));
   }
 
   @Test
@@ -190,7 +192,7 @@ class ReadRoundTest {
     round.step();
     round.replied(node("a"), OLD, true);
     round.replied(node("b"), forgotten.digest(), true);
-    Answer answer = (Answer) round.step();
+    Respond answer = (Respond) round.step();
     assertThat(answer.merged().versions()).isEmpty();
     assertThat(answer.repairs()).containsExactly(node("a"));
   }
@@ -200,7 +202,7 @@ class ReadRoundTest {
     ReadRound round = round(2, nodes("a", "b", "c"), List.of(), List.of());
     round.step();
     round.failed(node("a"));
-    assertThat(asks(round)).extracting(Ask::node).containsExactly(node("c"));
+    assertThat(asks(round)).extracting(ReplicaRequest::node).containsExactly(node("c"));
     round.replied(node("b"), NEW.digest(), true);
     round.step();
     round.failed(node("c"));
@@ -213,19 +215,19 @@ class ReadRoundTest {
     ReadRound round = round(2, nodes("a", "b", "c"), List.of(), List.of());
     round.step();
     round.slow();
-    assertThat(asks(round)).containsExactly(new Ask(node("c"), false, true));
+    assertThat(asks(round)).containsExactly(new ReplicaRequest(node("c"), false, true));
     round.replied(node("c"), NEW, true);
     round.replied(node("b"), NEW.digest(), true);
-    assertThat(round.step()).isInstanceOf(Answer.class);
+    assertThat(round.step()).isInstanceOf(Respond.class);
   }
 
   @Test
   void fallbackNodesCountWhileOwnersAreDown() {
     ReadRound round = round(2, nodes("a"), nodes("b", "c"), nodes("x"));
-    assertThat(asks(round)).extracting(Ask::node).containsExactly(node("a"), node("x"));
+    assertThat(asks(round)).extracting(ReplicaRequest::node).containsExactly(node("a"), node("x"));
     round.replied(node("a"), OLD, true);
     round.replied(node("x"), NEW, true);
-    assertThat(round.step()).isEqualTo(new Answer(NEW, 2, nodes("a")));
+    assertThat(round.step()).isEqualTo(new Respond(NEW, 2, nodes("a")));
   }
 
   @Test
@@ -234,9 +236,9 @@ class ReadRoundTest {
     round.step();
     round.replied(node("x"), Siblings.EMPTY, true);
     round.replied(node("y"), Siblings.EMPTY, true);
-    assertThat(asks(round)).extracting(Ask::node).containsExactly(node("a"));
+    assertThat(asks(round)).extracting(ReplicaRequest::node).containsExactly(node("a"));
     round.replied(node("a"), Siblings.EMPTY, true);
-    assertThat(round.step()).isEqualTo(new Answer(Siblings.EMPTY, 3, List.of()));
+    assertThat(round.step()).isEqualTo(new Respond(Siblings.EMPTY, 3, List.of()));
   }
 
   @Test
@@ -245,17 +247,17 @@ class ReadRoundTest {
     round.step();
     round.replied(node("x"), NEW, true);
     round.replied(node("y"), Siblings.EMPTY, true);
-    assertThat(round.step()).isEqualTo(new Answer(NEW, 2, List.of()));
+    assertThat(round.step()).isEqualTo(new Respond(NEW, 2, List.of()));
   }
 
   @Test
   void asksUnreachableOwnersLastAndWaitsOnlyBrieflyForThem() {
     ReadRound round = round(2, nodes("a"), nodes("b", "c"), List.of());
-    assertThat(asks(round)).extracting(Ask::node).containsExactly(node("a"), node("b"));
+    assertThat(asks(round)).extracting(ReplicaRequest::node).containsExactly(node("a"), node("b"));
     round.replied(node("a"), NEW, true);
     assertThat(asks(round)).isEmpty();
     round.slow();
-    assertThat(asks(round)).extracting(Ask::node).containsExactly(node("c"));
+    assertThat(asks(round)).extracting(ReplicaRequest::node).containsExactly(node("c"));
     round.slow();
     assertThat(round.step()).isEqualTo(new GiveUp(2, 1, List.of()));
   }
@@ -267,9 +269,9 @@ class ReadRoundTest {
     round.step();
     round.replied(node("a"), NEW, false);
     round.replied(node("b"), NEW.digest(), true);
-    assertThat(asks(round)).containsExactly(new Ask(node("c"), false, true));
+    assertThat(asks(round)).containsExactly(new ReplicaRequest(node("c"), false, true));
     round.replied(node("c"), NEW, true);
-    assertThat(round.step()).isEqualTo(new Answer(NEW, 2, List.of()));
+    assertThat(round.step()).isEqualTo(new Respond(NEW, 2, List.of()));
   }
 
   @Test
@@ -305,7 +307,7 @@ class ReadRoundTest {
     round.replied(node("x"), a.join(g), true);
     round.replied(node("y"), b.digest(), true);
     round.replied(node("z"), c.digest(), true);
-    Answer answer = (Answer) round.step();
+    Respond answer = (Respond) round.step();
     assertThat(answer.merged()).isEqualTo(a.join(g).join(b).join(c));
   }
 
@@ -318,12 +320,12 @@ class ReadRoundTest {
       Siblings expected = held.values().stream().reduce(Siblings.EMPTY, Siblings::join);
       List<NodeId> owners = new ArrayList<>(held.keySet());
       ReadRound round = round(owners.size(), owners, List.of(), List.of());
-      List<Ask> open = new ArrayList<>();
+      List<ReplicaRequest> open = new ArrayList<>();
       ReadRound.Step step = round.step();
-      while (step instanceof Asking asking) {
-        open.addAll(asking.asks());
+      while (step instanceof SendRequests asking) {
+        open.addAll(asking.requests());
         assertThat(open).as("seed %d run %d", seed, run).isNotEmpty();
-        Ask ask = open.remove(random.nextInt(open.size()));
+        ReplicaRequest ask = open.remove(random.nextInt(open.size()));
         Siblings replica = held.get(ask.node());
         if (ask.full()) {
           round.replied(ask.node(), replica, true);
@@ -332,7 +334,7 @@ class ReadRoundTest {
         }
         step = round.step();
       }
-      Answer answer = (Answer) step;
+      Respond answer = (Respond) step;
       assertThat(answer.merged()).as("seed %d run %d", seed, run).isEqualTo(expected);
       held.forEach(
           (node, replica) ->
@@ -348,7 +350,7 @@ class ReadRoundTest {
       known.add(
           random.nextBoolean()
               ? overwritten(base.join(other), 100 + i, 1)
-              : beside(base.join(other), 100 + i, 1));
+              : withSibling(base.join(other), 100 + i, 1));
     }
     Map<NodeId, Siblings> held = new HashMap<>();
     for (String name : List.of("a", "b", "c", "d")) {

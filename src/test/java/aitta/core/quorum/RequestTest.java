@@ -32,7 +32,7 @@ class RequestTest {
             List.of(
                 read(KEY),
                 write(KEY, VALUE, ALL, null),
-                write(KEY, VALUE.lasting(TIMEOUT, 1), Supersedes.Nothing.INSTANCE, null),
+                write(KEY, VALUE.withTtl(TIMEOUT, 1), Supersedes.Nothing.INSTANCE, null),
                 write(KEY, null, new Supersedes.Exactly(ClientContext.NOTHING), null)))
         .noneMatch(Request::needsStrongBucket);
   }
@@ -49,7 +49,7 @@ class RequestTest {
                 write(KEY, Content.present(1), ALL, null),
                 write(KEY, VALUE, ALL, Precondition.NothingLive.INSTANCE),
                 write(KEY, null, ALL, Precondition.SomethingLive.INSTANCE),
-                new Request.Several(List.of(read(KEY)), TIMEOUT),
+                new Request.Batch(List.of(read(KEY)), TIMEOUT),
                 new Request.RunCommands(KEY, new byte[1], true, TIMEOUT)))
         .allMatch(Request::needsStrongBucket);
   }

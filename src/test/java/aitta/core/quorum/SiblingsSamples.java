@@ -38,7 +38,7 @@ final class SiblingsSamples {
   }
 
   /** Returns {@code base} after a write that supersedes nothing, and so adds a sibling. */
-  static Siblings beside(Siblings base, long writer, long counter) {
+  static Siblings withSibling(Siblings base, long writer, long counter) {
     return base.write(Context.EMPTY, version(writer, counter));
   }
 

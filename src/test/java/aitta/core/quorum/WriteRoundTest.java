@@ -84,7 +84,7 @@ class WriteRoundTest {
     round.replied(new HintStored(node("a"), Set.of(node("b"))));
     round.replied(new HintStored(node("a"), Set.of(node("c"))));
     assertThat(round.count()).isEqualTo(1);
-    assertThat(round.isHopeless()).isTrue();
+    assertThat(round.cannotMeetQuorum()).isTrue();
     assertThat(round.isSettled()).isTrue();
   }
 
@@ -108,11 +108,11 @@ class WriteRoundTest {
     round.replied(new Stored(node("a"), true, false, 0));
     round.replied(new Stored(node("b"), true, false, 0));
     assertThat(round.slow()).containsExactly(new SendHint(node("x"), Set.of(node("c"))));
-    assertThat(round.holdersAreSilent())
+    assertThat(round.replaceSilentHolders())
         .containsExactly(new SendHint(node("y"), Set.of(node("c"))));
-    assertThat(round.holdersAreSilent())
+    assertThat(round.replaceSilentHolders())
         .containsExactly(new SendHint(node("a"), Set.of(node("c"))));
-    assertThat(round.holdersAreSilent()).isEmpty();
+    assertThat(round.replaceSilentHolders()).isEmpty();
     assertThat(round.isSettled()).isFalse();
     round.replied(new HintStored(node("a"), Set.of(node("c"))));
     assertThat(round.isSettled()).isTrue();
@@ -128,7 +128,7 @@ class WriteRoundTest {
     round.replied(new HintStored(node("x"), Set.of(node("b"))));
     assertThat(round.count()).isEqualTo(1);
     round.slow();
-    assertThat(round.isHopeless()).isTrue();
+    assertThat(round.cannotMeetQuorum()).isTrue();
   }
 
   private static WriteRound roundOfCaughtUp(int w, int caughtUp) {
@@ -147,7 +147,7 @@ class WriteRoundTest {
     round.replied(new Stored(node("b"), false, false, 0));
     assertThat(round.count()).isEqualTo(1);
     assertThat(round.catchingUp()).containsExactly(node("b"));
-    assertThat(round.isHopeless()).isFalse();
+    assertThat(round.cannotMeetQuorum()).isFalse();
     round.replied(new Stored(node("c"), true, false, 0));
     assertThat(round.isMet()).isTrue();
     assertThat(round.count()).isEqualTo(3);
@@ -168,7 +168,7 @@ class WriteRoundTest {
   void cannotMeetTheQuorumWithTooFewCaughtUpOwners() {
     WriteRound round = roundOfCaughtUp(2, 2);
     OWNERS.forEach(owner -> round.replied(new Stored(owner, owner.equals(node("c")), false, 0)));
-    assertThat(round.isHopeless()).isTrue();
+    assertThat(round.cannotMeetQuorum()).isTrue();
     assertThat(round.isSettled()).isTrue();
   }
 
@@ -233,7 +233,7 @@ class WriteRoundTest {
     assertThat(round.replied(new Stored(node("b"), true, false, 0)))
         .containsExactly(new SendHint(node("x"), Set.of(node("c"))));
     assertThat(round.count()).isEqualTo(2);
-    assertThat(round.isHopeless()).isFalse();
+    assertThat(round.cannotMeetQuorum()).isFalse();
     round.replied(new HintStored(node("x"), Set.of(node("c"))));
     assertThat(round.isMet()).isTrue();
   }
@@ -243,7 +243,7 @@ class WriteRoundTest {
     WriteRound round = round("a", Set.copyOf(nodes("a", "c", "x", "y")), nodes("x", "y"), 3);
     round.start();
     round.replied(new Stored(node("a"), true, false, 0));
-    assertThat(round.holdersAreSilent())
+    assertThat(round.replaceSilentHolders())
         .containsExactly(new SendHint(node("y"), Set.of(node("b"))));
     round.replied(new HintStored(node("x"), Set.of(node("b"))));
     round.replied(new HintStored(node("y"), Set.of(node("b"))));

@@ -62,7 +62,8 @@ final class Clones {
       WriteProgress disk = log.disk; // The write number is left out of the hash below.
       hash =
           31 * hash
-              + new WriteProgress(0, disk.isBusy(), disk.state(), disk.handed(), disk.safe())
+              + new WriteProgress(
+                      0, disk.isBusy(), disk.state(), disk.submittedIndex(), disk.durableIndex())
                   .hashCode();
       for (Field field : COMPARED) {
         hash = 31 * hash + Objects.hashCode(field.get(log));

@@ -51,7 +51,7 @@ class DepartedOwnerTest {
     start(UP_TO_SIX);
     departed(C);
     assertThat(raft.leader()).isEmpty();
-    assertThat(raft.isWaiting()).as("A may come back").isFalse();
+    assertThat(raft.isBlockedByDataLoss()).as("A may come back").isFalse();
   }
 
   @Test
@@ -59,7 +59,7 @@ class DepartedOwnerTest {
     start(UP_TO_SIX);
     departed(A, C);
     assertThat(raft.leader()).isEmpty();
-    assertThat(raft.isWaiting()).isTrue();
+    assertThat(raft.isBlockedByDataLoss()).isTrue();
 
     tell(Fact.Signal.LOSS_ACCEPTED);
     runTimers();
@@ -111,6 +111,6 @@ class DepartedOwnerTest {
     if (body instanceof RecoveryRequest recall) {
       return new RecoveryResponse(recall.id(), Position.START, Position.START, false, false);
     }
-    return body instanceof Message.RequestVote request ? new Vote(request.isTrial()) : null;
+    return body instanceof Message.RequestVote request ? new Vote(request.isPreVote()) : null;
   }
 }

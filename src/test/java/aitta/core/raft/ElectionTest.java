@@ -79,7 +79,7 @@ class ElectionTest {
     tell(new Fact.Received(B, new Message(1, 0, new Message.Vote(true))));
     Message rival = new Message(1, 1, new Message.RequestVote(Position.START, false));
     tell(new Fact.Received(B, rival));
-    assertThat(raft.wakeAt - now).isGreaterThanOrEqualTo(RaftProtocol.ANSWER_MILLIS);
+    assertThat(raft.wakeAt - now).isGreaterThanOrEqualTo(RaftProtocol.RESPONSE_TIMEOUT_MILLIS);
     tell(new Fact.PeerGone(C));
     tell(new Fact.Received(B, rival));
     assertThat(raft.wakeAt - now).isLessThan(100);

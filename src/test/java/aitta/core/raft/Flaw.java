@@ -8,12 +8,12 @@ class Flaw {
   static final Flaw NONE = new Flaw();
 
   /** Lets a bug alter the effects that a replica returns for an input. */
-  Effects effects(World world, int node, Fact fact, Effects effects) {
+  Effects effects(RaftModel world, int node, Fact fact, Effects effects) {
     return effects;
   }
 
   /** Lets a bug alter the state that a replica loads from disk when it starts. */
-  StoredLog found(World world, StoredLog disk) {
+  StoredLog found(RaftModel world, StoredLog disk) {
     return disk;
   }
 
@@ -38,7 +38,7 @@ class Flaw {
   }
 
   /** Returns whether a client retries its proposal after this notification. */
-  boolean isSentAgain(Effects.Answer answer) {
+  boolean isSentAgain(Effects.Notification answer) {
     return answer instanceof Effects.ProposalRejected;
   }
 }

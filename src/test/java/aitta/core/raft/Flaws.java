@@ -27,28 +27,29 @@ final class Flaws {
     return all;
   }
 
-  private static Effects with(Effects effects, List<Entry> decided, List<Effects.Answer> answers) {
+  private static Effects with(
+      Effects effects, List<Entry> decided, List<Effects.Notification> answers) {
     return new Effects(
         effects.write(), effects.messages(), decided, answers, effects.wakeAtMillis());
   }
 
   private static final class OwnDiskIsEnough extends Flaw {
     @Override
-    Effects effects(World world, int node, Fact fact, Effects effects) {
+    Effects effects(RaftModel world, int node, Fact fact, Effects effects) {
       RaftProtocol log = world.logs[node];
-      if (!(fact instanceof Fact.Persisted) || !(log.phase instanceof Leader)) {
+      if (!(fact instanceof Fact.Persisted) || !(log.role instanceof Leader)) {
         return effects;
       }
-      List<Entry> decided = new ArrayList<>(effects.decided());
-      decided.addAll(log.entries.between(log.delivered, log.disk.safe()));
-      return with(effects, decided, effects.answers());
+      List<Entry> decided = new ArrayList<>(effects.committed());
+      decided.addAll(log.entries.between(log.lastApplied, log.disk.durableIndex()));
+      return with(effects, decided, effects.notifications());
     }
   }
 
   /** Turns the rejection of an append that would leave a gap in the log into an acknowledgement. */
   private static final class AcknowledgesAfterGap extends Flaw {
     @Override
-    Effects effects(World world, int node, Fact fact, Effects effects) {
+    Effects effects(RaftModel world, int node, Fact fact, Effects effects) {
       List<Effects.OutgoingMessage> messages = new ArrayList<>();
       for (Effects.OutgoingMessage sending : effects.messages()) {
         Message message = sending.message();
@@ -67,7 +68,11 @@ final class Flaws {
         }
       }
       return new Effects(
-          effects.write(), messages, effects.decided(), effects.answers(), effects.wakeAtMillis());
+          effects.write(),
+          messages,
+          effects.committed(),
+          effects.notifications(),
+          effects.wakeAtMillis());
     }
   }
 
@@ -80,12 +85,12 @@ final class Flaws {
 
   private static final class ReadsFromMemory extends Flaw {
     @Override
-    Effects effects(World world, int node, Fact fact, Effects effects) {
+    Effects effects(RaftModel world, int node, Fact fact, Effects effects) {
       RaftProtocol log = world.logs[node];
-      if (!(fact instanceof Fact.Read read) || log.turn().isEmpty()) {
+      if (!(fact instanceof Fact.Read read) || log.nextProposalPosition().isEmpty()) {
         return effects;
       }
-      return with(effects, effects.decided(), List.of(new Effects.ReadConfirmed(read.number())));
+      return with(effects, effects.committed(), List.of(new Effects.ReadConfirmed(read.number())));
     }
   }
 
@@ -94,7 +99,7 @@ final class Flaws {
    */
   private static class ForgetsPromises extends Flaw {
     @Override
-    Effects effects(World world, int node, Fact fact, Effects effects) {
+    Effects effects(RaftModel world, int node, Fact fact, Effects effects) {
       List<Effects.OutgoingMessage> messages = new ArrayList<>();
       for (Effects.OutgoingMessage sending : effects.messages()) {
         Message message = sending.message();
@@ -110,14 +115,18 @@ final class Flaws {
                 : sending);
       }
       return new Effects(
-          effects.write(), messages, effects.decided(), effects.answers(), effects.wakeAtMillis());
+          effects.write(),
+          messages,
+          effects.committed(),
+          effects.notifications(),
+          effects.wakeAtMillis());
     }
 
     @Override
-    StoredLog found(World world, StoredLog disk) {
+    StoredLog found(RaftModel world, StoredLog disk) {
       HardState state = disk.state();
       return new StoredLog(
-          state.recalled(state.term(), state.vote(), state.floor(), state.table()),
+          state.recovered(state.term(), state.vote(), state.floor(), state.table()),
           disk.base(),
           disk.entries(),
           disk.applied(),
@@ -133,7 +142,7 @@ final class Flaws {
     }
 
     @Override
-    StoredLog found(World world, StoredLog disk) {
+    StoredLog found(RaftModel world, StoredLog disk) {
       if (!disk.state().isLost()) {
         return disk;
       }
@@ -151,22 +160,23 @@ final class Flaws {
    */
   private static final class CountsOldTerms extends Flaw {
     @Override
-    Effects effects(World world, int node, Fact fact, Effects effects) {
+    Effects effects(RaftModel world, int node, Fact fact, Effects effects) {
       RaftProtocol log = world.logs[node];
-      if (!(log.phase instanceof Leader leader)) {
+      if (!(log.role instanceof Leader leader)) {
         return effects;
       }
-      long[] has = leader.peers().values().stream().mapToLong(FollowerProgress::has).toArray();
+      long[] has =
+          leader.peers().values().stream().mapToLong(FollowerProgress::matchIndex).toArray();
       has = Arrays.copyOf(has, has.length + 1);
-      has[has.length - 1] = log.disk.safe();
+      has[has.length - 1] = log.disk.durableIndex();
       Arrays.sort(has);
       long byMajority = has[(has.length - 1) / 2];
-      if (byMajority <= log.delivered) {
+      if (byMajority <= log.lastApplied) {
         return effects;
       }
-      List<Entry> decided = new ArrayList<>(effects.decided());
-      decided.addAll(log.entries.between(log.delivered, byMajority));
-      return with(effects, decided, effects.answers());
+      List<Entry> decided = new ArrayList<>(effects.committed());
+      decided.addAll(log.entries.between(log.lastApplied, byMajority));
+      return with(effects, decided, effects.notifications());
     }
   }
 
@@ -190,7 +200,7 @@ final class Flaws {
    */
   private static final class AcknowledgesSealed extends Flaw {
     @Override
-    Effects effects(World world, int node, Fact fact, Effects effects) {
+    Effects effects(RaftModel world, int node, Fact fact, Effects effects) {
       boolean isOld =
           fact instanceof Fact.Received received
               && received.message().epoch() < world.logs[node].state.epoch()
@@ -206,15 +216,15 @@ final class Flaws {
       return new Effects(
           effects.write(),
           List.of(new Effects.OutgoingMessage(received.from(), told)),
-          effects.decided(),
-          effects.answers(),
+          effects.committed(),
+          effects.notifications(),
           effects.wakeAtMillis());
     }
   }
 
   private static final class SendsAgain extends Flaw {
     @Override
-    boolean isSentAgain(Effects.Answer answer) {
+    boolean isSentAgain(Effects.Notification answer) {
       return answer instanceof Effects.ProposalUncertain || super.isSentAgain(answer);
     }
   }

@@ -37,7 +37,7 @@ class FormerOwnerTest {
   void replacesItsObsoleteLogWithASnapshotFromTheLeader() {
     start(OWNER_AGAIN);
     Entry first = new Entry(new Position(18, 5, 4), Entry.Content.NONE);
-    assertThat(hear(new Append(OF_A, List.of(first), 3, 0)).answers())
+    assertThat(hear(new Append(OF_A, List.of(first), 3, 0)).notifications())
         .containsExactly(new Effects.FetchSnapshot(A));
   }
 

@@ -38,17 +38,18 @@ class RaftFlawsTest {
   @MethodSource("names")
   void randomWalkDetectsTheInjectedBug(String name) {
     Flaw flaw = Flaws.all().get(name);
-    String found = Walk.of(KNOWN.getOrDefault(name, 0L), 300, flaw);
+    String found = RaftRandomWalk.of(KNOWN.getOrDefault(name, 0L), 300, flaw);
     for (long seed = 0; found.isEmpty() && seed < WALKS; seed++) {
-      found = Walk.of(seed, 300, flaw);
+      found = RaftRandomWalk.of(seed, 300, flaw);
     }
     assertThat(found).as(name).isNotEmpty();
   }
 
   @Test
   void modelCheckerDetectsAVoteThatIsNotPersisted() {
-    World scene = Scenes.twoCandidates(new Flaws.ForgetsVotes());
-    Search.Result result = Search.from(scene, Map.of(Step.Kind.CRASH, 1), 100_000);
+    RaftModel scene = InitialStates.twoCandidates(new Flaws.ForgetsVotes());
+    RaftModelChecker.Result result =
+        RaftModelChecker.from(scene, Map.of(Step.Kind.CRASH, 1), 100_000);
     assertThat(result.wrong()).contains("two leaders in term 1");
   }
 }

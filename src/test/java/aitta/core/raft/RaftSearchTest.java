@@ -14,46 +14,46 @@ class RaftSearchTest {
 
   @Test
   void concurrentElectionsAreSafe() {
-    expectNoViolation(Scenes.beginning(3, Flaw.NONE), Map.of(Step.Kind.WAKE, 2));
+    expectNoViolation(InitialStates.beginning(3, Flaw.NONE), Map.of(Step.Kind.WAKE, 2));
   }
 
   @Test
   void crashesDuringAnElectionAreSafe() {
     expectNoViolation(
-        Scenes.twoCandidates(Flaw.NONE),
+        InitialStates.twoCandidates(Flaw.NONE),
         Map.of(Step.Kind.CRASH, 1, Step.Kind.CRASH_AFTER_WRITE, 1));
   }
 
   @Test
   void proposalsAndReadsAreSafeDespiteACrash() {
     expectNoViolation(
-        Scenes.leader(3, Flaw.NONE),
+        InitialStates.leader(3, Flaw.NONE),
         Map.of(Step.Kind.PROPOSE, 2, Step.Kind.READ, 1, Step.Kind.CRASH, 1, Step.Kind.WAKE, 2));
   }
 
   @Test
   void losingADiskIsSafe() {
     expectNoViolation(
-        Scenes.leader(3, Flaw.NONE),
+        InitialStates.leader(3, Flaw.NONE),
         Map.of(Step.Kind.PROPOSE, 1, Step.Kind.LOSE_DISK, 1, Step.Kind.WAKE, 2));
   }
 
   @Test
   void groupOfTwoReplicasIsSafe() {
     expectNoViolation(
-        Scenes.leader(2, Flaw.NONE),
+        InitialStates.leader(2, Flaw.NONE),
         Map.of(Step.Kind.PROPOSE, 2, Step.Kind.READ, 1, Step.Kind.CRASH, 2, Step.Kind.WAKE, 3));
   }
 
   @Test
   void groupOfOneReplicaIsSafe() {
     expectNoViolation(
-        Scenes.beginning(1, Flaw.NONE),
+        InitialStates.beginning(1, Flaw.NONE),
         Map.of(Step.Kind.PROPOSE, 3, Step.Kind.READ, 2, Step.Kind.CRASH, 3, Step.Kind.WAKE, 5));
   }
 
-  private static void expectNoViolation(World scene, Map<Step.Kind, Integer> limits) {
-    Search.Result result = Search.from(scene, limits, STATES);
+  private static void expectNoViolation(RaftModel scene, Map<Step.Kind, Integer> limits) {
+    RaftModelChecker.Result result = RaftModelChecker.from(scene, limits, STATES);
     assertThat(result.wrong()).isEmpty();
   }
 
@@ -63,14 +63,14 @@ class RaftSearchTest {
    */
   @Test
   void reconfigurationOfTwoOwnersIsSafeIfTheRemainingOwnerLosesItsDisk() {
-    assertThat(Walk.of(3261, 300, Flaw.NONE)).isEmpty();
-    assertThat(Walk.of(6321, 300, Flaw.NONE)).isEmpty();
+    assertThat(RaftRandomWalk.of(3261, 300, Flaw.NONE)).isEmpty();
+    assertThat(RaftRandomWalk.of(6321, 300, Flaw.NONE)).isEmpty();
   }
 
   @Test
   void randomWalksAreSafeAndEndInRecovery() {
     for (long seed = 0; seed < WALKS; seed++) {
-      assertThat(Walk.of(seed, 300, Flaw.NONE)).isEmpty();
+      assertThat(RaftRandomWalk.of(seed, 300, Flaw.NONE)).isEmpty();
     }
   }
 }

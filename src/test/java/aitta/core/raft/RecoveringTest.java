@@ -34,7 +34,7 @@ class RecoveringTest {
 
     hear(raft, B, new RecoveryResponse(id, six, six, false, false));
     hear(raft, D, new RecoveryResponse(id, Position.START, Position.START, false, false));
-    assertThat(raft.phase).isInstanceOf(Recovering.class);
+    assertThat(raft.role).isInstanceOf(Recovering.class);
 
     Position seven = new Position(1, 1, 7);
     Effects told = hear(raft, C, new RecoveryResponse(id, seven, seven, true, false));
@@ -50,8 +50,8 @@ class RecoveringTest {
   @Test
   void replicaWithALostDiskWaitsForTheFormerOwnerEvenIfAllOwnersAreEmpty() {
     RaftProtocol raft = emptyAmongEmptyOwners();
-    long id = ((Recovering) raft.phase).id();
-    assertThat(raft.isWaiting()).as("an operator can accept the loss").isTrue();
+    long id = ((Recovering) raft.role).id();
+    assertThat(raft.isBlockedByDataLoss()).as("an operator can accept the loss").isTrue();
 
     Position seven = new Position(1, 1, 7);
     Effects told = hear(raft, C, new RecoveryResponse(id, seven, seven, true, false));
@@ -66,7 +66,7 @@ class RecoveringTest {
     RaftProtocol raft = emptyAmongEmptyOwners();
     raft.on(
         new Fact.Reconfigured(new Members(2, List.of(A, B, D), List.of(A, B, C), Set.of(C))), 0);
-    assertThat(raft.isWaiting()).isTrue();
+    assertThat(raft.isBlockedByDataLoss()).isTrue();
   }
 
   private static RaftProtocol emptyAmongEmptyOwners() {
@@ -79,7 +79,7 @@ class RecoveringTest {
     raft.on(new Fact.PeerGone(C), 0);
     hear(raft, B, new RecoveryResponse(id, Position.START, Position.START, false, false));
     hear(raft, D, new RecoveryResponse(id, Position.START, Position.START, false, false));
-    assertThat(raft.phase).isInstanceOf(Recovering.class);
+    assertThat(raft.role).isInstanceOf(Recovering.class);
     return raft;
   }
 

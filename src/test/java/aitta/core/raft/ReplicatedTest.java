@@ -101,7 +101,7 @@ class ReplicatedTest {
         answer(sent, new RecoveryResponse(recall.id(), has, has, false, false), now);
       } else if (sent.message().body() instanceof RequestVote request
           && has.compareTo(request.last()) <= 0) {
-        answer(sent, new Vote(request.isTrial()), now);
+        answer(sent, new Vote(request.isPreVote()), now);
       }
     }
     if (effects.write() != null) {

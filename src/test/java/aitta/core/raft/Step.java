@@ -1,16 +1,16 @@
 package aitta.core.raft;
 
 /**
- * One transition of a {@link World}, such as a message delivery, a timeout or a fault.
+ * One transition of a {@link RaftModel}, such as a message delivery, a timeout or a fault.
  *
  * @param node index of the affected node
  * @param other index of a second node or of a message, depending on the kind
  */
 record Step(Kind kind, int node, int other) {
   enum Kind {
-    HEAR,
-    HEAR_TWICE,
-    MISS,
+    DELIVER,
+    DUPLICATE,
+    DROP,
     WRITE,
     WAKE,
     PROPOSE,
@@ -23,20 +23,20 @@ record Step(Kind kind, int node, int other) {
     LOSE_DISK,
     COPY_DISK,
     /** The node restarts from an earlier copy of its disk. */
-    GO_BACK,
+    RESTORE_DISK,
     FIND_GONE,
     FIND_BACK,
     FIND_SILENT,
     HAND_OVER,
     CUT,
-    MEND,
+    HEAL,
     /** A new owner replaces an existing owner, which starts a new epoch. */
     REPLACE,
     /** A node learns the configuration of the newest epoch. */
     LEARN;
 
     boolean isOfPacket() {
-      return this == HEAR || this == HEAR_TWICE || this == MISS;
+      return this == DELIVER || this == DUPLICATE || this == DROP;
     }
   }
 

@@ -17,13 +17,13 @@ record Text(String text) implements Entry.Content {
   /** Formats a Raft message as one line of a transcript. */
   static String of(Message.Body body) {
     if (body instanceof Message.RequestVote request) {
-      return (request.isTrial()
+      return (request.isPreVote()
               ? "would you vote for me? my last entry is "
               : "vote for me, my last entry is ")
           + request.last();
     }
     if (body instanceof Message.Vote vote) {
-      return vote.isTrial() ? "I would" : "you have my vote";
+      return vote.isPreVote() ? "I would" : "you have my vote";
     }
     if (body instanceof Message.Append append) {
       return "after "
@@ -31,7 +31,7 @@ record Text(String text) implements Entry.Content {
           + " come "
           + append.entries()
           + ", decided up to "
-          + append.decided();
+          + append.commitIndex();
     }
     if (body instanceof Message.Appended appended) {
       return "I have all up to " + appended.index();

@@ -29,7 +29,7 @@ class TranscriptTest {
   void replicasBehaveAsTheTranscriptShows(String name) throws IOException {
     Path file = FOLDER.resolve(name);
     String expected = Files.readString(file);
-    Story story = new Story();
+    TranscriptInterpreter story = new TranscriptInterpreter();
     StringBuilder actual = new StringBuilder();
     for (String line : expected.lines().toList()) {
       if (!line.startsWith(" ")) {

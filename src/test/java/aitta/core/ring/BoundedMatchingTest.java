@@ -67,7 +67,7 @@ class BoundedMatchingTest {
   @Test
   void withoutSlackEveryNodeIsFullAndZonesAreRespected() {
     for (long seed = 0; seed < 200; seed++) {
-      RandomGenerator random = Members.random(seed);
+      RandomGenerator random = RandomMembers.random(seed);
       int perZone = 2 + random.nextInt(3);
       int ranges = 8 * perZone;
       int[] zones = IntStream.range(0, 4 * perZone).map(v -> v / perZone).toArray();

@@ -26,7 +26,7 @@ class DeparturePlanTest {
   }
 
   private static DeparturePlan.Verdict leave(Ring ring, NodeId node) {
-    return DeparturePlan.judgeLeave(ring, node, false);
+    return DeparturePlan.evaluateLeave(ring, node, false);
   }
 
   private static DeparturePlan.Verdict remove(Ring ring, NodeId node) {
@@ -34,7 +34,7 @@ class DeparturePlanTest {
   }
 
   private static DeparturePlan.Verdict remove(Ring ring, NodeId node, boolean force) {
-    return DeparturePlan.judgeRemoval(ring, node, other -> !other.equals(node), force);
+    return DeparturePlan.evaluateRemoval(ring, node, other -> !other.equals(node), force);
   }
 
   private static void assertRefused(DeparturePlan.Verdict verdict, String... words) {
@@ -74,7 +74,7 @@ class DeparturePlanTest {
     assertRefused(remove(ring(3, 3), N1), "2 nodes left (n2, n3)", "3 replicas", "force=true");
     Ring oneIsLeaving = ring(4, 3).withLeaving(N2);
     assertRefused(leave(oneIsLeaving, N1), "2 nodes left (n3, n4)");
-    granted(DeparturePlan.judgeLeave(ring(3, 3), N1, true));
+    granted(DeparturePlan.evaluateLeave(ring(3, 3), N1, true));
     granted(remove(ring(3, 3), N1, true));
   }
 
@@ -83,35 +83,35 @@ class DeparturePlanTest {
   void departureIsRevertedIfAConcurrentOneWouldLeaveTooFewNodes() {
     Ring four = ring(4, 3);
     Ring leaves = four.withLeaving(N1).merge(four.withLeaving(N2));
-    assertThat(DeparturePlan.unlessTooMany(leaves, four, N1))
+    assertThat(DeparturePlan.revertIfNoLongerAllowed(leaves, four, N1))
         .isEqualTo(leaves.withEntryOf(N1, four));
-    assertThat(DeparturePlan.unlessTooMany(leaves, four, N1).isLeaving(N1)).isFalse();
-    assertThat(DeparturePlan.unlessTooMany(leaves, four, N1).isLeaving(N2)).isTrue();
+    assertThat(DeparturePlan.revertIfNoLongerAllowed(leaves, four, N1).isLeaving(N1)).isFalse();
+    assertThat(DeparturePlan.revertIfNoLongerAllowed(leaves, four, N1).isLeaving(N2)).isTrue();
 
     Ring removals = four.withoutMember(N1).merge(four.withoutMember(N2));
-    Ring oneBack = DeparturePlan.unlessTooMany(removals, four, N1);
+    Ring oneBack = DeparturePlan.revertIfNoLongerAllowed(removals, four, N1);
     assertThat(oneBack.isRemoved(N1)).isFalse();
     assertThat(oneBack.isRemoved(N2)).isTrue();
     assertThat(removals.merge(oneBack)).isEqualTo(oneBack);
 
     Ring mixed = four.withLeaving(N1).merge(four.withoutMember(N2));
-    assertThat(DeparturePlan.unlessTooMany(mixed, four, N1).isLeaving(N1)).isFalse();
-    assertThat(DeparturePlan.unlessTooMany(mixed, four, N2).isRemoved(N2)).isFalse();
+    assertThat(DeparturePlan.revertIfNoLongerAllowed(mixed, four, N1).isLeaving(N1)).isFalse();
+    assertThat(DeparturePlan.revertIfNoLongerAllowed(mixed, four, N2).isRemoved(N2)).isFalse();
 
     Ring alone = four.withLeaving(N1);
-    assertThat(DeparturePlan.unlessTooMany(alone, four, N1)).isSameAs(alone);
+    assertThat(DeparturePlan.revertIfNoLongerAllowed(alone, four, N1)).isSameAs(alone);
     Ring five = ring(5, 3);
     Ring enough = five.withLeaving(N1).merge(five.withoutMember(N2));
-    assertThat(DeparturePlan.unlessTooMany(enough, five, N1)).isSameAs(enough);
-    assertThat(DeparturePlan.unlessTooMany(enough, five, N2)).isSameAs(enough);
+    assertThat(DeparturePlan.revertIfNoLongerAllowed(enough, five, N1)).isSameAs(enough);
+    assertThat(DeparturePlan.revertIfNoLongerAllowed(enough, five, N2)).isSameAs(enough);
   }
 
   @Test
   void theLastNodeCannotLeaveEvenWithForce() {
-    assertRefused(DeparturePlan.judgeLeave(ring(1, 3), N1, true), "no node is left");
+    assertRefused(DeparturePlan.evaluateLeave(ring(1, 3), N1, true), "no node is left");
     assertRefused(remove(ring(1, 3), N1, true), "no node is left");
     Ring othersLeave = ring(2, 1).withLeaving(N2);
-    assertRefused(DeparturePlan.judgeLeave(othersLeave, N1, true), "no node is left");
+    assertRefused(DeparturePlan.evaluateLeave(othersLeave, N1, true), "no node is left");
   }
 
   @Test
@@ -124,11 +124,11 @@ class DeparturePlanTest {
   @Test
   void aNodeThatIsAliveIsNotRemovedWithoutForce() {
     assertRefused(
-        DeparturePlan.judgeRemoval(ring(4, 3), N1, other -> true, false),
+        DeparturePlan.evaluateRemoval(ring(4, 3), N1, other -> true, false),
         "n1 is alive",
         "leave",
         "force=true");
-    granted(DeparturePlan.judgeRemoval(ring(4, 3), N1, other -> true, true));
+    granted(DeparturePlan.evaluateRemoval(ring(4, 3), N1, other -> true, true));
   }
 
   @Test
@@ -148,14 +148,16 @@ class DeparturePlanTest {
   void refusalNamesTheUnreachableNodesNeededForAMajority() {
     Ring six = ring(6, 3);
     assertRefused(
-        DeparturePlan.judgeRemoval(six, N1, node -> !List.of(N1, N2).contains(node), false),
+        DeparturePlan.evaluateRemoval(six, N1, node -> !List.of(N1, N2).contains(node), false),
         "while n2 can't be reached",
         "force=true");
-    granted(DeparturePlan.judgeRemoval(six, N1, node -> !List.of(N1, N2).contains(node), true));
+    granted(DeparturePlan.evaluateRemoval(six, N1, node -> !List.of(N1, N2).contains(node), true));
     Ring begun = six.withoutMember(N1);
-    granted(DeparturePlan.judgeRemoval(begun, N1, node -> !List.of(N1, N2).contains(node), false));
+    granted(
+        DeparturePlan.evaluateRemoval(begun, N1, node -> !List.of(N1, N2).contains(node), false));
     Ring five = ring(6, 5); // With N = 5, the three reachable owners are still a majority.
-    granted(DeparturePlan.judgeRemoval(five, N1, node -> !List.of(N1, N2).contains(node), false));
+    granted(
+        DeparturePlan.evaluateRemoval(five, N1, node -> !List.of(N1, N2).contains(node), false));
   }
 
   @Test
@@ -184,7 +186,7 @@ class DeparturePlanTest {
     Ring two = ring(2, 2);
     ReplicaSet moved = new ReplicaSet(0, 2, List.of(N2, joined));
     Ring after = DeparturePlan.removedByForce(two.withReplicaSets(moved), N2);
-    assertThat(after.goneFrom(moved)).containsExactly(N2);
+    assertThat(after.removedOwnersOf(moved)).containsExactly(N2);
     assertThat(after.replicaSetOf(0).owners()).containsExactly(joined);
     assertThat(after.forced()).contains(0);
     ReplicaSet alone = new ReplicaSet(0, 2, List.of(joined));
@@ -195,7 +197,7 @@ class DeparturePlanTest {
   @Test
   void forcedRemovalKeepsSurvivingOwnersAndChangesOnlyRangesWithoutAMajority() {
     for (long seed = 0; seed < 200; seed++) {
-      RandomGenerator random = Members.random(seed);
+      RandomGenerator random = RandomMembers.random(seed);
       int replicas = 1 + random.nextInt(5);
       Ring ring = ring(3 + random.nextInt(6), replicas);
       for (int i = random.nextInt(3); i > 0 && ring.members().size() > 1; i--) {

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 
 class FallbackNodesTest {
   private static Ring ring(int nodes, int zones, long seed) {
-    return Ring.create("r", Members.equal(nodes, zones, Members.random(seed)), 128, 3);
+    return Ring.create("r", RandomMembers.equal(nodes, zones, RandomMembers.random(seed)), 128, 3);
   }
 
   private static Set<NodeId> someOf(Ring ring, RandomGenerator random) {
@@ -29,7 +29,7 @@ class FallbackNodesTest {
   @Test
   void allLiveNodesThatDoNotOwnTheRangeAreFallbacks() {
     for (long seed = 0; seed < 50; seed++) {
-      RandomGenerator random = Members.random(seed);
+      RandomGenerator random = RandomMembers.random(seed);
       Ring ring = ring(1 + random.nextInt(12), 1 + random.nextInt(4), seed);
       Set<NodeId> down = someOf(ring, random);
       int range = random.nextInt(128);
@@ -45,7 +45,7 @@ class FallbackNodesTest {
   @Test
   void nodesOfZonesWithoutReachableOwnerComeFirst() {
     for (long seed = 0; seed < 50; seed++) {
-      RandomGenerator random = Members.random(seed);
+      RandomGenerator random = RandomMembers.random(seed);
       Ring ring = ring(12, 5, seed);
       Set<NodeId> down = someOf(ring, random);
       for (int range = 0; range < 128; range++) {
@@ -82,7 +82,7 @@ class FallbackNodesTest {
 
   @Test
   void rangesOfOneDeadNodeSpreadOverAllOthers() {
-    Ring ring = Ring.create("r", Members.equal(12, 1, Members.random(4)), 1024, 3);
+    Ring ring = Ring.create("r", RandomMembers.equal(12, 1, RandomMembers.random(4)), 1024, 3);
     NodeId dead = ring.members().keySet().iterator().next();
     List<Integer> ranges = ring.rangesOwnedBy(dead);
     Map<NodeId, Integer> taken = new HashMap<>();
@@ -109,7 +109,7 @@ class FallbackNodesTest {
 
   @Test
   void everyNodeComputesTheSameFallbackOrder() {
-    List<RingMember> members = Members.wild(30, Members.random(5));
+    List<RingMember> members = RandomMembers.wild(30, RandomMembers.random(5));
     List<RingMember> shuffled = new ArrayList<>(members);
     Collections.shuffle(shuffled, new Random(5));
     Ring here = Ring.create("r", members, 128, 3);
@@ -134,7 +134,7 @@ class FallbackNodesTest {
 
   @Test
   void leavingNodesAreTheLastFallbacks() {
-    Ring ring = Ring.create("r", Members.equal(8, 4, Members.random(3)), 128, 3);
+    Ring ring = Ring.create("r", RandomMembers.equal(8, 4, RandomMembers.random(3)), 128, 3);
     for (int range = 0; range < 128; range++) {
       List<NodeId> all = ring.fallbacks(ring.replicaSetOf(range), Set.of());
       NodeId first = all.get(0);

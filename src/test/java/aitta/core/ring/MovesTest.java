@@ -12,8 +12,8 @@ class MovesTest {
   @Test
   void movesTurnTheOldTargetIntoTheNewOne() {
     for (long seed = 0; seed < 50; seed++) {
-      RandomGenerator random = Members.random(seed);
-      List<RingMember> members = Members.wild(4 + random.nextInt(9), random);
+      RandomGenerator random = RandomMembers.random(seed);
+      List<RingMember> members = RandomMembers.wild(4 + random.nextInt(9), random);
       Ring before = Ring.create("r", members, 64, 3);
       NodeId node = members.get(0).id();
       Ring after = before.withLeaving(node);
@@ -34,7 +34,7 @@ class MovesTest {
 
   @Test
   void movesHaveNoSourceIfTheOwnerIsGone() {
-    Ring before = Ring.create("r", Members.equal(5, 1, Members.random(1)), 64, 3);
+    Ring before = Ring.create("r", RandomMembers.equal(5, 1, RandomMembers.random(1)), 64, 3);
     NodeId node = before.members().keySet().iterator().next();
     List<Moves.Move> moves = Moves.between(before, before.withoutMember(node));
     assertThat(moves).hasSizeGreaterThanOrEqualTo(before.rangesOwnedBy(node).size());
@@ -44,7 +44,7 @@ class MovesTest {
 
   @Test
   void nothingMovesIfReplicaSetsOnlyShrink() {
-    Ring before = Ring.create("r", Members.equal(3, 1, Members.random(1)), 64, 3);
+    Ring before = Ring.create("r", RandomMembers.equal(3, 1, RandomMembers.random(1)), 64, 3);
     NodeId node = before.members().keySet().iterator().next();
     assertThat(Moves.between(before, before.withLeaving(node))).isEmpty();
   }

@@ -18,18 +18,18 @@ class OwnersTest {
 
   @Test
   void decidedReplicaSetTakesEffectBeforeGossipDeliversIt() {
-    owners.tell(news::add);
+    owners.setListener(news::add);
     ReplicaSet next = new ReplicaSet(3, 2, List.of(A, B));
     owners.learn(next);
     assertThat(owners.replicaSet(3)).isEqualTo(next);
     assertThat(owners.replicaSet(4)).isEqualTo(ring.replicaSetOf(4));
     assertThat(news).containsExactly(next);
-    assertThat(owners.news()).isEqualTo(1);
+    assertThat(owners.learnedCount()).isEqualTo(1);
   }
 
   @Test
   void duplicateOrOlderReplicaSetIsIgnored() {
-    owners.tell(news::add);
+    owners.setListener(news::add);
     ReplicaSet third = new ReplicaSet(3, 3, List.of(B));
     owners.learn(third);
     owners.learn(third);
@@ -50,6 +50,6 @@ class OwnersTest {
   @Test
   void anUnknownRangeIsIgnored() {
     owners.learn(new ReplicaSet(16, 2, List.of(A)));
-    assertThat(owners.news()).isZero();
+    assertThat(owners.learnedCount()).isZero();
   }
 }

@@ -15,11 +15,11 @@ import java.util.random.RandomGenerator;
 record PlacementCase(
     long seed, List<RingMember> members, int ranges, int replicas, List<List<NodeId>> owners) {
   static PlacementCase of(long seed) {
-    RandomGenerator random = Members.random(seed);
+    RandomGenerator random = RandomMembers.random(seed);
     int count = 1 + random.nextInt(random.nextBoolean() ? 8 : 64);
     int ranges = 16 << random.nextInt(7);
     int replicas = 1 + random.nextInt(5);
-    List<RingMember> members = Members.wild(count, random);
+    List<RingMember> members = RandomMembers.wild(count, random);
     return new PlacementCase(
         seed, members, ranges, replicas, Placement.owners(members, ranges, replicas));
   }
@@ -71,7 +71,7 @@ record PlacementCase(
 
   /**
    * Returns whether some placement satisfies the bounds, according to Hall's condition. This
-   * shortcut is tested against {@link Flow}.
+   * shortcut is tested against {@link MaxFlowReference}.
    */
   boolean boundsCanBeKept() {
     int[] bounds = bounds();

@@ -46,7 +46,7 @@ class PlacementMovementTest {
   })
   void joinAndLeaveMoveLittleMoreThanTheMinimum(
       int count, int ranges, int replicas, double mean, double worst) {
-    Moved moved = measure(ranges, replicas, random -> Members.equal(count + 1, 1, random));
+    Moved moved = measure(ranges, replicas, random -> RandomMembers.equal(count + 1, 1, random));
     assertWithin(moved, mean, worst);
   }
 
@@ -59,7 +59,7 @@ class PlacementMovementTest {
   })
   void movementStaysNearTheMinimumWithMildlyUnevenWeights(
       int count, int ranges, int replicas, double mean, double worst) {
-    Moved moved = measure(ranges, replicas, random -> Members.mild(count + 1, random));
+    Moved moved = measure(ranges, replicas, random -> RandomMembers.mild(count + 1, random));
     assertWithin(moved, mean, worst);
   }
 
@@ -76,7 +76,8 @@ class PlacementMovementTest {
   })
   void movementStaysNearTheMinimumWithBalancedZones(
       int count, int zones, int ranges, int replicas, double mean, double worst) {
-    Moved moved = measure(ranges, replicas, random -> Members.equal(count + 1, zones, random));
+    Moved moved =
+        measure(ranges, replicas, random -> RandomMembers.equal(count + 1, zones, random));
     assertWithin(moved, mean, worst);
   }
 
@@ -89,7 +90,7 @@ class PlacementMovementTest {
     double sum = 0;
     double worst = 0;
     for (long seed = 0; seed < SEEDS; seed++) {
-      List<RingMember> with = choice.members(Members.random(seed));
+      List<RingMember> with = choice.members(RandomMembers.random(seed));
       RingMember last = with.get(with.size() - 1);
       List<RingMember> without = new ArrayList<>(with.subList(0, with.size() - 1));
       List<List<NodeId>> before = Placement.owners(without, ranges, replicas);

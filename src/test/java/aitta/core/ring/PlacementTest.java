@@ -96,10 +96,11 @@ class PlacementTest {
   void hallsConditionAgreesWithTheMaximumFlow() {
     int possible = 0;
     for (long seed = 0; seed < 60; seed++) {
-      RandomGenerator random = Members.random(seed);
-      List<RingMember> members = Members.wild(2 + random.nextInt(6), random);
+      RandomGenerator random = RandomMembers.random(seed);
+      List<RingMember> members = RandomMembers.wild(2 + random.nextInt(6), random);
       PlacementCase c = new PlacementCase(seed, members, 16, 1 + random.nextInt(5), List.of());
-      boolean expected = Flow.placementExists(c.ranges(), c.wanted(), c.zones(), c.bounds());
+      boolean expected =
+          MaxFlowReference.placementExists(c.ranges(), c.wanted(), c.zones(), c.bounds());
       assertThat(c.boundsCanBeKept()).as("%s", c).isEqualTo(expected);
       possible += expected ? 1 : 0;
     }
@@ -135,7 +136,7 @@ class PlacementTest {
   @ParameterizedTest
   @ValueSource(ints = {1, 2, 3})
   void everyNodeOwnsEveryRangeIfThereAreAtMostNNodes(int count) {
-    List<RingMember> members = Members.wild(count, Members.random(count));
+    List<RingMember> members = RandomMembers.wild(count, RandomMembers.random(count));
     List<NodeId> ids = members.stream().map(RingMember::id).toList();
     assertThat(Placement.owners(members, 128, 3))
         .allSatisfy(list -> assertThat(list).containsExactlyInAnyOrderElementsOf(ids));

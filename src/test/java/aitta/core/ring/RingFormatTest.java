@@ -51,8 +51,8 @@ class RingFormatTest {
   @Test
   void ringsRoundTrip() {
     for (long seed = 0; seed < 30; seed++) {
-      RandomGenerator random = Members.random(seed);
-      List<RingMember> members = Members.wild(1 + random.nextInt(64), random);
+      RandomGenerator random = RandomMembers.random(seed);
+      List<RingMember> members = RandomMembers.wild(1 + random.nextInt(64), random);
       Ring ring =
           Ring.create("ring-" + seed, members, 16 << random.nextInt(7), 1 + random.nextInt(16))
               .withoutMember(members.get(0).id())
@@ -66,7 +66,7 @@ class RingFormatTest {
 
   @Test
   void encodingTakesAboutSevenBytesPerRange() {
-    Ring ring = Ring.create("r", Members.equal(5, 1, Members.random(1)), 128, 3);
+    Ring ring = Ring.create("r", RandomMembers.equal(5, 1, RandomMembers.random(1)), 128, 3);
     assertThat(RingFormat.encode(ring)).hasSizeLessThan(128 * 7 + 5 * 50 + 20);
   }
 
@@ -98,7 +98,7 @@ class RingFormatTest {
       byte[] cut = signed(Arrays.copyOf(bytes, length));
       assertThatThrownBy(() -> RingFormat.decode(cut)).isInstanceOf(MalformedException.class);
     }
-    RandomGenerator random = Members.random(9);
+    RandomGenerator random = RandomMembers.random(9);
     for (int i = 0; i < 4_000; i++) {
       byte[] changed = Arrays.copyOf(bytes, bytes.length - 4);
       changed[random.nextInt(changed.length)] = (byte) random.nextInt(256);

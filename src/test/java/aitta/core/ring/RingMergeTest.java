@@ -54,7 +54,7 @@ class RingMergeTest {
   @Test
   void mergeIsCommutativeAssociativeAndIdempotent() {
     for (long seed = 0; seed < 500; seed++) {
-      RandomGenerator random = Members.random(seed);
+      RandomGenerator random = RandomMembers.random(seed);
       Ring a = changed(INITIAL, random);
       Ring b = changed(random.nextBoolean() ? INITIAL : a, random);
       Ring c = changed(random.nextBoolean() ? INITIAL : b, random);

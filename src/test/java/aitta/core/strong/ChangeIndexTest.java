@@ -2,7 +2,7 @@ package aitta.core.strong;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import aitta.core.feed.Place;
+import aitta.core.feed.FeedPosition;
 import aitta.core.model.Key;
 import aitta.core.quorum.ListRequest.Show;
 import aitta.core.strong.request.Cleaner;
@@ -65,7 +65,7 @@ class ChangeIndexTest {
     decided.millis++;
     decided.run(
         objects -> {
-          assertThat(new Cleaner(objects).nextEnd(GRACE)).isEqualTo(decided.millis);
+          assertThat(new Cleaner(objects).nextCleanupMillis(GRACE)).isEqualTo(decided.millis);
           new Cleaner(objects).forget(GRACE, 10);
         });
     assertThat(changes(0)).containsExactly("oats");
@@ -80,10 +80,10 @@ class ChangeIndexTest {
   @Test
   void feedPositionAfterALostLogEntryIsInvalid() {
     lead(7);
-    Place kept = end();
+    FeedPosition kept = end();
     TreeMap<byte[], byte[]> snapshot = new TreeMap<>(decided.rows);
     commit(entry -> {});
-    Place lost = end();
+    FeedPosition lost = end();
     decided.rows.clear();
     decided.rows.putAll(snapshot);
     assertThat(contains(lost)).isFalse();
@@ -93,14 +93,14 @@ class ChangeIndexTest {
   }
 
   private long next() {
-    return ChangeIndex.next(decided, Place.behind(decided.entry));
+    return ChangeIndex.next(decided, FeedPosition.firstNumberAfter(decided.entry));
   }
 
-  private Place end() {
+  private FeedPosition end() {
     return ChangeIndex.places(decided).end(next());
   }
 
-  private boolean contains(Place place) {
+  private boolean contains(FeedPosition place) {
     return ChangeIndex.places(decided).contains(place, next());
   }
 
@@ -165,7 +165,7 @@ class ChangeIndexTest {
           known.put(one.split(" ")[0], !one.endsWith("deleted"));
         }
         known.values().removeIf(isThere -> !isThere);
-        place = Place.behind(decided.entry);
+        place = FeedPosition.firstNumberAfter(decided.entry);
         assertThat(known.keySet()).containsExactlyElementsOf(there);
       }
     }

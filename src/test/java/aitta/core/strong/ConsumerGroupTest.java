@@ -204,7 +204,7 @@ class ConsumerGroupTest {
     fill(9);
     DecidedRows copy = new DecidedRows();
     Salvage salvage = new Salvage(rows, failure -> false);
-    while (!salvage.isOver()) {
+    while (!salvage.isDone()) {
       copy.apply(new EntryEffects(0, salvage.next(copy)));
     }
     assertThat(describe(copy, KEY)).isEqualTo(describe(rows, KEY)).isNotEmpty();

@@ -39,7 +39,7 @@ class ListingTest {
     }
     page.entries().forEach(entry -> names.add(entry.name()));
     assertThat(names).containsExactly("b\0k1", "b\0k2", "b\0l");
-    assertThat(list(Show.KEYS, "b\0k", ListRequest.behind("b\0k"), 10).entries()).hasSize(2);
+    assertThat(list(Show.KEYS, "b\0k", ListRequest.prefixEnd("b\0k"), 10).entries()).hasSize(2);
   }
 
   @Test

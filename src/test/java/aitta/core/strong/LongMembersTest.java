@@ -86,7 +86,7 @@ class LongMembersTest {
 
     DecidedRows salvaged = new DecidedRows();
     salvaged.entry = decided.entry;
-    for (Salvage salvage = new Salvage(decided, failure -> false); !salvage.isOver(); ) {
+    for (Salvage salvage = new Salvage(decided, failure -> false); !salvage.isDone(); ) {
       salvaged.apply(new EntryEffects(0, salvage.next(salvaged)));
     }
     salvaged.run(objects -> assertInOrder(objects.sortedSet(KEY), 50));

@@ -196,7 +196,7 @@ class ObjectStoreModelTest {
     List<String> shown = new ArrayList<>();
     fields.range(new byte[0], null, true).forEach(field -> shown.add(text(field.name())));
     assertThat(shown).containsExactlyElementsOf(expected.fields().descendingKeySet());
-    assertThat(shown).contains(text(fields.draw(random).name()));
+    assertThat(shown).contains(text(fields.randomField(random).name()));
     if (fields instanceof StoredSortedSet sortedSet) {
       List<String> byScore = new ArrayList<>();
       sortedSet.byScore(false).forEach(member -> byScore.add(text(member.name())));

@@ -86,12 +86,12 @@ class ObjectStoreTest {
                   () ->
                       objects.atomically(
                           () -> {
-                            objects.note(message);
+                            objects.addNotice(message);
                             return objects.find(KEY).change();
                           }))
               .isInstanceOf(NullPointerException.class);
           assertThat(objects.takeNotices()).containsExactly(Notice.Changed.expired(KEY));
-          objects.note(message);
+          objects.addNotice(message);
           assertThat(objects.takeNotices()).containsExactly(message);
           assertThat(objects.takeNotices()).isEmpty();
         });
@@ -101,7 +101,9 @@ class ObjectStoreTest {
   void expiredObjectIsDeletedEvenByARequestThatFails() {
     decided.run(objects -> objects.setValue(KEY, bytes("1"), decided.millis + 10));
     decided.run(
-        objects -> assertThat(new Cleaner(objects).nextEnd(GRACE)).isEqualTo(decided.millis + 10));
+        objects ->
+            assertThat(new Cleaner(objects).nextCleanupMillis(GRACE))
+                .isEqualTo(decided.millis + 10));
     decided.millis += 10;
     decided.run(
         objects ->
@@ -175,9 +177,10 @@ class ObjectStoreTest {
     decided.run(
         objects -> {
           for (int i = 0; i < 50_000; i++) {
-            Fields.Field member = objects.fields(KEY, ObjectType.SET).draw(random);
+            Fields.Field member = objects.fields(KEY, ObjectType.SET).randomField(random);
             members.merge(text(member.name()), 1, Integer::sum);
-            keys.merge(text(objects.bucket("c").draw(random).key().name()), 1, Integer::sum);
+            keys.merge(
+                text(objects.bucket("c").randomObject(random).key().name()), 1, Integer::sum);
           }
         });
     assertThat(members).hasSize(1000);
@@ -193,7 +196,8 @@ class ObjectStoreTest {
           Fields members = objects.fields(KEY, ObjectType.SET);
           members.add(bytes("alice"));
           IntStream.range(0, 1000).forEach(i -> members.add(bytes("user:" + i)));
-          assertThat(IntStream.range(0, 2000).mapToObj(i -> text(members.draw(random).name())))
+          assertThat(
+                  IntStream.range(0, 2000).mapToObj(i -> text(members.randomField(random).name())))
               .filteredOn("alice"::equals)
               .hasSizeLessThan(20);
         });

@@ -85,7 +85,7 @@ class StoredListTest {
       }
       case 11 -> {
         int to = count - random.nextInt(count / 2 + 1);
-        list.keep(place, to);
+        list.trim(place, to);
         model.subList(Math.max(place, to), count).clear();
         model.subList(0, Math.min(place, model.size())).clear();
         if (place >= to) {

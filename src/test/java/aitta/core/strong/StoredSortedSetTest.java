@@ -34,7 +34,10 @@ class StoredSortedSetTest {
   @ValueSource(ints = {1, 1_500})
   void ranksAreRightWhileASortedSetGrowsAndShrinks(int prefixBytes) {
     prefix = "m".repeat(prefixBytes);
-    for (int size : new int[] {900, 5 * RankIndex.MOST, 900, 2000, RankIndex.LEAST - 1, 1100}) {
+    for (int size :
+        new int[] {
+          900, 5 * RankIndex.MAX_SEGMENT_SIZE, 900, 2000, RankIndex.MIN_INDEXED_SIZE - 1, 1100
+        }) {
       while (scores.size() != size) {
         decided.run(objects -> step(objects.sortedSet(KEY), size));
       }
@@ -75,7 +78,7 @@ class StoredSortedSetTest {
       long same = members.stream().filter(one -> one.score() == member.score()).count();
       assertThat(
               sortedSet.count(
-                  StoredSortedSet.before(member.score()), StoredSortedSet.behind(member.score())))
+                  StoredSortedSet.before(member.score()), StoredSortedSet.after(member.score())))
           .isEqualTo(same);
     }
     assertThat(sortedSet.fromRank(members.size(), false)).isEmpty();

@@ -44,7 +44,7 @@ class AbbreviatedContextTest {
   }
 
   private static Version version(long writer, long counter, long timestamp) {
-    return Life.version(new Dot(writer, counter), timestamp, false, "value");
+    return SingleKeyCoordinator.version(new Dot(writer, counter), timestamp, false, "value");
   }
 
   @Test
@@ -106,7 +106,7 @@ class AbbreviatedContextTest {
     Version written = version(1, 100, 2);
     Siblings after = Siblings.of(version(4, 2, 1)).write(superseded, written);
     assertThat(after.seenByWriterOf(written.dot(), superseded))
-        .isEqualTo(new ClientContext(superseded.withFewSingles(8).with(written.dot()), 2));
+        .isEqualTo(new ClientContext(superseded.withSingleDotsLimitedTo(8).with(written.dot()), 2));
   }
 
   /**
@@ -164,7 +164,9 @@ class AbbreviatedContextTest {
     }
     HistoryRound round = new HistoryRound(seen, OWNERS.get(self), OWNERS);
     while (!round.isDone()) {
-      round.asks().forEach(owner -> round.replied(owner, held.get(OWNERS.indexOf(owner)).digest()));
+      round
+          .nextTargets()
+          .forEach(owner -> round.replied(owner, held.get(OWNERS.indexOf(owner)).digest()));
     }
     return round.context();
   }

@@ -57,10 +57,10 @@ class ClientViewTest {
     Siblings mixed = siblings(live(1, 5), live(2, 9), live(3, 7));
     assertThat(ClientView.of(mixed, true, NOW))
         .isEqualTo(new ClientView.One(mixed.versions().get(1)));
-    Version marked = Life.version(new Dot(0x40000, 1), 8, true, "marked");
+    Version marked = SingleKeyCoordinator.version(new Dot(0x40000, 1), 8, true, "marked");
     assertThat(ClientView.of(mixed.write(Context.EMPTY, marked), true, NOW))
         .isEqualTo(new ClientView.One(mixed.versions().get(1)));
-    Version newest = Life.version(new Dot(0x50000, 1), 10, true, "newest");
+    Version newest = SingleKeyCoordinator.version(new Dot(0x50000, 1), 10, true, "newest");
     assertThat(ClientView.of(mixed.write(Context.EMPTY, newest), true, NOW))
         .isEqualTo(new ClientView.One(newest));
   }

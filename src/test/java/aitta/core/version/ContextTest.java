@@ -105,7 +105,7 @@ class ContextTest {
     for (int i = 0; i < 3_000; i++) {
       Context context = anyContext();
       int most = random.nextInt(4);
-      Context few = context.withFewSingles(most);
+      Context few = context.withSingleDotsLimitedTo(most);
       assertThat(context.covers(few)).isTrue();
       for (long writer : WRITERS) {
         assertThat(few.counterOf(writer)).isEqualTo(context.counterOf(writer));

@@ -131,8 +131,8 @@ class ContextTokensTest {
       refuses(KEY, text.toString());
     }
     refuses(KEY, "none");
-    refuses(KEY, "A".repeat(ContextTokens.USUAL_MAX));
-    refuses(KEY, "A".repeat(ContextTokens.USUAL_MAX + 1));
+    refuses(KEY, "A".repeat(ContextTokens.DEFAULT_MAX_CHARACTERS));
+    refuses(KEY, "A".repeat(ContextTokens.DEFAULT_MAX_CHARACTERS + 1));
     refuses(KEY, "A".repeat(10_000_000));
   }
 
@@ -140,7 +140,7 @@ class ContextTokensTest {
   void acceptsTokensUpToTheLengthLimitAndRejectsLongerOnes() throws InvalidContextException {
     Context context = Context.EMPTY;
     String token = "";
-    for (long writer = 1; token.length() <= ContextTokens.USUAL_MAX - 16; writer++) {
+    for (long writer = 1; token.length() <= ContextTokens.DEFAULT_MAX_CHARACTERS - 16; writer++) {
       context = context.join(Context.upTo(writer << 32, 1));
       token = tokens.encode(KEY, new ClientContext(context, 1));
     }

@@ -53,6 +53,6 @@ class PreconditionTest {
   }
 
   private static Version version(long writer) {
-    return Life.version(new Dot(writer, 1), 1, false, "value");
+    return SingleKeyCoordinator.version(new Dot(writer, 1), 1, false, "value");
   }
 }

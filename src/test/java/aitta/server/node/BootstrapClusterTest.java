@@ -34,7 +34,7 @@ class BootstrapClusterTest {
       cluster.node(2).start();
       cluster.node(1).start();
       await()
-          .atMost(InProcessCluster.PATIENCE)
+          .atMost(InProcessCluster.TIMEOUT)
           .until(() -> cluster.node(1).readiness().reason().contains("2 of 3 are present: n1, n2"));
       assertThat(cluster.node(2).isReady()).isFalse();
 
@@ -44,7 +44,7 @@ class BootstrapClusterTest {
           .extracting(InProcessNode::ring)
           .containsOnly(cluster.node(1).ring());
       assertThat(cluster.node(3).view().ring().orElseThrow().members()).hasSize(3);
-      cluster.awaitTogether();
+      cluster.awaitConnected();
     }
   }
 
@@ -53,12 +53,12 @@ class BootstrapClusterTest {
     try (InProcessCluster cluster = new InProcessCluster(home, 2).start()) {
       Ring before = ringOf(cluster.node(1));
       // This node has the lowest id, so it would propose a ring if none existed.
-      InProcessNode late = cluster.another("a").with("AITTA_ZONE", "z2").with("AITTA_WEIGHT", "2");
+      InProcessNode late = cluster.addNode("a").with("AITTA_ZONE", "z2").with("AITTA_WEIGHT", "2");
       late.with("AITTA_INITIAL_NODES", "1").start();
-      cluster.awaitTogether();
+      cluster.awaitConnected();
       for (InProcessNode node : cluster.nodes()) {
         await(node + " has the updated ring")
-            .atMost(InProcessCluster.PATIENCE)
+            .atMost(InProcessCluster.TIMEOUT)
             .until(() -> members(node) == 3);
         assertThat(node.ring()).isEqualTo(before.id());
         assertThat(ringOf(node).replicaSets()).isEqualTo(before.replicaSets());
@@ -70,7 +70,7 @@ class BootstrapClusterTest {
 
       late.crash();
       late.start();
-      cluster.awaitTogether();
+      cluster.awaitConnected();
       assertThat(members(late)).isEqualTo(3);
     }
   }
@@ -81,10 +81,10 @@ class BootstrapClusterTest {
       NodeId second = new NodeId("n2");
       cluster.node(2).stop();
       cluster.node(2).with("AITTA_ZONE", "z2").with("AITTA_WEIGHT", "0.5").start();
-      cluster.awaitTogether();
+      cluster.awaitConnected();
       for (InProcessNode node : cluster.nodes()) {
         await(node + " has the updated ring")
-            .atMost(InProcessCluster.PATIENCE)
+            .atMost(InProcessCluster.TIMEOUT)
             .until(() -> ringOf(node).entryOf(second).orElseThrow().version() == 2);
         assertThat(ringOf(node).members()).containsEntry(second, new RingMember(second, "z2", 0.5));
       }
@@ -102,7 +102,7 @@ class BootstrapClusterTest {
   @Test
   void nodeWithDifferentRangeCountExitsAndNamesTheSetting() {
     try (InProcessCluster cluster = new InProcessCluster(home, 1).start()) {
-      InProcessNode other = cluster.another("n2").with("AITTA_RANGES", "256").start();
+      InProcessNode other = cluster.addNode("n2").with("AITTA_RANGES", "256").start();
       assertThat(other.exit().code()).isNotZero();
       assertThat(other.exit().reason()).contains("AITTA_RANGES").contains("128").contains("256");
     }
@@ -111,7 +111,7 @@ class BootstrapClusterTest {
   @Test
   void nodeWithDifferentClusterNameDoesNotJoin() {
     try (InProcessCluster cluster = new InProcessCluster(home, 1).start()) {
-      InProcessNode other = cluster.another("n2").with("AITTA_CLUSTER", "elsewhere").start();
+      InProcessNode other = cluster.addNode("n2").with("AITTA_CLUSTER", "elsewhere").start();
       assertThat(other.exit().reason()).contains("AITTA_CLUSTER").contains("elsewhere");
     }
   }
@@ -130,11 +130,11 @@ class BootstrapClusterTest {
   void aSecondNodeWithTheSameIdStops() {
     try (InProcessCluster cluster = new InProcessCluster(home, 1).start()) {
       InProcessNode second =
-          cluster.another("n1").with("AITTA_DATA_DIR", home.resolve("second").toString()).start();
+          cluster.addNode("n1").with("AITTA_DATA_DIR", home.resolve("second").toString()).start();
       assertThat(second.exit().reason()).contains("node id n1 is in use");
       await()
           .during(Duration.ofSeconds(1))
-          .atMost(InProcessCluster.PATIENCE)
+          .atMost(InProcessCluster.TIMEOUT)
           .until(cluster.node(1)::isReady);
     }
   }
@@ -146,17 +146,17 @@ class BootstrapClusterTest {
   @Test
   void duplicateOfANonSeedNodeExitsAndTheOriginalKeepsRunning() {
     try (InProcessCluster cluster = new InProcessCluster(home, 2).start()) {
-      cluster.awaitTogether();
+      cluster.awaitConnected();
       InProcessNode second =
           cluster
-              .another("n2")
+              .addNode("n2")
               .with("AITTA_DATA_DIR", home.resolve("second").toString())
               .with("AITTA_SEEDS", "127.0.0.1:" + cluster.node(1).port())
               .start();
       assertThat(second.exit().reason()).contains("node id n2 is in use");
       await()
           .during(Duration.ofSeconds(1))
-          .atMost(InProcessCluster.PATIENCE)
+          .atMost(InProcessCluster.TIMEOUT)
           .until(() -> cluster.node(2).isReady() && !cluster.node(2).hasEnded());
     }
   }

@@ -70,7 +70,7 @@ class DurableStateTest {
       assertThat(kept.marks())
           .containsEntry(FIRST.persistenceId(), 7L)
           .containsEntry(FIRST.next().persistenceId(), 4L);
-      assertThat(kept.noteDamage()).isFalse();
+      assertThat(kept.recordCorruption()).isFalse();
       assertThat(store.damage()).isEmpty();
     }
     assertThat(directory.id()).isEqualTo(directoryId);

@@ -15,7 +15,7 @@ import java.util.stream.Stream;
  */
 public final class InProcessCluster implements AutoCloseable {
   /** The timeout for awaited conditions. It exceeds all timeouts in {@link InProcessNode}. */
-  public static final Duration PATIENCE = Duration.ofSeconds(30);
+  public static final Duration TIMEOUT = Duration.ofSeconds(30);
 
   private final Path home;
   private final List<Integer> ports;
@@ -57,7 +57,7 @@ public final class InProcessCluster implements AutoCloseable {
   /**
    * Adds a node with the same seeds, without starting it. Closing the cluster also stops this node.
    */
-  InProcessNode another(String id) {
+  InProcessNode addNode(String id) {
     InProcessNode node = new InProcessNode(home, id, freePorts(1).get(0), seeds);
     node.with("AITTA_INITIAL_NODES", Integer.toString(ports.size()));
     nodes.add(node);
@@ -69,11 +69,11 @@ public final class InProcessCluster implements AutoCloseable {
   }
 
   static void awaitReady(InProcessNode node) {
-    await(node + " is ready").atMost(PATIENCE).until(node::isReady);
+    await(node + " is ready").atMost(TIMEOUT).until(node::isReady);
   }
 
   /** Waits until every running node is ready and sees exactly the running nodes as reachable. */
-  public void awaitTogether() {
+  public void awaitConnected() {
     List<String> all =
         nodes.stream()
             .filter(InProcessNode::isAlive)
@@ -83,7 +83,7 @@ public final class InProcessCluster implements AutoCloseable {
     for (InProcessNode node : nodes) {
       if (node.isAlive()) {
         await(node + " sees " + all)
-            .atMost(PATIENCE)
+            .atMost(TIMEOUT)
             .until(() -> node.isReady() && node.reachable().equals(all));
       }
     }

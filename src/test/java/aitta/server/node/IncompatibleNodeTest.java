@@ -43,7 +43,7 @@ class IncompatibleNodeTest {
       try {
         CoordinatedShutdown shutdown = CoordinatedShutdown.get(stranger);
         await()
-            .atMost(InProcessCluster.PATIENCE)
+            .atMost(InProcessCluster.TIMEOUT)
             .until(() -> shutdown.getShutdownReason().isPresent());
         assertThat(shutdown.getShutdownReason())
             .get()
@@ -61,7 +61,7 @@ class IncompatibleNodeTest {
       ActorSystem<Void> other = join(cluster.node(1), "");
       try {
         await()
-            .atMost(InProcessCluster.PATIENCE)
+            .atMost(InProcessCluster.TIMEOUT)
             .until(() -> cluster.node(1).reachable().equals(List.of("n1", "stranger")));
       } finally {
         other.terminate();

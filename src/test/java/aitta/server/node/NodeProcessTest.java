@@ -21,7 +21,7 @@ class NodeProcessTest {
     log.start();
     logger.addAppender(log);
     try {
-      NodeProcess.warnOf(Settings.load(Optional.empty(), Map.of("AITTA_REPLICA", "1")));
+      NodeProcess.logWarnings(Settings.load(Optional.empty(), Map.of("AITTA_REPLICA", "1")));
     } finally {
       logger.detachAppender(log);
     }

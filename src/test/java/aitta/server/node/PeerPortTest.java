@@ -76,9 +76,9 @@ class PeerPortTest {
         silent.add(socket);
       }
       await("the node to close all silent connections")
-          .atMost(InProcessCluster.PATIENCE)
+          .atMost(InProcessCluster.TIMEOUT)
           .until(() -> silent.stream().allMatch(PeerPortTest::isClosedByNode));
-      cluster.awaitTogether();
+      cluster.awaitConnected();
     } finally {
       for (Socket socket : silent) {
         socket.close();
@@ -100,14 +100,14 @@ class PeerPortTest {
   void revokingASecretAtRuntimeDisconnectsPeersThatStillUseIt() throws Exception {
     writeSecrets(1, NEW);
     await("the nodes to disconnect from each other")
-        .atMost(InProcessCluster.PATIENCE)
+        .atMost(InProcessCluster.TIMEOUT)
         .until(
             () ->
                 cluster.node(1).reachable().equals(List.of("n1"))
                     && cluster.node(2).reachable().equals(List.of("n2")));
     writeSecrets(2, OLD, NEW); // With these secrets n2 trusts n1, but n1 does not trust n2 yet.
     writeSecrets(1, NEW, OLD);
-    cluster.awaitTogether();
+    cluster.awaitConnected();
   }
 
   /** An actor that records whether it was ever instantiated. */
@@ -140,7 +140,7 @@ class PeerPortTest {
     log.start();
     root.addAppender(log);
     try {
-      cluster.awaitTogether();
+      cluster.awaitConnected();
       var target = Cluster.get(cluster.node(1).system()).selfMember().address();
       Props there = Props.create(Spy.class).withDeploy(new Deploy(new RemoteScope(target)));
       cluster
@@ -155,7 +155,7 @@ class PeerPortTest {
               "parent",
               org.apache.pekko.actor.typed.Props.empty());
       await("the remote deployment to be rejected or performed")
-          .atMost(InProcessCluster.PATIENCE)
+          .atMost(InProcessCluster.TIMEOUT)
           .until(() -> refused.get() || Spy.MADE.get());
       assertThat(Spy.MADE).isFalse();
     } finally {

@@ -33,7 +33,7 @@ class PortsTest {
   void errorForBusyPortNamesItsEnvironmentVariable() throws IOException {
     try (ServerSocket used = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"))) {
       int port = used.getLocalPort();
-      assertThatThrownBy(() -> Ports.refuseUsed("127.0.0.1", port, "AITTA_PORT"))
+      assertThatThrownBy(() -> Ports.requireFree("127.0.0.1", port, "AITTA_PORT"))
           .hasMessage(
               "cannot listen on port %d of 127.0.0.1: Address already in use; choose a free port"
                       .formatted(port)
@@ -44,9 +44,9 @@ class PortsTest {
   /** The network 192.0.2.0/24 is reserved for documentation, so no machine has an address in it. */
   @Test
   void errorForNonLocalAddressDoesNotMentionAPort() throws IOException {
-    Ports.refuseForeign("127.0.0.1");
+    Ports.requireLocalAddress("127.0.0.1");
     for (String foreign : List.of("192.0.2.1", "no-such-host.invalid")) {
-      assertThatThrownBy(() -> Ports.refuseForeign(foreign))
+      assertThatThrownBy(() -> Ports.requireLocalAddress(foreign))
           .hasMessageContainingAll(
               foreign, "not an address of this machine", "AITTA_HOST", "AITTA_BIND")
           .hasMessageNotContaining("port");

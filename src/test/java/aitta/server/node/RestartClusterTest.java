@@ -33,12 +33,10 @@ class RestartClusterTest {
       String ring = cluster.node(1).ring();
       int port = cluster.node(2).port();
       cluster.node(2).crash();
-      await()
-          .atMost(InProcessCluster.PATIENCE)
-          .until(() -> cluster.node(1).reachable().size() == 2);
+      await().atMost(InProcessCluster.TIMEOUT).until(() -> cluster.node(1).reachable().size() == 2);
 
       cluster.node(2).start();
-      cluster.awaitTogether();
+      cluster.awaitConnected();
       assertThat(cluster.node(2).port()).isEqualTo(port);
       assertThat(cluster.node(2).ring()).isEqualTo(ring);
       assertThat(cluster.node(1).view().peers().get(cluster.node(2).view().self()).start())
@@ -49,11 +47,9 @@ class RestartClusterTest {
   @Test
   void theOthersNoticeAStoppedNodeAtOnce() {
     try (InProcessCluster cluster = new InProcessCluster(home, 2).start()) {
-      cluster.awaitTogether();
+      cluster.awaitConnected();
       cluster.node(2).stop();
-      await()
-          .atMost(InProcessCluster.PATIENCE)
-          .until(() -> cluster.node(1).reachable().size() == 1);
+      await().atMost(InProcessCluster.TIMEOUT).until(() -> cluster.node(1).reachable().size() == 1);
       assertThat(cluster.node(2).exit().code()).isZero();
       assertThat(cluster.node(1).view().peers()).hasSize(2);
     }
@@ -62,21 +58,19 @@ class RestartClusterTest {
   @Test
   void aCrashedNodeReturnsOnAnotherPortWhileAnotherNodeIsDead() {
     try (InProcessCluster cluster = new InProcessCluster(home, 3).start()) {
-      cluster.awaitTogether();
+      cluster.awaitConnected();
       int port = cluster.node(2).port();
       cluster.node(2).crash();
       cluster.node(3).crash();
-      await()
-          .atMost(InProcessCluster.PATIENCE)
-          .until(() -> cluster.node(1).reachable().size() == 1);
+      await().atMost(InProcessCluster.TIMEOUT).until(() -> cluster.node(1).reachable().size() == 1);
 
       cluster.node(2).start();
-      cluster.awaitTogether();
+      cluster.awaitConnected();
       assertThat(cluster.node(1).reachable()).containsExactly("n1", "n2");
       assertThat(cluster.node(2).port()).isNotEqualTo(port);
 
       cluster.node(3).start();
-      cluster.awaitTogether();
+      cluster.awaitConnected();
       assertThat(cluster.node(2).reachable()).containsExactly("n1", "n2", "n3");
     }
   }
@@ -91,7 +85,7 @@ class RestartClusterTest {
       assertThat(cluster.node(3).reachable()).containsExactly("n3");
       cluster.node(1).start();
       cluster.node(2).start();
-      cluster.awaitTogether();
+      cluster.awaitConnected();
       assertThat(cluster.nodes()).extracting(InProcessNode::ring).containsOnly(ring);
     }
   }
@@ -103,7 +97,7 @@ class RestartClusterTest {
       cluster.node(1).crash();
       cluster.node(1).wipe();
       cluster.node(1).start();
-      cluster.awaitTogether();
+      cluster.awaitConnected();
       assertThat(cluster.node(1).ring()).isEqualTo(ring);
       assertThat(cluster.node(1).view().directoryNew()).isTrue();
       assertThat(cluster.node(2).view().directoryNew()).isFalse();
@@ -118,11 +112,11 @@ class RestartClusterTest {
       cluster.node(1).crash();
       Files.move(home.resolve("data-n1"), home.resolve("old"));
       cluster.node(1).start();
-      cluster.awaitTogether();
+      cluster.awaitConnected();
       String taker = cluster.node(1).context().directory().id();
       DataDirectory other = cluster.node(2).context().directory();
       await() // n2 learns of the new directory's claim shortly after n1 has joined.
-          .atMost(InProcessCluster.PATIENCE)
+          .atMost(InProcessCluster.TIMEOUT)
           .until(() -> other.claims().isHeldBy(new NodeId("n1"), taker));
       cluster.node(1).crash();
 
@@ -150,20 +144,20 @@ class RestartClusterTest {
       // Restart n2 with n1's new address as its seed.
       nodes.get(1).crash();
       nodes.get(1).with("AITTA_SEEDS", "127.0.0.1:" + elsewhere.get(0)).start();
-      cluster.awaitTogether();
+      cluster.awaitConnected();
     }
   }
 
   @Test
   void aNodeRemovedByItsPeersRestartsItsActorSystemInTheSameProcess() {
     try (InProcessCluster cluster = new InProcessCluster(home, 3).start()) {
-      cluster.awaitTogether();
+      cluster.awaitConnected();
       InProcessNode removed = cluster.node(3);
       long start = startOf(removed);
       var peers = Cluster.get(cluster.node(1).system());
       peers.manager().tell(new Down(Cluster.get(removed.system()).selfMember().address()));
-      await().atMost(InProcessCluster.PATIENCE).until(() -> startOf(removed) > start);
-      cluster.awaitTogether();
+      await().atMost(InProcessCluster.TIMEOUT).until(() -> startOf(removed) > start);
+      cluster.awaitConnected();
       assertThat(cluster.nodes()).noneMatch(InProcessNode::hasEnded);
     }
   }
@@ -175,14 +169,14 @@ class RestartClusterTest {
   @Test
   void aNodeRemovedFromTheRingJoinsAsANewOne() {
     try (InProcessCluster cluster = new InProcessCluster(home, 3).start()) {
-      cluster.awaitTogether();
+      cluster.awaitConnected();
       InProcessNode dead = cluster.node(3);
       NodeId id = dead.view().self();
       dead.crash();
       remove(cluster.node(1), id);
       dead.start();
       awaitEntry(cluster.node(2), id, 3);
-      cluster.awaitTogether();
+      cluster.awaitConnected();
       assertThat(dead.view().directoryNew()).isTrue();
       assertThat(home.resolve("data-n3")).isDirectoryContaining("glob:**/set-aside-*");
 
@@ -190,7 +184,7 @@ class RestartClusterTest {
       remove(cluster.node(2), id); // This time the node is removed while it is running.
       awaitEntry(cluster.node(1), id, 5);
       assertThat(startOf(dead)).isGreaterThan(start);
-      cluster.awaitTogether();
+      cluster.awaitConnected();
     }
   }
 
@@ -200,12 +194,12 @@ class RestartClusterTest {
         .tell(
             new RingKeeper.Change(
                 new RingChange.Remove(node, true, Set.of()), by.system().ignoreRef()));
-    await().atMost(InProcessCluster.PATIENCE).until(() -> ringOf(by).isRemoved(node));
+    await().atMost(InProcessCluster.TIMEOUT).until(() -> ringOf(by).isRemoved(node));
   }
 
   private static void awaitEntry(InProcessNode at, NodeId node, int version) {
     await()
-        .atMost(InProcessCluster.PATIENCE)
+        .atMost(InProcessCluster.TIMEOUT)
         .until(() -> ringOf(at).entryOf(node).orElseThrow().version() == version);
     assertThat(ringOf(at).members()).containsKey(node);
   }
@@ -217,14 +211,14 @@ class RestartClusterTest {
   @Test
   void aQuarantinedNodeRestartsItsActorSystemInTheSameProcess() {
     try (InProcessCluster cluster = new InProcessCluster(home, 3).start()) {
-      cluster.awaitTogether();
+      cluster.awaitConnected();
       InProcessNode quarantined = cluster.node(3);
       long start = startOf(quarantined);
       UniqueAddress one = Cluster.get(quarantined.system()).selfMember().uniqueAddress();
       var provider = (RemoteActorRefProvider) cluster.node(1).system().classicSystem().provider();
       provider.quarantine(one.address(), Option.apply(one.longUid()), "test of quarantine");
-      await().atMost(InProcessCluster.PATIENCE).until(() -> startOf(quarantined) > start);
-      cluster.awaitTogether();
+      await().atMost(InProcessCluster.TIMEOUT).until(() -> startOf(quarantined) > start);
+      cluster.awaitConnected();
       assertThat(cluster.nodes()).noneMatch(InProcessNode::hasEnded);
     }
   }

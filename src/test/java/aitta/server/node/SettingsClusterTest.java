@@ -56,7 +56,7 @@ class SettingsClusterTest {
   private static void awaitSettings(
       InProcessNode node, BucketProperties carts, BucketProperties other, int concurrency) {
     await()
-        .atMost(InProcessCluster.PATIENCE)
+        .atMost(InProcessCluster.TIMEOUT)
         .until(
             () ->
                 of(node, "carts").equals(carts)
@@ -67,7 +67,7 @@ class SettingsClusterTest {
   @Test
   void aChangeReachesEveryNodeAndSurvivesRestarts() {
     try (InProcessCluster cluster = new InProcessCluster(home, 2).start()) {
-      cluster.awaitTogether();
+      cluster.awaitConnected();
       int before = concurrency(cluster.node(1));
       assertThat(of(cluster.node(1), "carts")).isEqualTo(BucketProperties.DEFAULT);
       change(cluster.node(1), "carts", BucketUpdate.to(LATEST));
@@ -82,7 +82,7 @@ class SettingsClusterTest {
       change(cluster.node(1), "carts", BucketUpdate.RESET);
       change(cluster.node(1), Map.of(CONCURRENCY, "9"));
       cluster.node(2).start();
-      cluster.awaitTogether();
+      cluster.awaitConnected();
       awaitSettings(cluster.node(2), BucketProperties.DEFAULT, LATEST, 9);
 
       cluster.nodes().forEach(InProcessNode::crash);
@@ -103,7 +103,7 @@ class SettingsClusterTest {
         BucketSamples.of(
             LATEST.r(), ConsistencyLevel.ALL, LATEST.strict(), LATEST.latest(), LATEST.ttl());
     try (InProcessCluster cluster = new InProcessCluster(home, 2).start()) {
-      cluster.awaitTogether();
+      cluster.awaitConnected();
       for (int i = 0; i < 10; i++) {
         change(cluster.node(1), "b" + i, BucketUpdate.to(LATEST));
         assertThat(change(cluster.node(2), "b" + i, toAll)).isEqualTo(both);

@@ -1,6 +1,6 @@
 package aitta.server.node;
 
-import static aitta.server.node.InProcessCluster.PATIENCE;
+import static aitta.server.node.InProcessCluster.TIMEOUT;
 import static aitta.server.node.InProcessCluster.awaitReady;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatNoException;
@@ -94,7 +94,7 @@ class StartupReplayTest {
     stop();
     deleteNewestSegment();
 
-    hold = new HeldJournal.Hold(TableId.LOG);
+    hold = new HeldJournal.Hold(TableId.RAFT_LOG);
     node.start();
     await().until(() -> areReplicasRead() && data.actors().local().hintStatistics().hasReplayed());
     assertThat(node.context().directory().id()).isNotEqualTo(before);
@@ -102,7 +102,7 @@ class StartupReplayTest {
   }
 
   @ParameterizedTest
-  @ValueSource(bytes = {TableId.LOG, TableId.HINTS})
+  @ValueSource(bytes = {TableId.RAFT_LOG, TableId.HINTS})
   void nodeServesAfterAFailedReplayButMakesNoBackup(byte kind) {
     awaitReady(node.start());
     useLog("first");
@@ -174,7 +174,7 @@ class StartupReplayTest {
 
   private boolean areReplicasRead() {
     DataWiring actors = data == null ? null : data.actors();
-    return actors != null && actors.local().router().areRead();
+    return actors != null && actors.local().router().haveRecovered();
   }
 
   private BackupReport.State backUp(String name) {
@@ -202,7 +202,7 @@ class StartupReplayTest {
             ConsistencyLevel.QUORUM,
             false,
             false,
-            PATIENCE);
+            TIMEOUT);
     await()
         .until(
             () -> get(data.actors().engines().submit(delete, Caller.THIS_NODE)),

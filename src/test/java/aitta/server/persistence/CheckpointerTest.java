@@ -41,7 +41,7 @@ class CheckpointerTest {
         .atMost(Duration.ofSeconds(60))
         .untilAsserted(
             () -> {
-              checkpointer.look();
+              checkpointer.checkpointIfNeeded();
               assertThat(system.journal().bytesInUse()).isLessThan(MAX_BYTES);
             });
   }

@@ -25,7 +25,7 @@ class DroppedTablesTest {
       store.apply(FIRST.next(), 1, changes, new byte[0]);
       store.apply(TableId.hints(1), 1, changes, new byte[0]);
       DroppedTables dropped = new DroppedTables(store);
-      dropped.takeUp(
+      dropped.collectOrphanedEvents(
           Map.of(
               FIRST.persistenceId(), 0L, // replaced by a newer table
               FIRST.next().persistenceId(), 7L, // The table exists.
@@ -36,7 +36,7 @@ class DroppedTablesTest {
               TableId.hints(0).persistenceId(), 0L,
               // The hint store may be about to recover these events.
               TableId.hints(2).persistenceId(), 7L));
-      assertThat(dropped.waiting()).containsExactlyInAnyOrder(FIRST, ELSEWHERE, TableId.hints(0));
+      assertThat(dropped.pending()).containsExactlyInAnyOrder(FIRST, ELSEWHERE, TableId.hints(0));
     }
   }
 
@@ -46,6 +46,6 @@ class DroppedTablesTest {
     DroppedTables dropped = new DroppedTables(store);
     store.close(); // A closed store rejects the drop, as it would on a full disk.
     dropped.drop(FIRST);
-    assertThat(dropped.waiting()).containsExactly(FIRST);
+    assertThat(dropped.pending()).containsExactly(FIRST);
   }
 }

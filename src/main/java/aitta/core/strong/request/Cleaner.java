@@ -33,7 +33,7 @@ public final class Cleaner {
       if (left-- == 0 || rows.isHalfFull()) {
         return true;
       }
-      byte[] ended = Layout.endingRow(end.name());
+      byte[] ended = Layout.expiringRow(end.name());
       if (ended[Layout.OBJECTS.length - 1] == Layout.OBJECTS[Layout.OBJECTS.length - 1]) {
         store.find(Layout.keyOf(ended));
       } else {
@@ -62,10 +62,10 @@ public final class Cleaner {
    *
    * @param graceMillis see {@link #forget}
    */
-  public long nextEnd(long graceMillis) {
+  public long nextCleanupMillis(long graceMillis) {
     Row first = rows.first(Layout.TIMES);
     long ends = first != null ? Layout.numberOf(first.name()) : ObjectStore.NEVER;
-    long forgets = ChangeIndex.nextEnd(rows, graceMillis);
+    long forgets = ChangeIndex.nextCleanupMillis(rows, graceMillis);
     return ends == ObjectStore.NEVER || forgets != ObjectStore.NEVER && forgets < ends
         ? forgets
         : ends;
@@ -79,7 +79,7 @@ public final class Cleaner {
    */
   public boolean clear(int max) {
     int left = max;
-    for (Row ended : Scan.of(rows, Layout.ENDED)) {
+    for (Row ended : Scan.of(rows, Layout.ORPHANED)) {
       for (byte[] prefix : Layout.OF_GENERATIONS) {
         for (Row row : Scan.of(rows, Layout.numbered(prefix, Layout.numberOf(ended.name())))) {
           if (left-- == 0 || rows.isHalfFull()) {

@@ -106,7 +106,7 @@ final class FieldPages {
     Field member = members.withSortKey(Arrays.copyOfRange(bound, Long.BYTES, end));
     if (member == null) {
       byte[] prefix = Arrays.copyOf(bound, Long.BYTES + FieldNames.MAX_SHORT_BYTES);
-      return isLower ? Layout.next(prefix) : Layout.behind(prefix);
+      return isLower ? Layout.next(prefix) : Layout.prefixEnd(prefix);
     }
     byte[] position = Layout.joined(Arrays.copyOf(bound, Long.BYTES), member.name());
     return isLower ? Layout.next(position) : position;
@@ -124,6 +124,6 @@ final class FieldPages {
     for (int i = 0; i < Long.BYTES; i++) {
       end[i] = (byte) ~end[i];
     }
-    return from.length == Long.BYTES ? Layout.behind(end) : end;
+    return from.length == Long.BYTES ? Layout.prefixEnd(end) : end;
   }
 }

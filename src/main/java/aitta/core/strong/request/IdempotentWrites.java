@@ -39,12 +39,12 @@ record IdempotentWrites(ObjectRequestExecutor executor) {
   private Outcome.WriteDone done(Request.Write write, StoredValue kept, long expires) {
     Request.Content content = write.content();
     if (content == null || content.isPresent()) {
-      Siblings without = Versions.without(kept.dot());
+      Siblings without = Versions.contextOnly(kept.dot());
       return executor.done(
           without, kept.dot(), content == null ? ClientContext.NOTHING : without.seen());
     }
     StoredValue value =
-        write.adds()
+        write.isIncrement()
             ? kept
             : new StoredValue( // The value was not stored, because the retry contains it.
                 content.value(),
@@ -59,7 +59,7 @@ record IdempotentWrites(ObjectRequestExecutor executor) {
 
   void remember(Request.Write write, Outcome.WriteDone done) {
     Version version = done.siblings().find(done.dot());
-    boolean isSum = write.adds() && version != null;
+    boolean isSum = write.isIncrement() && version != null;
     ObjectStore objects = executor.objects();
     StoredValue kept =
         new StoredValue(
@@ -73,6 +73,6 @@ record IdempotentWrites(ObjectRequestExecutor executor) {
     kept.writeTo(out);
     byte[] row = Layout.request(write.id(), write.key());
     objects.rows().put(row, out.toBytes());
-    objects.rows().put(Layout.end(objects.millis() + KEPT_MILLIS, row), NOTHING);
+    objects.rows().put(Layout.expiryRow(objects.millis() + KEPT_MILLIS, row), NOTHING);
   }
 }

@@ -38,15 +38,15 @@ public record ObjectRequestExecutor(ObjectStore objects, int n) {
   /** Rolls back a batch because one of its requests was rejected. */
   private static final class RefusedException extends RuntimeException {
 
-    private final transient Outcome.OneRefused outcome;
+    private final transient Outcome.BatchRefused outcome;
 
     RefusedException(int index, Outcome outcome) {
       super(null, null, false, false);
-      this.outcome = new Outcome.OneRefused(index, outcome);
+      this.outcome = new Outcome.BatchRefused(index, outcome);
     }
   }
 
-  private Outcome runAll(Request.Several several) {
+  private Outcome runAll(Request.Batch several) {
     try {
       return objects.atomically(
           () -> {
@@ -64,7 +64,7 @@ public record ObjectRequestExecutor(ObjectStore objects, int n) {
               }
               outcomes.add(outcome);
             }
-            return new Outcome.AllDone(outcomes);
+            return new Outcome.BatchDone(outcomes);
           });
     } catch (RefusedException e) {
       return e.outcome;
@@ -93,7 +93,7 @@ public record ObjectRequestExecutor(ObjectStore objects, int n) {
    * IdempotentWrites#KEPT_MILLIS}, the original response is returned and nothing is written.
    */
   public Outcome run(Request request) {
-    if (request instanceof Request.Several several) {
+    if (request instanceof Request.Batch several) {
       return runAll(several);
     }
     return objects.atomically(
@@ -109,7 +109,7 @@ public record ObjectRequestExecutor(ObjectStore objects, int n) {
                 n,
                 object == null
                     ? ClientContext.NOTHING
-                    : Versions.without(object.value().dot()).seen());
+                    : Versions.contextOnly(object.value().dot()).seen());
           }
           Request.Write write = (Request.Write) request;
           if (write.id().isEmpty()) {
@@ -135,7 +135,7 @@ public record ObjectRequestExecutor(ObjectStore objects, int n) {
   private Outcome read(Key key) {
     StoredObject object = objects.find(key.object());
     boolean hasFields = !key.isPart() && object != null && object.kind() != ObjectType.VALUE;
-    Siblings shown = hasFields ? Versions.without(object.value().dot()) : present(key, object);
+    Siblings shown = hasFields ? Versions.contextOnly(object.value().dot()) : present(key, object);
     return new Outcome.ReadDone(shown, majority(), n, hasFields);
   }
 
@@ -149,7 +149,7 @@ public record ObjectRequestExecutor(ObjectStore objects, int n) {
     }
     if (!key.isPart()) {
       StoredValue shown =
-          object.kind() == ObjectType.VALUE ? object.value() : object.value().without();
+          object.kind() == ObjectType.VALUE ? object.value() : object.value().withoutContent();
       return Versions.of(shown, object.expiresAtMillis());
     }
     StoredValue field = object.kind().part() == key.kind() ? part(key, object) : null;
@@ -186,7 +186,7 @@ public record ObjectRequestExecutor(ObjectStore objects, int n) {
     // expire before it is acquired.
     Request.Content content =
         write.content() == null ? null : write.content().from(objects.millis());
-    if (write.adds()) {
+    if (write.isIncrement()) {
       content = sum(key, content, object, view);
       if (content == null) {
         return key.isPart() || object.kind() == ObjectType.VALUE
@@ -204,7 +204,7 @@ public record ObjectRequestExecutor(ObjectStore objects, int n) {
     }
     if (content == null) {
       Dot dot = objects.rows().lastDot();
-      return done(Versions.without(dot), dot, ClientContext.NOTHING);
+      return done(Versions.contextOnly(dot), dot, ClientContext.NOTHING);
     }
     Siblings after = present(key, objects.find(key.object()));
     Dot dot = after.isEmpty() ? objects.rows().lastDot() : after.versions().get(0).dot();

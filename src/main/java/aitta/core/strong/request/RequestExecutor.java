@@ -17,20 +17,20 @@ import java.util.function.Supplier;
 @FunctionalInterface
 public interface RequestExecutor {
   /** Maximum run time of a request on a worker thread. */
-  Duration LONGEST = Duration.ofSeconds(5);
+  Duration MAX_RUN_TIME = Duration.ofSeconds(5);
 
   /**
    * Executes a request. The result may depend only on the objects and the log's time.
    *
    * @param n the number of owners of the range
    * @return the response, which is sent once all changes that it depends on are committed
-   * @throws TakesLongException if the request must be run with {@link #runAside} instead
+   * @throws SlowRequestException if the request must be run with {@link #runOnWorker} instead
    */
   Outcome run(Request request, ObjectStore objects, int n);
 
   /**
    * Splits a pipeline into one request per command. The leader runs as many of them as fit, in
-   * order, and responds with their concatenated replies. {@link #run} and {@link #runAside} run
+   * order, and responds with their concatenated replies. {@link #run} and {@link #runOnWorker} run
    * only the first command of a pipeline.
    *
    * @return at least one request; just {@code request} if it is not a pipeline
@@ -46,9 +46,9 @@ public interface RequestExecutor {
    * @param around wraps the execution on the worker thread. It may roll the request back and return
    *     another outcome
    * @param done always called exactly once on the worker thread. The outcome is null after {@link
-   *     Aside#stop}
+   *     WorkerExecution#stop}
    */
-  default Aside runAside(
+  default WorkerExecution runOnWorker(
       Request request,
       ObjectStore objects,
       Function<Supplier<Outcome>, Outcome> around,
@@ -57,7 +57,7 @@ public interface RequestExecutor {
   }
 
   /** A handle to a request that runs on a worker thread. Implementations are thread-safe. */
-  interface Aside {
+  interface WorkerExecution {
     /** Returns whether a worker thread has started to execute the request. */
     boolean hasBegun();
 
@@ -68,7 +68,7 @@ public interface RequestExecutor {
      * Responds to a request that concerns the running request and need not wait for it, such as
      * {@code SCRIPT KILL}. Returns null for any other request.
      */
-    Outcome answer(Request other);
+    Outcome respondTo(Request other);
   }
 
   /**
@@ -79,7 +79,7 @@ public interface RequestExecutor {
    * @param then sends the responses to the clients. It must be called once and promptly, from any
    *     thread
    */
-  default void tell(List<Notice> notices, Runnable then) {
+  default void publish(List<Notice> notices, Runnable then) {
     then.run();
   }
 }

@@ -24,23 +24,24 @@ final class WriteNotices {
     }
     if (content != null && content.isPresent()) {
       boolean isEndless = content.expiresAtMillis() == ObjectStore.NEVER;
-      objects.note(new Notice.Changed(object, 'g', isEndless ? "persist" : "expire"));
+      objects.addNotice(new Notice.Changed(object, 'g', isEndless ? "persist" : "expire"));
     } else if (key.isPart()) {
       addPart(objects, key, content == null);
     } else if (content != null) {
-      objects.note(new Notice.Changed(object, '$', "set"));
+      objects.addNotice(new Notice.Changed(object, '$', "set"));
     }
     if (after == null) {
-      objects.note(new Notice.Changed(object, 'g', "del"));
+      objects.addNotice(new Notice.Changed(object, 'g', "del"));
     }
   }
 
   private static void addPart(ObjectStore objects, Key key, boolean isRemoved) {
     Key object = key.object();
     switch (key.kind()) {
-      case MAP -> objects.note(new Notice.Changed(object, 'h', isRemoved ? "hdel" : "hset"));
-      case SET -> objects.note(new Notice.Changed(object, 's', isRemoved ? "srem" : "sadd"));
-      case RANKING -> objects.note(new Notice.Changed(object, 'z', isRemoved ? "zrem" : "zadd"));
+      case MAP -> objects.addNotice(new Notice.Changed(object, 'h', isRemoved ? "hdel" : "hset"));
+      case SET -> objects.addNotice(new Notice.Changed(object, 's', isRemoved ? "srem" : "sadd"));
+      case RANKING ->
+          objects.addNotice(new Notice.Changed(object, 'z', isRemoved ? "zrem" : "zadd"));
       default -> {}
     }
   }

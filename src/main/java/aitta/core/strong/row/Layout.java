@@ -50,7 +50,7 @@ public final class Layout {
   public static final byte[] COUNTS = {0, 'S', 'c'};
   public static final byte[] NUMBERS = {0, 'S', 'n'};
   public static final byte[] TRIE_NODES = {0, 'S', 'l'};
-  public static final byte[] ENDED = {0, 'S', 'g'};
+  public static final byte[] ORPHANED = {0, 'S', 'g'};
   public static final byte[] RECENT = {0, 'S', 'p'};
   static final byte[] REQUESTS = {0, 'S', 'q'};
   public static final byte[] TIMES = {0, 'S', 't'};
@@ -159,12 +159,12 @@ public final class Layout {
   }
 
   /** Returns the name of the expiry index row that makes {@code row} expire at the given time. */
-  public static byte[] end(long millis, byte[] row) {
+  public static byte[] expiryRow(long millis, byte[] row) {
     return numbered(TIMES, millis, Arrays.copyOfRange(row, SPACE, row.length));
   }
 
   /** Returns the name of the row that an expiry index row refers to. */
-  public static byte[] endingRow(byte[] end) {
+  public static byte[] expiringRow(byte[] end) {
     return joined(Arrays.copyOf(end, SPACE), restOf(end));
   }
 
@@ -183,7 +183,7 @@ public final class Layout {
    * Returns the smallest row name that is greater than all names with this prefix. The prefix must
    * contain a byte below 255.
    */
-  public static byte[] behind(byte[] prefix) {
+  public static byte[] prefixEnd(byte[] prefix) {
     int length = prefix.length;
     while (prefix[length - 1] == -1) {
       length--;

@@ -27,6 +27,6 @@ public interface Rows {
 
   /** Returns the first row whose name starts with {@code prefix}, or null. */
   default Row first(byte[] prefix) {
-    return first(prefix, Layout.behind(prefix));
+    return first(prefix, Layout.prefixEnd(prefix));
   }
 }

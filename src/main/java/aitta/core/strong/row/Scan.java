@@ -19,7 +19,7 @@ public record Scan<T>(Rows rows, byte[] from, byte[] to, boolean reversed, Funct
 
   /** Scans all rows whose names start with {@code prefix}. */
   public static Scan<Row> of(Rows rows, byte[] prefix) {
-    return new Scan<>(rows, prefix, Layout.behind(prefix), false, row -> row);
+    return new Scan<>(rows, prefix, Layout.prefixEnd(prefix), false, row -> row);
   }
 
   @Override

@@ -1,6 +1,6 @@
 package aitta.server.cluster.changes;
 
-import aitta.core.feed.Place;
+import aitta.core.feed.FeedPosition;
 import aitta.core.model.NodeId;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -24,7 +24,7 @@ public final class LogStarts {
    * @param random a random writer id, chosen once per process
    */
   public LogStarts(NodeId self, long random) {
-    this.first = Place.startOf(self, random);
+    this.first = FeedPosition.startOf(self, random);
     this.firstWriter = random;
   }
 

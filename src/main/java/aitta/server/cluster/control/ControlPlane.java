@@ -36,7 +36,8 @@ public final class ControlPlane implements ControlRequests {
     topics.put(topic, answer);
   }
 
-  public void answer(ControlMessage.Ask ask, ActorRef<PeerMessage.Reply> replyTo) {
+  public void answer(
+      ControlMessage.ControlRequest ask, ActorRef<PeerMessage.PeerResponse> replyTo) {
     Function<String, CompletionStage<String>> topic = topics.get(ask.topic());
     if (topic == null) {
       String why = "this node has no handler for the topic '" + ask.topic() + "'";
@@ -45,7 +46,8 @@ public final class ControlPlane implements ControlRequests {
     }
     CompletableFuture.completedStage(ask.document())
         .thenCompose(topic)
-        .thenAccept(document -> replyTo.tell(new ControlMessage.Told(ask.id(), document)))
+        .thenAccept(
+            document -> replyTo.tell(new ControlMessage.ControlResponse(ask.id(), document)))
         .exceptionally(
             failure -> {
               LOG.error(
@@ -68,7 +70,8 @@ public final class ControlPlane implements ControlRequests {
   public CompletionStage<String> ask(NodeId node, String topic, String document, int millis) {
     return shared
         .peers()
-        .request(node, id -> new ControlMessage.Ask(id, topic, document), millis)
-        .thenApply(reply -> reply instanceof ControlMessage.Told told ? told.document() : null);
+        .request(node, id -> new ControlMessage.ControlRequest(id, topic, document), millis)
+        .thenApply(
+            reply -> reply instanceof ControlMessage.ControlResponse told ? told.document() : null);
   }
 }

@@ -16,17 +16,17 @@ public interface LiveReplica extends AutoCloseable {
   }
 
   /** Returns the position just after the last change that this snapshot contains. */
-  SavedPlace place();
+  SavedPosition position();
 
   /** Returns the keys that the replica's last tombstone garbage collection deleted. */
-  List<DeadKey> forgotten();
+  List<DeadKey> collectedKeys();
 
   /**
    * Returns the sorted row names of all keys that have changed since the given position.
    *
    * @return null if there are too many changes, or if the replica no longer has that history
    */
-  List<byte[]> changedSince(SavedPlace place);
+  List<byte[]> changedSince(SavedPosition place);
 
   /**
    * Passes keys and their versions to the visitor.

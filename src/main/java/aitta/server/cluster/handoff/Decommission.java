@@ -73,20 +73,20 @@ public final class Decommission {
    * Checks whether the node can leave, and takes the next step. Call this method once per second,
    * and never concurrently.
    */
-  public void look() {
+  public void check() {
     ClusterView view = context.view().get();
     Ring ring = view.ring().orElse(null);
     if (departing || ring == null) {
       return;
     }
     warnIfHeldBack(ring, view.self());
-    boolean isHeard = isHeard(ring, view.self(), view::isDirect);
+    boolean isHeard = canNotifyRemainingMember(ring, view.self(), view::isDirect);
     if (isHeard && ring.isRemoved(view.self())) {
       departing = true;
       end(hasStartedDeparture ? LEFT : ExitReason.removed("this node itself"));
       return;
     }
-    if (!isHeard || !DeparturePlan.mayGo(ring, view.self())) {
+    if (!isHeard || !DeparturePlan.canShutDown(ring, view.self())) {
       emptyChecks = 0;
       return;
     }
@@ -144,7 +144,8 @@ public final class Decommission {
    * Returns whether at least one remaining ring member is reachable, so that it can learn of this
    * node's departure.
    */
-  public static boolean isHeard(Ring ring, NodeId self, Predicate<NodeId> reachable) {
+  public static boolean canNotifyRemainingMember(
+      Ring ring, NodeId self, Predicate<NodeId> reachable) {
     return ring.placed().stream()
         .map(RingMember::id)
         .anyMatch(member -> !member.equals(self) && reachable.test(member));
@@ -154,13 +155,13 @@ public final class Decommission {
    * Returns whether the node has left the ring or may leave at any moment. Such a node must not
    * accept new data.
    */
-  public static boolean isOver(Ring ring, NodeId self) {
-    return DeparturePlan.mayGo(ring, self) || ring.isRemoved(self);
+  public static boolean isDecommissioned(Ring ring, NodeId self) {
+    return DeparturePlan.canShutDown(ring, self) || ring.isRemoved(self);
   }
 
   private void leaveRing(NodeId self) {
     LOG.info("All data is handed off; leaving the ring");
-    AskPattern.<RingKeeper.Command, RingKeeper.Kept>ask(
+    AskPattern.<RingKeeper.Command, RingKeeper.ChangeResult>ask(
             context.keeper(),
             replyTo -> new RingKeeper.Change(new RingChange.FinishLeaving(self), replyTo),
             RING_CHANGE_TIMEOUT,
@@ -168,7 +169,7 @@ public final class Decommission {
         .whenComplete((kept, failure) -> onKept(self, kept, failure));
   }
 
-  private void onKept(NodeId self, RingKeeper.Kept kept, Throwable failure) {
+  private void onKept(NodeId self, RingKeeper.ChangeResult kept, Throwable failure) {
     if (failure != null || !kept.ring().isRemoved(self)) {
       LOG.warn("Cannot leave yet: {}", failure != null ? failure : kept.problem());
       departing = false;
@@ -182,7 +183,7 @@ public final class Decommission {
         .scheduler()
         .scheduleOnce(
             EXIT_DELAY,
-            () -> context.membership().tell(new Membership.End(reason)),
+            () -> context.membership().tell(new Membership.Terminate(reason)),
             system.executionContext());
   }
 }

@@ -3,7 +3,7 @@ package aitta.server.cluster.handoff;
 import aitta.core.model.NodeId;
 import aitta.core.ring.NextReplicaSet;
 import aitta.core.ring.ReplicaSet;
-import aitta.server.cluster.peer.message.OwnerMessage.Stands;
+import aitta.server.cluster.peer.message.OwnerMessage.OwnerState;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -21,7 +21,7 @@ final class HandoffReadiness {
   private final ReplicaSet replicaSet;
   private final Optional<ReplicaSet> wanted;
   private final Set<NodeId> gone;
-  private final Map<NodeId, Stands> stands = new HashMap<>();
+  private final Map<NodeId, OwnerState> stands = new HashMap<>();
   private boolean filled;
   private boolean taking = true; // whether the new owner is accepting data
 
@@ -74,7 +74,7 @@ final class HandoffReadiness {
     return Stream.concat(owners().stream(), newOwner().stream()).toList();
   }
 
-  void stands(NodeId owner, Stands answer) {
+  void stands(NodeId owner, OwnerState answer) {
     stands.put(owner, answer);
   }
 
@@ -89,14 +89,14 @@ final class HandoffReadiness {
   }
 
   /** Records that the new owner did not respond or has no free disk space. */
-  void takesNothing() {
+  void newOwnerUnavailable() {
     filled = false;
     taking = false;
   }
 
   /** Returns the largest size of the range that any owner has reported. */
   long bytes() {
-    return stands.values().stream().mapToLong(Stands::bytes).max().orElse(0);
+    return stands.values().stream().mapToLong(OwnerState::bytes).max().orElse(0);
   }
 
   /**
@@ -130,11 +130,11 @@ final class HandoffReadiness {
   }
 
   private boolean knows(NodeId one, NodeId other) {
-    Stands answer = stands.get(one);
+    OwnerState answer = stands.get(one);
     return answer != null && isCurrent(answer) && answer.comparedWith().contains(other);
   }
 
-  private boolean isCurrent(Stands answer) {
+  private boolean isCurrent(OwnerState answer) {
     return answer.replicaSet().epoch() == replicaSet.epoch();
   }
 
@@ -163,7 +163,7 @@ final class HandoffReadiness {
   }
 
   /** Returns whether all required owners have responded. */
-  boolean isHeardOfAll() {
+  boolean haveAllOwnersResponded() {
     return stands.keySet().containsAll(owners());
   }
 
@@ -172,7 +172,7 @@ final class HandoffReadiness {
    * not accept data.
    */
   boolean isHeldUp() {
-    return !isHeardOfAll() || newOwner().isPresent() && !taking;
+    return !haveAllOwnersResponded() || newOwner().isPresent() && !taking;
   }
 
   /**
@@ -181,13 +181,13 @@ final class HandoffReadiness {
    */
   boolean isOnlyBeingFilled() {
     boolean owners =
-        isHeardOfAll()
+        haveAllOwnersResponded()
             && stands.values().stream().allMatch(one -> isCurrent(one) && one.caughtUp())
             && toCompare().isEmpty();
     return newOwner().isPresent() && !filled && owners && !isSealed();
   }
 
-  private Set<NodeId> nodes(java.util.function.Predicate<Stands> is) {
+  private Set<NodeId> nodes(java.util.function.Predicate<OwnerState> is) {
     Set<NodeId> nodes = new HashSet<>();
     stands.forEach(
         (node, answer) -> {

@@ -22,7 +22,7 @@ final class RangeChange {
   final long startNanos;
   boolean sealed; // whether an unfinished proposal has sealed this node's replica
   boolean filling; // whether the new owner has been asked to copy the range
-  long goingNanos; // when the change was last seen making progress
+  long lastProgressNanos; // when the change was last seen making progress
   ReconfigurationRound round; // null unless a Paxos round is in progress
   long untilNanos; // the deadline for the outstanding requests
   long notBeforeNanos;
@@ -38,7 +38,7 @@ final class RangeChange {
   }
 
   boolean isLongHeldUp(long nowNanos) {
-    return !sealed && round == null && nowNanos - goingNanos >= HELD_UP_NANOS;
+    return !sealed && round == null && nowNanos - lastProgressNanos >= HELD_UP_NANOS;
   }
 
   /** Cancels all outstanding requests. */
@@ -52,7 +52,7 @@ final class RangeChange {
     if (round != null) {
       round.failed(node);
     } else if (readiness.newOwner().filter(node::equals).isPresent()) {
-      readiness.takesNothing();
+      readiness.newOwnerUnavailable();
     } else {
       readiness.silent(node);
     }

@@ -44,7 +44,8 @@ public final class Rebalancer extends AbstractBehavior<Rebalancer.Command> {
     INSTANCE
   }
 
-  private record Replied(int range, NodeId from, PeerMessage.Reply reply) implements Command {}
+  private record Replied(int range, NodeId from, PeerMessage.PeerResponse reply)
+      implements Command {}
 
   private static final Duration INTERVAL = Duration.ofMillis(100);
   private static final Duration SCAN_INTERVAL = Duration.ofMillis(500);
@@ -157,7 +158,7 @@ public final class Rebalancer extends AbstractBehavior<Rebalancer.Command> {
       forget(range); // another node drives this range, which is the common case
       return;
     }
-    Set<NodeId> gone = targetRing.goneFrom(replicaSet);
+    Set<NodeId> gone = targetRing.removedOwnersOf(replicaSet);
     Optional<ReplicaSet> next =
         replicaSet.owners().equals(target.get(range))
             ? Optional.empty()
@@ -174,7 +175,7 @@ public final class Rebalancer extends AbstractBehavior<Rebalancer.Command> {
               ? new RangeChange(new HandoffReadiness(replicaSet, next, gone), now)
               : known;
       if (sealed || acquireSlot(change.readiness, now)) {
-        change.goingNanos = now;
+        change.lastProgressNanos = now;
         suspended.remove(range);
         running.put(range, change);
         firstRange = range + 1;
@@ -265,10 +266,11 @@ public final class Rebalancer extends AbstractBehavior<Rebalancer.Command> {
     if (change.ownersAsked) {
       change.ownersAskedNanos = now;
       for (NodeId owner : change.readiness.owners()) {
-        ask(range, change, owner, id -> new OwnerMessage.AskStands(id, range));
+        ask(range, change, owner, id -> new OwnerMessage.FetchOwnerState(id, range));
       }
     }
-    change.filling |= change.readiness.isHeardOfAll() || areReachable(change.readiness.owners());
+    change.filling |=
+        change.readiness.haveAllOwnersResponded() || areReachable(change.readiness.owners());
     NodeId source = change.readiness.formerOwner().orElse(owners.self());
     change
         .readiness
@@ -291,7 +293,7 @@ public final class Rebalancer extends AbstractBehavior<Rebalancer.Command> {
   }
 
   private void ask(
-      int range, RangeChange change, NodeId node, LongFunction<PeerMessage.Question> what) {
+      int range, RangeChange change, NodeId node, LongFunction<PeerMessage.PeerRequest> what) {
     ActorRef<Command> self = getContext().getSelf();
     long id = shared.peers().open(self, (from, reply) -> new Replied(range, from, reply));
     change.open.put(id, node);
@@ -311,10 +313,10 @@ public final class Rebalancer extends AbstractBehavior<Rebalancer.Command> {
       followRound(message.range(), change);
       return this;
     }
-    if (message.reply() instanceof OwnerMessage.Stands stands) {
+    if (message.reply() instanceof OwnerMessage.OwnerState stands) {
       owners.learn(stands.replicaSet());
       change.readiness.stands(from, stands);
-    } else if (message.reply() instanceof OwnerMessage.FillIs fill) {
+    } else if (message.reply() instanceof OwnerMessage.FillStatus fill) {
       change.readiness.filled(fill.filled());
     } else {
       change.failed(from);
@@ -331,7 +333,7 @@ public final class Rebalancer extends AbstractBehavior<Rebalancer.Command> {
       return;
     }
     long now = shared.clock().nanos();
-    change.goingNanos = change.readiness.isHeldUp() ? change.goingNanos : now;
+    change.lastProgressNanos = change.readiness.isHeldUp() ? change.lastProgressNanos : now;
     change.notBeforeNanos =
         now + (change.readiness.isOnlyBeingFilled() ? FILLING_PAUSE_NANOS : PAUSE_NANOS);
     Optional<ReplicaSet> proposal = change.readiness.proposal();

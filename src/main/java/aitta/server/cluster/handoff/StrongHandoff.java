@@ -34,8 +34,8 @@ public final class StrongHandoff {
 
   /** Sends a request that has a single response, like {@link Peers#request}. */
   public interface Requests {
-    CompletionStage<PeerMessage.Reply> request(
-        NodeId to, LongFunction<PeerMessage.Question> request, int millis);
+    CompletionStage<PeerMessage.PeerResponse> request(
+        NodeId to, LongFunction<PeerMessage.PeerRequest> request, int millis);
   }
 
   private record Replica(int range, int epoch, NodeId owner) {}
@@ -95,10 +95,12 @@ public final class StrongHandoff {
   private void ask(Replica replica) {
     peers
         .request(
-            replica.owner(), id -> new OwnerMessage.AskStands(id, replica.range()), TIMEOUT_MILLIS)
+            replica.owner(),
+            id -> new OwnerMessage.FetchOwnerState(id, replica.range()),
+            TIMEOUT_MILLIS)
         .thenAccept(
             reply -> {
-              if (reply instanceof OwnerMessage.Stands stands && stands.caughtUp()) {
+              if (reply instanceof OwnerMessage.OwnerState stands && stands.caughtUp()) {
                 caughtUp.add(
                     new Replica(replica.range(), stands.replicaSet().epoch(), replica.owner()));
               }

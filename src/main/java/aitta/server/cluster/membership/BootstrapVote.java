@@ -16,7 +16,7 @@ public final class BootstrapVote {
   private BootstrapVote() {}
 
   /** A node's vote on a proposed ring. */
-  public enum Answer {
+  public enum VoteResult {
     GRANTED,
     /** The voter has already voted for another proposer, whose proposal may still succeed. */
     BOUND,
@@ -36,7 +36,7 @@ public final class BootstrapVote {
    * @param members the members of the proposed ring
    * @param granted the nodes that have voted for this proposal so far
    */
-  public static Answer judge(
+  public static VoteResult decideVote(
       NodeId self,
       boolean hasRing,
       Optional<RingVote> vote,
@@ -44,17 +44,17 @@ public final class BootstrapVote {
       Set<NodeId> members,
       Set<NodeId> granted) {
     if (hasRing) {
-      return Answer.HAS_RING;
+      return VoteResult.HAS_RING;
     }
     if (!members.contains(self)) {
-      return Answer.NOT_MEANT;
+      return VoteResult.NOT_MEANT;
     }
     if (vote.isEmpty() || vote.get().proposer().equals(proposer)) {
-      return Answer.GRANTED;
+      return VoteResult.GRANTED;
     }
     NodeId bound = vote.get().proposer();
     boolean released = bound.equals(self) ? proposer.compareTo(self) < 0 : granted.contains(bound);
-    return released ? Answer.GRANTED : Answer.BOUND;
+    return released ? VoteResult.GRANTED : VoteResult.BOUND;
   }
 
   /**

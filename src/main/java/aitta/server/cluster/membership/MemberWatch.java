@@ -40,7 +40,7 @@ final class MemberWatch {
   /**
    * Reads the members from Pekko's cluster state again, and returns whether anything has changed.
    */
-  boolean look() {
+  boolean refresh() {
     List<ObservedMember> now = markExitedUnreachable(reader.read(cluster.state()));
     isMember = now.stream().anyMatch(member -> isSelf(member) && !member.status().isOver());
     hasBeenMember |= isMember;
@@ -63,7 +63,7 @@ final class MemberWatch {
             .map(ObservedMember::at)
             .collect(Collectors.toSet()));
     return members.stream()
-        .map(member -> processes.hasEnded(member.at()) ? member.ended() : member)
+        .map(member -> processes.hasExited(member.at()) ? member.ended() : member)
         .toList();
   }
 
@@ -100,7 +100,7 @@ final class MemberWatch {
    * Returns the other member that holds this node's id, once enough consecutive observations have
    * confirmed the conflict.
    */
-  Optional<ObservedMember> rival() {
+  Optional<ObservedMember> idConflict() {
     return conflictObservations < REQUIRED_OBSERVATIONS
         ? Optional.empty()
         : Optional.of(directory.current().get(self.node()));

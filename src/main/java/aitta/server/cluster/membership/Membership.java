@@ -53,13 +53,15 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
 
   public sealed interface Command {}
 
-  /** Requests the status of a node. The response is an {@link Answer} with the same nonce. */
+  /**
+   * Requests the status of a node. The response is an {@link StatusResponse} with the same nonce.
+   */
   public record Probe(long nonce, NodeStatus from) implements Command, RemoteMessage {}
 
-  public record Answer(long nonce, NodeStatus from) implements Command, RemoteMessage {}
+  public record StatusResponse(long nonce, NodeStatus from) implements Command, RemoteMessage {}
 
   /** Reports this node's ring, when it is first known and after each change. */
-  public record RingIs(RingState state, List<byte[]> secrets) implements Command {}
+  public record RingUpdated(RingState state, List<byte[]> secrets) implements Command {}
 
   /** Reports that all members of the ring have stored the ring on disk. */
   public enum Settled implements Command {
@@ -67,14 +69,14 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
   }
 
   /** Registers the actors that bootstrap and persist the ring. */
-  public record Inform(
+  public record RegisterRingActors(
       ActorRef<RingBootstrap.Command> bootstrap, ActorRef<RingKeeper.Command> keeper)
       implements Command {}
 
   /**
    * Terminates the actor system. If several of these commands arrive, only the first has an effect.
    */
-  public record End(ExitReason reason) implements Command {}
+  public record Terminate(ExitReason reason) implements Command {}
 
   /** Subscribes to the cluster view: the watcher gets the current one and each new one. */
   public record Watch(ActorRef<ClusterView> watcher) implements Command {}
@@ -88,7 +90,7 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
    * Announces to the peers that this actor system is shutting down, so that they need not wait for
    * the failure detector. The response is sent once the reachable peers know.
    */
-  public record SayGoodbye(ActorRef<Done> replyTo) implements Command {}
+  public record AnnounceShutdown(ActorRef<Done> replyTo) implements Command {}
 
   private record ClusterChanged(ClusterDomainEvent event) implements Command {}
 
@@ -179,7 +181,7 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
         getContext()
             .messageAdapter(
                 ThisActorSystemQuarantinedEvent.class,
-                event -> new End(ExitReason.restart(event.toString())));
+                event -> new Terminate(ExitReason.restart(event.toString())));
     getContext()
         .getSystem()
         .classicSystem()
@@ -195,14 +197,14 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
         .onMessageEquals(ProcessChanged.INSTANCE, this::onChanged)
         .onMessage(RelayedChanged.class, this::onRelayedChanged)
         .onMessage(Probe.class, this::onProbe)
-        .onMessage(Answer.class, this::onAnswer)
-        .onMessage(RingIs.class, this::onRingIs)
+        .onMessage(StatusResponse.class, this::onAnswer)
+        .onMessage(RingUpdated.class, this::onRingIs)
         .onMessageEquals(Settled.INSTANCE, this::onSettled)
-        .onMessage(Inform.class, this::onInform)
-        .onMessage(End.class, this::onEnd)
+        .onMessage(RegisterRingActors.class, this::onInform)
+        .onMessage(Terminate.class, this::onEnd)
         .onMessage(Watch.class, this::onWatch)
         .onMessage(Unwatch.class, this::onUnwatch)
-        .onMessage(SayGoodbye.class, this::onSayGoodbye)
+        .onMessage(AnnounceShutdown.class, this::onSayGoodbye)
         .build();
   }
 
@@ -243,22 +245,24 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
     probes.answer(message, own);
     String refusal = JoinPlan.refusal(from, own);
     if (refusal.isEmpty()) {
-      probes.meet(from.at());
+      probes.addCandidate(from.at());
     } else if (!from.joined()) {
       getContext().getLog().warn("Node {} at {} cannot join: {}", from.node(), from.at(), refusal);
     }
     return this;
   }
 
-  private Behavior<Command> onAnswer(Answer message) {
+  private Behavior<Command> onAnswer(StatusResponse message) {
     Optional<NodeStatus> accepted = probes.accept(message, nowMillis());
     accepted.ifPresent(this::noteRing);
     accepted
-        .flatMap(from -> JoinPlan.namesake(self.node(), self.roles().directory(), self.at(), from))
-        .ifPresent(namesake -> probes.meet(namesake.at()));
+        .flatMap(
+            from ->
+                JoinPlan.findDuplicateId(self.node(), self.roles().directory(), self.at(), from))
+        .ifPresent(namesake -> probes.addCandidate(namesake.at()));
     if (accepted.isPresent() && watch.isUp()) {
       watch.directory().provenOver(accepted.get()).forEach(this::down);
-      follow(split.hear(status(), accepted.get()));
+      follow(split.onProbeResponse(status(), accepted.get()));
     }
     return this;
   }
@@ -276,7 +280,7 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
   private void maintainMembership() {
     watch.directory().superseded().forEach(this::down);
     state.ifPresent(known -> watch.directory().removedFrom(known.ring()).forEach(this::down));
-    watch.rival().ifPresent(rival -> end(ExitReason.idInUse(self.node(), rival.at())));
+    watch.idConflict().ifPresent(rival -> end(ExitReason.idInUse(self.node(), rival.at())));
     probes.askAbsent(watch.directory(), status(), nowMillis());
   }
 
@@ -315,7 +319,7 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
   }
 
   private void refreshMembers() {
-    boolean changed = watch.look();
+    boolean changed = watch.refresh();
     if (watch.isGone()) {
       goodbye.ifPresent(waiting -> waiting.tell(Done.getInstance()));
       end(ExitReason.restart("the other nodes removed this node's actor system from the cluster"));
@@ -350,7 +354,7 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
                 probes.candidates()));
   }
 
-  private Behavior<Command> onRingIs(RingIs message) {
+  private Behavior<Command> onRingIs(RingUpdated message) {
     state = Optional.of(message.state());
     secrets = message.secrets();
     publish();
@@ -364,7 +368,7 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
     return this;
   }
 
-  private Behavior<Command> onInform(Inform message) {
+  private Behavior<Command> onInform(RegisterRingActors message) {
     views.inform(message);
     publish();
     return this;
@@ -384,12 +388,12 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
 
   // Shutdown
 
-  private Behavior<Command> onEnd(End message) {
+  private Behavior<Command> onEnd(Terminate message) {
     end(message.reason());
     return this;
   }
 
-  private Behavior<Command> onSayGoodbye(SayGoodbye message) {
+  private Behavior<Command> onSayGoodbye(AnnounceShutdown message) {
     if (!watch.hasBeenMember() || cluster.isTerminated()) {
       message.replyTo().tell(Done.getInstance());
     } else {

@@ -25,12 +25,12 @@ public final class MembershipSerializer extends ManifestSerializer {
         7601,
         List.of(
             message("probe", Membership.Probe.class),
-            message("answer", Membership.Answer.class),
+            message("answer", Membership.StatusResponse.class),
             message("propose", RingBootstrap.Propose.class),
             message("voted", RingBootstrap.Voted.class),
-            message("hand-out", RingBootstrap.HandOut.class),
-            message("kept", RingBootstrap.Kept.class),
-            message("wanted", RingBootstrap.Wanted.class),
+            message("hand-out", RingBootstrap.DeliverRing.class),
+            message("kept", RingBootstrap.RingStored.class),
+            message("wanted", RingBootstrap.RingRequest.class),
             new Format<>(
                 "ring-registry",
                 RingRegistry.class,

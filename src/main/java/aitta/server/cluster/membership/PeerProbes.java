@@ -70,7 +70,7 @@ final class PeerProbes {
   }
 
   /** Remembers the address of a node that may belong to this cluster. */
-  void meet(HostPort stranger) {
+  void addCandidate(HostPort stranger) {
     if (discovered.size() < MAX_DISCOVERED) {
       discovered.add(stranger);
     }
@@ -98,7 +98,7 @@ final class PeerProbes {
   }
 
   void answer(Membership.Probe probe, NodeStatus own) {
-    send(probe.from().at(), new Membership.Answer(probe.nonce(), own));
+    send(probe.from().at(), new Membership.StatusResponse(probe.nonce(), own));
   }
 
   private void send(HostPort at, RemoteMessage message) {
@@ -109,7 +109,7 @@ final class PeerProbes {
    * Records a probe response and returns the peer's status. Returns empty if the response is stale,
    * as can happen after a partition.
    */
-  Optional<NodeStatus> accept(Membership.Answer answer, long nowMillis) {
+  Optional<NodeStatus> accept(Membership.StatusResponse answer, long nowMillis) {
     long age = nowMillis - answer.nonce();
     if (age < 0 || age > Math.max(times.splitCheckEvery(), times.answerLifetime())) {
       return Optional.empty();

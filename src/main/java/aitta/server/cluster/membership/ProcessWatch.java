@@ -94,7 +94,7 @@ final class ProcessWatch {
   /**
    * Returns whether a watched node's port, which was open earlier, no longer accepts connections.
    */
-  boolean hasEnded(HostPort at) {
+  boolean hasExited(HostPort at) {
     Port port = ports.get(at);
     return port != null && port.isClosed;
   }

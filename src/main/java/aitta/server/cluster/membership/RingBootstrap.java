@@ -62,37 +62,37 @@ public final class RingBootstrap extends AbstractBehavior<RingBootstrap.Command>
     }
   }
 
-  public record Voted(NodeId voter, String ring, BootstrapVote.Answer answer)
+  public record Voted(NodeId voter, String ring, BootstrapVote.VoteResult answer)
       implements Command, RemoteMessage {}
 
   /**
    * Delivers a decided ring to a node.
    *
-   * @param at the address to which the receiver sends {@link Kept}
+   * @param at the address to which the receiver sends {@link RingStored}
    * @param settled whether all members have stored the ring on disk
    */
-  public record HandOut(HostPort at, RingState given, List<byte[]> secrets, boolean settled)
+  public record DeliverRing(HostPort at, RingState given, List<byte[]> secrets, boolean settled)
       implements Command, RemoteMessage {
-    public HandOut {
+    public DeliverRing {
       secrets = List.copyOf(secrets);
     }
   }
 
   /** Confirms that the sender has stored the ring on disk. */
-  public record Kept(NodeId node, String ring) implements Command, RemoteMessage {}
+  public record RingStored(NodeId node, String ring) implements Command, RemoteMessage {}
 
   /**
-   * Requests a ring to join. A node that has a ring responds with a {@link HandOut}; other nodes do
-   * not respond.
+   * Requests a ring to join. A node that has a ring responds with a {@link DeliverRing}; other
+   * nodes do not respond.
    */
-  public record Wanted(NodeId node, HostPort at) implements Command, RemoteMessage {}
+  public record RingRequest(NodeId node, HostPort at) implements Command, RemoteMessage {}
 
   /**
    * Notifies this actor of the current members and ring.
    *
    * @param ringExists whether any node of this cluster has ever reported a ring
    */
-  public record Surroundings(
+  public record MembershipUpdate(
       MemberDirectory members, Optional<RingState> ring, List<byte[]> secrets, boolean ringExists)
       implements Command {}
 
@@ -155,25 +155,25 @@ public final class RingBootstrap extends AbstractBehavior<RingBootstrap.Command>
     if (settled) {
       membership.tell(Membership.Settled.INSTANCE);
     }
-    membership.tell(new Membership.Inform(context.getSelf(), keeper));
+    membership.tell(new Membership.RegisterRingActors(context.getSelf(), keeper));
     timers.startTimerAtFixedRate(Tick.INSTANCE, TICK);
   }
 
   @Override
   public Receive<Command> createReceive() {
     return newReceiveBuilder()
-        .onMessage(Surroundings.class, this::onSurroundings)
+        .onMessage(MembershipUpdate.class, this::onSurroundings)
         .onMessageEquals(Tick.INSTANCE, this::onTick)
         .onMessage(Propose.class, this::onPropose)
         .onMessage(Voted.class, this::onVoted)
-        .onMessage(HandOut.class, this::onHandOut)
+        .onMessage(DeliverRing.class, this::onHandOut)
         .onMessage(Adopted.class, this::onAdopted)
-        .onMessage(Kept.class, this::onKept)
-        .onMessage(Wanted.class, this::onWanted)
+        .onMessage(RingStored.class, this::onKept)
+        .onMessage(RingRequest.class, this::onWanted)
         .build();
   }
 
-  private Behavior<Command> onSurroundings(Surroundings message) {
+  private Behavior<Command> onSurroundings(MembershipUpdate message) {
     members = message.members();
     ringExists = message.ringExists();
     // An empty ring is ignored: this actor may have its ring before Membership does.
@@ -233,7 +233,7 @@ public final class RingBootstrap extends AbstractBehavior<RingBootstrap.Command>
   private void askForRing() {
     for (ObservedMember peer : members.present()) {
       if (!peer.node().equals(self.node())) {
-        send(peer.at(), new Wanted(self.node(), self.at()));
+        send(peer.at(), new RingRequest(self.node(), self.at()));
       }
     }
   }
@@ -266,9 +266,10 @@ public final class RingBootstrap extends AbstractBehavior<RingBootstrap.Command>
     Set<NodeId> ids =
         message.ring().members().values().stream().map(RingMember::id).collect(Collectors.toSet());
     boolean bound = ring.isPresent() || proposal != null && proposal.decided();
-    BootstrapVote.Answer answer =
-        BootstrapVote.judge(self.node(), bound, vote, message.proposer(), ids, message.granted());
-    if (answer == BootstrapVote.Answer.GRANTED) {
+    BootstrapVote.VoteResult answer =
+        BootstrapVote.decideVote(
+            self.node(), bound, vote, message.proposer(), ids, message.granted());
+    if (answer == BootstrapVote.VoteResult.GRANTED) {
       RingVote next = new RingVote(message.proposer(), message.ring().id());
       if (!vote.equals(Optional.of(next))) {
         try {
@@ -293,7 +294,7 @@ public final class RingBootstrap extends AbstractBehavior<RingBootstrap.Command>
     if (proposal == null || !proposal.ring().id().equals(message.ring())) {
       return this;
     }
-    if (message.answer() == BootstrapVote.Answer.GRANTED) {
+    if (message.answer() == BootstrapVote.VoteResult.GRANTED) {
       proposal.granted().add(message.voter());
       if (!proposal.decided() && BootstrapVote.isDecided(proposal.members(), proposal.granted())) {
         proposal.decide();
@@ -316,11 +317,11 @@ public final class RingBootstrap extends AbstractBehavior<RingBootstrap.Command>
     keeper.tell(new RingKeeper.Adopt(given, itsSecrets, taken, adopted));
   }
 
-  private Behavior<Command> onHandOut(HandOut message) {
+  private Behavior<Command> onHandOut(DeliverRing message) {
     Ring given = message.given().ring();
     if (ring.isPresent()) {
       if (ring.get().ring().id().equals(given.id())) {
-        send(message.at(), new Kept(self.node(), given.id()));
+        send(message.at(), new RingStored(self.node(), given.id()));
         if (message.settled()) {
           settle();
         }
@@ -356,7 +357,7 @@ public final class RingBootstrap extends AbstractBehavior<RingBootstrap.Command>
     } catch (IOException e) {
       getContext().getLog().info("Cannot delete the obsolete vote file; no action is needed", e);
     }
-    waitingForKept.forEach(at -> send(at, new Kept(self.node(), id)));
+    waitingForKept.forEach(at -> send(at, new RingStored(self.node(), id)));
     waitingForKept.clear();
     if (proposal != null && proposal.decided()) {
       getContext().getLog().info("Created ring {} of {}", id, proposal.members());
@@ -373,7 +374,7 @@ public final class RingBootstrap extends AbstractBehavior<RingBootstrap.Command>
     for (NodeId id : proposal.members()) {
       ObservedMember peer = members.current().get(id);
       if (peer != null && !id.equals(self.node()) && (all || !proposal.kept().contains(id))) {
-        send(peer.at(), new HandOut(self.at(), ring.orElseThrow(), secrets, all));
+        send(peer.at(), new DeliverRing(self.at(), ring.orElseThrow(), secrets, all));
       }
     }
     if (all) {
@@ -389,7 +390,7 @@ public final class RingBootstrap extends AbstractBehavior<RingBootstrap.Command>
     }
   }
 
-  private Behavior<Command> onKept(Kept message) {
+  private Behavior<Command> onKept(RingStored message) {
     if (proposal != null && proposal.decided() && proposal.ring().id().equals(message.ring())) {
       proposal.kept().add(message.node());
       if (proposal.kept().containsAll(proposal.members())) {
@@ -399,9 +400,9 @@ public final class RingBootstrap extends AbstractBehavior<RingBootstrap.Command>
     return this;
   }
 
-  private Behavior<Command> onWanted(Wanted message) {
+  private Behavior<Command> onWanted(RingRequest message) {
     if (ring.isPresent() && !secrets.isEmpty()) {
-      send(message.at(), new HandOut(self.at(), ring.get(), secrets, settled));
+      send(message.at(), new DeliverRing(self.at(), ring.get(), secrets, settled));
     }
     return this;
   }

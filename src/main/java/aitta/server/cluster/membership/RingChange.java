@@ -26,7 +26,7 @@ public sealed interface RingChange {
   record StartLeaving(NodeId node, boolean force) implements RingChange {
     @Override
     public Ring applyTo(Ring ring) {
-      return DeparturePlan.judgeLeave(ring, node, force) instanceof DeparturePlan.Granted
+      return DeparturePlan.evaluateLeave(ring, node, force) instanceof DeparturePlan.Granted
           ? DeparturePlan.leaving(ring, node, force)
           : ring;
     }
@@ -36,7 +36,7 @@ public sealed interface RingChange {
   record FinishLeaving(NodeId node) implements RingChange {
     @Override
     public Ring applyTo(Ring ring) {
-      return DeparturePlan.mayGo(ring, node) ? ring.withoutMember(node) : ring;
+      return DeparturePlan.canShutDown(ring, node) ? ring.withoutMember(node) : ring;
     }
   }
 
@@ -55,7 +55,7 @@ public sealed interface RingChange {
       if (force) {
         return DeparturePlan.removedByForce(ring, node);
       }
-      return DeparturePlan.judgeRemoval(ring, node, reachable::contains, false)
+      return DeparturePlan.evaluateRemoval(ring, node, reachable::contains, false)
               instanceof DeparturePlan.Granted
           ? DeparturePlan.removed(ring, node)
           : ring;
@@ -71,7 +71,7 @@ public sealed interface RingChange {
   record RevertDeparture(Ring before, NodeId node) implements RingChange {
     @Override
     public Ring applyTo(Ring ring) {
-      return DeparturePlan.unlessTooMany(ring, before, node);
+      return DeparturePlan.revertIfNoLongerAllowed(ring, before, node);
     }
   }
 }

@@ -79,7 +79,7 @@ public final class RingKeeper extends AbstractBehavior<RingKeeper.Command> {
    * reachable nodes know it; a node without a ring does not respond. If two connected nodes make
    * concurrent changes, at least one of the two responses contains both changes.
    */
-  public record Change(RingChange change, ActorRef<Kept> replyTo) implements Command {}
+  public record Change(RingChange change, ActorRef<ChangeResult> replyTo) implements Command {}
 
   /**
    * The response to {@link Change}.
@@ -88,7 +88,7 @@ public final class RingKeeper extends AbstractBehavior<RingKeeper.Command> {
    * @param ring the latest ring
    * @param problem why the change could not be stored on this node's disk; empty on success
    */
-  public record Kept(Ring before, Ring ring, String problem) {}
+  public record ChangeResult(Ring before, Ring ring, String problem) {}
 
   /** Sends this node's ring to all other nodes. A node without a ring does not respond. */
   public record Spread(ActorRef<SpreadResult> replyTo) implements Command {}
@@ -112,7 +112,7 @@ public final class RingKeeper extends AbstractBehavior<RingKeeper.Command> {
    * Raises the cluster's feature level. It is sent once all members of the ring support {@code
    * level}.
    */
-  public record Raise(FeatureLevel level) implements Command {}
+  public record RaiseFeatureLevel(FeatureLevel level) implements Command {}
 
   /** Stores the known peer addresses for the next start of this node. */
   public record KeepPeers(List<KnownPeer> peers) implements Command {
@@ -137,10 +137,10 @@ public final class RingKeeper extends AbstractBehavior<RingKeeper.Command> {
     INSTANCE
   }
 
-  private record ChangePublished(Ring before, ActorRef<Kept> replyTo) implements Command {}
+  private record ChangePublished(Ring before, ActorRef<ChangeResult> replyTo) implements Command {}
 
   private record ChangeReread(
-      Replicator.GetResponse<RingRegistry> response, Ring before, ActorRef<Kept> replyTo)
+      Replicator.GetResponse<RingRegistry> response, Ring before, ActorRef<ChangeResult> replyTo)
       implements Command {}
 
   /**
@@ -207,7 +207,7 @@ public final class RingKeeper extends AbstractBehavior<RingKeeper.Command> {
         .onMessage(Change.class, this::onChange)
         .onMessage(Spread.class, this::onSpread)
         .onMessage(AddSecrets.class, this::onAddSecrets)
-        .onMessage(Raise.class, this::onRaise)
+        .onMessage(RaiseFeatureLevel.class, this::onRaise)
         .onMessage(KeepPeers.class, this::onKeepPeers)
         .onMessage(Gossiped.class, this::onGossiped)
         .onMessageEquals(Published.INSTANCE, Behaviors::same)
@@ -288,14 +288,14 @@ public final class RingKeeper extends AbstractBehavior<RingKeeper.Command> {
     Ring before = state.ring();
     Ring changed = message.change().applyTo(before);
     if (changed.equals(before)) {
-      message.replyTo().tell(new Kept(before, before, ""));
+      message.replyTo().tell(new ChangeResult(before, before, ""));
       return this;
     }
     try {
       directory.keepRing(changed);
     } catch (IOException e) {
       getContext().getLog().error("Cannot store a change of the ring", e);
-      message.replyTo().tell(new Kept(before, before, e.toString()));
+      message.replyTo().tell(new ChangeResult(before, before, e.toString()));
       return this;
     }
     state = state.with(changed);
@@ -318,7 +318,7 @@ public final class RingKeeper extends AbstractBehavior<RingKeeper.Command> {
     if (message.response() instanceof Replicator.GetSuccess<RingRegistry> known) {
       mergeRegistry(known.get(RingRegistry.KEY));
     }
-    message.replyTo().tell(new Kept(message.before(), state.ring(), ""));
+    message.replyTo().tell(new ChangeResult(message.before(), state.ring(), ""));
     return this;
   }
 
@@ -402,7 +402,7 @@ public final class RingKeeper extends AbstractBehavior<RingKeeper.Command> {
     return this;
   }
 
-  private Behavior<Command> onRaise(Raise message) {
+  private Behavior<Command> onRaise(RaiseFeatureLevel message) {
     if (state != null
         && merge(
             new RingState(state.ring(), state.claims(), state.level().join(message.level())))) {
@@ -454,7 +454,7 @@ public final class RingKeeper extends AbstractBehavior<RingKeeper.Command> {
     unsaved = true;
     if (removed) {
       onSave();
-      membership.tell(new Membership.End(ExitReason.removed("another member")));
+      membership.tell(new Membership.Terminate(ExitReason.removed("another member")));
       return true;
     }
     if (!timers.isTimerActive(Save.INSTANCE)) {
@@ -474,9 +474,10 @@ public final class RingKeeper extends AbstractBehavior<RingKeeper.Command> {
     }
     if (!level.isKnown()) {
       membership.tell(
-          new Membership.End(
+          new Membership.Terminate(
               ExitReason.failure(
-                  "this version of Aitta is too old: the cluster now needs " + level.needed())));
+                  "this version of Aitta is too old: the cluster now needs "
+                      + level.describeRequirement())));
       return false;
     }
     try {
@@ -497,7 +498,7 @@ public final class RingKeeper extends AbstractBehavior<RingKeeper.Command> {
 
   private void endOvertaken(String ringId) {
     membership.tell(
-        new Membership.End(ExitReason.failure(DirectoryClaims.overtaken(self, ringId))));
+        new Membership.Terminate(ExitReason.failure(DirectoryClaims.overtaken(self, ringId))));
   }
 
   private Behavior<Command> onSave() {
@@ -513,6 +514,6 @@ public final class RingKeeper extends AbstractBehavior<RingKeeper.Command> {
   }
 
   private void tellMembership() {
-    membership.tell(new Membership.RingIs(state, files.secrets()));
+    membership.tell(new Membership.RingUpdated(state, files.secrets()));
   }
 }

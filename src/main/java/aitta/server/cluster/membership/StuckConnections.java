@@ -52,10 +52,10 @@ public final class StuckConnections {
     system
         .scheduler()
         .scheduleWithFixedDelay(
-            CHECK_INTERVAL, CHECK_INTERVAL, connections::look, system.executionContext());
+            CHECK_INTERVAL, CHECK_INTERVAL, connections::check, system.executionContext());
   }
 
-  private void look() {
+  private void check() {
     try {
       Set<Address> silent = new HashSet<>();
       for (Member member : cluster.state().getMembers()) {

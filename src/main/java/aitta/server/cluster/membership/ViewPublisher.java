@@ -33,7 +33,7 @@ final class ViewPublisher {
   }
 
   /** Registers the actors that bootstrap and persist the ring. */
-  void inform(Membership.Inform actors) {
+  void inform(Membership.RegisterRingActors actors) {
     bootstrap = Optional.of(actors.bootstrap());
     keeper = Optional.of(actors.keeper());
   }
@@ -71,7 +71,7 @@ final class ViewPublisher {
     board.publish(view);
     watchers.forEach(watcher -> watcher.tell(view));
     bootstrap.ifPresent(
-        to -> to.tell(new RingBootstrap.Surroundings(members, state, secrets, ringExists)));
+        to -> to.tell(new RingBootstrap.MembershipUpdate(members, state, secrets, ringExists)));
   }
 
   /**
@@ -79,14 +79,14 @@ final class ViewPublisher {
    */
   private void raiseLevel(MemberDirectory members, RingState known) {
     FeatureLevel all =
-        FeatureLevel.ofAll(
+        FeatureLevel.highestSupportedByAll(
             FeatureLevel.KNOWN,
             known.ring().members().keySet().stream()
                 .map(id -> members.current().get(id))
                 .map(member -> member == null ? 0 : member.roles().level())
                 .toList());
     if (all.number() > known.level().number()) {
-      keeper.ifPresent(to -> to.tell(new RingKeeper.Raise(all)));
+      keeper.ifPresent(to -> to.tell(new RingKeeper.RaiseFeatureLevel(all)));
     }
   }
 }

@@ -39,7 +39,7 @@ final class Handshake {
   private static final long MAX_BUFFERED_BYTES = 4L << 20;
 
   /** How long the peer has to respond to a handshake request. */
-  static final int ANSWER_MILLIS = 5_000;
+  static final int RESPONSE_TIMEOUT_MILLIS = 5_000;
 
   private final List<Envelope> waiting = new ArrayList<>();
   // The send time of each outstanding handshake request, keyed by request id.
@@ -49,13 +49,13 @@ final class Handshake {
   private long answeredMillis;
   private int replies;
   private boolean isAnswered;
-  private boolean isOver;
-  private long least = Long.MIN_VALUE;
-  private long newest = Long.MIN_VALUE;
+  private boolean isComplete;
+  private long minClockOffset = Long.MIN_VALUE;
+  private long lastClockOffset = Long.MIN_VALUE;
 
   /** Returns whether the handshake is complete, so that no more requests need to be sent. */
-  boolean isOver() {
-    return isOver;
+  boolean isComplete() {
+    return isComplete;
   }
 
   /**
@@ -69,29 +69,29 @@ final class Handshake {
    * Returns a lower bound on how far this node's clock is ahead of the peer's, in milliseconds. The
    * value is valid once {@link #isAnswered} is true.
    */
-  long least() {
-    return least;
+  long minClockOffset() {
+    return minClockOffset;
   }
 
   /**
    * Returns the clock offset bound computed from only the last response, or {@link Long#MIN_VALUE}
    * if that response did not belong to this handshake.
    */
-  long newest() {
-    return newest;
+  long lastClockOffset() {
+    return lastClockOffset;
   }
 
   /** Restarts a completed handshake. The peer's requests are not buffered during the repetition. */
   void renew() {
-    if (isOver) {
-      isOver = false;
+    if (isComplete) {
+      isComplete = false;
       replies = 0;
     }
   }
 
   /** Returns whether a handshake request is due. If so, request {@code id} is recorded as sent. */
   boolean ask(long id, long nowMillis) {
-    if (isOver || nowMillis < nextMillis) {
+    if (isComplete || nowMillis < nextMillis) {
       return false;
     }
     if (askedMillis.size() == MAX_OUTSTANDING) {
@@ -122,11 +122,11 @@ final class Handshake {
    */
   List<Envelope> replied(long id, long peerMillis, long nowMillis) {
     Long asked = askedMillis.remove(id);
-    newest = asked == null ? Long.MIN_VALUE : asked - peerMillis;
+    lastClockOffset = asked == null ? Long.MIN_VALUE : asked - peerMillis;
     if (asked == null) {
       return List.of();
     }
-    least = Math.max(least, newest);
+    minClockOffset = Math.max(minClockOffset, lastClockOffset);
     if (!isAnswered) {
       isAnswered = true;
       answeredMillis = nowMillis;
@@ -134,7 +134,7 @@ final class Handshake {
     } else if (asked >= answeredMillis) {
       replies++;
     }
-    isOver = nowMillis - asked <= QUICK_MILLIS || replies == MAX_RESPONSES;
+    isComplete = nowMillis - asked <= QUICK_MILLIS || replies == MAX_RESPONSES;
     List<Envelope> released = List.copyOf(waiting);
     waiting.clear();
     return released;

@@ -15,10 +15,10 @@ public interface LocalHandlers {
    */
   void answer(
       NodeId from,
-      PeerMessage.Question request,
+      PeerMessage.PeerRequest request,
       long deadlineNanos,
-      ActorRef<PeerMessage.Reply> replyTo);
+      ActorRef<PeerMessage.PeerResponse> replyTo);
 
   /** Observes a response on its way to another node, for example to limit a transfer rate. */
-  default void responded(PeerMessage.Reply response) {}
+  default void responded(PeerMessage.PeerResponse response) {}
 }

@@ -78,7 +78,7 @@ public final class MessageDelayEstimate {
       boolean isNew = handshake.isAnswered() && receivedMillis - firstMillis <= 2 * WINDOW_MILLIS;
       long none = Math.min(quickest, quickestBefore);
       // If a clock has jumped since the handshake, newer messages give a lower baseline.
-      return difference - (isNew ? Math.min(handshake.least(), none) : none);
+      return difference - (isNew ? Math.min(handshake.minClockOffset(), none) : none);
     }
   }
 
@@ -101,7 +101,7 @@ public final class MessageDelayEstimate {
     long peerMillis = reply.startMillis() + reply.sentMillis();
     List<Envelope> released =
         history.handshake.replied(reply.message().id(), peerMillis, receivedMillis);
-    history.atLeast(history.handshake.newest(), reply.sentMillis(), receivedMillis);
+    history.atLeast(history.handshake.lastClockOffset(), reply.sentMillis(), receivedMillis);
     return released;
   }
 

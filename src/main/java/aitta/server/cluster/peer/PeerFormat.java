@@ -67,16 +67,16 @@ public final class PeerFormat {
 
   private static void write(PeerMessage message, Output out) {
     if (ColdFormat.has(message)) {
-      boolean isReply = message instanceof PeerMessage.Reply;
+      boolean isReply = message instanceof PeerMessage.PeerResponse;
       start(out, isReply ? COLD_REPLY : COLD_REQUEST, message).putRaw(ColdFormat.encode(message));
-    } else if (message instanceof PeerMessage.Question request) {
+    } else if (message instanceof PeerMessage.PeerRequest request) {
       writeRequest(request, out);
     } else {
-      writeReply((PeerMessage.Reply) message, out);
+      writeReply((PeerMessage.PeerResponse) message, out);
     }
   }
 
-  private static void writeRequest(PeerMessage.Question message, Output out) {
+  private static void writeRequest(PeerMessage.PeerRequest message, Output out) {
     if (message instanceof PeerMessage.Fetch fetch) {
       writeKey(fetch.key(), start(out, 1, fetch)).putVarint(fetch.maxBytes());
       out.putVarint(fetch.epoch());
@@ -88,9 +88,9 @@ public final class PeerFormat {
     } else if (message instanceof PeerMessage.FetchHint fetch) {
       writeNodes(fetch.owners(), writeKey(fetch.key(), start(out, 5, fetch)));
       out.putByte(fetch.full() ? 1 : 0);
-    } else if (message instanceof PeerMessage.AskLeader ask) {
+    } else if (message instanceof PeerMessage.ForwardToLeader ask) {
       RequestFormat.write(ask.request(), start(out, 8, ask).putVarint(ask.range()));
-    } else if (message instanceof PeerMessage.OfRaft ofLog) {
+    } else if (message instanceof PeerMessage.RaftPayload ofLog) {
       start(out, 9, ofLog).putVarint(ofLog.range()).putBytes(ofLog.message());
     } else {
       PeerMessage.StoreHint hint = (PeerMessage.StoreHint) message;
@@ -99,7 +99,7 @@ public final class PeerFormat {
     }
   }
 
-  private static void writeReply(PeerMessage.Reply message, Output out) {
+  private static void writeReply(PeerMessage.PeerResponse message, Output out) {
     if (message instanceof PeerMessage.Forwarded forwarded) {
       Outcome.CommandsDone done = (Outcome.CommandsDone) forwarded.outcome();
       start(out, 74, forwarded).putBytes(done.reply());
@@ -120,8 +120,8 @@ public final class PeerFormat {
       writeNodes(stored.targets(), start(out, 68, stored));
     } else if (message instanceof PeerMessage.Refused refused) {
       start(out, 70, refused).putByte(refused.reason().ordinal()).putString(refused.detail());
-    } else if (message instanceof PeerMessage.Underway underway) {
-      writeContext(underway.made(), start(out, 72, underway).putVarint(underway.back()));
+    } else if (message instanceof PeerMessage.InProgress underway) {
+      writeContext(underway.made(), start(out, 72, underway).putVarint(underway.proceedId()));
     } else {
       start(out, 71, message); // PeerMessage.Proceed, which has only an id
     }
@@ -196,9 +196,9 @@ public final class PeerFormat {
       case 7:
         return new PeerMessage.FetchContext(id, readKey(in), intOf(in.optional()));
       case 8:
-        return new PeerMessage.AskLeader(id, intOf(in), RequestFormat.read(in));
+        return new PeerMessage.ForwardToLeader(id, intOf(in), RequestFormat.read(in));
       case 9:
-        return new PeerMessage.OfRaft(id, intOf(in), in.getBytes());
+        return new PeerMessage.RaftPayload(id, intOf(in), in.getBytes());
       default:
         throw new MalformedException("unknown request kind " + kind);
     }
@@ -224,9 +224,9 @@ public final class PeerFormat {
       case 70:
         return new PeerMessage.Refused(id, reason(in.getByte()), in.optional().getString());
       case 71:
-        return new PeerMessage.GoOn(id);
+        return new PeerMessage.Proceed(id);
       case 72:
-        return new PeerMessage.Underway(id, in.getVarint(), readContext(in));
+        return new PeerMessage.InProgress(id, in.getVarint(), readContext(in));
       case 74:
         return new PeerMessage.Forwarded(id, new Outcome.CommandsDone(in.getBytes()));
       default:

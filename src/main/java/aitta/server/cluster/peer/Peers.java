@@ -31,7 +31,7 @@ public final class Peers {
    */
   @FunctionalInterface
   public interface Handler {
-    void replied(NodeId from, PeerMessage.Reply reply);
+    void replied(NodeId from, PeerMessage.PeerResponse reply);
   }
 
   private static final Logger LOG = LoggerFactory.getLogger(Peers.class);
@@ -47,7 +47,7 @@ public final class Peers {
   private final LocalHandlers local;
   private final PeerTransport transport;
   private final Responders responders;
-  private final Map<NodeId, ActorRef<PeerMessage.Reply>> responderByNode =
+  private final Map<NodeId, ActorRef<PeerMessage.PeerResponse>> responderByNode =
       new ConcurrentHashMap<>();
   private final long startMillis;
   private final long startNanos;
@@ -130,7 +130,7 @@ public final class Peers {
    * @param adapt wraps a response and its sender in a message of the actor, as in {@code
    *     ActorContext.ask}; must not access the actor's state
    */
-  public <M> long open(ActorRef<M> replyTo, BiFunction<NodeId, PeerMessage.Reply, M> adapt) {
+  public <M> long open(ActorRef<M> replyTo, BiFunction<NodeId, PeerMessage.PeerResponse, M> adapt) {
     return open((from, reply) -> replyTo.tell(adapt.apply(from, reply)));
   }
 
@@ -150,7 +150,7 @@ public final class Peers {
    *
    * @param budgetMillis how long the caller waits for the response; 0 if it expects none
    */
-  public void ask(NodeId to, PeerMessage.Question peerRequest, int budgetMillis) {
+  public void ask(NodeId to, PeerMessage.PeerRequest peerRequest, int budgetMillis) {
     if (to.equals(self)) {
       askSelf(peerRequest, budgetMillis, responderFor(self));
     } else if (!knows(to, peerRequest)) {
@@ -170,9 +170,9 @@ public final class Peers {
    * @param peerRequest builds the request from the allocated id
    * @return the response, or null if none arrives within {@code millis}
    */
-  public CompletableFuture<PeerMessage.Reply> request(
-      NodeId to, LongFunction<PeerMessage.Question> peerRequest, int millis) {
-    CompletableFuture<PeerMessage.Reply> answer = new CompletableFuture<>();
+  public CompletableFuture<PeerMessage.PeerResponse> request(
+      NodeId to, LongFunction<PeerMessage.PeerRequest> peerRequest, int millis) {
+    CompletableFuture<PeerMessage.PeerResponse> answer = new CompletableFuture<>();
     long id = open((from, reply) -> answer.complete(reply));
     ask(to, peerRequest.apply(id), millis);
     return answer
@@ -184,12 +184,12 @@ public final class Peers {
    * Sends a response to the handler that is registered for its id on node {@code to}. If that
    * node's version does not support the response, a refusal is sent instead.
    */
-  public void tell(NodeId to, PeerMessage.Reply reply) {
+  public void tell(NodeId to, PeerMessage.PeerResponse reply) {
     if (to.equals(self)) {
       deliver(self, reply);
       return;
     }
-    PeerMessage.Reply known =
+    PeerMessage.PeerResponse known =
         knows(to, reply)
             ? reply
             : notUnderstood(
@@ -224,8 +224,8 @@ public final class Peers {
       long now = startMillis + upMillis();
       late = estimate.of(envelope.startMillis(), envelope.sentMillis(), now);
       Handshake handshake = estimate.handshake(envelope.startMillis());
-      if (!handshake.isOver()) {
-        if (envelope.message() instanceof PeerMessage.Reply) {
+      if (!handshake.isComplete()) {
+        if (envelope.message() instanceof PeerMessage.PeerResponse) {
           released = estimate.replied(envelope, now);
         } else if (!handshake.isAnswered() && !(envelope.message() instanceof PeerMessage.Greet)) {
           handshake.keep(envelope);
@@ -237,7 +237,7 @@ public final class Peers {
     }
     if (peerRequest != 0) {
       int level = FeatureLevel.NEWEST.number();
-      ask(from, new PeerMessage.Greet(peerRequest, level), Handshake.ANSWER_MILLIS);
+      ask(from, new PeerMessage.Greet(peerRequest, level), Handshake.RESPONSE_TIMEOUT_MILLIS);
     }
     if (!waits) {
       take(envelope, late);
@@ -251,11 +251,11 @@ public final class Peers {
       levels.put(from, greeted.level());
       return;
     }
-    if (envelope.message() instanceof PeerMessage.Reply reply) {
+    if (envelope.message() instanceof PeerMessage.PeerResponse reply) {
       deliver(from, reply);
       return;
     }
-    PeerMessage.Question peerRequest = (PeerMessage.Question) envelope.message();
+    PeerMessage.PeerRequest peerRequest = (PeerMessage.PeerRequest) envelope.message();
     if (peerRequest instanceof PeerMessage.Greet greet) {
       levels.put(from, greet.level());
       tell(from, new PeerMessage.Greeted(greet.id(), FeatureLevel.NEWEST.number()));
@@ -272,18 +272,20 @@ public final class Peers {
 
   /** Sends a request to this node. The response goes straight to {@code replyTo}. */
   public void askSelf(
-      PeerMessage.Question peerRequest, int budgetMillis, ActorRef<PeerMessage.Reply> replyTo) {
+      PeerMessage.PeerRequest peerRequest,
+      int budgetMillis,
+      ActorRef<PeerMessage.PeerResponse> replyTo) {
     local.answer(self, peerRequest, deadline(budgetMillis, 0), replyTo);
   }
 
-  private ActorRef<PeerMessage.Reply> responderFor(NodeId node) {
-    ActorRef<PeerMessage.Reply> responder = responderByNode.get(node);
+  private ActorRef<PeerMessage.PeerResponse> responderFor(NodeId node) {
+    ActorRef<PeerMessage.PeerResponse> responder = responderByNode.get(node);
     return responder != null
         ? responder
         : responderByNode.computeIfAbsent(node, this::startResponder);
   }
 
-  private ActorRef<PeerMessage.Reply> startResponder(NodeId node) {
+  private ActorRef<PeerMessage.PeerResponse> startResponder(NodeId node) {
     return responders.start(
         response -> {
           if (!node.equals(self)) {
@@ -332,7 +334,7 @@ public final class Peers {
     return clock.nanos() + TimeUnit.MILLISECONDS.toNanos(budget - lateMillis);
   }
 
-  private void deliver(NodeId from, PeerMessage.Reply reply) {
+  private void deliver(NodeId from, PeerMessage.PeerResponse reply) {
     Handler handler = open.get(reply.id());
     if (handler != null) {
       handler.replied(from, reply);

@@ -32,19 +32,19 @@ final class RequestFormat {
 
   static void write(Request request, Output out) {
     if (request instanceof Request.RunCommands run) {
-      int kind = run.waiter() != null ? WAITING : run.place() != null ? PLACED : COMMANDS;
-      boolean isRepeated = kind == PLACED && run.place().isRepeated();
+      int kind = run.waiter() != null ? WAITING : run.dedupId() != null ? PLACED : COMMANDS;
+      boolean isRepeated = kind == PLACED && run.dedupId().isRepeated();
       PeerFormat.writeKey(run.key(), out.putByte(kind))
           .putBytes(run.commands())
           .putByte(run.isRead() ? READ : isRepeated ? REPEATED : CHANGE)
           .putVarint(run.timeout().toMillis());
       if (run.waiter() != null) {
         write(run.waiter(), out);
-      } else if (run.place() != null) {
-        out.putLong(run.place().node()).putVarint(run.place().number());
-        out.putVarint(run.place().turn());
+      } else if (run.dedupId() != null) {
+        out.putLong(run.dedupId().node()).putVarint(run.dedupId().number());
+        out.putVarint(run.dedupId().sequence());
       }
-    } else if (request instanceof Request.Several several) {
+    } else if (request instanceof Request.Batch several) {
       out.putByte(SEVERAL).putVarint(several.timeout().toMillis());
       out.putVarint(several.requests().size());
       several.requests().forEach(one -> write(one, out));
@@ -62,9 +62,9 @@ final class RequestFormat {
       int what = in.getByte();
       Duration timeout = Duration.ofMillis(in.getVarint());
       Request.Waiter waiter = kind == WAITING ? readWaiter(in) : null;
-      Request.Place place =
+      Request.DedupId place =
           kind == PLACED
-              ? new Request.Place(
+              ? new Request.DedupId(
                   in.getLong(), (int) in.getVarint(), in.getVarint(), what == REPEATED)
               : null;
       return new Request.RunCommands(key, commands, what == READ, timeout, waiter, place);
@@ -78,7 +78,7 @@ final class RequestFormat {
       if (requests.isEmpty()) {
         throw new MalformedException("a batch must contain at least one request");
       }
-      return new Request.Several(requests, timeout);
+      return new Request.Batch(requests, timeout);
     }
     if (kind >= KINDS.size()) {
       throw new MalformedException("unknown kind of forwarded request: " + kind);
@@ -88,7 +88,7 @@ final class RequestFormat {
 
   private static void write(Request.Waiter waiter, Output out) {
     out.putLong(waiter.id()).putVarint(waiter.number()).putVarint(waiter.maxMillis());
-    out.putVarint(waiter.waitedMillis()).putVarint(waiter.back());
+    out.putVarint(waiter.waitedMillis()).putVarint(waiter.replyId());
   }
 
   private static Request.Waiter readWaiter(Input in) {

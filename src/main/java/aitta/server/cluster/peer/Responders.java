@@ -24,7 +24,7 @@ public interface Responders {
    * Starts a responder that passes each response to {@code send}. This method may be called on any
    * thread.
    */
-  ActorRef<PeerMessage.Reply> start(Consumer<PeerMessage.Reply> send);
+  ActorRef<PeerMessage.PeerResponse> start(Consumer<PeerMessage.PeerResponse> send);
 
   /** Returns responders that live as long as the actor system. */
   static Responders in(ActorSystem<?> system) {
@@ -36,7 +36,8 @@ public interface Responders {
             Props.empty());
   }
 
-  private static Behavior<PeerMessage.Reply> responder(Consumer<PeerMessage.Reply> send) {
+  private static Behavior<PeerMessage.PeerResponse> responder(
+      Consumer<PeerMessage.PeerResponse> send) {
     return Behaviors.receiveMessage(
         response -> {
           send.accept(response);

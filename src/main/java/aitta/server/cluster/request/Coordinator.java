@@ -12,7 +12,7 @@ public interface Coordinator {
   Coordinator ENDED =
       new Coordinator() {
         @Override
-        public Coordinator onResponse(NodeId from, PeerMessage.Reply reply) {
+        public Coordinator onResponse(NodeId from, PeerMessage.PeerResponse reply) {
           return this;
         }
 
@@ -29,7 +29,7 @@ public interface Coordinator {
    * Handles a response from a node, which may be the local node. It is called only for request ids
    * that have not been closed.
    */
-  Coordinator onResponse(NodeId from, PeerMessage.Reply reply);
+  Coordinator onResponse(NodeId from, PeerMessage.PeerResponse reply);
 
   /** Handles a response from an actor on the local node. */
   default Coordinator onLocalResponse(LocalResponse response) {

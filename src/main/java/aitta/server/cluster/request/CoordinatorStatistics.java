@@ -19,8 +19,8 @@ public final class CoordinatorStatistics {
     this.hotKeys = new HotKeys(clock.nanos());
   }
 
-  public Optional<HotKeys.Hot> asked(Key key) {
-    return hotKeys.asked(key, clock.nanos());
+  public Optional<HotKeys.Hot> recordRequest(Key key) {
+    return hotKeys.recordRequest(key, clock.nanos());
   }
 
   public void hedged() {

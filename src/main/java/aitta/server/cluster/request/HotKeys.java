@@ -34,7 +34,7 @@ public final class HotKeys {
 
   private static final double MIN_SHARE = 0.2;
 
-  private final AtomicInteger asked = new AtomicInteger();
+  private final AtomicInteger recordRequest = new AtomicInteger();
   private final Map<Key, long[]> counts = new HashMap<>(2 * COUNTERS);
   private long windowStart;
   private long total;
@@ -49,8 +49,8 @@ public final class HotKeys {
    *
    * @return the hot key of the previous window if this call closed that window; otherwise empty
    */
-  Optional<Hot> asked(Key key, long nowNanos) {
-    if (asked.incrementAndGet() % SAMPLE != 0) {
+  Optional<Hot> recordRequest(Key key, long nowNanos) {
+    if (recordRequest.incrementAndGet() % SAMPLE != 0) {
       return Optional.empty();
     }
     synchronized (this) {

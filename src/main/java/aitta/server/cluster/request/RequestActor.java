@@ -53,7 +53,7 @@ public abstract class RequestActor extends AbstractBehavior<RequestActor.Command
   public record Settle(ActorRef<Done> replyTo) implements Command {}
 
   /** A node's response to a request that a coordinator sent. The node may be the local one. */
-  public record FromNode(NodeId from, PeerMessage.Reply reply) implements Command {}
+  public record FromNode(NodeId from, PeerMessage.PeerResponse reply) implements Command {}
 
   private record FromLocalActor(LocalResponse response) implements Command {}
 
@@ -95,7 +95,7 @@ public abstract class RequestActor extends AbstractBehavior<RequestActor.Command
 
   private final Setup setup;
   private final TimerScheduler<Command> timers;
-  private final ActorRef<PeerMessage.Reply> ownNodeResponses;
+  private final ActorRef<PeerMessage.PeerResponse> ownNodeResponses;
   private final ActorRef<LocalResponse> localResponses;
   private final Set<RunningRequest> running = new LinkedHashSet<>();
   private final Map<Long, RunningRequest> byOpenId = new HashMap<>();
@@ -110,7 +110,7 @@ public abstract class RequestActor extends AbstractBehavior<RequestActor.Command
     this.setup = setup;
     NodeId self = setup.peers().self();
     ownNodeResponses =
-        context.messageAdapter(PeerMessage.Reply.class, reply -> new FromNode(self, reply));
+        context.messageAdapter(PeerMessage.PeerResponse.class, reply -> new FromNode(self, reply));
     localResponses = context.messageAdapter(LocalResponse.class, FromLocalActor::new);
   }
 
@@ -139,7 +139,7 @@ public abstract class RequestActor extends AbstractBehavior<RequestActor.Command
   private Behavior<Command> onSubmit(Submit message) {
     Request request = message.request();
     ActorRef<Outcome> replyTo = message.replyTo();
-    setup.statistics().asked(request.key()).ifPresent(this::logHotKey);
+    setup.statistics().recordRequest(request.key()).ifPresent(this::logHotKey);
     if (!setup.serves().test(request.key().bucket())) {
       replyTo.tell(BUCKET_IS_MOVING);
     } else if (!start(
@@ -328,7 +328,7 @@ public abstract class RequestActor extends AbstractBehavior<RequestActor.Command
     }
   }
 
-  void send(NodeId to, PeerMessage.Question peerRequest, int budgetMillis) {
+  void send(NodeId to, PeerMessage.PeerRequest peerRequest, int budgetMillis) {
     if (to.equals(setup.peers().self())) {
       setup.peers().askSelf(peerRequest, budgetMillis, ownNodeResponses);
     } else {

@@ -58,12 +58,12 @@ public final class RunningRequest {
    * Sends a request to a node, which may be the local one. The receiver drops it after the deadline
    * of the client's request.
    */
-  public void send(NodeId to, PeerMessage.Question request) {
+  public void send(NodeId to, PeerMessage.PeerRequest request) {
     send(to, request, millisUntil(deadlineNanos));
   }
 
   /** Sends a request that the receiver drops once {@code budgetMillis} have passed. */
-  public void send(NodeId to, PeerMessage.Question request, int budgetMillis) {
+  public void send(NodeId to, PeerMessage.PeerRequest request, int budgetMillis) {
     actor.send(to, request, budgetMillis);
   }
 

@@ -19,7 +19,7 @@ public record BucketProperties(Map<BucketProperty, Object> changed) {
   public static final BucketProperties DEFAULT = of(Map.of());
 
   /** The name of the bucket that holds the keys of Redis Cluster clients. */
-  public static final String OF_REDIS_CLUSTER = "redis-cluster";
+  public static final String REDIS_CLUSTER_BUCKET = "redis-cluster";
 
   private static final Pattern NUMBERED = Pattern.compile("redis-[0-9]{1,9}");
   // Cached, because most Redis databases have no custom properties.
@@ -37,7 +37,7 @@ public record BucketProperties(Map<BucketProperty, Object> changed) {
         one.parse(text, ConsistencyLevel.MAX_REPLICAS).ifPresent(value -> changed.put(one, value));
       }
     }
-    changed.entrySet().removeIf(entry -> entry.getValue().equals(entry.getKey().initial()));
+    changed.entrySet().removeIf(entry -> entry.getValue().equals(entry.getKey().defaultValue()));
     return new BucketProperties(Collections.unmodifiableMap(changed));
   }
 
@@ -48,10 +48,10 @@ public record BucketProperties(Map<BucketProperty, Object> changed) {
    * @param set the properties that were explicitly set on the bucket
    */
   public static BucketProperties of(String bucket, BucketProperties set) {
-    if (!isOfRedis(bucket)) {
+    if (!isRedisDatabase(bucket)) {
       return set;
     }
-    boolean isNumbered = !bucket.equals(OF_REDIS_CLUSTER);
+    boolean isNumbered = !bucket.equals(REDIS_CLUSTER_BUCKET);
     return isNumbered && set == DEFAULT ? DATABASE : ofRedis(set, isNumbered);
   }
 
@@ -66,14 +66,14 @@ public record BucketProperties(Map<BucketProperty, Object> changed) {
   }
 
   /** Returns whether the bucket holds a Redis database. */
-  public static boolean isOfRedis(String bucket) {
+  public static boolean isRedisDatabase(String bucket) {
     return bucket.startsWith("redis-")
-        && (bucket.equals(OF_REDIS_CLUSTER) || NUMBERED.matcher(bucket).matches());
+        && (bucket.equals(REDIS_CLUSTER_BUCKET) || NUMBERED.matcher(bucket).matches());
   }
 
   public Object get(BucketProperty property) {
     Object value = changed.get(property);
-    return value == null ? property.initial() : value;
+    return value == null ? property.defaultValue() : value;
   }
 
   public ConsistencyLevel r() {

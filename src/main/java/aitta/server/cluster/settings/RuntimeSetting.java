@@ -99,7 +99,7 @@ public enum RuntimeSetting {
 
   private static Optional<RuntimeSetting> find(String key) {
     return key.startsWith(keyEventsOf(""))
-            && BucketProperties.isOfRedis(key.substring(keyEventsOf("").length()))
+            && BucketProperties.isRedisDatabase(key.substring(keyEventsOf("").length()))
         ? Optional.of(KEY_EVENTS)
         : Arrays.stream(values()).filter(one -> one.key.equals(key)).findFirst();
   }
@@ -119,7 +119,7 @@ public enum RuntimeSetting {
    * @param key the key of an existing setting
    * @return null if the value is valid, and otherwise a description of the allowed values
    */
-  public static String wrong(String key, String value) {
+  public static String validationError(String key, String value) {
     Form form = find(key).map(one -> one.form).orElse(Form.LEVEL);
     return switch (form) {
       case RATE ->

@@ -35,7 +35,7 @@ public final class ComparedEpochs {
   }
 
   /** Records that a peer is unreachable, which invalidates earlier exchanges with it. */
-  void away(NodeId peer, Collection<Integer> ranges) {
+  void markUnreachable(NodeId peer, Collection<Integer> ranges) {
     ranges.forEach(range -> of(range).put(peer, AWAY));
   }
 

@@ -1,6 +1,6 @@
 package aitta.server.eventual.antientropy;
 
-import aitta.core.feed.Place;
+import aitta.core.feed.FeedPosition;
 import aitta.core.merkle.MerkleTree;
 import aitta.server.cluster.peer.message.PeerMessage;
 import aitta.server.cluster.peer.message.PeerMessage.Reason;
@@ -39,14 +39,14 @@ public final class ExchangeRound {
   private static final int MAX_COMPARISONS = 4;
 
   private final int range;
-  private final OpenQuestions requests = new OpenQuestions();
+  private final ExchangeRequests requests = new ExchangeRequests();
   private ReplicaStatus own;
   private ReplicaStatus peer;
   private long[] ownBranches;
   private long ownIncarnation; // of the local replica when the tree walk began
-  private Place ownAt; // local replica's position at the last root comparison
-  private Place ownAtWalkStart; // local replica's position when the tree walk began
-  private Place peerAtWalkStart; // peer replica's position when the tree walk began
+  private FeedPosition ownAt; // local replica's position at the last root comparison
+  private FeedPosition ownAtWalkStart; // local replica's position when the tree walk began
+  private FeedPosition peerAtWalkStart; // peer replica's position when the tree walk began
   private int comparisons;
   private boolean walked;
   private LeafSearch search;
@@ -64,13 +64,13 @@ public final class ExchangeRound {
   }
 
   /** Handles the response to the request with this tag, and returns the next steps. */
-  public List<ExchangeStep> replied(int tag, PeerMessage.Reply reply) {
+  public List<ExchangeStep> replied(int tag, PeerMessage.PeerResponse reply) {
     requests.replied(tag, reply);
     return requests.take();
   }
 
   /** Aborts the exchange, because the peer is unreachable or too slow. */
-  public List<ExchangeStep> broken(String reason) {
+  public List<ExchangeStep> abort(String reason) {
     requests.end(new ExchangeStep.Failed(reason));
     return requests.take();
   }
@@ -96,7 +96,7 @@ public final class ExchangeRound {
               "concurrent tombstone collections restarted the comparison too often"));
       return;
     }
-    requests.ask(
+    requests.request(
         ExchangeSide.OWN,
         id -> new RangeMessage.Compare(id, range, ReplicaStatus.NONE, 0),
         RangeMessage.Compared.class,
@@ -110,16 +110,18 @@ public final class ExchangeRound {
     long root = ownBranches.length == 0 ? 0 : MerkleTree.rootOf(ownBranches);
     // If the local replica has restarted during the exchange, it may have lost the repairs, so it
     // cannot claim to have the peer's data.
-    Place had =
-        walked && ownAt.start() == ownAtWalkStart.start() ? peerAtWalkStart : Place.BEGINNING;
-    requests.askAny(
+    FeedPosition had =
+        walked && ownAt.start() == ownAtWalkStart.start()
+            ? peerAtWalkStart
+            : FeedPosition.BEGINNING;
+    requests.requestAny(
         ExchangeSide.PEER,
         id -> new RangeMessage.Compare(id, range, own, root, ownAt, had),
         reply -> {
           if (reply instanceof RangeMessage.Compared theirs) {
             compared(theirs);
           } else {
-            String why = OpenQuestions.describe(ExchangeSide.PEER, reply);
+            String why = ExchangeRequests.describe(ExchangeSide.PEER, reply);
             requests.end(
                 !walked && hasNoReplica(reply)
                     ? new ExchangeStep.NoReplica(why)
@@ -128,7 +130,7 @@ public final class ExchangeRound {
         });
   }
 
-  private static boolean hasNoReplica(PeerMessage.Reply reply) {
+  private static boolean hasNoReplica(PeerMessage.PeerResponse reply) {
     return reply instanceof PeerMessage.Refused refused && refused.reason() == Reason.NOT_OWNER;
   }
 
@@ -153,7 +155,7 @@ public final class ExchangeRound {
     } else if (walked) {
       boolean isSame = theirs.at().start() == peerAtWalkStart.start();
       // writes arrived during the walk
-      complete(false, theirs.at(), isSame ? ownAtWalkStart : Place.BEGINNING);
+      complete(false, theirs.at(), isSame ? ownAtWalkStart : FeedPosition.BEGINNING);
     } else {
       walked = true;
       ownAtWalkStart = ownAt;
@@ -168,9 +170,9 @@ public final class ExchangeRound {
    * the peer's replica learned the equivalent from the last comparison. If the local replica may
    * have lost its Paxos promises about the next replica set, it also adopts the peer's.
    */
-  private void complete(boolean same, Place peerAt, Place had) {
+  private void complete(boolean same, FeedPosition peerAt, FeedPosition had) {
     ExchangeStep.End end = new ExchangeStep.Completed(own, peer, same);
-    requests.ask(
+    requests.request(
         ExchangeSide.OWN,
         id -> new RangeMessage.Compare(id, range, peer, 0, peerAt, had),
         RangeMessage.Compared.class,
@@ -185,7 +187,7 @@ public final class ExchangeRound {
 
   /** Fetches the last tombstone collection from one replica and applies it to the other replica. */
   private void sendCollection(ExchangeSide from) {
-    requests.ask(
+    requests.request(
         from,
         id -> new RangeMessage.FetchCollection(id, range),
         RangeMessage.LastCollection.class,
@@ -193,7 +195,7 @@ public final class ExchangeRound {
   }
 
   private void applyCollection(ExchangeSide to, RangeMessage.LastCollection last) {
-    requests.askAny(
+    requests.requestAny(
         to,
         id ->
             new RangeMessage.ApplyCollection(
@@ -204,12 +206,12 @@ public final class ExchangeRound {
           } else if (hasOtherCollections(reply)) {
             requests.end(oldReplica(to));
           } else {
-            requests.end(new ExchangeStep.Failed(OpenQuestions.describe(to, reply)));
+            requests.end(new ExchangeStep.Failed(ExchangeRequests.describe(to, reply)));
           }
         });
   }
 
-  private static boolean hasOtherCollections(PeerMessage.Reply reply) {
+  private static boolean hasOtherCollections(PeerMessage.PeerResponse reply) {
     return reply instanceof PeerMessage.Refused refused
         && refused.reason() == Reason.OTHER_COLLECTIONS;
   }
@@ -234,7 +236,7 @@ public final class ExchangeRound {
   private void fetchLeaves(int[] branches) {
     long[][] leaves = new long[2][];
     for (ExchangeSide side : ExchangeSide.values()) {
-      requests.ask(
+      requests.request(
           side,
           id -> new RangeMessage.FetchLeaves(id, range, branches),
           RangeMessage.Leaves.class,
@@ -268,7 +270,7 @@ public final class ExchangeRound {
       walks.add(new LeafWalk(differing.subList(i, end)));
     }
     search = new LeafSearch(requests, range, walks, MAX_DIFFERENCES, this::found);
-    search.goOn();
+    search.resume();
   }
 
   private void found(List<KeyDifference> differences) {
@@ -291,8 +293,8 @@ public final class ExchangeRound {
             () -> {
               repaired += repairs.repaired();
               repairs = null;
-              search.goOn();
+              search.resume();
             });
-    repairs.goOn();
+    repairs.resume();
   }
 }

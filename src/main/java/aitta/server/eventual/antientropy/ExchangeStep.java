@@ -10,9 +10,9 @@ public sealed interface ExchangeStep {
    * Sends a request to one of the two replicas. The response must be passed to {@link
    * ExchangeRound#replied} with this tag.
    *
-   * @param question creates the request for a given request id
+   * @param request creates the request for a given request id
    */
-  record Ask(int tag, ExchangeSide side, LongFunction<PeerMessage.Question> question)
+  record SendRequest(int tag, ExchangeSide side, LongFunction<PeerMessage.PeerRequest> request)
       implements ExchangeStep {}
 
   /** The result of the exchange, which is always its last step. */

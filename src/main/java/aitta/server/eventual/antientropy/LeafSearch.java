@@ -22,7 +22,7 @@ final class LeafSearch {
    */
   private static final int WINDOW = 2;
 
-  private final OpenQuestions requests;
+  private final ExchangeRequests requests;
   private final int range;
   private final int enough;
   private final Consumer<List<KeyDifference>> found;
@@ -34,14 +34,14 @@ final class LeafSearch {
   private long compared;
 
   /**
-   * Creates a search, which starts with {@link #goOn}.
+   * Creates a search, which starts with {@link #resume}.
    *
    * @param enough number of differences after which the search pauses
    * @param found receives the differences at each pause, and an empty list when the search is
    *     complete
    */
   LeafSearch(
-      OpenQuestions requests,
+      ExchangeRequests requests,
       int range,
       List<LeafWalk> walks,
       int enough,
@@ -53,7 +53,7 @@ final class LeafSearch {
     this.found = found;
   }
 
-  void goOn() {
+  void resume() {
     boolean isEnough = unreportedCount() >= enough;
     while (!isEnough && active.size() < WINDOW && !waiting.isEmpty()) {
       active.add(waiting.poll());
@@ -77,7 +77,7 @@ final class LeafSearch {
       active.remove(walk);
       finished.add(walk);
     }
-    goOn();
+    resume();
   }
 
   private int unreportedCount() {

@@ -73,13 +73,13 @@ final class LeafWalk {
    * Requests the next page of keys from each replica whose current page is used up. Calls {@code
    * advanced} after the pages have arrived and been compared.
    */
-  void ask(OpenQuestions requests, int range, Runnable advanced) {
+  void ask(ExchangeRequests requests, int range, Runnable advanced) {
     for (ExchangeSide side : ExchangeSide.values()) {
       Cursor cursor = cursors.get(side);
       if (!done && cursor.needsPage()) {
         int[] listed = cursor.leaves;
         byte[] after = cursor.after;
-        requests.ask(
+        requests.request(
             side,
             id -> new RangeMessage.ListKeys(id, range, listed, after),
             RangeMessage.KeyList.class,

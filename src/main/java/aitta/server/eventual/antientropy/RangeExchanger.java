@@ -27,9 +27,9 @@ import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 public final class RangeExchanger extends AbstractBehavior<RangeExchanger.Event> {
   sealed interface Event {}
 
-  private record Replied(int tag, PeerMessage.Reply reply) implements Event {}
+  private record Replied(int tag, PeerMessage.PeerResponse reply) implements Event {}
 
-  private record Send(ExchangeStep.Ask ask) implements Event {}
+  private record Send(ExchangeStep.SendRequest ask) implements Event {}
 
   private enum ResponseTimeout implements Event {
     INSTANCE
@@ -65,7 +65,7 @@ public final class RangeExchanger extends AbstractBehavior<RangeExchanger.Event>
   private final ActorRef<Ended> replyTo;
   private final ExchangeRound round;
   private final Map<Integer, Long> open = new HashMap<>(); // tag -> request id
-  private final Map<Integer, ExchangeStep.Ask> asked = new HashMap<>();
+  private final Map<Integer, ExchangeStep.SendRequest> asked = new HashMap<>();
   private int delayed;
   private int retries;
   private boolean ended;
@@ -112,7 +112,7 @@ public final class RangeExchanger extends AbstractBehavior<RangeExchanger.Event>
 
   private Behavior<Event> follow(List<ExchangeStep> steps) {
     for (ExchangeStep step : steps) {
-      if (step instanceof ExchangeStep.Ask ask) {
+      if (step instanceof ExchangeStep.SendRequest ask) {
         send(ask);
       } else {
         ExchangeStep.End end = (ExchangeStep.End) step;
@@ -141,15 +141,15 @@ public final class RangeExchanger extends AbstractBehavior<RangeExchanger.Event>
    * Returns whether a message counts against the rate limit. Local messages and root comparisons
    * are exempt: comparisons are small, and most exchanges need nothing else.
    */
-  private static boolean isRateLimited(ExchangeStep.Ask ask, PeerMessage message) {
+  private static boolean isRateLimited(ExchangeStep.SendRequest ask, PeerMessage message) {
     return ask.side() == ExchangeSide.PEER
         && !(message instanceof RangeMessage.Compare)
         && !(message instanceof RangeMessage.Compared);
   }
 
-  private void send(ExchangeStep.Ask ask) {
+  private void send(ExchangeStep.SendRequest ask) {
     long wait =
-        isRateLimited(ask, ask.question().apply(0)) ? limiter.waitNanos(shared.clock().nanos()) : 0;
+        isRateLimited(ask, ask.request().apply(0)) ? limiter.waitNanos(shared.clock().nanos()) : 0;
     if (wait > 0) {
       delay(ask, Duration.ofNanos(wait));
     } else {
@@ -157,23 +157,23 @@ public final class RangeExchanger extends AbstractBehavior<RangeExchanger.Event>
     }
   }
 
-  private void delay(ExchangeStep.Ask ask, Duration wait) {
+  private void delay(ExchangeStep.SendRequest ask, Duration wait) {
     delayed++;
     timers.startSingleTimer(ask, new Send(ask), wait);
   }
 
-  private void sendNow(ExchangeStep.Ask ask) {
+  private void sendNow(ExchangeStep.SendRequest ask) {
     ActorRef<Event> self = getContext().getSelf();
     long id = shared.peers().open(self, (from, reply) -> new Replied(ask.tag(), reply));
     open.put(ask.tag(), id);
     asked.put(ask.tag(), ask);
-    PeerMessage.Question question = ask.question().apply(id);
+    PeerMessage.PeerRequest question = ask.request().apply(id);
     NodeId to = ask.side() == ExchangeSide.OWN ? shared.peers().self() : task.peer();
     chargeRateLimit(ask, question);
     shared.peers().ask(to, question, (int) RESPONSE_TIMEOUT.toMillis());
   }
 
-  private void chargeRateLimit(ExchangeStep.Ask ask, PeerMessage message) {
+  private void chargeRateLimit(ExchangeStep.SendRequest ask, PeerMessage message) {
     if (isRateLimited(ask, message)) {
       limiter.sent(PeerFormat.sizeOf(message), shared.clock().nanos());
     }
@@ -185,7 +185,7 @@ public final class RangeExchanger extends AbstractBehavior<RangeExchanger.Event>
       return this;
     }
     shared.peers().close(id);
-    ExchangeStep.Ask ask = asked.remove(message.tag());
+    ExchangeStep.SendRequest ask = asked.remove(message.tag());
     chargeRateLimit(ask, message.reply());
     boolean busy =
         message.reply() instanceof PeerMessage.Refused refused
@@ -207,7 +207,7 @@ public final class RangeExchanger extends AbstractBehavior<RangeExchanger.Event>
   }
 
   private Behavior<Event> onResponseTimeout() {
-    return follow(round.broken("no response within " + RESPONSE_TIMEOUT.toSeconds() + " s"));
+    return follow(round.abort("no response within " + RESPONSE_TIMEOUT.toSeconds() + " s"));
   }
 
   private Behavior<Event> onPostStop() {

@@ -144,7 +144,7 @@ final class RecoveryExchanges {
    *
    * @param owners current number of owners, which is below the replication factor
    */
-  static boolean mayLackWhatOneHasWhoLeft(int owners) {
+  static boolean mayLackWritesOfFormerOwner(int owners) {
     return owners == 1 || owners % 2 == 0;
   }
 
@@ -170,7 +170,7 @@ final class RecoveryExchanges {
    *
    * @param members the other members of the ring, which include that former owner
    */
-  void addOfFewer(int range, long incarnation, List<NodeId> others, List<NodeId> members) {
+  void addUnderReplicated(int range, long incarnation, List<NodeId> others, List<NodeId> members) {
     List<NodeId> more = members.stream().filter(node -> !others.contains(node)).toList();
     add(range, new Needs(incarnation, others, more, null, false));
   }

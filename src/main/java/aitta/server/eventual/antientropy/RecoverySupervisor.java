@@ -44,7 +44,7 @@ public final class RecoverySupervisor extends AbstractBehavior<RecoverySuperviso
     INSTANCE
   }
 
-  private record Confirmed(NodeId from, PeerMessage.Reply reply) implements Command {}
+  private record Confirmed(NodeId from, PeerMessage.PeerResponse reply) implements Command {}
 
   private record ExchangeEnded(Ended ended) implements Command {}
 
@@ -66,7 +66,7 @@ public final class RecoverySupervisor extends AbstractBehavior<RecoverySuperviso
       ActorRef<RepairScheduler.Command> repairs,
       Runnable allCaughtUp) {}
 
-  private record Question(NodeId to, List<RangeIncarnation> asked, long askedNanos) {}
+  private record PendingVerification(NodeId to, List<RangeIncarnation> asked, long askedNanos) {}
 
   private static final Duration INTERVAL = Duration.ofMillis(500);
 
@@ -83,7 +83,7 @@ public final class RecoverySupervisor extends AbstractBehavior<RecoverySuperviso
   private final ActorRef<Ended> exchangeEnded;
   private final ReplicaVerification verification;
   private final RecoveryExchanges exchanges = new RecoveryExchanges();
-  private final Map<Long, Question> open = new HashMap<>();
+  private final Map<Long, PendingVerification> open = new HashMap<>();
   private final Map<NodeId, Long> askedNanos = new HashMap<>();
   private final Map<Task, Attempt> attempts = new HashMap<>();
   private final RecoveryLog log;
@@ -189,9 +189,11 @@ public final class RecoverySupervisor extends AbstractBehavior<RecoverySuperviso
     settle(unverified);
     closeLate();
     Set<NodeId> waited =
-        open.values().stream().map(Question::to).collect(Collectors.toCollection(HashSet::new));
+        open.values().stream()
+            .map(PendingVerification::to)
+            .collect(Collectors.toCollection(HashSet::new));
     verification
-        .asks(owners::isReachable)
+        .pendingRequests(owners::isReachable)
         .forEach(
             (node, positions) -> {
               if (!waited.contains(node) && isDue(node)) {
@@ -209,7 +211,7 @@ public final class RecoverySupervisor extends AbstractBehavior<RecoverySuperviso
     askedNanos.put(node, shared.clock().nanos());
     ActorRef<Command> self = getContext().getSelf();
     long id = shared.peers().open(self, (from, reply) -> new Confirmed(from, reply));
-    open.put(id, new Question(node, positions, shared.clock().nanos()));
+    open.put(id, new PendingVerification(node, positions, shared.clock().nanos()));
     shared
         .peers()
         .ask(node, new RangeMessage.Confirm(id, positions), (int) RESPONSE_TIMEOUT.toMillis());
@@ -229,10 +231,10 @@ public final class RecoverySupervisor extends AbstractBehavior<RecoverySuperviso
   }
 
   private Behavior<Command> onConfirmed(Confirmed message) {
-    Question request = open.remove(message.reply().id());
+    PendingVerification request = open.remove(message.reply().id());
     shared.peers().close(message.reply().id());
     if (request != null && message.reply() instanceof RangeMessage.Confirmed response) {
-      verification.answered(
+      verification.onResponse(
           message.from(), request.asked(), setOf(response.confirmed()), setOf(response.denied()));
       Map<Integer, ReplicaSummary> unverified = new HashMap<>();
       for (RangeIncarnation position : request.asked()) {
@@ -277,7 +279,7 @@ public final class RecoverySupervisor extends AbstractBehavior<RecoverySuperviso
 
   private void catchUp(Map<Integer, ReplicaSummary> all) {
     Map<Integer, ReplicaSummary> catchingUp = new HashMap<>(all);
-    catchingUp.keySet().removeIf(owners::isLeftAlone);
+    catchingUp.keySet().removeIf(owners::isSoleSurvivingOwner);
     exchanges.retain(catchingUp.keySet());
     catchingUp.forEach(
         (range, replica) -> {
@@ -287,7 +289,7 @@ public final class RecoverySupervisor extends AbstractBehavior<RecoverySuperviso
             exchanges.addCopied(range, replica.incarnation(), others);
           } else if (!isNewcomer && mayHaveLostAnOwner(range)) {
             List<NodeId> members = owners.otherMembers();
-            exchanges.addOfFewer(range, replica.incarnation(), others, members);
+            exchanges.addUnderReplicated(range, replica.incarnation(), others, members);
           } else {
             exchanges.add(range, replica.incarnation(), others, replica.predecessor());
           }
@@ -310,7 +312,7 @@ public final class RecoverySupervisor extends AbstractBehavior<RecoverySuperviso
 
   private boolean mayHaveLostAnOwner(int range) {
     int n = owners.of(range).size();
-    return n < owners.ring().replicas() && RecoveryExchanges.mayLackWhatOneHasWhoLeft(n);
+    return n < owners.ring().replicas() && RecoveryExchanges.mayLackWritesOfFormerOwner(n);
   }
 
   private Behavior<Command> onExchangeEnded(Ended ended) {

@@ -29,7 +29,7 @@ final class RepairBatch {
 
   private static final int MAX_STORE_BYTES = RangeMessage.MAX_PAGE_BYTES;
 
-  private final OpenQuestions requests;
+  private final ExchangeRequests requests;
   private final int range;
   private final ReplicaStatus own;
   private final Deque<KeyDifference> left;
@@ -39,13 +39,13 @@ final class RepairBatch {
   private long repaired;
 
   /**
-   * Creates a batch, which starts with {@link #goOn}.
+   * Creates a batch, which starts with {@link #resume}.
    *
    * @param own status of this node's replica, which accompanies the repairs
    * @param done called when all keys have been processed
    */
   RepairBatch(
-      OpenQuestions requests,
+      ExchangeRequests requests,
       int range,
       ReplicaStatus own,
       Collection<KeyDifference> differences,
@@ -57,7 +57,7 @@ final class RepairBatch {
     this.done = done;
   }
 
-  void goOn() {
+  void resume() {
     if (left.isEmpty()) {
       done.run();
       return;
@@ -74,7 +74,7 @@ final class RepairBatch {
       return;
     }
     List<Key> keys = wanted.stream().map(KeyDifference::key).toList();
-    requests.ask(
+    requests.request(
         side,
         id -> new RangeMessage.FetchSiblings(id, range, keys),
         RangeMessage.SiblingsPage.class,
@@ -144,7 +144,7 @@ final class RepairBatch {
 
   private void send(ExchangeSide side, List<RangeMessage.KeySiblings> siblings) {
     storing++;
-    requests.ask(
+    requests.request(
         side,
         id -> new RangeMessage.StoreSiblings(id, range, own, siblings),
         PeerMessage.Stored.class,
@@ -154,7 +154,7 @@ final class RepairBatch {
   private void stored() {
     storing--;
     if (storing == 0) {
-      goOn();
+      resume();
     }
   }
 

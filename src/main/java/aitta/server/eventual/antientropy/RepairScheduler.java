@@ -55,7 +55,7 @@ public final class RepairScheduler extends AbstractBehavior<RepairScheduler.Comm
    * Requests the results of this node's exchanges. The response is a {@link RangeMessage.Progress}
    * with this id.
    */
-  public record Report(long id, ActorRef<PeerMessage.Reply> replyTo) implements Command {}
+  public record Report(long id, ActorRef<PeerMessage.PeerResponse> replyTo) implements Command {}
 
   /**
    * Starts an exchange in which this node's replica catches up with a peer's. The response is sent
@@ -274,7 +274,7 @@ public final class RepairScheduler extends AbstractBehavior<RepairScheduler.Comm
     Owners owners = shared.owners();
     owners.otherMembers().stream()
         .filter(node -> !owners.isReachable(node))
-        .forEach(node -> setup.epochs().away(node, setup.replicas().ranges()));
+        .forEach(node -> setup.epochs().markUnreachable(node, setup.replicas().ranges()));
     if (!message.hinted().contains(shared.self())) {
       setup.epochs().due(owners, setup.replicas().ranges()).stream()
           .filter(task -> !message.hinted().contains(task.peer()))

@@ -83,7 +83,7 @@ final class ReplicaVerification {
    * Returns, for each reachable owner, the replica positions that it has not confirmed yet. They
    * are sent in one request per owner.
    */
-  Map<NodeId, List<RangeIncarnation>> asks(Predicate<NodeId> reachable) {
+  Map<NodeId, List<RangeIncarnation>> pendingRequests(Predicate<NodeId> reachable) {
     Map<NodeId, List<RangeIncarnation>> asks = new HashMap<>();
     for (Replica replica : replicas.values()) {
       for (NodeId other : replica.others) {
@@ -100,7 +100,7 @@ final class ReplicaVerification {
    *
    * @param asked the positions in that request
    */
-  void answered(
+  void onResponse(
       NodeId from, List<RangeIncarnation> asked, Set<Integer> confirmed, Set<Integer> denied) {
     for (RangeIncarnation position : asked) {
       Replica replica = replicas.get(position.range());

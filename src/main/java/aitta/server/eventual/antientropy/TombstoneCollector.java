@@ -53,7 +53,8 @@ public final class TombstoneCollector extends AbstractBehavior<TombstoneCollecto
 
   private record Dead(int range, List<DeadKey> keys) implements Command {}
 
-  private record Replied(int range, NodeId from, PeerMessage.Reply reply) implements Command {}
+  private record Replied(int range, NodeId from, PeerMessage.PeerResponse reply)
+      implements Command {}
 
   private record Settled(int range) implements Command {}
 
@@ -251,7 +252,7 @@ public final class TombstoneCollector extends AbstractBehavior<TombstoneCollecto
                   id, range, apply.number(), apply.proposal(), apply.keys()));
     } else if (step instanceof CollectionRound.AskHints hints) {
       List<Key> keys = hints.keys().stream().map(DeadKey::key).toList();
-      ask(range, owners.members(), id -> new RangeMessage.HintsAbout(id, range, keys));
+      ask(range, owners.members(), id -> new RangeMessage.FindHints(id, range, keys));
     } else if (step instanceof CollectionRound.End end) {
       ended(range, end);
     } else {
@@ -280,7 +281,7 @@ public final class TombstoneCollector extends AbstractBehavior<TombstoneCollecto
   }
 
   private void ask(
-      int range, Collection<NodeId> nodes, LongFunction<PeerMessage.Question> message) {
+      int range, Collection<NodeId> nodes, LongFunction<PeerMessage.PeerRequest> message) {
     ActorRef<Command> self = getContext().getSelf();
     timers.startSingleTimer(new Late(range), new Late(range), RESPONSE_TIMEOUT);
     Running one = running.get(range);
@@ -305,7 +306,8 @@ public final class TombstoneCollector extends AbstractBehavior<TombstoneCollecto
     return this;
   }
 
-  private static CollectionRound.Step answered(Running one, NodeId from, PeerMessage.Reply reply) {
+  private static CollectionRound.Step answered(
+      Running one, NodeId from, PeerMessage.PeerResponse reply) {
     if (reply instanceof RangeMessage.Approved approved) {
       return one.round.approved(from, one.proposal, approved.held());
     }

@@ -3,7 +3,7 @@ package aitta.server.eventual.coordinator;
 import aitta.core.model.Key;
 import aitta.core.model.NodeId;
 import aitta.core.quorum.ContextRound;
-import aitta.core.quorum.PlainWrite;
+import aitta.core.quorum.EventualWrite;
 import aitta.core.ring.Route;
 import aitta.core.version.ClientContext;
 import aitta.server.cluster.peer.message.PeerMessage;
@@ -46,7 +46,7 @@ final class ContextReader {
    */
   ContextReader(
       CoordinatorContext shared,
-      PlainWrite write,
+      EventualWrite write,
       Key key,
       RunningRequest running,
       long latestNanos,
@@ -72,7 +72,7 @@ final class ContextReader {
             owner ? half : half + 1,
             isCaughtUp(),
             shared.health().order(others, route.first(shared.self()), shared.clock().nanos()));
-    round.asks().forEach(this::ask);
+    round.nextTargets().forEach(this::ask);
     long left = (running.deadlineNanos() - shared.clock().nanos()) / 2;
     wakeAfter(Math.min(left, Math.min(shared.fallbackAfter().toNanos(), hedgeNanos())));
   }
@@ -92,7 +92,7 @@ final class ContextReader {
 
   private void ask(NodeId node, int inEpoch) {
     askedNanos.put(node, shared.clock().nanos());
-    PeerMessage.Question request = new PeerMessage.FetchContext(id, key, inEpoch);
+    PeerMessage.PeerRequest request = new PeerMessage.FetchContext(id, key, inEpoch);
     running.send(node, request);
   }
 
@@ -100,15 +100,15 @@ final class ContextReader {
    * Handles an owner that refused because a change of owners is pending. If the owner has a
    * replica, the request is repeated without an epoch, which a sealed replica accepts.
    */
-  void sealed(NodeId from, PeerMessage.Reply refusal) {
+  void sealed(NodeId from, PeerMessage.PeerResponse refusal) {
     if (Retry.hasReplica(refusal)) {
-      ask(from, PeerMessage.OfReplica.ANY_EPOCH);
+      ask(from, PeerMessage.ReplicaRequest.ANY_EPOCH);
     } else {
       replied(from, refusal);
     }
   }
 
-  void replied(NodeId from, PeerMessage.Reply reply) {
+  void replied(NodeId from, PeerMessage.PeerResponse reply) {
     if (isStrict && isTransient(reply)) {
       return; // ignore the refusal; the timer repeats the request
     }
@@ -121,14 +121,14 @@ final class ContextReader {
     } else {
       round.failed(from);
     }
-    round.asks().forEach(this::ask);
+    round.nextTargets().forEach(this::ask);
   }
 
   /**
    * Returns whether a refusal is temporary: the owner is starting, or it considers the request
    * expired because this node was paused.
    */
-  private static boolean isTransient(PeerMessage.Reply reply) {
+  private static boolean isTransient(PeerMessage.PeerResponse reply) {
     return reply instanceof PeerMessage.Refused refused
         && (refused.reason() == PeerMessage.Reason.STARTING
             || refused.reason() == PeerMessage.Reason.LATE);
@@ -165,7 +165,7 @@ final class ContextReader {
     again.addAll(isStrict ? round.catchingUp() : Set.of());
     again.forEach(this::ask);
     round.slow().forEach(this::ask);
-    round.ownIs(isCaughtUp());
+    round.setOwnCaughtUp(isCaughtUp());
     wakeAfter(Math.min(left, shared.fallbackAfter().toNanos()));
   }
 

@@ -32,7 +32,7 @@ public final class CoordinatorActor extends RequestActor {
    * @param replyTo receives progress reports, and then the outcome or a refusal
    */
   public record Accept(
-      PeerMessage.Forward forward, long deadlineNanos, ActorRef<PeerMessage.Reply> replyTo)
+      PeerMessage.Forward forward, long deadlineNanos, ActorRef<PeerMessage.PeerResponse> replyTo)
       implements Command {}
 
   private final CoordinatorContext shared;

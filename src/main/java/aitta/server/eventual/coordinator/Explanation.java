@@ -57,7 +57,8 @@ public final class Explanation {
                     .toList());
   }
 
-  private static ExplainedReplica replica(NodeId node, boolean owner, PeerMessage.Reply reply) {
+  private static ExplainedReplica replica(
+      NodeId node, boolean owner, PeerMessage.PeerResponse reply) {
     return reply instanceof PeerMessage.DataReply data
         ? new ExplainedReplica(node, owner, data.siblings(), data.caughtUp())
         : new ExplainedReplica(node, owner, null, true);

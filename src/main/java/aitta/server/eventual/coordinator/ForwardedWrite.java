@@ -9,7 +9,7 @@ import aitta.server.cluster.peer.message.PeerMessage;
 import aitta.server.cluster.request.Coordinator;
 import aitta.server.cluster.request.RunningRequest;
 import aitta.server.eventual.replica.RangeReplica;
-import aitta.server.eventual.replica.WaitingWrite;
+import aitta.server.eventual.replica.VersionRequester;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -53,9 +53,9 @@ final class ForwardedWrite extends WriteCoordinator {
       RunningRequest running) {
     PeerMessage.Forward forward = origin.forward();
     RoutedWrite task = new RoutedWrite(forward.write(), forward.replaced(), route);
-    long workTimeout = TimeUnit.MILLISECONDS.toNanos(forward.patienceMillis());
+    long workTimeout = TimeUnit.MILLISECONDS.toNanos(forward.extraWaitMillis());
     return new ForwardedWrite(shared, origin, task, origin.deadlineNanos() + workTimeout, running)
-        .follow();
+        .executeSteps();
   }
 
   /**
@@ -63,18 +63,18 @@ final class ForwardedWrite extends WriteCoordinator {
    * created here, and makes the next coordinator supersede them.
    */
   private static Coordinator handBack(
-      CoordinatorActor.Accept origin, WaitingWrite.Refused refused) {
+      CoordinatorActor.Accept origin, VersionRequester.Refused refused) {
     long id = origin.forward().id();
     origin.replyTo().tell(new PeerMessage.Refused(id, refused.reason(), refused.detail()));
     return ENDED;
   }
 
   private void tell(long replyId, ClientContext made) {
-    origin.replyTo().tell(new PeerMessage.Underway(origin.forward().id(), replyId, made));
+    origin.replyTo().tell(new PeerMessage.InProgress(origin.forward().id(), replyId, made));
   }
 
   @Override
-  void isSlow() {
+  void onSlowResponses() {
     tell(0, ClientContext.NOTHING);
   }
 
@@ -103,8 +103,8 @@ final class ForwardedWrite extends WriteCoordinator {
   }
 
   @Override
-  public Coordinator onResponse(NodeId from, PeerMessage.Reply reply) {
-    if (!(reply instanceof PeerMessage.GoOn)) {
+  public Coordinator onResponse(NodeId from, PeerMessage.PeerResponse reply) {
+    if (!(reply instanceof PeerMessage.Proceed)) {
       return super.onResponse(from, reply);
     }
     if (prepared == null) {

@@ -45,7 +45,7 @@ final class HistoryCoordinator implements Coordinator {
   }
 
   @Override
-  public Coordinator onResponse(NodeId from, PeerMessage.Reply reply) {
+  public Coordinator onResponse(NodeId from, PeerMessage.PeerResponse reply) {
     running.caller().trace().add("history from", from);
     if (reply instanceof PeerMessage.DigestReply found) {
       round.replied(from, found.digest());
@@ -62,7 +62,7 @@ final class HistoryCoordinator implements Coordinator {
 
   private Coordinator follow() {
 
-    for (NodeId owner : round.asks()) {
+    for (NodeId owner : round.nextTargets()) {
       running.send(owner, new PeerMessage.Fetch(id, write.key(), false));
     }
     return round.isDone() ? startWrite() : this;

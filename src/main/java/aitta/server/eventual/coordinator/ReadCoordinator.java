@@ -41,7 +41,8 @@ final class ReadCoordinator implements Coordinator {
   private final Map<NodeId, Long> askedNanos = new HashMap<>();
   private final Map<NodeId, PeerMessage.Reason> refusals = new LinkedHashMap<>();
   private final ReadMemory memory;
-  private final List<ReadRound.Ask> waiting = new ArrayList<>(); // requests that wait for memory
+  private final List<ReadRound.ReplicaRequest> waiting =
+      new ArrayList<>(); // requests that wait for memory
 
   private final Set<NodeId> sealed = new HashSet<>(); // sealed owners, read without an epoch check
   private long hintsId; // request id for the hints of sealed owners; 0 until needed
@@ -92,7 +93,7 @@ final class ReadCoordinator implements Coordinator {
   }
 
   @Override
-  public Coordinator onResponse(NodeId from, PeerMessage.Reply reply) {
+  public Coordinator onResponse(NodeId from, PeerMessage.PeerResponse reply) {
     running.caller().trace().add("answer of", from);
     if (reply.id() == hintsId) {
       return onHints(from, reply);
@@ -111,14 +112,14 @@ final class ReadCoordinator implements Coordinator {
     } else if (reply instanceof PeerMessage.DigestReply digested) {
       round.replied(from, digested.digest(), digested.caughtUp());
     } else if (ReadMemory.isTooLarge(reply)) {
-      ask(new ReadRound.Ask(from, false, true));
+      ask(new ReadRound.ReplicaRequest(from, false, true));
       return this;
     } else if (bypassesSeal && Retry.hasReplica(reply)) {
       askForHints(from);
       return this;
     } else if (!bypassesSeal
         && Retry.isReplicaSetChanging(shared, reply)
-        && Retry.isTime(shared, running.deadlineNanos())) {
+        && Retry.hasTimeToRetry(shared, running.deadlineNanos())) {
       return restart();
     } else {
       if (reply instanceof PeerMessage.Refused refused) {
@@ -137,11 +138,11 @@ final class ReadCoordinator implements Coordinator {
     running.send(owner, new PeerMessage.FetchHint(hintsId, request.key(), route.owners(), true));
   }
 
-  private Coordinator onHints(NodeId owner, PeerMessage.Reply reply) {
+  private Coordinator onHints(NodeId owner, PeerMessage.PeerResponse reply) {
     if (reply instanceof PeerMessage.DataReply hints) {
       round.hinted(hints.siblings());
     }
-    ask(new ReadRound.Ask(owner, false, true));
+    ask(new ReadRound.ReplicaRequest(owner, false, true));
     return this;
   }
 
@@ -182,7 +183,7 @@ final class ReadCoordinator implements Coordinator {
       close();
       return ENDED;
     }
-    List<ReadRound.Ask> again = List.copyOf(waiting);
+    List<ReadRound.ReplicaRequest> again = List.copyOf(waiting);
     waiting.clear();
     again.forEach(this::ask);
     if (waiting.isEmpty()) {
@@ -208,11 +209,11 @@ final class ReadCoordinator implements Coordinator {
 
   private Coordinator follow() {
     ReadRound.Step step = round.step();
-    if (step instanceof ReadRound.Asking asking) {
-      asking.asks().forEach(this::ask);
+    if (step instanceof ReadRound.SendRequests asking) {
+      asking.requests().forEach(this::ask);
       return this;
     }
-    if (step instanceof ReadRound.Answer answer) {
+    if (step instanceof ReadRound.Respond answer) {
       running.answer(
           new Outcome.ReadDone(answer.merged(), answer.answered(), route.owners().size(), false));
       if (sealed.isEmpty() && shared.clock().nanos() - running.deadlineNanos() < 0) {
@@ -234,8 +235,8 @@ final class ReadCoordinator implements Coordinator {
    * Sends one request of the fan-out: to an owner for its value or digest, or to a fallback node
    * for its hints.
    */
-  private void ask(ReadRound.Ask ask) {
-    int maxBytes = ask.full() && !ask.fallback() ? memory.next(ask.node()) : 0;
+  private void ask(ReadRound.ReplicaRequest ask) {
+    int maxBytes = ask.full() && !ask.fallback() ? memory.reserve(ask.node()) : 0;
     if (maxBytes == 0 && ask.full() && !ask.fallback()) {
       waiting.add(ask);
       long soon = shared.clock().nanos() + MEMORY_RETRY_NANOS;
@@ -248,7 +249,7 @@ final class ReadCoordinator implements Coordinator {
       shared.statistics().fallbackAsked();
     }
     askedNanos.put(ask.node(), shared.clock().nanos());
-    int epoch = sealed.contains(ask.node()) ? PeerMessage.OfReplica.ANY_EPOCH : route.epoch();
+    int epoch = sealed.contains(ask.node()) ? PeerMessage.ReplicaRequest.ANY_EPOCH : route.epoch();
     running.send(
         ask.node(),
         ask.fallback()
@@ -282,6 +283,6 @@ final class ReadCoordinator implements Coordinator {
   public void close() {
     running.close(id);
     running.close(hintsId);
-    memory.giveBack();
+    memory.releaseAll();
   }
 }

@@ -54,11 +54,11 @@ public final class ReadMemory {
     /** Shrinks the reservation to the actual size of the response, and releases the rest. */
     Share shrunk(long size) {
       long kept = budget == null ? 0 : Math.min(size, bytes);
-      giveBack(bytes - kept);
+      release(bytes - kept);
       return new Share(maxBytes, budget, kept);
     }
 
-    void giveBack(long some) {
+    void release(long some) {
       if (some > 0) {
         budget.use(-some);
       }
@@ -78,7 +78,7 @@ public final class ReadMemory {
    *
    * @return the size limit for the response in bytes, or 0 if not enough memory is available now
    */
-  int next(NodeId node) {
+  int reserve(NodeId node) {
     Share share;
     if (exceededBytes == 0) {
       boolean hasRoom = budgets.first().reserve(FIRST);
@@ -94,7 +94,7 @@ public final class ReadMemory {
     }
     Share before = shares.put(node, share);
     if (before != null) {
-      before.giveBack(before.bytes());
+      before.release(before.bytes());
     }
     return share.maxBytes();
   }
@@ -103,7 +103,7 @@ public final class ReadMemory {
    * Shrinks a node's reservation to the size of its response, and records whether the value
    * exceeded the size limit.
    */
-  void replied(NodeId from, PeerMessage.Reply reply) {
+  void replied(NodeId from, PeerMessage.PeerResponse reply) {
     Share share = shares.get(from);
     if (share != null) {
       long size = reply instanceof PeerMessage.DataReply data ? data.siblings().valueBytes() : 0;
@@ -115,14 +115,14 @@ public final class ReadMemory {
   }
 
   /** Returns whether a node refused because its value exceeds the request's size limit. */
-  static boolean isTooLarge(PeerMessage.Reply reply) {
+  static boolean isTooLarge(PeerMessage.PeerResponse reply) {
     return reply instanceof PeerMessage.Refused refused
         && refused.reason() == PeerMessage.Reason.TOO_LARGE;
   }
 
   /** Releases all memory that this read has reserved. This method is idempotent. */
-  void giveBack() {
-    shares.values().forEach(share -> share.giveBack(share.bytes()));
+  void releaseAll() {
+    shares.values().forEach(share -> share.release(share.bytes()));
     shares.clear();
   }
 }

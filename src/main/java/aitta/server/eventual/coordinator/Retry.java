@@ -32,7 +32,7 @@ final class Retry implements Coordinator {
   }
 
   @Override
-  public Coordinator onResponse(NodeId from, PeerMessage.Reply reply) {
+  public Coordinator onResponse(NodeId from, PeerMessage.PeerResponse reply) {
     return this;
   }
 
@@ -50,7 +50,7 @@ final class Retry implements Coordinator {
   }
 
   /** Returns whether another attempt would start before the deadline. */
-  static boolean isTime(CoordinatorContext shared, long deadlineNanos) {
+  static boolean hasTimeToRetry(CoordinatorContext shared, long deadlineNanos) {
     return at(shared) - deadlineNanos < 0;
   }
 
@@ -71,7 +71,7 @@ final class Retry implements Coordinator {
   /**
    * Returns whether an owner refused because it does not yet know the result of a change of owners.
    */
-  static boolean awaitsDecision(PeerMessage.Reply reply) {
+  static boolean awaitsDecision(PeerMessage.PeerResponse reply) {
     return reply instanceof PeerMessage.Refused refused && isReplicaSetChanging(refused.reason());
   }
 
@@ -79,7 +79,7 @@ final class Retry implements Coordinator {
    * Returns whether an owner that refused because of a change of owners has a replica. Such a
    * replica still serves reads that specify no epoch.
    */
-  static boolean hasReplica(PeerMessage.Reply refusal) {
+  static boolean hasReplica(PeerMessage.PeerResponse refusal) {
     return ((PeerMessage.Refused) refusal).reason() != PeerMessage.Reason.NOT_OWNER;
   }
 
@@ -87,8 +87,8 @@ final class Retry implements Coordinator {
    * Returns whether a replica refused because the replica set is changing. If the reply contains a
    * newer replica set, this method also updates the node's routes.
    */
-  static boolean isReplicaSetChanging(CoordinatorContext shared, PeerMessage.Reply reply) {
-    if (reply instanceof OwnerMessage.ReplicaSetIs is) {
+  static boolean isReplicaSetChanging(CoordinatorContext shared, PeerMessage.PeerResponse reply) {
+    if (reply instanceof OwnerMessage.NewerReplicaSet is) {
       shared.routes().learn(is.replicaSet());
       return true;
     }

@@ -5,7 +5,7 @@ import aitta.core.ring.Route;
 import aitta.core.version.ClientContext;
 import aitta.server.cluster.request.Coordinator;
 import aitta.server.cluster.request.RunningRequest;
-import aitta.server.eventual.replica.WaitingWrite;
+import aitta.server.eventual.replica.VersionRequester;
 
 /**
  * A write together with the route of its key. This class chooses the node that coordinates the
@@ -42,7 +42,7 @@ record RoutedWrite(Request.Write request, ClientContext earlierAttempts, Route r
   }
 
   private Coordinator afterOwnRefusal(
-      CoordinatorContext shared, RunningRequest running, WaitingWrite.Refused refused) {
+      CoordinatorContext shared, RunningRequest running, VersionRequester.Refused refused) {
     if (Retry.isReplicaSetChanging(refused.reason())) {
       if (Retry.hasWaitedEnough(shared, request, running)) {
         return WriteCoordinator.createAtSealedOwner(
@@ -51,7 +51,7 @@ record RoutedWrite(Request.Write request, ClientContext earlierAttempts, Route r
             running,
             (latest, ofHints) -> WriteForwarder.create(shared, latest, running, ofHints));
       }
-      if (Retry.isTime(shared, running.deadlineNanos())) {
+      if (Retry.hasTimeToRetry(shared, running.deadlineNanos())) {
         return Retry.create(
             shared, running, () -> start(shared, request, earlierAttempts, running));
       }

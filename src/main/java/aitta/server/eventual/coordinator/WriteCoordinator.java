@@ -1,8 +1,8 @@
 package aitta.server.eventual.coordinator;
 
 import aitta.core.model.NodeId;
+import aitta.core.quorum.EventualWrite;
 import aitta.core.quorum.Outcome;
-import aitta.core.quorum.PlainWrite;
 import aitta.core.quorum.Request;
 import aitta.core.quorum.WriteRound;
 import aitta.core.quorum.WriteStep;
@@ -19,7 +19,7 @@ import aitta.server.cluster.request.LocalResponse;
 import aitta.server.cluster.request.RunningRequest;
 import aitta.server.eventual.hint.HintStore;
 import aitta.server.eventual.replica.RangeReplica;
-import aitta.server.eventual.replica.WaitingWrite;
+import aitta.server.eventual.replica.VersionRequester;
 
 /**
  * Coordinates one write of an eventual bucket, as an owner, or as a fallback node if no owner can
@@ -31,7 +31,8 @@ import aitta.server.eventual.replica.WaitingWrite;
  *   <li>{@link #onResponse} counts their acknowledgements, and the client gets its outcome at w.
  * </ol>
  *
- * <p>{@link PlainWrite} makes all decisions; this class carries them out in {@link #follow}.
+ * <p>{@link EventualWrite} makes all decisions; this class carries them out in {@link
+ * #executeSteps}.
  */
 class WriteCoordinator implements Coordinator {
   /** Continues the request elsewhere or later, because this node cannot assign a version now. */
@@ -39,7 +40,7 @@ class WriteCoordinator implements Coordinator {
     /**
      * Returns the next coordinator, whose version must replace the earlier attempts of the write.
      */
-    Coordinator apply(RoutedWrite write, WaitingWrite.Refused refused);
+    Coordinator apply(RoutedWrite write, VersionRequester.Refused refused);
   }
 
   /**
@@ -66,21 +67,21 @@ class WriteCoordinator implements Coordinator {
   final RunningRequest running;
   private final OnRefusal onRefusal;
   private final long assignUntil;
-  private final PlainWrite write;
+  private final EventualWrite write;
   private ClientContext earlierAttempts; // versions of this write that may be stored somewhere
   private long assignId; // id of the last request to assign a version
   private Sent sent; // the newest version; null before the first
   private ContextReader reader; // null unless the context is being read
 
   /**
-   * Creates the coordinator. The caller starts it with {@link #follow}.
+   * Creates the coordinator. The caller starts it with {@link #executeSteps}.
    *
    * @param assignUntil monotonic time, in ns, from which no version is assigned
    */
   WriteCoordinator(
       CoordinatorContext shared,
       RoutedWrite task,
-      PlainWrite.OwnReplica own,
+      EventualWrite.OwnReplica own,
       long assignUntil,
       RunningRequest running,
       OnRefusal onRefusal) {
@@ -92,11 +93,11 @@ class WriteCoordinator implements Coordinator {
     this.earlierAttempts = task.earlierAttempts();
     long fallbackAfter = shared.fallbackAfter().toNanos();
     this.write =
-        new PlainWrite(
+        new EventualWrite(
             shared.self(),
             request,
             task.earlierAttempts(),
-            new PlainWrite.Times(running.deadlineNanos(), assignUntil, fallbackAfter),
+            new EventualWrite.Times(running.deadlineNanos(), assignUntil, fallbackAfter),
             task.route(),
             own,
             now());
@@ -107,7 +108,7 @@ class WriteCoordinator implements Coordinator {
       CoordinatorContext shared, RoutedWrite task, RunningRequest running, OnRefusal onRefusal) {
     long until = running.deadlineNanos();
     return new WriteCoordinator(shared, task, ownReplica(shared, task), until, running, onRefusal)
-        .follow();
+        .executeSteps();
   }
 
   /**
@@ -118,14 +119,14 @@ class WriteCoordinator implements Coordinator {
       CoordinatorContext shared, RoutedWrite task, RunningRequest running, OnRefusal onRefusal) {
     long until = running.deadlineNanos();
     return new WriteCoordinator(
-            shared, task, PlainWrite.OwnReplica.SEALED, until, running, onRefusal)
-        .follow();
+            shared, task, EventualWrite.OwnReplica.SEALED, until, running, onRefusal)
+        .executeSteps();
   }
 
-  static PlainWrite.OwnReplica ownReplica(CoordinatorContext shared, RoutedWrite task) {
+  static EventualWrite.OwnReplica ownReplica(CoordinatorContext shared, RoutedWrite task) {
     return shared.assigner().isCaughtUp(task.route().range())
-        ? PlainWrite.OwnReplica.CAUGHT_UP
-        : PlainWrite.OwnReplica.NOT_CAUGHT_UP;
+        ? EventualWrite.OwnReplica.CAUGHT_UP
+        : EventualWrite.OwnReplica.NOT_CAUGHT_UP;
   }
 
   final long now() {
@@ -140,7 +141,7 @@ class WriteCoordinator implements Coordinator {
    * Executes the pending steps of the write's state machine, and returns the coordinator that
    * handles the next event.
    */
-  final Coordinator follow() {
+  final Coordinator executeSteps() {
     for (WriteStep step : write.steps()) {
       if (step instanceof WriteRound.Send send) {
         send(send);
@@ -175,7 +176,9 @@ class WriteCoordinator implements Coordinator {
 
   private Coordinator readContext() {
     closeReader();
-    reader = new ContextReader(shared, write, request.key(), running, assignUntil, this::isSlow);
+    reader =
+        new ContextReader(
+            shared, write, request.key(), running, assignUntil, this::onSlowResponses);
     return onceContextIsRead();
   }
 
@@ -184,24 +187,24 @@ class WriteCoordinator implements Coordinator {
       return this;
     }
     write.at(now()).contextRead(reader.context(), reader.hasQuorum());
-    return follow();
+    return executeSteps();
   }
 
   /**
    * Returns whether an owner refused because of a pending change of owners for which the write has
    * already waited long enough.
    */
-  private boolean isSealedForTooLong(PeerMessage.Reply reply) {
+  private boolean isSealedForTooLong(PeerMessage.PeerResponse reply) {
     return Retry.awaitsDecision(reply) && Retry.hasWaitedEnough(shared, request, running);
   }
 
-  private Coordinator onVersions(NodeId from, PeerMessage.Reply reply) {
+  private Coordinator onVersions(NodeId from, PeerMessage.PeerResponse reply) {
     if (isSealedForTooLong(reply)) {
       reader.sealed(from, reply);
       return onceContextIsRead();
     }
     if (!Retry.isReplicaSetChanging(shared, reply)
-        || !Retry.isTime(shared, running.deadlineNanos())) {
+        || !Retry.hasTimeToRetry(shared, running.deadlineNanos())) {
       reader.replied(from, reply);
       return onceContextIsRead();
     }
@@ -209,14 +212,14 @@ class WriteCoordinator implements Coordinator {
       return refuse(PeerMessage.Reason.SEALED);
     }
     write.at(now()).waitsForOwners();
-    return follow();
+    return executeSteps();
   }
 
   /**
    * Called when the owners' responses become overdue. A forwarded write overrides this method to
    * notify the forwarding node.
    */
-  void isSlow() {}
+  void onSlowResponses() {}
 
   // Assigning the version
 
@@ -224,7 +227,7 @@ class WriteCoordinator implements Coordinator {
     if (isOwner()) {
       assignAsOwner(replaced, RangeReplica.Mode.Store.INSTANCE);
     } else {
-      WaitingWrite waiting = awaitVersion();
+      VersionRequester waiting = awaitVersion();
       shared
           .assigner()
           .assign(new HintStore.AssignVersion(write.route().owners(), request, replaced, waiting));
@@ -233,7 +236,7 @@ class WriteCoordinator implements Coordinator {
 
   /** Asks this node's replica to assign a version. See {@link RangeReplica.AssignVersion}. */
   final void assignAsOwner(ClientContext replaced, RangeReplica.Mode mode) {
-    WaitingWrite waiting = awaitVersion();
+    VersionRequester waiting = awaitVersion();
     Route route = write.route();
     shared
         .assigner()
@@ -242,25 +245,25 @@ class WriteCoordinator implements Coordinator {
             new RangeReplica.AssignVersion(route.epoch(), request, replaced, mode, waiting));
   }
 
-  private WaitingWrite awaitVersion() {
+  private VersionRequester awaitVersion() {
     if (sent == null || sent.localId() != assignId) {
       running.close(assignId);
     }
     assignId = running.open();
-    return new WaitingWrite(
+    return new VersionRequester(
         assignId, assignUntil, running.caller(), running.localReplyTo().narrow());
   }
 
   @Override
   public Coordinator onLocalResponse(LocalResponse response) {
-    if (response instanceof WaitingWrite.Stored stored) {
+    if (response instanceof VersionRequester.Stored stored) {
       return onStoredHere(stored);
     }
     trace("version assigned by", shared.self());
-    if (response instanceof WaitingWrite.Refused refused) {
+    if (response instanceof VersionRequester.Refused refused) {
       return refused(refused);
     }
-    NextVersion outcome = ((WaitingWrite.Assigned) response).outcome();
+    NextVersion outcome = ((VersionRequester.Assigned) response).outcome();
     if (outcome instanceof AssignedVersion version) {
       return assigned(version);
     }
@@ -272,7 +275,7 @@ class WriteCoordinator implements Coordinator {
       return end();
     }
     write.at(now()).notAssigned();
-    return follow();
+    return executeSteps();
   }
 
   /** Handles a newly assigned version that this node is already storing. */
@@ -282,11 +285,11 @@ class WriteCoordinator implements Coordinator {
 
   final Coordinator assigned(AssignedVersion version, boolean isStored) {
     write.at(now()).assigned(version, isStored);
-    return follow();
+    return executeSteps();
   }
 
   final Coordinator refuse(PeerMessage.Reason reason) {
-    return refused(new WaitingWrite.Refused(0, reason, "range " + write.route().range()));
+    return refused(new VersionRequester.Refused(0, reason, "range " + write.route().range()));
   }
 
   /**
@@ -294,10 +297,10 @@ class WriteCoordinator implements Coordinator {
    * "always writable" guarantee). The write starts over instead, and supersedes any versions that
    * it has already sent.
    */
-  private Coordinator refused(WaitingWrite.Refused refused) {
+  private Coordinator refused(VersionRequester.Refused refused) {
     if (!write.isPreparing() && !Retry.isReplicaSetChanging(refused.reason())) {
       write.at(now()).notAssigned();
-      return follow();
+      return executeSteps();
     }
     if (now() - running.deadlineNanos() >= 0) {
       return onWake();
@@ -306,7 +309,7 @@ class WriteCoordinator implements Coordinator {
       running.answer(
           soFar().mayBeStored()
               ? WriteOutcomes.notMet(write.route(), request, 0)
-              : WriteOutcomes.UNWANTED);
+              : WriteOutcomes.CLIENT_DISCONNECTED);
       return end();
     }
     close();
@@ -358,7 +361,7 @@ class WriteCoordinator implements Coordinator {
   }
 
   @Override
-  public Coordinator onResponse(NodeId from, PeerMessage.Reply reply) {
+  public Coordinator onResponse(NodeId from, PeerMessage.PeerResponse reply) {
     if (reader != null && reply.id() == reader.id()) {
       trace("versions of", from);
       return onVersions(from, reply);
@@ -367,15 +370,15 @@ class WriteCoordinator implements Coordinator {
     trace("answer of", from);
     if (isSealedForTooLong(reply)) {
       write.at(now()).replied(new WriteRound.Sealed(from));
-      return follow();
+      return executeSteps();
     }
     if (Retry.isReplicaSetChanging(shared, reply) && write.at(now()).waitsForOwners()) {
-      return follow();
+      return executeSteps();
     }
     return count(from, reply, reply.id() == sent.hintId());
   }
 
-  private Coordinator onStoredHere(WaitingWrite.Stored stored) {
+  private Coordinator onStoredHere(VersionRequester.Stored stored) {
     if (sent == null || stored.id() != sent.localId()) {
       return this;
     }
@@ -384,7 +387,7 @@ class WriteCoordinator implements Coordinator {
   }
 
   /** Counts a node's acknowledgement or refusal of the version, or of a hint for it. */
-  private Coordinator count(NodeId from, PeerMessage.Reply reply, boolean isHint) {
+  private Coordinator count(NodeId from, PeerMessage.PeerResponse reply, boolean isHint) {
     WriteRound.Reply counted;
     if (reply instanceof PeerMessage.Stored stored) {
       shared.clock().observe(stored.newestTimestamp());
@@ -400,7 +403,7 @@ class WriteCoordinator implements Coordinator {
       counted = isHint ? new WriteRound.HintNotStored(from) : new WriteRound.NotStored(from);
     }
     write.at(now()).replied(counted);
-    return follow();
+    return executeSteps();
   }
 
   private Outcome succeeded(int copies) {
@@ -423,7 +426,7 @@ class WriteCoordinator implements Coordinator {
       return onceContextIsRead();
     }
     write.at(now()).wake(shared.routes().of(request.key()));
-    return follow();
+    return executeSteps();
   }
 
   private void trace(String what, NodeId who) {

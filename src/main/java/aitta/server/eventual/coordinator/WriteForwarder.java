@@ -8,7 +8,7 @@ import aitta.server.cluster.peer.message.PeerMessage;
 import aitta.server.cluster.request.Caller.RequestTrace;
 import aitta.server.cluster.request.Coordinator;
 import aitta.server.cluster.request.RunningRequest;
-import aitta.server.eventual.replica.WaitingWrite;
+import aitta.server.eventual.replica.VersionRequester;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -42,17 +42,17 @@ final class WriteForwarder implements Coordinator {
   /**
    * The current attempt to have an owner coordinate the write.
    *
-   * @param patienceMillis how long to wait once the owner has reported progress
+   * @param workTimeoutMillis how long to wait once the owner has reported progress
    * @param untilNanos monotonic time at which the next owner is tried
    * @param before the write as it was forwarded to this owner
    */
-  private record Asked(
-      NodeId owner, int patienceMillis, boolean isWorking, long untilNanos, RoutedWrite before) {
-    Asked working(long nowNanos) {
-      long workTimeout = TimeUnit.MILLISECONDS.toNanos(patienceMillis);
+  private record ForwardAttempt(
+      NodeId owner, int workTimeoutMillis, boolean isWorking, long untilNanos, RoutedWrite before) {
+    ForwardAttempt working(long nowNanos) {
+      long workTimeout = TimeUnit.MILLISECONDS.toNanos(workTimeoutMillis);
       return isWorking
           ? this
-          : new Asked(owner, patienceMillis, true, nowNanos + workTimeout, before);
+          : new ForwardAttempt(owner, workTimeoutMillis, true, nowNanos + workTimeout, before);
     }
   }
 
@@ -65,7 +65,7 @@ final class WriteForwarder implements Coordinator {
   private final RunningRequest running;
   private final long id;
   private final Deque<NodeId> candidates;
-  private Asked asked;
+  private ForwardAttempt asked;
   private Outcome settled; // outcome reported by the owner of an earlier attempt, or null
   private NodeId lastApproved; // last owner whose version was approved, or null
   private final Set<NodeId> waiting =
@@ -98,7 +98,7 @@ final class WriteForwarder implements Coordinator {
       CoordinatorContext shared,
       RoutedWrite task,
       RunningRequest running,
-      WaitingWrite.Refused own) {
+      VersionRequester.Refused own) {
     WriteForwarder forwarder = new WriteForwarder(shared, task, running);
     forwarder.refused(shared.self(), own.reason(), own.detail());
     return forwarder.next();
@@ -126,9 +126,9 @@ final class WriteForwarder implements Coordinator {
     waiting.add(next);
     int left = running.millisUntil(deadlineNanos);
     int firstResponseTimeout = firstResponseTimeoutMillis(left);
-    int workTimeout = patienceMillis(left, firstResponseTimeout);
+    int workTimeout = workTimeoutMillis(left, firstResponseTimeout);
     long until = shared.clock().nanos() + TimeUnit.MILLISECONDS.toNanos(firstResponseTimeout);
-    asked = new Asked(next, workTimeout, false, until, task);
+    asked = new ForwardAttempt(next, workTimeout, false, until, task);
     int timeout = left - Math.min(MAX_RETURN_MILLIS, left / 8);
     PeerMessage.Forward forward =
         new PeerMessage.Forward(
@@ -152,7 +152,7 @@ final class WriteForwarder implements Coordinator {
     return Math.max(1, (int) Math.min(share, shared.fallbackAfter().toMillis()));
   }
 
-  private int patienceMillis(int left, int firstResponseTimeout) {
+  private int workTimeoutMillis(int left, int firstResponseTimeout) {
     long most = WORK_TIMEOUT_FACTOR * shared.fallbackAfter().toMillis();
     return (int) Math.max(firstResponseTimeout, Math.min(most, left * 3L / 4));
   }
@@ -173,9 +173,10 @@ final class WriteForwarder implements Coordinator {
     return WriteCoordinator.create(shared, task, running, this::afterOwnRefusal);
   }
 
-  private Coordinator afterOwnRefusal(RoutedWrite latest, WaitingWrite.Refused refused) {
+  private Coordinator afterOwnRefusal(RoutedWrite latest, VersionRequester.Refused refused) {
     task = latest;
-    return Retry.isReplicaSetChanging(refused.reason()) && Retry.isTime(shared, deadlineNanos)
+    return Retry.isReplicaSetChanging(refused.reason())
+            && Retry.hasTimeToRetry(shared, deadlineNanos)
         ? restart()
         : end(outcomeOf(refused));
   }
@@ -196,16 +197,16 @@ final class WriteForwarder implements Coordinator {
     return waiting.isEmpty() && !task.mayBeStored();
   }
 
-  private Outcome outcomeOf(WaitingWrite.Refused refused) {
+  private Outcome outcomeOf(VersionRequester.Refused refused) {
     return refused.reason() == PeerMessage.Reason.OVERLOADED && nothingDone()
         ? new Outcome.Overloaded(refused.detail())
         : WriteOutcomes.notMet(route, write, 0);
   }
 
   @Override
-  public Coordinator onResponse(NodeId from, PeerMessage.Reply reply) {
+  public Coordinator onResponse(NodeId from, PeerMessage.PeerResponse reply) {
     trace.add("answer of", from);
-    if (reply instanceof PeerMessage.Underway underway) {
+    if (reply instanceof PeerMessage.InProgress underway) {
       return from.equals(asked.owner()) && settled == null ? onProgress(underway) : this;
     }
     if (reply instanceof PeerMessage.Forwarded forwarded) {
@@ -229,7 +230,7 @@ final class WriteForwarder implements Coordinator {
     boolean ownersChanged = waiting.isEmpty() && Retry.isReplicaSetChanging(shared, reply);
     boolean bypassesSeal =
         Retry.awaitsDecision(reply) && Retry.hasWaitedEnough(shared, write, running);
-    if (ownersChanged && !bypassesSeal && Retry.isTime(shared, deadlineNanos)) {
+    if (ownersChanged && !bypassesSeal && Retry.hasTimeToRetry(shared, deadlineNanos)) {
       return restart();
     }
     return from.equals(asked.owner()) ? next() : this;
@@ -269,19 +270,19 @@ final class WriteForwarder implements Coordinator {
    * a version, grants it unless the client has disconnected. The owner has already fixed which
    * versions the write supersedes, so it cannot overwrite later writes.
    */
-  private Coordinator onProgress(PeerMessage.Underway underway) {
+  private Coordinator onProgress(PeerMessage.InProgress underway) {
     asked = asked.working(shared.clock().nanos());
-    if (underway.back() != 0) {
+    if (underway.proceedId() != 0) {
       if (!running.isWanted()) {
         boolean mayBeDone = lastApproved != null || task.mayBeStored();
         return end(
             mayBeDone
                 ? WriteOutcomes.unanswered(route, write, lastApproved)
-                : WriteOutcomes.UNWANTED);
+                : WriteOutcomes.CLIENT_DISCONNECTED);
       }
       task = task.after(underway.made());
       lastApproved = asked.owner();
-      shared.peers().tell(asked.owner(), new PeerMessage.GoOn(underway.back()));
+      shared.peers().tell(asked.owner(), new PeerMessage.Proceed(underway.proceedId()));
     }
     wakeBy(asked.untilNanos());
     return this;

@@ -13,7 +13,7 @@ import java.util.Map;
 /** Builds the outcomes of failed writes, including the error details that clients see. */
 final class WriteOutcomes {
   /** The outcome of a write whose client disconnected before anything was stored. */
-  static final Outcome UNWANTED =
+  static final Outcome CLIENT_DISCONNECTED =
       new Outcome.NotReady("the client disconnected before the write was stored; nothing was done");
 
   private WriteOutcomes() {}

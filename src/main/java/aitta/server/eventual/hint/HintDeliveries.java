@@ -60,7 +60,7 @@ final class HintDeliveries {
           }
         });
     deliveries.values().forEach(HintDelivery::tryAgain);
-    startWalks(counts.keySet());
+    startPasses(counts.keySet());
     deliveries
         .entrySet()
         .removeIf(
@@ -78,7 +78,7 @@ final class HintDeliveries {
    * Starts a delivery pass for each target that has become reachable or accepted hints in its last
    * pass, and resumes passes whose last batch timed out. Called more often than {@link #tick}.
    */
-  void startWalks(Set<NodeId> targets) {
+  void startPasses(Set<NodeId> targets) {
     for (NodeId target : targets) {
       HintDelivery delivery = deliveries.computeIfAbsent(target, this::delivery);
       if (!canSendTo(target)) {
@@ -136,7 +136,7 @@ final class HintDeliveries {
   }
 
   /**
-   * Sends the next batch of a delivery pass that is in progress. Only {@link #startWalks} begins a
+   * Sends the next batch of a delivery pass that is in progress. Only {@link #startPasses} begins a
    * new pass, because the delivered hints may not have been deleted yet.
    */
   void resume(NodeId target) {

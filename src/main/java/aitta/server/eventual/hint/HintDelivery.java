@@ -129,7 +129,7 @@ public final class HintDelivery {
     sentBytes = 0;
     mayDeliver &= isUnderWay();
     byte[] last =
-        rows.walk(
+        rows.scan(
             after == START ? prefix : HintRows.successor(after),
             end,
             (id, hint, bytes) -> {
@@ -171,7 +171,7 @@ public final class HintDelivery {
       return target;
     }
     List<NodeId> recipients =
-        new ArrayList<>(belongsTo(replicaSet) ? setup.targets().hintHoldersOf(key) : List.of());
+        new ArrayList<>(belongsTo(replicaSet) ? setup.targets().fallbackNodesOf(key) : List.of());
     recipients.addAll(replicaSet.owners());
     recipients.removeIf(
         recipient -> recipient.equals(target) || recipient.equals(setup.peers().self()));

@@ -59,7 +59,7 @@ final class HintExpiry {
     giveUp();
     readBytes = 0;
     byte[] last =
-        rows.walk(
+        rows.scan(
             after == START ? START : HintRows.successor(after),
             null,
             (id, hint, bytes) -> {
@@ -101,7 +101,7 @@ final class HintExpiry {
    * @param from the responding owner; each owner responds at most once
    * @return the hint if it can now be deleted, otherwise null
    */
-  Expired replied(NodeId from, PeerMessage.Reply reply) {
+  Expired replied(NodeId from, PeerMessage.PeerResponse reply) {
     Expired expired = open.get(reply.id());
     boolean has =
         expired != null

@@ -36,7 +36,7 @@ record HintLookup(RowStore store, TableId table) {
   /** Counts the hints on disk for each target. */
   static Map<NodeId, Long> count(HintRows rows) {
     Map<NodeId, Long> counts = new TreeMap<>();
-    rows.walk(
+    rows.scan(
         new byte[0],
         null,
         (id, hint, bytes) -> {
@@ -51,7 +51,7 @@ record HintLookup(RowStore store, TableId table) {
     HintRows.Visitor untilLive = (id, hint, bytes) -> !hint.siblings().hasLive(nowMillis);
     return targets.stream()
         .map(target -> HintId.ofBucket(target, bucket))
-        .anyMatch(from -> rows.walk(from, RowNames.endOf(from), untilLive) != null);
+        .anyMatch(from -> rows.scan(from, RowNames.endOf(from), untilLive) != null);
   }
 
   /** Returns whether a key has a hint for one of the targets. */

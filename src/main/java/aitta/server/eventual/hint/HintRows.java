@@ -50,7 +50,7 @@ final class HintRows {
   }
 
   /** Returns the number of unreadable rows and blocks found so far. */
-  int damagedPlaces() {
+  int unreadableCount() {
     return reported.size();
   }
 
@@ -61,7 +61,7 @@ final class HintRows {
    * @param end the exclusive upper bound, or null to scan to the end of the table
    * @return the row at which the visitor stopped, or null if the rows were exhausted
    */
-  byte[] walk(byte[] from, byte[] end, Visitor visitor) {
+  byte[] scan(byte[] from, byte[] end, Visitor visitor) {
     byte[] at = from;
     while (at != null) {
       try (RowScan scan = store.scan(table.get(), at, end)) {

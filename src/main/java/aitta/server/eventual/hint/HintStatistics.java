@@ -55,7 +55,7 @@ public final class HintStatistics {
     expired.increment();
   }
 
-  void hold(Map<NodeId, Long> countsNow, long bytesNow) {
+  void update(Map<NodeId, Long> countsNow, long bytesNow) {
     bytes = bytesNow;
     counts = countsNow;
   }

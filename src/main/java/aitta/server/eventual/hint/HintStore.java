@@ -12,14 +12,14 @@ import aitta.core.version.NextVersion;
 import aitta.core.version.Siblings;
 import aitta.core.version.SiblingsFormat;
 import aitta.server.cluster.peer.message.PeerMessage;
+import aitta.server.cluster.peer.message.PeerMessage.PeerResponse;
 import aitta.server.cluster.peer.message.PeerMessage.Reason;
-import aitta.server.cluster.peer.message.PeerMessage.Reply;
 import aitta.server.eventual.replica.LocalDisk;
 import aitta.server.eventual.replica.VersionAssignment;
-import aitta.server.eventual.replica.WaitingWrite;
+import aitta.server.eventual.replica.VersionRequester;
 import aitta.server.persistence.Damage;
 import aitta.server.persistence.EventSourcedTable;
-import aitta.server.persistence.journal.ClosedJournal;
+import aitta.server.persistence.journal.OfflineJournal;
 import aitta.server.persistence.state.table.DiskFullException;
 import aitta.server.persistence.state.table.RowChange;
 import aitta.server.persistence.state.table.RowStore;
@@ -88,7 +88,7 @@ public final class HintStore
   /**
    * Merges siblings into the hints for some owners. Responds with {@link PeerMessage.HintStored}.
    */
-  record Put(PeerMessage.StoreHint request, long deadlineNanos, ActorRef<Reply> replyTo)
+  record Put(PeerMessage.StoreHint request, long deadlineNanos, ActorRef<PeerResponse> replyTo)
       implements Write {
     @Override
     public Key key() {
@@ -113,13 +113,13 @@ public final class HintStore
 
   /**
    * Creates the next version of a key while no owner is reachable, and stores a hint for each
-   * owner. Responds with {@link WaitingWrite.Assigned} at once, and with {@link
-   * WaitingWrite.Stored} when the hints are durable.
+   * owner. Responds with {@link VersionRequester.Assigned} at once, and with {@link
+   * VersionRequester.Stored} when the hints are durable.
    *
    * @param replaced what the version supersedes, in addition to what the hints here contain
    */
   public record AssignVersion(
-      List<NodeId> owners, Request.Write write, ClientContext replaced, WaitingWrite waiting)
+      List<NodeId> owners, Request.Write write, ClientContext replaced, VersionRequester requester)
       implements Write {
     public AssignVersion {
       owners = List.copyOf(owners);
@@ -137,12 +137,12 @@ public final class HintStore
 
     @Override
     public boolean isLate(long nowNanos) {
-      return !waiting.isWanted(nowNanos);
+      return !requester.isClientWaiting(nowNanos);
     }
 
     @Override
     public void refuse(Reason reason, String detail) {
-      waiting.refuse(reason, detail);
+      requester.refuse(reason, detail);
     }
   }
 
@@ -326,7 +326,7 @@ public final class HintStore
     if (setup.outdated().isCopied()) {
       dropOutdated(all);
     }
-    setup.statistics().damaged(all.damagedPlaces());
+    setup.statistics().damaged(all.unreadableCount());
     context.getSelf().tell(Flush.INSTANCE);
   }
 
@@ -336,7 +336,7 @@ public final class HintStore
    */
   private void dropOutdated(HintRows all) {
     long before = pending.hintCount();
-    all.walk(
+    all.scan(
         new byte[0],
         null,
         (id, hint, bytes) -> {
@@ -457,17 +457,17 @@ public final class HintStore
             above,
             now,
             setup.limits().ofKey());
-    command.waiting().assigned(outcome);
+    command.requester().assigned(outcome);
     if (outcome instanceof AssignedVersion version) {
       pending.writers().assigned(key, version.dot());
       setup.clock().observe(version.timestamp());
       PeerMessage.HintStored response = new PeerMessage.HintStored(0, Set.copyOf(command.owners()));
-      store(key, version.siblings(), response, command.waiting()::stored);
+      store(key, version.siblings(), response, command.requester()::stored);
     }
   }
 
   private void store(
-      Key key, Siblings siblings, PeerMessage.HintStored response, Consumer<Reply> send) {
+      Key key, Siblings siblings, PeerMessage.HintStored response, Consumer<PeerResponse> send) {
     setup.statistics().stored();
     long now = setup.clock().millis();
     for (NodeId target : response.targets()) {
@@ -526,7 +526,7 @@ public final class HintStore
 
   private Effect<Event, State> flush(State state) {
     // The counts include pending hints, so that a node does not leave while it is accepting one.
-    setup.statistics().hold(pending.counts(), Math.max(0, state.bytes() + pending.growth()));
+    setup.statistics().update(pending.counts(), Math.max(0, state.bytes() + pending.growth()));
     List<Event> events = rows.hasUncommittedEvents() ? List.of() : pending.takeEvents();
     return Effect().persist(events).thenRun(this::onPersisted);
   }
@@ -553,7 +553,7 @@ public final class HintStore
    * Applies the events in a journal that is no longer open for writing to a hint table, without
    * starting the actor.
    */
-  public static void replay(ClosedJournal journal, TableId id, RowStore store)
+  public static void replay(OfflineJournal journal, TableId id, RowStore store)
       throws InterruptedException {
     EventSourcedTable<State> rows =
         new EventSourcedTable<>(id, store, HintStoreSerializer::encodeState);

@@ -90,7 +90,7 @@ final class HintTables {
     bytes = 0;
     byte[] last =
         new HintRows(store, () -> table, onUnreadable)
-            .walk(
+            .scan(
                 after.length == 0 ? after : HintRows.successor(after),
                 null,
                 (id, hint, size) -> {

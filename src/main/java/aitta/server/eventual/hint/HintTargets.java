@@ -16,7 +16,7 @@ public interface HintTargets {
    * Returns the reachable fallback nodes that can store hints for a key, in order of preference.
    * Nodes that are leaving the ring are excluded.
    */
-  List<NodeId> hintHoldersOf(Key key);
+  List<NodeId> fallbackNodesOf(Key key);
 
   boolean isMember(NodeId node);
 

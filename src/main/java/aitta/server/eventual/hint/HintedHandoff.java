@@ -5,8 +5,8 @@ import aitta.core.model.Key;
 import aitta.core.model.NodeId;
 import aitta.core.version.Siblings;
 import aitta.server.cluster.peer.message.PeerMessage;
+import aitta.server.cluster.peer.message.PeerMessage.PeerResponse;
 import aitta.server.cluster.peer.message.PeerMessage.Reason;
-import aitta.server.cluster.peer.message.PeerMessage.Reply;
 import aitta.server.cluster.peer.message.RangeMessage;
 import aitta.server.eventual.replica.LocalDisk;
 import aitta.server.persistence.CommandQueue;
@@ -53,7 +53,7 @@ import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
  */
 public final class HintedHandoff extends AbstractBehavior<HintedHandoff.Command> {
   public sealed interface Command
-      permits PeerRequest,
+      permits HandleHintRequest,
           FindLive,
           DeliveryReplied,
           ExpiryReplied,
@@ -65,11 +65,11 @@ public final class HintedHandoff extends AbstractBehavior<HintedHandoff.Command>
   /**
    * A request from a coordinator or a tombstone collector, on this node or another.
    *
-   * @param question a {@link PeerMessage.OfHints} or {@link RangeMessage.HintsAbout}
+   * @param question a {@link PeerMessage.HintRequest} or {@link RangeMessage.FindHints}
    * @param deadlineNanos when the sender stops waiting, on this node's monotonic clock
    */
-  public record PeerRequest(
-      PeerMessage.Question question, long deadlineNanos, ActorRef<Reply> replyTo)
+  public record HandleHintRequest(
+      PeerMessage.PeerRequest question, long deadlineNanos, ActorRef<PeerResponse> replyTo)
       implements Command {}
 
   /**
@@ -78,9 +78,9 @@ public final class HintedHandoff extends AbstractBehavior<HintedHandoff.Command>
    */
   public record FindLive(String bucket, ActorRef<Boolean> replyTo) implements Command {}
 
-  record DeliveryReplied(NodeId target, Reply reply) implements Command {}
+  record DeliveryReplied(NodeId target, PeerResponse reply) implements Command {}
 
-  record ExpiryReplied(NodeId from, Reply reply) implements Command {}
+  record ExpiryReplied(NodeId from, PeerResponse reply) implements Command {}
 
   private record ResumeDelivery(NodeId target) implements Command {}
 
@@ -173,7 +173,7 @@ public final class HintedHandoff extends AbstractBehavior<HintedHandoff.Command>
   @Override
   public Receive<Command> createReceive() {
     return newReceiveBuilder()
-        .onMessage(PeerRequest.class, this::onPeerRequest)
+        .onMessage(HandleHintRequest.class, this::onPeerRequest)
         .onMessage(HintStore.Write.class, this::onWrite)
         .onMessage(FindLive.class, this::onFindLive)
         .onMessage(HintStore.Report.class, report -> phase == Phase.REPLACING, stale -> this)
@@ -192,7 +192,7 @@ public final class HintedHandoff extends AbstractBehavior<HintedHandoff.Command>
         .build();
   }
 
-  private Behavior<Command> onPeerRequest(PeerRequest request) {
+  private Behavior<Command> onPeerRequest(HandleHintRequest request) {
     if (request.question() instanceof PeerMessage.StoreHint hint) {
       return onWrite(new HintStore.Put(hint, request.deadlineNanos(), request.replyTo()));
     }
@@ -202,7 +202,7 @@ public final class HintedHandoff extends AbstractBehavior<HintedHandoff.Command>
 
   // Lookups
 
-  private Reply read(PeerMessage.Question request, long deadlineNanos) {
+  private PeerResponse read(PeerMessage.PeerRequest request, long deadlineNanos) {
     if (!hasAllHints()) {
       return new PeerMessage.Refused(request.id(), Reason.STARTING, "hints");
     }
@@ -216,7 +216,7 @@ public final class HintedHandoff extends AbstractBehavior<HintedHandoff.Command>
             ? new PeerMessage.DataReply(fetch.id(), known, true)
             : new PeerMessage.DigestReply(fetch.id(), known.digest(), true);
       }
-      return heldHints((RangeMessage.HintsAbout) request);
+      return heldHints((RangeMessage.FindHints) request);
     } catch (StorageException | MalformedException e) {
       getContext()
           .getLog()
@@ -226,7 +226,7 @@ public final class HintedHandoff extends AbstractBehavior<HintedHandoff.Command>
   }
 
   /** Finds the keys that have a hint or are about to get one. Their tombstones must be kept. */
-  private Reply heldHints(RangeMessage.HintsAbout request) {
+  private PeerResponse heldHints(RangeMessage.FindHints request) {
     Set<Key> incoming = new HashSet<>();
     for (List<HintStore.Command> commands : List.of(flushing, queue.toList())) {
       for (HintStore.Command command : commands) {
@@ -335,7 +335,7 @@ public final class HintedHandoff extends AbstractBehavior<HintedHandoff.Command>
                 "Cannot scan for hints that exceed the maximum age; check the disk for errors: {}",
                 e.getMessage());
       }
-      setup.statistics().damaged(rows.damagedPlaces());
+      setup.statistics().damaged(rows.unreadableCount());
     }
     return this;
   }
@@ -344,7 +344,7 @@ public final class HintedHandoff extends AbstractBehavior<HintedHandoff.Command>
     long now = setup.clock().nanos();
     refuseQueued(write -> write.isLate(now), Reason.LATE);
     if (isServing()) {
-      deliveries.startWalks(setup.statistics().counts().keySet());
+      deliveries.startPasses(setup.statistics().counts().keySet());
     }
     return this;
   }

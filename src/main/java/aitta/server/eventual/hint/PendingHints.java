@@ -4,8 +4,8 @@ import aitta.core.model.NodeId;
 import aitta.core.version.Digest;
 import aitta.core.version.Siblings;
 import aitta.server.cluster.peer.message.PeerMessage;
+import aitta.server.cluster.peer.message.PeerMessage.PeerResponse;
 import aitta.server.cluster.peer.message.PeerMessage.Reason;
-import aitta.server.cluster.peer.message.PeerMessage.Reply;
 import aitta.server.eventual.hint.HintStore.Event;
 import aitta.server.eventual.hint.HintStore.StoredHint;
 import aitta.server.persistence.ByteBudget;
@@ -28,7 +28,7 @@ final class PendingHints {
   /** The size at which a batch is split into several atomic writes. One hint may be larger. */
   private static final long MAX_WRITE_BYTES = 4L << 20;
 
-  private record Response(Reply reply, Consumer<Reply> send) {}
+  private record Response(PeerResponse reply, Consumer<PeerResponse> send) {}
 
   /**
    * A pending change to one hint.
@@ -146,7 +146,7 @@ final class PendingHints {
   }
 
   /** Sends a response once all pending changes are durable, or a refusal if the flush fails. */
-  void respondWhenDurable(Reply reply, Consumer<Reply> send) {
+  void respondWhenDurable(PeerResponse reply, Consumer<PeerResponse> send) {
     responses.add(new Response(reply, send));
   }
 

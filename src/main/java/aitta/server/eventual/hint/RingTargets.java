@@ -24,7 +24,7 @@ public class RingTargets implements HintTargets {
   }
 
   @Override
-  public List<NodeId> hintHoldersOf(Key key) {
+  public List<NodeId> fallbackNodesOf(Key key) {
     return routes.of(key).fallbacks().stream()
         .filter(node -> !owners.ring().isLeaving(node))
         .toList();
@@ -47,6 +47,6 @@ public class RingTargets implements HintTargets {
 
   @Override
   public boolean mayStop() {
-    return Decommission.isOver(owners.ring(), owners.self());
+    return Decommission.isDecommissioned(owners.ring(), owners.self());
   }
 }

@@ -2,7 +2,7 @@ package aitta.server.eventual.hint;
 
 import aitta.core.model.Key;
 import aitta.core.version.Siblings;
-import aitta.server.persistence.state.SavedState;
+import aitta.server.persistence.state.CheckpointReader;
 import aitta.server.persistence.state.TableScan;
 import aitta.server.persistence.state.table.TableId;
 import java.util.ArrayList;
@@ -18,7 +18,7 @@ public final class SavedHints {
     void visit(Key key, Siblings siblings) throws E;
   }
 
-  private record Location(SavedState state, TableId table, byte[] row) {}
+  private record Location(CheckpointReader state, TableId table, byte[] row) {}
 
   private final Map<Integer, List<Location>> byRange = new HashMap<>();
 
@@ -29,8 +29,8 @@ public final class SavedHints {
    * @param ranges number of ranges in the ring
    * @throws aitta.core.codec.MalformedException if a hint is malformed
    */
-  public SavedHints(List<SavedState> states, int ranges) {
-    for (SavedState state : states) {
+  public SavedHints(List<CheckpointReader> states, int ranges) {
+    for (CheckpointReader state : states) {
       for (TableId table : state.marks().keySet()) {
         if (isOfHints(table)) {
           index(state, table, ranges);
@@ -39,7 +39,7 @@ public final class SavedHints {
     }
   }
 
-  private void index(SavedState state, TableId table, int ranges) {
+  private void index(CheckpointReader state, TableId table, int ranges) {
     try (TableScan scan = state.scan(table, new byte[0], null)) {
       while (scan.next()) {
         if (!Hint.decode(scan.value()).isDeleted()) {
@@ -64,7 +64,8 @@ public final class SavedHints {
    *
    * @throws aitta.core.codec.MalformedException if a hint is malformed
    */
-  public static <E extends Exception> void read(SavedState state, Visitor<E> visitor) throws E {
+  public static <E extends Exception> void read(CheckpointReader state, Visitor<E> visitor)
+      throws E {
     for (TableId table : state.marks().keySet()) {
       if (isOfHints(table)) {
         read(state, table, visitor);
@@ -81,7 +82,7 @@ public final class SavedHints {
   }
 
   private static <E extends Exception> void read(
-      SavedState state, TableId table, Visitor<E> visitor) throws E {
+      CheckpointReader state, TableId table, Visitor<E> visitor) throws E {
     try (TableScan scan = state.scan(table, new byte[0], null)) {
       while (scan.next()) {
         Hint hint = Hint.decode(scan.value());

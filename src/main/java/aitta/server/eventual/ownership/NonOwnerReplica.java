@@ -94,7 +94,7 @@ final class NonOwnerReplica {
    * Keeps a pending replica alive while an owner is unreachable. The owners cannot change during
    * that time, so no request would renew the replica.
    */
-  void waits(long nowMillis, Predicate<NodeId> reachable) {
+  void keepWhileOwnerUnreachable(long nowMillis, Predicate<NodeId> reachable) {
     if (pending && placed && !replicaSet.owners().stream().allMatch(reachable)) {
       wanted(nowMillis);
     }
@@ -109,7 +109,7 @@ final class NonOwnerReplica {
    * Records the replica's current incarnation. A new incarnation is empty, so earlier exchanges no
    * longer count.
    */
-  void incarnationIs(long newest) {
+  void setIncarnation(long newest) {
     if (newest != incarnation) {
       incarnation = newest;
       exchanged.clear();
@@ -219,7 +219,7 @@ final class NonOwnerReplica {
    * @param reachable tests whether an owner is reachable; unreachable owners are not waited for
    *     once a reachable quorum has all of the replica's data
    */
-  boolean isOver(long nowMillis, Predicate<NodeId> reachable) {
+  boolean canBeDropped(long nowMillis, Predicate<NodeId> reachable) {
     long retentionMillis = placed ? UNWANTED_MILLIS : UNPLACED_MILLIS;
     return pending
         ? nowMillis - wantedMillis > retentionMillis

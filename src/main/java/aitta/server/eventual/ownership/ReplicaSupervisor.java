@@ -51,7 +51,7 @@ public final class ReplicaSupervisor extends AbstractBehavior<ReplicaSupervisor.
    *
    * @param replyTo receives exactly one response
    */
-  public record Fill(OwnerMessage.Fill question, ActorRef<PeerMessage.Reply> replyTo)
+  public record Fill(OwnerMessage.Fill request, ActorRef<PeerMessage.PeerResponse> replyTo)
       implements Command {}
 
   /** Notifies the supervisor that a new replica set has been decided. */
@@ -159,7 +159,7 @@ public final class ReplicaSupervisor extends AbstractBehavior<ReplicaSupervisor.
 
   private Behavior<Command> onTick() {
     Ring ring = owners.ring();
-    long news = owners.news();
+    long news = owners.learnedCount();
     if (ring != seenRing || news != seenNews) {
       seenRing = ring;
       seenNews = news;
@@ -251,14 +251,14 @@ public final class ReplicaSupervisor extends AbstractBehavior<ReplicaSupervisor.
   }
 
   private Behavior<Command> onFill(Fill message) {
-    OwnerMessage.Fill fill = message.question();
+    OwnerMessage.Fill fill = message.request();
     owners.learn(fill.replicaSet());
     boolean filled = isFilled(fill);
     message
         .replyTo()
         .tell(
             filled || !setup.diskFull().getAsBoolean()
-                ? new OwnerMessage.FillIs(fill.id(), filled)
+                ? new OwnerMessage.FillStatus(fill.id(), filled)
                 : new PeerMessage.Refused(
                     fill.id(), PeerMessage.Reason.DISK, "range " + fill.range()));
     publish();
@@ -307,10 +307,10 @@ public final class ReplicaSupervisor extends AbstractBehavior<ReplicaSupervisor.
     if (replica == null) {
       return; // the replica is still loading from disk
     }
-    nonOwner.incarnationIs(replica.status().incarnation());
+    nonOwner.setIncarnation(replica.status().incarnation());
     nonOwner.placedHere(owners.ring().target().get(range).contains(owners.self()));
-    nonOwner.waits(millis(), owners::isReachable);
-    if (nonOwner.isOver(millis(), owners::isReachable)) {
+    nonOwner.keepWhileOwnerUnreachable(millis(), owners::isReachable);
+    if (nonOwner.canBeDropped(millis(), owners::isReachable)) {
       end(range, nonOwner);
       return;
     }
@@ -330,7 +330,7 @@ public final class ReplicaSupervisor extends AbstractBehavior<ReplicaSupervisor.
                 : "this node is no longer an owner and the handoff has finished");
     nonOwnerReplicas.remove(range);
     progress.remove(range);
-    setup.replicas().remove(range).tell(ReplicaGuardian.End.INSTANCE);
+    setup.replicas().remove(range).tell(ReplicaGuardian.StopAndDelete.INSTANCE);
   }
 
   private Behavior<Command> onEnded(Ended ended) {

@@ -1,16 +1,16 @@
 package aitta.server.eventual.replica;
 
-import aitta.core.feed.KnownPlaces;
-import aitta.core.feed.Match;
-import aitta.core.feed.Place;
+import aitta.core.feed.FeedPosition;
+import aitta.core.feed.FeedSyncPoint;
+import aitta.core.feed.KnownFeedPositions;
 import aitta.core.model.Key;
 import aitta.core.quorum.ListEntry;
 import aitta.core.quorum.ListRequest.Show;
 import aitta.core.version.ClientView;
 import aitta.core.version.Siblings;
 import aitta.server.cluster.peer.message.PeerMessage;
+import aitta.server.cluster.peer.message.PeerMessage.PeerResponse;
 import aitta.server.cluster.peer.message.PeerMessage.Reason;
-import aitta.server.cluster.peer.message.PeerMessage.Reply;
 import aitta.server.cluster.peer.message.RangeMessage;
 import aitta.server.cluster.peer.message.RangeMessage.Changed;
 import aitta.server.eventual.replica.table.ReplicaTable;
@@ -25,8 +25,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Serves change feeds from a replica's change index. This class also maintains the {@link
- * KnownPlaces}, which let the replica resume a cursor that was issued by another owner or before a
- * restart.
+ * KnownFeedPositions}, which let the replica resume a cursor that was issued by another owner or
+ * before a restart.
  *
  * <p>Not thread-safe. The {@link RangeReplica} creates a new instance each time it starts.
  */
@@ -45,7 +45,7 @@ final class ChangeFeed {
   private final ReplicaEpoch epoch;
   private final int range;
   private final long start;
-  private KnownPlaces places;
+  private KnownFeedPositions places;
   private long next; // The number that the next change will get.
   private boolean isStartDurable;
   private boolean isCompared; // True after a Merkle tree comparison with a caught-up owner.
@@ -68,7 +68,7 @@ final class ChangeFeed {
     this.epoch = epoch;
     this.range = table.id().range();
     this.start = setup.starts().next(range);
-    this.next = table.seqNr() == 0 ? 0 : Place.behind(table.seqNr());
+    this.next = table.seqNr() == 0 ? 0 : FeedPosition.firstNumberAfter(table.seqNr());
     this.places = table.places().started(start, next);
     if (origin == null) {
       if (setup.directory().isCopied().getAsBoolean()) {
@@ -86,7 +86,7 @@ final class ChangeFeed {
   /**
    * Returns the feed positions that the next flush must persist, or empty if they are unchanged.
    */
-  Optional<KnownPlaces> unsavedPlaces() {
+  Optional<KnownFeedPositions> unsavedPlaces() {
     return places == table.places() ? Optional.empty() : Optional.of(places);
   }
 
@@ -100,13 +100,13 @@ final class ChangeFeed {
     places = table.places();
     isStartDurable = true;
     if (hasChangedKeys || places.highestFloor() > next) {
-      next = Place.behind(table.seqNr());
+      next = FeedPosition.firstNumberAfter(table.seqNr());
     }
   }
 
   /** Returns the position after the last committed change. */
-  Place end() {
-    return new Place(start, next);
+  FeedPosition end() {
+    return new FeedPosition(start, next);
   }
 
   /**
@@ -117,10 +117,10 @@ final class ChangeFeed {
    * @param own this replica's position; the match is ignored if that position predates a restart
    * @param isPeerCaughtUp if false, the peer may lack the same changes as this replica
    */
-  void matched(Place peer, Place own, boolean isPeerCaughtUp) {
+  void matched(FeedPosition peer, FeedPosition own, boolean isPeerCaughtUp) {
     if (peer.start() != 0 && own.start() == start) {
       isCompared |= isPeerCaughtUp;
-      places = places.with(new Match(peer, own.number()));
+      places = places.with(new FeedSyncPoint(peer, own.number()));
       if (places != table.places()) {
         pending.markChanged();
       }
@@ -132,13 +132,13 @@ final class ChangeFeed {
    * tombstone on this replica, so that the feed cannot report those deletes.
    */
   void missedDeletes() {
-    places = places.forgotten(next);
+    places = places.withCollectedTombstone(next);
   }
 
   /**
    * Returns a page of changes. Returns a refusal instead if this replica might be missing changes.
    */
-  Reply changes(RangeMessage.FetchChanges fetch, boolean isCaughtUp) {
+  PeerResponse changes(RangeMessage.FetchChanges fetch, boolean isCaughtUp) {
     // The rollback check comes first, because any other refusal makes the feed fail over to another
     // owner, which would hide the rollback.
     if (fetch.after().isFrom(setup.self()) && isRolledBack(fetch.after())) {
@@ -147,7 +147,7 @@ final class ChangeFeed {
           Reason.ROLLED_BACK,
           "range " + range + " was rolled back to a state older than the cursor");
     }
-    Reply refusal = epoch.refusal(fetch.id(), fetch.epoch());
+    PeerResponse refusal = epoch.refusal(fetch.id(), fetch.epoch());
     if (refusal != null) {
       return refusal;
     }
@@ -169,7 +169,7 @@ final class ChangeFeed {
    * issued. A table that has never been restarted does not count as rolled back: it replaces a lost
    * table and gets its data from the other owners.
    */
-  private boolean isRolledBack(Place own) {
+  private boolean isRolledBack(FeedPosition own) {
     return places.hasRestarted() && !places.contains(own, next);
   }
 
@@ -182,8 +182,8 @@ final class ChangeFeed {
     }
   }
 
-  private Reply page(RangeMessage.FetchChanges fetch) {
-    Place from = places.goOn(fetch.bucket(), fetch.after(), next);
+  private PeerResponse page(RangeMessage.FetchChanges fetch) {
+    FeedPosition from = places.resumePosition(fetch.bucket(), fetch.after(), next);
     if (from == null) {
       return new PeerMessage.Refused(
           fetch.id(),
@@ -205,7 +205,7 @@ final class ChangeFeed {
         if (examined++ == MAX_EXAMINED
             || changes.size() >= fetch.max()
             || bytes >= RangeMessage.MAX_CHANGES_BYTES) {
-          Place at = from.pausedAt(RowNames.numberOf(scan.row()));
+          FeedPosition at = from.pausedAt(RowNames.numberOf(scan.row()));
           return new RangeMessage.Changes(fetch.id(), changes, at, true);
         }
         Key key = RowNames.keyOf(scan.value());

@@ -1,9 +1,9 @@
 package aitta.server.eventual.replica;
 
-import aitta.core.feed.Place;
+import aitta.core.feed.FeedPosition;
 import aitta.core.version.SiblingsFormat;
 import aitta.server.cluster.engine.LiveReplica;
-import aitta.server.cluster.engine.SavedPlace;
+import aitta.server.cluster.engine.SavedPosition;
 import aitta.server.cluster.peer.message.RangeMessage.DeadKey;
 import aitta.server.eventual.replica.table.RowNames;
 import aitta.server.eventual.replica.table.SavedReplicas;
@@ -27,13 +27,13 @@ public final class EventualLiveReplica implements LiveReplica {
 
   private final TableRows store;
   private final TableId table;
-  private final SavedPlace place;
+  private final SavedPosition position;
   private final RowScan scan;
 
-  private EventualLiveReplica(TableRows store, TableId table, SavedPlace place) {
+  private EventualLiveReplica(TableRows store, TableId table, SavedPosition place) {
     this.store = store;
     this.table = table;
-    this.place = place;
+    this.position = place;
     this.scan = store.scan(table, new byte[0], null);
   }
 
@@ -45,11 +45,11 @@ public final class EventualLiveReplica implements LiveReplica {
    * @return null if the replica has not changed since {@code saved}
    */
   public static EventualLiveReplica open(
-      TableRows store, TableId table, TableMark mark, SavedPlace saved) {
-    Place end = SavedReplicas.placeOf(store, table, mark);
-    SavedPlace now =
-        new SavedPlace(
-            SavedPlace.part(table.range(), false),
+      TableRows store, TableId table, TableMark mark, SavedPosition saved) {
+    FeedPosition end = SavedReplicas.placeOf(store, table, mark);
+    SavedPosition now =
+        new SavedPosition(
+            SavedPosition.part(table.range(), false),
             table.taken(),
             end.start(),
             end.number(),
@@ -58,19 +58,19 @@ public final class EventualLiveReplica implements LiveReplica {
   }
 
   @Override
-  public SavedPlace place() {
-    return place;
+  public SavedPosition position() {
+    return position;
   }
 
   @Override
-  public List<DeadKey> forgotten() {
+  public List<DeadKey> collectedKeys() {
     byte[] row = store.get(table, SavedReplicas.collectionRow());
-    return SavedReplicas.collection(row, place.collections());
+    return SavedReplicas.collection(row, position.collections());
   }
 
   @Override
-  public List<byte[]> changedSince(SavedPlace saved) {
-    Place after = new Place(saved.start(), saved.next());
+  public List<byte[]> changedSince(SavedPosition saved) {
+    FeedPosition after = new FeedPosition(saved.start(), saved.next());
     return SavedReplicas.changedSince(after, store, table, scan, MAX_NAMES);
   }
 

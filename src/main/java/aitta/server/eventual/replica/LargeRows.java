@@ -26,7 +26,7 @@ final class LargeRows {
   }
 
   /** Records the size of a key's siblings after they were read from the table. */
-  void read(Key key, Siblings found) {
+  void recordSize(Key key, Siblings found) {
     long size = found.valueBytes();
     if (size > LARGE) {
       sizes.put(key, size);

@@ -17,18 +17,18 @@ public record MemoryReads(RowCache cache, NodeClock clock) {
   /**
    * Returns the response from the cache, or null if the request must be sent to the replica actor.
    */
-  public PeerMessage.Reply to(int range, ReplicaGuardian.PeerRequest message) {
-    if (!(message.question() instanceof PeerMessage.OfReplica question)
+  public PeerMessage.PeerResponse tryRead(int range, ReplicaGuardian.HandleReplicaRequest message) {
+    if (!(message.question() instanceof PeerMessage.ReplicaRequest question)
         || message.deadlineNanos() - clock.nanos() < 0) {
       return null;
     }
     if (question instanceof PeerMessage.Fetch fetch) {
       Siblings stored = cache.published(range, fetch.epoch(), fetch.key());
-      return stored == null ? null : fetch.answer(stored, true);
+      return stored == null ? null : fetch.toResponse(stored, true);
     }
     if (question instanceof PeerMessage.FetchContext fetch) {
       Siblings stored = cache.published(range, fetch.epoch(), fetch.key());
-      return stored == null ? null : fetch.answer(stored, true);
+      return stored == null ? null : fetch.toResponse(stored, true);
     }
     return null;
   }

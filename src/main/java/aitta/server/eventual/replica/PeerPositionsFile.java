@@ -33,7 +33,7 @@ public final class PeerPositionsFile {
   }
 
   /** Writes the positions to the file if they have changed. This method blocks on disk I/O. */
-  public synchronized void keep() {
+  public synchronized void save() {
     byte[] now = positions.encode();
     if (Arrays.equals(now, stored)) {
       return;

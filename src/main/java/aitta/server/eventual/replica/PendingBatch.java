@@ -6,8 +6,8 @@ import aitta.core.ring.Acceptor;
 import aitta.core.version.Siblings;
 import aitta.core.version.SiblingsFormat;
 import aitta.server.cluster.peer.message.PeerMessage;
+import aitta.server.cluster.peer.message.PeerMessage.PeerResponse;
 import aitta.server.cluster.peer.message.PeerMessage.Reason;
-import aitta.server.cluster.peer.message.PeerMessage.Reply;
 import aitta.server.cluster.peer.message.RangeMessage.KeySiblings;
 import aitta.server.eventual.replica.PeerPositions.PeerPosition;
 import aitta.server.eventual.replica.RangeReplica.Event;
@@ -39,7 +39,7 @@ final class PendingBatch {
 
   private record Collected(TombstoneCollection collection) implements Change {}
 
-  private record Response(Reply reply, Consumer<Reply> send) {}
+  private record Response(PeerResponse reply, Consumer<PeerResponse> send) {}
 
   private final ReplicaTable table;
   private final ByteBudget budget;
@@ -183,7 +183,7 @@ final class PendingBatch {
    * Sends a response once the whole batch is durable, or a refusal if the flush fails. A {@link
    * PeerMessage.Stored} response gets the replica's incarnation and sequence number at that time.
    */
-  void respondWhenDurable(Reply reply, Consumer<Reply> send) {
+  void respondWhenDurable(PeerResponse reply, Consumer<PeerResponse> send) {
     responses.add(new Response(reply, send));
   }
 
@@ -193,7 +193,7 @@ final class PendingBatch {
    */
   void complete(long incarnation, long seqNr) {
     for (Response response : clear()) {
-      Reply reply = response.reply();
+      PeerResponse reply = response.reply();
       if (reply instanceof PeerMessage.Stored stored) {
         reply =
             new PeerMessage.Stored(

@@ -1,6 +1,6 @@
 package aitta.server.eventual.replica;
 
-import aitta.core.feed.Place;
+import aitta.core.feed.FeedPosition;
 import aitta.core.merkle.MerkleTree;
 import aitta.core.model.Key;
 import aitta.core.version.Siblings;
@@ -47,14 +47,14 @@ public record RangeReads(TableId table, RowStore store, MerkleTree tree) {
    * @param at the change feed position after the last change that the tree reflects
    */
   RangeMessage.Compared compare(
-      RangeMessage.Compare compare, ReplicaStatus status, long keys, Place at) {
+      RangeMessage.Compare compare, ReplicaStatus status, long keys, FeedPosition at) {
     long[] branches = tree.branches();
     boolean same = MerkleTree.rootOf(branches) == compare.root();
     return new RangeMessage.Compared(compare.id(), status, keys, same ? new long[0] : branches, at);
   }
 
   /** Serves a request for leaf hashes, keys or siblings, and refuses any other request. */
-  PeerMessage.Reply answer(RangeMessage.OfRange request) {
+  PeerMessage.PeerResponse respond(RangeMessage.RangeMaintenanceRequest request) {
     if (request instanceof RangeMessage.FetchLeaves fetch) {
       return leaves(fetch);
     } else if (request instanceof RangeMessage.ListKeys keys) {
@@ -68,7 +68,7 @@ public record RangeReads(TableId table, RowStore store, MerkleTree tree) {
         "a replica cannot serve a request of type " + request.getClass().getSimpleName());
   }
 
-  private PeerMessage.Reply leaves(RangeMessage.FetchLeaves fetch) {
+  private PeerMessage.PeerResponse leaves(RangeMessage.FetchLeaves fetch) {
 
     int branches = tree.leafCount() / MerkleTree.FAN_OUT;
     if (IntStream.of(fetch.branches()).anyMatch(branch -> branch >= branches)) {
@@ -85,7 +85,7 @@ public record RangeReads(TableId table, RowStore store, MerkleTree tree) {
             .toArray());
   }
 
-  private PeerMessage.Reply listKeys(RangeMessage.ListKeys request) {
+  private PeerMessage.PeerResponse listKeys(RangeMessage.ListKeys request) {
     int leaves = tree.leafCount();
     if (IntStream.of(request.leaves()).anyMatch(leaf -> leaf >= leaves)) {
       return new PeerMessage.Refused(
@@ -127,16 +127,16 @@ public record RangeReads(TableId table, RowStore store, MerkleTree tree) {
    * all of them, because opening a scan costs more than reading a leaf.
    */
   private void read(int first, byte[] after, int last, Page page) {
-    byte[] from = RowNames.listed(first, after);
+    byte[] from = RowNames.leafIndexRow(first, after);
     byte[] start = after.length == 0 ? from : Arrays.copyOf(from, from.length + 1);
-    try (RowScan scan = store.scan(table, start, RowNames.endOfListed(last))) {
+    try (RowScan scan = store.scan(table, start, RowNames.endOfLeafIndex(last))) {
       while (scan.next()) {
         if (page.isFull()) {
           page.more = true;
           return;
         }
         byte[] listed = scan.row();
-        byte[] row = RowNames.keyRowOfListed(listed);
+        byte[] row = RowNames.keyRowOfLeafIndexRow(listed);
         byte[] value = store.get(table, row);
         page.read += value == null ? 0 : value.length;
         page.keys.add(

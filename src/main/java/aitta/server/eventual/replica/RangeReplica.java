@@ -1,7 +1,7 @@
 package aitta.server.eventual.replica;
 
 import aitta.core.codec.MalformedException;
-import aitta.core.feed.KnownPlaces;
+import aitta.core.feed.KnownFeedPositions;
 import aitta.core.model.Key;
 import aitta.core.model.NodeId;
 import aitta.core.quorum.Request;
@@ -15,8 +15,8 @@ import aitta.core.version.Siblings;
 import aitta.core.version.SiblingsFormat;
 import aitta.server.cluster.peer.message.OwnerMessage;
 import aitta.server.cluster.peer.message.PeerMessage;
+import aitta.server.cluster.peer.message.PeerMessage.PeerResponse;
 import aitta.server.cluster.peer.message.PeerMessage.Reason;
-import aitta.server.cluster.peer.message.PeerMessage.Reply;
 import aitta.server.cluster.peer.message.RangeMessage;
 import aitta.server.cluster.peer.message.RangeMessage.DeadKey;
 import aitta.server.cluster.peer.message.RangeMessage.KeySiblings;
@@ -31,7 +31,7 @@ import aitta.server.eventual.replica.table.RowCache;
 import aitta.server.eventual.replica.table.TombstoneCollection;
 import aitta.server.persistence.Damage;
 import aitta.server.persistence.EventSourcedTable;
-import aitta.server.persistence.journal.ClosedJournal;
+import aitta.server.persistence.journal.OfflineJournal;
 import aitta.server.persistence.state.table.DiskFullException;
 import aitta.server.persistence.state.table.RowStore;
 import aitta.server.persistence.state.table.StorageException;
@@ -97,11 +97,11 @@ public final class RangeReplica
    * id.
    */
   sealed interface PeerCommand extends Refusable {
-    PeerMessage.Question request();
+    PeerMessage.PeerRequest request();
 
     long deadlineNanos();
 
-    ActorRef<Reply> replyTo();
+    ActorRef<PeerResponse> replyTo();
 
     @Override
     default void refuse(Reason reason, String detail) {
@@ -115,7 +115,8 @@ public final class RangeReplica
   }
 
   /** Merges a key's siblings into the replica. Responds with {@link PeerMessage.Stored}. */
-  record Put(NodeId from, PeerMessage.Store request, long deadlineNanos, ActorRef<Reply> replyTo)
+  record Put(
+      NodeId from, PeerMessage.Store request, long deadlineNanos, ActorRef<PeerResponse> replyTo)
       implements PeerCommand {
     @Override
     public long addedBytes() {
@@ -125,21 +126,22 @@ public final class RangeReplica
 
   /**
    * Creates the next version of a key, for the write that this node coordinates. Responds with
-   * {@link WaitingWrite.Assigned} at once, and with {@link WaitingWrite.Stored} when it is durable.
+   * {@link VersionRequester.Assigned} at once, and with {@link VersionRequester.Stored} when it is
+   * durable.
    *
    * @param replaced what the version supersedes, in addition to the client's context
    */
   public record AssignVersion(
-      int epoch, Request.Write write, ClientContext replaced, Mode mode, WaitingWrite waiting)
+      int epoch, Request.Write write, ClientContext replaced, Mode mode, VersionRequester requester)
       implements Refusable {
     @Override
     public void refuse(Reason reason, String detail) {
-      waiting.refuse(reason, detail);
+      requester.refuse(reason, detail);
     }
 
     @Override
     public boolean isLate(long nowNanos) {
-      return !waiting.isWanted(nowNanos);
+      return !requester.isClientWaiting(nowNanos);
     }
 
     @Override
@@ -174,7 +176,8 @@ public final class RangeReplica
   /**
    * Votes on the next replica set, as a Paxos acceptor. Responds with {@link OwnerMessage.Voted}.
    */
-  record Vote(OwnerMessage.OfOwners request, long deadlineNanos, ActorRef<Reply> replyTo)
+  record Vote(
+      OwnerMessage.OwnershipRequest request, long deadlineNanos, ActorRef<PeerResponse> replyTo)
       implements PeerCommand {}
 
   /**
@@ -182,7 +185,10 @@ public final class RangeReplica
    * {@link RangeRequests}.
    */
   record RangeRequest(
-      NodeId from, RangeMessage.OfRange request, long deadlineNanos, ActorRef<Reply> replyTo)
+      NodeId from,
+      RangeMessage.RangeMaintenanceRequest request,
+      long deadlineNanos,
+      ActorRef<PeerResponse> replyTo)
       implements PeerCommand {
     @Override
     public long addedBytes() {
@@ -333,7 +339,7 @@ public final class RangeReplica
   public record PeerPositionsRecorded(Map<NodeId, PeerPosition> peerPositions) implements Event {}
 
   /** The replica learned where change feeds can resume; see {@link ChangeFeed}. */
-  public record FeedPositionsRecorded(KnownPlaces places) implements Event {}
+  public record FeedPositionsRecorded(KnownFeedPositions places) implements Event {}
 
   // State
 
@@ -620,7 +626,7 @@ public final class RangeReplica
 
   private void onPut(State state, Put put) {
     PeerMessage.Store store = put.request();
-    Reply refusal = epoch.refusal(store.id(), store.epoch());
+    PeerResponse refusal = epoch.refusal(store.id(), store.epoch());
     if (refusal != null) {
       put.replyTo().tell(refusal);
       return;
@@ -642,7 +648,7 @@ public final class RangeReplica
   }
 
   private void onAssignVersion(AssignVersion command) {
-    Reply refusal = epoch.refusal(0, command.epoch());
+    PeerResponse refusal = epoch.refusal(0, command.epoch());
     if (refusal != null) {
       Reason reason = refusal instanceof PeerMessage.Refused no ? no.reason() : Reason.NOT_OWNER;
       command.refuse(reason, refusal.toString());
@@ -672,13 +678,13 @@ public final class RangeReplica
     if (outcome instanceof AssignedVersion version) {
       setup.clock().observe(version.timestamp());
       if (isStored) {
-        store(write.key(), current, version, command.waiting());
+        store(write.key(), current, version, command.requester());
       }
     }
-    command.waiting().assigned(outcome);
+    command.requester().assigned(outcome);
   }
 
-  private void store(Key key, Siblings current, AssignedVersion version, WaitingWrite waiting) {
+  private void store(Key key, Siblings current, AssignedVersion version, VersionRequester waiting) {
     pending.put(key, current.join(version.siblings()));
     if (!tracker.isCaughtUp()) {
       writer.rememberSent(key, version.siblings());
@@ -691,7 +697,7 @@ public final class RangeReplica
   private void onVote(State state, Vote vote) {
     boolean mayVote = tracker.isCaughtUp() && setup.ownership().mayVote().test(range);
     Acceptor.Reply decision = epoch.vote(vote.request(), mayVote);
-    Reply response = new OwnerMessage.Voted(vote.request().id(), decision);
+    PeerResponse response = new OwnerMessage.Voted(vote.request().id(), decision);
     if (decision instanceof Acceptor.Promised || decision instanceof Acceptor.Sealed) {
       // If this vote seals the replica, reads must stop before the proposer sees the vote.
       publish(state);
@@ -863,7 +869,7 @@ public final class RangeReplica
    *
    * @param ranges the number of ranges in the ring
    */
-  public static void replay(ClosedJournal journal, TableId id, RowStore store, int ranges)
+  public static void replay(OfflineJournal journal, TableId id, RowStore store, int ranges)
       throws InterruptedException {
     EventSourcedTable<State> rows =
         new EventSourcedTable<>(id, store, RangeReplicaSerializer::encodeState);

@@ -3,7 +3,7 @@ package aitta.server.eventual.replica;
 import aitta.core.codec.Input;
 import aitta.core.codec.MalformedException;
 import aitta.core.codec.Output;
-import aitta.core.feed.KnownPlaces;
+import aitta.core.feed.KnownFeedPositions;
 import aitta.core.model.Key;
 import aitta.core.model.NodeId;
 import aitta.core.ring.Acceptor;
@@ -83,7 +83,7 @@ public final class RangeReplicaSerializer extends ManifestSerializer {
                 "feed-positions-recorded",
                 FeedPositionsRecorded.class,
                 event -> event.places().encode(),
-                bytes -> new FeedPositionsRecorded(KnownPlaces.decode(bytes)))));
+                bytes -> new FeedPositionsRecorded(KnownFeedPositions.decode(bytes)))));
   }
 
   private static Output output(long expectedBytes) {

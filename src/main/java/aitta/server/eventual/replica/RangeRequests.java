@@ -4,8 +4,8 @@ import aitta.core.model.Key;
 import aitta.core.model.NodeId;
 import aitta.core.version.Siblings;
 import aitta.server.cluster.peer.message.PeerMessage;
+import aitta.server.cluster.peer.message.PeerMessage.PeerResponse;
 import aitta.server.cluster.peer.message.PeerMessage.Reason;
-import aitta.server.cluster.peer.message.PeerMessage.Reply;
 import aitta.server.cluster.peer.message.RangeMessage;
 import aitta.server.cluster.peer.message.RangeMessage.DeadKey;
 import aitta.server.cluster.peer.message.RangeMessage.KeySiblings;
@@ -68,7 +68,7 @@ final class RangeRequests {
   /**
    * Returns the status of the sender's replica, or null if this type of request does not carry it.
    */
-  static @Nullable ReplicaStatus senderStatus(RangeMessage.OfRange request) {
+  static @Nullable ReplicaStatus senderStatus(RangeMessage.RangeMaintenanceRequest request) {
     if (request instanceof RangeMessage.Compare compare) {
       return compare.mine();
     }
@@ -87,8 +87,8 @@ final class RangeRequests {
   }
 
   void handle(RangeRequest command, RangeStatistics statistics) {
-    RangeMessage.OfRange request = command.request();
-    ActorRef<Reply> replyTo = command.replyTo();
+    RangeMessage.RangeMaintenanceRequest request = command.request();
+    ActorRef<PeerResponse> replyTo = command.replyTo();
     if (request instanceof RangeMessage.Compare compare) {
       compare(compare, statistics, replyTo);
     } else if (request instanceof RangeMessage.StoreSiblings store) {
@@ -104,14 +104,14 @@ final class RangeRequests {
     } else if (request instanceof RangeMessage.FetchChanges fetch) {
       replyTo.tell(feed.changes(fetch, tracker.isCaughtUp()));
     } else {
-      replyTo.tell(reads.answer(request));
+      replyTo.tell(reads.respond(request));
     }
   }
 
   // Anti-entropy
 
   private void compare(
-      RangeMessage.Compare compare, RangeStatistics statistics, ActorRef<Reply> replyTo) {
+      RangeMessage.Compare compare, RangeStatistics statistics, ActorRef<PeerResponse> replyTo) {
     adoptVotes(compare.mine());
     ReplicaStatus status = status(tracker.incarnationForPeers());
     RangeMessage.Compared compared = reads.compare(compare, status, statistics.keys(), feed.end());
@@ -140,7 +140,7 @@ final class RangeRequests {
   }
 
   private void storeSiblings(
-      NodeId from, RangeMessage.StoreSiblings store, ActorRef<Reply> replyTo) {
+      NodeId from, RangeMessage.StoreSiblings store, ActorRef<PeerResponse> replyTo) {
     adoptVotes(store.mine());
     if (!from.equals(setup.self()) && store.mine().collections() != collections) {
       // Merging these siblings could resurrect garbage-collected keys.
@@ -169,7 +169,7 @@ final class RangeRequests {
     }
   }
 
-  private void acknowledgeWhenDurable(long id, ActorRef<Reply> replyTo) {
+  private void acknowledgeWhenDurable(long id, ActorRef<PeerResponse> replyTo) {
     pending.respondWhenDurable(
         new PeerMessage.Stored(id, 0, tracker.isCaughtUp(), false, 0, 0), replyTo::tell);
   }
@@ -188,13 +188,13 @@ final class RangeRequests {
     return setup.clock().millis() - setup.grace().toMillis();
   }
 
-  private Reply approve(RangeMessage.ApproveCollection approve) {
+  private PeerResponse approve(RangeMessage.ApproveCollection approve) {
     if (!tracker.isCaughtUp()) {
       return epoch.notCaughtUp(approve.id(), "caught up");
     }
     // Refuse during a change of owners: the incoming owner may already have copied this replica's
     // data, but takes no part in the approval.
-    Reply refusal = epoch.refusal(approve.id(), epoch.replicaSet().epoch());
+    PeerResponse refusal = epoch.refusal(approve.id(), epoch.replicaSet().epoch());
     if (refusal != null) {
       return refusal;
     }
@@ -204,7 +204,7 @@ final class RangeRequests {
   }
 
   private void applyCollection(
-      NodeId from, RangeMessage.ApplyCollection apply, ActorRef<Reply> replyTo) {
+      NodeId from, RangeMessage.ApplyCollection apply, ActorRef<PeerResponse> replyTo) {
     if (apply.number() <= collections || apply.number() == collections + 1 && collect(apply)) {
       acknowledgeWhenDurable(apply.id(), replyTo);
       return;
@@ -265,7 +265,7 @@ final class RangeRequests {
     return skippedCollections;
   }
 
-  private Reply otherCollections(long id) {
+  private PeerResponse otherCollections(long id) {
     String detail =
         "the last tombstone collection applied to range " + table.id().range() + " is number ";
     return new PeerMessage.Refused(id, Reason.OTHER_COLLECTIONS, detail + collections);

@@ -6,8 +6,8 @@ import aitta.core.ring.AcceptorState;
 import aitta.core.ring.ReplicaSet;
 import aitta.server.cluster.peer.message.OwnerMessage;
 import aitta.server.cluster.peer.message.PeerMessage;
+import aitta.server.cluster.peer.message.PeerMessage.PeerResponse;
 import aitta.server.cluster.peer.message.PeerMessage.Reason;
-import aitta.server.cluster.peer.message.PeerMessage.Reply;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -61,11 +61,11 @@ final class ReplicaEpoch {
    *
    * @param mayVote false for a replica that is not caught up, which may have lost an earlier vote
    */
-  Acceptor.Reply vote(OwnerMessage.OfOwners request, boolean mayVote) {
+  Acceptor.Reply vote(OwnerMessage.OwnershipRequest request, boolean mayVote) {
     if (!mayVote || !replicaSet().isOwner(self)) {
       return new Acceptor.Unaware(replicaSet().epoch());
     }
-    Acceptor.Answered answered;
+    Acceptor.Transition answered;
     if (request instanceof OwnerMessage.Prepare prepare) {
       answered = acceptor.prepare(prepare.epoch(), prepare.proposal());
     } else {
@@ -77,7 +77,7 @@ final class ReplicaEpoch {
   }
 
   /** Returns the refusal of request {@code id}, or null if the replica serves that epoch. */
-  @Nullable Reply refusal(long id, int epoch) {
+  @Nullable PeerResponse refusal(long id, int epoch) {
     return refusal(self, replicaSet(), isSealed(), id, epoch);
   }
 
@@ -85,13 +85,13 @@ final class ReplicaEpoch {
    * Returns the refusal of request {@code id}, or null if a replica with the given replica set may
    * serve requests for {@code epoch}.
    */
-  static @Nullable Reply refusal(
+  static @Nullable PeerResponse refusal(
       NodeId self, ReplicaSet replicaSet, boolean isSealed, long id, int epoch) {
-    if (epoch == PeerMessage.OfReplica.ANY_EPOCH) {
+    if (epoch == PeerMessage.ReplicaRequest.ANY_EPOCH) {
       return null;
     }
     if (epoch < replicaSet.epoch()) {
-      return new OwnerMessage.ReplicaSetIs(id, replicaSet);
+      return new OwnerMessage.NewerReplicaSet(id, replicaSet);
     }
     Reason reason;
     String detail;

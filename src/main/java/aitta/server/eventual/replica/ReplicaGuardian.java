@@ -6,8 +6,8 @@ import aitta.core.model.NodeId;
 import aitta.core.version.Siblings;
 import aitta.server.cluster.peer.message.OwnerMessage;
 import aitta.server.cluster.peer.message.PeerMessage;
+import aitta.server.cluster.peer.message.PeerMessage.PeerResponse;
 import aitta.server.cluster.peer.message.PeerMessage.Reason;
-import aitta.server.cluster.peer.message.PeerMessage.Reply;
 import aitta.server.cluster.peer.message.RangeMessage;
 import aitta.server.eventual.replica.table.RecoveryState;
 import aitta.server.eventual.replica.table.RowCache;
@@ -50,21 +50,29 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ReplicaGuardian extends AbstractBehavior<ReplicaGuardian.Command> {
   public sealed interface Command
-      permits PeerRequest, End, Timer, RangeReplica.Command, RangeReplica.Report {}
+      permits HandleReplicaRequest,
+          StopAndDelete,
+          Timer,
+          RangeReplica.Command,
+          RangeReplica.Report {}
 
   /**
    * A request from a coordinator or another owner, on this node or another.
    *
-   * @param question a {@link PeerMessage.OfReplica}, {@link RangeMessage.OfRange}, {@link
-   *     OwnerMessage.Prepare} or {@link OwnerMessage.Accept}
+   * @param question a {@link PeerMessage.ReplicaRequest}, {@link
+   *     RangeMessage.RangeMaintenanceRequest}, {@link OwnerMessage.Prepare} or {@link
+   *     OwnerMessage.Accept}
    * @param deadlineNanos when the sender stops waiting, on this node's monotonic clock
    */
-  public record PeerRequest(
-      NodeId from, PeerMessage.Question question, long deadlineNanos, ActorRef<Reply> replyTo)
+  public record HandleReplicaRequest(
+      NodeId from,
+      PeerMessage.PeerRequest question,
+      long deadlineNanos,
+      ActorRef<PeerResponse> replyTo)
       implements Command {}
 
   /** Stops the replica and deletes its tables. */
-  public enum End implements Command {
+  public enum StopAndDelete implements Command {
     INSTANCE
   }
 
@@ -139,7 +147,7 @@ public final class ReplicaGuardian extends AbstractBehavior<ReplicaGuardian.Comm
   @Override
   public Receive<Command> createReceive() {
     return newReceiveBuilder()
-        .onMessage(PeerRequest.class, this::onPeerRequest)
+        .onMessage(HandleReplicaRequest.class, this::onPeerRequest)
         .onMessage(RangeReplica.Command.class, this::submit)
         .onMessage(RangeReplica.Report.class, report -> isStopping(), stale -> this)
         .onMessage(RangeReplica.Ready.class, this::onReady)
@@ -147,34 +155,34 @@ public final class ReplicaGuardian extends AbstractBehavior<ReplicaGuardian.Comm
         .onMessage(RangeReplica.Unusable.class, this::onUnusable)
         .onMessageEquals(Timer.CHECK_QUEUE, this::onCheckQueue)
         .onMessageEquals(Timer.SALVAGE, this::onSalvageDue)
-        .onMessageEquals(End.INSTANCE, () -> stopReplica(Phase.ENDING))
+        .onMessageEquals(StopAndDelete.INSTANCE, () -> stopReplica(Phase.ENDING))
         .onSignal(Terminated.class, this::onTerminated)
         .onSignal(PreRestart.class, signal -> onStop())
         .onSignal(PostStop.class, signal -> onStop())
         .build();
   }
 
-  private Behavior<Command> onPeerRequest(PeerRequest request) {
-    PeerMessage.Question question = request.question();
+  private Behavior<Command> onPeerRequest(HandleReplicaRequest request) {
+    PeerMessage.PeerRequest question = request.question();
     long deadline = request.deadlineNanos();
-    ActorRef<Reply> replyTo = request.replyTo();
+    ActorRef<PeerResponse> replyTo = request.replyTo();
     if (question instanceof PeerMessage.Store store) {
       return submit(new RangeReplica.Put(request.from(), store, deadline, replyTo));
     }
-    if (question instanceof PeerMessage.OfReplica read) {
+    if (question instanceof PeerMessage.ReplicaRequest read) {
       replyTo.tell(read(read, deadline));
       return this;
     }
-    if (question instanceof OwnerMessage.OfOwners vote) {
+    if (question instanceof OwnerMessage.OwnershipRequest vote) {
       return submit(new RangeReplica.Vote(vote, deadline, replyTo));
     }
-    RangeMessage.OfRange ofRange = (RangeMessage.OfRange) question;
+    RangeMessage.RangeMaintenanceRequest ofRange = (RangeMessage.RangeMaintenanceRequest) question;
     return submit(new RangeReplica.RangeRequest(request.from(), ofRange, deadline, replyTo));
   }
 
   // Reads
 
-  private Reply read(PeerMessage.OfReplica request, long deadlineNanos) {
+  private PeerResponse read(PeerMessage.ReplicaRequest request, long deadlineNanos) {
     ReplicaStatistics.ReplicaSummary summary = published();
     if (summary == null || !isServing()) {
       return new PeerMessage.Refused(request.id(), Reason.STARTING, "range " + range);
@@ -182,7 +190,7 @@ public final class ReplicaGuardian extends AbstractBehavior<ReplicaGuardian.Comm
     if (deadlineNanos - setup.clock().nanos() < 0) {
       return new PeerMessage.Refused(request.id(), Reason.LATE, "range " + range);
     }
-    Reply refusal =
+    PeerResponse refusal =
         ReplicaEpoch.refusal(
             setup.self(), summary.replicaSet(), summary.sealed(), request.id(), request.epoch());
     if (refusal != null) {
@@ -192,7 +200,7 @@ public final class ReplicaGuardian extends AbstractBehavior<ReplicaGuardian.Comm
     try {
       return request instanceof PeerMessage.Fetch fetch
           ? fetch(fetch, isCaughtUp)
-          : ((PeerMessage.FetchContext) request).answer(committed(request.key()), isCaughtUp);
+          : ((PeerMessage.FetchContext) request).toResponse(committed(request.key()), isCaughtUp);
     } catch (StorageException | MalformedException e) {
       getContext()
           .getLog()
@@ -208,7 +216,7 @@ public final class ReplicaGuardian extends AbstractBehavior<ReplicaGuardian.Comm
     }
   }
 
-  private Reply fetch(PeerMessage.Fetch fetch, boolean isCaughtUp) {
+  private PeerResponse fetch(PeerMessage.Fetch fetch, boolean isCaughtUp) {
     if (largeRows.isTooLargeFor(fetch)) {
       return new PeerMessage.Refused(
           fetch.id(),
@@ -216,8 +224,8 @@ public final class ReplicaGuardian extends AbstractBehavior<ReplicaGuardian.Comm
           "the siblings of " + fetch.key() + " exceed the request's size limit");
     }
     Siblings siblings = committed(fetch.key());
-    largeRows.read(fetch.key(), siblings);
-    return fetch.answer(siblings, isCaughtUp);
+    largeRows.recordSize(fetch.key(), siblings);
+    return fetch.toResponse(siblings, isCaughtUp);
   }
 
   private Siblings committed(Key key) {
@@ -435,7 +443,7 @@ public final class ReplicaGuardian extends AbstractBehavior<ReplicaGuardian.Comm
       return RangeReplica.Flush.INSTANCE;
     }
     timers.startSingleTimer(Timer.SALVAGE, SALVAGE_PAUSE);
-    if (salvage.isOver()) {
+    if (salvage.isFinished()) {
       getContext()
           .getLog()
           .info("Range {}: finished salvaging a damaged table: {}", range, salvage);

@@ -22,8 +22,8 @@ public final class ReplicaWriter {
   private final SiblingLimits limits;
   private final LongSupplier freshWriterId;
   private final SentSiblings sent = new SentSiblings();
-  private long ofContextWrites;
-  private long ofOverwrites;
+  private long contextWriterId;
+  private long overwriteWriterId;
   private long counter;
 
   /**
@@ -44,8 +44,8 @@ public final class ReplicaWriter {
     if (Long.compareUnsigned(fresh, Dot.FIRST_RANDOM) < 0) {
       throw new IllegalArgumentException("writer id " + fresh + " is reserved");
     }
-    ofOverwrites = fresh;
-    ofContextWrites = fresh ^ 1;
+    overwriteWriterId = fresh;
+    contextWriterId = fresh ^ 1;
     counter = 0;
   }
 
@@ -70,12 +70,12 @@ public final class ReplicaWriter {
     ClientContext replaced = VersionAssignment.superseded(current, write, read);
     long named =
         Math.max(
-            replaced.context().highestOf(ofOverwrites),
-            replaced.context().highestOf(ofContextWrites));
+            replaced.context().highestOf(overwriteWriterId),
+            replaced.context().highestOf(contextWriterId));
     if (named > counter) {
       return new NextVersion.NeverAssigned(named, counter);
     }
-    Dot dot = new Dot(write.replacesAll() ? ofOverwrites : ofContextWrites, counter + 1);
+    Dot dot = new Dot(write.replacesAll() ? overwriteWriterId : contextWriterId, counter + 1);
     NextVersion next = VersionAssignment.of(dot, replaced, base, write, floor, nowMillis, limits);
     counter += next instanceof AssignedVersion ? 1 : 0;
     return next;
@@ -88,7 +88,7 @@ public final class ReplicaWriter {
    */
   public boolean isStorable(Siblings current, AssignedVersion prepared) {
     Dot dot = prepared.dot();
-    return dot.writer() == ofContextWrites
+    return dot.writer() == contextWriterId
         && dot.counter() > current.context().highestOf(dot.writer())
         && prepared.timestamp() > current.highestTimestamp();
   }
@@ -112,7 +112,7 @@ public final class ReplicaWriter {
   }
 
   void rememberSent(Key key, Siblings siblings) {
-    if (!sent.keep(key, siblings)) {
+    if (!sent.remember(key, siblings)) {
       renew();
     }
   }

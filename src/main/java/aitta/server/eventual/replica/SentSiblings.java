@@ -36,7 +36,7 @@ final class SentSiblings {
    *
    * @return false if the memory limit was exceeded, in which case all entries have been dropped
    */
-  boolean keep(Key key, Siblings siblings) {
+  boolean remember(Key key, Siblings siblings) {
     Siblings before = byKey.put(key, siblings);
     bytes += bytes(key, siblings) - (before == null ? 0 : bytes(key, before));
     boolean fits = bytes <= MAX_BYTES;

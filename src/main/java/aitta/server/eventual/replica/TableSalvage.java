@@ -36,7 +36,7 @@ final class TableSalvage {
     this.leaves = MerkleTree.leavesFor(ranges);
   }
 
-  boolean isOver() {
+  boolean isFinished() {
     return leaf >= leaves;
   }
 
@@ -44,7 +44,7 @@ final class TableSalvage {
   List<KeySiblings> next() {
     List<KeySiblings> found = new ArrayList<>();
     bytes = 0;
-    while (!isFull(found) && !isOver()) {
+    while (!isFull(found) && !isFinished()) {
       readLeaf(found);
     }
     saved += found.size();
@@ -56,15 +56,15 @@ final class TableSalvage {
   }
 
   private void readLeaf(List<KeySiblings> found) {
-    byte[] from = resumeAt == null ? RowNames.listed(leaf, new byte[0]) : resumeAt;
+    byte[] from = resumeAt == null ? RowNames.leafIndexRow(leaf, new byte[0]) : resumeAt;
     resumeAt = null;
-    try (RowScan scan = store.scan(table, from, RowNames.endOfListed(leaf))) {
+    try (RowScan scan = store.scan(table, from, RowNames.endOfLeafIndex(leaf))) {
       while (scan.next()) {
         if (isFull(found)) {
           resumeAt = scan.row();
           return;
         }
-        read(RowNames.keyRowOfListed(scan.row()), found);
+        read(RowNames.keyRowOfLeafIndexRow(scan.row()), found);
       }
     } catch (StorageException | MalformedException e) {
       unreadable++; // The remaining keys of this leaf are skipped.

@@ -129,7 +129,7 @@ public final class ClientConnection {
   }
 
   /** Exempts the connection from the idle and request head timeouts, as Redis clients require. */
-  public synchronized void last() {
+  public synchronized void disableTimeouts() {
     isLasting = true;
   }
 
@@ -155,8 +155,8 @@ public final class ClientConnection {
 
   /**
    * Sets the action to run when the client closes its side, even if earlier input is still
-   * buffered. The action stays set until the next request, or permanently after {@link #last}. It
-   * must not block.
+   * buffered. The action stays set until the next request, or permanently after {@link
+   * #disableTimeouts}. It must not block.
    */
   public synchronized void whenClientEnds(Runnable action) {
     clientEnded = action;
@@ -166,7 +166,7 @@ public final class ClientConnection {
   }
 
   /** Runs an action registered with {@link #atEnd} now and unregisters it, unless it has run. */
-  public synchronized void over(Runnable action) {
+  public synchronized void runCloseActionNow(Runnable action) {
     if (endings.remove(action)) {
       action.run();
     }

@@ -163,7 +163,7 @@ abstract class ApiDirectives extends AllDirectives {
           try {
             return handler.handle(call(request));
           } catch (Refusal refusal) {
-            return CompletableFuture.completedFuture(Problems.answer(refusal));
+            return CompletableFuture.completedFuture(Problems.response(refusal));
           }
         });
   }
@@ -175,7 +175,7 @@ abstract class ApiDirectives extends AllDirectives {
     List<String> methods = rejections.stream().map(one -> one.supported().value()).toList();
     return respondWith(
         call -> {
-          guard.admitAnybody(call);
+          guard.admitAnyToken(call);
           if (call.method().equals("OPTIONS")) {
             return optionsResponse(methods);
           }
@@ -184,7 +184,7 @@ abstract class ApiDirectives extends AllDirectives {
   }
 
   private CompletionStage<HttpResponse> unknownPath(ApiCall call) throws Refusal {
-    guard.admitAnybody(call);
+    guard.admitAnyToken(call);
     String path = call.target().path();
     if (path.equals("*") && call.method().equals("OPTIONS")) {
       return optionsResponse(ALL_METHODS);
@@ -223,16 +223,16 @@ abstract class ApiDirectives extends AllDirectives {
   static HttpResponse problem(ApiCall call, Throwable failure) {
     Throwable cause = Stages.cause(failure);
     if (cause instanceof Refusal refusal) {
-      return Problems.answer(refusal);
+      return Problems.response(refusal);
     }
     if (cause instanceof TooManySettingsException) {
-      return Problems.answer(Refusal.invalid(cause.getMessage()));
+      return Problems.response(Refusal.invalid(cause.getMessage()));
     }
     if (cause instanceof BucketNotEmptyException) {
-      return Problems.answer(ProblemType.BUCKET_NOT_EMPTY, cause.getMessage());
+      return Problems.response(ProblemType.BUCKET_NOT_EMPTY, cause.getMessage());
     }
     String request = call.id() + " " + call.method() + " " + call.target().path();
-    return Problems.answer(Problems.internal(request, cause));
+    return Problems.response(Problems.internal(request, cause));
   }
 
   private static ApiCall call(HttpRequest request) {

@@ -207,7 +207,7 @@ final class ApiRoutes extends ApiDirectives {
   /** Requests that span buckets. Their handlers check the token against each bucket. */
   private Route allBuckets() {
     return concat(
-        path("batch", () -> post(() -> withToken(BATCH, whenReady(batches::answer)))),
+        path("batch", () -> post(() -> withToken(BATCH, whenReady(batches::handle)))),
         path("buckets", () -> getOrHead(() -> withToken(LIST, whenReady(listings::buckets)))),
         path("conflicts", () -> getOrHead(() -> withToken(OTHER, whenReady(listings::conflicts)))));
   }

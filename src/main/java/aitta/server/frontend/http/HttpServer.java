@@ -106,7 +106,7 @@ public final class HttpServer {
     system
         .scheduler()
         .scheduleWithFixedDelay(
-            TOKEN_CHECK_INTERVAL, TOKEN_CHECK_INTERVAL, feeds::look, system.dispatcher());
+            TOKEN_CHECK_INTERVAL, TOKEN_CHECK_INTERVAL, feeds::abortRevoked, system.dispatcher());
     Route routes =
         new ApiRoutes(store, settings, guard, bodies, storeCall, feeds, telemetry).route();
     AdmissionQueue admission =
@@ -126,7 +126,7 @@ public final class HttpServer {
     ConnectionServer.Handler serve =
         (client, bytes) ->
             Flow.of(HttpRequest.class)
-                .mapAsync(1, request -> handler.answer(request, client))
+                .mapAsync(1, request -> handler.handle(request, client))
                 .join(layers.join(bytes))
                 .run(materializer);
     try {

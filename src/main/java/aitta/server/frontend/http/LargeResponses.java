@@ -42,23 +42,23 @@ final class LargeResponses {
       return answer;
     }
     ByteString bytes = strict.getData();
-    InFlightRequests.Room room = inFlight.room();
+    InFlightRequests.MemoryReservation room = inFlight.newReservation();
     if (!call.isRead()) {
       room.hold(bytes.size());
     } else {
       try {
         room.grow(bytes.size());
       } catch (Refusal noRoom) {
-        return Problems.answer(noRoom);
+        return Problems.response(noRoom);
       }
     }
-    Runnable release = room::giveBack;
-    call.atEnd(release);
+    Runnable release = room::release;
+    call.addCleanup(release);
     Source<ByteString, NotUsed> parts =
         Source.from(parts(bytes))
             .watchTermination(
                 (nothing, sent) -> {
-                  sent.whenComplete((done, failure) -> call.over(release));
+                  sent.whenComplete((done, failure) -> call.runCleanup(release));
                   return nothing;
                 });
     return answer.withEntity(HttpEntities.create(strict.getContentType(), bytes.size(), parts));

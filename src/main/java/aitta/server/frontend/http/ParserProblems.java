@@ -34,7 +34,7 @@ public final class ParserProblems extends ParsingErrorHandler {
   public HttpResponse handle(
       StatusCode status, ErrorInfo error, LoggingAdapter log, ServerSettings settings) {
     HttpResponse answer =
-        Problems.answer(
+        Problems.response(
             problem(status.intValue(), error.summary(), settings.parserSettings().maxUriLength()),
             List.of());
     HttpEntity.Strict strict = (HttpEntity.Strict) answer.entity();

@@ -55,7 +55,7 @@ final class RequestHandler implements ConnectionAdmission.Heads {
 
   private static final Refusal OVERLOADED = InFlightRequests.overloaded("this node is overloaded");
 
-  private final HttpResponse tooMany = Problems.answer(OVERLOADED);
+  private final HttpResponse tooMany = Problems.response(OVERLOADED);
   private final UnparsedRequest.Prepared overloadedResponse =
       UnparsedRequest.Prepared.of(OVERLOADED);
   private final UnparsedRequest.Prepared retry = UnparsedRequest.Prepared.of(EventStreams.retry());
@@ -91,7 +91,7 @@ final class RequestHandler implements ConnectionAdmission.Heads {
   }
 
   /** Handles a request. Never throws, and the returned stage never fails. */
-  CompletionStage<HttpResponse> answer(HttpRequest request, ClientConnection client) {
+  CompletionStage<HttpResponse> handle(HttpRequest request, ClientConnection client) {
     AdmissionQueue.Permit permit = client.begun();
     long begunNanos = System.nanoTime();
     ApiCall call = new ApiCall(request, client);
@@ -103,8 +103,8 @@ final class RequestHandler implements ConnectionAdmission.Heads {
               routed -> {
                 // Release the admission permit first, because the rest of the body may never
                 // arrive.
-                call.rests();
-                return bodies.settle(call, routed);
+                call.releasePermit();
+                return bodies.drainUnread(call, routed);
               });
     }
     CompletableFuture<HttpResponse> routed = answer.toCompletableFuture();
@@ -113,7 +113,7 @@ final class RequestHandler implements ConnectionAdmission.Heads {
         response -> {
           open.remove(routed);
           client.answered();
-          call.rests();
+          call.releasePermit();
           return leave(call, response, begunNanos);
         });
   }
@@ -140,7 +140,7 @@ final class RequestHandler implements ConnectionAdmission.Heads {
       permit.leave();
       return CompletableFuture.completedFuture(tooMany);
     }
-    call.runs(waited, permit::leave);
+    call.admitted(waited, permit::leave);
     return route(call);
   }
 
@@ -217,7 +217,7 @@ final class RequestHandler implements ConnectionAdmission.Heads {
         new Refusal(
             Problem.quorumNotMet(1, 0, "this node is stopping; the change may still take effect"));
     open.forEach(
-        (answer, call) -> answer.complete(Problems.answer(call.isRead() ? ofRead : ofWrite)));
+        (answer, call) -> answer.complete(Problems.response(call.isRead() ? ofRead : ofWrite)));
   }
 
   /** Returns the number of requests that have no response yet. */

@@ -54,7 +54,7 @@ record UnparsedRequest(String head) {
    */
   record Prepared(int status, String head, ByteString body) {
     public static Prepared of(Refusal refusal) {
-      return of(Problems.answer(refusal));
+      return of(Problems.response(refusal));
     }
 
     public static Prepared of(HttpResponse answer) {

@@ -9,7 +9,7 @@ import aitta.server.frontend.redis.RedisTraffic;
 import aitta.server.frontend.redis.RedisTraffic.Result;
 import aitta.server.frontend.redis.command.CommandFamily;
 import aitta.server.support.metrics.MetricsHistory;
-import aitta.server.support.metrics.Readings;
+import aitta.server.support.metrics.ScrapeBuilder;
 import aitta.server.support.security.Credentials;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -44,7 +44,7 @@ public final class NodeMetrics implements Telemetry, RedisTraffic.Meter, AutoClo
   private final CommandMeters commands = new CommandMeters(registry);
   private final MetricsHistory history = new MetricsHistory();
   private final Duration slowRequest;
-  private volatile Supplier<Readings> readings = Readings::new;
+  private volatile Supplier<ScrapeBuilder> readings = ScrapeBuilder::new;
   private volatile Executor executor = Runnable::run;
 
   /**
@@ -71,7 +71,7 @@ public final class NodeMetrics implements Telemetry, RedisTraffic.Meter, AutoClo
     new UptimeMetrics().bindTo(registry);
     new FileDescriptorMetrics().bindTo(registry);
     gc.bindTo(registry);
-    registry.getPrometheusRegistry().register((MultiCollector) () -> readings.get().done());
+    registry.getPrometheusRegistry().register((MultiCollector) () -> readings.get().build());
   }
 
   /**
@@ -79,7 +79,7 @@ public final class NodeMetrics implements Telemetry, RedisTraffic.Meter, AutoClo
    *
    * @param readOn runs the reads, which take some milliseconds and may wait for the disk
    */
-  public void observe(Supplier<Readings> source, Executor readOn) {
+  public void observe(Supplier<ScrapeBuilder> source, Executor readOn) {
     readings = source;
     executor = readOn;
   }

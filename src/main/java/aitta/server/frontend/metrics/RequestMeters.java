@@ -137,14 +137,14 @@ final class RequestMeters {
   }
 
   private static int indexOf(Outcome outcome) {
-    if (outcome instanceof Outcome.OneRefused one) {
+    if (outcome instanceof Outcome.BatchRefused one) {
       return indexOf(one.outcome());
     }
     if (outcome instanceof Outcome.ReadDone
         || outcome instanceof Outcome.PartsRead
         || outcome instanceof Outcome.WriteDone
         || outcome instanceof Outcome.CommandsDone
-        || outcome instanceof Outcome.AllDone) {
+        || outcome instanceof Outcome.BatchDone) {
       return 0;
     }
     if (outcome instanceof Outcome.QuorumNotMet) {

@@ -10,7 +10,7 @@ import aitta.server.frontend.redis.channel.Channels;
 import aitta.server.frontend.redis.channel.Topic;
 import aitta.server.frontend.redis.channel.Topic.Kind;
 import aitta.server.frontend.redis.command.CommandFamily;
-import aitta.server.frontend.redis.command.Keys;
+import aitta.server.frontend.redis.command.KeySpec;
 import aitta.server.frontend.redis.protocol.RedisError;
 import aitta.server.frontend.redis.protocol.Reply;
 import aitta.server.frontend.redis.protocol.RespWriter;
@@ -45,7 +45,7 @@ final class ChannelCommands {
   static void addTo(CommandTable table) {
     for (Kind kind : Kind.values()) {
       String letter = kind == Kind.PATTERN ? "P" : kind == Kind.SHARDED ? "S" : "";
-      Keys keys = kind == Kind.SHARDED ? Keys.ALL : Keys.NONE;
+      KeySpec keys = kind == Kind.SHARDED ? KeySpec.ALL : KeySpec.NONE;
       add(table, letter + "SUBSCRIBE", -2, Access.LISTEN, keys, call -> subscribe(call, kind));
       add(
           table,
@@ -55,13 +55,13 @@ final class ChannelCommands {
           keys,
           call -> unsubscribe(call, kind));
     }
-    add(table, "PUBSUB", -2, Access.READ, Keys.NONE, ChannelCommands::describe);
+    add(table, "PUBSUB", -2, Access.READ, KeySpec.NONE, ChannelCommands::describe);
     table.add(table.find(ascii("PUBLISH")).with(call -> publish(call, false)));
     table.add(table.find(ascii("SPUBLISH")).with(call -> publish(call, true)));
   }
 
   private static void add(
-      CommandTable table, String name, int arity, Access access, Keys keys, Handler handler) {
+      CommandTable table, String name, int arity, Access access, KeySpec keys, Handler handler) {
     table.add(new Command(name, arity, access, keys, CommandFamily.CHANNEL, handler));
   }
 
@@ -85,7 +85,7 @@ final class ChannelCommands {
     Channels channels = call.channels();
     List<byte[]> names = call.from(1);
     if (kind == Kind.SHARDED) {
-      call.placeOf(names);
+      call.routingKeyOf(names);
     }
     if (kind == Kind.PATTERN && names.stream().anyMatch(one -> one.length > Key.MAX_NAME_BYTES)) {
       throw new RedisError(
@@ -155,12 +155,12 @@ final class ChannelCommands {
       return Reply.array().now();
     }
     if (!isOfNames && call.size() > 3) {
-      throw call.wrongNumber();
+      throw call.wrongArity();
     }
     List<String> names =
         isOfNames ? call.from(2).stream().map(ChannelCommands::text).toList() : List.of();
     byte[] pattern = !isOfNames && call.size() == 3 ? call.bytes(2) : ascii("*");
-    boolean isEverywhere = !call.session().isOfCluster();
+    boolean isEverywhere = !call.session().isClusterPort();
     return call.channels()
         .find(call.session().bucket(), kind, names, pattern, isEverywhere)
         .thenApply(

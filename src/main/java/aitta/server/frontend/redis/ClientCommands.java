@@ -1,7 +1,7 @@
 package aitta.server.frontend.redis;
 
 import aitta.server.frontend.redis.Command.Access;
-import aitta.server.frontend.redis.command.Keys;
+import aitta.server.frontend.redis.command.KeySpec;
 import aitta.server.frontend.redis.protocol.RedisError;
 import aitta.server.frontend.redis.protocol.Reply;
 import aitta.server.support.security.Role;
@@ -48,7 +48,7 @@ final class ClientCommands {
   private ClientCommands() {}
 
   static void addTo(CommandTable table) {
-    table.add("CLIENT", -2, Access.ANY_TOKEN, Keys.NONE, ClientCommands::client);
+    table.add("CLIENT", -2, Access.ANY_TOKEN, KeySpec.NONE, ClientCommands::client);
   }
 
   private static CompletionStage<Reply> client(Invocation call) {
@@ -79,9 +79,10 @@ final class ClientCommands {
     if (call.size() > 4 || !List.of("TIMEOUT", "ERROR").contains(how)) {
       throw new RedisError("ERR CLIENT UNBLOCK reason should be TIMEOUT or ERROR");
     }
-    Waiting.Reason reason = how.equals("ERROR") ? Waiting.Reason.UNBLOCKED : Waiting.Reason.TIME;
+    BlockingState.Reason reason =
+        how.equals("ERROR") ? BlockingState.Reason.UNBLOCKED : BlockingState.Reason.TIME;
     return Reply.of(
-        visible(call.session()).anyMatch(one -> one.id() == id && one.rest().end(reason)));
+        visible(call.session()).anyMatch(one -> one.id() == id && one.blockingState().end(reason)));
   }
 
   private static Reply orRefuse(Invocation call) {

@@ -3,7 +3,7 @@ package aitta.server.frontend.redis;
 import aitta.core.model.NodeId;
 import aitta.core.model.Spread;
 import aitta.server.frontend.redis.Command.Access;
-import aitta.server.frontend.redis.command.Keys;
+import aitta.server.frontend.redis.command.KeySpec;
 import aitta.server.frontend.redis.protocol.RedisError;
 import aitta.server.frontend.redis.protocol.Reply;
 import aitta.server.support.config.HostPort;
@@ -17,15 +17,15 @@ final class ClusterCommands {
   private ClusterCommands() {}
 
   static void addTo(CommandTable table) {
-    table.add("CLUSTER", -2, Access.ANY_TOKEN, Keys.NONE, ClusterCommands::cluster);
+    table.add("CLUSTER", -2, Access.ANY_TOKEN, KeySpec.NONE, ClusterCommands::cluster);
     for (String name : List.of("READONLY", "READWRITE", "ASKING")) {
       table.add(
-          name, 1, Access.ANY_TOKEN, Keys.NONE, call -> answer(call, nodes -> Reply.OK).now());
+          name, 1, Access.ANY_TOKEN, KeySpec.NONE, call -> answer(call, nodes -> Reply.OK).now());
     }
   }
 
   private static Reply answer(Invocation call, Function<ClusterNodes, Reply> answer) {
-    if (!call.session().isOfCluster()) {
+    if (!call.session().isClusterPort()) {
       throw new RedisError("ERR This instance has cluster support disabled");
     }
     String reason = call.store().notReadyBecause();

@@ -1,7 +1,7 @@
 package aitta.server.frontend.redis;
 
 import aitta.server.frontend.redis.command.CommandFamily;
-import aitta.server.frontend.redis.command.Keys;
+import aitta.server.frontend.redis.command.KeySpec;
 import aitta.server.frontend.redis.protocol.RedisError;
 import aitta.server.frontend.redis.protocol.Reply;
 import aitta.server.support.security.Role;
@@ -15,7 +15,7 @@ import java.util.concurrent.CompletionStage;
  * @param arity the number of arguments including the name; -n means at least n
  */
 record Command(
-    String name, int arity, Access access, Keys keys, CommandFamily family, Handler handler) {
+    String name, int arity, Access access, KeySpec keys, CommandFamily family, Handler handler) {
   /** The permission that a client needs to run a command. */
   enum Access {
     /** The command needs no authentication. */

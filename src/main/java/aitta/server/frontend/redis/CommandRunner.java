@@ -31,7 +31,7 @@ import org.slf4j.LoggerFactory;
  * Runs the commands of all connections on one port. It checks arity and permissions, applies
  * admission control and retries, and converts every failure into an error reply.
  *
- * @param line the admission queue in which data commands wait while the CPU is saturated
+ * @param admissionQueue the admission queue in which data commands wait while the CPU is saturated
  * @param timeout the limit for each store request of a command, and for all its retries together
  * @param nodes the topology shown to Redis Cluster clients; null on the plain port
  * @param executor runs the retries
@@ -40,7 +40,7 @@ record CommandRunner(
     CommandTable table,
     Store store,
     Supplier<Channels> channels,
-    AdmissionQueue line,
+    AdmissionQueue admissionQueue,
     Duration timeout,
     int maxValueBytes,
     Supplier<ClusterNodes> nodes,
@@ -64,7 +64,7 @@ record CommandRunner(
    * port needs this, because consecutive keys rarely share a range there.
    */
   boolean mayOverlap(Session session, List<byte[]> arguments) {
-    Command command = session.isOfCluster() ? table.find(arguments.get(0)) : null;
+    Command command = session.isClusterPort() ? table.find(arguments.get(0)) : null;
     return command != null && command.mayOverlap();
   }
 
@@ -77,10 +77,10 @@ record CommandRunner(
     Command command = table.find(arguments.get(0));
     if (command == null
         || !(command.handler() instanceof Command.Forwarding)
-        || session.waiting() != null) {
+        || session.queuedCommands() != null) {
       return NOT_PIPELINED;
     }
-    if (!session.isOfCluster()) {
+    if (!session.isClusterPort()) {
       return 0;
     }
     List<byte[]> keys = command.keys().of(arguments);
@@ -126,7 +126,7 @@ record CommandRunner(
       session.failTransaction();
       return Reply.error(e.getMessage()).now();
     }
-    if (session.waiting() != null && !Transactions.isOfTransaction(command)) {
+    if (session.queuedCommands() != null && !Transactions.isOfTransaction(command)) {
       return Transactions.queue(call).now();
     }
     Supplier<CompletionStage<Reply>> handler = () -> command.handler().run(call);
@@ -171,7 +171,7 @@ record CommandRunner(
               return next - untilNanos < 0 && isRetryable(call, cause)
                   ? CompletableFuture.supplyAsync(
                           () -> {
-                            call.endBy(untilNanos);
+                            call.setDeadline(untilNanos);
                             return attempt(call, work, untilNanos, 2 * pauseMillis);
                           },
                           CompletableFuture.delayedExecutor(
@@ -214,21 +214,21 @@ record CommandRunner(
   /** Runs work once admission control allows it, with retries until the timeout. */
   <T> CompletionStage<T> admit(Invocation call, Supplier<CompletionStage<T>> work) {
     long untilNanos = System.nanoTime() + timeout.toNanos();
-    AdmissionQueue.Permit permit = line.enter();
+    AdmissionQueue.Permit permit = admissionQueue.enter();
     long maxWaitNanos = timeout.toNanos() / 4 * 3;
     if (!permit.isDone()) {
       permit.refuseAfter(Duration.ofNanos(maxWaitNanos));
     }
     return permit.thenCompose(
         mayRun -> {
-          call.takeTurn(permit);
+          call.holdPermit(permit);
           CompletionStage<T> result =
               mayRun && permit.ageNanos() < maxWaitNanos
                   ? attempt(call, work, untilNanos, INITIAL_BACKOFF_MILLIS)
                   : CompletableFuture.failedStage(
                       new RedisError(
                           "TRYAGAIN this node is overloaded, retry later; nothing was done"));
-          return result.whenComplete((done, failure) -> call.endTurn());
+          return result.whenComplete((done, failure) -> call.releasePermit());
         });
   }
 
@@ -239,7 +239,7 @@ record CommandRunner(
       return unknown(name, arguments);
     }
     if (!command.takes(arguments)) {
-      return new Arguments(arguments).wrongNumber().getMessage();
+      return new Arguments(arguments).wrongArity().getMessage();
     }
     if (command.access() == Access.OPEN) {
       return null;
@@ -248,7 +248,7 @@ record CommandRunner(
     if (principal == null) {
       return "NOAUTH Authentication required.";
     }
-    if (session.onlyListens() && !ChannelCommands.isForListeners(command)) {
+    if (session.isInSubscriberMode() && !ChannelCommands.isForListeners(command)) {
       return String.format(
           "ERR Can't execute '%s': only (P|S)SUBSCRIBE / (P|S)UNSUBSCRIBE / PING / QUIT / RESET are"
               + " allowed in this context",

@@ -170,7 +170,7 @@ final class CommandStage extends GraphStage<FlowShape<ByteString, ByteString>> {
     public void preStart() {
       setKeepGoing(true); // Received commands still run if the client stops reading replies.
       traffic.opened(session);
-      if (session.asksForTokens()) {
+      if (session.requiresToken()) {
         scheduleOnce(Timer.TOKEN, AUTH_TIMEOUT);
       }
       wake =
@@ -186,7 +186,7 @@ final class CommandStage extends GraphStage<FlowShape<ByteString, ByteString>> {
     }
 
     private void onClientEnded() {
-      session.rest().clientEnded(!client.hasNotGivenUp());
+      session.blockingState().clientEnded(!client.hasNotGivenUp());
       resume(); // Continue with the commands that arrived before the client closed.
     }
 
@@ -205,16 +205,16 @@ final class CommandStage extends GraphStage<FlowShape<ByteString, ByteString>> {
     }
 
     private void closeForLackOfMemory() {
-      traffic.endedForWantOfMemory(client.address());
+      traffic.closedForLackOfMemory(client.address());
       failStage(new IOException("the Redis client exceeded the memory limit for its buffers"));
     }
 
     private void resume() {
-      if (!share.goOn() || session.subscriptions().isLost()) {
+      if (!share.markActive() || session.subscriptions().isLost()) {
         closeForLackOfMemory();
         return;
       }
-      if (session.isKilled() || session.listensWithoutRight()) {
+      if (session.isKilled() || session.isUnauthorizedSubscriber()) {
         completeStage();
         return;
       }
@@ -242,7 +242,7 @@ final class CommandStage extends GraphStage<FlowShape<ByteString, ByteString>> {
         markBusy(works);
       }
       if (isIdle) {
-        share.await();
+        share.markWaiting();
       }
       boolean isDone = running.isEmpty() && writer.size() == 0;
       if (isDone && (isClosing || needsMore && isClosed(in))) {
@@ -297,7 +297,7 @@ final class CommandStage extends GraphStage<FlowShape<ByteString, ByteString>> {
     private boolean refuse() {
       if (incoming.dropLarge()) {
         fail(memory.refusal());
-      } else if (incoming.passOverLarge()) {
+      } else if (incoming.skipLarge()) {
         lacksMemory = true;
         read();
       } else {
@@ -397,7 +397,7 @@ final class CommandStage extends GraphStage<FlowShape<ByteString, ByteString>> {
         if (isClosed(out)) {
           writer.take();
         }
-        first.loan().giveBack();
+        first.loan().release();
         isClosing |= session.isOver();
       }
     }
@@ -443,7 +443,7 @@ final class CommandStage extends GraphStage<FlowShape<ByteString, ByteString>> {
     }
 
     private void forget() {
-      running.forEach(one -> one.loan().giveBack());
+      running.forEach(one -> one.loan().release());
       running.clear();
       pipelines.clear();
     }
@@ -452,7 +452,7 @@ final class CommandStage extends GraphStage<FlowShape<ByteString, ByteString>> {
     public void postStop() {
       traffic.closed(session);
       session.subscriptions().clear();
-      session.rest().clientEnded(true);
+      session.blockingState().clientEnded(true);
       forget();
       share.end();
     }

@@ -4,7 +4,7 @@ import aitta.server.frontend.redis.Command.Access;
 import aitta.server.frontend.redis.Command.Handler;
 import aitta.server.frontend.redis.command.Arguments;
 import aitta.server.frontend.redis.command.CommandFamily;
-import aitta.server.frontend.redis.command.Keys;
+import aitta.server.frontend.redis.command.KeySpec;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Map;
@@ -35,7 +35,7 @@ final class CommandTable {
   }
 
   /** Adds a command that concerns the connection, the server or the cluster rather than data. */
-  void add(String name, int arity, Access access, Keys keys, Handler handler) {
+  void add(String name, int arity, Access access, KeySpec keys, Handler handler) {
     add(new Command(name, arity, access, keys, CommandFamily.CONNECTION, handler));
   }
 

@@ -52,7 +52,7 @@ final class ConfigCommand {
   }
 
   private static String nameOfKeyEvents(Session session) {
-    return session.asksForTokens()
+    return session.requiresToken()
         ? RuntimeSetting.keyEventsOf(session.bucket())
         : RuntimeSetting.KEY_EVENTS.key();
   }
@@ -89,7 +89,7 @@ final class ConfigCommand {
     }
     String letters = call.text(3);
     if (!letters.isEmpty()
-        && RuntimeSetting.wrong(RuntimeSetting.KEY_EVENTS.key(), letters) != null) {
+        && RuntimeSetting.validationError(RuntimeSetting.KEY_EVENTS.key(), letters) != null) {
       throw new RedisError(
           "ERR CONFIG SET failed (possibly related to argument 'notify-keyspace-events') - Invalid"
               + " event class character. Use 'Ag$lshzxeKEtmdn'.");

@@ -2,7 +2,7 @@ package aitta.server.frontend.redis;
 
 import aitta.server.frontend.redis.Command.Access;
 import aitta.server.frontend.redis.command.Arguments;
-import aitta.server.frontend.redis.command.Keys;
+import aitta.server.frontend.redis.command.KeySpec;
 import aitta.server.frontend.redis.protocol.RedisError;
 import aitta.server.frontend.redis.protocol.Reply;
 import java.util.concurrent.CompletionStage;
@@ -16,20 +16,20 @@ final class ConnectionCommands {
   private ConnectionCommands() {}
 
   static void addTo(CommandTable table) {
-    table.add("AUTH", -2, Access.OPEN, Keys.NONE, ConnectionCommands::authenticate);
-    table.add("HELLO", -1, Access.OPEN, Keys.NONE, ConnectionCommands::hello);
-    table.add("QUIT", -1, Access.OPEN, Keys.NONE, ConnectionCommands::quit);
-    table.add("RESET", 1, Access.OPEN, Keys.NONE, ConnectionCommands::reset);
-    table.add("PING", -1, Access.ANY_TOKEN, Keys.NONE, ConnectionCommands::ping);
-    table.add("ECHO", 2, Access.ANY_TOKEN, Keys.NONE, call -> Reply.of(call.bytes(1)).now());
-    table.add("SELECT", 2, Access.ANY_TOKEN, Keys.NONE, ConnectionCommands::select);
+    table.add("AUTH", -2, Access.OPEN, KeySpec.NONE, ConnectionCommands::authenticate);
+    table.add("HELLO", -1, Access.OPEN, KeySpec.NONE, ConnectionCommands::hello);
+    table.add("QUIT", -1, Access.OPEN, KeySpec.NONE, ConnectionCommands::quit);
+    table.add("RESET", 1, Access.OPEN, KeySpec.NONE, ConnectionCommands::reset);
+    table.add("PING", -1, Access.ANY_TOKEN, KeySpec.NONE, ConnectionCommands::ping);
+    table.add("ECHO", 2, Access.ANY_TOKEN, KeySpec.NONE, call -> Reply.of(call.bytes(1)).now());
+    table.add("SELECT", 2, Access.ANY_TOKEN, KeySpec.NONE, ConnectionCommands::select);
   }
 
   private static CompletionStage<Reply> ping(Invocation call) {
     if (call.size() > 2) {
-      throw call.wrongNumber();
+      throw call.wrongArity();
     }
-    if (call.session().onlyListens()) {
+    if (call.session().isInSubscriberMode()) {
       byte[] sent = call.size() == 1 ? new byte[0] : call.bytes(1);
       return Reply.array(Reply.of("pong"), Reply.of(sent)).now();
     }
@@ -65,7 +65,7 @@ final class ConnectionCommands {
     if (number < 0 || number >= DATABASES) {
       throw new RedisError("ERR DB index is out of range");
     }
-    if (number > 0 && session.isOfCluster()) {
+    if (number > 0 && session.isClusterPort()) {
       throw new RedisError(notTheFirst);
     }
     return (int) number;
@@ -81,7 +81,7 @@ final class ConnectionCommands {
   }
 
   private static void authenticate(Invocation call, String user, String token) {
-    boolean asks = call.session().asksForTokens();
+    boolean asks = call.session().requiresToken();
     if (!asks && call.size() == 2) {
       throw new RedisError(
           "ERR AUTH <password> called without any password configured for the default user. Are you"

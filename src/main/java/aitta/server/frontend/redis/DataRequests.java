@@ -1,9 +1,9 @@
 package aitta.server.frontend.redis;
 
 import aitta.server.frontend.redis.Command.Access;
+import aitta.server.frontend.redis.command.BlockTimeout;
+import aitta.server.frontend.redis.command.CommandOptions;
 import aitta.server.frontend.redis.command.DataCommand;
-import aitta.server.frontend.redis.command.Options;
-import aitta.server.frontend.redis.command.Patience;
 import aitta.server.frontend.redis.datatype.DataCommands;
 import aitta.server.frontend.redis.protocol.RedisError;
 import aitta.server.frontend.redis.protocol.Reply;
@@ -29,7 +29,7 @@ final class DataRequests {
               data.isRead() ? Access.READ : Access.WRITE,
               data.keys(),
               data.family(),
-              data.patience() == Patience.NONE
+              data.blockTimeout() == BlockTimeout.NONE
                   ? (Command.Forwarding) call -> run(call, data)
                   : call -> run(call, data)));
     }
@@ -42,12 +42,12 @@ final class DataRequests {
   }
 
   private static CompletionStage<Reply> run(Invocation call, DataCommand data) {
-    byte[] routingKey = call.placeOf(data.keysOf(call.arguments()));
+    byte[] routingKey = call.routingKeyOf(data.keysOf(call.arguments()));
     if (!data.name().startsWith("RESTORE")) {
       call.arguments().forEach(call::checkSize);
     }
 
-    long blockMillis = data.patience().millis(call);
+    long blockMillis = data.blockTimeout().millis(call);
     if (blockMillis > 0) {
       return call.await(
           routingKey, data.isRead(), call.request(List.of(call.arguments())), blockMillis);
@@ -60,7 +60,7 @@ final class DataRequests {
    * RESTORE}, because the two databases may have different leaders.
    */
   private static CompletionStage<Reply> copy(Invocation call, Command within) {
-    Options options = Options.of(call, 3, "DB:1 REPLACE");
+    CommandOptions options = CommandOptions.of(call, 3, "DB:1 REPLACE");
     if (!options.has("DB")) {
       return within.handler().run(call);
     }
@@ -75,7 +75,7 @@ final class DataRequests {
       copy.add(ascii("REPLACE"));
     }
     if (bucket.equals(session.bucket())) {
-      byte[] routingKey = call.placeOf(call.arguments().subList(1, 3));
+      byte[] routingKey = call.routingKeyOf(call.arguments().subList(1, 3));
       return call.ask(bucket, routingKey, false, call.request(List.of(copy)))
           .thenApply(Reply::encoded);
     }
@@ -92,7 +92,7 @@ final class DataRequests {
   }
 
   private static CompletionStage<Reply> restore(
-      Invocation call, String bucket, byte[] object, long expires, Options options) {
+      Invocation call, String bucket, byte[] object, long expires, CommandOptions options) {
     if (expires < -1) { // The key has expired or was deleted since the DUMP.
       return Reply.of(0).now();
     }

@@ -132,7 +132,7 @@ final class HeldMemory {
     }
 
     /** Marks the connection as waiting for its client, so it may be closed if memory runs out. */
-    void await() {
+    void markWaiting() {
       if (held() > SMALL) {
         isWaiting = true;
         synchronized (waiting) {
@@ -146,7 +146,7 @@ final class HeldMemory {
      *
      * @return false if its memory was reclaimed while it waited, in which case it must close
      */
-    boolean goOn() {
+    boolean markActive() {
       if (isWaiting) {
         isWaiting = false;
         synchronized (waiting) {
@@ -158,7 +158,7 @@ final class HeldMemory {
 
     /** Releases all memory of the share when its connection closes. */
     void end() {
-      goOn();
+      markActive();
       synchronized (this) {
         bytes.addAndGet(-held);
         held = 0;
@@ -212,7 +212,7 @@ final class HeldMemory {
               + (long) RUNNING_ARGUMENT_OVERHEAD * arguments.size());
     }
 
-    synchronized void giveBack() {
+    synchronized void release() {
       share.take(-taken);
       taken = 0;
       isOver = true;

@@ -89,7 +89,7 @@ final class IncomingCommands {
   }
 
   /** Skips the partially received command if it is large, and returns whether it is skipped. */
-  boolean passOverLarge() {
-    return reader.bytes() > HeldMemory.SMALL && reader.passOver();
+  boolean skipLarge() {
+    return reader.bytes() > HeldMemory.SMALL && reader.skipCommand();
   }
 }

@@ -3,7 +3,7 @@ package aitta.server.frontend.redis;
 import aitta.server.frontend.redis.Command.Access;
 import aitta.server.frontend.redis.channel.Channels;
 import aitta.server.frontend.redis.channel.Topic.Kind;
-import aitta.server.frontend.redis.command.Keys;
+import aitta.server.frontend.redis.command.KeySpec;
 import aitta.server.frontend.redis.protocol.Reply;
 import aitta.server.support.security.Role;
 import java.io.IOException;
@@ -42,14 +42,14 @@ final class InfoCommand {
     SECTIONS.put("CPU", call -> now(processor()));
     SECTIONS.put(
         "Cluster",
-        call -> now(List.of("cluster_enabled:" + (call.session().isOfCluster() ? 1 : 0))));
+        call -> now(List.of("cluster_enabled:" + (call.session().isClusterPort() ? 1 : 0))));
     SECTIONS.put("Keyspace", InfoCommand::keyspace);
   }
 
   private InfoCommand() {}
 
   static void addTo(CommandTable table) {
-    table.add("INFO", -1, Access.ANY_TOKEN, Keys.NONE, InfoCommand::info);
+    table.add("INFO", -1, Access.ANY_TOKEN, KeySpec.NONE, InfoCommand::info);
   }
 
   private static CompletionStage<List<String>> now(List<String> lines) {

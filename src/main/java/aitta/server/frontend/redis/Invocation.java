@@ -33,7 +33,7 @@ final class Invocation extends Arguments {
   private final CommandRunner runner;
   private final HeldMemory.Loan loan;
   private final AtomicBoolean hasWritten = new AtomicBoolean();
-  private volatile Transactions.Waiting transaction;
+  private volatile Transactions.QueuedCommands transaction;
   private final AtomicReference<AdmissionQueue.Permit> permit =
       new AtomicReference<>(); // null unless admitted
   private volatile boolean hasWaited;
@@ -76,18 +76,18 @@ final class Invocation extends Arguments {
   }
 
   /** Shortens the request timeout so that it ends at the given {@link System#nanoTime} deadline. */
-  void endBy(long nanos) {
+  void setDeadline(long nanos) {
     timeout = Duration.ofNanos(Math.max(1_000_000, nanos - System.nanoTime()));
   }
 
   /**
    * Returns the transaction that this {@code EXEC} has started to run, or null if there is none.
    */
-  Transactions.Waiting transaction() {
+  Transactions.QueuedCommands transaction() {
     return transaction;
   }
 
-  void transaction(Transactions.Waiting begun) {
+  void transaction(Transactions.QueuedCommands begun) {
     transaction = begun;
   }
 
@@ -102,12 +102,12 @@ final class Invocation extends Arguments {
   }
 
   /** Stores the admission permit under which the command runs. */
-  void takeTurn(AdmissionQueue.Permit granted) {
+  void holdPermit(AdmissionQueue.Permit granted) {
     permit.set(granted);
   }
 
   /** Releases the command's admission permit. Idempotent. */
-  void endTurn() {
+  void releasePermit() {
     AdmissionQueue.Permit mine = permit.getAndSet(null);
     if (mine != null) {
       mine.leave();
@@ -151,8 +151,8 @@ final class Invocation extends Arguments {
    *
    * @throws RedisError on the cluster port, if the keys hash to different slots
    */
-  byte[] placeOf(List<byte[]> keys) {
-    if (session.isOfCluster()) {
+  byte[] routingKeyOf(List<byte[]> keys) {
+    if (session.isClusterPort()) {
       long slots = keys.stream().map(Spread::slotOf).distinct().count();
       if (slots > 1) {
         throw new RedisError("CROSSSLOT Keys in request don't hash to the same slot");
@@ -244,35 +244,36 @@ final class Invocation extends Arguments {
   CompletionStage<Reply> await(
       byte[] routingKey, boolean isRead, CommandRequest commands, long maxMillis) {
     Key key = key(session.bucket(), routingKey);
-    session.traffic().holdPlace();
+    session.traffic().reserveWaiterSlot();
     hasWaited = true;
-    endTurn();
-    Request.Waiter waiter = session.rest().next(maxMillis);
+    releasePermit();
+    Request.Waiter waiter = session.blockingState().next(maxMillis);
     Request request = new Request.RunCommands(key, commands.encode(), isRead, timeout, waiter);
     CompletionStage<byte[]> answer = ask(request);
-    session.rest().begin(store());
+    session.blockingState().begin(store());
     return answer
         .whenComplete(
             (reply, failure) -> {
-              session.traffic().givePlace();
-              session.rest().end();
+              session.traffic().releaseWaiterSlot();
+              session.blockingState().end();
             })
         .handle(this::replyAfterWaiting);
   }
 
   private Reply replyAfterWaiting(byte[] reply, Throwable failure) {
     boolean isNothing = failure == null && (reply[0] == '_' || reply[1] == '-');
-    if ((isNothing || failure != null) && session.rest().hasClientEnded()) {
+    if ((isNothing || failure != null) && session.blockingState().hasClientEnded()) {
       session.end(); // Redis closes the connection of a blocked client without a reply
       return out -> {};
     }
     if (failure != null) {
       throw new CompletionException(Stages.cause(failure));
     }
-    Waiting.Reason reason = isNothing ? session.rest().reason() : Waiting.Reason.TIME;
-    if (reason == Waiting.Reason.STOP) {
+    BlockingState.Reason reason =
+        isNothing ? session.blockingState().reason() : BlockingState.Reason.TIME;
+    if (reason == BlockingState.Reason.STOP) {
       session.kill(); // The client will reconnect to another node.
-    } else if (reason == Waiting.Reason.UNBLOCKED) {
+    } else if (reason == BlockingState.Reason.UNBLOCKED) {
       throw new RedisError("UNBLOCKED client unblocked via CLIENT UNBLOCK");
     }
     return Reply.encoded(reply);

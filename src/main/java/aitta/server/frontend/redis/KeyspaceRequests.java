@@ -7,9 +7,9 @@ import aitta.core.quorum.ListEntry;
 import aitta.core.quorum.ListOutcome;
 import aitta.core.quorum.ListRequest;
 import aitta.server.frontend.redis.Command.Access;
-import aitta.server.frontend.redis.command.Cursors;
 import aitta.server.frontend.redis.command.Glob;
-import aitta.server.frontend.redis.command.Keys;
+import aitta.server.frontend.redis.command.KeySpec;
+import aitta.server.frontend.redis.command.ScanCursors;
 import aitta.server.frontend.redis.protocol.EncodedReply;
 import aitta.server.frontend.redis.protocol.RedisError;
 import aitta.server.frontend.redis.protocol.Reply;
@@ -45,7 +45,7 @@ final class KeyspaceRequests {
         table,
         "FLUSHDB",
         call -> flush(call, List.of(call.session().bucket())).thenApply(done -> Reply.OK));
-    table.add("FLUSHALL", -1, Access.WRITE, Keys.NONE, KeyspaceRequests::flushAll);
+    table.add("FLUSHALL", -1, Access.WRITE, KeySpec.NONE, KeyspaceRequests::flushAll);
   }
 
   private static void replace(CommandTable table, String name, Command.Handler handler) {
@@ -53,8 +53,8 @@ final class KeyspaceRequests {
   }
 
   /** Returns one routing key for each range that this node covers in whole-database commands. */
-  static List<byte[]> places(Session session) {
-    return session.isOfCluster()
+  static List<byte[]> routingKeys(Session session) {
+    return session.isClusterPort()
         ? session.nodes().ownRanges().stream().map(SlotNames::of).toList()
         : List.of(ascii("0"));
   }
@@ -66,7 +66,7 @@ final class KeyspaceRequests {
    * tag's slot. Every node therefore searches that slot, whether or not it owns it.
    */
   private static List<Integer> searched(Invocation call, byte[] pattern) {
-    if (!call.session().isOfCluster()) {
+    if (!call.session().isClusterPort()) {
       return List.of(0);
     }
     byte[] prefix = new Glob(pattern).prefix();
@@ -76,7 +76,7 @@ final class KeyspaceRequests {
   }
 
   private static byte[] routingKey(Session session, int slot) {
-    return session.isOfCluster() ? SlotNames.of(slot) : ascii("0");
+    return session.isClusterPort() ? SlotNames.of(slot) : ascii("0");
   }
 
   /** Returns the {@code MATCH} pattern of a {@code SCAN}, or an empty array if it has none. */
@@ -91,7 +91,7 @@ final class KeyspaceRequests {
   /** Counts the keys of a database in the ranges that this node covers. */
   private static CompletionStage<Long> size(Invocation call, String bucket) {
     return InParallel.each(
-            places(call.session()),
+            routingKeys(call.session()),
             routingKey -> call.ask(bucket, routingKey, true, List.of(ascii("DBSIZE"))))
         .thenApply(all -> all.stream().mapToLong(EncodedReply::number).sum());
   }
@@ -102,7 +102,7 @@ final class KeyspaceRequests {
   static CompletionStage<KeyCounts> counts(Invocation call, String bucket) {
     List<byte[]> command = List.of(ascii("DBSIZE"), ascii("WITHEXPIRES"));
     return InParallel.each(
-            places(call.session()), routingKey -> call.ask(bucket, routingKey, true, command))
+            routingKeys(call.session()), routingKey -> call.ask(bucket, routingKey, true, command))
         .thenApply(
             replies -> {
               long keys = 0;
@@ -133,7 +133,7 @@ final class KeyspaceRequests {
 
   /** Handles {@code RANDOMKEY} by trying the ranges in random order until one returns a key. */
   private static CompletionStage<Reply> any(Invocation call) {
-    List<byte[]> places = new ArrayList<>(places(call.session()));
+    List<byte[]> places = new ArrayList<>(routingKeys(call.session()));
     Collections.shuffle(places);
     return any(call, places);
   }
@@ -161,13 +161,13 @@ final class KeyspaceRequests {
     List<Integer> ranges = searched(call, patternOf(call));
     long cursor = call.cursor(1);
     // If the cursor's range has moved to another node, skip it; that node now covers it.
-    int next = (int) Math.min(Integer.MAX_VALUE, cursor >>> Cursors.BITS);
+    int next = (int) Math.min(Integer.MAX_VALUE, cursor >>> ScanCursors.BITS);
     int range = ranges.stream().filter(one -> one >= next).findFirst().orElse(-1);
     if (range < 0) {
       return step(0, EMPTY);
     }
     List<byte[]> command = new ArrayList<>(call.arguments());
-    long within = range == next ? cursor & (1L << Cursors.BITS) - 1 : 0;
+    long within = range == next ? cursor & (1L << ScanCursors.BITS) - 1 : 0;
     command.set(1, ascii(Long.toString(within)));
     int after = ranges.stream().filter(one -> one > range).findFirst().orElse(0);
     return call.ask(session.bucket(), routingKey(session, range), true, command)
@@ -175,7 +175,8 @@ final class KeyspaceRequests {
             reply -> {
               reply.number();
               long left = Long.parseLong(new String(reply.bulk(), StandardCharsets.US_ASCII));
-              return step((long) (left == 0 ? after : range) << Cursors.BITS | left, reply.rest());
+              return step(
+                  (long) (left == 0 ? after : range) << ScanCursors.BITS | left, reply.rest());
             });
   }
 
@@ -193,7 +194,7 @@ final class KeyspaceRequests {
 
   /** Returns the bucket names of all databases on the session's port. */
   static List<String> databases(Session session) {
-    int count = session.isOfCluster() ? 1 : ConnectionCommands.DATABASES;
+    int count = session.isClusterPort() ? 1 : ConnectionCommands.DATABASES;
     return IntStream.range(0, count).mapToObj(session::bucketOf).toList();
   }
 
@@ -203,14 +204,14 @@ final class KeyspaceRequests {
    */
   static CompletionStage<List<String>> used(Invocation call) {
     List<String> all = databases(call.session());
-    if (call.session().isOfCluster()) {
+    if (call.session().isClusterPort()) {
       return CompletableFuture.completedStage(all);
     }
     ListRequest request =
         new ListRequest(
             ListRequest.Show.BUCKETS,
             "redis-",
-            ListRequest.behind("redis-"),
+            ListRequest.prefixEnd("redis-"),
             MAX_LISTED,
             MAX_LISTED_BYTES,
             false,
@@ -234,7 +235,8 @@ final class KeyspaceRequests {
         buckets,
         bucket ->
             InParallel.each(
-                places(call.session()), routingKey -> flush(call, bucket, routingKey, command)));
+                routingKeys(call.session()),
+                routingKey -> flush(call, bucket, routingKey, command)));
   }
 
   private static CompletionStage<Boolean> flush(

@@ -102,7 +102,9 @@ public final class RedisServer {
                 settings.http().idleTimeout(),
                 settings.http().idleTimeout()),
             (client, bytes) -> {
-              client.last(); // Redis connection pools expect idle connections to stay open.
+              client
+                  .disableTimeouts(); // Redis connection pools expect idle connections to stay
+                                      // open.
               system
                   .dispatcher()
                   .execute(
@@ -123,7 +125,7 @@ public final class RedisServer {
           }
           if (tokens != null && known.getAndSet(tokens.get()) != known.get()) {
             // The tokens have changed, so a subscriber may have lost its permission.
-            traffic.sessions().forEach(Session::lookAgain);
+            traffic.sessions().forEach(Session::recheckPermissions);
           }
         };
     Cancellable sampling =
@@ -161,7 +163,7 @@ public final class RedisServer {
   public CompletionStage<Done> stop(Duration within) {
     long deadlineNanos = System.nanoTime() + within.toNanos();
     open.close();
-    traffic.sessions().forEach(session -> session.rest().end(Waiting.Reason.STOP));
+    traffic.sessions().forEach(session -> session.blockingState().end(BlockingState.Reason.STOP));
     sampling.cancel();
     try {
       server.unbind();

@@ -89,7 +89,7 @@ public final class RedisTraffic {
 
   /** Returns the number of connections that are blocked in a command such as {@code BLPOP}. */
   long waiting() {
-    return sessions.values().stream().filter(one -> one.rest().isOn()).count();
+    return sessions.values().stream().filter(one -> one.blockingState().isBlocked()).count();
   }
 
   int maxConnections() {
@@ -123,7 +123,7 @@ public final class RedisTraffic {
    *
    * @throws RedisError if no slot is free
    */
-  void holdPlace() {
+  void reserveWaiterSlot() {
     if (held.incrementAndGet() > maxConnections / 2) {
       held.decrementAndGet();
       throw new RedisError(
@@ -135,7 +135,7 @@ public final class RedisTraffic {
     }
   }
 
-  void givePlace() {
+  void releaseWaiterSlot() {
     held.decrementAndGet();
   }
 
@@ -149,7 +149,7 @@ public final class RedisTraffic {
   }
 
   /** Counts a connection that is closed for lack of memory, and logs at most every ten seconds. */
-  void endedForWantOfMemory(InetSocketAddress client) {
+  void closedForLackOfMemory(InetSocketAddress client) {
     ended.increment();
     long now = System.nanoTime();
     long last = loggedNanos.get();

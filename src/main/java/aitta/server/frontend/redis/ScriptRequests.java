@@ -8,7 +8,7 @@ import aitta.server.frontend.redis.command.Arguments;
 import aitta.server.frontend.redis.command.CommandFamily;
 import aitta.server.frontend.redis.command.CommandRequest;
 import aitta.server.frontend.redis.command.DataCommand;
-import aitta.server.frontend.redis.command.Keys;
+import aitta.server.frontend.redis.command.KeySpec;
 import aitta.server.frontend.redis.datatype.DataCommands;
 import aitta.server.frontend.redis.protocol.RedisError;
 import aitta.server.frontend.redis.protocol.Reply;
@@ -43,7 +43,7 @@ final class ScriptRequests {
 
   static void addTo(CommandTable table) {
     for (String name : List.of("EVAL", "EVALSHA", "EVAL_RO", "EVALSHA_RO")) {
-      Keys keys = DataCommands.find("EVAL").keys();
+      KeySpec keys = DataCommands.find("EVAL").keys();
       boolean isRead = name.endsWith("_RO");
       table.add(
           new Command(
@@ -54,7 +54,7 @@ final class ScriptRequests {
               CommandFamily.KEY,
               (Command.Forwarding) ScriptRequests::run));
     }
-    table.add("SCRIPT", -2, Access.SCRIPT, Keys.NONE, ScriptRequests::manage);
+    table.add("SCRIPT", -2, Access.SCRIPT, KeySpec.NONE, ScriptRequests::manage);
   }
 
   /**
@@ -91,7 +91,7 @@ final class ScriptRequests {
     call.arguments().forEach(call::checkSize);
     List<byte[]> command = prepared(call);
     DataCommand eval = DataCommands.find(Arguments.word(command.get(0)));
-    return call.forward(call.placeOf(eval.keysOf(command)), eval.isRead(), command)
+    return call.forward(call.routingKeyOf(eval.keysOf(command)), eval.isRead(), command)
         .thenApply(Reply::encoded);
   }
 
@@ -117,7 +117,7 @@ final class ScriptRequests {
   private static CompletionStage<Reply> kill(Invocation call) {
     CommandRequest kill = call.request(List.of(call.arguments()));
     return InParallel.each(
-            KeyspaceRequests.places(call.session()),
+            KeyspaceRequests.routingKeys(call.session()),
             place -> call.ask(call.session().bucket(), place, true, kill))
         .thenApply(
             replies ->

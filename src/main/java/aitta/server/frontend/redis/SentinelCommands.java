@@ -1,7 +1,7 @@
 package aitta.server.frontend.redis;
 
 import aitta.server.frontend.redis.Command.Access;
-import aitta.server.frontend.redis.command.Keys;
+import aitta.server.frontend.redis.command.KeySpec;
 import aitta.server.frontend.redis.protocol.RedisError;
 import aitta.server.frontend.redis.protocol.Reply;
 import aitta.server.frontend.redis.sentinel.Sentinel;
@@ -17,11 +17,11 @@ final class SentinelCommands {
   private SentinelCommands() {}
 
   static void addTo(CommandTable table) {
-    table.add("SENTINEL", -2, Access.ANY_TOKEN, Keys.NONE, call -> run(call).now());
+    table.add("SENTINEL", -2, Access.ANY_TOKEN, KeySpec.NONE, call -> run(call).now());
   }
 
   private static Reply run(Invocation call) {
-    if (call.session().isOfCluster()) {
+    if (call.session().isClusterPort()) {
       throw new RedisError(
           "ERR this port is for cluster clients; send SENTINEL to the plain Redis port");
     }

@@ -5,7 +5,7 @@ import aitta.core.model.Key;
 import aitta.server.cluster.request.NodeReply;
 import aitta.server.frontend.redis.Command.Access;
 import aitta.server.frontend.redis.command.CommandFamily;
-import aitta.server.frontend.redis.command.Keys;
+import aitta.server.frontend.redis.command.KeySpec;
 import aitta.server.frontend.redis.protocol.RedisError;
 import aitta.server.frontend.redis.protocol.Reply;
 import aitta.server.store.Store;
@@ -28,18 +28,18 @@ final class ServerCommands {
         "ROLE",
         1,
         Access.ANY_TOKEN,
-        Keys.NONE,
+        KeySpec.NONE,
         call -> Reply.array(Reply.of("master"), Reply.of(0), Reply.array()).now());
-    table.add("TIME", 1, Access.ANY_TOKEN, Keys.NONE, call -> time().now());
-    table.add("WAIT", 3, Access.ANY_TOKEN, Keys.NONE, ServerCommands::await);
-    table.add("WAITAOF", 4, Access.ANY_TOKEN, Keys.NONE, ServerCommands::awaitDisks);
-    table.add("CONFIG", -2, Access.ANY_TOKEN, Keys.NONE, ConfigCommand::run);
-    table.add("COMMAND", -1, Access.ANY_TOKEN, Keys.NONE, call -> commands(call, table));
+    table.add("TIME", 1, Access.ANY_TOKEN, KeySpec.NONE, call -> time().now());
+    table.add("WAIT", 3, Access.ANY_TOKEN, KeySpec.NONE, ServerCommands::await);
+    table.add("WAITAOF", 4, Access.ANY_TOKEN, KeySpec.NONE, ServerCommands::awaitDisks);
+    table.add("CONFIG", -2, Access.ANY_TOKEN, KeySpec.NONE, ConfigCommand::run);
+    table.add("COMMAND", -1, Access.ANY_TOKEN, KeySpec.NONE, call -> commands(call, table));
   }
 
   /** Returns the Redis server mode that is reported to this client. */
   static String mode(Session session) {
-    return session.isOfCluster() ? "cluster" : "standalone";
+    return session.isClusterPort() ? "cluster" : "standalone";
   }
 
   private static Reply time() {

@@ -54,9 +54,9 @@ final class Session {
   private final Map<ByteBuffer, Watched> watched = new LinkedHashMap<>(); // by key
   private HeldMemory.Loan watchedLoan; // null while no key is watched
   private String watchedBucket; // the bucket of all watched keys
-  private volatile Transactions.Waiting waiting; // null outside of a transaction
+  private volatile Transactions.QueuedCommands queuedCommands; // null outside of a transaction
   private boolean isOver;
-  private final Waiting rest = new Waiting();
+  private final BlockingState blockingState = new BlockingState();
 
   /**
    * Creates the session of a new connection.
@@ -93,7 +93,7 @@ final class Session {
     name = "";
     protocol = 2;
     database = 0;
-    if (waiting != null) {
+    if (queuedCommands != null) {
       endTransaction().giveBack();
     }
     unwatch();
@@ -133,7 +133,7 @@ final class Session {
   /** Returns the id of the client's token, or {@code default} if access control is disabled. */
   String user() {
     Principal known = principal;
-    return !asksForTokens() ? "default" : known == null ? "" : known.id();
+    return !requiresToken() ? "default" : known == null ? "" : known.id();
   }
 
   /**
@@ -165,7 +165,7 @@ final class Session {
   }
 
   /** Makes the connection check the client's permissions again. May be called from any thread. */
-  void lookAgain() {
+  void recheckPermissions() {
     wake.run();
   }
 
@@ -174,7 +174,7 @@ final class Session {
   }
 
   /** Returns whether the client has subscriptions but has lost the permission to read them. */
-  boolean listensWithoutRight() {
+  boolean isUnauthorizedSubscriber() {
     if (subscriptions.isEmpty()) {
       return false;
     }
@@ -186,7 +186,7 @@ final class Session {
    * Returns whether the client is in RESP2 subscriber mode. Most commands are then forbidden,
    * because RESP2 cannot distinguish pushed messages from replies.
    */
-  boolean onlyListens() {
+  boolean isInSubscriberMode() {
     return protocol == 2 && !subscriptions.isEmpty();
   }
 
@@ -194,7 +194,7 @@ final class Session {
   String described() {
     long now = System.nanoTime();
     Command command = last;
-    Transactions.Waiting queued = waiting;
+    Transactions.QueuedCommands queued = queuedCommands;
     return String.join(
         " ",
         "id=" + id,
@@ -203,7 +203,7 @@ final class Session {
         "name=" + name,
         "age=" + TimeUnit.NANOSECONDS.toSeconds(now - openedNanos),
         "idle=" + TimeUnit.NANOSECONDS.toSeconds(now - lastNanos),
-        "flags=" + (rest.isOn() ? "b" : subscriptions.isEmpty() ? "N" : "P"),
+        "flags=" + (blockingState.isBlocked() ? "b" : subscriptions.isEmpty() ? "N" : "P"),
         "db=" + database,
         "sub=" + subscriptions.of(Set.of(Kind.CHANNEL)).size(),
         "psub=" + subscriptions.of(Set.of(Kind.PATTERN)).size(),
@@ -218,7 +218,7 @@ final class Session {
   }
 
   /** Returns whether the client is connected to the Redis Cluster port. */
-  boolean isOfCluster() {
+  boolean isClusterPort() {
     return nodes != null;
   }
 
@@ -231,7 +231,7 @@ final class Session {
     return protection.tls() != null;
   }
 
-  boolean asksForTokens() {
+  boolean requiresToken() {
     return protection.tokens() != null;
   }
 
@@ -240,7 +240,7 @@ final class Session {
    * checked again whenever the token table changes, because it may have been revoked.
    */
   Principal principal() {
-    if (!asksForTokens()) {
+    if (!requiresToken()) {
       return Principal.ANYONE;
     }
     TokenTable valid = protection.tokens().get();
@@ -271,7 +271,7 @@ final class Session {
   void refused(String command, int status) {
     protection
         .audit()
-        .keep(
+        .log(
             new AuditEvent(
                 Instant.now(),
                 principal == null ? null : principal.id(),
@@ -302,7 +302,7 @@ final class Session {
   }
 
   void select(int number) {
-    if (number != database && !subscriptions.isEmpty() && asksForTokens()) {
+    if (number != database && !subscriptions.isEmpty() && requiresToken()) {
       throw new RedisError(
           "ERR each database has its own channels; unsubscribe before selecting another database");
     }
@@ -315,34 +315,34 @@ final class Session {
   }
 
   String bucketOf(int number) {
-    return isOfCluster() ? DataCommands.CLUSTER_BUCKET : "redis-" + number;
+    return isClusterPort() ? DataCommands.CLUSTER_BUCKET : "redis-" + number;
   }
 
   /** Returns the state of the client's blocking command. May be called from any thread. */
-  Waiting rest() {
-    return rest;
+  BlockingState blockingState() {
+    return blockingState;
   }
 
   /** Returns the commands queued since {@code MULTI}, or null outside a transaction. */
-  Transactions.Waiting waiting() {
-    return waiting;
+  Transactions.QueuedCommands queuedCommands() {
+    return queuedCommands;
   }
 
   void beginTransaction() {
-    waiting = new Transactions.Waiting(loans.get(), database, watchedBucket());
+    queuedCommands = new Transactions.QueuedCommands(loans.get(), database, watchedBucket());
   }
 
   /** Leaves the transaction, unwatches all keys, and returns the queued commands. */
-  Transactions.Waiting endTransaction() {
-    Transactions.Waiting ended = waiting;
-    waiting = null;
+  Transactions.QueuedCommands endTransaction() {
+    Transactions.QueuedCommands ended = queuedCommands;
+    queuedCommands = null;
     unwatch();
     return ended;
   }
 
   /** Discards the open transaction, and selects the database that was in use before it. */
-  void giveUpTransaction() {
-    Transactions.Waiting ended = endTransaction();
+  void discardTransaction() {
+    Transactions.QueuedCommands ended = endTransaction();
     ended.giveBack();
     database = ended.databaseBefore();
   }
@@ -370,15 +370,15 @@ final class Session {
   void unwatch() {
     watched.clear();
     if (watchedLoan != null) {
-      watchedLoan.giveBack();
+      watchedLoan.release();
       watchedLoan = null;
     }
   }
 
   /** Marks the open transaction, if any, as failed, so that {@code EXEC} will abort it. */
   void failTransaction() {
-    if (waiting != null) {
-      waiting.fail();
+    if (queuedCommands != null) {
+      queuedCommands.fail();
     }
   }
 

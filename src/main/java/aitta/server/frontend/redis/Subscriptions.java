@@ -101,7 +101,7 @@ final class Subscriptions implements Listener {
     Set<Topic> added = new HashSet<>(more);
     added.removeAll(topics.keySet());
     if (loan == null) {
-      traffic.holdPlace();
+      traffic.reserveWaiterSlot();
       loan = loans.get();
     }
     try {
@@ -136,9 +136,9 @@ final class Subscriptions implements Listener {
   /** Releases the subscriber slot and the memory once the last subscription is gone. */
   private void release() {
     if (topics.isEmpty() && loan != null) {
-      loan.giveBack();
+      loan.release();
       loan = null;
-      traffic.givePlace();
+      traffic.releaseWaiterSlot();
     }
   }
 

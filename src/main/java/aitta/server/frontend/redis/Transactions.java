@@ -7,7 +7,7 @@ import aitta.server.frontend.redis.command.Arguments;
 import aitta.server.frontend.redis.command.CommandRequest;
 import aitta.server.frontend.redis.command.CommandRequest.Watched;
 import aitta.server.frontend.redis.command.DataCommand;
-import aitta.server.frontend.redis.command.Keys;
+import aitta.server.frontend.redis.command.KeySpec;
 import aitta.server.frontend.redis.datatype.DataCommands;
 import aitta.server.frontend.redis.protocol.EncodedReply;
 import aitta.server.frontend.redis.protocol.RedisError;
@@ -35,15 +35,15 @@ final class Transactions {
   private Transactions() {}
 
   static void addTo(CommandTable table) {
-    table.add("MULTI", 1, Access.ANY_TOKEN, Keys.NONE, Transactions::begin);
-    table.add("EXEC", 1, Access.ANY_TOKEN, Keys.NONE, Transactions::end);
-    table.add("DISCARD", 1, Access.ANY_TOKEN, Keys.NONE, Transactions::discard);
-    table.add("UNWATCH", 1, Access.ANY_TOKEN, Keys.NONE, Transactions::unwatch);
+    table.add("MULTI", 1, Access.ANY_TOKEN, KeySpec.NONE, Transactions::begin);
+    table.add("EXEC", 1, Access.ANY_TOKEN, KeySpec.NONE, Transactions::end);
+    table.add("DISCARD", 1, Access.ANY_TOKEN, KeySpec.NONE, Transactions::discard);
+    table.add("UNWATCH", 1, Access.ANY_TOKEN, KeySpec.NONE, Transactions::unwatch);
     table.add(table.find(ascii("WATCH")).with(Transactions::watch));
   }
 
   /** The commands queued since {@code MULTI}, and the memory reserved for them. */
-  static final class Waiting {
+  static final class QueuedCommands {
     private final HeldMemory.Loan loan;
     private final int databaseBefore;
     private final List<List<byte[]>> commands = new ArrayList<>();
@@ -57,7 +57,7 @@ final class Transactions {
      * @param database the database to select again if the transaction does not run
      * @param bucket the bucket of the watched keys; null if there are none
      */
-    Waiting(HeldMemory.Loan loan, int database, String bucket) {
+    QueuedCommands(HeldMemory.Loan loan, int database, String bucket) {
       this.loan = loan;
       this.databaseBefore = database;
       this.bucket = bucket;
@@ -74,7 +74,7 @@ final class Transactions {
 
     /** Releases the memory reserved for the queued commands. */
     void giveBack() {
-      loan.giveBack();
+      loan.release();
     }
 
     int size() {
@@ -90,7 +90,7 @@ final class Transactions {
   /** Queues a command in the open transaction, and returns {@code QUEUED} or an error. */
   static Reply queue(Invocation call) {
     Session session = call.session();
-    Waiting waiting = session.waiting();
+    QueuedCommands waiting = session.queuedCommands();
     try {
       List<byte[]> command = ScriptRequests.prepared(call);
       String name = Arguments.word(command.get(0));
@@ -121,7 +121,7 @@ final class Transactions {
   }
 
   private static CompletionStage<Reply> begin(Invocation call) {
-    if (call.session().waiting() != null) {
+    if (call.session().queuedCommands() != null) {
       throw new RedisError("ERR MULTI calls can not be nested");
     }
     call.session().beginTransaction();
@@ -129,10 +129,10 @@ final class Transactions {
   }
 
   private static CompletionStage<Reply> discard(Invocation call) {
-    if (call.session().waiting() == null) {
+    if (call.session().queuedCommands() == null) {
       throw new RedisError("ERR DISCARD without MULTI");
     }
-    call.session().giveUpTransaction();
+    call.session().discardTransaction();
     return Reply.OK.now();
   }
 
@@ -142,7 +142,7 @@ final class Transactions {
   }
 
   private static CompletionStage<Reply> watch(Invocation call) {
-    if (call.session().waiting() != null) {
+    if (call.session().queuedCommands() != null) {
       throw new RedisError("ERR WATCH inside MULTI is not allowed");
     }
     List<byte[]> keys = call.from(1);
@@ -151,7 +151,7 @@ final class Transactions {
     if (before != null && !before.equals(bucket)) {
       throw new RedisError("ERR keys of another database are watched; send UNWATCH first");
     }
-    return call.ask(bucket, call.placeOf(keys), true, call.arguments())
+    return call.ask(bucket, call.routingKeyOf(keys), true, call.arguments())
         .thenApply(
             changes -> {
               changes.number();
@@ -167,12 +167,12 @@ final class Transactions {
     if (call.transaction() != null) {
       return run(call, call.transaction()); // This is a retry after an attempt that had no effect.
     }
-    Waiting waiting = session.waiting();
+    QueuedCommands waiting = session.queuedCommands();
     if (waiting == null) {
       throw new RedisError("ERR EXEC without MULTI");
     }
     if (waiting.isBroken) {
-      session.giveUpTransaction();
+      session.discardTransaction();
       throw new RedisError("EXECABORT Transaction discarded because of previous errors.");
     }
     waiting.watched = session.watched();
@@ -181,7 +181,7 @@ final class Transactions {
     return run(call, waiting);
   }
 
-  private static CompletionStage<Reply> run(Invocation call, Waiting waiting) {
+  private static CompletionStage<Reply> run(Invocation call, QueuedCommands waiting) {
     String bucket = waiting.bucket == null ? call.session().bucket() : waiting.bucket;
     List<List<byte[]>> onData = waiting.commands.stream().filter(Transactions::isOnData).toList();
     // Starting from a stage ensures that the memory is released even if run throws.
@@ -213,7 +213,7 @@ final class Transactions {
       isRead &= data.isRead();
     }
     CommandRequest request = call.request(commands).asTransaction(watched);
-    return call.ask(bucket, call.placeOf(keys), isRead, request);
+    return call.ask(bucket, call.routingKeyOf(keys), isRead, request);
   }
 
   /**

@@ -100,7 +100,8 @@ final class ActiveSegment {
   }
 
   /**
-   * Returns how long the writer may wait for submissions before it must call {@link #rest} again.
+   * Returns how long the writer may wait for submissions before it must call {@link
+   * #runPeriodicWork} again.
    */
   long maxWaitNanos() {
     if (dirty) {
@@ -114,7 +115,7 @@ final class ActiveSegment {
    *
    * @param idle whether the writer's last iteration wrote no records
    */
-  void rest(boolean idle) throws IOException {
+  void runPeriodicWork(boolean idle) throws IOException {
     if (dirty && maxWaitNanos() <= 0) {
       force();
     } else if (!dirty && markDue && idle) {
@@ -123,8 +124,10 @@ final class ActiveSegment {
     }
   }
 
-  /** Fsyncs the records that are waiting for the periodic fsync. Call this before {@link #next}. */
-  void finishPeriod() throws IOException {
+  /**
+   * Fsyncs the records that are waiting for the periodic fsync. Call this before {@link #rollOver}.
+   */
+  void syncPending() throws IOException {
     if (dirty) {
       force();
     }
@@ -136,7 +139,7 @@ final class ActiveSegment {
    *
    * @throws JournalException if the new segment cannot be created
    */
-  void next(boolean forDeletion) {
+  void rollOver(boolean forDeletion) {
     if (failure != null && System.nanoTime() - failedAt < RETRY_AFTER_NANOS) {
       throw failure;
     }
@@ -148,7 +151,7 @@ final class ActiveSegment {
       // The new segment's head fixes where the old one ends, so recovery would discard later
       // appends.
       sealActive();
-      begin(opener.name(next));
+      begin(opener.publish(next));
     } catch (IOException e) {
       throw failed(JournalException.ofWrite(files.dir(), settings.segmentBytes(), e));
     } catch (JournalException e) {

@@ -31,7 +31,7 @@ final class CommitGroup {
     deleted.add(new Deleted(id, toSeqNr));
   }
 
-  void answer(Submission.Outcome outcome) {
+  void addCallback(Submission.Outcome outcome) {
     outcomes.add(outcome);
   }
 
@@ -61,7 +61,7 @@ final class CommitGroup {
   }
 
   /** Discards the group's records after a failed write. */
-  void forget() {
+  void discard() {
     appended.forEach(each -> each.id.unstage());
     deleted.forEach(each -> each.id.unstage());
     clear();

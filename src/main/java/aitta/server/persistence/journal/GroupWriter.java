@@ -76,7 +76,7 @@ final class GroupWriter implements Runnable {
     boolean idle = !group.hasRecords();
     commit();
     try {
-      active.rest(idle);
+      active.runPeriodicWork(idle);
     } catch (IOException e) {
       failStagedRecords(e);
     }
@@ -91,11 +91,11 @@ final class GroupWriter implements Runnable {
       } else if (submission instanceof Submission.Delete delete) {
         delete(delete);
       }
-      group.answer(submission.outcome());
+      group.addCallback(submission.outcome());
     } catch (JournalException refused) {
       answer(List.of(submission.outcome()), refused);
     } catch (IOException e) {
-      group.answer(submission.outcome());
+      group.addCallback(submission.outcome());
       failStagedRecords(e);
     }
   }
@@ -165,11 +165,11 @@ final class GroupWriter implements Runnable {
     }
     commit().ifPresent(GroupWriter::raise);
     try {
-      active.finishPeriod();
+      active.syncPending();
     } catch (IOException e) {
       throw failStagedRecords(e);
     }
-    active.next(forDeletion);
+    active.rollOver(forDeletion);
   }
 
   private static void raise(JournalException why) {
@@ -206,9 +206,9 @@ final class GroupWriter implements Runnable {
   private JournalException failStagedRecords(IOException e) {
     JournalException why = JournalException.ofWrite(settings.dir(), settings.segmentBytes(), e);
     active.abandon(why);
-    group.forget();
+    group.discard();
     try {
-      active.next(false);
+      active.rollOver(false);
     } catch (JournalException again) {
       log.warn(
           "Cannot record where the failed journal segment ends; failed writes may reappear"
@@ -244,7 +244,7 @@ final class GroupWriter implements Runnable {
 
   private void stop(String why) {
     queue.close(why);
-    group.forget();
+    group.discard();
     JournalException closed = SubmissionQueue.closed(settings.dir(), why);
     answer(group.takeOutcomes(), closed);
     answer(queue.takeNow().stream().map(Submission::outcome).toList(), closed);

@@ -34,8 +34,8 @@ public final class JournalMonitor implements Extension {
   private final Map<String, JournalStore> open = new ConcurrentHashMap<>();
   private final Map<String, JournalException> failed = new ConcurrentHashMap<>();
 
-  private volatile Map<String, Long> found = Map.of();
-  private volatile boolean isEndLost;
+  private volatile Map<String, Long> idsAtStartup = Map.of();
+  private volatile boolean isTailLost;
 
   private JournalMonitor() {}
 
@@ -45,8 +45,8 @@ public final class JournalMonitor implements Extension {
 
   void opened(String pluginId, JournalStore store, boolean isEndLost) {
     failed.remove(pluginId);
-    found = store.withEvents();
-    this.isEndLost = isEndLost;
+    idsAtStartup = store.withEvents();
+    this.isTailLost = isEndLost;
     open.put(pluginId, store);
   }
 
@@ -75,12 +75,13 @@ public final class JournalMonitor implements Extension {
    * Returns the persistence ids that had events when the journal was opened. Each maps to the
    * sequence number up to which its events were deleted, or 0 if none were.
    */
-  public Map<String, Long> found() {
-    return found;
+  public Map<String, Long> idsAtStartup() {
+    return idsAtStartup;
   }
 
   /**
-   * Returns whether the journal is open. {@link #found} and {@link #isEndLost} are valid only then.
+   * Returns whether the journal is open. {@link #idsAtStartup} and {@link #isTailLost} are valid
+   * only then.
    */
   public boolean isOpen() {
     return journal().isPresent();
@@ -90,8 +91,8 @@ public final class JournalMonitor implements Extension {
    * Returns whether the journal's newest events were missing when it was opened. In that case, the
    * journal does not respond to any actor.
    */
-  public boolean isEndLost() {
-    return isEndLost;
+  public boolean isTailLost() {
+    return isTailLost;
   }
 
   /** Returns the reason why the journal could not be opened, or empty if opening has not failed. */

@@ -78,7 +78,7 @@ final class JournalStore implements AutoCloseable {
     try {
       makeDirectory(settings.dir(), disk);
       lock =
-          DirectoryLock.take(
+          DirectoryLock.acquire(
               new JournalFiles(settings.dir()).lock(),
               holder ->
                   new JournalException(
@@ -141,8 +141,8 @@ final class JournalStore implements AutoCloseable {
    * Returns whether the newest events may be lost, because expected events are missing or the
    * newest segment has unreadable bytes.
    */
-  boolean isEndLost(JournalExpectation expectation) {
-    return recovered.isEndLost() || !expectation.isMetBy(recovered.index());
+  boolean isTailLost(JournalExpectation expectation) {
+    return recovered.isTailLost() || !expectation.isMetBy(recovered.index());
   }
 
   /**

@@ -44,7 +44,7 @@ final class Replay {
     if (header.firstSeqNr() > to) {
       return false;
     }
-    throttle.sending(body.length);
+    throttle.beforeSend(body.length);
     return codec.decode(header, body, from, this::event);
   }
 

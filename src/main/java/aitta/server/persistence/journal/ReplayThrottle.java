@@ -40,7 +40,7 @@ final class ReplayThrottle {
    *
    * @throws TimeoutException if the actor does not catch up within the timeout
    */
-  void sending(int bytes) throws TimeoutException, InterruptedException {
+  void beforeSend(int bytes) throws TimeoutException, InterruptedException {
     bytesInWindow += bytes;
     if (recovering == null || bytesInWindow <= windowBytes) {
       return;

@@ -73,7 +73,7 @@ public final class SegmentJournal extends AsyncWriteJournal {
               .settings()
               .setup()
               .get(JournalExpectation.class)
-              .map(store::isEndLost)
+              .map(store::isTailLost)
               .orElse(false);
       monitor.opened(pluginId, store, isEndLost);
     } catch (JournalException e) {

@@ -95,7 +95,7 @@ final class SegmentOpener {
    * Renames a prepared file to its segment name. Even if this call fails, the next startup may find
    * the new segment and truncate older segments at the end offsets that it lists.
    */
-  SegmentWriter name(Prepared prepared) throws IOException {
+  SegmentWriter publish(Prepared prepared) throws IOException {
     Path segment = files.segment(prepared.writer().generation());
     try {
       disk.rename(prepared.path(), segment);

@@ -32,12 +32,12 @@ record BatchWriter(
    */
   void apply(TableId table, TableState state, List<RowChange> changes, TableMark mark, int tables)
       throws RocksDBException {
-    HeldRows all = state.held().with(changes);
+    BufferedRows all = state.buffered().with(changes);
     if (!mayHold(table, state, all, tables)) {
       // Write the buffered rows first, in a separate batch. During a combined write, a reader could
       // see some of the event's rows in RocksDB and older values of its other rows in the buffer.
-      writeHeld(table, state);
-      all = HeldRows.NONE.with(changes);
+      writeBuffered(table, state);
+      all = BufferedRows.NONE.with(changes);
     }
     if (!mayHold(table, state, all, tables)) {
       write(table, state, changes, mark);
@@ -46,20 +46,21 @@ record BatchWriter(
     }
   }
 
-  private boolean mayHold(TableId table, TableState state, HeldRows rows, int tables) {
-    return !rows.isTooMuch(tables)
-        || table.kind() == TableId.LOG && rows.fitsLog(heldWeight.get() - state.held().weight());
+  private boolean mayHold(TableId table, TableState state, BufferedRows rows, int tables) {
+    return !rows.exceedsLimit(tables)
+        || table.kind() == TableId.RAFT_LOG
+            && rows.fitsRaftLogLimit(heldWeight.get() - state.buffered().weight());
   }
 
-  private void hold(TableState state, TableMark mark, HeldRows rows) {
-    heldWeight.addAndGet(rows.weight() - state.held().weight());
+  private void hold(TableState state, TableMark mark, BufferedRows rows) {
+    heldWeight.addAndGet(rows.weight() - state.buffered().weight());
     state.applied(mark, rows);
   }
 
   /** Writes the table's buffered rows to RocksDB, if there are any. */
-  void writeHeld(TableId table, TableState state) throws RocksDBException {
-    if (state.held() != HeldRows.NONE) {
-      write(table, state, state.held().sorted(), state.mark().orElseThrow());
+  void writeBuffered(TableId table, TableState state) throws RocksDBException {
+    if (state.buffered() != BufferedRows.NONE) {
+      write(table, state, state.buffered().sorted(), state.mark().orElseThrow());
     }
   }
 
@@ -70,7 +71,7 @@ record BatchWriter(
       batch.put(RowKeys.section(table, RowKeys.MARK), mark.encode());
       rocks.write(withoutLog, batch);
       state.tombstones().written(changes);
-      hold(state, mark, HeldRows.NONE);
+      hold(state, mark, BufferedRows.NONE);
       errors.succeeded();
     }
   }
@@ -90,7 +91,7 @@ record BatchWriter(
   /** Deletes all rows of the table and its mark. */
   void drop(TableId table, TableState state) throws RocksDBException {
     rocks.deleteRange(family, withoutLog, RowKeys.start(table), RowKeys.end(table));
-    heldWeight.addAndGet(-state.held().weight());
+    heldWeight.addAndGet(-state.buffered().weight());
     state.drop();
   }
 

@@ -19,17 +19,17 @@ final class ManifestCheck {
    * Returns whether the manifest is complete. Also returns true if it cannot be read, because
    * RocksDB reports that failure itself.
    */
-  static boolean isWhole(Path directory) {
+  static boolean isComplete(Path directory) {
     try {
       String name = Files.readString(directory.resolve("CURRENT")).strip();
-      return isWhole(Files.readAllBytes(directory.resolve(name)));
+      return isComplete(Files.readAllBytes(directory.resolve(name)));
       // A corrupt CURRENT file may contain arbitrary bytes.
     } catch (IOException | RuntimeException e) {
       return true;
     }
   }
 
-  static boolean isWhole(byte[] log) {
+  static boolean isComplete(byte[] log) {
     int at = 0;
     while (at < log.length) {
       int left = BLOCK - at % BLOCK;

@@ -97,6 +97,6 @@ final class MarkLoader {
     if (table.range() + 1 < MAX_RANGES) {
       return new TableId(table.kind(), table.range() + 1, 0);
     }
-    return table.kind() < TableId.LOG ? new TableId((byte) (table.kind() + 1), 0, 0) : null;
+    return table.kind() < TableId.RAFT_LOG ? new TableId((byte) (table.kind() + 1), 0, 0) : null;
   }
 }

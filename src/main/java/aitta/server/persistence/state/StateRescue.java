@@ -60,7 +60,7 @@ public final class StateRescue {
       Set<TableId> without,
       boolean compacts,
       Runnable beforeLoss) {
-    if (!ManifestCheck.isWhole(directory)) {
+    if (!ManifestCheck.isComplete(directory)) {
       LOG.error(
           "The RocksDB manifest in {} is incomplete, so recent data may be missing. This node's"
               + " replicas do not count towards quorums until they have caught up.",
@@ -88,7 +88,7 @@ public final class StateRescue {
     // The store can be missing if an earlier call crashed between the two directory moves below.
     if (!isMissing(directory)) {
       Folders.delete(copy);
-      if (!ManifestCheck.isWhole(directory)) {
+      if (!ManifestCheck.isComplete(directory)) {
         return false; // A copy would hide the fact that the manifest is incomplete.
       }
       try {

@@ -132,7 +132,7 @@ public final class StateStore implements RowStore, AutoCloseable {
     long stamp = guard.enter();
     try {
       TableState state = tables.get(table);
-      RowChange held = state == null ? null : state.held().find(row);
+      RowChange held = state == null ? null : state.buffered().find(row);
       return held != null ? held.value() : reader.get(now, table, row);
     } catch (RocksDBException e) {
       throw RocksErrors.of(e, "reading a row of " + table, Set.of(table));
@@ -317,7 +317,7 @@ public final class StateStore implements RowStore, AutoCloseable {
     flush();
     long stamp = guard.enter();
     try {
-      SavedState.make(rocks, target);
+      CheckpointReader.createCheckpoint(rocks, target);
     } finally {
       guard.leave(stamp);
     }
@@ -423,7 +423,7 @@ public final class StateStore implements RowStore, AutoCloseable {
     for (Map.Entry<TableId, TableState> table : tables.entrySet()) {
       TableState state = table.getValue();
       synchronized (state) {
-        writer.writeHeld(table.getKey(), state);
+        writer.writeBuffered(table.getKey(), state);
         covered.put(state, state.seqNr());
       }
     }

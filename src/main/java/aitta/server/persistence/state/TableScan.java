@@ -22,7 +22,7 @@ public final class TableScan implements RowScan {
   private final TableId table;
   private final NativeGuard guard;
   private final Set<TableScan> open;
-  private final HeldRows held;
+  private final BufferedRows held;
   private final List<RowChange> heldWithin; // the buffered changes within the scan's bounds, sorted
   private final List<byte[]> heldNames; // the row keys of heldWithin
   private final byte[] start;
@@ -46,7 +46,7 @@ public final class TableScan implements RowScan {
     this.open = open;
     // A scan merges the buffered rows instead of writing them to RocksDB first, because it must
     // work while the disk is full.
-    held = state.held();
+    held = state.buffered();
     heldWithin = held.sorted(from, to);
     heldNames = heldWithin.stream().map(RowChange::row).toList();
     start = from;

@@ -13,7 +13,7 @@ import java.util.Optional;
 final class TableState {
   private final TombstoneCache tombstones = new TombstoneCache();
   private volatile TableMark mark;
-  private volatile HeldRows held = HeldRows.NONE;
+  private volatile BufferedRows buffered = BufferedRows.NONE;
   private volatile long flushedSeqNr;
   private volatile boolean dropped;
 
@@ -63,8 +63,8 @@ final class TableState {
   }
 
   /** Returns the row changes that have been applied but not yet written to RocksDB. */
-  HeldRows held() {
-    return held;
+  BufferedRows buffered() {
+    return buffered;
   }
 
   /**
@@ -72,8 +72,8 @@ final class TableState {
    *
    * @param unwritten the applied row changes that have not been written to RocksDB yet
    */
-  void applied(TableMark now, HeldRows unwritten) {
-    held = unwritten;
+  void applied(TableMark now, BufferedRows unwritten) {
+    buffered = unwritten;
     mark = now;
   }
 
@@ -89,6 +89,6 @@ final class TableState {
     dropped = true;
     tombstones.drop();
     mark = null;
-    held = HeldRows.NONE;
+    buffered = BufferedRows.NONE;
   }
 }

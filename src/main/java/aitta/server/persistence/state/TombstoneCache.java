@@ -11,7 +11,8 @@ import java.util.List;
  *
  * <p>RocksDB keeps a tombstone for each deleted row until compaction removes it, and an iterator
  * steps over them one by one. Without this cache, every pop from a queue would step over all jobs
- * that were popped before it. The cache describes the rows in RocksDB, without {@link HeldRows}.
+ * that were popped before it. The cache describes the rows in RocksDB, without {@link
+ * BufferedRows}.
  *
  * <p>This class is thread-safe. The caller holds the table's lock while it writes to RocksDB and
  * calls {@link #written}, and while it takes a snapshot and calls {@link #open}.

@@ -15,7 +15,7 @@
  *       events. Events may be deleted from the journal only up to {@link
  *       aitta.server.persistence.state.StateStore#flushedSeqNr}.
  *   <li>The rows of a table's latest events are buffered in memory ({@link
- *       aitta.server.persistence.state.HeldRows}). Reads and scans see them, and a flush writes
+ *       aitta.server.persistence.state.BufferedRows}). Reads and scans see them, and a flush writes
  *       them first.
  *   <li>Corrupt rows cause an error; they are never returned or reported as absent.
  *   <li>Native memory is bounded by the settings, regardless of the data size.

@@ -64,7 +64,7 @@ public final class ClusterAdministration implements Administration {
     this.members = new MemberAdmin(node.view(), node.keeper(), system);
     this.settings =
         new SettingsClient(node.runtimeSettings(), node.settingsKeeper(), system.scheduler());
-    this.startScripts = StartScripts.beside(node.settings().node().dataDir());
+    this.startScripts = StartScripts.nextTo(node.settings().node().dataDir());
   }
 
   @Override

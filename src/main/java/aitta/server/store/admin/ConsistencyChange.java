@@ -40,8 +40,8 @@ import java.util.function.Supplier;
  *
  * <p>The driver checks that the bucket is empty once all nodes have persisted the marker and
  * drained their in-flight requests. It removes the marker once all nodes have persisted the same
- * consistency, or if it has changed nothing. {@link #look} removes abandoned markers, also only
- * once all nodes agree on the consistency.
+ * consistency, or if it has changed nothing. {@link #finishAbandoned} removes abandoned markers,
+ * also only once all nodes agree on the consistency.
  *
  * <p>An acknowledged write may exist on only one owner, or only in hints. The driver therefore
  * checks all nodes for hints first and all owners for keys afterwards, so that a hint delivered in
@@ -57,7 +57,7 @@ public final class ConsistencyChange {
   }
 
   /** How long each step waits for responses from the other nodes. */
-  public static final Duration PATIENCE = Duration.ofSeconds(3);
+  public static final Duration STEP_TIMEOUT = Duration.ofSeconds(3);
 
   /** Maximum number of pages to list in search of a key, enough to skip a million tombstones. */
   private static final int MAX_PAGES = 100;
@@ -87,7 +87,7 @@ public final class ConsistencyChange {
    *
    * @param settled completes once all in-flight requests on this node have finished
    * @param hints reports whether this node's hints may contain live versions of a bucket
-   * @param stepTimeout {@link #PATIENCE}, except in tests
+   * @param stepTimeout {@link #STEP_TIMEOUT}, except in tests
    */
   public ConsistencyChange(
       NodeId self,
@@ -102,10 +102,11 @@ public final class ConsistencyChange {
     this.control = control;
     this.list = list;
     this.stepTimeout = stepTimeout;
-    control.on(SHARE, this::take);
+    control.on(SHARE, this::onShared);
     control.on(
         CLOSE,
-        document -> take(document).thenCompose(spread -> settled.get().thenApply(all -> spread)));
+        document ->
+            onShared(document).thenCompose(spread -> settled.get().thenApply(all -> spread)));
     control.on(HINTS, bucket -> hints.apply(bucket).thenApply(may -> may ? HINTED : DONE));
   }
 
@@ -113,7 +114,7 @@ public final class ConsistencyChange {
    * Returns whether a property update must go through this class because it needs all nodes: the
    * update changes the bucket's consistency or key placement, or the bucket is closed.
    */
-  public boolean isFor(String bucket, BucketUpdate change) {
+  public boolean isRequiredFor(String bucket, BucketUpdate change) {
     Map<String, String> after = new TreeMap<>();
     BucketProperties before = buckets.propertiesOf(bucket);
     before
@@ -169,7 +170,7 @@ public final class ConsistencyChange {
         .thenCompose(
             unconfirmed ->
                 unconfirmed.isEmpty()
-                    ? tellAll(HINTS, bucket, DONE)
+                    ? broadcast(HINTS, bucket, DONE)
                         .thenCompose(hinted -> whileClosed(bucket, change, hinted))
                     : open(bucket, self)
                         .thenCompose(
@@ -231,7 +232,7 @@ public final class ConsistencyChange {
    * Finishes abandoned changes: those that this node started but is no longer running, and those of
    * removed nodes. The node calls this method periodically.
    */
-  public CompletionStage<?> look() {
+  public CompletionStage<?> finishAbandoned() {
     List<CompletableFuture<List<NodeId>>> ending = new ArrayList<>();
     buckets
         .snapshot()
@@ -239,7 +240,7 @@ public final class ConsistencyChange {
         .forEach(
             (bucket, drivers) -> {
               for (NodeId driver : drivers) {
-                if (mayEndFor(driver) && busy.add(bucket)) {
+                if (mayFinishFor(driver) && busy.add(bucket)) {
                   ending.add(
                       finish(bucket, driver)
                           .whenComplete((unconfirmed, failure) -> busy.remove(bucket))
@@ -254,7 +255,7 @@ public final class ConsistencyChange {
    * Returns whether this node may finish a change that {@code driver} started. A reachable node
    * that is not in the local ring may have just joined, so it does not count as removed.
    */
-  private boolean mayEndFor(NodeId driver) {
+  private boolean mayFinishFor(NodeId driver) {
     return driver.equals(self)
         || !control.members().contains(driver) && !control.isReachable(driver);
   }
@@ -293,14 +294,14 @@ public final class ConsistencyChange {
         .merge(bucket, SettingsTable.EMPTY)
         .thenCompose(
             own ->
-                tellAll(
+                broadcast(
                     topic,
                     bucket + '\n' + Base64.getEncoder().encodeToString(own.toBytes()),
                     spreadIn(own, bucket)));
   }
 
   /** Merges the entries that {@link #share} sent, and responds with the resulting consistency. */
-  private CompletionStage<String> take(String document) {
+  private CompletionStage<String> onShared(String document) {
     String[] lines = document.split("\n");
     return buckets
         .merge(lines[0], SettingsTable.of(Base64.getDecoder().decode(lines[1])))
@@ -362,7 +363,7 @@ public final class ConsistencyChange {
         new ListRequest(
             Show.KEYS,
             from,
-            ListRequest.behind(bucket + '\0'),
+            ListRequest.prefixEnd(bucket + '\0'),
             1,
             1,
             buckets.propertiesOf(bucket).latest(),
@@ -383,13 +384,13 @@ public final class ConsistencyChange {
   /**
    * Sends a request to all nodes, and returns the nodes that did not send the expected response.
    */
-  private CompletionStage<List<NodeId>> tellAll(String topic, String document, String expected) {
+  private CompletionStage<List<NodeId>> broadcast(String topic, String document, String expected) {
     int millis = (int) stepTimeout.toMillis();
     Map<NodeId, CompletableFuture<String>> asked = new TreeMap<>();
     for (NodeId node : control.members()) {
       asked.put(node, control.ask(node, topic, document, millis).toCompletableFuture());
     }
-    return Stages.given(asked)
+    return Stages.nonNullResults(asked)
         .thenApply(
             answers ->
                 asked.keySet().stream()

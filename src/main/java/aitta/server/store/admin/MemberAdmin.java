@@ -34,7 +34,7 @@ public record MemberAdmin(
       return unknown(id);
     }
     NodeId node = new NodeId(id);
-    DeparturePlan.Verdict verdict = DeparturePlan.judgeLeave(ring(), node, force);
+    DeparturePlan.Verdict verdict = DeparturePlan.evaluateLeave(ring(), node, force);
     if (dryRun || !(verdict instanceof DeparturePlan.Granted)) {
       return CompletableFuture.completedFuture(outcomeOf(verdict, id));
     }
@@ -44,7 +44,7 @@ public record MemberAdmin(
         force,
         new RingChange.StartLeaving(node, force),
         ring -> ring.isLeaving(node) || ring.isRemoved(node),
-        () -> outcomeOf(DeparturePlan.judgeLeave(ring(), node, force), id));
+        () -> outcomeOf(DeparturePlan.evaluateLeave(ring(), node, force), id));
   }
 
   public CompletionStage<MemberOutcome> remove(String id, boolean force, boolean dryRun) {
@@ -54,7 +54,7 @@ public record MemberAdmin(
     NodeId node = new NodeId(id);
     ClusterView view = views.get();
     Predicate<NodeId> reachable = view::isReachable;
-    DeparturePlan.Verdict verdict = DeparturePlan.judgeRemoval(ring(), node, reachable, force);
+    DeparturePlan.Verdict verdict = DeparturePlan.evaluateRemoval(ring(), node, reachable, force);
     if (dryRun || !(verdict instanceof DeparturePlan.Granted)) {
       return CompletableFuture.completedFuture(outcomeOf(verdict, id));
     }
@@ -67,7 +67,7 @@ public record MemberAdmin(
             force,
             view.peers().keySet().stream().filter(reachable).collect(Collectors.toSet())),
         ring -> ring.isRemoved(node),
-        () -> outcomeOf(DeparturePlan.judgeRemoval(ring(), node, reachable, force), id));
+        () -> outcomeOf(DeparturePlan.evaluateRemoval(ring(), node, reachable, force), id));
   }
 
   private Ring ring() {
@@ -94,9 +94,9 @@ public record MemberAdmin(
                 return CompletableFuture.completedFuture(refusal(otherwise.get()));
               }
               return force
-                      || DeparturePlan.unlessTooMany(kept.ring(), kept.before(), node)
+                      || DeparturePlan.revertIfNoLongerAllowed(kept.ring(), kept.before(), node)
                           == kept.ring()
-                  ? CompletableFuture.completedFuture(MemberOutcome.Begun.INSTANCE)
+                  ? CompletableFuture.completedFuture(MemberOutcome.Started.INSTANCE)
                   : revert(kept.before(), node);
             });
   }
@@ -116,8 +116,8 @@ public record MemberAdmin(
    * Changes the ring. The stage completes with the latest ring once the change has been sent to the
    * other nodes.
    */
-  private CompletionStage<RingKeeper.Kept> change(RingChange change) {
-    CompletionStage<RingKeeper.Kept> kept =
+  private CompletionStage<RingKeeper.ChangeResult> change(RingChange change) {
+    CompletionStage<RingKeeper.ChangeResult> kept =
         AskPattern.ask(
             keeper,
             replyTo -> new RingKeeper.Change(change, replyTo),

@@ -5,7 +5,7 @@ import aitta.api.MovePlan;
 /** Outcome of a membership change. */
 public sealed interface MemberOutcome {
   /** The change is persisted on this node and continues in the background. */
-  enum Begun implements MemberOutcome {
+  enum Started implements MemberOutcome {
     INSTANCE
   }
 

@@ -50,8 +50,8 @@ public final class NodeReports {
    * node, plus the number of anti-entropy comparisons pending between it and other nodes since an
    * outage. A node that was down must compare with all others, so it scores highest.
    */
-  public Map<NodeId, Long> lacking(ClusterView view) {
-    Map<NodeId, Long> lacking = hinted(view);
+  public Map<NodeId, Long> staleness(ClusterView view) {
+    Map<NodeId, Long> lacking = hintCounts(view);
     for (NodeId node : view.peers().keySet()) {
       of(node)
           .toCompare()
@@ -69,7 +69,7 @@ public final class NodeReports {
    * missing. This node also counts as stale while a reachable node has not reported recently,
    * because this node may have just been partitioned from it.
    */
-  public Map<NodeId, Long> hinted(ClusterView view) {
+  public Map<NodeId, Long> hintCounts(ClusterView view) {
     Map<NodeId, Long> lacking = new HashMap<>();
     for (NodeId node : view.peers().keySet()) {
       of(node).hintsFor().forEach((target, count) -> lacking.merge(target, count, Long::sum));
@@ -82,7 +82,7 @@ public final class NodeReports {
   }
 
   /** Returns the nodes for which a reachable node holds hints. */
-  public Set<NodeId> awaited(ClusterView view) {
+  public Set<NodeId> hintTargets(ClusterView view) {
     return view.peers().keySet().stream()
         .filter(view::isReachable)
         .flatMap(node -> of(node).hintsFor().entrySet().stream())
@@ -92,7 +92,7 @@ public final class NodeReports {
   }
 
   /** Returns whether any node has reported a Raft log. */
-  public boolean haveLogs() {
+  public boolean anyNodeHasRaftLogs() {
     return newest.values().stream().anyMatch(received -> received.report().logs() > 0);
   }
 

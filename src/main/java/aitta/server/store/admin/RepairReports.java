@@ -38,20 +38,20 @@ public record RepairReports(Peers peers, Owners owners, Supplier<Set<NodeId>> la
    * The recovery status that a node reports.
    *
    * @param caughtUp the ranges whose replicas have caught up
-   * @param forgetful the ranges whose Raft logs may have lost entries and are waiting to recover
-   *     them
+   * @param recoveringLogs the ranges whose Raft logs may have lost entries and are waiting to
+   *     recover them
    */
-  private record Said(Set<Integer> caughtUp, Set<Integer> forgetful) {
-    static Said of(RangeMessage.CaughtUp reply) {
-      return new Said(setOf(reply.ranges()), setOf(reply.logs()));
+  private record RecoveryStatus(Set<Integer> caughtUp, Set<Integer> recoveringLogs) {
+    static RecoveryStatus of(RangeMessage.CaughtUp reply) {
+      return new RecoveryStatus(setOf(reply.ranges()), setOf(reply.logs()));
     }
 
     private static Set<Integer> setOf(int[] ranges) {
       return IntStream.of(ranges).boxed().collect(Collectors.toSet());
     }
 
-    boolean isWhole(int range) {
-      return caughtUp.contains(range) && !forgetful.contains(range);
+    boolean isRecovered(int range) {
+      return caughtUp.contains(range) && !recoveringLogs.contains(range);
     }
   }
 
@@ -67,7 +67,7 @@ public record RepairReports(Peers peers, Owners owners, Supplier<Set<NodeId>> la
   }
 
   private Set<NodeId> ownersOf(int range) {
-    return range == RepairAnswers.ALL ? owners.members() : Set.copyOf(owners.of(range));
+    return range == RepairRequestHandler.ALL ? owners.members() : Set.copyOf(owners.of(range));
   }
 
   /**
@@ -81,7 +81,7 @@ public record RepairReports(Peers peers, Owners owners, Supplier<Set<NodeId>> la
         .thenApply(
             statuses -> {
               int accepted = 0;
-              for (int one : range == RepairAnswers.ALL ? lost(statuses) : List.of(range)) {
+              for (int one : range == RepairRequestHandler.ALL ? lost(statuses) : List.of(range)) {
                 List<NodeId> behind = behind(statuses, one);
                 behind.forEach(node -> peers.ask(node, new RangeMessage.AcceptLoss(0, one), 0));
                 accepted += behind.isEmpty() ? 0 : 1;
@@ -101,8 +101,8 @@ public record RepairReports(Peers peers, Owners owners, Supplier<Set<NodeId>> la
    * Fetches the recovery status of each reachable member. The value is empty for a member that does
    * not respond within a second.
    */
-  private CompletionStage<Map<NodeId, Optional<Said>>> caughtUp() {
-    Map<NodeId, CompletableFuture<Optional<Said>>> asked = new HashMap<>();
+  private CompletionStage<Map<NodeId, Optional<RecoveryStatus>>> caughtUp() {
+    Map<NodeId, CompletableFuture<Optional<RecoveryStatus>>> asked = new HashMap<>();
     for (NodeId node : reachable()) {
       asked.put(
           node,
@@ -110,24 +110,24 @@ public record RepairReports(Peers peers, Owners owners, Supplier<Set<NodeId>> la
               .request(node, RangeMessage.FetchCaughtUp::new, REPORT_MILLIS)
               .thenApply(RepairReports::statusIn));
     }
-    return Stages.given(asked);
+    return Stages.nonNullResults(asked);
   }
 
   private List<NodeId> reachable() {
     return owners.members().stream().filter(owners::isReachable).toList();
   }
 
-  private static Optional<Said> statusIn(PeerMessage.Reply reply) {
+  private static Optional<RecoveryStatus> statusIn(PeerMessage.PeerResponse reply) {
     return reply instanceof RangeMessage.CaughtUp those
-        ? Optional.of(Said.of(those))
+        ? Optional.of(RecoveryStatus.of(those))
         : Optional.empty();
   }
 
   /** Returns the owners of a range that report that they have not caught up. */
-  private List<NodeId> behind(Map<NodeId, Optional<Said>> statuses, int range) {
+  private List<NodeId> behind(Map<NodeId, Optional<RecoveryStatus>> statuses, int range) {
     return owners.of(range).stream()
         .filter(statuses::containsKey)
-        .filter(owner -> statuses.get(owner).filter(own -> !own.isWhole(range)).isPresent())
+        .filter(owner -> statuses.get(owner).filter(own -> !own.isRecovered(range)).isPresent())
         .toList();
   }
 
@@ -135,7 +135,7 @@ public record RepairReports(Peers peers, Owners owners, Supplier<Set<NodeId>> la
    * Returns the ranges in which no reachable owner has caught up, or in which too few Raft replicas
    * have recovered to form a majority.
    */
-  private List<Integer> lost(Map<NodeId, Optional<Said>> statuses) {
+  private List<Integer> lost(Map<NodeId, Optional<RecoveryStatus>> statuses) {
     return IntStream.range(0, owners.ranges())
         .filter(
             range ->
@@ -146,12 +146,12 @@ public record RepairReports(Peers peers, Owners owners, Supplier<Set<NodeId>> la
         .toList();
   }
 
-  private boolean isLogLost(Map<NodeId, Optional<Said>> statuses, int range) {
-    List<Said> responses =
+  private boolean isLogLost(Map<NodeId, Optional<RecoveryStatus>> statuses, int range) {
+    List<RecoveryStatus> responses =
         owners.of(range).stream()
             .flatMap(owner -> statuses.getOrDefault(owner, Optional.empty()).stream())
             .toList();
-    long forgetful = responses.stream().filter(own -> own.forgetful().contains(range)).count();
+    long forgetful = responses.stream().filter(own -> own.recoveringLogs().contains(range)).count();
     return forgetful > 0 && responses.size() - forgetful < owners.replicaSet(range).majority();
   }
 
@@ -167,7 +167,7 @@ public record RepairReports(Peers peers, Owners owners, Supplier<Set<NodeId>> la
             (statuses, all) ->
                 new RepairReport(
                     lost(statuses).stream()
-                        .filter(one -> range == RepairAnswers.ALL || range == one)
+                        .filter(one -> range == RepairRequestHandler.ALL || range == one)
                         .map(all.ranges()::get)
                         .toList(),
                     List.of()));

@@ -20,7 +20,7 @@ public final class StartScripts {
    * Returns the paths of the scripts next to a data directory, by node id. The map is empty if
    * {@code aitta cluster} did not start this node.
    */
-  public static Map<String, String> beside(Path dataDir) {
+  public static Map<String, String> nextTo(Path dataDir) {
     Path folder = dataDir.toAbsolutePath();
     if (!Files.exists(folder.resolveSibling(PREFIX + folder.getFileName()))) {
       return Map.of();

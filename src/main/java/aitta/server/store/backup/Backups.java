@@ -66,10 +66,10 @@ public final class Backups {
           topic,
           document ->
               isStarted || topic.equals(BackupSteps.REPORT)
-                  ? threads.answer(() -> BackupSteps.answer(backup, this::report, topic, document))
+                  ? threads.submit(() -> BackupSteps.execute(backup, this::report, topic, document))
                   : CompletableFuture.completedStage(BackupSteps.starting()));
     }
-    control.on(RestoreIntake.SECRETS, document -> takeSecrets(system, keeper, document));
+    control.on(RestoreIntake.SECRETS, document -> storeSecrets(system, keeper, document));
   }
 
   /**
@@ -88,7 +88,7 @@ public final class Backups {
    *
    * @return {@code {}} once the secrets are on disk, or otherwise the reason for the failure
    */
-  public static CompletionStage<String> takeSecrets(
+  public static CompletionStage<String> storeSecrets(
       ActorSystem<?> system, ActorRef<RingKeeper.Command> keeper, String document) {
     List<byte[]> secrets;
     try {
@@ -114,7 +114,7 @@ public final class Backups {
    * Returns whether a backup still needs the range's tombstones, so that their garbage collection
    * has to wait.
    */
-  public boolean needs(RangeMessage.ApproveCollection approve) {
+  public boolean needsTombstones(RangeMessage.ApproveCollection approve) {
     return backup.isRunning() || !continuous.mayCollect(approve.range(), approve.number());
   }
 

@@ -13,15 +13,15 @@ public interface Feed {
   record Change(Changed changed) implements Line {}
 
   /** A cursor from which the client can resume to receive everything after this line. */
-  record Mark(FeedCursor cursor) implements Line {}
+  record Checkpoint(FeedCursor cursor) implements Line {}
 
   /**
    * The lines that have accumulated since the previous call to {@link #next}.
    *
    * @param isLast whether the feed has ended normally
    */
-  record News(List<Line> lines, boolean isLast) {
-    public News {
+  record Batch(List<Line> lines, boolean isLast) {
+    public Batch {
       lines = List.copyOf(lines);
     }
   }
@@ -42,7 +42,7 @@ public interface Feed {
    *
    * @return a stage that fails with a {@link CutException} if the feed was aborted
    */
-  CompletionStage<News> next();
+  CompletionStage<Batch> next();
 
   /** Closes the feed. This method is idempotent. */
   void close();

@@ -1,7 +1,7 @@
 package aitta.server.store.feed;
 
 import aitta.core.feed.FeedPart;
-import aitta.core.feed.Place;
+import aitta.core.feed.FeedPosition;
 import java.time.Duration;
 import java.util.List;
 
@@ -23,7 +23,7 @@ public record FeedRequest(
     byte[] prefix,
     FeedPart part,
     List<Integer> ranges,
-    List<Place> places,
+    List<FeedPosition> places,
     boolean values,
     Duration quiet,
     Duration timeout) {

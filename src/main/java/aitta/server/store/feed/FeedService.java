@@ -71,7 +71,7 @@ public final class FeedService {
     this.routes = routes;
     this.lacking = lacking;
     this.watchers = new Watchers(signals, shared.clock()::nanos);
-    every(guardian.getSystem(), REFRESH_INTERVAL, this::look);
+    every(guardian.getSystem(), REFRESH_INTERVAL, this::refresh);
     FeedSetup setup =
         new FeedSetup(
             shared,
@@ -89,8 +89,8 @@ public final class FeedService {
     feeds = guardian.spawn(restarting(Feeds.create(setup)), "feeds");
   }
 
-  private void look() {
-    watchers.look();
+  private void refresh() {
+    watchers.expirePolls();
     Map<NodeId, Long> now = lacking.get();
     lackingNanos.keySet().retainAll(now.keySet());
     now.keySet().forEach(node -> lackingNanos.putIfAbsent(node, shared.clock().nanos()));
@@ -133,7 +133,9 @@ public final class FeedService {
 
   /** Handles a node's long-poll request for notifications of local changes. */
   public void answer(
-      NodeId from, FeedMessage.OfFeeds request, ActorRef<PeerMessage.Reply> replyTo) {
+      NodeId from,
+      FeedMessage.FeedWatchRequest request,
+      ActorRef<PeerMessage.PeerResponse> replyTo) {
     watchers.answer(from, (FeedMessage.Watch) request, replyTo);
   }
 

@@ -46,7 +46,7 @@ public record FeedSetup(
    * the timeouts on its own clock.
    */
   public interface Requests {
-    CompletionStage<PeerMessage.Reply> request(
-        NodeId to, LongFunction<PeerMessage.Question> request, int millis);
+    CompletionStage<PeerMessage.PeerResponse> request(
+        NodeId to, LongFunction<PeerMessage.PeerRequest> request, int millis);
   }
 }

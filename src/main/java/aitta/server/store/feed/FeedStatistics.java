@@ -6,15 +6,15 @@ import java.util.concurrent.atomic.LongAdder;
 /** Metrics about the change feeds of a node. This class is thread-safe. */
 public final class FeedStatistics {
   private final AtomicInteger open = new AtomicInteger();
-  private final LongAdder told = new LongAdder();
+  private final LongAdder delivered = new LongAdder();
   private final LongAdder cut = new LongAdder();
 
   void opened(int now) {
     open.set(now);
   }
 
-  void told(long changes) {
-    told.add(changes);
+  void delivered(long changes) {
+    delivered.add(changes);
   }
 
   void cut() {
@@ -27,8 +27,8 @@ public final class FeedStatistics {
   }
 
   /** Returns the number of changes delivered to clients since the node started. */
-  public long toldCount() {
-    return told.sum();
+  public long deliveredCount() {
+    return delivered.sum();
   }
 
   /**

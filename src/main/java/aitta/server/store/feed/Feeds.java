@@ -39,14 +39,14 @@ public final class Feeds extends AbstractBehavior<Feeds.Command> {
   /** Opens a feed. The response arrives within the request's timeout. */
   public record Open(FeedRequest request, ActorRef<FeedOutcome> replyTo) implements Command {}
 
-  private record Take(long feed, ActorRef<StatusReply<Feed.News>> replyTo) implements Command {}
+  private record Take(long feed, ActorRef<StatusReply<Feed.Batch>> replyTo) implements Command {}
 
   private record Close(long feed) implements Command {}
 
-  private record Replied(Followed followed, Ask fetch, PeerMessage.Reply reply)
+  private record Replied(Followed followed, FetchRequest fetch, PeerMessage.PeerResponse reply)
       implements Command {}
 
-  private record Noticed(NodeId node, long pollNumber, PeerMessage.Reply reply)
+  private record Noticed(NodeId node, long pollNumber, PeerMessage.PeerResponse reply)
       implements Command {}
 
   private record WatchAgain(NodeId node) implements Command {}
@@ -90,7 +90,7 @@ public final class Feeds extends AbstractBehavior<Feeds.Command> {
   private record Subscription(ActorRef<Command> feeds, long id, Scheduler scheduler)
       implements Feed {
     @Override
-    public CompletionStage<News> next() {
+    public CompletionStage<Batch> next() {
       return Stages.direct(
           AskPattern.askWithStatus(
               feeds, replyTo -> new Take(id, replyTo), ASK_TIMEOUT, scheduler));
@@ -106,11 +106,11 @@ public final class Feeds extends AbstractBehavior<Feeds.Command> {
   private static final class Client {
     private final long id = ThreadLocalRandom.current().nextLong(); // unique across actor restarts
     private final Followed followed;
-    private final Reader reader;
+    private final BucketReader reader;
     private ActorRef<FeedOutcome> opening; // null once the feed is open
-    private ActorRef<StatusReply<Feed.News>> taking; // null unless the client waits for changes
+    private ActorRef<StatusReply<Feed.Batch>> taking; // null unless the client waits for changes
 
-    Client(Followed followed, Reader reader, ActorRef<FeedOutcome> opening) {
+    Client(Followed followed, BucketReader reader, ActorRef<FeedOutcome> opening) {
       this.followed = followed;
       this.reader = reader;
       this.opening = opening;
@@ -120,16 +120,16 @@ public final class Feeds extends AbstractBehavior<Feeds.Command> {
   private final FeedSetup setup;
   private final TimerScheduler<Command> timers;
   private final Map<Name, Followed> buckets = new HashMap<>();
-  private final Map<Reader, Client> clients = new HashMap<>();
+  private final Map<BucketReader, Client> clients = new HashMap<>();
   private final Map<Long, Client> clientsById = new HashMap<>();
   private final WatchedNodes watched = new WatchedNodes();
-  private final HeldBytes memory;
+  private final FeedMemoryBudget memory;
 
   private Feeds(ActorContext<Command> context, TimerScheduler<Command> timers, FeedSetup setup) {
     super(context);
     this.timers = timers;
     this.setup = setup;
-    this.memory = new HeldBytes(setup.maxBytes());
+    this.memory = new FeedMemoryBudget(setup.maxBytes());
     timers.startTimerWithFixedDelay(Tick.LOOK, LOOK);
   }
 
@@ -148,7 +148,7 @@ public final class Feeds extends AbstractBehavior<Feeds.Command> {
         .onMessage(Noticed.class, this::onNoticed)
         .onMessage(WatchAgain.class, this::onWatchAgain)
         .onMessage(Due.class, this::onDue)
-        .onMessageEquals(Tick.LOOK, this::onLook)
+        .onMessageEquals(Tick.LOOK, this::onHealthCheck)
         .onMessageEquals(Tick.RETRY, this::onRetry)
         .onSignal(PreRestart.class, signal -> onEnd())
         .onSignal(PostStop.class, signal -> onEnd())
@@ -176,7 +176,7 @@ public final class Feeds extends AbstractBehavior<Feeds.Command> {
       buckets.put(name, followed);
       followedHaveChanged();
     }
-    Client client = new Client(followed, new Reader(request, memory), message.replyTo());
+    Client client = new Client(followed, new BucketReader(request, memory), message.replyTo());
     clients.put(client.reader, client);
     clientsById.put(client.id, client);
     setup.statistics().opened(clients.size());
@@ -185,7 +185,7 @@ public final class Feeds extends AbstractBehavior<Feeds.Command> {
     }
     timers.startSingleTimer(client, new Due(client), request.timeout());
     followed.bucket().open(client.reader, now());
-    return follow(followed);
+    return applyEffects(followed);
   }
 
   private IntFunction<List<NodeId>> owners(Name name) {
@@ -200,7 +200,7 @@ public final class Feeds extends AbstractBehavior<Feeds.Command> {
     }
     client.taking = message.replyTo();
     serve(client);
-    return follow(client.followed);
+    return applyEffects(client.followed);
   }
 
   private Behavior<Command> onClose(Close message) {
@@ -247,15 +247,15 @@ public final class Feeds extends AbstractBehavior<Feeds.Command> {
     } else if (clients.containsKey(client.reader)) {
       serve(client);
     }
-    return follow(client.followed);
+    return applyEffects(client.followed);
   }
 
   private void serve(Client client) {
     if (client.reader.failure() != null) {
-      Reader.Failure failure = client.reader.failure();
+      BucketReader.Failure failure = client.reader.failure();
       end(
           client,
-          failure.trouble() == Course.Trouble.EXPIRED
+          failure.trouble() == RangeFetcher.StopReason.EXPIRED
               ? FeedOutcome.Expired.INSTANCE
               : new FeedOutcome.Incomplete(
                   "no owner of range " + failure.range() + " is responding; try again"));
@@ -270,13 +270,15 @@ public final class Feeds extends AbstractBehavior<Feeds.Command> {
     if (client.taking == null) {
       return;
     }
-    Feed.News news = client.followed.bucket().take(client.reader, now());
+    Feed.Batch news = client.followed.bucket().take(client.reader, now());
     if (news == null) {
-      Duration quiet = Duration.ofNanos(client.reader.quietNanos(now()));
+      Duration quiet = Duration.ofNanos(client.reader.nanosUntilDue(now()));
       timers.startSingleTimer(client, new Due(client), quiet);
       return;
     }
-    setup.statistics().told(news.lines().stream().filter(Feed.Change.class::isInstance).count());
+    setup
+        .statistics()
+        .delivered(news.lines().stream().filter(Feed.Change.class::isInstance).count());
     client.taking.tell(StatusReply.success(news));
     client.taking = null;
     if (news.isLast()) {
@@ -306,17 +308,17 @@ public final class Feeds extends AbstractBehavior<Feeds.Command> {
   private Behavior<Command> onReplied(Replied message) {
     FollowedBucket bucket = message.followed().bucket();
     if (message.reply() instanceof RangeMessage.Changes changes) {
-      bucket.answered(message.fetch(), changes, now());
+      bucket.onResponse(message.fetch(), changes, now());
     } else {
-      if (message.reply() instanceof OwnerMessage.ReplicaSetIs newer) {
+      if (message.reply() instanceof OwnerMessage.NewerReplicaSet newer) {
         setup.shared().owners().learn(newer.replicaSet());
       }
-      bucket.refused(message.fetch(), failureOf(message.reply()), now());
+      bucket.onFailure(message.fetch(), failureOf(message.reply()), now());
     }
-    return follow(message.followed());
+    return applyEffects(message.followed());
   }
 
-  private static FollowedBucket.Failure failureOf(PeerMessage.Reply reply) {
+  private static FollowedBucket.Failure failureOf(PeerMessage.PeerResponse reply) {
     if (reply == null) {
       return FollowedBucket.Failure.TIMEOUT;
     }
@@ -334,19 +336,21 @@ public final class Feeds extends AbstractBehavior<Feeds.Command> {
    * Executes the bucket's pending decisions: serves readers that have new lines, sends fetch
    * requests and schedules a retry.
    */
-  private Behavior<Command> follow(Followed followed) {
+  private Behavior<Command> applyEffects(Followed followed) {
     FollowedBucket bucket = followed.bucket();
-    for (Set<Reader> woken = bucket.woken(); !woken.isEmpty(); woken = bucket.woken()) {
+    for (Set<BucketReader> woken = bucket.drainReadyReaders();
+        !woken.isEmpty();
+        woken = bucket.drainReadyReaders()) {
       woken.stream().map(clients::get).filter(client -> client != null).forEach(this::serve);
     }
-    bucket.asks().forEach(fetch -> send(followed, fetch));
+    bucket.drainRequests().forEach(fetch -> send(followed, fetch));
     if (bucket.hasFailed() && !timers.isTimerActive(Tick.RETRY)) {
       timers.startSingleTimer(Tick.RETRY, RETRY);
     }
     return this;
   }
 
-  private void send(Followed followed, Ask fetch) {
+  private void send(Followed followed, FetchRequest fetch) {
     var self = getContext().getSelf();
     Name name = followed.name();
     int epoch = setup.epochs().applyAsInt(fetch.range());
@@ -356,7 +360,7 @@ public final class Feeds extends AbstractBehavior<Feeds.Command> {
         .request(
             fetch.owner(),
             id -> fetch.message(id, epoch, name.bucket(), name.strong(), latest, name.values()),
-            fetch.fetcher().isKnown() ? FETCH_TIMEOUT_MILLIS : OPENING_TIMEOUT_MILLIS)
+            fetch.fetcher().isEstablished() ? FETCH_TIMEOUT_MILLIS : OPENING_TIMEOUT_MILLIS)
         .thenAccept(reply -> self.tell(new Replied(followed, fetch, reply)));
   }
 
@@ -368,7 +372,7 @@ public final class Feeds extends AbstractBehavior<Feeds.Command> {
   private void each(Consumer<FollowedBucket> fact) {
     for (Followed followed : List.copyOf(buckets.values())) {
       fact.accept(followed.bucket());
-      follow(followed);
+      applyEffects(followed);
     }
   }
 
@@ -379,12 +383,12 @@ public final class Feeds extends AbstractBehavior<Feeds.Command> {
    * buckets.
    */
   private void watch() {
-    watched.toAsk(setup.nodes().get()).forEach(this::watch);
+    watched.toPoll(setup.nodes().get()).forEach(this::watch);
   }
 
   private void watch(NodeId node) {
     var self = getContext().getSelf();
-    WatchedNode watchedNode = watched.ask(node);
+    WatchedNode watchedNode = watched.startPoll(node);
     long pollNumber = watchedNode.pollNumber();
     setup
         .requests()
@@ -398,17 +402,17 @@ public final class Feeds extends AbstractBehavior<Feeds.Command> {
     if (watchedNode == null) {
       return this; // a newer poll has superseded this one
     }
-    if (!(message.reply() instanceof FeedMessage.Noticed noticed)) {
+    if (!(message.reply() instanceof FeedMessage.WatchResponse noticed)) {
       watched.forget(node); // the next periodic check polls the node again
-      each(bucket -> bucket.gone(node, now()));
+      each(bucket -> bucket.onNodeLost(node, now()));
       return this;
     }
-    Map<Integer, BitSet> changed = watchedNode.answered(noticed);
+    Map<Integer, BitSet> changed = watchedNode.onResponse(noticed);
     for (Followed followed : List.copyOf(buckets.values())) {
       int slot = Watchers.slotOf(followed.name().bucket());
       if (changed.containsKey(slot)) {
         followed.bucket().changed(node, changed.get(slot), now());
-        follow(followed);
+        applyEffects(followed);
       }
     }
     timers.startSingleTimer(node, new WatchAgain(node), WATCH_DELAY);
@@ -416,7 +420,7 @@ public final class Feeds extends AbstractBehavior<Feeds.Command> {
   }
 
   private Behavior<Command> onWatchAgain(WatchAgain message) {
-    if (watched.isWorthwhile() && setup.nodes().get().contains(message.node())) {
+    if (watched.isFollowingAnyBucket() && setup.nodes().get().contains(message.node())) {
       watch(message.node());
     } else {
       watched.forget(message.node());
@@ -424,23 +428,23 @@ public final class Feeds extends AbstractBehavior<Feeds.Command> {
     return this;
   }
 
-  private Behavior<Command> onLook() {
+  private Behavior<Command> onHealthCheck() {
     watch();
     Map<Integer, List<NodeId>> strong = new HashMap<>();
     Map<Integer, List<NodeId>> eventual = new HashMap<>();
     for (Followed followed : List.copyOf(buckets.values())) {
       Map<Integer, List<NodeId>> known = followed.name().strong() ? strong : eventual;
       IntFunction<List<NodeId>> owners = owners(followed.name());
-      followed.bucket().look(range -> known.computeIfAbsent(range, owners::apply), now());
-      follow(followed);
+      followed.bucket().checkOwners(range -> known.computeIfAbsent(range, owners::apply), now());
+      applyEffects(followed);
     }
     if (memory.hasRoomAgain()) {
-      each(bucket -> bucket.goOn(now()));
+      each(bucket -> bucket.resume(now()));
     }
     for (Followed followed : List.copyOf(buckets.values())) {
       if (setup.strong().test(followed.name().bucket()) == followed.name().strong()) {
-        followed.bucket().endAfter(setup.stall().toNanos(), now());
-        follow(followed);
+        followed.bucket().failStalledReaders(setup.stall().toNanos(), now());
+        applyEffects(followed);
       } else {
         List.copyOf(followed.bucket().readers())
             .forEach(reader -> end(clients.get(reader), FeedOutcome.Expired.INSTANCE));

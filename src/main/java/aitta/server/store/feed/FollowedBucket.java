@@ -1,6 +1,6 @@
 package aitta.server.store.feed;
 
-import aitta.core.feed.Place;
+import aitta.core.feed.FeedPosition;
 import aitta.core.model.NodeId;
 import aitta.server.cluster.peer.message.RangeMessage.Changed;
 import aitta.server.cluster.peer.message.RangeMessage.Changes;
@@ -18,9 +18,9 @@ import java.util.function.IntFunction;
  * Decides, for all readers of one bucket on this node, which owners to fetch changes from and which
  * readers receive them. It uses no actor and no clock. Not thread-safe.
  *
- * <p>A reader starts with its own {@link Course} for each range. When a fetcher reaches the end of
- * its range, the reader joins a shared fetcher on the same owner, so that each later change is
- * fetched once for all readers. A reader whose client is too slow returns to its own fetchers.
+ * <p>A reader starts with its own {@link RangeFetcher} for each range. When a fetcher reaches the
+ * end of its range, the reader joins a shared fetcher on the same owner, so that each later change
+ * is fetched once for all readers. A reader whose client is too slow returns to its own fetchers.
  *
  * <p>In an eventual bucket each owner numbers changes independently, so a fetcher stays with its
  * owner and waits for that owner's notifications. In a strong bucket only the leader responds, and
@@ -46,12 +46,13 @@ final class FollowedBucket {
   private final IntFunction<List<NodeId>> owners;
   private final boolean strong;
   private final boolean values;
-  private final Set<Reader> readers = new LinkedHashSet<>();
-  private final Prefixes prefixes = new Prefixes();
-  private final Map<Integer, List<Course>> shared = new HashMap<>(); // by range
-  private final Set<Course> failing = new LinkedHashSet<>(); // fetchers whose owners all failed
-  private List<Ask> asks = new ArrayList<>();
-  private Set<Reader> woken = new LinkedHashSet<>();
+  private final Set<BucketReader> readers = new LinkedHashSet<>();
+  private final PrefixIndex prefixes = new PrefixIndex();
+  private final Map<Integer, List<RangeFetcher>> shared = new HashMap<>(); // by range
+  private final Set<RangeFetcher> failing =
+      new LinkedHashSet<>(); // fetchers whose owners all failed
+  private List<FetchRequest> drainRequests = new ArrayList<>();
+  private Set<BucketReader> drainReadyReaders = new LinkedHashSet<>();
 
   /**
    * Creates the state for a bucket that has no readers yet.
@@ -67,34 +68,34 @@ final class FollowedBucket {
 
   // Inputs
 
-  void open(Reader reader, long nowNanos) {
+  void open(BucketReader reader, long nowNanos) {
     readers.add(reader);
     prefixes.add(reader);
     reader.opened(nowNanos);
     for (int i = 0; i < reader.request().ranges().size(); i++) {
       int range = reader.request().ranges().get(i);
-      Place place = reader.request().places().get(i);
-      if (reader.waits() && place.equals(Place.NOW)) {
+      FeedPosition place = reader.request().places().get(i);
+      if (reader.waits() && place.equals(FeedPosition.NOW)) {
         joinAny(reader, range, nowNanos);
       } else {
-        reader.read(new Course(range, reader, place));
+        reader.read(new RangeFetcher(range, reader, place));
       }
-      if (!reader.fetcher(range).isKnown()) {
+      if (!reader.fetcher(range).isEstablished()) {
         reader.awaitsFirstAnswer();
       }
     }
-    askFor(reader, nowNanos);
-    woken.add(reader);
+    sendFetchesFor(reader, nowNanos);
+    drainReadyReaders.add(reader);
   }
 
-  private void joinAny(Reader reader, int range, long nowNanos) {
+  private void joinAny(BucketReader reader, int range, long nowNanos) {
     if (sharedIn(range).isEmpty()) {
-      ask(share(new Course(range, null, Place.NOW)), nowNanos);
+      sendFetch(share(new RangeFetcher(range, null, FeedPosition.NOW)), nowNanos);
     }
     reader.share(sharedIn(range).get(0));
   }
 
-  void close(Reader reader) {
+  void close(BucketReader reader) {
     readers.remove(reader);
     prefixes.remove(reader);
     reader.shared().forEach(this::leave);
@@ -106,26 +107,26 @@ final class FollowedBucket {
     return readers.isEmpty();
   }
 
-  Collection<Reader> readers() {
+  Collection<BucketReader> readers() {
     return readers;
   }
 
-  void answered(Ask fetch, Changes response, long nowNanos) {
-    Course fetcher = fetch.fetcher();
+  void onResponse(FetchRequest fetch, Changes response, long nowNanos) {
+    RangeFetcher fetcher = fetch.fetcher();
     if (!fetcher.awaits(fetch)) {
       return;
     }
     failing.remove(fetcher);
     if (fetcher.reader() != null) {
-      fetcher.reader().isAnswered(fetch);
+      fetcher.reader().onRequestCompleted(fetch);
     }
-    if (turns(fetcher, response) && !response.changes().isEmpty()) {
-      fetcher.turned();
+    if (switchesNumbering(fetcher, response) && !response.changes().isEmpty()) {
+      fetcher.onNumberingSwitched();
       retry(fetcher, nowNanos);
     } else if (fetcher.isShared()) {
-      answeredToAll(fetcher, response, nowNanos);
+      onSharedResponse(fetcher, response, nowNanos);
     } else if (readers.contains(fetcher.reader())) {
-      answeredToOne(fetcher, response, nowNanos);
+      onOwnResponse(fetcher, response, nowNanos);
     }
   }
 
@@ -133,37 +134,37 @@ final class FollowedBucket {
    * Returns whether a response uses a different numbering than the fetcher's position. Its owner
    * may then hold older versions of some keys.
    */
-  private boolean turns(Course fetcher, Changes response) {
-    return !strong && fetcher.turnsTo(response.at());
+  private boolean switchesNumbering(RangeFetcher fetcher, Changes response) {
+    return !strong && fetcher.switchesNumbering(response.at());
   }
 
-  private void answeredToOne(Course fetcher, Changes response, long nowNanos) {
-    Reader reader = fetcher.reader();
-    if (!fetcher.isKnown()) {
+  private void onOwnResponse(RangeFetcher fetcher, Changes response, long nowNanos) {
+    BucketReader reader = fetcher.reader();
+    if (!fetcher.isEstablished()) {
       reader.hasFirstAnswer();
     }
-    if (turns(fetcher, response)) {
-      reader.turned();
+    if (switchesNumbering(fetcher, response)) {
+      reader.onNumberingSwitched();
     }
-    response.changes().forEach(change -> reader.tell(change, nowNanos));
+    response.changes().forEach(change -> reader.deliver(change, nowNanos));
     // At the end of the range, the initial scan is complete and the position no longer tracks it.
-    Place at = response.at();
-    fetcher.moved(response.more() ? at : new Place(at.start(), at.number()));
+    FeedPosition at = response.at();
+    fetcher.advanceTo(response.more() ? at : new FeedPosition(at.start(), at.number()));
     if (response.more()) {
       reader.moved();
-      reader.again(fetcher);
+      reader.enqueue(fetcher);
     } else {
       atEnd(fetcher, nowNanos);
     }
-    askFor(reader, nowNanos);
-    woken.add(reader);
+    sendFetchesFor(reader, nowNanos);
+    drainReadyReaders.add(reader);
   }
 
-  private void atEnd(Course mine, long nowNanos) {
-    Reader reader = mine.reader();
-    Course all =
+  private void atEnd(RangeFetcher mine, long nowNanos) {
+    BucketReader reader = mine.reader();
+    RangeFetcher all =
         sharedIn(mine.range()).stream()
-            .filter(fetcher -> fetcher.at().start() == mine.at().start())
+            .filter(fetcher -> fetcher.position().start() == mine.position().start())
             .findFirst()
             .orElse(null);
     if (!reader.waits()) {
@@ -171,35 +172,35 @@ final class FollowedBucket {
     } else if (all == null) {
       all = share(mine.copyFor(null));
       reader.share(all);
-      ask(all, nowNanos); // notifications were ignored while no shared fetcher existed
-    } else if (all.at().number() <= mine.at().number()) {
+      sendFetch(all, nowNanos); // notifications were ignored while no shared fetcher existed
+    } else if (all.position().number() <= mine.position().number()) {
       reader.share(all);
     } else {
       reader.moved();
-      reader.again(mine); // the shared fetcher is further ahead, so keep catching up
+      reader.enqueue(mine); // the shared fetcher is further ahead, so keep catching up
     }
   }
 
-  private List<Course> sharedIn(int range) {
+  private List<RangeFetcher> sharedIn(int range) {
     return shared.getOrDefault(range, List.of());
   }
 
-  private List<Course> allShared() {
+  private List<RangeFetcher> allShared() {
     return shared.values().stream().flatMap(List::stream).toList();
   }
 
-  private Course share(Course all) {
+  private RangeFetcher share(RangeFetcher all) {
     shared.computeIfAbsent(all.range(), range -> new ArrayList<>()).add(all);
     return all;
   }
 
-  private void leave(Course all) {
+  private void leave(RangeFetcher all) {
     if (all.removeSharer()) {
       drop(all);
     }
   }
 
-  private void drop(Course fetcher) {
+  private void drop(RangeFetcher fetcher) {
     fetcher.abandon();
     failing.remove(fetcher);
     if (fetcher.isShared()) {
@@ -207,17 +208,17 @@ final class FollowedBucket {
     }
   }
 
-  private void answeredToAll(Course fetcher, Changes response, long nowNanos) {
+  private void onSharedResponse(RangeFetcher fetcher, Changes response, long nowNanos) {
     int range = fetcher.range();
-    boolean isFirst = !fetcher.isKnown();
-    Set<Reader> full = new LinkedHashSet<>();
+    boolean isFirst = !fetcher.isEstablished();
+    Set<BucketReader> full = new LinkedHashSet<>();
     for (Changed change : response.changes()) {
       prefixes.each(
           change.key().name(),
           reader -> {
-            if (reader.shares(fetcher) && !reader.knows(range, response.at())) {
-              reader.tell(change, nowNanos);
-              woken.add(reader);
+            if (reader.shares(fetcher) && !reader.hasReceivedUpTo(range, response.at())) {
+              reader.deliver(change, nowNanos);
+              drainReadyReaders.add(reader);
               if (reader.isFull()) {
                 full.add(reader);
               }
@@ -225,67 +226,69 @@ final class FollowedBucket {
           });
     }
 
-    if (turns(fetcher, response)) {
-      readers.stream().filter(reader -> reader.shares(fetcher)).forEach(Reader::turned);
+    if (switchesNumbering(fetcher, response)) {
+      readers.stream()
+          .filter(reader -> reader.shares(fetcher))
+          .forEach(BucketReader::onNumberingSwitched);
     }
-    fetcher.moved(response.at());
+    fetcher.advanceTo(response.at());
     if (isFirst) {
       readers.stream().filter(reader -> reader.shares(fetcher)).forEach(this::hasFirstAnswer);
     }
     full.forEach(this::fallBehind);
     if ((fetcher.isPending() || response.more()) && sharedIn(range).contains(fetcher)) {
-      ask(fetcher, nowNanos);
+      sendFetch(fetcher, nowNanos);
     }
   }
 
-  private void hasFirstAnswer(Reader reader) {
+  private void hasFirstAnswer(BucketReader reader) {
     reader.hasFirstAnswer();
-    woken.add(reader);
+    drainReadyReaders.add(reader);
   }
 
   /**
    * Moves a slow reader from the shared fetchers to its own, which start at the current positions.
    */
-  private void fallBehind(Reader reader) {
-    for (Course all : reader.shared()) {
-      if (all.isKnown()) {
+  private void fallBehind(BucketReader reader) {
+    for (RangeFetcher all : reader.shared()) {
+      if (all.isEstablished()) {
         reader.read(all.copyFor(reader));
         leave(all);
       }
     }
   }
 
-  void refused(Ask fetch, Failure failure, long nowNanos) {
-    Course fetcher = fetch.fetcher();
+  void onFailure(FetchRequest fetch, Failure failure, long nowNanos) {
+    RangeFetcher fetcher = fetch.fetcher();
     if (!fetcher.awaits(fetch)) {
       return;
     }
     fetcher.refused(failure == Failure.FORGOTTEN);
-    Reader reader = fetcher.reader();
+    BucketReader reader = fetcher.reader();
     if (reader != null) {
-      reader.isAnswered(fetch);
+      reader.onRequestCompleted(fetch);
     }
     if (failure == Failure.ROLLED_BACK) {
-      end(fetcher, Course.Trouble.EXPIRED);
+      end(fetcher, RangeFetcher.StopReason.EXPIRED);
       return;
     }
     if (reader != null && failure == Failure.TIMEOUT) {
       // Skip this node for the reader's other ranges too. The feed would not open in time if each
       // range waited for the same timeout.
       reader.own().values().stream()
-          .filter(other -> !other.isKnown())
+          .filter(other -> !other.isEstablished())
           .forEach(other -> other.skip(fetch.owner()));
     }
     retry(fetcher, nowNanos);
   }
 
-  private void retry(Course fetcher, long nowNanos) {
-    Reader reader = fetcher.reader();
+  private void retry(RangeFetcher fetcher, long nowNanos) {
+    BucketReader reader = fetcher.reader();
     if (reader == null) {
-      ask(fetcher, nowNanos);
+      sendFetch(fetcher, nowNanos);
     } else if (readers.contains(reader)) {
-      reader.again(fetcher);
-      askFor(reader, nowNanos);
+      reader.enqueue(fetcher);
+      sendFetchesFor(reader, nowNanos);
     }
   }
 
@@ -295,11 +298,11 @@ final class FollowedBucket {
    * @param ranges the affected ranges, or null for all ranges
    */
   void changed(NodeId node, BitSet ranges, long nowNanos) {
-    List<Course> fetchers =
+    List<RangeFetcher> fetchers =
         ranges == null
             ? allShared()
             : ranges.stream().mapToObj(this::sharedIn).flatMap(List::stream).toList();
-    for (Course all : fetchers) {
+    for (RangeFetcher all : fetchers) {
       if (strong || node.equals(all.owner())) {
         again(all, nowNanos);
       }
@@ -309,11 +312,11 @@ final class FollowedBucket {
   /**
    * Records that a node has stopped sending notifications. Its fetchers fail over to other owners.
    */
-  void gone(NodeId node, long nowNanos) {
-    for (Course all : allShared()) {
+  void onNodeLost(NodeId node, long nowNanos) {
+    for (RangeFetcher all : allShared()) {
       if (node.equals(all.owner())) {
         all.refused(false);
-        ask(all, nowNanos);
+        sendFetch(all, nowNanos);
       } else if (strong) {
         again(all, nowNanos); // the leader that responded last may have lost its majority
       }
@@ -326,23 +329,25 @@ final class FollowedBucket {
    *
    * @param now returns the currently reachable owners of a range
    */
-  void look(IntFunction<List<NodeId>> now, long nowNanos) {
-    for (Course all : allShared()) {
+  void checkOwners(IntFunction<List<NodeId>> now, long nowNanos) {
+    for (RangeFetcher all : allShared()) {
       if (!failing.contains(all) && !now.apply(all.range()).contains(all.owner())) {
         all.refused(false);
-        ask(all, nowNanos);
+        sendFetch(all, nowNanos);
       }
     }
   }
 
   /** Resumes fetching for readers that were waiting for memory. */
-  void goOn(long nowNanos) {
-    List.copyOf(readers).forEach(reader -> askFor(reader, nowNanos));
+  void resume(long nowNanos) {
+    List.copyOf(readers).forEach(reader -> sendFetchesFor(reader, nowNanos));
   }
 
   /** Retries the ranges in which all owners have failed. */
   void retry(long nowNanos) {
-    List.copyOf(failing).stream().filter(Course::wake).forEach(fetcher -> retry(fetcher, nowNanos));
+    List.copyOf(failing).stream()
+        .filter(RangeFetcher::endBackoff)
+        .forEach(fetcher -> retry(fetcher, nowNanos));
   }
 
   /**
@@ -354,10 +359,10 @@ final class FollowedBucket {
   }
 
   /** Fails the readers of any range that has had no responding owner for {@code limitNanos}. */
-  void endAfter(long limitNanos, long nowNanos) {
-    for (Course fetcher : List.copyOf(failing)) {
+  void failStalledReaders(long limitNanos, long nowNanos) {
+    for (RangeFetcher fetcher : List.copyOf(failing)) {
       if (fetcher.failingNanos(nowNanos) >= limitNanos) {
-        end(fetcher, Course.Trouble.SILENCE);
+        end(fetcher, RangeFetcher.StopReason.SILENCE);
       }
     }
   }
@@ -365,16 +370,16 @@ final class FollowedBucket {
   // Outputs
 
   /** Returns and clears the fetch requests that are waiting to be sent. */
-  List<Ask> asks() {
-    List<Ask> now = asks;
-    asks = new ArrayList<>();
+  List<FetchRequest> drainRequests() {
+    List<FetchRequest> now = drainRequests;
+    drainRequests = new ArrayList<>();
     return now;
   }
 
   /** Returns and clears the set of readers that may have new lines, have opened or have failed. */
-  Set<Reader> woken() {
-    Set<Reader> now = woken;
-    woken = new LinkedHashSet<>();
+  Set<BucketReader> drainReadyReaders() {
+    Set<BucketReader> now = drainReadyReaders;
+    drainReadyReaders = new LinkedHashSet<>();
     return now;
   }
 
@@ -382,62 +387,63 @@ final class FollowedBucket {
    * Returns one of the reader's ranges for which no owner has responded yet, or -1 if there is
    * none.
    */
-  int unanswered(Reader reader) {
+  int unanswered(BucketReader reader) {
     return reader.request().ranges().stream()
-        .filter(range -> !reader.fetcher(range).isKnown())
+        .filter(range -> !reader.fetcher(range).isEstablished())
         .findFirst()
         .orElse(-1);
   }
 
   /** Removes and returns the lines buffered for a reader, or returns null if there are none. */
-  Feed.News take(Reader reader, long nowNanos) {
+  Feed.Batch take(BucketReader reader, long nowNanos) {
     boolean isTroubled = failing.stream().anyMatch(reader::shares);
-    Feed.News news = reader.take(nowNanos, isTroubled);
+    Feed.Batch news = reader.take(nowNanos, isTroubled);
     if (news != null) {
-      askFor(reader, nowNanos);
+      sendFetchesFor(reader, nowNanos);
     }
     return news;
   }
 
-  private void again(Course all, long nowNanos) {
-    if (all.isAsked()) {
-      all.again();
+  private void again(RangeFetcher all, long nowNanos) {
+    if (all.hasRequestInFlight()) {
+      all.fetchAgainAfterResponse();
     } else {
-      ask(all, nowNanos);
+      sendFetch(all, nowNanos);
     }
   }
 
-  private void askFor(Reader reader, long nowNanos) {
-    for (Course next = reader.next(); next != null; next = reader.next()) {
-      ask(next, nowNanos);
+  private void sendFetchesFor(BucketReader reader, long nowNanos) {
+    for (RangeFetcher next = reader.next(); next != null; next = reader.next()) {
+      sendFetch(next, nowNanos);
     }
   }
 
-  private void ask(Course fetcher, long nowNanos) {
-    Reader reader = fetcher.reader();
+  private void sendFetch(RangeFetcher fetcher, long nowNanos) {
+    BucketReader reader = fetcher.reader();
     NodeId owner = fetcher.choose(owners.apply(fetcher.range()), !strong);
     if (owner == null) {
-      Course.Trouble trouble = fetcher.failed(nowNanos);
+      RangeFetcher.StopReason trouble = fetcher.failed(nowNanos);
       failing.add(fetcher);
-      if (trouble == Course.Trouble.EXPIRED) {
+      if (trouble == RangeFetcher.StopReason.EXPIRED) {
         end(fetcher, trouble);
       }
       return;
     }
-    boolean isProbe = !strong && fetcher.isNewTo(owner) || values && !fetcher.isKnown();
-    Ask fetch = new Ask(fetcher, owner, isProbe);
-    fetcher.asks(fetch);
-    asks.add(fetch);
+    boolean isProbe =
+        !strong && fetcher.needsTranslationBy(owner) || values && !fetcher.isEstablished();
+    FetchRequest fetch = new FetchRequest(fetcher, owner, isProbe);
+    fetcher.onRequestSent(fetch);
+    drainRequests.add(fetch);
     if (reader != null) {
-      reader.asks(fetch);
+      reader.onRequestSent(fetch);
     }
   }
 
-  private void end(Course fetcher, Course.Trouble trouble) {
-    for (Reader reader : fetcher.isShared() ? readers : List.of(fetcher.reader())) {
+  private void end(RangeFetcher fetcher, RangeFetcher.StopReason trouble) {
+    for (BucketReader reader : fetcher.isShared() ? readers : List.of(fetcher.reader())) {
       if (reader.fetcher(fetcher.range()) == fetcher) {
         reader.fail(trouble, fetcher.range());
-        woken.add(reader);
+        drainReadyReaders.add(reader);
       }
     }
     drop(fetcher);

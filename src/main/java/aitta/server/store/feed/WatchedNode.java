@@ -19,7 +19,7 @@ final class WatchedNode {
   private long pollNumber; // sequence number of the latest poll
 
   /** Starts a poll for the given slots, superseding the previous poll. */
-  void ask(BitSet slots) {
+  void startPoll(BitSet slots) {
     asked = (BitSet) slots.clone();
     pollNumber++;
   }
@@ -35,7 +35,7 @@ final class WatchedNode {
   }
 
   /** Returns whether the latest poll covers all the given slots. */
-  boolean knows(BitSet slots) {
+  boolean covers(BitSet slots) {
     BitSet more = (BitSet) slots.clone();
     more.andNot(asked);
     return more.isEmpty();
@@ -47,7 +47,7 @@ final class WatchedNode {
    * @return the changed ranges by slot; a null value means that any range of that slot may have
    *     changed
    */
-  Map<Integer, BitSet> answered(FeedMessage.Noticed answer) {
+  Map<Integer, BitSet> onResponse(FeedMessage.WatchResponse answer) {
     heard = answer.number();
     Map<Integer, BitSet> changed = new HashMap<>();
     for (long change : answer.changes()) {

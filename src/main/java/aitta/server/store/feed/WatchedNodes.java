@@ -24,25 +24,25 @@ final class WatchedNodes {
   }
 
   /** Returns whether any bucket is followed. */
-  boolean isWorthwhile() {
+  boolean isFollowingAnyBucket() {
     return !slots.isEmpty();
   }
 
   /**
    * Returns the nodes that are not being polled, or whose poll does not cover all followed buckets.
    */
-  List<NodeId> toAsk(Collection<NodeId> nodes) {
+  List<NodeId> toPoll(Collection<NodeId> nodes) {
     return slots.isEmpty()
         ? List.of()
         : nodes.stream()
-            .filter(node -> !byId.containsKey(node) || !byId.get(node).knows(slots))
+            .filter(node -> !byId.containsKey(node) || !byId.get(node).covers(slots))
             .toList();
   }
 
   /** Starts a poll of a node, superseding its previous poll. */
-  WatchedNode ask(NodeId node) {
+  WatchedNode startPoll(NodeId node) {
     WatchedNode asked = byId.computeIfAbsent(node, any -> new WatchedNode());
-    asked.ask(slots);
+    asked.startPoll(slots);
     return asked;
   }
 

@@ -44,10 +44,10 @@ public final class Watchers implements ChangeSignals.Listener {
     private boolean sentLost;
     private long askedNanos;
     private long id;
-    private ActorRef<PeerMessage.Reply> reply; // null if no poll is open
+    private ActorRef<PeerMessage.PeerResponse> reply; // null if no poll is open
 
-    synchronized void asked(
-        FeedMessage.Watch watch, long nowNanos, ActorRef<PeerMessage.Reply> to) {
+    synchronized void onPoll(
+        FeedMessage.Watch watch, long nowNanos, ActorRef<PeerMessage.PeerResponse> to) {
       if (watch.heard() != number) { // the last response was lost or is still in transit
         changes.addAll(sent);
         lost |= sentLost || watch.heard() != number - 1;
@@ -81,8 +81,8 @@ public final class Watchers implements ChangeSignals.Listener {
 
     private void answer() {
       long[] told = changes.stream().mapToLong(Long::longValue).toArray();
-      ActorRef<PeerMessage.Reply> to = reply;
-      FeedMessage.Noticed answer = new FeedMessage.Noticed(id, ++number, lost, told);
+      ActorRef<PeerMessage.PeerResponse> to = reply;
+      FeedMessage.WatchResponse answer = new FeedMessage.WatchResponse(id, ++number, lost, told);
       sent = changes;
       sentLost = lost;
       changes = new HashSet<>();
@@ -95,7 +95,7 @@ public final class Watchers implements ChangeSignals.Listener {
      * Responds to a poll that has been open for too long. Returns whether the node is still
      * polling.
      */
-    synchronized boolean look(long nowNanos) {
+    synchronized boolean expirePoll(long nowNanos) {
       if (reply != null && nowNanos - askedNanos >= QUIET_NANOS) {
         answer();
       }
@@ -125,9 +125,9 @@ public final class Watchers implements ChangeSignals.Listener {
 
   /** Registers a node's long poll, and responds as soon as there is a change to report. */
   public synchronized void answer(
-      NodeId from, FeedMessage.Watch watch, ActorRef<PeerMessage.Reply> reply) {
+      NodeId from, FeedMessage.Watch watch, ActorRef<PeerMessage.PeerResponse> reply) {
     signals.listen(this);
-    byNode.computeIfAbsent(from, node -> new Watcher()).asked(watch, nanos.getAsLong(), reply);
+    byNode.computeIfAbsent(from, node -> new Watcher()).onPoll(watch, nanos.getAsLong(), reply);
   }
 
   @Override
@@ -144,9 +144,9 @@ public final class Watchers implements ChangeSignals.Listener {
    * Responds to polls that have been open for too long, and drops the nodes that have stopped
    * polling. Must be called at least once a second.
    */
-  public synchronized void look() {
+  public synchronized void expirePolls() {
     long now = nanos.getAsLong();
-    byNode.values().removeIf(watcher -> !watcher.look(now));
+    byNode.values().removeIf(watcher -> !watcher.expirePoll(now));
     if (byNode.isEmpty()) {
       signals.listen(null);
     }

@@ -40,14 +40,14 @@ record DisputedKeys(
    * Returns the page with each disputed entry replaced by the result of a quorum read, or removed
    * if the key is absent.
    */
-  CompletionStage<ListOutcome> settle(ListOutcome.Page page, Set<String> disputed) {
+  CompletionStage<ListOutcome> resolve(ListOutcome.Page page, Set<String> disputed) {
     Map<String, ListEntry> open = new HashMap<>();
     page.entries().stream()
         .filter(entry -> disputed.contains(entry.name()))
         .forEach(entry -> open.put(entry.name(), entry));
     Map<String, Optional<ListEntry>> settled = new ConcurrentHashMap<>();
     AtomicBoolean hasFailed = new AtomicBoolean();
-    return Lanes.each(
+    return BoundedConcurrency.forEach(
             List.copyOf(open.values()),
             entry ->
                 hasFailed.get()

@@ -31,7 +31,7 @@ import java.util.stream.Stream;
  */
 final class ListingRound {
   /** A request for the rows of one portion, which the coordinator must send to {@code node}. */
-  record Ask(
+  record RowRequest(
       int portion, NodeId node, List<Integer> ranges, String from, int limit, int maxBytes) {}
 
   /** The coordinator's next action: wait for responses, or finish. */
@@ -180,8 +180,8 @@ final class ListingRound {
   }
 
   /** Returns the requests to send now. Each request is returned only once. */
-  List<Ask> asks() {
-    List<Ask> asks = new ArrayList<>();
+  List<RowRequest> nextRequests() {
+    List<RowRequest> asks = new ArrayList<>();
     int wanted = plan.limit() - entries.size() + 1;
     int share = portions.size() == 1 ? wanted : wanted * 3 * needed / (2 * portions.size()) + 16;
     int maxBytes = Math.max(MIN_BYTES, plan.maxBytes() / Math.max(1, portions.size()));
@@ -192,7 +192,7 @@ final class ListingRound {
         portion.from = position(portion);
         asked++;
         asks.add(
-            new Ask(
+            new RowRequest(
                 entry.getKey(),
                 portion.node,
                 List.copyOf(portion.ranges),
@@ -204,7 +204,7 @@ final class ListingRound {
     return asks;
   }
 
-  void answered(int number, ListingMessage.Rows answer) {
+  void onResponse(int number, ListingMessage.Rows answer) {
     Portion slow = hedged.remove(number);
     if (slow != null && answer.missing().isEmpty()) {
       reinstate(number, slow);
@@ -268,7 +268,7 @@ final class ListingRound {
    *
    * @return whether any request was hedged
    */
-  boolean slow() {
+  boolean hedge() {
     boolean found = false;
     for (int number : List.copyOf(portions.keySet())) {
       Portion portion = portions.get(number);
@@ -363,7 +363,7 @@ final class ListingRound {
    * Returns the outcome at the deadline: a partial page up to the row that all portions have
    * reached, or an error if there was no progress.
    */
-  ListOutcome late() {
+  ListOutcome outcomeAtDeadline() {
     String reached = null;
     for (Portion portion : portions.values()) {
       if (portion.isOpen()) {

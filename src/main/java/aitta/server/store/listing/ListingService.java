@@ -37,7 +37,9 @@ public record ListingService(
 
   /** Serves a coordinator's request for the rows on this node. */
   public void answer(
-      ListingMessage.ListRows request, long deadlineNanos, ActorRef<PeerMessage.Reply> replyTo) {
+      ListingMessage.ListRows request,
+      long deadlineNanos,
+      ActorRef<PeerMessage.PeerResponse> replyTo) {
     rowLister.tell(new RowLister.ReadRows(request, deadlineNanos, replyTo));
   }
 }

@@ -32,7 +32,7 @@ import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 final class PageCoordinator extends AbstractBehavior<PageCoordinator.Command> {
   sealed interface Command {}
 
-  private record Replied(PeerMessage.Reply reply) implements Command {}
+  private record Replied(PeerMessage.PeerResponse reply) implements Command {}
 
   private enum Begin implements Command {
     INSTANCE
@@ -131,20 +131,20 @@ final class PageCoordinator extends AbstractBehavior<PageCoordinator.Command> {
         .onMessage(Begin.class, message -> follow())
         .onMessage(Restart.class, message -> onRestart())
         .onMessage(Slow.class, message -> onSlow())
-        .onMessage(Late.class, message -> end(round.late()))
+        .onMessage(Late.class, message -> end(round.outcomeAtDeadline()))
         .onSignal(PostStop.class, signal -> onStop())
         .build();
   }
 
   private Behavior<Command> onReplied(Replied message) {
-    PeerMessage.Reply reply = message.reply();
+    PeerMessage.PeerResponse reply = message.reply();
     Integer portion = open.remove(reply.id());
     if (portion == null) {
       return this;
     }
     shared.peers().close(reply.id());
     if (reply instanceof ListingMessage.Rows rows) {
-      round.answered(portion, rows);
+      round.onResponse(portion, rows);
     } else {
       round.failed(portion);
     }
@@ -157,7 +157,7 @@ final class PageCoordinator extends AbstractBehavior<PageCoordinator.Command> {
     if (ledOnly) {
       timers.cancel(Slow.INSTANCE);
     }
-    return round.slow() ? follow() : this;
+    return round.hedge() ? follow() : this;
   }
 
   private Behavior<Command> follow() {
@@ -165,7 +165,7 @@ final class PageCoordinator extends AbstractBehavior<PageCoordinator.Command> {
     if (step instanceof ListingRound.Done over) {
       return round.isMoving() ? pause() : end(over.outcome());
     }
-    round.asks().forEach(this::ask);
+    round.nextRequests().forEach(this::ask);
     return this;
   }
 
@@ -184,7 +184,7 @@ final class PageCoordinator extends AbstractBehavior<PageCoordinator.Command> {
     return follow();
   }
 
-  private void ask(ListingRound.Ask ask) {
+  private void ask(ListingRound.RowRequest ask) {
     var self = getContext().getSelf();
     long id = shared.peers().open(self, (from, reply) -> new Replied(reply));
     open.put(id, ask.portion());
@@ -214,7 +214,7 @@ final class PageCoordinator extends AbstractBehavior<PageCoordinator.Command> {
     hasResponded = true;
     if (outcome instanceof ListOutcome.Page page && !round.disputed().isEmpty()) {
       new DisputedKeys(request, submit, this::left, shared.clock().millis())
-          .settle(page, round.disputed())
+          .resolve(page, round.disputed())
           .thenAccept(replyTo::tell);
     } else {
       replyTo.tell(outcome);

@@ -35,7 +35,8 @@ public final class RowLister extends AbstractBehavior<RowLister.Command> {
    *
    * @param deadlineNanos the time on the monotonic clock after which the sender no longer waits
    */
-  public record ReadRows(ListRows request, long deadlineNanos, ActorRef<PeerMessage.Reply> replyTo)
+  public record ReadRows(
+      ListRows request, long deadlineNanos, ActorRef<PeerMessage.PeerResponse> replyTo)
       implements Command {}
 
   /**
@@ -139,7 +140,7 @@ public final class RowLister extends AbstractBehavior<RowLister.Command> {
   }
 
   /** Runs on a worker's thread, so it may use only the immutable fields of this actor. */
-  private PeerMessage.Reply list(Job job) {
+  private PeerMessage.PeerResponse list(Job job) {
     if (job.read().deadlineNanos() - clock.nanos() < 0) {
       return refused(job, Reason.LATE, "the listing request expired before it could run");
     }

@@ -13,7 +13,7 @@ import aitta.server.eventual.hint.SavedHints;
 import aitta.server.eventual.replica.RangeReplicaSerializer;
 import aitta.server.eventual.replica.table.RowNames;
 import aitta.server.eventual.replica.table.SavedReplicas;
-import aitta.server.persistence.state.SavedState;
+import aitta.server.persistence.state.CheckpointReader;
 import aitta.server.persistence.state.TableScan;
 import aitta.server.persistence.state.table.TableId;
 import aitta.server.persistence.state.table.TableMark;
@@ -51,12 +51,12 @@ final class Reimport {
    * @param collections the number of the owner's latest tombstone collection, fetched after the
    *     response
    */
-  private record Answer<R>(R reply, long collections) {}
+  private record OwnerResponse<R>(R reply, long collections) {}
 
   private final SharedContext shared;
   private final Reimporter.Setup setup;
   private final RateLimiter limiter;
-  private final SavedState state;
+  private final CheckpointReader state;
   private final Map<Integer, TableId> replicas = new HashMap<>(); // by range
   private final Map<Integer, Long> collections = new HashMap<>(); // last applied, by range
   private final UnclaimedData unclaimed;
@@ -78,7 +78,7 @@ final class Reimport {
       SharedContext shared,
       Reimporter.Setup setup,
       RateLimiter limiter,
-      SavedState state,
+      CheckpointReader state,
       UnclaimedData unclaimed,
       int ranges) {
     this.shared = shared;
@@ -101,10 +101,10 @@ final class Reimport {
           range, RangeReplicaSerializer.decodeState(replica.getValue().note()).collections());
     }
     SavedHints.<InterruptedException>read(state, this::take);
-    settle();
+    flush();
     for (TableId replica : replicas.values()) {
       addDifferences(replica);
-      settle();
+      flush();
     }
   }
 
@@ -140,14 +140,14 @@ final class Reimport {
     waitingBytes += SiblingsFormat.sizeBound(siblings);
     waitingKeys++;
     if (waitingBytes >= MAX_BYTES || waitingKeys >= MAX_KEYS) {
-      settle();
+      flush();
     }
   }
 
-  private void settle() throws InterruptedException {
+  private void flush() throws InterruptedException {
     for (Map.Entry<Integer, Map<Key, Siblings>> entry : waiting.entrySet()) {
       while (!entry.getValue().isEmpty()) {
-        settle(entry.getKey(), entry.getValue());
+        flush(entry.getKey(), entry.getValue());
       }
     }
     waiting.clear();
@@ -165,9 +165,9 @@ final class Reimport {
    * Processes as many of the keys as fit into one response from an owner, and removes them from
    * {@code open}.
    */
-  private void settle(int range, Map<Key, Siblings> open) throws InterruptedException {
+  private void flush(int range, Map<Key, Siblings> open) throws InterruptedException {
     List<Key> keys = List.copyOf(open.keySet());
-    Answer<RangeMessage.SiblingsPage> known =
+    OwnerResponse<RangeMessage.SiblingsPage> known =
         askOwner(
             range,
             id -> new RangeMessage.FetchSiblings(id, range, keys),
@@ -176,16 +176,16 @@ final class Reimport {
     Map<Key, Siblings> unproven = new HashMap<>();
     for (RangeMessage.KeySiblings one : known.reply().siblings()) {
       Siblings held = open.remove(one.key());
-      ReimportOffer offer =
-          ReimportOffer.of(
+      ReimportDecision offer =
+          ReimportDecision.of(
               held,
               one.siblings(),
               collections.getOrDefault(range, 0L),
               known.collections(),
               setup.keptSinceMillis().getAsLong());
-      if (offer == ReimportOffer.WANTED) {
+      if (offer == ReimportDecision.WANTED) {
         wanted.add(new RestoreBatch.Entry(one.key(), held));
-      } else if (offer == ReimportOffer.UNPROVEN) {
+      } else if (offer == ReimportDecision.UNPROVEN) {
         unproven.put(one.key(), held);
       }
       compared++;
@@ -204,19 +204,19 @@ final class Reimport {
   }
 
   /** Tries the owners of a range one by one, until a caught-up owner responds. */
-  private <R> Answer<R> askOwner(
-      int range, LongFunction<PeerMessage.Question> request, Class<R> type)
+  private <R> OwnerResponse<R> askOwner(
+      int range, LongFunction<PeerMessage.PeerRequest> request, Class<R> type)
       throws InterruptedException {
     while (true) {
       for (NodeId owner : shared.owners().of(range)) {
         if (shared.owners().isReachable(owner)) {
-          PeerMessage.Reply reply = ask(owner, request);
-          PeerMessage.Reply status =
+          PeerMessage.PeerResponse reply = ask(owner, request);
+          PeerMessage.PeerResponse status =
               ask(owner, id -> new RangeMessage.Compare(id, range, ReplicaStatus.NONE, 0));
           if (type.isInstance(reply)
               && status instanceof RangeMessage.Compared after
               && after.theirs().caughtUp()) {
-            return new Answer<>(type.cast(reply), after.theirs().collections());
+            return new OwnerResponse<>(type.cast(reply), after.theirs().collections());
           }
         }
       }
@@ -224,7 +224,7 @@ final class Reimport {
     }
   }
 
-  private PeerMessage.Reply ask(NodeId node, LongFunction<PeerMessage.Question> request)
+  private PeerMessage.PeerResponse ask(NodeId node, LongFunction<PeerMessage.PeerRequest> request)
       throws InterruptedException {
     return await(shared.peers().request(node, request, REQUEST_TIMEOUT_MILLIS));
   }

@@ -5,8 +5,8 @@ import aitta.server.cluster.membership.directory.OrphanedFolders;
 import aitta.server.cluster.peer.SharedContext;
 import aitta.server.eventual.hint.HintStore;
 import aitta.server.eventual.replica.RangeReplica;
-import aitta.server.persistence.journal.ClosedJournal;
-import aitta.server.persistence.state.SavedState;
+import aitta.server.persistence.journal.OfflineJournal;
+import aitta.server.persistence.state.CheckpointReader;
 import aitta.server.persistence.state.StateSettings;
 import aitta.server.persistence.state.StateStore;
 import aitta.server.persistence.state.table.TableId;
@@ -109,7 +109,7 @@ public final class Reimporter {
       while (!shared.owners().members().contains(shared.self())) {
         TimeUnit.MILLISECONDS.sleep(Reimport.RETRY_MILLIS);
       }
-      try (SavedState state = open(folder, old.get().ranges())) {
+      try (CheckpointReader state = open(folder, old.get().ranges())) {
         UnclaimedData unclaimed = UnclaimedData.begin(OrphanedFolders.list(folder));
         Reimport reimport =
             new Reimport(shared, setup, limiter, state, unclaimed, old.get().ranges());
@@ -131,9 +131,9 @@ public final class Reimporter {
    * Opens the state of an orphaned directory, after replaying the journal events that the state
    * does not contain yet.
    */
-  private SavedState open(Path folder, int ranges) throws InterruptedException {
+  private CheckpointReader open(Path folder, int ranges) throws InterruptedException {
     Path path = folder.resolve("state");
-    ClosedJournal journal = ClosedJournal.open(folder.resolve("journal"), setup.system());
+    OfflineJournal journal = OfflineJournal.open(folder.resolve("journal"), setup.system());
     try (StateStore store = StateStore.open(path, setup.state())) {
       for (String id : journal.ids()) {
         TableId table = TableId.parse(id);
@@ -144,7 +144,7 @@ public final class Reimporter {
         }
       }
     }
-    return SavedState.open(path);
+    return CheckpointReader.open(path);
   }
 
   private static void report(Path folder, String text, UnclaimedData unclaimed) throws IOException {

@@ -10,7 +10,7 @@
  *
  * <p>The risk is resurrecting a version whose tombstone was collected after the node was removed.
  * Siblings are therefore re-imported only if no collected tombstone can have covered them. {@link
- * aitta.server.store.reimport.ReimportOffer} establishes that in one of three ways:
+ * aitta.server.store.reimport.ReimportDecision} establishes that in one of three ways:
  *
  * <ul>
  *   <li>The siblings are all tombstones, which cannot resurrect anything.

@@ -112,7 +112,7 @@ public final class RangeSteward extends AbstractBehavior<RangeSteward.Command> {
     return this;
   }
 
-  private void send(NodeId owner, PeerMessage.Question request) {
+  private void send(NodeId owner, PeerMessage.PeerRequest request) {
     if (shared.owners().isReachable(owner)) {
       shared.peers().ask(owner, request, 0);
     }

@@ -5,7 +5,7 @@ import aitta.core.quorum.Request;
 import aitta.core.strong.ObjectStore;
 import aitta.core.strong.RetryReplies;
 import aitta.core.strong.request.RequestExecutor;
-import aitta.core.strong.request.TakesLongException;
+import aitta.core.strong.request.SlowRequestException;
 import aitta.core.strong.row.EntryFullException;
 import java.io.ByteArrayOutputStream;
 import java.util.List;
@@ -64,7 +64,7 @@ record AtMostOnce(RequestExecutor executor, int n, AllOrNothing allOrNothing) {
       for (int i = 1; i < commands.size() && betweenCommands.getAsBoolean(); i++) {
         replies.writeBytes(runNext(commands.get(i), objects, maxBytes - replies.size()));
       }
-    } catch (EntryFullException | TakesLongException | DoesNotFitException e) {
+    } catch (EntryFullException | SlowRequestException | DoesNotFitException e) {
       // The failed command was rolled back. The sender resubmits it as the first command of its
       // next request.
     }
@@ -96,7 +96,7 @@ record AtMostOnce(RequestExecutor executor, int n, AllOrNothing allOrNothing) {
    */
   private static Outcome keepIfNeeded(
       Request request, Outcome outcome, ObjectStore objects, long before) {
-    Request.Place place = placeOf(request);
+    Request.DedupId place = placeOf(request);
     if (objects.changes() != before || place != null && place.isRepeated()) {
       keep(request, outcome, objects);
     }
@@ -118,10 +118,10 @@ record AtMostOnce(RequestExecutor executor, int n, AllOrNothing allOrNothing) {
    */
   Outcome known(Request request, ObjectStore objects) {
     byte[] reply = null;
-    if (request instanceof Request.RunCommands run && run.place() != null) {
-      reply = objects.recent().find(run.place());
+    if (request instanceof Request.RunCommands run && run.dedupId() != null) {
+      reply = objects.retryReplies().find(run.dedupId());
     } else if (request instanceof Request.RunCommands run && run.waiter() != null) {
-      reply = objects.answers().find(run.waiter().id(), run.waiter().number());
+      reply = objects.blockingReplies().find(run.waiter().id(), run.waiter().number());
     }
     if (reply == RetryReplies.FORGOTTEN) {
       return new Outcome.QuorumNotMet(n / 2 + 1, n / 2 + 1, Outcome.QuorumNotMet.REPLY_LOST);
@@ -129,17 +129,17 @@ record AtMostOnce(RequestExecutor executor, int n, AllOrNothing allOrNothing) {
     return reply == null ? null : new Outcome.CommandsDone(reply);
   }
 
-  private static Request.Place placeOf(Request request) {
-    return request instanceof Request.RunCommands run ? run.place() : null;
+  private static Request.DedupId placeOf(Request request) {
+    return request instanceof Request.RunCommands run ? run.dedupId() : null;
   }
 
   /**
    * Stores the reply to a request that has a deduplication id, so that a retry gets the same reply.
    */
   static void keep(Request request, Outcome outcome, ObjectStore objects) {
-    Request.Place place = placeOf(request);
+    Request.DedupId place = placeOf(request);
     if (place != null && outcome instanceof Outcome.CommandsDone done) {
-      objects.recent().keep(place, done.reply());
+      objects.retryReplies().keep(place, done.reply());
     }
   }
 }

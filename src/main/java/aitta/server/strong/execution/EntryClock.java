@@ -23,7 +23,7 @@ public final class EntryClock {
   }
 
   /** Advances the clock to at least the timestamp of a committed entry. */
-  public void decided(long millis) {
+  public void committed(long millis) {
     if (millis > lastMillis) {
       lastMillis = millis;
       lastNanos = clock.nanos();

@@ -7,13 +7,13 @@ import aitta.core.raft.Position;
 import aitta.core.strong.ChangeIndex;
 import aitta.core.strong.ObjectStore;
 import aitta.core.strong.request.RequestExecutor;
-import aitta.core.strong.request.TakesLongException;
+import aitta.core.strong.request.SlowRequestException;
 import aitta.core.strong.row.EntryEffects;
 import aitta.core.strong.row.EntryFullException;
 import aitta.core.strong.row.Transaction;
 import aitta.server.persistence.state.table.CorruptionException;
-import aitta.server.strong.execution.PendingAnswers.Answer;
-import aitta.server.strong.table.DecidedRows;
+import aitta.server.strong.execution.PendingResponses.PendingResponse;
+import aitta.server.strong.table.CommittedRows;
 import aitta.server.support.clock.NodeClock;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -56,10 +56,10 @@ public final class LeaderExecution {
   public sealed interface Step {}
 
   /** The batch has changes, which must be proposed as the entry at position {@code at}. */
-  public record Decide(Position at, EntryEffects effects) implements Step {}
+  public record ProposeEntry(Position at, EntryEffects effects) implements Step {}
 
   /** The batch changed nothing, so a majority only has to confirm the leadership. */
-  public record Confirm(long read) implements Step {}
+  public record ConfirmLeadership(long read) implements Step {}
 
   /** What the execution needs from the Raft replica that runs it. */
   public interface Host {
@@ -75,8 +75,8 @@ public final class LeaderExecution {
     void executed(int requests);
 
     /**
-     * Schedules a call of {@link LeaderExecution#silent} after a delay, replacing any earlier
-     * timer.
+     * Schedules a call of {@link LeaderExecution#onLivenessTimeout} after a delay, replacing any
+     * earlier timer.
      */
     void startLivenessTimer(long millis);
 
@@ -84,26 +84,26 @@ public final class LeaderExecution {
     void damageFound(CorruptionException cause);
 
     /**
-     * Schedules a call of {@link LeaderExecution#ran} on the replica's thread. Called on the thread
-     * of the long-running request.
+     * Schedules a call of {@link LeaderExecution#onLongRunningFinished} on the replica's thread.
+     * Called on the thread of the long-running request.
      */
     void longRunFinished(long run, @Nullable Outcome outcome);
   }
 
   private final NodeId self;
   private final RequestExecutor executor;
-  private final PendingAnswers pending;
+  private final PendingResponses pending;
   private final AllOrNothing allOrNothing;
   private final AtMostOnce once;
-  private final Cleaning cleaning;
-  private final Waiters blockedClients;
+  private final CleanupScheduler cleaning;
+  private final BlockedClientQueue blockedClients;
   private final NodeClock clock;
   private final Host host;
   private final Deque<LeaderRequest> waiting = new ArrayDeque<>();
   // Blocking requests that must not overtake earlier blocked clients during a liveness check.
   private final Deque<LeaderRequest> held = new ArrayDeque<>();
   private LeaderRequest slow; // the next request to move to its own thread, or null
-  private LongRun longRunning; // the request running on its own thread, or null
+  private LongRunningRequest longRunning; // the request running on its own thread, or null
   private long longRuns; // counts long-running requests and identifies the current one
   private long termOfChanges; // the last term in which this node proposed a change
   private long termOfWriter = -1;
@@ -120,8 +120,8 @@ public final class LeaderExecution {
       int n,
       RequestExecutor executor,
       NodeClock clock,
-      PendingAnswers pending,
-      Cleaning cleaning,
+      PendingResponses pending,
+      CleanupScheduler cleaning,
       Host host) {
     this.self = self;
     this.executor = executor;
@@ -132,7 +132,7 @@ public final class LeaderExecution {
     this.allOrNothing = new AllOrNothing(n, host::isDiskFull, host::damageFound);
     this.once = new AtMostOnce(executor, n, allOrNothing);
     this.blockedClients =
-        new Waiters(
+        new BlockedClientQueue(
             self,
             (request, objects) -> executor.run(request, objects, n),
             allOrNothing,
@@ -141,7 +141,7 @@ public final class LeaderExecution {
   }
 
   public void add(LeaderRequest request) {
-    if (longRunning == null || !longRunning.answers(request)) {
+    if (longRunning == null || !longRunning.handleControlRequest(request)) {
       waiting.add(request);
     }
     if (request.from() != null) {
@@ -151,16 +151,16 @@ public final class LeaderExecution {
   }
 
   /** Handles a change in the set of reachable nodes. */
-  public void reach(Set<NodeId> before, Set<NodeId> now) {
-    blockedClients.reach(before, now);
+  public void onReachabilityChanged(Set<NodeId> before, Set<NodeId> now) {
+    blockedClients.onReachabilityChanged(before, now);
   }
 
   /**
    * Drops the blocked clients of the nodes that have failed the liveness check, and resumes the
    * held requests.
    */
-  public void silent() {
-    blockedClients.silent();
+  public void onLivenessTimeout() {
+    blockedClients.onLivenessTimeout();
     resumeHeld();
   }
 
@@ -171,8 +171,8 @@ public final class LeaderExecution {
    */
   private void hold(LeaderRequest request) {
     // A request with id 0 is never resent, so it must be held.
-    if (request.id() != 0 && blockedClients.isAsked(request.from())) {
-      request.refer(self);
+    if (request.id() != 0 && blockedClients.isBeingProbed(request.from())) {
+      request.redirect(self);
     } else {
       held.add(request);
     }
@@ -185,7 +185,7 @@ public final class LeaderExecution {
   }
 
   /** Returns whether {@link #run} has work to do. */
-  public boolean isWaiting() {
+  public boolean hasWork() {
     boolean isFree =
         longRunning == null && (!waiting.isEmpty() || cleaning.isDue() || blockedClients.isReady());
     return isFree || longRunning != null && longRunning.hasEnded();
@@ -208,7 +208,7 @@ public final class LeaderExecution {
    *
    * @return the confirmation to perform, or null if no request is about to time out
    */
-  public Step refuseLate(DecidedRows rows) {
+  public Step refuseLate(CommittedRows rows) {
     if (!isHeldUp()) {
       return null;
     }
@@ -224,19 +224,19 @@ public final class LeaderExecution {
     }
     // used only to look up stored replies
     ObjectStore objects = new ObjectStore(new Transaction(rows, 0, 0));
-    List<Answer> answers = new ArrayList<>();
+    List<PendingResponse> answers = new ArrayList<>();
     for (LeaderRequest request : late) {
       Outcome known = once.known(request.request(), objects);
       answers.add(answer(request, known == null ? BUSY : known, objects));
     }
-    return answers.isEmpty() ? null : new Confirm(pending.confirm(answers));
+    return answers.isEmpty() ? null : new ConfirmLeadership(pending.holdUntilConfirmed(answers));
   }
 
   /**
    * Records the outcome of a long-running request, unless that request has been cancelled
    * meanwhile.
    */
-  public void ran(long run, @Nullable Outcome outcome) {
+  public void onLongRunningFinished(long run, @Nullable Outcome outcome) {
     if (longRunning != null && run == longRuns) {
       longRunning.ended(outcome);
     }
@@ -249,15 +249,15 @@ public final class LeaderExecution {
    *
    * @param position the position of the next proposal, or null if none can be made now
    */
-  public void keepTurn(boolean leads, Position position) {
+  public void cancelIfPositionLost(boolean leads, Position position) {
     if (!leads) {
       // Deduplicate the request again later, because another leader may execute it meanwhile.
       slow = null;
     }
     if (longRunning != null
-        && (!leads || position != null && !position.equals(longRunning.turn()))) {
+        && (!leads || position != null && !position.equals(longRunning.position()))) {
       longRunning.stop();
-      longRunning.request().refer(null);
+      longRunning.request().redirect(null);
       longRunning = null;
     }
   }
@@ -273,13 +273,13 @@ public final class LeaderExecution {
    * a clock stall, however, a fresh request can appear late, and the redirect makes its sender
    * retry.
    */
-  public void forget(long nowNanos) {
+  public void redirectExpired(long nowNanos) {
     for (Deque<LeaderRequest> requests : List.of(waiting, held)) {
       requests.removeIf(
           request -> {
             boolean isLate = request.isLate(nowNanos);
             if (isLate) {
-              request.refer(null);
+              request.redirect(null);
             }
             return isLate;
           });
@@ -296,7 +296,7 @@ public final class LeaderExecution {
    * @param millis timestamp of the entry
    * @return the Raft operation to perform, or null if there is none
    */
-  public Step run(Position position, DecidedRows rows, long millis) {
+  public Step run(Position position, CommittedRows rows, long millis) {
     if (position.term() != termOfWriter) {
       termOfWriter = position.term();
       writer = host.nextWriterId();
@@ -304,7 +304,7 @@ public final class LeaderExecution {
     if (longRunning == null && slow != null && slow == waiting.peek()) {
       long run = ++longRuns;
       longRunning =
-          LongRun.begin(
+          LongRunningRequest.begin(
               waiting.remove(),
               position,
               rows.copy(),
@@ -314,7 +314,7 @@ public final class LeaderExecution {
               allOrNothing,
               outcome -> host.longRunFinished(run, outcome));
       slow = null;
-      waiting.removeIf(longRunning::answers);
+      waiting.removeIf(longRunning::handleControlRequest);
     }
     if (longRunning == null) {
       Transaction entry = new Transaction(rows, position.index(), millis, writer);
@@ -324,9 +324,9 @@ public final class LeaderExecution {
     if (!longRunning.hasEnded()) {
       return null;
     }
-    LongRun ended = longRunning;
+    LongRunningRequest ended = longRunning;
     longRunning = null;
-    List<Answer> answers = new ArrayList<>();
+    List<PendingResponse> answers = new ArrayList<>();
     answers.add(answer(ended.request(), ended.outcome(), ended.objects()));
     // Blocked clients are served in the next entry. This entry's timestamp is long past, so a lock
     // acquired in it would expire too early.
@@ -334,12 +334,12 @@ public final class LeaderExecution {
     try {
       return end(position, ended.entry(), ended.objects(), answers);
     } finally {
-      ended.rest();
+      ended.releaseScan();
     }
   }
 
-  private List<Answer> runWaiting(ObjectStore objects) {
-    List<Answer> answers = new ArrayList<>(waiting.size());
+  private List<PendingResponse> runWaiting(ObjectStore objects) {
+    List<PendingResponse> answers = new ArrayList<>(waiting.size());
     try {
       serve(objects, answers);
       runAll(objects, answers);
@@ -350,7 +350,7 @@ public final class LeaderExecution {
   }
 
   private Step end(
-      Position position, Transaction entry, ObjectStore objects, List<Answer> answers) {
+      Position position, Transaction entry, ObjectStore objects, List<PendingResponse> answers) {
     host.executed(answers.size());
     if (cleaning.isDue() && (answers.isEmpty() || !entry.isEmpty())) {
       cleaning.run(objects);
@@ -359,29 +359,31 @@ public final class LeaderExecution {
       return null;
     }
     if (entry.isEmpty()) {
-      return new Confirm(pending.confirm(answers));
+      return new ConfirmLeadership(pending.holdUntilConfirmed(answers));
     }
     if (position.term() != termOfChanges) {
       termOfChanges = position.term();
       ChangeIndex.begin(entry, host.nextFeedStart());
     }
     ChangeIndex.end(entry);
-    pending.decide(position, answers, objects.takeNotices());
-    return new Decide(position, entry.effects());
+    pending.holdUntilCommitted(position, answers, objects.takeNotices());
+    return new ProposeEntry(position, entry.effects());
   }
 
-  private static Answer answer(LeaderRequest request, Outcome outcome, ObjectStore objects) {
-    return new Answer(request, outcome, objects.takeNotices());
+  private static PendingResponse answer(
+      LeaderRequest request, Outcome outcome, ObjectStore objects) {
+    return new PendingResponse(request, outcome, objects.takeNotices());
   }
 
-  private void runAll(ObjectStore objects, List<Answer> answers) {
+  private void runAll(ObjectStore objects, List<PendingResponse> answers) {
     long begunNanos = clock.nanos();
     // As in Redis, blocked clients are served after each command of a pipeline. The notices stay
     // with the pipeline, whose response has to wait for the messages that it has published.
     BooleanSupplier betweenCommands =
         () -> {
           blockedClients.serve(
-              objects, (served, outcome) -> answers.add(new Answer(served, outcome, List.of())));
+              objects,
+              (served, outcome) -> answers.add(new PendingResponse(served, outcome, List.of())));
           return clock.nanos() - begunNanos <= MAX_BATCH_NANOS;
         };
     while (!waiting.isEmpty()
@@ -401,7 +403,7 @@ public final class LeaderExecution {
             mayWait
                 ? blockedClients.run(request, (Request.RunCommands) request.request(), objects)
                 : once.run(request.request(), objects, betweenCommands);
-      } catch (TakesLongException e) {
+      } catch (SlowRequestException e) {
         slow = request; // it moves to its own thread after the current batch
         return;
       }
@@ -411,7 +413,7 @@ public final class LeaderExecution {
     }
   }
 
-  private void serve(ObjectStore objects, List<Answer> answers) {
+  private void serve(ObjectStore objects, List<PendingResponse> answers) {
     blockedClients.serve(
         objects, (served, outcome) -> answers.add(answer(served, outcome, objects)));
   }
@@ -424,7 +426,7 @@ public final class LeaderExecution {
   }
 
   /** Schedules a cleanup check after an entry has been committed. */
-  public void decided() {
+  public void onCommitted() {
     cleaning.changed();
   }
 
@@ -432,19 +434,19 @@ public final class LeaderExecution {
    * Cancels the long-running request and redirects all queued requests, without naming a leader.
    */
   public void fail() {
-    keepTurn(false, null);
-    refer(null);
+    cancelIfPositionLost(false, null);
+    redirectAll(null);
   }
 
   /**
    * Redirects all queued requests and blocked clients to {@code leader}, which is null if it is
    * unknown.
    */
-  public void refer(NodeId leader) {
-    waiting.forEach(request -> request.refer(leader));
+  public void redirectAll(NodeId leader) {
+    waiting.forEach(request -> request.redirect(leader));
     waiting.clear();
-    held.forEach(request -> request.refer(leader));
+    held.forEach(request -> request.redirect(leader));
     held.clear();
-    blockedClients.refer(leader);
+    blockedClients.redirectAll(leader);
   }
 }

@@ -21,7 +21,7 @@ public record LeaderRequest(
     NodeId from,
     Request request,
     long deadlineNanos,
-    ActorRef<PeerMessage.Reply> replyTo) {
+    ActorRef<PeerMessage.PeerResponse> replyTo) {
   public boolean isLate(long nowNanos) {
     return nowNanos - deadlineNanos >= 0;
   }
@@ -31,16 +31,16 @@ public record LeaderRequest(
     return new LeaderRequest(other, from, request, deadlineNanos, replyTo);
   }
 
-  public void answer(Outcome outcome) {
+  public void respond(Outcome outcome) {
     replyTo.tell(new PeerMessage.Forwarded(id, outcome));
   }
 
   /**
    * Notifies the sender that the request is long-running and may take up to {@link
-   * RequestExecutor#LONGEST} from now.
+   * RequestExecutor#MAX_RUN_TIME} from now.
    */
   public void announce() {
-    replyTo.tell(new PeerMessage.Underway(id, 0, ClientContext.NOTHING));
+    replyTo.tell(new PeerMessage.InProgress(id, 0, ClientContext.NOTHING));
   }
 
   /**
@@ -48,7 +48,7 @@ public record LeaderRequest(
    *
    * @param leader the node to retry at, or null if the leader is unknown
    */
-  public void refer(NodeId leader) {
-    replyTo.tell(new PeerMessage.LeaderIs(id, leader == null ? List.of() : List.of(leader)));
+  public void redirect(NodeId leader) {
+    replyTo.tell(new PeerMessage.LeaderHint(id, leader == null ? List.of() : List.of(leader)));
   }
 }

@@ -18,11 +18,11 @@ import aitta.core.strong.row.EntryEffects;
 import aitta.server.cluster.peer.message.PeerMessage;
 import aitta.server.persistence.state.table.CorruptionException;
 import aitta.server.persistence.state.table.TableId;
-import aitta.server.strong.execution.Cleaning;
+import aitta.server.strong.execution.CleanupScheduler;
 import aitta.server.strong.execution.EntryClock;
 import aitta.server.strong.execution.LeaderExecution;
 import aitta.server.strong.execution.LeaderRequest;
-import aitta.server.strong.execution.PendingAnswers;
+import aitta.server.strong.execution.PendingResponses;
 import aitta.server.strong.replica.RaftReplica.AcceptLoss;
 import aitta.server.strong.replica.RaftReplica.Applied;
 import aitta.server.strong.replica.RaftReplica.AwaitApplied;
@@ -44,7 +44,7 @@ import aitta.server.strong.replica.RaftReplica.State;
 import aitta.server.strong.replica.RaftReplica.Timeout;
 import aitta.server.strong.replica.RaftReplica.TransferLeadership;
 import aitta.server.strong.table.Change;
-import aitta.server.strong.table.DecidedRows;
+import aitta.server.strong.table.CommittedRows;
 import aitta.server.strong.table.RaftFormat;
 import aitta.server.strong.table.RaftTable;
 import aitta.server.strong.table.StoredRows;
@@ -105,7 +105,7 @@ final class ActiveRaftReplica {
   private final RaftTable rows;
   private final PendingEvents events;
   private final EntryClock clock;
-  private final PendingAnswers pending;
+  private final PendingResponses pending;
   private final LeaderExecution execution;
   private final SnapshotReceiver snapshotReceiver;
   private final SnapshotSender snapshotSender;
@@ -114,7 +114,7 @@ final class ActiveRaftReplica {
   private final Deque<Barrier> barriers = new ArrayDeque<>(); // ordered by index
 
   private State state;
-  private DecidedRows committed;
+  private CommittedRows committed;
   private Set<NodeId> reachable;
   // a leader that has sent nothing since it was suspected of failure
   private @Nullable NodeId suspected;
@@ -155,13 +155,14 @@ final class ActiveRaftReplica {
       setup.lost().noted(range);
     }
     raft = new RaftProtocol(setup.self(), members, isLost ? stored.lost() : stored, setup.random());
-    committed = new DecidedRows(new StoredRows(table, setup.store()), stored.applied());
+    committed = new CommittedRows(new StoredRows(table, setup.store()), stored.applied());
     clock = new EntryClock(setup.clock());
-    clock.decided(rows.lastMillis());
+    clock.committed(rows.lastMillis());
     int owners = members.owners().size();
-    pending = new PendingAnswers(setup.executor(), owners);
-    Cleaning cleaning =
-        new Cleaning(setup.grace().toMillis(), millis -> startTimer(Timeout.CLEANUP, millis));
+    pending = new PendingResponses(setup.executor(), owners);
+    CleanupScheduler cleaning =
+        new CleanupScheduler(
+            setup.grace().toMillis(), millis -> startTimer(Timeout.CLEANUP, millis));
     execution =
         new LeaderExecution(
             setup.self(), owners, setup.executor(), setup.clock(), pending, cleaning, new Host());
@@ -171,7 +172,7 @@ final class ActiveRaftReplica {
             range,
             setup.peers(),
             self.narrow(),
-            () -> startTimer(Timeout.SNAPSHOT_CHUNK, SnapshotReceiver.PART_MILLIS));
+            () -> startTimer(Timeout.SNAPSHOT_CHUNK, SnapshotReceiver.CHUNK_TIMEOUT_MILLIS));
   }
 
   /** Starts to take part in elections. */
@@ -221,7 +222,7 @@ final class ActiveRaftReplica {
     } else if (command instanceof SnapshotChunkReceived received) {
       snapshotReceiver.take(received.response());
     } else if (command instanceof LongRunFinished finished) {
-      execution.ran(finished.run(), finished.outcome());
+      execution.onLongRunningFinished(finished.run(), finished.outcome());
     } else {
       throw new IllegalArgumentException("an active replica does not handle " + command);
     }
@@ -238,7 +239,7 @@ final class ActiveRaftReplica {
       case SNAPSHOT_IDLE -> snapshotSender.close();
       case CLEANUP -> execution.clean();
       case LONG_RUN -> submit(execution.refuseLate(committed));
-      case LIVENESS_CHECK -> execution.silent();
+      case LIVENESS_CHECK -> execution.onLivenessTimeout();
       default -> throw new IllegalArgumentException("an active replica has no timer " + timeout);
     }
   }
@@ -257,7 +258,7 @@ final class ActiveRaftReplica {
         step(nodes.contains(owner) ? new Fact.PeerBack(owner) : new Fact.PeerGone(owner));
       }
     }
-    execution.reach(before, nodes);
+    execution.onReachabilityChanged(before, nodes);
   }
 
   /** Defers a command until a linearizable read has shown whether this node is the leader. */
@@ -270,13 +271,13 @@ final class ActiveRaftReplica {
   /**
    * Resumes or refuses a deferred command when the read of {@link #checkLeadership} has completed.
    */
-  void leadershipChecked(PeerMessage.Reply response) {
+  void leadershipChecked(PeerMessage.PeerResponse response) {
     Command command = awaitingLeadership.remove(response.id());
     boolean isConfirmed =
         response instanceof PeerMessage.Forwarded read && !(read.outcome() instanceof Outcome.Busy);
     if (isConfirmed && command instanceof AwaitApplied await) {
       // The log time is taken now, because a later entry may extend a TTL.
-      barriers.add(new Barrier(committed.decided(), clock.millis(), await.replyTo()));
+      barriers.add(new Barrier(committed.commitIndex(), clock.millis(), await.replyTo()));
       releaseBarriers();
       events.applyCommitted();
     } else if (isConfirmed && command instanceof FetchChanges fetch && isLeader()) {
@@ -312,9 +313,9 @@ final class ActiveRaftReplica {
       events.add(effects.write());
     }
     send(effects.messages());
-    setup.statistics().decided(effects.decided().size());
-    effects.decided().forEach(this::onCommitted);
-    effects.answers().forEach(this::onAnswer);
+    setup.statistics().committed(effects.committed().size());
+    effects.committed().forEach(this::onCommitted);
+    effects.notifications().forEach(this::onAnswer);
     // the timer is never postponed; an early tick is harmless
     if (effects.wakeAtMillis() < tickAtMillis) {
       tickAtMillis = effects.wakeAtMillis();
@@ -331,7 +332,7 @@ final class ActiveRaftReplica {
         last = outgoing.message();
         encoded = RaftFormat.encode(last);
       }
-      setup.peers().ask(outgoing.to(), new PeerMessage.OfRaft(0, range, encoded), 0);
+      setup.peers().ask(outgoing.to(), new PeerMessage.RaftPayload(0, range, encoded), 0);
     }
   }
 
@@ -339,18 +340,18 @@ final class ActiveRaftReplica {
     EntryEffects changes = entry.content() instanceof Change change ? change.takeEffects() : null;
     committed.add(entry.at().index(), changes);
     if (changes != null) {
-      clock.decided(changes.millis());
+      clock.committed(changes.millis());
       if (setup.signals().isListenedTo()) {
         for (Key key : ChangeIndex.in(changes)) {
           setup.signals().changed(range, key);
         }
       }
     }
-    execution.decided();
+    execution.onCommitted();
     pending.decided(entry.at());
   }
 
-  private void onAnswer(Effects.Answer answer) {
+  private void onAnswer(Effects.Notification answer) {
     NodeId leader = raft.leader().orElse(null);
     if (answer instanceof Effects.ReadConfirmed read) {
       pending.confirmed(read.number());
@@ -384,14 +385,14 @@ final class ActiveRaftReplica {
    */
   @Nullable EventBatch advance() {
     yieldWhileDiskIsFull();
-    Optional<Position> turn = raft.turn();
-    execution.keepTurn(isLeader(), turn.orElse(null));
-    while (execution.isWaiting() && turn.isPresent()) {
-      execution.forget(setup.clock().nanos());
-      if (execution.isWaiting()) {
+    Optional<Position> turn = raft.nextProposalPosition();
+    execution.cancelIfPositionLost(isLeader(), turn.orElse(null));
+    while (execution.hasWork() && turn.isPresent()) {
+      execution.redirectExpired(setup.clock().nanos());
+      if (execution.hasWork()) {
         submit(execution.run(turn.get(), committed, clock.millis()));
       }
-      turn = raft.turn();
+      turn = raft.nextProposalPosition();
     }
     NodeId leader = raft.leader().orElse(null);
     if (!Objects.equals(leader, lastLeader)) {
@@ -399,7 +400,7 @@ final class ActiveRaftReplica {
       lastLeader = leader;
     }
     if (leader != null && !leader.equals(setup.self()) && !leader.equals(suspected)) {
-      execution.refer(leader); // without a usable leader, the requests stay queued
+      execution.redirectAll(leader); // without a usable leader, the requests stay queued
     }
     if (execution.isHeldUp() && !timers.isTimerActive(Timeout.LONG_RUN)) {
       startTimer(Timeout.LONG_RUN, LONG_RUN_CHECK_MILLIS);
@@ -409,10 +410,10 @@ final class ActiveRaftReplica {
     if (setup.self().equals(leader)) {
       setup.statistics().leads(range, execution.open());
     } else if (leader != null) { // until a new leader is known, queued requests still count here
-      setup.statistics().leadsNot(range);
+      setup.statistics().stoppedLeading(range);
     }
     int settledEpoch = raft.canReconfigure() ? raft.epoch() : 0;
-    setup.states().note(range, settledEpoch, raft.isWaiting(), !raft.isWhole());
+    setup.states().note(range, settledEpoch, raft.isBlockedByDataLoss(), !raft.isWhole());
     return batch;
   }
 
@@ -424,16 +425,18 @@ final class ActiveRaftReplica {
     if (isDiskFull != setup.capacity().isDiskFull()) {
       isDiskFull = !isDiskFull;
       step(isDiskFull ? Fact.Signal.HAND_OVER : Fact.Signal.MAY_LEAD);
-    } else if (isDiskFull && raft.turn().isPresent() && nowMillis() >= handOverAtMillis) {
+    } else if (isDiskFull
+        && raft.nextProposalPosition().isPresent()
+        && nowMillis() >= handOverAtMillis) {
       handOverAtMillis = nowMillis() + HAND_OVER_MILLIS;
       step(Fact.Signal.HAND_OVER);
     }
   }
 
   private void submit(LeaderExecution.@Nullable Step executed) {
-    if (executed instanceof LeaderExecution.Decide write) {
+    if (executed instanceof LeaderExecution.ProposeEntry write) {
       step(new Fact.Propose(write.at(), new Change(write.effects())));
-    } else if (executed instanceof LeaderExecution.Confirm read) {
+    } else if (executed instanceof LeaderExecution.ConfirmLeadership read) {
       step(new Fact.Read(read.read()));
     }
   }
@@ -447,14 +450,14 @@ final class ActiveRaftReplica {
       return null;
     }
     EventBatch batch =
-        events.next(state, committed.decided(), snapshotReceiver.part(), raft.promises());
+        events.next(state, committed.commitIndex(), snapshotReceiver.part(), raft.promises());
     if (batch != null) {
       timers.cancel(Timeout.APPLY_COMMITTED);
-    } else if (committed.decided() > state.applied()
+    } else if (committed.commitIndex() > state.applied()
         && !timers.isTimerActive(Timeout.APPLY_COMMITTED)) {
       startTimer(Timeout.APPLY_COMMITTED, APPLY_DELAY_MILLIS);
     }
-    committed.rest();
+    committed.releaseScan();
     return batch;
   }
 
@@ -464,11 +467,11 @@ final class ActiveRaftReplica {
    * deleting its rows. D would mistake the remaining rows for the whole range.
    */
   private void serveSnapshots() {
-    if (!raft.hasItsTable()) {
+    if (!raft.hasIntactStateMachine()) {
       snapshotSender.refuse();
     } else if (snapshotSender.isAsked()
         && !events.isInFlight()
-        && state.applied() == committed.decided()) {
+        && state.applied() == committed.commitIndex()) {
       snapshotSender.answer(raft.applied());
       startTimer(Timeout.SNAPSHOT_IDLE, SNAPSHOT_IDLE_MILLIS);
     }
@@ -503,8 +506,8 @@ final class ActiveRaftReplica {
     releaseBarriers();
     if (written.part() != null && snapshotReceiver.isCompleteWith(written.part())) {
       Position at = written.part().at();
-      clock.decided(rows.lastMillis());
-      committed = new DecidedRows(new StoredRows(table, setup.store()), at.index());
+      clock.committed(rows.lastMillis());
+      committed = new CommittedRows(new StoredRows(table, setup.store()), at.index());
       step(new Fact.SnapshotInstalled(at));
     }
     if (written.write() != null) {
@@ -520,9 +523,9 @@ final class ActiveRaftReplica {
     execution.fail();
     awaitingLeadership.values().forEach(RaftReplica::refuse);
     barriers.forEach(barrier -> barrier.replyTo().tell(NotLeader.INSTANCE));
-    setup.statistics().leadsNot(range);
+    setup.statistics().stoppedLeading(range);
     setup.capacity().release(range);
-    committed.rest();
+    committed.releaseScan();
     snapshotSender.close();
     snapshotReceiver.end();
   }
@@ -545,7 +548,7 @@ final class ActiveRaftReplica {
 
     @Override
     public void executed(int requests) {
-      setup.statistics().judged(requests);
+      setup.statistics().executed(requests);
     }
 
     @Override

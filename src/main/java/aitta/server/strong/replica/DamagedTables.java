@@ -126,7 +126,7 @@ final class DamagedTables {
       // is
       // complete.
     } catch (CorruptionException e) {
-      return !setup.members().apply(table.range()).before().isEmpty()
+      return !setup.members().apply(table.range()).previousOwners().isEmpty()
           && RaftSalvage.applied(setup.store(), table) == 0;
     }
   }

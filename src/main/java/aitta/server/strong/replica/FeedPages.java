@@ -1,7 +1,7 @@
 package aitta.server.strong.replica;
 
-import aitta.core.feed.KnownPlaces;
-import aitta.core.feed.Place;
+import aitta.core.feed.FeedPosition;
+import aitta.core.feed.KnownFeedPositions;
 import aitta.core.quorum.ListEntry;
 import aitta.core.quorum.ListRequest.Show;
 import aitta.core.strong.ChangeIndex;
@@ -9,7 +9,7 @@ import aitta.server.cluster.peer.message.PeerMessage;
 import aitta.server.cluster.peer.message.PeerMessage.Reason;
 import aitta.server.cluster.peer.message.RangeMessage;
 import aitta.server.cluster.peer.message.RangeMessage.Changed;
-import aitta.server.strong.table.DecidedRows;
+import aitta.server.strong.table.CommittedRows;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -29,15 +29,16 @@ final class FeedPages {
    *
    * @param rows the state after all committed entries
    */
-  static PeerMessage.Reply answer(RangeMessage.FetchChanges fetch, DecidedRows rows) {
-    long next = ChangeIndex.next(rows, Place.behind(rows.decided()));
-    KnownPlaces places = ChangeIndex.places(rows);
-    Place given = fetch.after();
+  static PeerMessage.PeerResponse answer(RangeMessage.FetchChanges fetch, CommittedRows rows) {
+    long next = ChangeIndex.next(rows, FeedPosition.firstNumberAfter(rows.commitIndex()));
+    KnownFeedPositions places = ChangeIndex.places(rows);
+    FeedPosition given = fetch.after();
     if (given.start() != 0 && !places.contains(given, next)) {
       return new PeerMessage.Refused(
           fetch.id(), Reason.ROLLED_BACK, "range " + fetch.range() + " is older than the cursor");
     }
-    Place from = places.goOn(fetch.bucket(), given.movedTo(given.complete()), next);
+    FeedPosition from =
+        places.resumePosition(fetch.bucket(), given.movedTo(given.complete()), next);
     if (from == null) {
       return new PeerMessage.Refused(
           fetch.id(),
@@ -57,7 +58,7 @@ final class FeedPages {
         // The page omits keys that changed again before the change number "next", so a rollback to
         // before that number must expire the cursor too. The reader resumes from the cursor's
         // complete() position.
-        Place at = from.movedTo(one.number()).pausedAt(next);
+        FeedPosition at = from.movedTo(one.number()).pausedAt(next);
         return new RangeMessage.Changes(fetch.id(), changes, at, true);
       }
       byte[] name = one.key().name();

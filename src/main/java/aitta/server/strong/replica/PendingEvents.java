@@ -45,7 +45,7 @@ final class PendingEvents {
    * The protocol write and the snapshot chunk that are complete once the batch in flight is
    * persisted.
    */
-  record InFlight(@Nullable Write write, SnapshotReceiver.@Nullable Part part) {}
+  record InFlight(@Nullable Write write, SnapshotReceiver.@Nullable ReceivedChunk part) {}
 
   private final TableId table;
   private final RowStore store;
@@ -105,7 +105,7 @@ final class PendingEvents {
   @Nullable EventBatch next(
       State state,
       long committed,
-      SnapshotReceiver.@Nullable Part part,
+      SnapshotReceiver.@Nullable ReceivedChunk part,
       Map<NodeId, Promise> promises) {
     List<byte[]> discarded =
         isDiscarding && part == null && committed == state.applied() ? nextToDiscard() : List.of();
@@ -114,7 +114,7 @@ final class PendingEvents {
       return null;
     }
     List<Event> events = new ArrayList<>();
-    SnapshotReceiver.Part completed = null;
+    SnapshotReceiver.ReceivedChunk completed = null;
     if (part != null) {
       SnapshotChunk.Differences differences = part.differencesTo(store, table);
       events.add(new SnapshotChunkInstalled(differences.changes()));

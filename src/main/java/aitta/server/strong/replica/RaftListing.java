@@ -24,7 +24,7 @@ public record RaftListing(RaftRouter replicas, RaftTables tables, IntPredicate u
   @Override
   public CompletionStage<Map<Integer, Long>> confirmLeadership(
       List<Integer> ranges, long deadlineNanos) {
-    return replicas.led(ranges, deadlineNanos);
+    return replicas.confirmLeadership(ranges, deadlineNanos);
   }
 
   @Override

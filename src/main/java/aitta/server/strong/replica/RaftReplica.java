@@ -71,16 +71,16 @@ public final class RaftReplica extends AbstractPersistentActorWithTimers {
 
   /**
    * Executes a client's request if this node leads the range. The response is {@link
-   * PeerMessage.Forwarded} with the outcome, or the redirect {@link PeerMessage.LeaderIs}.
+   * PeerMessage.Forwarded} with the outcome, or the redirect {@link PeerMessage.LeaderHint}.
    */
   public record Execute(LeaderRequest request) implements Command {}
 
   /** A Raft message from another replica of the range. */
   public record RaftMessage(NodeId from, Message message) implements Command {}
 
-  /** Reads a chunk of a snapshot. The response is {@link PeerMessage.Objects} or a refusal. */
+  /** Reads a chunk of a snapshot. The response is {@link PeerMessage.ObjectsPage} or a refusal. */
   public record FetchSnapshotChunk(
-      NodeId from, PeerMessage.FetchObjects request, ActorRef<PeerMessage.Reply> replyTo)
+      NodeId from, PeerMessage.FetchObjects request, ActorRef<PeerMessage.PeerResponse> replyTo)
       implements Command {}
 
   /**
@@ -88,7 +88,9 @@ public final class RaftReplica extends AbstractPersistentActorWithTimers {
    * RangeMessage.Changes} or a refusal.
    */
   public record FetchChanges(
-      RangeMessage.FetchChanges request, long deadlineNanos, ActorRef<PeerMessage.Reply> replyTo)
+      RangeMessage.FetchChanges request,
+      long deadlineNanos,
+      ActorRef<PeerMessage.PeerResponse> replyTo)
       implements Command {}
 
   /** Waits until the table can be read linearizably, as a listing does. Ongaro, section 6.4. */
@@ -117,7 +119,7 @@ public final class RaftReplica extends AbstractPersistentActorWithTimers {
   }
 
   /** The leader's response to this replica's request for a snapshot chunk. */
-  record SnapshotChunkReceived(PeerMessage.Reply response) implements Command {}
+  record SnapshotChunkReceived(PeerMessage.PeerResponse response) implements Command {}
 
   /**
    * A long-running script has finished on its own thread. The outcome is null if the script was
@@ -447,7 +449,7 @@ public final class RaftReplica extends AbstractPersistentActorWithTimers {
     byte[] message = RaftFormat.encode(new Message(epoch, 0, Message.Signal.NEWER_TERM));
     for (NodeId owner : owners) {
       if (!owner.equals(setup.self())) {
-        setup.peers().ask(owner, new PeerMessage.OfRaft(0, range, message), 0);
+        setup.peers().ask(owner, new PeerMessage.RaftPayload(0, range, message), 0);
       }
     }
     timers().startSingleTimer(Timeout.RETRY_ACTIVATION, Timeout.RETRY_ACTIVATION, RETRY_DELAY);
@@ -465,7 +467,8 @@ public final class RaftReplica extends AbstractPersistentActorWithTimers {
         .matchEquals(Flush.INSTANCE, flush -> stopOnStorageFailure(this::onFlush))
         .match(DamageFound.class, found -> onDamageFound(found.cause()))
         .match(Command.class, command -> handle(() -> active.handle(command)))
-        .match(PeerMessage.Reply.class, reply -> handle(() -> active.leadershipChecked(reply)))
+        .match(
+            PeerMessage.PeerResponse.class, reply -> handle(() -> active.leadershipChecked(reply)))
         .build();
   }
 
@@ -615,7 +618,7 @@ public final class RaftReplica extends AbstractPersistentActorWithTimers {
    */
   static void refuse(Command command) {
     if (command instanceof Execute execute) {
-      execute.request().refer(null);
+      execute.request().redirect(null);
     } else if (command instanceof AwaitApplied await) {
       await.replyTo().tell(NotLeader.INSTANCE);
     } else if (command instanceof FetchChanges fetch) {

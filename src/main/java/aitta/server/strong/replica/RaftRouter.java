@@ -144,7 +144,8 @@ public record RaftRouter(
    *
    * @return the log time of each range whose leadership was confirmed before the deadline
    */
-  public CompletionStage<Map<Integer, Long>> led(List<Integer> ranges, long deadlineNanos) {
+  public CompletionStage<Map<Integer, Long>> confirmLeadership(
+      List<Integer> ranges, long deadlineNanos) {
     Duration timeout =
         Duration.ofMillis(1).plusNanos(Math.max(0, deadlineNanos - setup.clock().nanos()));
     Map<Integer, CompletableFuture<Long>> times = new HashMap<>();
@@ -166,7 +167,7 @@ public record RaftRouter(
                   result instanceof RaftReplica.Applied applied ? applied.logMillis() : null),
           Runnable::run);
     }
-    return Stages.given(times);
+    return Stages.nonNullResults(times);
   }
 
   /**
@@ -177,14 +178,14 @@ public record RaftRouter(
    */
   public boolean answer(
       NodeId from,
-      PeerMessage.Question peerRequest,
+      PeerMessage.PeerRequest peerRequest,
       long deadlineNanos,
-      ActorRef<PeerMessage.Reply> replyTo) {
-    if (peerRequest instanceof PeerMessage.AskLeader ask) {
+      ActorRef<PeerMessage.PeerResponse> replyTo) {
+    if (peerRequest instanceof PeerMessage.ForwardToLeader ask) {
       LeaderRequest request =
           new LeaderRequest(ask.id(), from, ask.request(), deadlineNanos, replyTo);
       tell(ask.range(), new RaftReplica.Execute(request));
-    } else if (peerRequest instanceof PeerMessage.OfRaft raft) {
+    } else if (peerRequest instanceof PeerMessage.RaftPayload raft) {
       Message message = RaftFormat.decodeMessage(raft.message());
       if (message.body() == Message.Signal.NEWER_TERM) {
         states().noteDecided(raft.range(), message.epoch());

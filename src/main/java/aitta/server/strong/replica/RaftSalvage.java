@@ -90,7 +90,7 @@ final class RaftSalvage {
         store.flush(); // otherwise a crash brings the damaged table back into use
         phase = Phase.COPY;
       }
-      if (objects.isOver()) {
+      if (objects.isDone()) {
         shared.lost().replace(damaged, filled -> {});
         store.flush(); // otherwise a crash brings the damaged table back, and nothing drops it
         phase = Phase.OVER;

@@ -9,24 +9,24 @@ import java.util.concurrent.atomic.LongAdder;
 public final class RaftStatistics {
   // pending requests, by range that this node leads
   private final Map<Integer, Integer> led = new ConcurrentHashMap<>();
-  private final LongAdder decided = new LongAdder();
-  private final LongAdder judged = new LongAdder();
+  private final LongAdder committed = new LongAdder();
+  private final LongAdder executed = new LongAdder();
 
   /** Records that this node leads a range, and the number of requests pending there. */
   void leads(int range, int open) {
     led.put(range, open);
   }
 
-  void leadsNot(int range) {
+  void stoppedLeading(int range) {
     led.remove(range);
   }
 
-  void decided(int entries) {
-    decided.add(entries);
+  void committed(int entries) {
+    committed.add(entries);
   }
 
-  public void judged(int requests) {
-    judged.add(requests);
+  public void executed(int requests) {
+    executed.add(requests);
   }
 
   /** Returns the ranges that this node leads. */
@@ -40,12 +40,12 @@ public final class RaftStatistics {
   }
 
   /** Returns the number of entries that this node's replicas have seen committed since startup. */
-  public long decidedCount() {
-    return decided.sum();
+  public long committedCount() {
+    return committed.sum();
   }
 
   /** Returns the number of requests that this node has executed as a leader since startup. */
-  public long judgedCount() {
-    return judged.sum();
+  public long executedCount() {
+    return executed.sum();
   }
 }

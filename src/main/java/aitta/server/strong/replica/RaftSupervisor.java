@@ -223,7 +223,7 @@ public final class RaftSupervisor extends AbstractBehavior<RaftSupervisor.Comman
   }
 
   private static void refuseAsDamaged(int range, RaftReplica.Execute execute) {
-    execute.request().answer(new Outcome.QuorumNotMet(1, 0, DamagedTables.describe(range)));
+    execute.request().respond(new Outcome.QuorumNotMet(1, 0, DamagedTables.describe(range)));
   }
 
   /**

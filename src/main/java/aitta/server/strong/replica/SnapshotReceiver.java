@@ -15,7 +15,7 @@ import org.apache.pekko.actor.typed.ActorRef;
  */
 final class SnapshotReceiver {
   /** Time after which an unanswered chunk request is retried. */
-  static final int PART_MILLIS = 3_000;
+  static final int CHUNK_TIMEOUT_MILLIS = 3_000;
 
   /**
    * A received snapshot chunk that waits to be written.
@@ -23,7 +23,7 @@ final class SnapshotReceiver {
    * @param at the last entry that the snapshot includes
    * @param from the row at which the chunk starts
    */
-  record Part(Position at, byte[] from, SnapshotChunk rows) {
+  record ReceivedChunk(Position at, byte[] from, SnapshotChunk rows) {
     boolean isLast() {
       return rows.next().length == 0;
     }
@@ -40,14 +40,14 @@ final class SnapshotReceiver {
   private NodeId leader; // null while no transfer is running
   private Position at; // last entry in the snapshot; null before the first chunk
   private byte[] from; // the row at which the next chunk starts
-  private Part part; // the chunk that waits to be written, or null
+  private ReceivedChunk part; // the chunk that waits to be written, or null
   private long requestId; // id of the latest chunk request
 
   /**
    * Creates an idle receiver.
    *
    * @param replica receives the leader's responses, and passes them to {@link #take}
-   * @param startRetryTimer starts the timer for {@link #retry}; see {@link #PART_MILLIS}
+   * @param startRetryTimer starts the timer for {@link #retry}; see {@link #CHUNK_TIMEOUT_MILLIS}
    */
   SnapshotReceiver(
       int range, Peers peers, ActorRef<RaftReplica.Command> replica, Runnable startRetryTimer) {
@@ -73,7 +73,7 @@ final class SnapshotReceiver {
   private void fetch() {
     peers.close(requestId); // the previous request may have had no response
     requestId = peers.open(replica, (node, reply) -> new RaftReplica.SnapshotChunkReceived(reply));
-    peers.ask(leader, new PeerMessage.FetchObjects(requestId, range, from), PART_MILLIS);
+    peers.ask(leader, new PeerMessage.FetchObjects(requestId, range, from), CHUNK_TIMEOUT_MILLIS);
     startRetryTimer.run();
   }
 
@@ -81,17 +81,19 @@ final class SnapshotReceiver {
    * Handles the response to a chunk request. After a refusal, or a chunk of a different snapshot,
    * the transfer starts over when the retry timer fires.
    */
-  void take(PeerMessage.Reply reply) {
+  void take(PeerMessage.PeerResponse reply) {
     if (leader == null || part != null || reply.id() != requestId) {
       return; // a late or duplicated response
     }
     peers.close(requestId);
     requestId = 0;
     SnapshotChunk rows =
-        reply instanceof PeerMessage.Objects objects ? SnapshotChunk.decode(objects.part()) : null;
+        reply instanceof PeerMessage.ObjectsPage objects
+            ? SnapshotChunk.decode(objects.part())
+            : null;
     if (rows != null && (at == null || at.equals(rows.at()))) {
       at = rows.at();
-      part = new Part(at, from, rows);
+      part = new ReceivedChunk(at, from, rows);
     } else {
       restart(leader);
     }
@@ -104,7 +106,7 @@ final class SnapshotReceiver {
   }
 
   /** Returns the chunk that waits to be written, or null. */
-  Part part() {
+  ReceivedChunk part() {
     return part;
   }
 
@@ -114,7 +116,7 @@ final class SnapshotReceiver {
    *
    * @param written the chunk that was just written, or null
    */
-  boolean hasGivenUpLast(Part written) {
+  boolean hasGivenUpLast(ReceivedChunk written) {
     return written != null && written != part && written.isLast();
   }
 
@@ -123,7 +125,7 @@ final class SnapshotReceiver {
    *
    * @return whether the snapshot is complete; false if the chunk belongs to an abandoned transfer
    */
-  boolean isCompleteWith(Part written) {
+  boolean isCompleteWith(ReceivedChunk written) {
     if (written != part) {
       return false;
     }

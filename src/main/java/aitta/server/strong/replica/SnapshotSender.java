@@ -63,7 +63,7 @@ final class SnapshotSender {
     queued.clear();
   }
 
-  private PeerMessage.Reply part(NodeId to, PeerMessage.FetchObjects request, Position at) {
+  private PeerMessage.PeerResponse part(NodeId to, PeerMessage.FetchObjects request, Position at) {
     if (request.from().length == 0) {
       end(to);
       copies.put(to, new OpenSnapshot(SnapshotChunk.scan(store, table), at));
@@ -79,7 +79,7 @@ final class SnapshotSender {
     if (part.next().length == 0) {
       end(to);
     }
-    return new PeerMessage.Objects(request.id(), part.encode());
+    return new PeerMessage.ObjectsPage(request.id(), part.encode());
   }
 
   private void end(NodeId to) {

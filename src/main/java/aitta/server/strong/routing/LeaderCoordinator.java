@@ -25,7 +25,7 @@ import java.util.function.Predicate;
  * <p>A write is sent to another owner only if the previous owner has certainly not executed it. If
  * a response is lost, the write may have been committed, and a retry would execute it twice. Reads
  * can always be retried. So can Redis commands, because leaders deduplicate them by their {@link
- * Request.Place}.
+ * Request.DedupId}.
  */
 final class LeaderCoordinator implements Coordinator {
   /**
@@ -105,7 +105,7 @@ final class LeaderCoordinator implements Coordinator {
     int budget = running.millisUntil(deadlineNanos);
     Request sent =
         isRepeatedChange() ? ((Request.RunCommands) request).at(place().repeated()) : request;
-    PeerMessage.AskLeader message = new PeerMessage.AskLeader(id, route.range(), sent);
+    PeerMessage.ForwardToLeader message = new PeerMessage.ForwardToLeader(id, route.range(), sent);
     if (request instanceof Request.RunCommands commands && commands.waiter() != null) {
       // The leader later wakes a blocked client through the same replyTo, under an id that
       // BlockingCommandTracker has registered. Only Peers knows that id, so even a local leader
@@ -123,8 +123,8 @@ final class LeaderCoordinator implements Coordinator {
     wakeAfter(search.pauseNanos(shared.clock().nanos()));
   }
 
-  private Request.Place place() {
-    return ((Request.RunCommands) request).place();
+  private Request.DedupId place() {
+    return ((Request.RunCommands) request).dedupId();
   }
 
   /**
@@ -146,13 +146,13 @@ final class LeaderCoordinator implements Coordinator {
   }
 
   @Override
-  public Coordinator onResponse(NodeId from, PeerMessage.Reply reply) {
+  public Coordinator onResponse(NodeId from, PeerMessage.PeerResponse reply) {
     trace.add("answer of", from);
     shared.health().answeredAsLeader(from, shared.clock().nanos());
     if (reply instanceof PeerMessage.Forwarded answer) {
       shared.leaders().learn(phase.route.range(), from);
       end(isRepeatedChange() ? unlessRefused(answer.outcome()) : answer.outcome());
-    } else if (reply instanceof PeerMessage.Underway) {
+    } else if (reply instanceof PeerMessage.InProgress) {
       extendDeadline();
     } else {
       running.close(id); // ignore any later response to the refused attempt
@@ -183,7 +183,7 @@ final class LeaderCoordinator implements Coordinator {
   /** Extends the deadline after the leader has reported that the request is long-running. */
   private void extendDeadline() {
     deadlineNanos =
-        shared.clock().nanos() + RequestExecutor.LONGEST.plus(request.timeout()).toNanos();
+        shared.clock().nanos() + RequestExecutor.MAX_RUN_TIME.plus(request.timeout()).toNanos();
     if (phase instanceof Asking asking) {
       asking.suspectAtNanos = deadlineNanos;
     }
@@ -226,8 +226,8 @@ final class LeaderCoordinator implements Coordinator {
       this.busyUntilNanos = now + Math.min(SUSPECT_BUSY_AFTER.toNanos(), (deadlineNanos - now) / 2);
     }
 
-    void refused(PeerMessage.Reply reply) {
-      if (reply instanceof PeerMessage.LeaderIs is
+    void refused(PeerMessage.PeerResponse reply) {
+      if (reply instanceof PeerMessage.LeaderHint is
           && !is.leader().isEmpty()
           && search.countRedirect()) {
         ask(is.leader().get(0));

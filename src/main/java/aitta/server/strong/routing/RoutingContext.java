@@ -7,4 +7,4 @@ import aitta.server.support.clock.NodeClock;
 
 /** The services and caches that a node uses to route requests on strong buckets. Thread-safe. */
 public record RoutingContext(
-    Peers peers, NodeClock clock, Route.Routes routes, PeerHealth health, Leaders leaders) {}
+    Peers peers, NodeClock clock, Route.Routes routes, PeerHealth health, LeaderCache leaders) {}

@@ -84,7 +84,7 @@ public final class LostRaftLogs {
   }
 
   /** Persists the set if it has changed. Blocks on disk I/O. */
-  public synchronized void keep() {
+  public synchronized void persistIfChanged() {
     if (hasChanged) {
       hasChanged = false;
       disk.accept(Set.copyOf(ranges), loss);

@@ -112,7 +112,7 @@ public final class RaftFormat {
     if (body instanceof Message.Append append) {
       write(append.before(), out.putByte(1)).putVarint(append.entries().size());
       append.entries().forEach(entry -> write(entry, out));
-      out.putVarint(append.decided()).putVarint(append.everywhere());
+      out.putVarint(append.commitIndex()).putVarint(append.minMatchIndex());
     } else if (body instanceof Message.Appended appended) {
       out.putByte(2).putVarint(appended.index());
     } else if (body instanceof Message.Committed decided) {
@@ -122,9 +122,9 @@ public final class RaftFormat {
     } else if (body instanceof Message.Confirmed confirmed) {
       out.putByte(5).putVarint(confirmed.read());
     } else if (body instanceof Message.RequestVote request) {
-      write(request.last(), out.putByte(6)).putByte(request.isTrial() ? 1 : 0);
+      write(request.last(), out.putByte(6)).putByte(request.isPreVote() ? 1 : 0);
     } else if (body instanceof Message.Vote vote) {
-      out.putByte(7).putByte(vote.isTrial() ? 1 : 0);
+      out.putByte(7).putByte(vote.isPreVote() ? 1 : 0);
     } else if (body instanceof Message.AppendRejected lacks) {
       out.putByte(8).putVarint(lacks.index()).putVarint(lacks.last());
     } else if (body instanceof Message.SnapshotRequired needed) {

@@ -2,7 +2,7 @@ package aitta.server.strong.table;
 
 import aitta.core.codec.Input;
 import aitta.core.codec.Output;
-import aitta.core.feed.Place;
+import aitta.core.feed.FeedPosition;
 import aitta.core.model.NodeId;
 import aitta.core.raft.Entry;
 import aitta.core.raft.HardState;
@@ -132,7 +132,7 @@ public final class RaftTable {
   /** Returns the first rows of a salvaged table, whose log restarts after {@code base}. */
   public static List<RowChange> beginSalvage(Position base, long logMillis) {
     // Feeds cannot report the lost objects as deleted, so all earlier cursors expire.
-    Row cursors = ChangeIndex.forgetBefore(Place.behind(base.index()));
+    Row cursors = ChangeIndex.forgetBefore(FeedPosition.firstNumberAfter(base.index()));
     return List.of(
         RowChange.put(cursors.name(), cursors.value()),
         putHardState(stateAt(base, HardState.Table.COPYING)),

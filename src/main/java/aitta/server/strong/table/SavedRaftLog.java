@@ -6,7 +6,7 @@ import aitta.core.raft.PersistentState;
 import aitta.core.raft.Position;
 import aitta.core.strong.SavedObjects;
 import aitta.core.strong.row.Overlay;
-import aitta.server.persistence.state.SavedState;
+import aitta.server.persistence.state.CheckpointReader;
 import aitta.server.persistence.state.table.TableId;
 import aitta.server.persistence.state.table.TableMark;
 
@@ -18,7 +18,7 @@ import aitta.server.persistence.state.table.TableMark;
  * all its entries. That log contains every committed entry.
  */
 public final class SavedRaftLog {
-  private final SavedState state;
+  private final CheckpointReader state;
   private final TableId table;
   private final TableMark mark;
   private final boolean isWhole;
@@ -29,7 +29,7 @@ public final class SavedRaftLog {
    *
    * @throws aitta.core.codec.MalformedException if the log is corrupt
    */
-  public SavedRaftLog(SavedState state, TableId table, TableMark mark) {
+  public SavedRaftLog(CheckpointReader state, TableId table, TableMark mark) {
     this.state = state;
     this.table = table;
     this.mark = mark;

@@ -38,7 +38,7 @@ public record StrongListing(RaftTables tables) implements ListingSource {
       this.range = range;
       this.show = request.show();
       this.index = show == Show.SIZES ? RangeListing.SIZES : RangeListing.OBJECTS;
-      String to = request.to().isEmpty() ? ListRequest.behind(index) : index + request.to();
+      String to = request.to().isEmpty() ? ListRequest.prefixEnd(index) : index + request.to();
       this.rows = tables.store().scan(tables.of(range), bytes(index + request.from()), bytes(to));
     }
 

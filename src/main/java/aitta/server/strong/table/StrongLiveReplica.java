@@ -2,7 +2,7 @@ package aitta.server.strong.table;
 
 import aitta.core.model.Key;
 import aitta.server.cluster.engine.LiveReplica;
-import aitta.server.cluster.engine.SavedPlace;
+import aitta.server.cluster.engine.SavedPosition;
 import aitta.server.cluster.peer.message.RangeMessage.DeadKey;
 import aitta.server.persistence.state.table.RowStore;
 import aitta.server.persistence.state.table.TableId;
@@ -15,11 +15,11 @@ import java.util.List;
 public final class StrongLiveReplica implements LiveReplica {
   private static final int MAX_NAMES = 50_000;
 
-  private final SavedPlace place;
+  private final SavedPosition position;
   private final TableObjects objects;
 
-  private StrongLiveReplica(SavedPlace place, TableObjects objects) {
-    this.place = place;
+  private StrongLiveReplica(SavedPosition place, TableObjects objects) {
+    this.position = place;
     this.objects = objects;
   }
 
@@ -30,28 +30,28 @@ public final class StrongLiveReplica implements LiveReplica {
    * @return null if the replica has not changed since then, or if its table is currently incomplete
    */
   public static StrongLiveReplica open(
-      RowStore store, TableId table, TableMark mark, SavedPlace saved) {
-    int part = SavedPlace.part(table.range(), true);
-    SavedPlace now = new SavedPlace(part, table.taken(), 0, TableObjects.next(mark), 0);
+      RowStore store, TableId table, TableMark mark, SavedPosition saved) {
+    int part = SavedPosition.part(table.range(), true);
+    SavedPosition now = new SavedPosition(part, table.taken(), 0, TableObjects.next(mark), 0);
     return now.equals(saved) || !TableObjects.isWhole(store, table)
         ? null
         : new StrongLiveReplica(now, new TableObjects(store, table));
   }
 
   @Override
-  public SavedPlace place() {
-    return place;
+  public SavedPosition position() {
+    return position;
   }
 
   @Override
-  public List<DeadKey> forgotten() {
+  public List<DeadKey> collectedKeys() {
     return List.of();
   }
 
   @Override
-  public List<byte[]> changedSince(SavedPlace saved) {
+  public List<byte[]> changedSince(SavedPosition saved) {
     List<Key> keys =
-        saved.next() > place.next() ? null : objects.changedSince(saved.next(), MAX_NAMES);
+        saved.next() > position.next() ? null : objects.changedSince(saved.next(), MAX_NAMES);
     return keys == null
         ? null
         : keys.stream().map(StrongRowNames::of).sorted(Arrays::compareUnsigned).toList();

@@ -1,6 +1,6 @@
 package aitta.server.strong.table;
 
-import aitta.core.feed.Place;
+import aitta.core.feed.FeedPosition;
 import aitta.core.model.Key;
 import aitta.core.strong.ChangeIndex;
 import aitta.core.strong.SavedObjects;
@@ -56,7 +56,7 @@ public final class TableObjects implements AutoCloseable {
    * owners.
    */
   public static long next(TableMark mark) {
-    return Place.behind(RaftTable.appliedAt(mark));
+    return FeedPosition.firstNumberAfter(RaftTable.appliedAt(mark));
   }
 
   /** See {@link ChangeIndex#since}. */

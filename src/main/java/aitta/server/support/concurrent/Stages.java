@@ -26,7 +26,7 @@ public final class Stages {
    * Returns a future that completes when all stages have completed. Its map holds their non-null
    * results, sorted by key.
    */
-  public static <K extends Comparable<K>, T> CompletableFuture<Map<K, T>> given(
+  public static <K extends Comparable<K>, T> CompletableFuture<Map<K, T>> nonNullResults(
       Map<K, CompletableFuture<T>> stages) {
     return all(stages.values())
         .thenApply(

@@ -36,7 +36,7 @@ public final class Supervision {
    * Wraps a behavior so that its actor restarts after a failure but keeps its children, because
    * other actors hold references to them.
    */
-  public static <T> Behavior<T> restartingAlone(Behavior<T> behavior) {
+  public static <T> Behavior<T> restartingKeepingChildren(Behavior<T> behavior) {
     return Behaviors.supervise(behavior).onFailure(RESTART.withStopChildren(false));
   }
 

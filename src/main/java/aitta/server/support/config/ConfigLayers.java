@@ -33,7 +33,7 @@ final class ConfigLayers {
   private ConfigLayers() {}
 
   /** Returns the built-in defaults with their comments, without resolving substitutions. */
-  static Config packed() {
+  static Config defaults() {
     return ConfigFactory.parseResources(
         ConfigLayers.class.getClassLoader(),
         DEFAULTS_RESOURCE,
@@ -46,7 +46,7 @@ final class ConfigLayers {
    * @throws InvalidSettingException if the file cannot be read or contains an unknown setting
    */
   static Config merge(Optional<Path> file, Map<String, String> environment) {
-    Config packed = packed();
+    Config packed = defaults();
     Config given = file.map(ConfigLayers::parse).orElse(ConfigFactory.empty());
     try {
       Config merged = variables(environment).withFallback(given).withFallback(packed).resolve();

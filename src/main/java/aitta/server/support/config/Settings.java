@@ -88,7 +88,7 @@ public record Settings(
     SettingReader reader = new SettingReader(merged);
     try {
       Settings settings = read(reader, merged, environment);
-      Exposure.refuseStrangers(settings.cluster(), settings.security());
+      NetworkExposure.requireAuthentication(settings.cluster(), settings.security());
       return settings;
     } catch (InvalidSettingException e) {
       throw e.from(reader.origin(e.setting()));
@@ -124,7 +124,7 @@ public record Settings(
   }
 
   /** Returns a warning for each missing protection if the node is reachable from other machines. */
-  public List<String> exposures() {
-    return Exposure.of(this);
+  public List<String> securityWarnings() {
+    return NetworkExposure.warnings(this);
   }
 }

@@ -47,7 +47,7 @@ public final class Folders {
    * @return false if the permissions were left unchanged because the directory belongs to another
    *     user or is a shared one such as {@code /tmp}
    */
-  public static boolean close(Path folder) throws IOException {
+  public static boolean restrictToOwner(Path folder) throws IOException {
     if (Files.getPosixFilePermissions(folder).equals(OWNER)) {
       return true;
     }

@@ -52,7 +52,7 @@ public final class MetricsHistory {
       }
     }
     readings.add(List.of(reading));
-    if (readings.size() > MetricsReport.MOST) {
+    if (readings.size() > MetricsReport.MAX_READINGS) {
       readings.remove();
     }
   }

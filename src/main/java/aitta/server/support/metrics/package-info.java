@@ -2,7 +2,8 @@
  * A node's Prometheus metrics, each of which is documented in {@code src/site/markdown/metrics.md}.
  *
  * <p>Requests update their meters directly ({@code RequestMeters}). All other values are maintained
- * by the node's components and read at each scrape ({@link aitta.server.support.metrics.Readings}).
+ * by the node's components and read at each scrape ({@link
+ * aitta.server.support.metrics.ScrapeBuilder}).
  *
  * <p>Invariants:
  *

@@ -17,7 +17,7 @@ public final class Signals {
    *
    * @return false if the Java runtime does not support signal handlers
    */
-  public static boolean onRequestToEnd(Runnable action) {
+  public static boolean onTermination(Runnable action) {
     return on("TERM", action) && on("INT", action);
   }
 

@@ -12,7 +12,7 @@ import org.slf4j.LoggerFactory;
 public final class AuditLog implements AuditSink {
   static final String LOGGER = "aitta.audit";
   static final String REFUSALS = LOGGER + ".refused";
-  static final int REFUSALS_A_SECOND = 500;
+  static final int MAX_REFUSALS_PER_SECOND = 500;
   private static final Logger ACTIONS = LoggerFactory.getLogger(LOGGER);
   private static final Logger REFUSED = LoggerFactory.getLogger(REFUSALS);
   private static final long SECOND = 1_000_000_000L;
@@ -33,7 +33,7 @@ public final class AuditLog implements AuditSink {
   }
 
   @Override
-  public void keep(AuditEvent event) {
+  public void log(AuditEvent event) {
     if (!event.isRefusal()) {
       ACTIONS.info(event.line());
     } else if (mayWrite()) {
@@ -51,7 +51,7 @@ public final class AuditLog implements AuditSink {
       written = 0;
       suppressed = 0;
     }
-    if (written < REFUSALS_A_SECOND) {
+    if (written < MAX_REFUSALS_PER_SECOND) {
       written++;
       return true;
     }

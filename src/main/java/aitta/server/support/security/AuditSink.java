@@ -5,5 +5,5 @@ package aitta.server.support.security;
 public interface AuditSink {
   AuditSink NONE = event -> {};
 
-  void keep(AuditEvent event);
+  void log(AuditEvent event);
 }

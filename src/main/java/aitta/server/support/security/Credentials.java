@@ -45,7 +45,7 @@ public final class Credentials implements AutoCloseable {
   private final WatchedFiles<TlsIdentity> identity; // Null if client connections are not encrypted.
   private final WatchedFiles<TlsIdentity> secrets; // Null if the nodes have no shared secret.
   private final PeerEngines peers; // Null if connections between nodes are not encrypted.
-  private final ScheduledExecutorService looking; // Null if there are no files to watch.
+  private final ScheduledExecutorService poller; // Null if there are no files to watch.
   private volatile TokenTable valid;
   private Instant nextReminder = Instant.MIN; // Only the polling thread uses this field.
 
@@ -57,7 +57,7 @@ public final class Credentials implements AutoCloseable {
     this.tokens = tokens;
     this.identity = identity;
     this.secrets = secrets;
-    this.looking = looking;
+    this.poller = looking;
     WatchedFiles<TlsIdentity> ofPeers = secrets == null ? identity : secrets;
     this.peers = ofPeers == null ? null : new PeerEngines(ofPeers::current, HANDSHAKE_TIMEOUT);
     this.valid = tokens == null ? null : tokens.current().at(Instant.now());
@@ -76,8 +76,8 @@ public final class Credentials implements AutoCloseable {
             settings.tls().map(Credentials::identity).orElse(null),
             settings.secretFile().map(Credentials::secrets).orElse(null),
             Executors.newSingleThreadScheduledExecutor(Daemons.named("aitta-credentials")));
-    opened.looking.scheduleWithFixedDelay(
-        opened::look, POLL_INTERVAL.toMillis(), POLL_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
+    opened.poller.scheduleWithFixedDelay(
+        opened::poll, POLL_INTERVAL.toMillis(), POLL_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
     return opened;
   }
 
@@ -184,16 +184,16 @@ public final class Credentials implements AutoCloseable {
     return Stream.<WatchedFiles<?>>of(tokens, identity, secrets).filter(Objects::nonNull);
   }
 
-  private void look() {
-    watched().forEach(WatchedFiles::look);
+  private void poll() {
+    watched().forEach(WatchedFiles::poll);
     if (tokens != null) {
       valid = tokens.current().at(Instant.now());
     }
     if (peers != null) {
-      peers.look();
+      peers.closeUntrusted();
     }
     if (identity != null) {
-      remind(identity.current().expires(), Instant.now());
+      logExpiryIfDue(identity.current().expires(), Instant.now());
     }
   }
 
@@ -203,7 +203,7 @@ public final class Credentials implements AutoCloseable {
    *
    * @return whether a reminder was logged
    */
-  boolean remind(Instant end, Instant now) {
+  boolean logExpiryIfDue(Instant end, Instant now) {
     if (now.isBefore(nextReminder) || end.isAfter(now.plus(WEEK))) {
       return false;
     }
@@ -226,8 +226,8 @@ public final class Credentials implements AutoCloseable {
 
   @Override
   public void close() {
-    if (looking != null) {
-      looking.shutdownNow();
+    if (poller != null) {
+      poller.shutdownNow();
     }
   }
 

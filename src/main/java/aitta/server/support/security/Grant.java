@@ -7,7 +7,7 @@ package aitta.server.support.security;
  */
 public record Grant(Role role, String prefix) {
   boolean covers(Role needed, String bucket) {
-    return role.reaches(needed) && bucket.startsWith(prefix);
+    return role.includes(needed) && bucket.startsWith(prefix);
   }
 
   boolean isEverywhere() {

@@ -25,10 +25,10 @@ final class PeerConnections {
    * The maximum number of connections with a pending handshake. At this limit, a new connection
    * closes the oldest pending one.
    */
-  static final int MOST_UNPROVEN = 64;
+  static final int MAX_PENDING_HANDSHAKES = 64;
 
   private record Connection(SSLEngine engine, TlsConnection handle, long sinceNanos) {
-    boolean isOver() {
+    boolean isClosed() {
       return engine.isInboundDone() || engine.isOutboundDone();
     }
 
@@ -36,7 +36,7 @@ final class PeerConnections {
      * Returns the remote side's certificate chain, or null if the handshake has not authenticated
      * it yet.
      */
-    Certificate[] proof() {
+    Certificate[] peerCertificates() {
       try {
         return engine.getSession().getPeerCertificates();
       } catch (SSLPeerUnverifiedException e) {
@@ -44,7 +44,7 @@ final class PeerConnections {
       }
     }
 
-    void end(String why) {
+    void abort(String why) {
       handle.abort(why);
     }
   }
@@ -75,8 +75,8 @@ final class PeerConnections {
       return;
     }
     updateStates();
-    if (pending.size() >= MOST_UNPROVEN) {
-      pending.removeFirst().end("too many pending TLS handshakes; closing the oldest");
+    if (pending.size() >= MAX_PENDING_HANDSHAKES) {
+      pending.removeFirst().abort("too many pending TLS handshakes; closing the oldest");
     }
     pending.addLast(new Connection(engine, handle.get(), nowNanos));
   }
@@ -85,32 +85,32 @@ final class PeerConnections {
    * Closes connections whose handshake has timed out, and connections of peers that {@code
    * identity} no longer trusts.
    */
-  synchronized void look(TlsIdentity identity, long nowNanos) {
+  synchronized void closeUntrusted(TlsIdentity identity, long nowNanos) {
     updateStates();
     while (!pending.isEmpty()
         && nowNanos - pending.getFirst().sinceNanos() > handshakeTimeoutNanos) {
-      pending.removeFirst().end("the TLS handshake timed out");
+      pending.removeFirst().abort("the TLS handshake timed out");
     }
     for (Iterator<Map.Entry<Connection, TlsIdentity>> all = authenticated.entrySet().iterator();
         all.hasNext(); ) {
       Map.Entry<Connection, TlsIdentity> one = all.next();
-      if (one.getValue() == identity || identity.hasAuthorityOf(one.getKey().proof())) {
+      if (one.getValue() == identity || identity.hasAuthorityOf(one.getKey().peerCertificates())) {
         one.setValue(identity);
       } else {
-        one.getKey().end("the peer's certificate is no longer trusted");
+        one.getKey().abort("the peer's certificate is no longer trusted");
         all.remove();
       }
     }
   }
 
   private void updateStates() {
-    authenticated.keySet().removeIf(Connection::isOver);
+    authenticated.keySet().removeIf(Connection::isClosed);
     for (Iterator<Connection> all = pending.iterator(); all.hasNext(); ) {
       Connection one = all.next();
-      if (one.isOver()) {
+      if (one.isClosed()) {
         all.remove();
         logFailedHandshake(one.engine());
-      } else if (one.proof() != null) {
+      } else if (one.peerCertificates() != null) {
         authenticated.put(one, null);
         all.remove();
       }

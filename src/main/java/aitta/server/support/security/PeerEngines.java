@@ -48,8 +48,8 @@ final class PeerEngines implements SSLEngineProvider {
    * Closes connections whose handshake has timed out or whose peer is no longer trusted. Must be
    * called periodically.
    */
-  void look() {
-    connections.look(identity.get(), System.nanoTime());
+  void closeUntrusted() {
+    connections.closeUntrusted(identity.get(), System.nanoTime());
   }
 
   @Override

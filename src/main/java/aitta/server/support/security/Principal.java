@@ -29,7 +29,7 @@ public record Principal(String id, List<Grant> grants) {
   /** Returns whether this client has the role on all buckets, including future ones. */
   public boolean mayEverywhere(Role needed) {
     for (Grant grant : grants) {
-      if (grant.isEverywhere() && grant.role().reaches(needed)) {
+      if (grant.isEverywhere() && grant.role().includes(needed)) {
         return true;
       }
     }

@@ -14,7 +14,7 @@ public enum Role {
   /** May also change bucket properties. An admin of all buckets may also administer the cluster. */
   ADMIN;
 
-  boolean reaches(Role needed) {
+  boolean includes(Role needed) {
     return compareTo(needed) >= 0;
   }
 

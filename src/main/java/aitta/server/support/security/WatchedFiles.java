@@ -13,7 +13,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Holds a value that is parsed from files, and reloads it when the files change. Only one thread
- * may call {@link #look}; the other methods are thread-safe.
+ * may call {@link #poll}; the other methods are thread-safe.
  *
  * @param <T> the type of the value, which must be immutable
  */
@@ -72,7 +72,7 @@ final class WatchedFiles<T> {
    * Checks the files for changes. A change is applied only after two consecutive calls have read
    * the same contents, so that a partly written file is not used.
    */
-  void look() {
+  void poll() {
     try {
       List<byte[]> files = files();
       List<ByteBuffer> found = buffers(files);

@@ -56,7 +56,7 @@ final class ThrottledRate {
     sent = 0;
     if (sample.isQuiet()) {
       allowed = setting.getAsLong();
-    } else if (sample.isCrowded()) {
+    } else if (sample.isOverloaded()) {
       // Reduce from the actual rate, because lowering a limit that is not reached has no effect.
       allowed = Math.max(FLOOR, DECREASE_FACTOR * Math.min(bytesPerSecond(), actual));
     } else if (actual * 2 >= bytesPerSecond()) {
@@ -95,7 +95,7 @@ final class ThrottledRate {
     }
 
     /** Returns whether enough probes were late that transfers should slow down. */
-    boolean isCrowded() {
+    boolean isOverloaded() {
       return lateShare() >= OVERLOAD_THRESHOLD;
     }
   }

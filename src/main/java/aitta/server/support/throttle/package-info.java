@@ -9,7 +9,7 @@
  * aitta.server.support.throttle.QueueDelayProbe} measures the delay by submitting empty tasks to
  * the executors that serve requests, so it also detects load from other processes. Both sides of a
  * transfer throttle it: the receiver limits its requests, and the sender delays its responses
- * ({@link aitta.server.support.throttle.ServedTransfers}).
+ * ({@link aitta.server.support.throttle.ResponseThrottle}).
  *
  * <p>Invariants:
  *

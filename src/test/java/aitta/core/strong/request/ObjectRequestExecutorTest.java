@@ -274,14 +274,14 @@ class ObjectRequestExecutorTest {
         request(other, content("two", 0), ALL, Precondition.SomethingLive.INSTANCE);
     assertThat(runAll(put, fails))
         .isInstanceOfSatisfying(
-            Outcome.OneRefused.class,
+            Outcome.BatchRefused.class,
             refused -> {
               assertThat(refused.index()).isEqualTo(1);
               assertThat(refused.outcome()).isInstanceOf(Outcome.PreconditionFailed.class);
             });
     assertThat(read(KEY).siblings().isEmpty()).isTrue();
     put(other, "there");
-    assertThat(((Outcome.AllDone) runAll(put, fails)).outcomes()).hasSize(2);
+    assertThat(((Outcome.BatchDone) runAll(put, fails)).outcomes()).hasSize(2);
     assertThat(text(read(other))).isEqualTo("two");
   }
 
@@ -291,8 +291,8 @@ class ObjectRequestExecutorTest {
     Key cart = Key.of("b", "cart");
     Request.Write add =
         request(cart.inMap("apples"), content("2", 0), Supersedes.Increment.INSTANCE, null);
-    Outcome.AllDone done =
-        (Outcome.AllDone)
+    Outcome.BatchDone done =
+        (Outcome.BatchDone)
             runAll(reading(KEY), request(KEY, null, ALL, null), reading(KEY), add, reading(cart));
     assertThat(text((Outcome.ReadDone) done.outcomes().get(0))).isEqualTo("old");
     assertThat(((Outcome.ReadDone) done.outcomes().get(2)).siblings().isEmpty()).isTrue();
@@ -304,10 +304,11 @@ class ObjectRequestExecutorTest {
     put(KEY, "x".repeat((int) ObjectRequestExecutor.MAX_READ_BYTES / 3));
     Request.Write write = request(Key.of("b", "other"), content("two", 0), ALL, null);
     Request read = reading(KEY);
-    assertThat(runAll(read, read, read)).isInstanceOf(Outcome.AllDone.class);
+    assertThat(runAll(read, read, read)).isInstanceOf(Outcome.BatchDone.class);
     assertThat(runAll(write, read, read, read, read))
         .isEqualTo(
-            new Outcome.OneRefused(4, new Outcome.TooLarge(ObjectRequestExecutor.MAX_READ_BYTES)));
+            new Outcome.BatchRefused(
+                4, new Outcome.TooLarge(ObjectRequestExecutor.MAX_READ_BYTES)));
     assertThat(read(write.key()).siblings().isEmpty()).isTrue();
   }
 
@@ -341,7 +342,7 @@ class ObjectRequestExecutorTest {
 
   @Test
   void lockTtlUsesLogTimeDespiteASlowCoordinatorClock() {
-    Content behind = content("mine", 0).lasting(Duration.ofSeconds(30), decided.millis - 600_000);
+    Content behind = content("mine", 0).withTtl(Duration.ofSeconds(30), decided.millis - 600_000);
     assertDone(run(request(KEY, behind, Supersedes.Nothing.INSTANCE, null)));
     assertRefused(run(request(KEY, behind, Supersedes.Nothing.INSTANCE, null)), "mine");
     assertThat(read(KEY).siblings().versions().get(0).expiresAtMillis())
@@ -356,7 +357,7 @@ class ObjectRequestExecutorTest {
   }
 
   private Outcome runAll(Request... requests) {
-    return run(new Request.Several(List.of(requests), Duration.ofSeconds(1)));
+    return run(new Request.Batch(List.of(requests), Duration.ofSeconds(1)));
   }
 
   private static Request reading(Key key) {

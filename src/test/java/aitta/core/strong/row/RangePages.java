@@ -31,7 +31,7 @@ public final class RangePages {
     byte[] index = ofBuckets ? Layout.SIZES : Layout.OBJECTS;
     byte[] to =
         request.to().isEmpty()
-            ? Layout.behind(index)
+            ? Layout.prefixEnd(index)
             : Layout.joined(index, RangeListing.bytes(request.to()));
     long bytes = 0;
     long read = 0;

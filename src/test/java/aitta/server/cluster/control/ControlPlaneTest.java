@@ -32,23 +32,25 @@ class ControlPlaneTest {
     ControlPlane control = new ControlPlane(null);
     control.on(
         RestoreIntake.SECRETS,
-        document -> Backups.takeSecrets(KIT.system(), keeper.ref(), document));
+        document -> Backups.storeSecrets(KIT.system(), keeper.ref(), document));
     control.on("echo", CompletableFuture::completedStage);
-    List<PeerMessage.Reply> replies = new CopyOnWriteArrayList<>();
+    List<PeerMessage.PeerResponse> replies = new CopyOnWriteArrayList<>();
     String secrets = Json.text(new RestoreIntake.Secrets(List.of(new byte[16])));
     control.answer(
-        new ControlMessage.Ask(1, RestoreIntake.SECRETS, secrets), DirectRef.of(replies::add));
-    control.answer(new ControlMessage.Ask(2, "echo", "well"), DirectRef.of(replies::add));
-    assertThat(replies).containsExactly(new ControlMessage.Told(2, "well"));
+        new ControlMessage.ControlRequest(1, RestoreIntake.SECRETS, secrets),
+        DirectRef.of(replies::add));
+    control.answer(
+        new ControlMessage.ControlRequest(2, "echo", "well"), DirectRef.of(replies::add));
+    assertThat(replies).containsExactly(new ControlMessage.ControlResponse(2, "well"));
     keeper.expectMessageClass(RingKeeper.AddSecrets.class).replyTo().tell("");
-    await().until(() -> replies.contains(new ControlMessage.Told(1, "{}")));
+    await().until(() -> replies.contains(new ControlMessage.ControlResponse(1, "{}")));
   }
 
   @Test
   void requestWithAnUnknownTopicIsRefused() {
-    List<PeerMessage.Reply> replies = new CopyOnWriteArrayList<>();
+    List<PeerMessage.PeerResponse> replies = new CopyOnWriteArrayList<>();
     new ControlPlane(null)
-        .answer(new ControlMessage.Ask(3, "songs", "{}"), DirectRef.of(replies::add));
+        .answer(new ControlMessage.ControlRequest(3, "songs", "{}"), DirectRef.of(replies::add));
     assertThat(replies)
         .singleElement()
         .isInstanceOfSatisfying(

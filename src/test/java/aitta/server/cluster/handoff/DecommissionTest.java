@@ -27,23 +27,23 @@ class DecommissionTest {
 
   @Test
   void memberWithoutRangesStaysUnlessAskedToLeave() {
-    assertThat(DeparturePlan.mayGo(ALL_WITH_A, B)).isFalse();
-    assertThat(Decommission.isOver(ALL_WITH_A, B)).isFalse();
+    assertThat(DeparturePlan.canShutDown(ALL_WITH_A, B)).isFalse();
+    assertThat(Decommission.isDecommissioned(ALL_WITH_A, B)).isFalse();
   }
 
   @Test
   void leavingNodeMayExitOnceItOwnsNoRanges() {
     Ring leaving = ALL_WITH_A.withLeavingByForce(A);
-    assertThat(DeparturePlan.mayGo(leaving, A)).isFalse();
-    assertThat(Decommission.isOver(leaving, A)).isFalse();
-    assertThat(DeparturePlan.mayGo(ALL_WITH_A.withLeavingByForce(B), B)).isTrue();
-    assertThat(Decommission.isOver(ALL_WITH_A.withLeavingByForce(B), B)).isTrue();
+    assertThat(DeparturePlan.canShutDown(leaving, A)).isFalse();
+    assertThat(Decommission.isDecommissioned(leaving, A)).isFalse();
+    assertThat(DeparturePlan.canShutDown(ALL_WITH_A.withLeavingByForce(B), B)).isTrue();
+    assertThat(Decommission.isDecommissioned(ALL_WITH_A.withLeavingByForce(B), B)).isTrue();
   }
 
   @Test
   void removedNodeCountsAsDecommissioned() {
     Ring without = ALL_WITH_A.withoutMember(B);
-    assertThat(DeparturePlan.mayGo(without, B)).isFalse();
-    assertThat(Decommission.isOver(without, B)).isTrue();
+    assertThat(DeparturePlan.canShutDown(without, B)).isFalse();
+    assertThat(Decommission.isDecommissioned(without, B)).isTrue();
   }
 }

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import aitta.core.model.NodeId;
 import aitta.core.ring.NextReplicaSet;
 import aitta.core.ring.ReplicaSet;
-import aitta.server.cluster.peer.message.OwnerMessage.Stands;
+import aitta.server.cluster.peer.message.OwnerMessage.OwnerState;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -21,9 +21,9 @@ class HandoffReadinessTest {
 
   private HandoffReadiness readiness = new HandoffReadiness(CURRENT, Optional.of(NEXT), Set.of());
 
-  private static Stands stands(
+  private static OwnerState stands(
       ReplicaSet list, boolean sealed, boolean caughtUp, NodeId... compared) {
-    return new Stands(1, list, sealed, caughtUp, 10, 1000, List.of(compared));
+    return new OwnerState(1, list, sealed, caughtUp, 10, 1000, List.of(compared));
   }
 
   private void allAreCompared() {

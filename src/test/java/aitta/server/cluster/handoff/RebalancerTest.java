@@ -3,7 +3,7 @@ package aitta.server.cluster.handoff;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import aitta.PassingTime;
+import aitta.VirtualTime;
 import aitta.core.model.NodeId;
 import aitta.core.ring.Acceptor;
 import aitta.core.ring.NextReplicaSet;
@@ -45,10 +45,10 @@ class RebalancerTest {
 
   private final ActorTestKit kit =
       ActorTestKit.create(
-          PassingTime.config()
+          VirtualTime.config()
               .withFallback(ConfigFactory.parseString("pekko.loglevel = ERROR"))
               .withFallback(ConfigFactory.load()));
-  private final PassingTime time = PassingTime.of(kit.system());
+  private final VirtualTime time = VirtualTime.of(kit.system());
   private final NodeClock clock = new NodeClock(() -> 1_000_000, time::nanos, Duration.ofHours(1));
   private final Ring ring =
       Ring.create("ring", List.of(new RingMember(SELF, "z", 1)), RANGES, 2)
@@ -126,7 +126,7 @@ class RebalancerTest {
   }
 
   private void pass(Duration duration) {
-    time.pass(duration);
+    time.advance(duration);
   }
 
   private void start() {
@@ -150,20 +150,21 @@ class RebalancerTest {
   }
 
   private void answer(
-      NodeId node, PeerMessage.Question request, ActorRef<PeerMessage.Reply> reply) {
+      NodeId node, PeerMessage.PeerRequest request, ActorRef<PeerMessage.PeerResponse> reply) {
     if (silent.contains(node)) {
       return;
     }
-    if (request instanceof OwnerMessage.AskStands ask) {
+    if (request instanceof OwnerMessage.FetchOwnerState ask) {
       ReplicaSet list = owners.replicaSet(ask.range());
       boolean sealed =
           statistics.of(ask.range()).filter(ReplicaStatistics.ReplicaSummary::sealed).isPresent();
-      reply.tell(new OwnerMessage.Stands(ask.id(), list, sealed, true, 1, 1, List.of(SELF, B, C)));
+      reply.tell(
+          new OwnerMessage.OwnerState(ask.id(), list, sealed, true, 1, 1, List.of(SELF, B, C)));
     } else if (request instanceof OwnerMessage.Fill fill) {
       reply.tell(
           full.contains(node)
               ? new PeerMessage.Refused(fill.id(), PeerMessage.Reason.DISK, "full")
-              : new OwnerMessage.FillIs(fill.id(), true));
+              : new OwnerMessage.FillStatus(fill.id(), true));
     } else if (request instanceof OwnerMessage.Prepare prepare) {
       reply.tell(new OwnerMessage.Voted(prepare.id(), new Acceptor.Promised(null)));
     } else if (request instanceof OwnerMessage.Accept accept) {

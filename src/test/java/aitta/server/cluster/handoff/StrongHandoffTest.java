@@ -48,9 +48,10 @@ class StrongHandoffTest {
       new StrongHandoff(new Owners(C, () -> RING, reachable::contains), peers::request);
 
   private boolean answer(NodeId owner, Envelope envelope) {
-    if (envelope.message() instanceof OwnerMessage.AskStands ask) {
-      OwnerMessage.Stands stands =
-          new OwnerMessage.Stands(ask.id(), SET, false, caughtUp.contains(owner), 0, 0, List.of());
+    if (envelope.message() instanceof OwnerMessage.FetchOwnerState ask) {
+      OwnerMessage.OwnerState stands =
+          new OwnerMessage.OwnerState(
+              ask.id(), SET, false, caughtUp.contains(owner), 0, 0, List.of());
       peers.received(new Envelope(owner, 1, 1, 0, stands));
     }
     return true;

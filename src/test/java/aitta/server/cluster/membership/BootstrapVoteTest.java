@@ -5,7 +5,7 @@ import static aitta.server.cluster.membership.MembershipSamples.ids;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import aitta.core.model.NodeId;
-import aitta.server.cluster.membership.BootstrapVote.Answer;
+import aitta.server.cluster.membership.BootstrapVote.VoteResult;
 import aitta.server.cluster.membership.directory.RingVote;
 import java.util.HashMap;
 import java.util.List;
@@ -17,39 +17,40 @@ import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
 class BootstrapVoteTest {
-  private static Answer judge(int self, RingVote vote, int proposer, Set<NodeId> granted) {
-    return BootstrapVote.judge(
+  private static VoteResult judge(int self, RingVote vote, int proposer, Set<NodeId> granted) {
+    return BootstrapVote.decideVote(
         id(self), false, Optional.ofNullable(vote), id(proposer), ids(1, 2, 3), granted);
   }
 
   @Test
   void nodeGrantsItsFirstVoteOnlyToARingThatIncludesIt() {
-    assertThat(judge(3, null, 1, Set.of())).isEqualTo(Answer.GRANTED);
-    assertThat(judge(4, null, 1, Set.of())).isEqualTo(Answer.NOT_MEANT);
+    assertThat(judge(3, null, 1, Set.of())).isEqualTo(VoteResult.GRANTED);
+    assertThat(judge(4, null, 1, Set.of())).isEqualTo(VoteResult.NOT_MEANT);
   }
 
   @Test
   void nodeWithARingRejectsProposals() {
-    assertThat(BootstrapVote.judge(id(3), true, Optional.empty(), id(1), ids(1, 2, 3), Set.of()))
-        .isEqualTo(Answer.HAS_RING);
+    assertThat(
+            BootstrapVote.decideVote(id(3), true, Optional.empty(), id(1), ids(1, 2, 3), Set.of()))
+        .isEqualTo(VoteResult.HAS_RING);
   }
 
   @Test
   void nodeThatHasVotedAcceptsProposalsOnlyFromTheSameProposer() {
     RingVote vote = new RingVote(id(2), "a");
-    assertThat(judge(3, vote, 1, ids(1))).isEqualTo(Answer.BOUND);
-    assertThat(judge(3, vote, 2, Set.of())).isEqualTo(Answer.GRANTED);
+    assertThat(judge(3, vote, 1, ids(1))).isEqualTo(VoteResult.BOUND);
+    assertThat(judge(3, vote, 2, Set.of())).isEqualTo(VoteResult.GRANTED);
   }
 
   @Test
   void voteIsReleasedOnceItsProposerVotesForAnotherRing() {
-    assertThat(judge(3, new RingVote(id(2), "a"), 1, ids(1, 2))).isEqualTo(Answer.GRANTED);
+    assertThat(judge(3, new RingVote(id(2), "a"), 1, ids(1, 2))).isEqualTo(VoteResult.GRANTED);
   }
 
   @Test
   void proposerYieldsOnlyToALowerNodeId() {
-    assertThat(judge(2, new RingVote(id(2), "a"), 1, Set.of())).isEqualTo(Answer.GRANTED);
-    assertThat(judge(2, new RingVote(id(2), "a"), 3, Set.of())).isEqualTo(Answer.BOUND);
+    assertThat(judge(2, new RingVote(id(2), "a"), 1, Set.of())).isEqualTo(VoteResult.GRANTED);
+    assertThat(judge(2, new RingVote(id(2), "a"), 3, Set.of())).isEqualTo(VoteResult.BOUND);
   }
 
   @Test
@@ -89,15 +90,15 @@ class BootstrapVoteTest {
         }
         Pending its = pending.get(proposer);
         NodeId voter = List.copyOf(its.members).get(random.nextInt(its.members.size()));
-        Answer answer =
-            BootstrapVote.judge(
+        VoteResult answer =
+            BootstrapVote.decideVote(
                 voter,
                 rings.containsKey(voter),
                 Optional.ofNullable(votes.get(voter)),
                 proposer,
                 its.members,
                 its.granted);
-        if (answer == Answer.GRANTED) {
+        if (answer == VoteResult.GRANTED) {
           votes.put(voter, new RingVote(proposer, its.ring));
           if (!voter.equals(proposer)) {
             pending.remove(voter);

@@ -45,11 +45,11 @@ class MembershipSerializerTest {
     NodeStatus status = joined(1, "r", up(1), gone(2));
     return Stream.of(
         new Membership.Probe(77, status),
-        new Membership.Answer(77, status),
+        new Membership.StatusResponse(77, status),
         new RingBootstrap.Propose(id(1), at(1), RING, ids(2)),
-        new RingBootstrap.Voted(id(2), "r", BootstrapVote.Answer.BOUND),
-        new RingBootstrap.Kept(id(2), "r"),
-        new RingBootstrap.Wanted(id(2), at(2)),
+        new RingBootstrap.Voted(id(2), "r", BootstrapVote.VoteResult.BOUND),
+        new RingBootstrap.RingStored(id(2), "r"),
+        new RingBootstrap.RingRequest(id(2), at(2)),
         RingRegistry.EMPTY.with(STATE));
   }
 
@@ -83,12 +83,12 @@ class MembershipSerializerTest {
 
   @Test
   void ringDeliveryMessageIncludesTheSigningSecrets() throws IOException {
-    RingBootstrap.HandOut message =
-        new RingBootstrap.HandOut(at(1), STATE, List.of(new byte[] {1, 2, 3}), true);
+    RingBootstrap.DeliverRing message =
+        new RingBootstrap.DeliverRing(at(1), STATE, List.of(new byte[] {1, 2, 3}), true);
     String sample = sample(3, serializer.manifest(message));
     assertThat(HexFormat.of().formatHex(serializer.toBinary(message))).isEqualTo(sample);
-    RingBootstrap.HandOut read =
-        (RingBootstrap.HandOut)
+    RingBootstrap.DeliverRing read =
+        (RingBootstrap.DeliverRing)
             serializer.fromBinary(HexFormat.of().parseHex(sample), serializer.manifest(message));
     assertThat(read.given()).isEqualTo(STATE);
     assertThat(read.secrets()).containsExactly(new byte[] {1, 2, 3});
@@ -109,7 +109,7 @@ class MembershipSerializerTest {
 
   @Test
   void anUnknownMessageIsRefused() {
-    byte[] kept = serializer.toBinary(new RingBootstrap.Kept(id(2), "r"));
+    byte[] kept = serializer.toBinary(new RingBootstrap.RingStored(id(2), "r"));
     assertThatThrownBy(() -> serializer.fromBinary(kept, "nothing"))
         .isInstanceOf(MalformedException.class);
   }

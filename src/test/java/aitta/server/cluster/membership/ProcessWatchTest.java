@@ -47,13 +47,13 @@ class ProcessWatchTest {
         expectEnd(peer);
       }
       server.accept().close(); // a live process may close a connection
-      assertThat(watch.hasEnded(at)).isFalse();
+      assertThat(watch.hasExited(at)).isFalse();
     }
-    await().until(() -> watch.hasEnded(at));
+    await().until(() -> watch.hasExited(at));
     await().until(() -> changes.get() == 1);
     try (ServerSocket again = listen(at.port());
         Socket peer = again.accept()) {
-      await().until(() -> !watch.hasEnded(at));
+      await().until(() -> !watch.hasExited(at));
       await().until(() -> changes.get() == 2);
       watch.watch(Set.of());
       expectEnd(peer);
@@ -67,6 +67,6 @@ class ProcessWatchTest {
       at = new HostPort("127.0.0.1", server.getLocalPort());
     }
     watch.watch(Set.of(at));
-    await().during(Duration.ofMillis(700)).until(() -> !watch.hasEnded(at));
+    await().during(Duration.ofMillis(700)).until(() -> !watch.hasExited(at));
   }
 }

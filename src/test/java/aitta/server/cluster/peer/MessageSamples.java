@@ -1,6 +1,6 @@
 package aitta.server.cluster.peer;
 
-import aitta.core.feed.Place;
+import aitta.core.feed.FeedPosition;
 import aitta.core.model.Key;
 import aitta.core.model.NodeId;
 import aitta.core.model.PartKind;
@@ -101,16 +101,16 @@ final class MessageSamples {
     all.putAll(ofOwners());
     all.put("greet", new PeerMessage.Greet(13, 1));
     all.put("greeted", new PeerMessage.Greeted(13, 1));
-    all.put("underway", new PeerMessage.Underway(13, 14, SEEN));
-    all.put("go-on", new PeerMessage.GoOn(15));
+    all.put("underway", new PeerMessage.InProgress(13, 14, SEEN));
+    all.put("go-on", new PeerMessage.Proceed(15));
     all.put("list-rows", listRows());
     all.putAll(ofLogs());
     all.putAll(ofChannels());
 
     all.put("rows", rows());
 
-    all.put("ask", new ControlMessage.Ask(19, "backup-first", "{\"name\":\"ä\"}"));
-    all.put("told", new ControlMessage.Told(19, "{}"));
+    all.put("ask", new ControlMessage.ControlRequest(19, "backup-first", "{\"name\":\"ä\"}"));
+    all.put("told", new ControlMessage.ControlResponse(19, "{}"));
     for (PeerMessage.Reason reason : PeerMessage.Reason.values()) {
       all.put("refused-" + reason, new PeerMessage.Refused(13, reason, "because of ä"));
     }
@@ -129,13 +129,14 @@ final class MessageSamples {
         new ChannelMessage.Deliver(
             40, List.of(new Notice.Published("redis-0", true, bytes, new byte[0]))));
     all.put("delivered", new ChannelMessage.Delivered(40, new long[] {3}));
-    all.put("want", new ChannelMessage.Want(41, 7, 8, new long[] {-1, 5}));
+    all.put("want", new ChannelMessage.AnnounceSubscriptions(41, 7, 8, new long[] {-1, 5}));
     all.put(
         "ask-listeners",
-        new ChannelMessage.AskListeners(42, "redis-0", 2, List.of("\u00e4"), "a*"));
+        new ChannelMessage.CountSubscribers(42, "redis-0", 2, List.of("\u00e4"), "a*"));
     all.put(
         "listeners",
-        new ChannelMessage.Listeners(42, List.of(new ChannelMessage.Heard("\u00e4", 9))));
+        new ChannelMessage.SubscriberCounts(
+            42, List.of(new ChannelMessage.SubscriberCount("\u00e4", 9))));
     all.put("load-script", new ChannelMessage.LoadScript(42, new byte[] {59}));
     all.put("flush-scripts", new ChannelMessage.FlushScripts(42));
     return all;
@@ -144,55 +145,56 @@ final class MessageSamples {
   private static Map<String, PeerMessage> ofLogs() {
     Map<String, PeerMessage> all = new LinkedHashMap<>();
     Duration time = Duration.ofMillis(1500);
-    all.put("of-log", new PeerMessage.OfRaft(0, 17, new byte[] {1, 2}));
+    all.put("of-log", new PeerMessage.RaftPayload(0, 17, new byte[] {1, 2}));
     all.put("doubt-leader", new PeerMessage.LeaderSuspected(0, 17, NODE));
     NodeId origin = new NodeId("node-3");
     all.put("relay-probe", new RelayMessage.Probe(0, origin, NODE, -5_000_000_000L));
     all.put("relay-probe-response", new RelayMessage.ProbeResponse(0, origin, NODE, 7));
     all.put("relay-carried", new RelayMessage.Carried(0, NODE, new byte[] {1, 2}));
     all.put("fetch-objects", new PeerMessage.FetchObjects(36, 17, new byte[] {3}));
-    all.put("objects", new PeerMessage.Objects(36, new byte[] {4, 5}));
-    all.put("leader-is", new PeerMessage.LeaderIs(37, List.of(NODE)));
-    all.put("leader-unknown", new PeerMessage.LeaderIs(37, List.of()));
+    all.put("objects", new PeerMessage.ObjectsPage(36, new byte[] {4, 5}));
+    all.put("leader-is", new PeerMessage.LeaderHint(37, List.of(NODE)));
+    all.put("leader-unknown", new PeerMessage.LeaderHint(37, List.of()));
     all.put(
         "ask-leader-read",
-        new PeerMessage.AskLeader(37, 17, new Request.Read(KEY, ConsistencyLevel.ONE, true, time)));
+        new PeerMessage.ForwardToLeader(
+            37, 17, new Request.Read(KEY, ConsistencyLevel.ONE, true, time)));
     PartRange range = new PartRange(PartOrder.HIGHEST, new byte[] {7}, new byte[0], 10);
     all.put(
         "ask-leader-parts",
-        new PeerMessage.AskLeader(37, 17, new Request.ReadParts(KEY, range, time)));
+        new PeerMessage.ForwardToLeader(37, 17, new Request.ReadParts(KEY, range, time)));
     all.put(
         "ask-leader-run",
-        new PeerMessage.AskLeader(
+        new PeerMessage.ForwardToLeader(
             37, 17, new Request.RunCommands(KEY, new byte[] {6, 7}, true, time)));
     all.put(
         "ask-leader-several",
-        new PeerMessage.AskLeader(
-            37, 17, new Request.Several(List.copyOf(writes().values()), time)));
+        new PeerMessage.ForwardToLeader(
+            37, 17, new Request.Batch(List.copyOf(writes().values()), time)));
     Request.Waiter waiter = new Request.Waiter(-5, 6, 7_000, 8, 9);
     all.put(
         "ask-leader-wait",
-        new PeerMessage.AskLeader(
+        new PeerMessage.ForwardToLeader(
             37, 17, new Request.RunCommands(KEY, new byte[] {6, 7}, false, time, waiter)));
-    Request.Place place = new Request.Place(-5, 300, 7);
+    Request.DedupId place = new Request.DedupId(-5, 300, 7);
     all.put(
         "ask-leader-again",
-        new PeerMessage.AskLeader(
+        new PeerMessage.ForwardToLeader(
             37, 17, new Request.RunCommands(KEY, new byte[] {6, 7}, false, time).at(place)));
     all.put(
         "ask-leader-repeated",
-        new PeerMessage.AskLeader(
+        new PeerMessage.ForwardToLeader(
             37,
             17,
             new Request.RunCommands(KEY, new byte[] {6, 7}, false, time).at(place.repeated())));
     Request.Supersedes restored = new Request.Supersedes.Restored(new Dot(-5, 7), 9);
     all.put(
         "ask-leader-restored",
-        new PeerMessage.AskLeader(37, 17, write(restored, null, ConsistencyLevel.QUORUM)));
+        new PeerMessage.ForwardToLeader(37, 17, write(restored, null, ConsistencyLevel.QUORUM)));
     writes()
         .forEach(
             (name, write) ->
-                all.put("ask-leader-" + name, new PeerMessage.AskLeader(37, 17, write)));
+                all.put("ask-leader-" + name, new PeerMessage.ForwardToLeader(37, 17, write)));
     return all;
   }
 
@@ -214,10 +216,11 @@ final class MessageSamples {
     Map<String, PeerMessage> all = new LinkedHashMap<>();
     all.put(
         "compare",
-        new RangeMessage.Compare(20, 17, status, -9, new Place(-7, 400), new Place(9, 300)));
+        new RangeMessage.Compare(
+            20, 17, status, -9, new FeedPosition(-7, 400), new FeedPosition(9, 300)));
     all.put(
         "compared",
-        new RangeMessage.Compared(20, status, 300, new long[] {1, -2}, new Place(-7, 400)));
+        new RangeMessage.Compared(20, status, 300, new long[] {1, -2}, new FeedPosition(-7, 400)));
     all.put("fetch-leaves", new RangeMessage.FetchLeaves(21, 17, new int[] {0, 31}));
     all.put("leaves", new RangeMessage.Leaves(21, new long[] {3, -4}));
     all.put("list-keys", new RangeMessage.ListKeys(22, 17, new int[] {7, 1023}, after));
@@ -236,7 +239,7 @@ final class MessageSamples {
         "confirm",
         new RangeMessage.Confirm(28, List.of(new RangeMessage.RangeIncarnation(17, -3, 400))));
     all.put("confirmed", new RangeMessage.Confirmed(28, new int[] {17}, new int[] {300}));
-    all.put("hints-about", new RangeMessage.HintsAbout(29, 17, List.of(KEY)));
+    all.put("hints-about", new RangeMessage.FindHints(29, 17, List.of(KEY)));
     all.put("held-hints", new RangeMessage.HeldHints(29, new int[] {0}));
     all.put("start-repair", new RangeMessage.StartRepair(30, -1));
     all.put("start-collection", new RangeMessage.StartCollection(30, 17));
@@ -254,7 +257,7 @@ final class MessageSamples {
   }
 
   private static Map<String, PeerMessage> ofChanges() {
-    Place place = new Place(-7, 400, 300);
+    FeedPosition place = new FeedPosition(-7, 400, 300);
     byte[] prefix = {'p', -1};
     ListEntry entry = new ListEntry("bucket\0k", SET.versions(), List.of(3L, 0L));
     Key field = KEY.part(PartKind.MAP, new byte[] {0, -1});
@@ -266,7 +269,7 @@ final class MessageSamples {
         "changes",
         new RangeMessage.Changes(35, List.of(new RangeMessage.Changed(field, entry)), place, true));
     all.put("watch", new FeedMessage.Watch(34, 300, new long[] {0, -2}));
-    all.put("noticed", new FeedMessage.Noticed(34, 301, true, new long[] {7L << 32 | 17}));
+    all.put("noticed", new FeedMessage.WatchResponse(34, 301, true, new long[] {7L << 32 | 17}));
     return all;
   }
 
@@ -278,7 +281,7 @@ final class MessageSamples {
     all.put("prepare", new OwnerMessage.Prepare(40, 17, 300, proposal));
     all.put("accept", new OwnerMessage.Accept(41, proposal, list));
     all.put("decided", new OwnerMessage.Decided(0, list));
-    all.put("ask-stands", new OwnerMessage.AskStands(42, 17));
+    all.put("ask-stands", new OwnerMessage.FetchOwnerState(42, 17));
     all.put("fill", new OwnerMessage.Fill(43, list, NODE, 1L << 40));
     all.put("promised", new OwnerMessage.Voted(40, new Acceptor.Promised(accepted)));
     all.put("promised-first", new OwnerMessage.Voted(40, new Acceptor.Promised(null)));
@@ -286,9 +289,10 @@ final class MessageSamples {
     all.put("outbid-list", new OwnerMessage.Voted(41, new Acceptor.Rejected(proposal)));
     all.put("decided-already", new OwnerMessage.Voted(41, new Acceptor.Decided(list)));
     all.put("unaware", new OwnerMessage.Voted(41, new Acceptor.Unaware(300)));
-    all.put("stands", new OwnerMessage.Stands(42, list, true, false, 300, 1L << 40, List.of(NODE)));
-    all.put("fill-is", new OwnerMessage.FillIs(43, true));
-    all.put("list-is", new OwnerMessage.ReplicaSetIs(44, list));
+    all.put(
+        "stands", new OwnerMessage.OwnerState(42, list, true, false, 300, 1L << 40, List.of(NODE)));
+    all.put("fill-is", new OwnerMessage.FillStatus(43, true));
+    all.put("list-is", new OwnerMessage.NewerReplicaSet(44, list));
     return all;
   }
 
@@ -366,11 +370,12 @@ final class MessageSamples {
         new Outcome.PartsRead(
             new PartPage(List.of(new PartPage.Part(KEY, SET)), new byte[1]), 2, 3, SEEN));
     Outcome refused = new Outcome.WrongKind("a set");
-    outcomes.put("all", new Outcome.AllDone(List.of(refused, new Outcome.PreconditionFailed(SET))));
-    outcomes.put("one", new Outcome.OneRefused(7, refused));
+    outcomes.put(
+        "all", new Outcome.BatchDone(List.of(refused, new Outcome.PreconditionFailed(SET))));
+    outcomes.put("one", new Outcome.BatchRefused(7, refused));
     outcomes.put("too-large", new Outcome.TooLarge(1L << 24));
     outcomes.put("commands", new Outcome.CommandsDone(new byte[] {8, 9}));
-    outcomes.put("nothing-yet", new Outcome.NothingYet(List.of(KEY), new byte[] {3}));
+    outcomes.put("nothing-yet", new Outcome.Blocked(List.of(KEY), new byte[] {3}));
     return outcomes;
   }
 }

@@ -93,7 +93,7 @@ class PeerOutboxTest {
   }
 
   private static Envelope small(long id) {
-    return new Envelope(new NodeId("n1"), 0, id, 7, new PeerMessage.GoOn(id));
+    return new Envelope(new NodeId("n1"), 0, id, 7, new PeerMessage.Proceed(id));
   }
 
   private static Envelope large(long id) {

@@ -32,7 +32,7 @@ class PeersTest {
           clock,
           (from, request, deadline, reply) -> {
             deadlines.add(deadline);
-            reply.tell(new PeerMessage.GoOn(request.id()));
+            reply.tell(new PeerMessage.Proceed(request.id()));
           },
           (to, envelope) -> sent.add(envelope),
           DirectRef::of);
@@ -53,15 +53,15 @@ class PeersTest {
 
   @Test
   void repliesReachTheirHandlerUntilItIsClosed() {
-    List<PeerMessage.Reply> first = new ArrayList<>();
-    List<PeerMessage.Reply> second = new ArrayList<>();
+    List<PeerMessage.PeerResponse> first = new ArrayList<>();
+    List<PeerMessage.PeerResponse> second = new ArrayList<>();
     long one = peers.open((from, reply) -> first.add(reply));
     long two = peers.open((from, reply) -> second.add(reply));
     peers.ask(B, request(two), 100);
     assertThat(sent).hasSize(1);
-    peers.received(new Envelope(B, 0, 0, 0, new PeerMessage.GoOn(two)));
+    peers.received(new Envelope(B, 0, 0, 0, new PeerMessage.Proceed(two)));
     peers.close(two);
-    peers.received(new Envelope(B, 0, 0, 0, new PeerMessage.GoOn(two)));
+    peers.received(new Envelope(B, 0, 0, 0, new PeerMessage.Proceed(two)));
     assertThat(first).isEmpty();
     assertThat(second).hasSize(1);
     assertThat(peers.openCount()).isEqualTo(1);
@@ -74,7 +74,7 @@ class PeersTest {
   void responseToARequestFromBeforeARestartIsDropped() {
     Peers again =
         new Peers(A, clock, (from, request, deadline, reply) -> {}, (to, e) -> true, DirectRef::of);
-    List<PeerMessage.Reply> taken = new ArrayList<>();
+    List<PeerMessage.PeerResponse> taken = new ArrayList<>();
     long earlier = peers.open((from, reply) -> {});
     again.open((from, reply) -> taken.add(reply));
     again.received(new Envelope(B, 0, 0, 0, new PeerMessage.Stored(earlier, 0)));
@@ -83,8 +83,8 @@ class PeersTest {
 
   /** Completes the handshake with B, so that the delay of its messages can be estimated. */
   private void completeHandshake() {
-    peers.received(new Envelope(B, 0, 0, 0, new PeerMessage.GoOn(0)));
-    peers.received(new Envelope(B, 0, 0, 0, new PeerMessage.GoOn(sent.get(0).message().id())));
+    peers.received(new Envelope(B, 0, 0, 0, new PeerMessage.Proceed(0)));
+    peers.received(new Envelope(B, 0, 0, 0, new PeerMessage.Proceed(sent.get(0).message().id())));
   }
 
   @Test
@@ -126,7 +126,7 @@ class PeersTest {
   @Test
   void requestThatThePeerDoesNotSupportIsRefusedLocally() {
     Peers newer = withNewerKinds();
-    List<PeerMessage.Reply> replies = new ArrayList<>();
+    List<PeerMessage.PeerResponse> replies = new ArrayList<>();
     long id = newer.open((from, reply) -> replies.add(reply));
     newer.ask(B, request(id), 100);
     assertThat(sent).isEmpty();
@@ -148,7 +148,7 @@ class PeersTest {
   @Test
   void responseThatThePeerDoesNotSupportIsReplacedByARefusal() {
     Peers newer = withNewerKinds();
-    newer.received(new Envelope(B, 0, 0, 0, new PeerMessage.GoOn(0)));
+    newer.received(new Envelope(B, 0, 0, 0, new PeerMessage.Proceed(0)));
     long asked = sent.get(0).message().id();
     newer.received(new Envelope(B, 0, 0, 0, new PeerMessage.Greeted(asked, 1)));
     sent.clear();
@@ -190,7 +190,7 @@ class PeersTest {
     assertThat(deadlines).isEmpty();
     long asked = sent.get(0).message().id();
     nanos += TimeUnit.MILLISECONDS.toNanos(3);
-    peers.received(new Envelope(B, 7, 5_001, 0, new PeerMessage.GoOn(asked)));
+    peers.received(new Envelope(B, 7, 5_001, 0, new PeerMessage.Proceed(asked)));
     assertThat(deadlines).singleElement().satisfies(one -> assertThat(one).isLessThan(nanos));
     peers.received(new Envelope(B, 7, 5_002, 100, forward(2)));
     assertThat(deadlines.get(1)).isGreaterThan(nanos);
@@ -203,12 +203,12 @@ class PeersTest {
     peers.received(new Envelope(B, 7, 0, 100, forward(1)));
     nanos += TimeUnit.MILLISECONDS.toNanos(400);
     long asked = sent.get(0).message().id();
-    peers.received(new Envelope(B, 7, 5_399, 0, new PeerMessage.GoOn(asked)));
+    peers.received(new Envelope(B, 7, 5_399, 0, new PeerMessage.Proceed(asked)));
     assertThat(deadlines).singleElement().satisfies(one -> assertThat(one).isLessThan(nanos));
     peers.received(new Envelope(B, 7, 5_400, 100, forward(2)));
     assertThat(deadlines.get(1)).isLessThan(nanos);
     long again = sent.get(1).message().id();
-    peers.received(new Envelope(B, 7, 5_401, 0, new PeerMessage.GoOn(again)));
+    peers.received(new Envelope(B, 7, 5_401, 0, new PeerMessage.Proceed(again)));
     peers.received(new Envelope(B, 7, 5_402, 100, forward(3)));
     assertThat(deadlines.get(2)).isGreaterThan(nanos);
   }
@@ -218,7 +218,8 @@ class PeersTest {
     nanos += TimeUnit.SECONDS.toNanos(1);
     peers.received(new Envelope(B, 7, 0, 60_000, request(1)));
     peers.received(new Envelope(B, 7, 4_500, 60_000, request(2)));
-    peers.received(new Envelope(B, 7, 5_000, 0, new PeerMessage.GoOn(sent.get(0).message().id())));
+    peers.received(
+        new Envelope(B, 7, 5_000, 0, new PeerMessage.Proceed(sent.get(0).message().id())));
     assertThat(deadlines.get(0)).as("sent 5 s ago").isLessThan(nanos);
     assertThat(deadlines.get(1)).as("sent 0.5 s ago").isGreaterThan(nanos);
   }
@@ -231,7 +232,7 @@ class PeersTest {
     peers.received(new Envelope(B, 0, 1, 100, request(1)));
     assertThat(deadlines.get(0)).isLessThan(nanos);
     long asked = sent.get(sent.size() - 2).message().id();
-    peers.received(new Envelope(B, 0, 3, 0, new PeerMessage.GoOn(asked)));
+    peers.received(new Envelope(B, 0, 3, 0, new PeerMessage.Proceed(asked)));
     peers.received(new Envelope(B, 0, 4, 100, request(2)));
     assertThat(deadlines.get(1)).isGreaterThan(nanos);
     peers.received(new Envelope(B, 0, 2, 100, request(3)));
@@ -249,16 +250,16 @@ class PeersTest {
   void newRequestsAreNotExpiredAfterAOneWayPartitionHeals() {
     int requests = 50;
     for (int i = 0; i < requests; i++) {
-      peers.received(new Envelope(B, 7, i * 100, 0, new PeerMessage.GoOn(0)));
+      peers.received(new Envelope(B, 7, i * 100, 0, new PeerMessage.Proceed(0)));
       nanos += TimeUnit.MILLISECONDS.toNanos(100);
     }
     assertThat(sent).hasSize(requests);
     long now = requests * 100;
     for (Envelope asked : List.copyOf(sent)) {
-      peers.received(new Envelope(B, 7, now, 0, new PeerMessage.GoOn(asked.message().id())));
+      peers.received(new Envelope(B, 7, now, 0, new PeerMessage.Proceed(asked.message().id())));
     }
     long again = sent.get(requests).message().id();
-    peers.received(new Envelope(B, 7, now, 0, new PeerMessage.GoOn(again)));
+    peers.received(new Envelope(B, 7, now, 0, new PeerMessage.Proceed(again)));
     peers.received(new Envelope(B, 7, now, 50, forward(1)));
     assertThat(deadlines).singleElement().satisfies(one -> assertThat(one).isGreaterThan(nanos));
   }

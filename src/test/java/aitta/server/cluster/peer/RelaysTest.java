@@ -25,7 +25,7 @@ class RelaysTest {
   private static final NodeId B = NODES.get(1);
   private static final NodeId C = NODES.get(2);
   private static final NodeId LAST = NODES.get(6);
-  private static final Envelope MESSAGE = new Envelope(A, 11, 22, 33, new PeerMessage.GoOn(44));
+  private static final Envelope MESSAGE = new Envelope(A, 11, 22, 33, new PeerMessage.Proceed(44));
 
   private record Packet(NodeId to, byte[] bytes) {}
 

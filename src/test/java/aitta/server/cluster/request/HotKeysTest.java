@@ -22,7 +22,7 @@ class HotKeysTest {
     Random random = new Random(3);
     for (int i = 0; i < count; i++) {
       Key key = random.nextDouble() < share ? HOT : Key.of("carts", "k" + random.nextInt(100_000));
-      keys.asked(key, i * windows * HotKeys.WINDOW_NANOS / count).ifPresent(found::add);
+      keys.recordRequest(key, i * windows * HotKeys.WINDOW_NANOS / count).ifPresent(found::add);
     }
   }
 

@@ -35,6 +35,8 @@ class RuntimeSettingsTest {
     assertThat(runtimeSettings.values()).hasSameSizeAs(RuntimeSetting.values());
     runtimeSettings
         .values()
-        .forEach((key, value) -> assertThat(RuntimeSetting.wrong(key, value)).as(key).isNull());
+        .forEach(
+            (key, value) ->
+                assertThat(RuntimeSetting.validationError(key, value)).as(key).isNull());
   }
 }

@@ -30,7 +30,7 @@ class ComparedEpochsTest {
   void secondOwnerStartsAnExchangeOnlyAfterTheFirstWasUnreachable() {
     assertThat(due(PAIR.get(0))).isOne();
     assertThat(due(PAIR.get(1))).isZero();
-    epochs.away(PAIR.get(0), RANGES);
+    epochs.markUnreachable(PAIR.get(0), RANGES);
     assertThat(due(PAIR.get(1))).isOne();
     epochs.begins(0, PAIR.get(0));
     assertThat(due(PAIR.get(1))).isOne();
@@ -42,7 +42,7 @@ class ComparedEpochsTest {
   void exchangeDoesNotCountIfThePeerWasUnreachableWhileItRan() {
     NodeId peer = PAIR.get(1);
     epochs.begins(0, peer);
-    epochs.away(peer, RANGES);
+    epochs.markUnreachable(peer, RANGES);
     epochs.compared(0, peer, 1);
     assertThat(due(PAIR.get(0))).isOne();
     epochs.begins(0, peer);

@@ -11,7 +11,7 @@ import java.util.random.RandomGenerator;
  * random order.
  */
 final class ExchangeDriver {
-  private record Waiting(ExchangeStep.Ask ask, PeerMessage.Reply reply) {}
+  private record Waiting(ExchangeStep.SendRequest ask, PeerMessage.PeerResponse reply) {}
 
   private final ExchangeRound round;
   private final SimulatedReplica own;
@@ -37,12 +37,12 @@ final class ExchangeDriver {
     take(round.start());
     while (end == null) {
       if (waiting.isEmpty()) {
-        take(round.broken("nothing is left to come"));
+        take(round.abort("nothing is left to come"));
       } else {
         Waiting one = waiting.remove(random.nextInt(waiting.size()));
         meanwhile.run();
         boolean early = random.nextBoolean();
-        PeerMessage.Reply reply = early ? one.reply() : answer(one.ask());
+        PeerMessage.PeerResponse reply = early ? one.reply() : answer(one.ask());
         boolean lost = one.ask().side() == ExchangeSide.PEER && random.nextDouble() < lossOfReplies;
         if (!lost) {
           take(round.replied(one.ask().tag(), reply));
@@ -54,9 +54,9 @@ final class ExchangeDriver {
 
   private void take(List<ExchangeStep> steps) {
     for (ExchangeStep step : steps) {
-      if (step instanceof ExchangeStep.Ask ask) {
+      if (step instanceof ExchangeStep.SendRequest ask) {
         askedOfPeer += ask.side() == ExchangeSide.PEER ? 1 : 0;
-        if (ask.question().apply(0) instanceof RangeMessage.FetchSiblings) {
+        if (ask.request().apply(0) instanceof RangeMessage.FetchSiblings) {
           onFetch.run();
         }
         waiting.add(new Waiting(ask, answer(ask)));
@@ -70,8 +70,8 @@ final class ExchangeDriver {
    * Executes a request on its replica. The driver may execute a request twice, which checks that
    * requests are idempotent.
    */
-  private PeerMessage.Reply answer(ExchangeStep.Ask ask) {
+  private PeerMessage.PeerResponse answer(ExchangeStep.SendRequest ask) {
     SimulatedReplica replica = ask.side() == ExchangeSide.OWN ? own : peer;
-    return replica.answer(ask.question().apply(ask.tag()));
+    return replica.answer(ask.request().apply(ask.tag()));
   }
 }

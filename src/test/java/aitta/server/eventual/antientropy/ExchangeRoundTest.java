@@ -161,10 +161,10 @@ class ExchangeRoundTest {
   void abortedExchangeReportsItsFailureOnlyOnce() {
     fillAlike(KEYS);
     ExchangeRound round = new ExchangeRound(SimulatedReplica.RANGE);
-    ExchangeStep.Ask first = (ExchangeStep.Ask) round.start().get(0);
-    assertThat(round.broken("gone")).containsExactly(new ExchangeStep.Failed("gone"));
-    assertThat(round.broken("again")).isEmpty();
-    assertThat(round.replied(first.tag(), own.answer(first.question().apply(1)))).isEmpty();
+    ExchangeStep.SendRequest first = (ExchangeStep.SendRequest) round.start().get(0);
+    assertThat(round.abort("gone")).containsExactly(new ExchangeStep.Failed("gone"));
+    assertThat(round.abort("again")).isEmpty();
+    assertThat(round.replied(first.tag(), own.answer(first.request().apply(1)))).isEmpty();
   }
 
   /**

@@ -1,6 +1,6 @@
 package aitta.server.eventual.antientropy;
 
-import aitta.PassingTime;
+import aitta.VirtualTime;
 import aitta.core.model.NodeId;
 import aitta.server.support.clock.NodeClock;
 import aitta.server.support.throttle.RateLimiter;
@@ -26,10 +26,10 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 final class ExchangingCluster implements AutoCloseable {
   private final ActorTestKit kit =
       ActorTestKit.create(
-          PassingTime.config()
+          VirtualTime.config()
               .withFallback(ConfigFactory.parseString("pekko.loglevel = WARNING"))
               .withFallback(ConfigFactory.load()));
-  private final PassingTime time = PassingTime.of(kit.system());
+  private final VirtualTime time = VirtualTime.of(kit.system());
   private final AtomicLong wallMillis = new AtomicLong(10_000_000); // wall-clock time at the start
   private final NodeClock clock =
       new NodeClock(
@@ -77,7 +77,7 @@ final class ExchangingCluster implements AutoCloseable {
   }
 
   void pass(Duration duration) {
-    time.pass(duration);
+    time.advance(duration);
   }
 
   /** Waits until all actors are idle, without advancing the simulated time. */

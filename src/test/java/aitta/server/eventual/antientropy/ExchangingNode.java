@@ -91,7 +91,7 @@ final class ExchangingNode implements LocalHandlers {
         }
       };
   final SimulatedReplica replica = new SimulatedReplica();
-  final Queue<PeerMessage.Question> asked = new ConcurrentLinkedQueue<>();
+  final Queue<PeerMessage.PeerRequest> asked = new ConcurrentLinkedQueue<>();
   final Queue<String> events = new ConcurrentLinkedQueue<>();
   final ConcurrentMap<Integer, ReplicaStatistics.ReplicaSummary> replicas =
       new ConcurrentHashMap<>();
@@ -143,9 +143,9 @@ final class ExchangingNode implements LocalHandlers {
   @Override
   public void answer(
       NodeId from,
-      PeerMessage.Question question,
+      PeerMessage.PeerRequest question,
       long deadlineNanos,
-      ActorRef<PeerMessage.Reply> reply) {
+      ActorRef<PeerMessage.PeerResponse> reply) {
     asked.add(question);
     if (silent) {
       return;
@@ -154,7 +154,7 @@ final class ExchangingNode implements LocalHandlers {
       busy--;
       reply.tell(new PeerMessage.Refused(question.id(), Reason.OVERLOADED, "busy"));
     } else if (question instanceof RangeMessage.Confirm confirm) {
-      VerificationAnswer answer = VerificationAnswer.to(confirm.incarnations(), own, seen::get);
+      VerificationResponse answer = VerificationResponse.to(confirm.incarnations(), own, seen::get);
       reply.tell(new RangeMessage.Confirmed(confirm.id(), answer.confirmed(), answer.denied()));
     } else if (question instanceof RangeMessage.ApproveCollection approve) {
       reply.tell(
@@ -163,7 +163,7 @@ final class ExchangingNode implements LocalHandlers {
               IntStream.range(0, approve.keys().size())
                   .filter(i -> holds(approve.keys().get(i)))
                   .toArray()));
-    } else if (question instanceof RangeMessage.HintsAbout about) {
+    } else if (question instanceof RangeMessage.FindHints about) {
       reply.tell(new RangeMessage.HeldHints(about.id(), hints));
     } else if (!(question instanceof RangeMessage.StartRepair
         || question instanceof RangeMessage.StartCollection)) {

@@ -32,7 +32,7 @@ class RangeStewardTest {
             });
     assertThat(asked("n3")).isZero();
     assertThat(cluster.node("n1").asked)
-        .allMatch(question -> ((RangeMessage.OfRange) question).range() == 7);
+        .allMatch(question -> ((RangeMessage.RangeMaintenanceRequest) question).range() == 7);
   }
 
   @Test

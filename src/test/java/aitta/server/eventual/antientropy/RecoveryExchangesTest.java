@@ -69,13 +69,13 @@ class RecoveryExchangesTest {
     int quorumBefore = (n + 1) / 2 + 1;
     int othersThatHaveIt = quorumBefore - 2;
     int othersThatDoNot = n - 1 - othersThatHaveIt;
-    assertThat(RecoveryExchanges.mayLackWhatOneHasWhoLeft(n))
+    assertThat(RecoveryExchanges.mayLackWritesOfFormerOwner(n))
         .isEqualTo(othersThatDoNot >= RecoveryExchanges.needed(n));
   }
 
   @Test
   void underReplicatedRangeNeedsBothTheFormerOwnerAndCaughtUpOwners() {
-    exchanges.addOfFewer(7, 70, List.of(N2), List.of(N2, N3));
+    exchanges.addUnderReplicated(7, 70, List.of(N2), List.of(N2, N3));
     assertThat(exchanges.begin(0, ALL))
         .containsExactly(new Attempt(7, 70, N2), new Attempt(7, 70, N3));
     exchanges.ended(new Attempt(7, 70, N3), Gain.ALL, 0);
@@ -84,7 +84,7 @@ class RecoveryExchangesTest {
     assertThat(exchanges.begin(1_000, ALL)).containsExactly(new Attempt(7, 70, N2));
     exchanges.ended(new Attempt(7, 70, N2), Gain.ALL_OF_CAUGHT_UP, 0);
     assertThat(exchanges.hasCaughtUp(7)).isTrue();
-    exchanges.addOfFewer(7, 71, List.of(N2), List.of(N2, N3));
+    exchanges.addUnderReplicated(7, 71, List.of(N2), List.of(N2, N3));
     exchanges.begin(0, ALL);
     exchanges.ended(new Attempt(7, 71, N2), Gain.ALL_OF_CAUGHT_UP, 0);
     assertThat(exchanges.hasCaughtUp(7)).as("the former owner has not responded").isFalse();

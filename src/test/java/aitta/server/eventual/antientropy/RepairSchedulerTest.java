@@ -173,7 +173,7 @@ class RepairSchedulerTest {
   }
 
   private RangeRepair report(ActorRef<RepairScheduler.Command> scheduler) {
-    CompletableFuture<PeerMessage.Reply> report = new CompletableFuture<>();
+    CompletableFuture<PeerMessage.PeerResponse> report = new CompletableFuture<>();
     scheduler.tell(new RepairScheduler.Report(1, DirectRef.of(report::complete)));
     return ((RangeMessage.Progress) report.join()).ranges().get(0);
   }

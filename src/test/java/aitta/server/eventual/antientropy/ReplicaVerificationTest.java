@@ -32,7 +32,7 @@ class ReplicaVerificationTest {
   void withoutReachableOwnersNothingIsConfirmed() {
     verification.add(POSITION, List.of(N2, N3));
     assertThat(verification.verdict(7, node -> false)).isEqualTo(Verdict.OPEN);
-    assertThat(verification.asks(node -> false)).isEmpty();
+    assertThat(verification.pendingRequests(node -> false)).isEmpty();
   }
 
   @Test
@@ -53,9 +53,9 @@ class ReplicaVerificationTest {
   void replicaThatMayHaveLostWritesNeedsAConfirmationFromEveryQuorum() {
     ReplicaVerification suspect = new ReplicaVerification(() -> true);
     suspect.add(POSITION, List.of(N2, N3));
-    suspect.answered(N2, List.of(POSITION), Set.of(7), Set.of());
+    suspect.onResponse(N2, List.of(POSITION), Set.of(7), Set.of());
     assertThat(suspect.verdict(7, N2::equals)).isEqualTo(Verdict.OPEN);
-    suspect.answered(N3, List.of(POSITION), Set.of(7), Set.of());
+    suspect.onResponse(N3, List.of(POSITION), Set.of(7), Set.of());
     assertThat(suspect.verdict(7, ALL)).isEqualTo(Verdict.CONFIRMED);
     suspect.add(POSITION, List.of());
     assertThat(suspect.verdict(7, ALL)).as("without any other owner").isEqualTo(Verdict.CONFIRMED);
@@ -66,7 +66,7 @@ class ReplicaVerificationTest {
     AtomicBoolean isSuspect = new AtomicBoolean(true);
     ReplicaVerification suspect = new ReplicaVerification(isSuspect::get);
     suspect.add(POSITION, List.of(N2, N3));
-    suspect.answered(N2, List.of(POSITION), Set.of(7), Set.of());
+    suspect.onResponse(N2, List.of(POSITION), Set.of(7), Set.of());
     assertThat(suspect.verdict(7, N2::equals)).isEqualTo(Verdict.OPEN);
     isSuspect.set(false);
     assertThat(suspect.verdict(7, N2::equals)).isEqualTo(Verdict.CONFIRMED);
@@ -76,7 +76,7 @@ class ReplicaVerificationTest {
   void oneDenialFailsTheVerification() {
     verification.add(POSITION, List.of(N2, N3));
     confirm(N2);
-    verification.answered(N3, List.of(POSITION), Set.of(), Set.of(7));
+    verification.onResponse(N3, List.of(POSITION), Set.of(), Set.of(7));
     assertThat(verification.verdict(7, N2::equals)).isEqualTo(Verdict.DENIED);
   }
 
@@ -85,11 +85,11 @@ class ReplicaVerificationTest {
     RangeIncarnation other = new RangeIncarnation(8, 80, 1);
     verification.add(POSITION, List.of(N2, N3));
     verification.add(other, List.of(N2));
-    assertThat(verification.asks(ALL).get(N2)).containsExactly(POSITION, other);
+    assertThat(verification.pendingRequests(ALL).get(N2)).containsExactly(POSITION, other);
     confirm(N2);
     abstain(N3);
-    assertThat(verification.asks(ALL).get(N2)).containsExactly(other);
-    assertThat(verification.asks(ALL).get(N3)).containsExactly(POSITION);
+    assertThat(verification.pendingRequests(ALL).get(N2)).containsExactly(other);
+    assertThat(verification.pendingRequests(ALL).get(N3)).containsExactly(POSITION);
   }
 
   @Test
@@ -111,10 +111,10 @@ class ReplicaVerificationTest {
   }
 
   private void confirm(NodeId node) {
-    verification.answered(node, List.of(POSITION), Set.of(7), Set.of());
+    verification.onResponse(node, List.of(POSITION), Set.of(7), Set.of());
   }
 
   private void abstain(NodeId node) {
-    verification.answered(node, List.of(POSITION), Set.of(), Set.of());
+    verification.onResponse(node, List.of(POSITION), Set.of(), Set.of());
   }
 }

@@ -1,6 +1,6 @@
 package aitta.server.eventual.antientropy;
 
-import aitta.core.feed.Place;
+import aitta.core.feed.FeedPosition;
 import aitta.core.merkle.MerkleTree;
 import aitta.core.model.Key;
 import aitta.core.ring.AcceptorState;
@@ -74,7 +74,7 @@ final class SimulatedReplica {
     keys.forEach(contents::remove);
   }
 
-  PeerMessage.Reply answer(PeerMessage.Question question) {
+  PeerMessage.PeerResponse answer(PeerMessage.PeerRequest question) {
     long id = question.id();
     if (question instanceof RangeMessage.Compare compare) {
       if (!caughtUp) {
@@ -83,7 +83,7 @@ final class SimulatedReplica {
       long[] branches = branches();
       boolean same = MerkleTree.rootOf(branches) == compare.root();
       boolean none = contents.isEmpty() && compare.root() == 0;
-      Place now = here();
+      FeedPosition now = here();
       boolean isSame = (same || none) && compare.mine().collections() == collections;
       match(compare.at(), isSame ? now : compare.had());
       return new RangeMessage.Compared(
@@ -122,16 +122,16 @@ final class SimulatedReplica {
   }
 
   /** Takes a snapshot of the current contents, and returns its position. */
-  private Place here() {
+  private FeedPosition here() {
     history.add(new TreeMap<>(contents));
-    return new Place(start(), history.size() - 1L);
+    return new FeedPosition(start(), history.size() - 1L);
   }
 
   /**
    * Asserts that the other replica, at position {@code other}, had everything that this replica had
    * at position {@code own}.
    */
-  private void match(Place other, Place own) {
+  private void match(FeedPosition other, FeedPosition own) {
     if (other.start() != 0 && own.start() == start()) {
       SimulatedReplica peer = ALL.get((int) (other.start() / MAX_INCARNATIONS) - 1);
       Map<Key, Siblings> there = peer.history.get((int) other.number());
@@ -151,7 +151,7 @@ final class SimulatedReplica {
     }
   }
 
-  private PeerMessage.Reply apply(long id, RangeMessage.ApplyCollection apply) {
+  private PeerMessage.PeerResponse apply(long id, RangeMessage.ApplyCollection apply) {
     for (RangeMessage.DeadKey dead : apply.keys()) {
       Digest held = get(dead.key()).digest();
       if (!held.equals(Digest.EMPTY) && !held.includes(dead.digest())) {

@@ -96,7 +96,7 @@ class TombstoneCollectorTest {
     first.epoch++;
     pass(3);
     cluster.settle();
-    assertThat(asked(RangeMessage.HintsAbout.class)).isEqualTo(0);
+    assertThat(asked(RangeMessage.FindHints.class)).isEqualTo(0);
     assertThat(held()).isEqualTo(3);
     passUntilGone();
   }
@@ -131,7 +131,7 @@ class TombstoneCollectorTest {
         .until(
             () -> {
               pass(5);
-              return asked(RangeMessage.HintsAbout.class) >= 6;
+              return asked(RangeMessage.FindHints.class) >= 6;
             });
     assertThat(held()).isEqualTo(3);
   }
@@ -148,7 +148,7 @@ class TombstoneCollectorTest {
               return approvals() >= 6;
             });
     assertThat(held()).isEqualTo(3);
-    assertThat(asked(RangeMessage.HintsAbout.class)).isZero();
+    assertThat(asked(RangeMessage.FindHints.class)).isZero();
   }
 
   private void passUntilGone() {

@@ -1,7 +1,7 @@
 package aitta.server.eventual.coordinator;
 
+import static aitta.server.eventual.coordinator.FakeReplicas.addSibling;
 import static aitta.server.eventual.coordinator.FakeReplicas.after;
-import static aitta.server.eventual.coordinator.FakeReplicas.beside;
 import static aitta.server.eventual.coordinator.FakeReplicas.latest;
 import static aitta.server.eventual.coordinator.FakeReplicas.put;
 import static aitta.server.eventual.coordinator.FakeReplicas.read;
@@ -51,7 +51,7 @@ class DisturbedNetworkTest {
     Duration timeout = Duration.ofMillis(50 + random.nextInt(600));
     switch (random.nextInt(6)) {
       case 0:
-        return within(beside("beside " + number), timeout);
+        return within(addSibling("beside " + number), timeout);
       case 1:
         return within(latest("latest " + number), timeout);
       case 2:

@@ -12,7 +12,7 @@ import aitta.server.cluster.peer.message.PeerMessage.Reason;
 import aitta.server.eventual.hint.HintStore;
 import aitta.server.eventual.replica.SiblingLimits;
 import aitta.server.eventual.replica.VersionAssignment;
-import aitta.server.eventual.replica.WaitingWrite;
+import aitta.server.eventual.replica.VersionRequester;
 import aitta.server.support.clock.NodeClock;
 import java.util.HashMap;
 import java.util.List;
@@ -42,7 +42,8 @@ final class FakeHints {
     return hints.getOrDefault(target, Map.of()).getOrDefault(key, Siblings.EMPTY);
   }
 
-  synchronized void answer(PeerMessage.OfHints question, ActorRef<PeerMessage.Reply> reply) {
+  synchronized void answer(
+      PeerMessage.HintRequest question, ActorRef<PeerMessage.PeerResponse> reply) {
     if (question instanceof PeerMessage.FetchHint fetch) {
       Siblings known = known(fetch.key(), fetch.owners());
       reply.tell(
@@ -71,7 +72,7 @@ final class FakeHints {
   synchronized void assign(HintStore.AssignVersion message) {
     Request.Write write = message.write();
     List<NodeId> owners = message.owners();
-    WaitingWrite waiting = message.waiting();
+    VersionRequester waiting = message.requester();
     if (full) {
       waiting.refuse(Reason.OVERLOADED, "full");
       return;

@@ -1,6 +1,6 @@
 package aitta.server.eventual.coordinator;
 
-import aitta.PassingTime;
+import aitta.VirtualTime;
 import aitta.core.model.NodeId;
 import aitta.server.cluster.peer.Envelope;
 import aitta.server.cluster.peer.PeerFormat;
@@ -25,7 +25,7 @@ final class FakeNetwork {
 
   private record Held(NodeId to, byte[] bytes) {}
 
-  private final PassingTime time;
+  private final VirtualTime time;
   private final Random random;
   private final Receiver receiver;
   private final Set<NodeId> silent = ConcurrentHashMap.newKeySet();
@@ -34,7 +34,7 @@ final class FakeNetwork {
   private double loss;
   private int maxDelayMicros;
 
-  FakeNetwork(PassingTime time, long seed, Receiver receiver) {
+  FakeNetwork(VirtualTime time, long seed, Receiver receiver) {
     this.time = time;
     this.random = new Random(seed);
     this.receiver = receiver;

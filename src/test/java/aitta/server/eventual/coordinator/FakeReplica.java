@@ -12,7 +12,7 @@ import aitta.server.cluster.peer.message.PeerMessage.Reason;
 import aitta.server.eventual.replica.RangeReplica;
 import aitta.server.eventual.replica.ReplicaWriter;
 import aitta.server.eventual.replica.SiblingLimits;
-import aitta.server.eventual.replica.WaitingWrite;
+import aitta.server.eventual.replica.VersionRequester;
 import aitta.server.support.clock.NodeClock;
 import aitta.testing.DirectRef;
 import java.util.ArrayList;
@@ -87,29 +87,31 @@ final class FakeReplica {
   }
 
   synchronized void answer(
-      PeerMessage.OfReplica question, long deadlineNanos, ActorRef<PeerMessage.Reply> reply) {
+      PeerMessage.ReplicaRequest question,
+      long deadlineNanos,
+      ActorRef<PeerMessage.PeerResponse> reply) {
     Reason reason = deadlineNanos - clock.nanos() < 0 ? Reason.LATE : refusal;
     if (reason != null) {
       reply.tell(new PeerMessage.Refused(question.id(), reason, "fake"));
     } else if (question instanceof PeerMessage.Fetch fetch) {
       Siblings found = stored(fetch.key());
-      reply.tell(fetch.answer(found, caughtUp));
+      reply.tell(fetch.toResponse(found, caughtUp));
     } else if (question instanceof PeerMessage.FetchContext fetch) {
-      reply.tell(fetch.answer(stored(fetch.key()), caughtUp));
+      reply.tell(fetch.toResponse(stored(fetch.key()), caughtUp));
     } else {
       PeerMessage.Store store = (PeerMessage.Store) question;
       join(store.key(), store.siblings(), store.id(), reply);
     }
   }
 
-  private static void failed(long id, ActorRef<PeerMessage.Reply> reply) {
+  private static void failed(long id, ActorRef<PeerMessage.PeerResponse> reply) {
     reply.tell(new PeerMessage.Refused(id, Reason.DISK, "fake"));
   }
 
   synchronized void assign(RangeReplica.AssignVersion message) {
     Request.Write write = message.write();
     ClientContext context = message.replaced();
-    WaitingWrite waiting = message.waiting();
+    VersionRequester waiting = message.requester();
     if (refusal != null) {
       waiting.refuse(refusal, "fake");
       return;
@@ -136,7 +138,7 @@ final class FakeReplica {
     }
   }
 
-  private void join(Key key, Siblings incoming, long id, ActorRef<PeerMessage.Reply> reply) {
+  private void join(Key key, Siblings incoming, long id, ActorRef<PeerMessage.PeerResponse> reply) {
     clock.observe(incoming.highestTimestamp());
     if (!newest(key).includes(incoming)) {
       nextBatch.put(key, newest(key).join(incoming));

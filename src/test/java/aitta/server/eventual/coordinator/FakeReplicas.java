@@ -2,7 +2,7 @@ package aitta.server.eventual.coordinator;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import aitta.PassingTime;
+import aitta.VirtualTime;
 import aitta.core.model.Key;
 import aitta.core.model.NodeId;
 import aitta.core.quorum.ConsistencyLevel;
@@ -24,9 +24,9 @@ import aitta.server.cluster.request.PeerHealth;
 import aitta.server.cluster.request.RequestActor;
 import aitta.server.eventual.hint.HintStore;
 import aitta.server.eventual.replica.RangeReplica;
-import aitta.server.eventual.replica.WaitingWrite;
+import aitta.server.eventual.replica.VersionRequester;
+import aitta.server.strong.routing.LeaderCache;
 import aitta.server.strong.routing.LeaderRouter;
-import aitta.server.strong.routing.Leaders;
 import aitta.server.strong.routing.RoutingContext;
 import aitta.server.support.clock.NodeClock;
 import aitta.testing.DirectRef;
@@ -81,7 +81,7 @@ final class FakeReplicas implements AutoCloseable {
     private int healths;
     volatile ActorRef<RequestActor.Command> coordinators;
     volatile ActorRef<RequestActor.Command> leaderRouter;
-    volatile Leaders leaders;
+    volatile LeaderCache leaders;
     private volatile Admission admission;
     volatile CoordinatorContext shared;
     volatile PeerHealth health;
@@ -157,7 +157,7 @@ final class FakeReplicas implements AutoCloseable {
               fallbackAfter,
               new CoordinatorStatistics(clock),
               reads);
-      leaders = new Leaders(1);
+      leaders = new LeaderCache(1);
       admission = new Admission(maxRunning);
       RequestActor.Setup setup =
           new RequestActor.Setup(peers, clock, shared.statistics(), admission, bucket -> isOpen);
@@ -189,13 +189,13 @@ final class FakeReplicas implements AutoCloseable {
      * Returns the refusal that a real replica would send if it is sealed, not an owner or in
      * another epoch. Returns null if the request is acceptable.
      */
-    private PeerMessage.Reply refusal(long id, int version) {
+    private PeerMessage.PeerResponse refusal(long id, int version) {
       ReplicaSet now = replicaSet;
-      if (version == PeerMessage.OfReplica.ANY_EPOCH && now.isOwner(this.id)) {
+      if (version == PeerMessage.ReplicaRequest.ANY_EPOCH && now.isOwner(this.id)) {
         return null;
       }
-      if (version != PeerMessage.OfReplica.ANY_EPOCH && version < now.epoch()) {
-        return new OwnerMessage.ReplicaSetIs(id, now);
+      if (version != PeerMessage.ReplicaRequest.ANY_EPOCH && version < now.epoch()) {
+        return new OwnerMessage.NewerReplicaSet(id, now);
       }
       PeerMessage.Reason reason = version > now.epoch() ? PeerMessage.Reason.UNAWARE : null;
       reason = reason == null && sealed ? PeerMessage.Reason.SEALED : reason;
@@ -206,25 +206,25 @@ final class FakeReplicas implements AutoCloseable {
     @Override
     public void answer(
         NodeId from,
-        PeerMessage.Question question,
+        PeerMessage.PeerRequest question,
         long deadlineNanos,
-        ActorRef<PeerMessage.Reply> reply) {
-      if (question instanceof PeerMessage.OfReplica ofReplica) {
-        PeerMessage.Reply refusal = refusal(question.id(), ofReplica.epoch());
+        ActorRef<PeerMessage.PeerResponse> reply) {
+      if (question instanceof PeerMessage.ReplicaRequest ofReplica) {
+        PeerMessage.PeerResponse refusal = refusal(question.id(), ofReplica.epoch());
         if (refusal != null) {
           reply.tell(refusal);
         } else {
           replica.answer(ofReplica, deadlineNanos, reply);
         }
-      } else if (question instanceof PeerMessage.AskLeader ask) {
+      } else if (question instanceof PeerMessage.ForwardToLeader ask) {
         if (id.equals(leader)) {
           executedBy.add(id.value());
           leadersReplyTo = reply;
           reply.tell(new PeerMessage.Forwarded(ask.id(), LEADERS_OUTCOME));
         } else {
-          reply.tell(new PeerMessage.LeaderIs(ask.id(), Stream.ofNullable(leader).toList()));
+          reply.tell(new PeerMessage.LeaderHint(ask.id(), Stream.ofNullable(leader).toList()));
         }
-      } else if (question instanceof PeerMessage.OfHints ofHints) {
+      } else if (question instanceof PeerMessage.HintRequest ofHints) {
         hints.answer(ofHints, reply);
       } else if (question instanceof PeerMessage.Forward forward) {
         coordinators.tell(new CoordinatorActor.Accept(forward, deadlineNanos, reply));
@@ -250,15 +250,15 @@ final class FakeReplicas implements AutoCloseable {
 
     @Override
     public void assign(int range, RangeReplica.AssignVersion request) {
-      WaitingWrite waiting = request.waiting();
-      PeerMessage.Reply refusal = refusal(0, request.epoch());
+      VersionRequester waiting = request.requester();
+      PeerMessage.PeerResponse refusal = refusal(0, request.epoch());
       if (refusal != null) {
         PeerMessage.Reason reason =
             refusal instanceof PeerMessage.Refused refused
                 ? refused.reason()
                 : PeerMessage.Reason.NOT_OWNER;
         waiting.refuse(reason, "fake");
-      } else if (waiting.isWanted(clock.nanos())) {
+      } else if (waiting.isClientWaiting(clock.nanos())) {
         replica.assign(request);
       } else {
         waiting.refuse(PeerMessage.Reason.LATE, "fake");
@@ -307,8 +307,8 @@ final class FakeReplicas implements AutoCloseable {
   private static final Duration MAX_WAIT = Duration.ofMinutes(3);
 
   final ActorTestKit kit =
-      ActorTestKit.create(PassingTime.config().withFallback(ConfigFactory.load()));
-  private final PassingTime time = PassingTime.of(kit.system());
+      ActorTestKit.create(VirtualTime.config().withFallback(ConfigFactory.load()));
+  private final VirtualTime time = VirtualTime.of(kit.system());
   final List<NodeId> owners;
   final Map<NodeId, Node> nodes = new LinkedHashMap<>();
   final FakeNetwork network;
@@ -316,7 +316,8 @@ final class FakeReplicas implements AutoCloseable {
   final AtomicInteger answers = new AtomicInteger(); // number of outcomes delivered
   // the executing leader of each strong request
   final List<String> executedBy = new CopyOnWriteArrayList<>();
-  volatile ActorRef<PeerMessage.Reply> leadersReplyTo; // reply address of the last strong request
+  volatile ActorRef<PeerMessage.PeerResponse>
+      leadersReplyTo; // reply address of the last strong request
   private final AtomicLong skippedNanos = new AtomicLong();
   private final int maxRunning;
   private final Duration fallbackAfter;
@@ -380,17 +381,17 @@ final class FakeReplicas implements AutoCloseable {
   }
 
   void pass(Duration some) {
-    time.pass(some);
+    time.advance(some);
   }
 
   void passUntil(BooleanSupplier condition) {
     long begin = time.nanos();
-    time.pass(Duration.ZERO);
+    time.advance(Duration.ZERO);
     while (!condition.getAsBoolean()) {
       assertThat(time.nanos() - begin)
           .as("simulated time spent waiting for the condition")
           .isLessThan(MAX_WAIT.toNanos());
-      time.pass(Duration.ofMillis(1));
+      time.advance(Duration.ofMillis(1));
     }
   }
 
@@ -403,7 +404,7 @@ final class FakeReplicas implements AutoCloseable {
   void settle() {
     passUntil(
         () -> {
-          time.pass(Duration.ofMillis(10));
+          time.advance(Duration.ofMillis(10));
           skip(Duration.ofSeconds(1));
           return nodes.values().stream()
               .allMatch(node -> node.peers.openCount() == 0 && node.running() == 0);
@@ -423,7 +424,7 @@ final class FakeReplicas implements AutoCloseable {
     return write(value, Request.Supersedes.AllKnown.INSTANCE, w, strict, false);
   }
 
-  static Request.Write beside(String value) {
+  static Request.Write addSibling(String value) {
     return write(value, Request.Supersedes.Nothing.INSTANCE, ConsistencyLevel.QUORUM, false, false);
   }
 

@@ -1,8 +1,8 @@
 package aitta.server.eventual.coordinator;
 
 import static aitta.server.eventual.coordinator.FakeReplicas.KEY;
+import static aitta.server.eventual.coordinator.FakeReplicas.addSibling;
 import static aitta.server.eventual.coordinator.FakeReplicas.after;
-import static aitta.server.eventual.coordinator.FakeReplicas.beside;
 import static aitta.server.eventual.coordinator.FakeReplicas.put;
 import static aitta.server.eventual.coordinator.FakeReplicas.putAt;
 import static aitta.server.eventual.coordinator.FakeReplicas.read;
@@ -101,7 +101,7 @@ class HistoryCoordinatorTest {
   @ParameterizedTest
   @ValueSource(strings = {"a", "b", "d"})
   void aVersionThatTheClientHasNotSeenSurvives(String through) {
-    writeWithoutA(beside("unseen"));
+    writeWithoutA(addSibling("unseen"));
     write(through, after("new", seen));
     assertThat(cluster.readAt("c")).containsExactly("new", "unseen");
   }

@@ -1,7 +1,7 @@
 package aitta.server.eventual.coordinator;
 
 import static aitta.server.eventual.coordinator.FakeReplicas.KEY;
-import static aitta.server.eventual.coordinator.FakeReplicas.beside;
+import static aitta.server.eventual.coordinator.FakeReplicas.addSibling;
 import static aitta.server.eventual.coordinator.FakeReplicas.put;
 import static aitta.server.eventual.coordinator.FakeReplicas.putAt;
 import static aitta.server.eventual.coordinator.FakeReplicas.read;
@@ -52,7 +52,7 @@ class ReadTest {
     cluster.node("a").ask(putAt("one", ConsistencyLevel.QUORUM, true));
     cluster.network.wake(C);
     cluster.network.silence(B);
-    cluster.node("c").ask(beside("two"));
+    cluster.node("c").ask(addSibling("two"));
     cluster.network.wake(B);
     Outcome.ReadDone all =
         (Outcome.ReadDone) cluster.node("d").ask(read(ConsistencyLevel.ALL, true));
@@ -67,7 +67,7 @@ class ReadTest {
   @Test
   void readOfLargeSiblingsWaitsForMemoryOrFailsAsOverloaded() {
     for (char c : new char[] {'x', 'y', 'z'}) {
-      cluster.node("a").ask(beside(String.valueOf(c).repeat(3 << 20)));
+      cluster.node("a").ask(addSibling(String.valueOf(c).repeat(3 << 20)));
     }
     ReadMemory.Budgets memory = cluster.node("a").reads;
     memory.more().use(15 << 20);

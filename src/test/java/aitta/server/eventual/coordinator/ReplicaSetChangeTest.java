@@ -1,7 +1,7 @@
 package aitta.server.eventual.coordinator;
 
 import static aitta.server.eventual.coordinator.FakeReplicas.KEY;
-import static aitta.server.eventual.coordinator.FakeReplicas.beside;
+import static aitta.server.eventual.coordinator.FakeReplicas.addSibling;
 import static aitta.server.eventual.coordinator.FakeReplicas.latest;
 import static aitta.server.eventual.coordinator.FakeReplicas.put;
 import static aitta.server.eventual.coordinator.FakeReplicas.putAt;
@@ -57,7 +57,7 @@ class ReplicaSetChangeTest {
    */
   private void change(ReplicaSet replicaSet, String... informed) {
     Siblings held = cluster.node("b").replica.stored(KEY);
-    CompletableFuture<PeerMessage.Reply> stored = new CompletableFuture<>();
+    CompletableFuture<PeerMessage.PeerResponse> stored = new CompletableFuture<>();
     cluster
         .node("d")
         .replica
@@ -102,7 +102,7 @@ class ReplicaSetChangeTest {
   void aVersionAssignedInTheOldEpochIsSentToAllOwnersOfTheNewOne() {
     change(LAST_REPLACED, "b", "d");
     cluster.node("c").sealed = true; // a change of owners seals a majority of the old owners
-    Outcome outcome = cluster.node("a").ask(beside("value"));
+    Outcome outcome = cluster.node("a").ask(addSibling("value"));
     assertThat(((Outcome.WriteDone) outcome).siblings().versions()).hasSize(1);
     cluster.settle();
     for (String owner : List.of("a", "b", "d")) {
@@ -134,7 +134,7 @@ class ReplicaSetChangeTest {
     Version newer = Version.tombstone(new Dot(1L << 40, 1), later, true);
     Siblings newest = Siblings.EMPTY.write(Context.EMPTY, newer);
     for (String owner : now) {
-      CompletableFuture<PeerMessage.Reply> stored = new CompletableFuture<>();
+      CompletableFuture<PeerMessage.PeerResponse> stored = new CompletableFuture<>();
       PeerMessage.Store store = new PeerMessage.Store(0, KEY, newest);
       cluster.node(owner).replica.answer(store, Long.MAX_VALUE / 2, DirectRef.of(stored::complete));
       cluster.get(stored);

@@ -114,9 +114,10 @@ class StrongBucketTest {
   @CsvSource({"a", "d"})
   void theLeaderCanWakeABlockedClientAtAnyNode(String through) {
     FakeReplicas.Node node = cluster.node(through);
-    CompletableFuture<PeerMessage.Reply> woken = new CompletableFuture<>();
+    CompletableFuture<PeerMessage.PeerResponse> woken = new CompletableFuture<>();
     long back =
-        node.peers.open(DirectRef.<PeerMessage.Reply>of(woken::complete), (from, reply) -> reply);
+        node.peers.open(
+            DirectRef.<PeerMessage.PeerResponse>of(woken::complete), (from, reply) -> reply);
     Request.Waiter client = new Request.Waiter(1, 1, Request.Waiter.FOR_EVER, 0, back);
     node.ask(new Request.RunCommands(STRONG_KEY, new byte[] {1}, false, TIMEOUT, client));
 
@@ -176,7 +177,7 @@ class StrongBucketTest {
       int timeoutSeconds, int tenthsWaited) {
     d.ask(WRITE);
     cluster.network.holdWhere(
-        (to, envelope) -> envelope.message() instanceof PeerMessage.AskLeader);
+        (to, envelope) -> envelope.message() instanceof PeerMessage.ForwardToLeader);
     var outcome = d.submit(read(STRONG_KEY, Duration.ofSeconds(timeoutSeconds)));
     for (int tenths = 1; tenths <= tenthsWaited + 3; tenths++) {
       d.shared.health().answeredAsLeader(cluster.node("a").id, d.clock.nanos());
@@ -199,15 +200,15 @@ class StrongBucketTest {
     List<PeerMessage> requests = new CopyOnWriteArrayList<>();
     cluster.network.holdWhere(
         (to, envelope) ->
-            envelope.message() instanceof PeerMessage.AskLeader
+            envelope.message() instanceof PeerMessage.ForwardToLeader
                 && requests.add(envelope.message()));
     CompletableFuture<Outcome> outcome = d.submit(read(STRONG_KEY, TIMEOUT));
     cluster.passUntil(() -> requests.size() == 1);
     d.unreachable.add(a);
     cluster.passUntil(() -> requests.size() == 2);
 
-    PeerMessage.Reply redirect =
-        new PeerMessage.LeaderIs(requests.get(0).id(), List.of(new NodeId("c")));
+    PeerMessage.PeerResponse redirect =
+        new PeerMessage.LeaderHint(requests.get(0).id(), List.of(new NodeId("c")));
     d.leaderRouter.tell(new RequestActor.FromNode(a, redirect));
     cluster.pass(Duration.ofMillis(20));
 

@@ -1,8 +1,8 @@
 package aitta.server.eventual.coordinator;
 
 import static aitta.server.eventual.coordinator.FakeReplicas.KEY;
+import static aitta.server.eventual.coordinator.FakeReplicas.addSibling;
 import static aitta.server.eventual.coordinator.FakeReplicas.after;
-import static aitta.server.eventual.coordinator.FakeReplicas.beside;
 import static aitta.server.eventual.coordinator.FakeReplicas.latest;
 import static aitta.server.eventual.coordinator.FakeReplicas.put;
 import static aitta.server.eventual.coordinator.FakeReplicas.putAt;
@@ -100,7 +100,7 @@ class WriteTest {
   /** The delay is invisible to every clock, as when a whole VM is paused. */
   @Test
   void delayedForwardedWriteIsNotAppliedAfterItsClientDisconnects() {
-    for (Request.Write late : List.of(put("late"), latest("late"), beside("late"))) {
+    for (Request.Write late : List.of(put("late"), latest("late"), addSibling("late"))) {
       AtomicBoolean waits = new AtomicBoolean(true);
       cluster.network.holdWhere(
           (to, envelope) -> envelope.message() instanceof PeerMessage.Forward);
@@ -123,7 +123,7 @@ class WriteTest {
     AtomicReference<NodeId> working = new AtomicReference<>();
     cluster.network.holdWhere(
         (to, envelope) -> {
-          boolean isApproval = envelope.message() instanceof PeerMessage.GoOn;
+          boolean isApproval = envelope.message() instanceof PeerMessage.Proceed;
           working.compareAndSet(null, isApproval ? to : null);
           return isApproval;
         });
@@ -147,11 +147,11 @@ class WriteTest {
   @Test
   void writeRetriedOnASecondOwnerLeavesOneVersion() {
     Outcome.WriteDone before = done(cluster.node("a").ask(put("before")));
-    for (Request.Write write : List.of(put("v"), after("w", before.seen()), beside("x"))) {
+    for (Request.Write write : List.of(put("v"), after("w", before.seen()), addSibling("x"))) {
       AtomicReference<NodeId> working = new AtomicReference<>();
       cluster.network.holdWhere(
           (to, envelope) -> {
-            boolean isApproval = envelope.message() instanceof PeerMessage.GoOn;
+            boolean isApproval = envelope.message() instanceof PeerMessage.Proceed;
             working.compareAndSet(null, isApproval ? to : null);
             return envelope.from().equals(working.get());
           });
@@ -172,7 +172,9 @@ class WriteTest {
   void concurrentWritesWithContextsThroughAnotherNodeAreAllKept() {
     cluster.network.disturb(0, 5000);
     List<CompletableFuture<Outcome>> all =
-        IntStream.range(0, 40).mapToObj(i -> cluster.node("d").submit(beside("v" + i))).toList();
+        IntStream.range(0, 40)
+            .mapToObj(i -> cluster.node("d").submit(addSibling("v" + i)))
+            .toList();
     all.forEach(one -> done(cluster.get(one)));
     assertThat(cluster.readAt("c")).hasSize(40);
   }
@@ -180,7 +182,7 @@ class WriteTest {
   /** By the time the approval arrives, the forwarding node has moved on to another owner. */
   @Test
   void forwardedWriteIsDiscardedIfItsApprovalArrivesTooLate() {
-    for (Request.Write late : List.of(put("late"), beside("late"))) {
+    for (Request.Write late : List.of(put("late"), addSibling("late"))) {
       AtomicReference<NodeId> working = holdConfirmations();
       done(cluster.node("a").ask(put("before")));
       CompletableFuture<Outcome> outcome = cluster.node("d").submit(late);
@@ -205,8 +207,8 @@ class WriteTest {
   @Test
   void concurrentWritesWithTheSameContextAreBothKept() {
     cluster.network.holdWhere((to, envelope) -> FakeNetwork.isStore(envelope));
-    CompletableFuture<Outcome> one = cluster.node("a").submit(beside("one"));
-    CompletableFuture<Outcome> two = cluster.node("b").submit(beside("two"));
+    CompletableFuture<Outcome> one = cluster.node("a").submit(addSibling("one"));
+    CompletableFuture<Outcome> two = cluster.node("b").submit(addSibling("two"));
     cluster.passUntil(() -> cluster.network.heldCount() == 4);
     cluster.network.release();
     done(cluster.get(one));
@@ -255,7 +257,7 @@ class WriteTest {
   @Test
   void aContextSupersedesWhatItCoversAndNothingElse() {
     Outcome.WriteDone first = done(cluster.node("a").ask(put("first")));
-    Outcome.WriteDone second = done(cluster.node("b").ask(beside("second")));
+    Outcome.WriteDone second = done(cluster.node("b").ask(addSibling("second")));
     assertThat(cluster.readAt("c")).containsExactly("first", "second");
     done(cluster.node("d").ask(after("third", first.seen())));
     assertThat(cluster.readAt("a")).containsExactly("second", "third");
@@ -414,7 +416,7 @@ class WriteTest {
             envelope.message() instanceof PeerMessage.Refused
                 ? refusal.compareAndSet(null, envelope)
                 : envelope.message() instanceof PeerMessage.Forwarded);
-    CompletableFuture<Outcome> outcome = d.submit(beside("v"));
+    CompletableFuture<Outcome> outcome = d.submit(addSibling("v"));
     cluster.passUntil(() -> refusal.get() != null);
     cluster.node("b").sealed = false;
     cluster.passUntil(() -> cluster.network.heldCount() == 2);
@@ -429,7 +431,7 @@ class WriteTest {
   @Test
   void anOwnerThatGetsAForwardedWriteLateDoesNotStoreASecondVersion() {
     cluster.network.holdWhere((to, envelope) -> envelope.message() instanceof PeerMessage.Forward);
-    CompletableFuture<Outcome> outcome = cluster.node("d").submit(beside("v"));
+    CompletableFuture<Outcome> outcome = cluster.node("d").submit(addSibling("v"));
     cluster.passUntil(() -> cluster.network.heldCount() == 2);
     cluster.network.release();
     done(cluster.get(outcome));
@@ -443,18 +445,18 @@ class WriteTest {
   @Test
   void aLateRefusalIsNotReturnedOnceAnotherOwnerMayHaveWritten() {
     for (int i = 0; i < FakeReplica.MAX_SIBLINGS; i++) {
-      done(cluster.node("c").ask(beside("v" + i)));
+      done(cluster.node("c").ask(addSibling("v" + i)));
     }
     AtomicBoolean isApproved = new AtomicBoolean();
     cluster.network.holdWhere(
         (to, envelope) -> {
-          if (envelope.message() instanceof PeerMessage.GoOn) {
+          if (envelope.message() instanceof PeerMessage.Proceed) {
             cluster.network.silence(to);
             isApproved.set(true);
           }
           return envelope.message() instanceof PeerMessage.Forwarded;
         });
-    CompletableFuture<Outcome> outcome = cluster.node("d").submit(beside("one too many"));
+    CompletableFuture<Outcome> outcome = cluster.node("d").submit(addSibling("one too many"));
     cluster.passUntil(() -> cluster.network.heldCount() == 1);
     done(cluster.node("c").ask(putAt("merged", ConsistencyLevel.ALL, true)));
     cluster.passUntil(isApproved::get);
@@ -568,12 +570,12 @@ class WriteTest {
     cluster.node("a").replica.refuse(Reason.OVERLOADED);
     cluster.network.holdWhere(
         (to, envelope) -> {
-          if (envelope.message() instanceof PeerMessage.GoOn) {
+          if (envelope.message() instanceof PeerMessage.Proceed) {
             cluster.nodes.get(to).replica.refuse(Reason.OVERLOADED);
           }
           return false;
         });
-    assertThat(cluster.node("a").ask(FakeReplicas.beside("v")))
+    assertThat(cluster.node("a").ask(FakeReplicas.addSibling("v")))
         .isInstanceOf(Outcome.Overloaded.class);
   }
 

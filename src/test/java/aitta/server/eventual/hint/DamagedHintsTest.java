@@ -46,7 +46,7 @@ class DamagedHintsTest {
       HintsUnderTest hints = HintsUnderTest.ready(system, targets);
       // Use small batches, because this journal accepts only small events.
       for (int i = 0; i < HINTS; i += 20) {
-        List<CompletableFuture<PeerMessage.Reply>> kept = new ArrayList<>();
+        List<CompletableFuture<PeerMessage.PeerResponse>> kept = new ArrayList<>();
         for (int j = i; j < i + 20; j++) {
           kept.add(hints.store(key(j), set(j), A, B));
         }
@@ -69,11 +69,11 @@ class DamagedHintsTest {
       targets.reach(A);
       targets.reach(B);
       await()
-          .atMost(HintsUnderTest.PATIENCE)
+          .atMost(HintsUnderTest.TIMEOUT)
           .pollInterval(POLL_INTERVAL)
           .until(() -> delivered() > HINTS && hints.statistics.damagedPlaces() > 0);
       await()
-          .atMost(HintsUnderTest.PATIENCE)
+          .atMost(HintsUnderTest.TIMEOUT)
           .pollInterval(POLL_INTERVAL)
           .until(
               () -> {
@@ -84,9 +84,7 @@ class DamagedHintsTest {
       Key fresh = Key.of("z-bucket", "fresh");
       assertThat(HintsUnderTest.get(hints.store(fresh, set(0), A)))
           .isInstanceOf(PeerMessage.HintStored.class);
-      await()
-          .atMost(HintsUnderTest.PATIENCE)
-          .until(() -> targets.siblings(A, fresh).equals(set(0)));
+      await().atMost(HintsUnderTest.TIMEOUT).until(() -> targets.siblings(A, fresh).equals(set(0)));
     }
   }
 

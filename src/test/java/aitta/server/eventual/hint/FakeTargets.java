@@ -22,7 +22,7 @@ import java.util.Set;
  */
 final class FakeTargets implements PeerTransport, HintTargets {
   /** Determines how the simulated nodes respond to a delivered hint. */
-  enum Manner {
+  enum ResponseMode {
     /** The node stores the siblings and acknowledges them. */
     STORE,
     /**
@@ -48,12 +48,12 @@ final class FakeTargets implements PeerTransport, HintTargets {
   private List<NodeId> owners = List.of(new NodeId("a"), new NodeId("b"));
   private NodeId stranger;
   private boolean caughtUp = true;
-  private Manner manner = Manner.STORE;
+  private ResponseMode manner = ResponseMode.STORE;
   private Duration interval = Duration.ofMillis(50);
   private Peers peers;
 
   /** Sets the receiver of the responses. Must be called before anything is sent. */
-  void answerTo(Peers asking) {
+  void respondTo(Peers asking) {
     peers = asking;
   }
 
@@ -82,7 +82,7 @@ final class FakeTargets implements PeerTransport, HintTargets {
   }
 
   /** Makes a node cease to be a member of the ring. */
-  synchronized void setStranger(NodeId node) {
+  synchronized void removeMember(NodeId node) {
     stranger = node;
   }
 
@@ -97,7 +97,7 @@ final class FakeTargets implements PeerTransport, HintTargets {
   }
 
   @Override
-  public synchronized List<NodeId> hintHoldersOf(Key key) {
+  public synchronized List<NodeId> fallbackNodesOf(Key key) {
     return hintHolders;
   }
 
@@ -121,7 +121,7 @@ final class FakeTargets implements PeerTransport, HintTargets {
   }
 
   /** Simulates that the node under test has finished leaving and may stop at any moment. */
-  synchronized void mayGo() {
+  synchronized void finishLeaving() {
     over = true;
   }
 
@@ -154,7 +154,7 @@ final class FakeTargets implements PeerTransport, HintTargets {
     replicas.computeIfAbsent(node, n -> new HashMap<>()).merge(key, siblings, Siblings::join);
   }
 
-  synchronized void behave(Manner next) {
+  synchronized void setResponseMode(ResponseMode next) {
     manner = next;
   }
 
@@ -180,7 +180,7 @@ final class FakeTargets implements PeerTransport, HintTargets {
       return true;
     }
     PeerMessage.Store store = (PeerMessage.Store) envelope.message();
-    PeerMessage.Reply reply = received(new Sent(to, store));
+    PeerMessage.PeerResponse reply = received(new Sent(to, store));
     if (reply != null) {
       reply(to, reply);
     }
@@ -188,20 +188,20 @@ final class FakeTargets implements PeerTransport, HintTargets {
   }
 
   /** Returns a node's response to a digest read, which contains versions but no values. */
-  synchronized PeerMessage.Reply digest(NodeId node, PeerMessage.Fetch fetch) {
+  synchronized PeerMessage.PeerResponse digest(NodeId node, PeerMessage.Fetch fetch) {
     return new PeerMessage.DigestReply(fetch.id(), siblings(node, fetch.key()).digest(), caughtUp);
   }
 
-  private synchronized PeerMessage.Reply received(Sent message) {
+  private synchronized PeerMessage.PeerResponse received(Sent message) {
     sent.add(message);
     long id = message.store().id();
-    if (manner == Manner.REFUSE) {
+    if (manner == ResponseMode.REFUSE) {
       return new PeerMessage.Refused(id, PeerMessage.Reason.STARTING, "not yet");
     }
     replicas
         .computeIfAbsent(message.to(), node -> new HashMap<>())
         .merge(message.store().key(), message.store().siblings(), Siblings::join);
-    if (manner == Manner.STORE_AND_WAIT) {
+    if (manner == ResponseMode.STORE_AND_WAIT) {
       unanswered.add(message);
       return null;
     }
@@ -218,7 +218,7 @@ final class FakeTargets implements PeerTransport, HintTargets {
     open.forEach(message -> reply(message.to(), new PeerMessage.Stored(message.store().id(), 0)));
   }
 
-  private void reply(NodeId from, PeerMessage.Reply reply) {
+  private void reply(NodeId from, PeerMessage.PeerResponse reply) {
     peers.received(new Envelope(from, 0, System.currentTimeMillis(), 0, reply));
   }
 

@@ -6,7 +6,7 @@ import aitta.core.model.Key;
 import aitta.core.model.NodeId;
 import aitta.core.version.Siblings;
 import aitta.server.cluster.peer.Peers;
-import aitta.server.eventual.hint.FakeTargets.Manner;
+import aitta.server.eventual.hint.FakeTargets.ResponseMode;
 import aitta.server.eventual.replica.LocalDisk;
 import aitta.server.eventual.replica.Writes;
 import aitta.server.persistence.ByteBudget;
@@ -59,7 +59,7 @@ class HintDeliveryTest {
             (from, question, deadline, reply) -> {},
             targets,
             DirectRef::of);
-    targets.answerTo(peers);
+    targets.respondTo(peers);
   }
 
   @AfterEach
@@ -133,7 +133,7 @@ class HintDeliveryTest {
 
   @Test
   void deliveryPassCoversAllHintsEvenIfTheyAreRefused() {
-    targets.behave(Manner.REFUSE);
+    targets.setResponseMode(ResponseMode.REFUSE);
     HintDelivery delivery = delivery(4);
     delivery.advance();
     takeReplies(delivery);
@@ -167,7 +167,7 @@ class HintDeliveryTest {
 
   @Test
   void unansweredRequestsTimeOut() {
-    targets.behave(Manner.STORE_AND_WAIT);
+    targets.setResponseMode(ResponseMode.STORE_AND_WAIT);
     HintDelivery delivery = delivery(4);
     delivery.advance();
     nanos.addAndGet(4 * SECOND);

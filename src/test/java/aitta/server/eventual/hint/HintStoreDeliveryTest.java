@@ -8,7 +8,7 @@ import aitta.core.model.Key;
 import aitta.core.model.NodeId;
 import aitta.core.version.Siblings;
 import aitta.server.cluster.peer.message.PeerMessage;
-import aitta.server.eventual.hint.FakeTargets.Manner;
+import aitta.server.eventual.hint.FakeTargets.ResponseMode;
 import aitta.server.eventual.replica.NewVersion;
 import aitta.server.eventual.replica.TestSystem;
 import aitta.server.eventual.replica.Writes;
@@ -81,7 +81,7 @@ class HintStoreDeliveryTest {
     storeMany(A);
     targets.setOwners(B);
     targets.reach(B);
-    targets.setStranger(A);
+    targets.removeMember(A);
     hints.awaitCounts(Map.of());
     requireDelivered(B);
   }
@@ -139,14 +139,14 @@ class HintStoreDeliveryTest {
 
   @Test
   void nextBatchWaitsForResponsesToPreviousBatch() {
-    targets.behave(Manner.STORE_AND_WAIT);
+    targets.setResponseMode(ResponseMode.STORE_AND_WAIT);
     storeMany(A);
     targets.reach(A);
     until(() -> targets.unanswered() == HintsUnderTest.BATCH_COUNT);
     targets.acknowledge();
     until(() -> targets.sent() == 2 * HintsUnderTest.BATCH_COUNT);
     assertThat(targets.unanswered()).isEqualTo(HintsUnderTest.BATCH_COUNT);
-    targets.behave(Manner.STORE);
+    targets.setResponseMode(ResponseMode.STORE);
     targets.acknowledge();
     hints.awaitCounts(Map.of());
     requireDelivered(A);
@@ -154,26 +154,26 @@ class HintStoreDeliveryTest {
 
   @Test
   void aRefusedHintStaysAndIsSentAgain() {
-    targets.behave(Manner.REFUSE);
+    targets.setResponseMode(ResponseMode.REFUSE);
     storeMany(A);
     targets.reach(A);
     until(() -> targets.sent() >= 2 * HINTS);
     assertThat(hints.fetch(key(0), A)).isEqualTo(set(0));
     assertThat(hints.counts()).isEqualTo(Map.of(A, (long) HINTS));
-    targets.behave(Manner.STORE);
+    targets.setResponseMode(ResponseMode.STORE);
     hints.awaitCounts(Map.of());
     requireDelivered(A);
   }
 
   @Test
   void writesDuringADeliveryAreDeliveredToo() {
-    targets.behave(Manner.STORE_AND_WAIT);
+    targets.setResponseMode(ResponseMode.STORE_AND_WAIT);
     get(hints.store(key(0), set(0), A));
     targets.reach(A);
     until(() -> targets.unanswered() == 1);
     Siblings more = Writes.set(PEER + 1, 1, "more");
     get(hints.store(key(0), more, A));
-    targets.behave(Manner.STORE);
+    targets.setResponseMode(ResponseMode.STORE);
     targets.acknowledge();
     hints.awaitCounts(Map.of());
     assertThat(targets.siblings(A, key(0))).isEqualTo(set(0).join(more));
@@ -182,14 +182,14 @@ class HintStoreDeliveryTest {
 
   @Test
   void restartDuringDeliveryLosesNoHintsAndCreatesNoSiblings() {
-    targets.behave(Manner.STORE_AND_WAIT);
+    targets.setResponseMode(ResponseMode.STORE_AND_WAIT);
     storeMany(A);
     targets.reach(A);
     until(() -> targets.unanswered() == HintsUnderTest.BATCH_COUNT);
     targets.acknowledge(); // The actor may stop before it receives these responses.
     system.stop(hints.actor);
     until(() -> hints.peers.openCount() == 0);
-    targets.behave(Manner.STORE);
+    targets.setResponseMode(ResponseMode.STORE);
     hints = HintsUnderTest.ready(system, targets);
     hints.awaitCounts(Map.of());
     requireDelivered(A);
@@ -214,7 +214,7 @@ class HintStoreDeliveryTest {
   }
 
   private void storeMany(NodeId... nodes) {
-    List<CompletableFuture<PeerMessage.Reply>> stored = new ArrayList<>();
+    List<CompletableFuture<PeerMessage.PeerResponse>> stored = new ArrayList<>();
     for (int i = 0; i < HINTS; i++) {
       stored.add(hints.store(key(i), set(i), nodes));
     }
@@ -236,6 +236,6 @@ class HintStoreDeliveryTest {
   }
 
   private static void until(BooleanSupplier condition) {
-    await().atMost(HintsUnderTest.PATIENCE).until(condition::getAsBoolean);
+    await().atMost(HintsUnderTest.TIMEOUT).until(condition::getAsBoolean);
   }
 }

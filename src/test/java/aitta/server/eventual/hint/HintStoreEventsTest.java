@@ -6,7 +6,7 @@ import aitta.core.model.Key;
 import aitta.core.model.NodeId;
 import aitta.core.version.Siblings;
 import aitta.server.cluster.peer.message.PeerMessage;
-import aitta.server.cluster.peer.message.PeerMessage.Reply;
+import aitta.server.cluster.peer.message.PeerMessage.PeerResponse;
 import aitta.server.eventual.hint.HintStore.Command;
 import aitta.server.eventual.hint.HintStore.Delete;
 import aitta.server.eventual.hint.HintStore.Event;
@@ -54,7 +54,7 @@ class HintStoreEventsTest {
   private final HintStatistics statistics = new HintStatistics();
   private TestSystem system;
   private TestProbe<Report> parent;
-  private TestProbe<Reply> responses;
+  private TestProbe<PeerResponse> responses;
   private EventSourcedBehaviorTestKit<Command, Event, State> store;
 
   @BeforeEach

@@ -12,7 +12,7 @@ import aitta.server.cluster.peer.message.PeerMessage.Reason;
 import aitta.server.eventual.replica.NewVersion;
 import aitta.server.eventual.replica.TestJournal;
 import aitta.server.eventual.replica.TestSystem;
-import aitta.server.eventual.replica.WaitingWrite;
+import aitta.server.eventual.replica.VersionRequester;
 import aitta.server.eventual.replica.Writes;
 import java.nio.file.Path;
 import java.util.Map;
@@ -75,7 +75,7 @@ class HintStoreTest {
         .filteredOn(hints::mayHaveLive)
         .containsExactly("bucket", "maps");
     targets.reach(B);
-    await().atMost(HintsUnderTest.PATIENCE).until(() -> !hints.mayHaveLive("bucket"));
+    await().atMost(HintsUnderTest.TIMEOUT).until(() -> !hints.mayHaveLive("bucket"));
   }
 
   @Test
@@ -87,7 +87,7 @@ class HintStoreTest {
     hints.awaitCounts(Map.of());
     assertThat(hints.held(KEY)).containsExactly(0);
     journal.release();
-    await().atMost(HintsUnderTest.PATIENCE).until(() -> hints.held(KEY).length == 0);
+    await().atMost(HintsUnderTest.TIMEOUT).until(() -> hints.held(KEY).length == 0);
   }
 
   @Test
@@ -95,9 +95,9 @@ class HintStoreTest {
     HintsUnderTest hints = HintsUnderTest.ready(system, targets);
     Siblings siblings = Writes.set(PEER, 1, "value");
     journal.hold();
-    CompletableFuture<PeerMessage.Reply> stored = hints.store(KEY, siblings, A, B);
+    CompletableFuture<PeerMessage.PeerResponse> stored = hints.store(KEY, siblings, A, B);
     awaitHeld();
-    CompletableFuture<PeerMessage.Reply> again = hints.store(KEY, siblings, A);
+    CompletableFuture<PeerMessage.PeerResponse> again = hints.store(KEY, siblings, A);
     assertThat(hints.fetch(KEY, A, B)).isEqualTo(Siblings.EMPTY);
     assertThat(stored).isNotDone();
     assertThat(again).isNotDone();
@@ -126,8 +126,8 @@ class HintStoreTest {
     Siblings large = Writes.set(PEER, 1, "x".repeat(1000));
     get(hints.store(KEY, large, A));
     requireRefused(get(hints.store(KEY, Writes.set(PEER, 2, "more"), B)), Reason.OVERLOADED);
-    WaitingWrite.Assignment assigned = get(hints.assign(Writes.put(KEY, "more"), B).assigned());
-    assertThat(((WaitingWrite.Refused) assigned).reason()).isEqualTo(Reason.OVERLOADED);
+    VersionRequester.Assignment assigned = get(hints.assign(Writes.put(KEY, "more"), B).assigned());
+    assertThat(((VersionRequester.Refused) assigned).reason()).isEqualTo(Reason.OVERLOADED);
     assertThat(hints.fetch(KEY, A)).isEqualTo(large);
     assertThat(hints.fetch(KEY, B)).isEqualTo(Siblings.EMPTY);
     targets.reach(A);
@@ -140,10 +140,10 @@ class HintStoreTest {
   void decommissionedNodeRefusesNewHintsAndDeliversExistingOnes() {
     HintsUnderTest hints = HintsUnderTest.ready(system, targets);
     get(hints.store(KEY, Writes.set(PEER, 1, "value"), A));
-    targets.mayGo();
+    targets.finishLeaving();
     requireRefused(get(hints.store(KEY, Writes.set(PEER, 2, "more"), A)), Reason.LEAVING);
-    WaitingWrite.Assignment assigned = get(hints.assign(Writes.put(KEY, "more"), A).assigned());
-    assertThat(((WaitingWrite.Refused) assigned).reason()).isEqualTo(Reason.LEAVING);
+    VersionRequester.Assignment assigned = get(hints.assign(Writes.put(KEY, "more"), A).assigned());
+    assertThat(((VersionRequester.Refused) assigned).reason()).isEqualTo(Reason.LEAVING);
     targets.reach(A);
     hints.awaitCounts(Map.of());
   }
@@ -155,8 +155,8 @@ class HintStoreTest {
     get(hints.store(KEY, siblings, A));
     hints.diskFull.set(true);
     requireRefused(get(hints.store(KEY, Writes.set(PEER, 2, "more"), A)), Reason.DISK);
-    WaitingWrite.Assignment assigned = get(hints.assign(Writes.put(KEY, "more"), A).assigned());
-    assertThat(((WaitingWrite.Refused) assigned).reason()).isEqualTo(Reason.DISK);
+    VersionRequester.Assignment assigned = get(hints.assign(Writes.put(KEY, "more"), A).assigned());
+    assertThat(((VersionRequester.Refused) assigned).reason()).isEqualTo(Reason.DISK);
     assertThat(hints.fetch(KEY, A)).isEqualTo(siblings);
   }
 
@@ -175,8 +175,8 @@ class HintStoreTest {
     HintsUnderTest hints = HintsUnderTest.starting(system, targets);
     awaitHeld();
     requireRefused(get(hints.store(KEY, Writes.set(PEER, 1, "value"), A)), Reason.STARTING);
-    WaitingWrite.Assignment assigned = get(hints.assign(Writes.put(KEY, "x"), A).assigned());
-    assertThat(((WaitingWrite.Refused) assigned).reason()).isEqualTo(Reason.STARTING);
+    VersionRequester.Assignment assigned = get(hints.assign(Writes.put(KEY, "x"), A).assigned());
+    assertThat(((VersionRequester.Refused) assigned).reason()).isEqualTo(Reason.STARTING);
     journal.release();
   }
 
@@ -196,7 +196,7 @@ class HintStoreTest {
     assertThat(third.writer()).isNotEqualTo(first.writer());
     get(third.stored());
     await()
-        .atMost(HintsUnderTest.PATIENCE)
+        .atMost(HintsUnderTest.TIMEOUT)
         .until(() -> targets.siblings(A, KEY).versions().size() == 3);
   }
 
@@ -223,7 +223,7 @@ class HintStoreTest {
 
   @ParameterizedTest
   @EnumSource
-  void aFailedPersistFailsWaitingWritesAndTheStoreRecovers(TestJournal.Break how) {
+  void aFailedPersistFailsWaitingWritesAndTheStoreRecovers(TestJournal.FailureMode how) {
     HintsUnderTest hints = HintsUnderTest.ready(system, targets);
     Siblings durable = Writes.set(PEER, 1, "durable");
     get(hints.store(KEY, durable, B));
@@ -231,14 +231,14 @@ class HintStoreTest {
     NewVersion assign = hints.assign(Writes.put(KEY, "assigned"), A);
     long writer = assign.writer();
     awaitHeld();
-    CompletableFuture<PeerMessage.Reply> behind =
+    CompletableFuture<PeerMessage.PeerResponse> behind =
         hints.store(KEY, Writes.set(PEER, 2, "behind"), B);
     hints.fetch(KEY, A); // This read returns after the earlier requests were received.
     journal.failNext(how);
     journal.release();
     requireRefused(get(assign.stored()), Reason.DISK);
     requireRefused(get(behind), Reason.DISK);
-    boolean written = how == TestJournal.Break.AFTER_WRITING;
+    boolean written = how == TestJournal.FailureMode.AFTER_WRITING;
     hints.awaitReady();
     hints.awaitCounts(written ? Map.of(A, 1L, B, 1L) : Map.of(B, 1L));
     assertThat(hints.fetch(KEY, B)).isEqualTo(durable);
@@ -250,10 +250,10 @@ class HintStoreTest {
   }
 
   private void awaitHeld() {
-    await().atMost(HintsUnderTest.PATIENCE).until(() -> journal.held() == 1);
+    await().atMost(HintsUnderTest.TIMEOUT).until(() -> journal.held() == 1);
   }
 
-  private static void requireRefused(PeerMessage.Reply reply, Reason reason) {
+  private static void requireRefused(PeerMessage.PeerResponse reply, Reason reason) {
     assertThat(reply).isInstanceOf(PeerMessage.Refused.class);
     assertThat(((PeerMessage.Refused) reply).reason()).isEqualTo(reason);
   }

@@ -32,7 +32,7 @@ import org.apache.pekko.actor.typed.ActorRef;
 /** Starts a hint store for a test, and sends it the requests that a coordinator would send. */
 final class HintsUnderTest {
   static final NodeId SELF = new NodeId("self");
-  static final Duration PATIENCE = Duration.ofSeconds(30);
+  static final Duration TIMEOUT = Duration.ofSeconds(30);
   static final int BATCH_COUNT = 10;
 
   final NodeClock clock = NodeClock.system(Duration.ofMinutes(1));
@@ -62,7 +62,7 @@ final class HintsUnderTest {
                 reply.tell(targets.digest(SELF, (PeerMessage.Fetch) question)),
             targets,
             DirectRef::of);
-    targets.answerTo(peers);
+    targets.respondTo(peers);
     actor =
         system.spawn(
             HintedHandoff.create(
@@ -136,35 +136,35 @@ final class HintsUnderTest {
   }
 
   void awaitReady() {
-    await().atMost(PATIENCE).until(() -> get(fetchAny()) instanceof PeerMessage.DataReply);
+    await().atMost(TIMEOUT).until(() -> get(fetchAny()) instanceof PeerMessage.DataReply);
   }
 
-  private CompletableFuture<PeerMessage.Reply> fetchAny() {
+  private CompletableFuture<PeerMessage.PeerResponse> fetchAny() {
     Key any = Key.of("any", "any");
     return ask(
-        new PeerMessage.FetchHint(0, any, List.of(), true), clock.nanos() + PATIENCE.toNanos());
+        new PeerMessage.FetchHint(0, any, List.of(), true), clock.nanos() + TIMEOUT.toNanos());
   }
 
-  CompletableFuture<PeerMessage.Reply> store(Key key, Siblings siblings, NodeId... targets) {
+  CompletableFuture<PeerMessage.PeerResponse> store(Key key, Siblings siblings, NodeId... targets) {
     return ask(
         new PeerMessage.StoreHint(ids.incrementAndGet(), key, Set.of(targets), siblings),
-        clock.nanos() + PATIENCE.toNanos());
+        clock.nanos() + TIMEOUT.toNanos());
   }
 
   Siblings fetch(Key key, NodeId... owners) {
     PeerMessage.FetchHint fetch =
         new PeerMessage.FetchHint(ids.incrementAndGet(), key, List.of(owners), true);
-    return ((PeerMessage.DataReply) get(ask(fetch, clock.nanos() + PATIENCE.toNanos()))).siblings();
+    return ((PeerMessage.DataReply) get(ask(fetch, clock.nanos() + TIMEOUT.toNanos()))).siblings();
   }
 
   /** Returns the indexes of the given keys for which the store has a hint. */
   int[] held(Key... keys) {
-    CompletableFuture<PeerMessage.Reply> reply = new CompletableFuture<>();
-    RangeMessage.HintsAbout about =
-        new RangeMessage.HintsAbout(ids.incrementAndGet(), 0, List.of(keys));
+    CompletableFuture<PeerMessage.PeerResponse> reply = new CompletableFuture<>();
+    RangeMessage.FindHints about =
+        new RangeMessage.FindHints(ids.incrementAndGet(), 0, List.of(keys));
     actor.tell(
-        new HintedHandoff.PeerRequest(
-            about, clock.nanos() + PATIENCE.toNanos(), DirectRef.of(reply::complete)));
+        new HintedHandoff.HandleHintRequest(
+            about, clock.nanos() + TIMEOUT.toNanos(), DirectRef.of(reply::complete)));
     return ((RangeMessage.HeldHints) get(reply)).held();
   }
 
@@ -174,10 +174,12 @@ final class HintsUnderTest {
     return get(answer);
   }
 
-  CompletableFuture<PeerMessage.Reply> ask(PeerMessage.OfHints question, long deadlineNanos) {
-    CompletableFuture<PeerMessage.Reply> reply = new CompletableFuture<>();
+  CompletableFuture<PeerMessage.PeerResponse> ask(
+      PeerMessage.HintRequest question, long deadlineNanos) {
+    CompletableFuture<PeerMessage.PeerResponse> reply = new CompletableFuture<>();
     actor.tell(
-        new HintedHandoff.PeerRequest(question, deadlineNanos, DirectRef.of(reply::complete)));
+        new HintedHandoff.HandleHintRequest(
+            question, deadlineNanos, DirectRef.of(reply::complete)));
     return reply;
   }
 
@@ -185,7 +187,7 @@ final class HintsUnderTest {
     NewVersion assign = new NewVersion(() -> true);
     actor.tell(
         new HintStore.AssignVersion(
-            List.of(owners), write, ClientContext.NOTHING, assign.waiting()));
+            List.of(owners), write, ClientContext.NOTHING, assign.requester()));
     return assign;
   }
 
@@ -195,10 +197,10 @@ final class HintsUnderTest {
   }
 
   void awaitCounts(Map<NodeId, Long> expected) {
-    await().atMost(PATIENCE).until(() -> expected.equals(counts()));
+    await().atMost(TIMEOUT).until(() -> expected.equals(counts()));
   }
 
   static <T> T get(CompletableFuture<T> future) {
-    return future.orTimeout(PATIENCE.toSeconds(), TimeUnit.SECONDS).join();
+    return future.orTimeout(TIMEOUT.toSeconds(), TimeUnit.SECONDS).join();
   }
 }

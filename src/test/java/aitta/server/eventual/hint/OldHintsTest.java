@@ -80,7 +80,7 @@ class OldHintsTest {
     holdAtBoth(LONELY);
     HintsUnderTest.get(hints.store(HELD, young, TARGET));
     HintsUnderTest.get(hints.store(LONELY, SET, TARGET));
-    await().atMost(HintsUnderTest.PATIENCE).until(() -> hints.statistics.expiredCount() > 0);
+    await().atMost(HintsUnderTest.TIMEOUT).until(() -> hints.statistics.expiredCount() > 0);
     awaitDeliveryIntervals(hints);
     assertThat(hints.fetch(HELD, TARGET)).isEqualTo(young);
   }
@@ -141,7 +141,7 @@ class OldHintsTest {
   private void awaitDeliveryIntervals(HintsUnderTest hints) {
     for (int i = 0; i < 3; i++) {
       HintsUnderTest.get(hints.store(Key.of("bucket", "tick" + i), SET, OWNER));
-      await().atMost(HintsUnderTest.PATIENCE).until(() -> !hints.counts().containsKey(OWNER));
+      await().atMost(HintsUnderTest.TIMEOUT).until(() -> !hints.counts().containsKey(OWNER));
     }
   }
 
@@ -154,13 +154,13 @@ class OldHintsTest {
     HintsUnderTest before = HintsUnderTest.ready(system, targets);
     HintsUnderTest.get(before.store(HELD, SET, TARGET));
     long later = before.clock.millis() + 1;
-    await().atMost(HintsUnderTest.PATIENCE).until(() -> before.clock.millis() > later);
+    await().atMost(HintsUnderTest.TIMEOUT).until(() -> before.clock.millis() > later);
     HintsUnderTest.get(before.store(LONELY, SET, TARGET));
     system.stop(before.actor);
     HintsUnderTest copied = HintsUnderTest.inCopiedDirectory(system, targets, later);
     copied.awaitCounts(Map.of(TARGET, 1L));
     await()
-        .atMost(HintsUnderTest.PATIENCE)
+        .atMost(HintsUnderTest.TIMEOUT)
         .until(() -> copied.fetch(HELD, TARGET).equals(Siblings.EMPTY));
     assertThat(copied.held(HELD, LONELY)).containsExactly(1);
     assertThat(copied.fetch(LONELY, TARGET)).isEqualTo(SET);

@@ -22,17 +22,17 @@ class NonOwnerReplicaTest {
 
   @Test
   void pendingReplicaIsDroppedSoonAfterTheRingReassignsItsRange() {
-    assertThat(pending.isOver(15_000, ALL)).isFalse();
+    assertThat(pending.canBeDropped(15_000, ALL)).isFalse();
     pending.placedHere(false);
-    assertThat(pending.isOver(5_000, ALL)).isFalse();
-    assertThat(pending.isOver(15_000, ALL)).isTrue();
+    assertThat(pending.canBeDropped(5_000, ALL)).isFalse();
+    assertThat(pending.canBeDropped(15_000, ALL)).isTrue();
     pending.wanted(14_000); // requested by a rebalancer with an outdated ring
-    assertThat(pending.isOver(15_000, ALL)).isFalse();
+    assertThat(pending.canBeDropped(15_000, ALL)).isFalse();
   }
 
   @Test
   void pendingReplicaIsFilledOnceItsSourcesIntersectEveryQuorum() {
-    pending.incarnationIs(INCARNATION);
+    pending.setIncarnation(INCARNATION);
     assertThat(pending.begin(0, ALL))
         .as("an empty replica is filled from one owner first")
         .containsExactly(A);
@@ -48,7 +48,7 @@ class NonOwnerReplicaTest {
 
   @Test
   void replicaThatWaitsForUnreachableOwnersDoesNotCountAsBeingFilled() {
-    pending.incarnationIs(INCARNATION);
+    pending.setIncarnation(INCARNATION);
     assertThat(pending.isBeingFilled(A::equals)).isTrue();
     pending.begin(0, A::equals);
     pending.ended(A, INCARNATION, 3, true, 10);
@@ -61,7 +61,7 @@ class NonOwnerReplicaTest {
 
   @Test
   void fillsFromTheNextOwnerWhenTheFirstFails() {
-    pending.incarnationIs(INCARNATION);
+    pending.setIncarnation(INCARNATION);
     assertThat(pending.begin(0, ALL)).containsExactly(A);
     pending.ended(A, 0, 0, true, 10);
     assertThat(pending.begin(10, ALL)).containsExactly(B);
@@ -70,14 +70,14 @@ class NonOwnerReplicaTest {
   @Test
   void rangesAreFilledByDifferentOwners() {
     NonOwnerReplica next = new NonOwnerReplica(new ReplicaSet(7, 3, List.of(A, B, C)), true, 0);
-    next.incarnationIs(INCARNATION);
+    next.setIncarnation(INCARNATION);
     assertThat(next.begin(0, ALL)).containsExactly(B);
   }
 
   @Test
   void oneExchangeFillsAPendingReplicaOfASingleOwnerRange() {
     NonOwnerReplica replica = new NonOwnerReplica(new ReplicaSet(7, 1, List.of(A)), true, 0);
-    replica.incarnationIs(INCARNATION);
+    replica.setIncarnation(INCARNATION);
     replica.begin(0, ALL);
     replica.ended(A, INCARNATION, 1, true, 1);
     assertThat(replica.isFilled()).isTrue();
@@ -85,11 +85,11 @@ class NonOwnerReplicaTest {
 
   @Test
   void newIncarnationMustBeFilledFromScratch() {
-    pending.incarnationIs(INCARNATION);
+    pending.setIncarnation(INCARNATION);
     pending.begin(0, ALL);
     pending.ended(A, INCARNATION, 3, true, 1);
     pending.ended(B, INCARNATION, 3, true, 1);
-    pending.incarnationIs(INCARNATION + 1);
+    pending.setIncarnation(INCARNATION + 1);
     assertThat(pending.isFilled()).isFalse();
     pending.ended(C, INCARNATION, 3, true, 1); // this exchange was with the previous incarnation
     assertThat(pending.isFilled()).isFalse();
@@ -97,7 +97,7 @@ class NonOwnerReplicaTest {
 
   @Test
   void filledReplicaKeepsRunningPeriodicExchanges() {
-    pending.incarnationIs(INCARNATION);
+    pending.setIncarnation(INCARNATION);
     pending.begin(0, ALL);
     pending.ended(A, INCARNATION, 3, true, 100);
     pending.begin(100, ALL).forEach(peer -> pending.ended(peer, INCARNATION, 3, true, 100));
@@ -107,90 +107,90 @@ class NonOwnerReplicaTest {
 
   @Test
   void pendingReplicaIsDroppedAfterAMinuteWithoutARequest() {
-    assertThat(pending.isOver(60_000, ALL)).isFalse();
+    assertThat(pending.canBeDropped(60_000, ALL)).isFalse();
     pending.wanted(50_000);
-    assertThat(pending.isOver(110_000, ALL)).isFalse();
-    assertThat(pending.isOver(110_001, ALL)).isTrue();
+    assertThat(pending.canBeDropped(110_000, ALL)).isFalse();
+    assertThat(pending.canBeDropped(110_001, ALL)).isTrue();
   }
 
   @Test
   void pendingReplicaIsKeptWhileAnOwnerIsUnreachable() {
-    pending.waits(59_000, node -> node != A);
-    assertThat(pending.isOver(119_000, ALL)).isFalse();
-    pending.waits(119_000, ALL);
-    assertThat(pending.isOver(119_001, ALL)).isTrue();
+    pending.keepWhileOwnerUnreachable(59_000, node -> node != A);
+    assertThat(pending.canBeDropped(119_000, ALL)).isFalse();
+    pending.keepWhileOwnerUnreachable(119_000, ALL);
+    assertThat(pending.canBeDropped(119_001, ALL)).isTrue();
   }
 
   @Test
   void retiringReplicaIsDroppedOnceAllReachableOwnersHaveItsDataInTheNewestEpoch() {
-    retiring.incarnationIs(INCARNATION);
+    retiring.setIncarnation(INCARNATION);
     assertThat(retiring.begin(0, node -> node != A))
         .as("only one exchange runs at a time")
         .containsExactly(B);
     retiring.ended(B, INCARNATION, 2, true, 10);
-    assertThat(retiring.isOver(10, ALL)).as("that owner knew an older epoch").isFalse();
+    assertThat(retiring.canBeDropped(10, ALL)).as("that owner knew an older epoch").isFalse();
     assertThat(retiring.begin(600, ALL)).hasSize(1);
     retiring.ended(A, INCARNATION, 3, true, 700);
-    assertThat(retiring.isOver(700, ALL)).as("only one owner has the data").isFalse();
+    assertThat(retiring.canBeDropped(700, ALL)).as("only one owner has the data").isFalse();
     assertThat(retiring.begin(1_300, node -> node == A)).as("A already has the data").isEmpty();
     assertThat(retiring.begin(1_300, ALL)).containsExactly(B);
     retiring.ended(B, INCARNATION, 3, true, 1_400);
-    assertThat(retiring.isOver(1_400, ALL)).as("C is reachable but lacks the data").isFalse();
-    assertThat(retiring.isOver(1_400, node -> node != C)).isTrue();
+    assertThat(retiring.canBeDropped(1_400, ALL)).as("C is reachable but lacks the data").isFalse();
+    assertThat(retiring.canBeDropped(1_400, node -> node != C)).isTrue();
     assertThat(retiring.begin(1_400, ALL)).containsExactly(C);
     retiring.ended(C, INCARNATION, 3, true, 1_410);
-    assertThat(retiring.isOver(1_410, ALL)).isTrue();
+    assertThat(retiring.canBeDropped(1_410, ALL)).isTrue();
   }
 
   /** Owners that have just crashed may need the replica when they restart. */
   @Test
   void retiringReplicaWaitsTwentySecondsForAQuorumOfReachableOwners() {
-    retiring.incarnationIs(INCARNATION);
+    retiring.setIncarnation(INCARNATION);
     retiring.ended(A, INCARNATION, 3, true, 10);
     retiring.ended(B, INCARNATION, 3, false, 20);
-    assertThat(retiring.isOver(30, node -> false)).isFalse();
-    assertThat(retiring.isOver(30, node -> node == A)).isFalse();
-    assertThat(retiring.isOver(20_020, node -> false)).isFalse();
-    assertThat(retiring.isOver(20_021, node -> false)).isTrue();
+    assertThat(retiring.canBeDropped(30, node -> false)).isFalse();
+    assertThat(retiring.canBeDropped(30, node -> node == A)).isFalse();
+    assertThat(retiring.canBeDropped(20_020, node -> false)).isFalse();
+    assertThat(retiring.canBeDropped(20_021, node -> false)).isTrue();
   }
 
   @Test
   void retiringReplicaWaitsTwentySecondsForAnOwnerWhoseExchangesFail() {
-    retiring.incarnationIs(INCARNATION);
-    assertThat(retiring.isOver(70_000, ALL)).as("no owner has the data").isFalse();
+    retiring.setIncarnation(INCARNATION);
+    assertThat(retiring.canBeDropped(70_000, ALL)).as("no owner has the data").isFalse();
     retiring.ended(A, INCARNATION, 3, true, 70_000);
-    assertThat(retiring.isOver(140_000, ALL)).as("only one owner has the data").isFalse();
+    assertThat(retiring.canBeDropped(140_000, ALL)).as("only one owner has the data").isFalse();
     retiring.ended(B, INCARNATION, 3, true, 140_000);
     retiring.ended(C, 0, 0, true, 140_100);
-    assertThat(retiring.isOver(160_000, ALL)).isFalse();
+    assertThat(retiring.canBeDropped(160_000, ALL)).isFalse();
     // a repeated handoff does not restart the wait
     retiring.ended(B, INCARNATION, 3, true, 160_000);
-    assertThat(retiring.isOver(160_001, ALL)).isTrue();
+    assertThat(retiring.canBeDropped(160_001, ALL)).isTrue();
   }
 
   @Test
   void retiringReplicaStaysWhileAnOwnerIsCatchingUp() {
-    retiring.incarnationIs(INCARNATION);
+    retiring.setIncarnation(INCARNATION);
     retiring.ended(A, INCARNATION, 3, true, 10);
     retiring.ended(B, INCARNATION, 3, true, 20);
     retiring.ended(C, INCARNATION, 3, false, 30);
-    assertThat(retiring.isOver(30, ALL)).isFalse();
+    assertThat(retiring.canBeDropped(30, ALL)).isFalse();
     assertThat(retiring.begin(600, ALL)).containsExactly(C);
     retiring.ended(C, INCARNATION, 3, true, 610);
-    assertThat(retiring.isOver(610, ALL)).isTrue();
+    assertThat(retiring.canBeDropped(610, ALL)).isTrue();
   }
 
   @Test
   void retiringReplicaRepeatsTheHandoffInANewEpoch() {
-    retiring.incarnationIs(INCARNATION);
+    retiring.setIncarnation(INCARNATION);
     retiring.begin(0, ALL);
     retiring.ended(A, INCARNATION, 3, true, 10);
     retiring.learn(new ReplicaSet(6, 4, List.of(A, B, D)));
     retiring.ended(B, INCARNATION, 4, true, 20);
-    assertThat(retiring.isOver(20, ALL)).isFalse();
+    assertThat(retiring.canBeDropped(20, ALL)).isFalse();
     assertThat(retiring.begin(600, node -> node == A)).containsExactly(A);
     retiring.ended(A, INCARNATION, 4, true, 700);
-    assertThat(retiring.isOver(700, node -> node != D)).isTrue();
+    assertThat(retiring.canBeDropped(700, node -> node != D)).isTrue();
   }
 
   /**
@@ -199,29 +199,29 @@ class NonOwnerReplicaTest {
    */
   @Test
   void unverifiedRetiringReplicaIsDroppedAfterHandoff() {
-    retiring.incarnationIs(INCARNATION);
+    retiring.setIncarnation(INCARNATION);
     retiring.begin(0, ALL);
     retiring.ended(A, NonOwnerReplica.ANY_INCARNATION, 3, true, 10);
     retiring.ended(B, NonOwnerReplica.ANY_INCARNATION, 3, true, 15);
     retiring.ended(C, NonOwnerReplica.ANY_INCARNATION, 3, true, 20);
-    assertThat(retiring.isOver(20, ALL)).isTrue();
+    assertThat(retiring.canBeDropped(20, ALL)).isTrue();
   }
 
   @Test
   void handoffToAFormerOwnerDoesNotCount() {
-    retiring.incarnationIs(INCARNATION);
+    retiring.setIncarnation(INCARNATION);
     retiring.begin(0, node -> node == A);
     retiring.learn(new ReplicaSet(7, 4, List.of(D, B, C)));
     retiring.ended(A, INCARNATION, 4, true, 10);
     retiring.ended(B, INCARNATION, 4, true, 20);
-    assertThat(retiring.isOver(20, ALL)).isFalse();
+    assertThat(retiring.canBeDropped(20, ALL)).isFalse();
   }
 
   @Test
   void retiringReplicaThatMissedTombstoneCollectionsIsDropped() {
     retiring.tooOld();
-    assertThat(retiring.isOver(1, ALL)).isTrue();
+    assertThat(retiring.canBeDropped(1, ALL)).isTrue();
     pending.tooOld();
-    assertThat(pending.isOver(1, ALL)).as("a pending replica is rebuilt instead").isFalse();
+    assertThat(pending.canBeDropped(1, ALL)).as("a pending replica is rebuilt instead").isFalse();
   }
 }

@@ -74,7 +74,7 @@ class ReplicaSupervisorTest {
     ActorRef<ReplicaSupervisor.Command> supervisor = kit.spawn(supervisor());
     RepairScheduler.CatchUp first = repairs.expectMessageClass(RepairScheduler.CatchUp.class);
     first.replyTo().tell(new Ended(first.task(), new ExchangeStep.Failed("no word"), 0, 0));
-    TestProbe<PeerMessage.Reply> heard = kit.createTestProbe();
+    TestProbe<PeerMessage.PeerResponse> heard = kit.createTestProbe();
     supervisor.tell(
         new ReplicaSupervisor.Fill(new OwnerMessage.Fill(1, notOwned, OTHER, 0), heard.ref()));
     heard.receiveMessage(); // proves that the supervisor has also processed the failure
@@ -87,7 +87,7 @@ class ReplicaSupervisorTest {
     ReplicaSet notOwned = new ReplicaSet(3, 2, List.of(OTHER));
     ring = ring.withReplicaSets(notOwned);
     diskFull = true;
-    TestProbe<PeerMessage.Reply> heard = kit.createTestProbe();
+    TestProbe<PeerMessage.PeerResponse> heard = kit.createTestProbe();
     kit.spawn(supervisor())
         .tell(
             new ReplicaSupervisor.Fill(new OwnerMessage.Fill(1, notOwned, OTHER, 0), heard.ref()));

@@ -68,7 +68,7 @@ class CatchingUpAssignmentTest extends ReplicaFixture {
   @Test
   void aCaughtUpReplicaSendsAllSiblings() {
     addSibling("new");
-    replica.judge(RangeReplica.Verdict.CONFIRMED);
+    replica.applyVerdict(RangeReplica.Verdict.CONFIRMED);
     await().until(() -> replica.replica().recovery() == RecoveryState.CAUGHT_UP);
     assertThat(Writes.values(addSibling("newest")))
         .containsExactlyInAnyOrder("old", "new", "newest");
@@ -94,11 +94,11 @@ class CatchingUpAssignmentTest extends ReplicaFixture {
     SentSiblings sent = new SentSiblings();
     Siblings large = Writes.set(PEER, 1, "x".repeat((int) SentSiblings.MAX_BYTES / 3));
     for (int again = 0; again < 9; again++) {
-      assertThat(sent.keep(KEY, large)).isTrue();
+      assertThat(sent.remember(KEY, large)).isTrue();
     }
-    assertThat(sent.keep(Key.of("bucket", "other"), large)).isTrue();
-    assertThat(sent.keep(Key.of("bucket", "third"), large)).isFalse();
+    assertThat(sent.remember(Key.of("bucket", "other"), large)).isTrue();
+    assertThat(sent.remember(Key.of("bucket", "third"), large)).isFalse();
     assertThat(sent.of(KEY)).isEqualTo(Siblings.EMPTY);
-    assertThat(sent.keep(KEY, large)).isTrue();
+    assertThat(sent.remember(KEY, large)).isTrue();
   }
 }

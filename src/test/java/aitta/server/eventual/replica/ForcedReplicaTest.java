@@ -22,12 +22,12 @@ class ForcedReplicaTest extends ReplicaFixture {
 
   @Override
   ReplicaUnderTest firstReplica() {
-    return ReplicaUnderTest.knowing(system, "directory-1", BOTH);
+    return ReplicaUnderTest.withReplicaSet(system, "directory-1", BOTH);
   }
 
   @BeforeEach
   void beginCaughtUp() {
-    replica.judge(RangeReplica.Verdict.LOSS_ACCEPTED);
+    replica.applyVerdict(RangeReplica.Verdict.LOSS_ACCEPTED);
     requireRecoveryState(RecoveryState.CAUGHT_UP);
   }
 
@@ -67,7 +67,7 @@ class ForcedReplicaTest extends ReplicaFixture {
     requireRecoveryState(RecoveryState.CATCHING_UP);
     assertThat(replica.replica().status().incarnation()).isNotEqualTo(incarnation);
     assertThat(replica.replica().canVerifyPeer()).isFalse();
-    replica.judge(RangeReplica.Verdict.LOSS_ACCEPTED);
+    replica.applyVerdict(RangeReplica.Verdict.LOSS_ACCEPTED);
     requireRecoveryState(RecoveryState.CAUGHT_UP);
     assertThat(Writes.values(replica.fetch(KEY))).isEqualTo(Set.of("value"));
   }
@@ -96,7 +96,7 @@ class ForcedReplicaTest extends ReplicaFixture {
   @Test
   void acceptanceOfDataLossSurvivesRestart() {
     learn(FORCED);
-    replica.judge(RangeReplica.Verdict.LOSS_ACCEPTED);
+    replica.applyVerdict(RangeReplica.Verdict.LOSS_ACCEPTED);
     replica.awaitCaughtUp(); // This also waits until the state change is durable.
     startAgain(FORCED, true);
     requireRecoveryState(RecoveryState.UNVERIFIED);
@@ -108,7 +108,7 @@ class ForcedReplicaTest extends ReplicaFixture {
   void ownerAddedByForceAlsoWaitsForOperatorToAcceptDataLoss() {
     startOnEmptyDisk(FORCED);
     requireRecoveryState(RecoveryState.CATCHING_UP);
-    replica.judge(RangeReplica.Verdict.LOSS_ACCEPTED);
+    replica.applyVerdict(RangeReplica.Verdict.LOSS_ACCEPTED);
     replica.awaitCaughtUp();
     startAgain(FORCED, true);
     requireRecoveryState(RecoveryState.UNVERIFIED);
@@ -117,7 +117,7 @@ class ForcedReplicaTest extends ReplicaFixture {
   @Test
   void eachForcedChangeRequiresOperatorToAcceptDataLossAgain() {
     learn(FORCED);
-    replica.judge(RangeReplica.Verdict.LOSS_ACCEPTED);
+    replica.applyVerdict(RangeReplica.Verdict.LOSS_ACCEPTED);
     learn(list(24, SELF, PEER));
     requireRecoveryState(RecoveryState.CAUGHT_UP);
     learn(list(40, SELF));

@@ -29,11 +29,11 @@ class LargeRowsTest {
   @Test
   void refusesOnlyReadsWhoseLimitIsBelowLastKnownRowSize() {
     assertThat(isRefused(1 << 20)).isFalse();
-    large.read(KEY, of(3 << 20));
+    large.recordSize(KEY, of(3 << 20));
     assertThat(isRefused(1 << 20)).isTrue();
     assertThat(isRefused(4 << 20)).isFalse();
     assertThat(isRefused(0)).as("a digest-only read has no size limit").isFalse();
-    large.read(KEY, of(10));
+    large.recordSize(KEY, of(10));
     assertThat(isRefused(1 << 20)).isFalse();
   }
 }

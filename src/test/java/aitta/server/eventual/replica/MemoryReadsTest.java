@@ -33,16 +33,17 @@ class MemoryReadsTest extends ReplicaFixture {
   }
 
   /** Reads the key from the cache. Returns null if the request would have to go to the actor. */
-  private PeerMessage.Reply read(int epoch) {
+  private PeerMessage.PeerResponse read(int epoch) {
     return read(new PeerMessage.Fetch(3, KEY, true, epoch), TimeUnit.MINUTES.toNanos(1));
   }
 
-  private PeerMessage.Reply read(PeerMessage.Question question, long nanosLeft) {
+  private PeerMessage.PeerResponse read(PeerMessage.PeerRequest question, long nanosLeft) {
     long deadline = replica.clock.nanos() + nanosLeft;
     return new MemoryReads(replica.cache, replica.clock)
-        .to(
+        .tryRead(
             RANGE,
-            new ReplicaGuardian.PeerRequest(PEER, question, deadline, DirectRef.of(reply -> {})));
+            new ReplicaGuardian.HandleReplicaRequest(
+                PEER, question, deadline, DirectRef.of(reply -> {})));
   }
 
   @Test
@@ -64,7 +65,7 @@ class MemoryReadsTest extends ReplicaFixture {
     get(replica.store(KEY, both));
     PeerMessage.FetchContext fetch = new PeerMessage.FetchContext(3, KEY, 1);
     ClientContext context = new ClientContext(both.context(), HybridTime.ofMillis(5_000));
-    PeerMessage.Reply expected = new PeerMessage.ContextReply(3, context, true);
+    PeerMessage.PeerResponse expected = new PeerMessage.ContextReply(3, context, true);
     assertThat(read(fetch, TimeUnit.MINUTES.toNanos(1))).isEqualTo(expected);
     assertThat(get(replica.ask(fetch))).isEqualTo(expected);
   }
@@ -86,7 +87,7 @@ class MemoryReadsTest extends ReplicaFixture {
   void servesOnlyCurrentEpochAndNothingDuringChangeOfOwners() {
     write(1);
     assertThat(read(2)).isNull();
-    assertThat(read(PeerMessage.OfReplica.ANY_EPOCH)).isNull();
+    assertThat(read(PeerMessage.ReplicaRequest.ANY_EPOCH)).isNull();
     ProposalNumber proposal = new ProposalNumber(5, PEER);
     get(replica.ask(new OwnerMessage.Prepare(9, RANGE, 1, proposal)));
     assertThat(read(1)).as("a Paxos promise does not stop reads").isNotNull();
@@ -102,7 +103,7 @@ class MemoryReadsTest extends ReplicaFixture {
     loseDisk();
     write(1);
     assertThat(read(1)).isNull();
-    replica.judge(RangeReplica.Verdict.CAUGHT_UP);
+    replica.applyVerdict(RangeReplica.Verdict.CAUGHT_UP);
     replica.awaitCaughtUp();
     assertThat(read(1)).isNotNull();
   }
@@ -110,7 +111,7 @@ class MemoryReadsTest extends ReplicaFixture {
   @Test
   void aStoppedReplicaIsNotReadFromMemory() {
     write(1);
-    replica.actor.tell(ReplicaGuardian.End.INSTANCE);
+    replica.actor.tell(ReplicaGuardian.StopAndDelete.INSTANCE);
     await().until(() -> read(1) == null);
   }
 }

@@ -35,7 +35,7 @@ class NewIncarnationTest extends ReplicaFixture {
     get(replica.store(Key.of("bucket", "k"), Writes.set(1L << 20, 1, "value")));
   }
 
-  private CompletableFuture<PeerMessage.Reply> compare(long incarnation, long seqNr) {
+  private CompletableFuture<PeerMessage.PeerResponse> compare(long incarnation, long seqNr) {
     ReplicaStatus peers = new ReplicaStatus(incarnation, seqNr, 0, false, 1, AcceptorState.NONE);
     return replica.ask(new RangeMessage.Compare(1, RANGE, peers, 0));
   }
@@ -47,7 +47,7 @@ class NewIncarnationTest extends ReplicaFixture {
   @Test
   void aComparisonIsAnsweredOnceThePeersIncarnationIsOnDisk() {
     journal.hold();
-    CompletableFuture<PeerMessage.Reply> compared = compare(77, 3);
+    CompletableFuture<PeerMessage.PeerResponse> compared = compare(77, 3);
     await().until(() -> journal.held() == 1);
     assertThat(compared).isNotDone();
     journal.release();

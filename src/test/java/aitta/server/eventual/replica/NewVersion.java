@@ -11,8 +11,8 @@ import java.util.function.BooleanSupplier;
 /** Collects the responses to an {@code AssignVersion} command in a test. */
 public record NewVersion(
     BooleanSupplier wanted,
-    CompletableFuture<WaitingWrite.Assignment> assigned,
-    CompletableFuture<PeerMessage.Reply> stored) {
+    CompletableFuture<VersionRequester.Assignment> assigned,
+    CompletableFuture<PeerMessage.PeerResponse> stored) {
   public NewVersion(BooleanSupplier wanted) {
     this(wanted, new CompletableFuture<>(), new CompletableFuture<>());
   }
@@ -20,25 +20,25 @@ public record NewVersion(
   /**
    * Returns the requester to put into the command. Its responses complete this record's futures.
    */
-  public WaitingWrite waiting() {
-    return new WaitingWrite(
+  public VersionRequester requester() {
+    return new VersionRequester(
         0,
         Long.MAX_VALUE / 2,
         new Caller(Caller.RequestTrace.NONE, wanted),
         DirectRef.of(this::receive));
   }
 
-  private void receive(WaitingWrite.Response response) {
-    if (response instanceof WaitingWrite.Stored onDisk) {
+  private void receive(VersionRequester.Response response) {
+    if (response instanceof VersionRequester.Stored onDisk) {
       stored.complete(onDisk.reply());
     } else {
-      assigned.complete((WaitingWrite.Assignment) response);
+      assigned.complete((VersionRequester.Assignment) response);
     }
   }
 
   public AssignedVersion outcome() {
-    WaitingWrite.Assignment reply = assigned.orTimeout(30, TimeUnit.SECONDS).join();
-    return (AssignedVersion) ((WaitingWrite.Assigned) reply).outcome();
+    VersionRequester.Assignment reply = assigned.orTimeout(30, TimeUnit.SECONDS).join();
+    return (AssignedVersion) ((VersionRequester.Assigned) reply).outcome();
   }
 
   public long writer() {

@@ -21,9 +21,9 @@ class PeerPositionsFileTest {
       PeerPositions positions = new PeerPositions();
       PeerPositionsFile file = new PeerPositionsFile(directory, positions);
       positions.record(3, PEER, 11, 5);
-      file.keep();
+      file.save();
       positions.record(3, PEER, 11, 6);
-      file.keep();
+      file.save();
     }
     try (DataDirectory directory = open()) {
       assertThat(restored(directory).of(3, PEER)).isEqualTo(new PeerPosition(11, 6, 1));

@@ -115,7 +115,7 @@ class PreparedVersionTest extends ReplicaFixture {
     get(replica.store(KEY, other));
 
     assertThat(get(approve(WRITE, prepared).assigned()))
-        .isEqualTo(new WaitingWrite.Assigned(0, new NextVersion.TooMany(2, 9)));
+        .isEqualTo(new VersionRequester.Assigned(0, new NextVersion.TooMany(2, 9)));
     assertThat(stored()).isEqualTo(other);
   }
 }

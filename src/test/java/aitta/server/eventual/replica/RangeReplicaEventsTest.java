@@ -12,7 +12,7 @@ import aitta.server.cluster.changes.ChangeSignals;
 import aitta.server.cluster.changes.LogStarts;
 import aitta.server.cluster.peer.message.OwnerMessage;
 import aitta.server.cluster.peer.message.PeerMessage;
-import aitta.server.cluster.peer.message.PeerMessage.Reply;
+import aitta.server.cluster.peer.message.PeerMessage.PeerResponse;
 import aitta.server.cluster.peer.message.RangeMessage;
 import aitta.server.cluster.peer.message.RangeMessage.DeadKey;
 import aitta.server.cluster.peer.message.RangeMessage.KeySiblings;
@@ -65,7 +65,7 @@ class RangeReplicaEventsTest {
   private final ByteBudget budget = new ByteBudget(1 << 30);
   private TestSystem system;
   private TestProbe<Report> parent;
-  private TestProbe<Reply> responses;
+  private TestProbe<PeerResponse> responses;
   private EventSourcedBehaviorTestKit<Command, Event, State> replica;
 
   @BeforeEach

@@ -51,7 +51,7 @@ class RangeReplicaPersistTest {
     Siblings durable = Writes.set(PEER, 1, "durable");
     get(replica.store(KEY, durable));
     journal.hold();
-    CompletableFuture<PeerMessage.Reply> stored =
+    CompletableFuture<PeerMessage.PeerResponse> stored =
         replica.store(KEY, Writes.plus(durable, PEER, 2, "not yet"));
     awaitHeld();
     assertThat(replica.fetch(KEY)).isEqualTo(durable);
@@ -72,9 +72,9 @@ class RangeReplicaPersistTest {
     ReplicaUnderTest replica = ReplicaUnderTest.ready(system);
     journal.hold();
     Siblings siblings = Writes.set(PEER, 1, "value");
-    CompletableFuture<PeerMessage.Reply> first = replica.store(KEY, siblings);
+    CompletableFuture<PeerMessage.PeerResponse> first = replica.store(KEY, siblings);
     awaitHeld();
-    CompletableFuture<PeerMessage.Reply> again = replica.store(KEY, siblings);
+    CompletableFuture<PeerMessage.PeerResponse> again = replica.store(KEY, siblings);
     // This read returns after the earlier requests were received.
     assertThat(replica.fetch(KEY)).isEqualTo(Siblings.EMPTY);
     assertThat(List.of(first, again)).noneMatch(CompletableFuture::isDone);
@@ -87,7 +87,7 @@ class RangeReplicaPersistTest {
 
   @ParameterizedTest
   @EnumSource
-  void newTableIsFlushedBeforeUseEvenIfFirstPersistFails(TestJournal.Break how) {
+  void newTableIsFlushedBeforeUseEvenIfFirstPersistFails(TestJournal.FailureMode how) {
     journal.failNext(how);
     ReplicaUnderTest.lost(system);
     assertThat(system.store().flushedSeqNr(ReplicaUnderTest.TABLE)).isPositive();
@@ -97,7 +97,7 @@ class RangeReplicaPersistTest {
   void writesDuringAPersistBecomeOneEvent() {
     ReplicaUnderTest replica = ReplicaUnderTest.ready(system);
     journal.hold();
-    List<CompletableFuture<PeerMessage.Reply>> replies = new ArrayList<>();
+    List<CompletableFuture<PeerMessage.PeerResponse>> replies = new ArrayList<>();
     replies.add(replica.store(KEY, Writes.set(PEER, 1, "first")));
     awaitHeld();
     for (int i = 0; i < 20; i++) {
@@ -113,7 +113,7 @@ class RangeReplicaPersistTest {
 
   @ParameterizedTest
   @EnumSource
-  void aFailedPersistFailsWaitingWritesAndRenewsTheWriterId(TestJournal.Break how) {
+  void aFailedPersistFailsWaitingWritesAndRenewsTheWriterId(TestJournal.FailureMode how) {
     ReplicaUnderTest replica = ReplicaUnderTest.ready(system);
     Siblings durable = Writes.set(PEER, 1, "durable");
     get(replica.store(OTHER, durable));
@@ -121,11 +121,12 @@ class RangeReplicaPersistTest {
     NewVersion assign = replica.assign(Writes.put(KEY, "assigned"));
     long writer = assign.writer();
     awaitHeld();
-    CompletableFuture<PeerMessage.Reply> behind = replica.store(OTHER, Writes.set(PEER, 2, "x"));
+    CompletableFuture<PeerMessage.PeerResponse> behind =
+        replica.store(OTHER, Writes.set(PEER, 2, "x"));
     replica.fetch(KEY); // This read returns after the earlier requests were received.
     journal.failNext(how);
     journal.release();
-    for (CompletableFuture<PeerMessage.Reply> reply : List.of(assign.stored(), behind)) {
+    for (CompletableFuture<PeerMessage.PeerResponse> reply : List.of(assign.stored(), behind)) {
       requireRefused(get(reply), Reason.DISK);
     }
     assertThat(replica.budget.used()).isZero();
@@ -134,7 +135,7 @@ class RangeReplicaPersistTest {
     assertThat(Writes.values(replica.fetch(KEY)))
         .isEqualTo(
             Writes.values(
-                how == TestJournal.Break.AFTER_WRITING
+                how == TestJournal.FailureMode.AFTER_WRITING
                     ? assign.outcome().siblings()
                     : Siblings.EMPTY));
     NewVersion next = replica.assign(Writes.add(KEY, "next"));
@@ -172,8 +173,8 @@ class RangeReplicaPersistTest {
     awaitHeld();
     requireRefused(get(replica.ask(new PeerMessage.Fetch(9, KEY, true))), Reason.STARTING);
     requireRefused(get(replica.store(KEY, Writes.set(PEER, 1, "1"))), Reason.STARTING);
-    WaitingWrite.Assignment assigned = get(replica.assign(Writes.put(KEY, "x")).assigned());
-    assertThat(((WaitingWrite.Refused) assigned).reason()).isEqualTo(Reason.STARTING);
+    VersionRequester.Assignment assigned = get(replica.assign(Writes.put(KEY, "x")).assigned());
+    assertThat(((VersionRequester.Refused) assigned).reason()).isEqualTo(Reason.STARTING);
     assertThat(replica.statistics.readyRanges()).isZero();
     journal.release();
     replica.awaitReady();
@@ -184,13 +185,13 @@ class RangeReplicaPersistTest {
   void exhaustedMemoryBudgetRefusesWritesButNotReads() {
     ReplicaUnderTest replica = ReplicaUnderTest.ready(system, 100);
     journal.hold();
-    CompletableFuture<PeerMessage.Reply> first =
+    CompletableFuture<PeerMessage.PeerResponse> first =
         replica.store(KEY, Writes.set(PEER, 1, "x".repeat(100)));
     awaitHeld();
     Siblings second = Writes.set(PEER, 2, "2");
     requireRefused(get(replica.store(OTHER, second)), Reason.OVERLOADED);
-    WaitingWrite.Assignment assigned = get(replica.assign(Writes.put(KEY, "x")).assigned());
-    assertThat(((WaitingWrite.Refused) assigned).reason()).isEqualTo(Reason.OVERLOADED);
+    VersionRequester.Assignment assigned = get(replica.assign(Writes.put(KEY, "x")).assigned());
+    assertThat(((VersionRequester.Refused) assigned).reason()).isEqualTo(Reason.OVERLOADED);
     assertThat(replica.fetch(KEY)).isEqualTo(Siblings.EMPTY);
     journal.release();
     get(first);
@@ -202,7 +203,7 @@ class RangeReplicaPersistTest {
   void fullQueueRefusesRequestsInsteadOfDroppingThem() {
     ReplicaUnderTest replica = ReplicaUnderTest.ready(system, 1 << 30);
     journal.hold();
-    List<CompletableFuture<PeerMessage.Reply>> accepted = new ArrayList<>();
+    List<CompletableFuture<PeerMessage.PeerResponse>> accepted = new ArrayList<>();
     accepted.add(replica.store(OTHER, Writes.set(PEER, 1, "v")));
     awaitHeld();
     for (int i = 0; i < CommandQueue.CAPACITY; i++) {
@@ -219,12 +220,13 @@ class RangeReplicaPersistTest {
   void stalledReplicaRefusesToCreateVersionsIfOtherOwnersExist() {
     ReplicaUnderTest replica = ReplicaUnderTest.ready(system);
     journal.hold();
-    CompletableFuture<PeerMessage.Reply> stalled = replica.store(KEY, Writes.set(PEER, 1, "v"));
+    CompletableFuture<PeerMessage.PeerResponse> stalled =
+        replica.store(KEY, Writes.set(PEER, 1, "v"));
     awaitHeld();
 
-    WaitingWrite.Assignment assigned = get(replica.assign(Writes.put(OTHER, "x")).assigned());
+    VersionRequester.Assignment assigned = get(replica.assign(Writes.put(OTHER, "x")).assigned());
 
-    assertThat(((WaitingWrite.Refused) assigned).reason()).isEqualTo(Reason.OVERLOADED);
+    assertThat(((VersionRequester.Refused) assigned).reason()).isEqualTo(Reason.OVERLOADED);
     journal.release();
     assertThat(get(stalled)).isInstanceOf(PeerMessage.Stored.class);
     assertThat(replica.fetch(OTHER)).isEqualTo(Siblings.EMPTY);
@@ -238,7 +240,7 @@ class RangeReplicaPersistTest {
     get(replica.store(KEY, first));
     replica.rows.isFull = true;
 
-    CompletableFuture<PeerMessage.Reply> stored = replica.store(KEY, both);
+    CompletableFuture<PeerMessage.PeerResponse> stored = replica.store(KEY, both);
     await().until(() -> replica.rows.refusedWrites.get() > 0);
 
     assertThat(replica.fetch(KEY)).isEqualTo(first);

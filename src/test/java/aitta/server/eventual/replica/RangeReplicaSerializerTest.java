@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import aitta.core.codec.MalformedException;
-import aitta.core.feed.KnownPlaces;
+import aitta.core.feed.KnownFeedPositions;
 import aitta.core.model.Key;
 import aitta.core.model.NodeId;
 import aitta.core.ring.Acceptor;
@@ -52,7 +52,7 @@ class RangeReplicaSerializerTest {
             new RangeReplica.RecoveryStateChanged(
                 -5, 17, new Completeness.CaughtUp("old", 7), new RecoverySources(A, B, 7), "dir"),
             new RangeReplica.PeerPositionsRecorded(POSITIONS),
-            new RangeReplica.FeedPositionsRecorded(KnownPlaces.NONE.started(7, 9))));
+            new RangeReplica.FeedPositionsRecorded(KnownFeedPositions.NONE.started(7, 9))));
   }
 
   @Test

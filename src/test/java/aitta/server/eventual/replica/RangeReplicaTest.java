@@ -14,7 +14,7 @@ import aitta.server.cluster.peer.message.RangeMessage;
 import aitta.server.eventual.replica.table.RangeStatistics;
 import aitta.server.eventual.replica.table.RecoveryState;
 import aitta.server.eventual.replica.table.RowNames;
-import aitta.server.persistence.journal.ClosedJournal;
+import aitta.server.persistence.journal.OfflineJournal;
 import aitta.server.persistence.state.StateSettings;
 import aitta.server.persistence.state.StateStore;
 import aitta.server.persistence.state.table.RowScan;
@@ -36,7 +36,7 @@ class RangeReplicaTest extends ReplicaFixture {
   @Test
   void acknowledgedWritesAreReadable() {
     Siblings siblings = Writes.set(PEER, 1, "value");
-    PeerMessage.Reply reply = get(replica.store(KEY, siblings));
+    PeerMessage.PeerResponse reply = get(replica.store(KEY, siblings));
     assertThat(reply).isInstanceOf(PeerMessage.Stored.class);
     assertThat(replica.fetch(KEY)).isEqualTo(siblings);
     assertThat(replica.statistics.total()).isEqualTo(new RangeStatistics(1, 5));
@@ -92,7 +92,7 @@ class RangeReplicaTest extends ReplicaFixture {
 
   @Test
   void acknowledgedWritesSurviveARestartAndTheWriterIdDoesNot() {
-    List<CompletableFuture<PeerMessage.Reply>> replies = new ArrayList<>();
+    List<CompletableFuture<PeerMessage.PeerResponse>> replies = new ArrayList<>();
     for (int i = 0; i < 50; i++) {
       replies.add(replica.store(key(i), Writes.set(PEER, i + 1, "value " + i)));
     }
@@ -130,7 +130,7 @@ class RangeReplicaTest extends ReplicaFixture {
     TestSystem.loseUnflushedRows(dir);
     system = TestSystem.with(new TestJournal(), dir);
 
-    ClosedJournal journal = ClosedJournal.open(dir.resolve("journal"), system.kit().system());
+    OfflineJournal journal = OfflineJournal.open(dir.resolve("journal"), system.kit().system());
     RangeReplica.replay(journal, ReplicaUnderTest.TABLE, system.store(), 128);
 
     byte[] row = system.store().get(ReplicaUnderTest.TABLE, RowNames.of(KEY));
@@ -208,7 +208,7 @@ class RangeReplicaTest extends ReplicaFixture {
   @Test
   void overwriteKeepsVersionsThatArriveAfterTheCancellationCheck() {
     get(replica.store(KEY, Writes.set(PEER, 1, "before")));
-    CompletableFuture<PeerMessage.Reply> since = new CompletableFuture<>();
+    CompletableFuture<PeerMessage.PeerResponse> since = new CompletableFuture<>();
     BooleanSupplier isWanted =
         () -> {
           replica.store(KEY, Writes.set(PEER, 2, "since")).thenAccept(since::complete);
@@ -216,7 +216,7 @@ class RangeReplicaTest extends ReplicaFixture {
         };
     get(
         replica
-            .assign(PeerMessage.OfReplica.ANY_EPOCH, Writes.put(KEY, "late"), isWanted)
+            .assign(PeerMessage.ReplicaRequest.ANY_EPOCH, Writes.put(KEY, "late"), isWanted)
             .stored());
     get(since);
     assertThat(Writes.values(replica.fetch(KEY))).containsExactlyInAnyOrder("late", "since");
@@ -227,9 +227,10 @@ class RangeReplicaTest extends ReplicaFixture {
     assertThat(
             get(
                 replica
-                    .assign(PeerMessage.OfReplica.ANY_EPOCH, Writes.put(KEY, "late"), () -> false)
+                    .assign(
+                        PeerMessage.ReplicaRequest.ANY_EPOCH, Writes.put(KEY, "late"), () -> false)
                     .assigned()))
-        .isInstanceOf(WaitingWrite.Refused.class);
+        .isInstanceOf(VersionRequester.Refused.class);
     assertThat(replica.fetch(KEY)).isEqualTo(Siblings.EMPTY);
   }
 
@@ -249,8 +250,8 @@ class RangeReplicaTest extends ReplicaFixture {
     replica.diskFull.set(true);
     Siblings more = Writes.plus(siblings, PEER, 2, "more");
     requireRefused(get(replica.store(KEY, more)), Reason.DISK);
-    WaitingWrite.Assignment assigned = get(replica.assign(Writes.put(KEY, "more")).assigned());
-    assertThat(((WaitingWrite.Refused) assigned).reason()).isEqualTo(Reason.DISK);
+    VersionRequester.Assignment assigned = get(replica.assign(Writes.put(KEY, "more")).assigned());
+    assertThat(((VersionRequester.Refused) assigned).reason()).isEqualTo(Reason.DISK);
     assertThat(replica.fetch(KEY)).isEqualTo(siblings);
   }
 

@@ -35,11 +35,11 @@ class ReplicaEpochTest extends ReplicaFixture {
   private static final ProposalNumber LOW = new ProposalNumber(5, PEER);
   private static final ProposalNumber HIGH = new ProposalNumber(6, PEER);
 
-  private PeerMessage.Reply fetch(int epoch) {
+  private PeerMessage.PeerResponse fetch(int epoch) {
     return get(replica.ask(new PeerMessage.Fetch(9, KEY, true, epoch)));
   }
 
-  private PeerMessage.Reply store(int epoch) {
+  private PeerMessage.PeerResponse store(int epoch) {
     Siblings siblings = Writes.set(WRITER, 1, "value");
     return get(replica.ask(new PeerMessage.Store(9, KEY, siblings, epoch)));
   }
@@ -52,7 +52,7 @@ class ReplicaEpochTest extends ReplicaFixture {
     return vote(new OwnerMessage.Accept(9, proposal, next));
   }
 
-  private Acceptor.Reply vote(PeerMessage.Question question) {
+  private Acceptor.Reply vote(PeerMessage.PeerRequest question) {
     return ((OwnerMessage.Voted) get(replica.ask(question))).reply();
   }
 
@@ -69,8 +69,8 @@ class ReplicaEpochTest extends ReplicaFixture {
   @Test
   void requestsUnderAnOlderEpochGetTheNewReplicaSet() {
     learn(WITH_NEWCOMER);
-    assertThat(fetch(1)).isEqualTo(new OwnerMessage.ReplicaSetIs(9, WITH_NEWCOMER));
-    assertThat(store(1)).isEqualTo(new OwnerMessage.ReplicaSetIs(9, WITH_NEWCOMER));
+    assertThat(fetch(1)).isEqualTo(new OwnerMessage.NewerReplicaSet(9, WITH_NEWCOMER));
+    assertThat(store(1)).isEqualTo(new OwnerMessage.NewerReplicaSet(9, WITH_NEWCOMER));
     assertThat(fetch(2)).isInstanceOf(PeerMessage.DataReply.class);
     assertThat(replica.replica().replicaSet()).isEqualTo(WITH_NEWCOMER);
     assertThat(replica.replica().status().epoch()).isEqualTo(2);
@@ -86,7 +86,7 @@ class ReplicaEpochTest extends ReplicaFixture {
   @Test
   void aFormerOwnerRefusesRequests() {
     learn(WITHOUT_SELF);
-    assertThat(fetch(1)).isInstanceOf(OwnerMessage.ReplicaSetIs.class);
+    assertThat(fetch(1)).isInstanceOf(OwnerMessage.NewerReplicaSet.class);
     requireRefused(fetch(2), Reason.NOT_OWNER);
     assertThat(prepareSecond()).isEqualTo(new Acceptor.Unaware(2));
   }
@@ -113,7 +113,7 @@ class ReplicaEpochTest extends ReplicaFixture {
     AcceptedReplicaSet accepted = new AcceptedReplicaSet(LOW, WITH_NEWCOMER);
     receivePeerVotes(new AcceptorState(HIGH, null));
     receivePeerVotes(new AcceptorState(LOW, accepted));
-    replica.judge(RangeReplica.Verdict.CAUGHT_UP);
+    replica.applyVerdict(RangeReplica.Verdict.CAUGHT_UP);
     replica.awaitCaughtUp();
     assertThat(prepare(LOW)).isEqualTo(new Acceptor.Rejected(HIGH));
     assertThat(prepare(HIGH)).isEqualTo(new Acceptor.Promised(accepted));
@@ -124,7 +124,7 @@ class ReplicaEpochTest extends ReplicaFixture {
   void votesOfAnotherEpochAreNotAdopted() {
     loseDisk();
     get(replica.ask(compare(2, new AcceptorState(HIGH, null))));
-    replica.judge(RangeReplica.Verdict.CAUGHT_UP);
+    replica.applyVerdict(RangeReplica.Verdict.CAUGHT_UP);
     replica.awaitCaughtUp();
     assertThat(prepare(LOW)).isEqualTo(new Acceptor.Promised(null));
   }
@@ -150,9 +150,9 @@ class ReplicaEpochTest extends ReplicaFixture {
     assertThat(accept(LOW, WITH_NEWCOMER)).isEqualTo(new Acceptor.Sealed());
     requireRefused(fetch(1), Reason.SEALED);
     requireRefused(store(1), Reason.SEALED);
-    WaitingWrite.Assignment assigned =
+    VersionRequester.Assignment assigned =
         get(replica.assignUnder(1, Writes.put(KEY, "assigned")).assigned());
-    assertThat(((WaitingWrite.Refused) assigned).reason()).isEqualTo(Reason.SEALED);
+    assertThat(((VersionRequester.Refused) assigned).reason()).isEqualTo(Reason.SEALED);
     assertThat(replica.replica().sealed()).isTrue();
     learn(WITH_NEWCOMER);
     assertThat(store(2)).isInstanceOf(PeerMessage.Stored.class);
@@ -174,7 +174,7 @@ class ReplicaEpochTest extends ReplicaFixture {
   /** The next owners must be able to read every write that was acknowledged under the old epoch. */
   @Test
   void proposalIsAcceptedOnlyAfterEarlierWritesAreDurable() {
-    List<CompletableFuture<PeerMessage.Reply>> before = new ArrayList<>();
+    List<CompletableFuture<PeerMessage.PeerResponse>> before = new ArrayList<>();
     for (int i = 0; i < 200; i++) {
       Siblings siblings = Writes.set(WRITER, i + 1, "value " + i);
       before.add(replica.ask(new PeerMessage.Store(9, Key.of("bucket", "key-" + i), siblings, 1)));
@@ -187,7 +187,7 @@ class ReplicaEpochTest extends ReplicaFixture {
   @Test
   void aStoppedReplicaDropsAllItsTables() {
     store(1);
-    replica.actor.tell(ReplicaGuardian.End.INSTANCE);
+    replica.actor.tell(ReplicaGuardian.StopAndDelete.INSTANCE);
     await().until(() -> replica.discarded.contains(ReplicaUnderTest.TABLE));
     assertThat(replica.statistics.readyRanges()).isZero();
   }

@@ -70,7 +70,7 @@ public abstract class ReplicaFixture {
     replica = ReplicaUnderTest.lost(system);
   }
 
-  public static void requireRefused(PeerMessage.Reply reply, PeerMessage.Reason reason) {
+  public static void requireRefused(PeerMessage.PeerResponse reply, PeerMessage.Reason reason) {
     assertThat(reply)
         .isInstanceOfSatisfying(
             PeerMessage.Refused.class, refused -> assertThat(refused.reason()).isEqualTo(reason));

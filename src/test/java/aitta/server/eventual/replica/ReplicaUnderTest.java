@@ -137,7 +137,7 @@ public final class ReplicaUnderTest {
   static ReplicaUnderTest ready(TestSystem system, long budgetBytes) {
     ReplicaUnderTest replica = new ReplicaUnderTest(system, budgetBytes, true);
     replica.awaitReady();
-    replica.judge(RangeReplica.Verdict.CONFIRMED);
+    replica.applyVerdict(RangeReplica.Verdict.CONFIRMED);
     return replica;
   }
 
@@ -177,7 +177,7 @@ public final class ReplicaUnderTest {
   }
 
   /** Starts a replica with the given directory id and replica set, on whatever data is on disk. */
-  public static ReplicaUnderTest knowing(
+  public static ReplicaUnderTest withReplicaSet(
       TestSystem system, String directoryId, ReplicaSet replicaSet) {
     return forced(system, directoryId, replicaSet, false);
   }
@@ -212,7 +212,7 @@ public final class ReplicaUnderTest {
    * Sends a recovery verdict for the replica's current incarnation, and waits until the replica has
    * processed it.
    */
-  public void judge(RangeReplica.Verdict verdict) {
+  public void applyVerdict(RangeReplica.Verdict verdict) {
     actor.tell(new RangeReplica.ApplyVerdict(verdict, replica().status().incarnation()));
     awaitHandled();
   }
@@ -240,29 +240,31 @@ public final class ReplicaUnderTest {
     await().atMost(TIMEOUT).until(() -> statistics.readyRanges() == 1);
   }
 
-  public CompletableFuture<PeerMessage.Reply> store(Key key, Siblings siblings) {
+  public CompletableFuture<PeerMessage.PeerResponse> store(Key key, Siblings siblings) {
     return ask(new PeerMessage.Store(ids.incrementAndGet(), key, siblings));
   }
 
   public Siblings fetch(Key key) {
-    PeerMessage.Reply reply = get(ask(new PeerMessage.Fetch(ids.incrementAndGet(), key, true)));
+    PeerMessage.PeerResponse reply =
+        get(ask(new PeerMessage.Fetch(ids.incrementAndGet(), key, true)));
     return ((PeerMessage.DataReply) reply).siblings();
   }
 
-  public CompletableFuture<PeerMessage.Reply> ask(PeerMessage.Question question) {
+  public CompletableFuture<PeerMessage.PeerResponse> ask(PeerMessage.PeerRequest question) {
     return ask(question, clock.nanos() + TIMEOUT.toNanos());
   }
 
-  CompletableFuture<PeerMessage.Reply> ask(PeerMessage.Question question, long deadlineNanos) {
-    CompletableFuture<PeerMessage.Reply> reply = new CompletableFuture<>();
+  CompletableFuture<PeerMessage.PeerResponse> ask(
+      PeerMessage.PeerRequest question, long deadlineNanos) {
+    CompletableFuture<PeerMessage.PeerResponse> reply = new CompletableFuture<>();
     requests.tell(
-        new ReplicaGuardian.PeerRequest(
+        new ReplicaGuardian.HandleReplicaRequest(
             PEER, question, deadlineNanos, DirectRef.of(reply::complete)));
     return reply;
   }
 
   public NewVersion assign(Request.Write write) {
-    return assignUnder(PeerMessage.OfReplica.ANY_EPOCH, write);
+    return assignUnder(PeerMessage.ReplicaRequest.ANY_EPOCH, write);
   }
 
   NewVersion assignUnder(int epoch, Request.Write write) {
@@ -274,7 +276,7 @@ public final class ReplicaUnderTest {
   }
 
   NewVersion assign(Request.Write write, RangeReplica.Mode mode) {
-    return assign(PeerMessage.OfReplica.ANY_EPOCH, write, mode, () -> true);
+    return assign(PeerMessage.ReplicaRequest.ANY_EPOCH, write, mode, () -> true);
   }
 
   private NewVersion assign(
@@ -282,7 +284,7 @@ public final class ReplicaUnderTest {
     NewVersion version = new NewVersion(isWanted);
     requests.tell(
         new RangeReplica.AssignVersion(
-            epoch, write, ClientContext.NOTHING, mode, version.waiting()));
+            epoch, write, ClientContext.NOTHING, mode, version.requester()));
     return version;
   }
 

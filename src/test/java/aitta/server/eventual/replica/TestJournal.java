@@ -35,7 +35,7 @@ public final class TestJournal extends Setup {
           + " replay-filter.mode = off }";
 
   /** Determines whether an event is stored although its write is reported as failed. */
-  public enum Break {
+  public enum FailureMode {
     /** The event is lost. */
     BEFORE_WRITING,
     /** The event is in the journal. */
@@ -47,7 +47,7 @@ public final class TestJournal extends Setup {
   private boolean holding;
   private long pauseAfter = Long.MAX_VALUE;
   private Runnable rest = () -> {}; // Delivers the remaining events of a paused replay.
-  private Break next;
+  private FailureMode next;
 
   /** Makes writes and recoveries wait for {@link #release}. */
   public synchronized void hold() {
@@ -67,7 +67,7 @@ public final class TestJournal extends Setup {
   }
 
   /** Makes the next write fail. */
-  public synchronized void failNext(Break how) {
+  public synchronized void failNext(FailureMode how) {
     next = how;
   }
 
@@ -137,9 +137,9 @@ public final class TestJournal extends Setup {
 
   private void write(
       Iterable<AtomicWrite> messages, Promise<Iterable<Optional<Exception>>> promise) {
-    Break how = next;
+    FailureMode how = next;
     next = null;
-    if (how != Break.BEFORE_WRITING) {
+    if (how != FailureMode.BEFORE_WRITING) {
       messages.forEach(
           message ->
               CollectionConverters.asJava(message.payload())

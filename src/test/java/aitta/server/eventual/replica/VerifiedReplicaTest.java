@@ -36,7 +36,7 @@ class VerifiedReplicaTest extends ReplicaFixture {
     return (PeerMessage.Stored) get(startWrite());
   }
 
-  private CompletableFuture<PeerMessage.Reply> startWrite() {
+  private CompletableFuture<PeerMessage.PeerResponse> startWrite() {
     writes++;
     return replica.store(Key.of("bucket", "k" + writes), Writes.set(PEER, writes, "value"));
   }
@@ -47,7 +47,7 @@ class VerifiedReplicaTest extends ReplicaFixture {
   }
 
   private void confirm() {
-    replica.judge(RangeReplica.Verdict.CONFIRMED);
+    replica.applyVerdict(RangeReplica.Verdict.CONFIRMED);
     await().until(() -> replica.replica().recovery() == RecoveryState.CAUGHT_UP);
   }
 
@@ -115,11 +115,11 @@ class VerifiedReplicaTest extends ReplicaFixture {
     startAgain();
     write();
     long incarnation = replica.replica().status().incarnation();
-    replica.judge(RangeReplica.Verdict.DENIED);
+    replica.applyVerdict(RangeReplica.Verdict.DENIED);
     assertThat(replica.replica().recovery()).isEqualTo(RecoveryState.CATCHING_UP);
     assertThat(replica.replica().status().incarnation()).isNotEqualTo(incarnation);
     write();
-    replica.judge(RangeReplica.Verdict.CAUGHT_UP);
+    replica.applyVerdict(RangeReplica.Verdict.CAUGHT_UP);
     write();
     startAgain();
     assertSeqNrToVerify(replica.replica().status().seqNr());

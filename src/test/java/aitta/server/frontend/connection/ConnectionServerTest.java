@@ -50,7 +50,9 @@ class ConnectionServerTest {
     try (Socket working = connect();
         Socket idle = connect()) {
       next().begun();
-      next().last(); // Exemption from the idle timeout does not protect it from replacement.
+      next()
+          .disableTimeouts(); // Exemption from the idle timeout does not protect it from
+                              // replacement.
       try (Socket newcomer = connect()) {
         assertThat(next().address()).isEqualTo(newcomer.getLocalSocketAddress());
         assertThat(idle.getInputStream().read()).isEqualTo(-1);

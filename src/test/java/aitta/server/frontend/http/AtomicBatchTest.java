@@ -20,8 +20,8 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /** Tests batches with {@code atomic=true}, which apply either all operations or none. */
 class AtomicBatchTest {
   @RegisterExtension
-  static final RunningEdge edge =
-      RunningEdge.start(RunningEdge.settings(64, 40_000_000, Duration.ofSeconds(30)));
+  static final TestHttpServer edge =
+      TestHttpServer.start(TestHttpServer.settings(64, 40_000_000, Duration.ofSeconds(30)));
 
   @BeforeEach
   void createStrongBuckets() {
@@ -33,8 +33,8 @@ class AtomicBatchTest {
 
   private static JsonNode post(int status, String... operations) throws Exception {
     String body = "{\"operations\":[" + String.join(",", operations).replace('\'', '"') + "]}";
-    RawConnection.Answer answer =
-        edge.askWithBody("POST /v1/batch?atomic=true", body, "Content-Type: application/json");
+    RawConnection.Response answer =
+        edge.sendWithBody("POST /v1/batch?atomic=true", body, "Content-Type: application/json");
     assertThat(answer.status()).as(answer.toString()).isEqualTo(status);
     return Json.MAPPER.readTree(answer.body());
   }
@@ -116,18 +116,18 @@ class AtomicBatchTest {
     String body = ("{'operations':[" + add + "," + add + "]}").replace('\'', '"');
     List<String> tags = new ArrayList<>();
     for (int i = 0; i < 2; i++) {
-      edge.askWithBody(
+      edge.sendWithBody(
           "POST /v1/batch?atomic=true",
           body,
           "Content-Type: application/json",
           "Idempotency-Key: one");
       tags.add(
-          edge.ask("POST /v1/buckets/b/keys/sold/touch?ttl=1h", "Idempotency-Key: two")
+          edge.send("POST /v1/buckets/b/keys/sold/touch?ttl=1h", "Idempotency-Key: two")
               .header("etag"));
     }
-    assertThat(edge.ask("GET /v1/buckets/b/keys/sold").text()).isEqualTo("2");
+    assertThat(edge.send("GET /v1/buckets/b/keys/sold").text()).isEqualTo("2");
     assertThat(tags.get(1)).isNotNull().isEqualTo(tags.get(0));
-    assertThat(edge.ask("DELETE /v1/buckets/b/keys?all=true", "Idempotency-Key: three").status())
+    assertThat(edge.send("DELETE /v1/buckets/b/keys?all=true", "Idempotency-Key: three").status())
         .isEqualTo(400);
   }
 
@@ -135,9 +135,9 @@ class AtomicBatchTest {
   void readOfAMapReportsItsExpiryAndHonorsPreconditions() throws Exception {
     post(200, put("cart", ",'map':'rye','ttl':'1h'"));
     String get = "GET /v1/buckets/b/keys/cart";
-    assertThat(edge.ask(get, "If-Match: *").header("aitta-expires")).endsWith(" GMT");
-    assertThat(edge.ask(get, "If-Match: \"x\"").status()).isEqualTo(412);
-    assertThat(edge.ask(get, "If-None-Match: *").status()).isEqualTo(304);
+    assertThat(edge.send(get, "If-Match: *").header("aitta-expires")).endsWith(" GMT");
+    assertThat(edge.send(get, "If-Match: \"x\"").status()).isEqualTo(412);
+    assertThat(edge.send(get, "If-None-Match: *").status()).isEqualTo(304);
   }
 
   @Test

@@ -30,8 +30,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Tests non-atomic batches ({@code POST /v1/batch}). */
 class BatchTest {
   @RegisterExtension
-  static final RunningEdge edge =
-      RunningEdge.start(RunningEdge.settings(64, 40_000_000, Duration.ofSeconds(30)));
+  static final TestHttpServer edge =
+      TestHttpServer.start(TestHttpServer.settings(64, 40_000_000, Duration.ofSeconds(30)));
 
   private static String put(String key, String value, String... more) {
     String base64 = Base64.getEncoder().encodeToString(value.getBytes(StandardCharsets.UTF_8));
@@ -56,12 +56,12 @@ class BatchTest {
     return fields.toString();
   }
 
-  private static RawConnection.Answer post(String query, String body) throws Exception {
-    return edge.askWithBody("POST /v1/batch" + query, body, "Content-Type: application/json");
+  private static RawConnection.Response post(String query, String body) throws Exception {
+    return edge.sendWithBody("POST /v1/batch" + query, body, "Content-Type: application/json");
   }
 
   private static JsonNode batch(String... operations) throws Exception {
-    RawConnection.Answer answer =
+    RawConnection.Response answer =
         post("?timeout=60s", "{\"operations\":[" + String.join(",", operations) + "]}");
     assertThat(answer.status()).as(answer.toString()).isEqualTo(200);
     JsonNode results = Json.MAPPER.readTree(answer.body()).get("results");
@@ -81,10 +81,10 @@ class BatchTest {
 
   @Test
   void returnsResultsInOperationOrder() throws Exception {
-    edge.askWithBody("PUT /v1/buckets/b/keys/gone", "x");
-    edge.ask("DELETE /v1/buckets/b/keys/gone");
-    edge.askWithBody("PUT /v1/buckets/b/keys/two", "1", "Aitta-Context: none");
-    edge.askWithBody("PUT /v1/buckets/b/keys/two", "2", "Aitta-Context: none");
+    edge.sendWithBody("PUT /v1/buckets/b/keys/gone", "x");
+    edge.send("DELETE /v1/buckets/b/keys/gone");
+    edge.sendWithBody("PUT /v1/buckets/b/keys/two", "1", "Aitta-Context: none");
+    edge.sendWithBody("PUT /v1/buckets/b/keys/two", "2", "Aitta-Context: none");
     JsonNode results =
         batch(
             put("k", "v", "contentType", "a/b", "contentEncoding", "br", "ttl", "1h"),
@@ -198,14 +198,15 @@ class BatchTest {
             put("k2", "v", "context", "forged"),
             put("k2", "v", "context", "none", "ifMatch", "*"),
             put("k2", "v", "ifMatch", "*", "ifNoneMatch", "*"),
-            put("k2", "v".repeat(RunningEdge.MAX_VALUE + 1)),
+            put("k2", "v".repeat(TestHttpServer.MAX_VALUE + 1)),
             put("k3", "v"));
     assertThat(statuses(results))
         .startsWith("204", "400", "400", "400", "400", "400", "400", "400", "400")
         .endsWith("413", "204");
     assertThat(results.get(1).get("problem").get("type").asText())
         .isEqualTo("/problems/invalid-request");
-    assertThat(results.get(9).get("problem").get("limit").asInt()).isEqualTo(RunningEdge.MAX_VALUE);
+    assertThat(results.get(9).get("problem").get("limit").asInt())
+        .isEqualTo(TestHttpServer.MAX_VALUE);
     assertThat(edge.backend.state).containsOnlyKeys(Key.of("b", "k"), Key.of("b", "k3"));
   }
 
@@ -237,7 +238,7 @@ class BatchTest {
     String good = "[" + put("k", "v") + ",{";
     // The batch is refused even if it also contains a valid operation.
     String sent = body.replace("[{", good);
-    RawConnection.Answer answer = post("", sent.isEmpty() ? " " : sent);
+    RawConnection.Response answer = post("", sent.isEmpty() ? " " : sent);
     assertThat(answer.status()).as(answer.toString()).isEqualTo(400);
     assertThat(edge.backend.requests).isEmpty();
   }
@@ -272,7 +273,7 @@ class BatchTest {
             scores.inRanking("bob"),
             Key.of("b", "visits"));
     assertThat(edge.backend.requests)
-        .filteredOn(request -> request instanceof Request.Write write && write.adds())
+        .filteredOn(request -> request instanceof Request.Write write && write.isIncrement())
         .extracting(Request::key)
         .containsExactlyInAnyOrder(Key.of("b", "visits"), scores.inRanking("bob"));
   }
@@ -297,7 +298,7 @@ class BatchTest {
             operation("add", "visits", "\"number\":\"1e3\""),
             operation("add", "visits", "\"number\":\"\""),
             operation("add", "visits", "\"number\":\"\\ud800\""),
-            put("cart", "v", "map", "a".repeat(RunningEdge.MAX_VALUE + 1)),
+            put("cart", "v", "map", "a".repeat(TestHttpServer.MAX_VALUE + 1)),
             put("cart", "v", "map", "%4"),
             put("cart", "v", "map", "pears"));
     assertThat(statuses(results))
@@ -316,7 +317,7 @@ class BatchTest {
           edge.backend.propertiesFail = new IllegalStateException("on purpose");
           return new CompletableFuture<Outcome>()
               .completeOnTimeout(
-                  edge.backend.done(request), 5, java.util.concurrent.TimeUnit.MILLISECONDS);
+                  edge.backend.execute(request), 5, java.util.concurrent.TimeUnit.MILLISECONDS);
         };
     assertThat(statuses(batch(put("k", "1"), put("k", "2")))).containsExactly("500", "500");
   }
@@ -324,10 +325,10 @@ class BatchTest {
   @Test
   void acceptsALargeBatchInOneHttpChunk() throws Exception {
     String body =
-        "{\"operations\":[" + put("k", "v") + "]}" + " ".repeat(5 * RunningEdge.MAX_VALUE);
+        "{\"operations\":[" + put("k", "v") + "]}" + " ".repeat(5 * TestHttpServer.MAX_VALUE);
     try (RawConnection connection = edge.connect()) {
       connection.send(
-          RunningEdge.request(
+          TestHttpServer.request(
               "POST /v1/batch",
               "",
               "Content-Type: application/json",
@@ -346,7 +347,7 @@ class BatchTest {
           order.add(request.key());
           return new CompletableFuture<Outcome>()
               .completeOnTimeout(
-                  edge.backend.done(request), 5, java.util.concurrent.TimeUnit.MILLISECONDS)
+                  edge.backend.execute(request), 5, java.util.concurrent.TimeUnit.MILLISECONDS)
               .whenComplete((done, failure) -> order.add(request.key()));
         };
     batch(
@@ -367,13 +368,13 @@ class BatchTest {
     }
     assertThat(batch(operations.toArray(String[]::new))).hasSize(1000);
     operations.add(get("one more"));
-    RawConnection.Answer tooMany =
+    RawConnection.Response tooMany =
         post("", "{\"operations\":[" + String.join(",", operations) + "]}");
     assertThat(tooMany.status()).isEqualTo(400);
     assertThat(tooMany.text()).contains("1000");
     assertThat(batch()).isEmpty();
-    RawConnection.Answer tooLong =
-        edge.ask(
+    RawConnection.Response tooLong =
+        edge.send(
             "POST /v1/batch",
             "Content-Type: application/json",
             "Content-Length: " + (BatchHandlers.MAX_BYTES + 1));
@@ -389,11 +390,11 @@ class BatchTest {
             CompletableFuture.completedFuture(
                 request instanceof Request.Read
                     ? FakeStore.valueOf(large)
-                    : edge.backend.done(request));
+                    : edge.backend.execute(request));
     JsonNode results = batch(get("a"), get("b"), get("c"), put("d", "v"));
     assertThat(statuses(results)).containsExactlyInAnyOrder("200", "200", "413", "204");
     assertThat(results.get(3).get("status").asInt()).isEqualTo(204);
-    assertThat(edge.edge.bodyBytes()).isZero();
+    assertThat(edge.server.bodyBytes()).isZero();
   }
 
   @Test
@@ -410,7 +411,7 @@ class BatchTest {
           held.add(outcome);
           return outcome
               .completeOnTimeout(
-                  edge.backend.done(request), 5, java.util.concurrent.TimeUnit.MILLISECONDS)
+                  edge.backend.execute(request), 5, java.util.concurrent.TimeUnit.MILLISECONDS)
               .whenComplete((done, failure) -> now.decrementAndGet());
         };
     List<String> operations = new ArrayList<>();
@@ -443,11 +444,11 @@ class BatchTest {
                       new Outcome.QuorumNotMet(2, 1, "slow"),
                       left.toMillis(),
                       java.util.concurrent.TimeUnit.MILLISECONDS)
-              : CompletableFuture.completedFuture(edge.backend.done(request));
+              : CompletableFuture.completedFuture(edge.backend.execute(request));
         };
     String body =
         "{\"operations\":[" + put("k", "v") + "," + get("slow") + "," + get("slow") + "]}";
-    RawConnection.Answer answer = post("?timeout=300ms", body);
+    RawConnection.Response answer = post("?timeout=300ms", body);
     JsonNode results = Json.MAPPER.readTree(answer.body()).get("results");
     assertThat(results.get(0).get("status").asInt()).isEqualTo(204);
     for (int i = 1; i < 3; i++) {
@@ -485,8 +486,8 @@ class BatchTest {
 
   @Test
   void bodyMustBeSentAsJson() throws Exception {
-    assertThat(edge.askWithBody("POST /v1/batch", "{\"operations\":[]}").status()).isEqualTo(415);
-    assertThat(edge.ask("GET /v1/batch").status()).isEqualTo(405);
+    assertThat(edge.sendWithBody("POST /v1/batch", "{\"operations\":[]}").status()).isEqualTo(415);
+    assertThat(edge.send("GET /v1/batch").status()).isEqualTo(405);
     edge.backend.notReady = "starting";
     assertThat(post("", "{\"operations\":[]}").status()).isEqualTo(503);
   }

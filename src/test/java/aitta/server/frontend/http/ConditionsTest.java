@@ -18,7 +18,7 @@ class ConditionsTest {
   private static final String FAR_AHEAD = "Sat, 06 Nov 2094 08:49:37 GMT";
   private String etag;
 
-  @RegisterExtension static final RunningEdge edge = RunningEdge.start();
+  @RegisterExtension static final TestHttpServer edge = TestHttpServer.start();
 
   @BeforeEach
   void write() throws Exception {
@@ -32,12 +32,12 @@ class ConditionsTest {
     write();
   }
 
-  private static RawConnection.Answer put(String... headers) throws Exception {
-    return edge.askWithBody("PUT " + KEY, "x", headers);
+  private static RawConnection.Response put(String... headers) throws Exception {
+    return edge.sendWithBody("PUT " + KEY, "x", headers);
   }
 
   private static int statusOfGet(String... headers) throws Exception {
-    return edge.ask("GET " + KEY, headers).status();
+    return edge.send("GET " + KEY, headers).status();
   }
 
   private static Precondition precondition() {
@@ -46,7 +46,7 @@ class ConditionsTest {
 
   @Test
   void readWithMatchingIfNoneMatchReturns304() throws Exception {
-    RawConnection.Answer answer = edge.ask("GET " + KEY, "If-None-Match: \"x\", " + etag);
+    RawConnection.Response answer = edge.send("GET " + KEY, "If-None-Match: \"x\", " + etag);
     assertThat(answer.status()).isEqualTo(304);
     assertThat(answer.header("etag")).isEqualTo(etag);
     assertThat(answer.header("aitta-context")).isNotEmpty();
@@ -57,7 +57,7 @@ class ConditionsTest {
     assertThat(statusOfGet("If-None-Match: W/" + etag)).isEqualTo(304);
     assertThat(statusOfGet("If-None-Match: \"x\"", "If-None-Match: " + etag)).isEqualTo(304);
     assertThat(statusOfGet("If-None-Match: \"x\"")).isEqualTo(200);
-    assertThat(edge.ask("HEAD " + KEY, "If-None-Match: " + etag).status()).isEqualTo(304);
+    assertThat(edge.send("HEAD " + KEY, "If-None-Match: " + etag).status()).isEqualTo(304);
   }
 
   @Test
@@ -67,7 +67,7 @@ class ConditionsTest {
     assertThat(statusOfGet("If-Modified-Since: soon")).isEqualTo(200);
     assertThat(statusOfGet("If-Modified-Since: " + FAR_AHEAD, "If-None-Match: \"x\""))
         .isEqualTo(200);
-    String lastModified = edge.ask("GET " + KEY).header("last-modified");
+    String lastModified = edge.send("GET " + KEY).header("last-modified");
     assertThat(statusOfGet("If-Modified-Since: " + lastModified)).isEqualTo(304);
     assertThat(statusOfGet("If-Unmodified-Since: " + lastModified)).isEqualTo(200);
     assertThat(statusOfGet("If-Unmodified-Since: " + LONG_AGO)).isEqualTo(412);
@@ -79,14 +79,14 @@ class ConditionsTest {
     assertThat(statusOfGet("If-Match: " + etag)).isEqualTo(200);
     assertThat(statusOfGet("If-Match: *")).isEqualTo(200);
     assertThat(statusOfGet("If-Match: W/" + etag)).isEqualTo(412);
-    RawConnection.Answer failed = edge.ask("GET " + KEY, "If-Match: \"x\"");
+    RawConnection.Response failed = edge.send("GET " + KEY, "If-Match: \"x\"");
     assertThat(failed.status()).isEqualTo(412);
     assertThat(failed.header("etag")).isEqualTo(etag);
   }
 
   @Test
   void conditionsOfReadsAreIgnoredForMissingKeys() throws Exception {
-    edge.ask("DELETE " + KEY);
+    edge.send("DELETE " + KEY);
     assertThat(statusOfGet("If-None-Match: *")).isEqualTo(404);
     assertThat(statusOfGet("If-Match: *")).isEqualTo(404);
   }
@@ -94,13 +94,13 @@ class ConditionsTest {
   @ParameterizedTest
   @ValueSource(strings = {"PUT " + KEY, "DELETE " + KEY})
   void idempotencyKeyRequiresAStrongBucket(String request) throws Exception {
-    RawConnection.Answer refused = edge.ask(request, "Idempotency-Key: a");
+    RawConnection.Response refused = edge.send(request, "Idempotency-Key: a");
     assertThat(refused.status()).isEqualTo(400);
     assertThat(refused.text()).contains("\\\"consistency\\\":\\\"strong\\\"");
     edge.backend.makeStrong("b");
-    assertThat(edge.ask(request, "Idempotency-Key: " + "a".repeat(129)).status()).isEqualTo(400);
+    assertThat(edge.send(request, "Idempotency-Key: " + "a".repeat(129)).status()).isEqualTo(400);
     assertThat(edge.backend.requests).isEmpty();
-    edge.ask(request, "Idempotency-Key: " + "a".repeat(128));
+    edge.send(request, "Idempotency-Key: " + "a".repeat(128));
     assertThat(((Request.Write) edge.backend.requests.poll()).id()).isEqualTo("a".repeat(128));
   }
 
@@ -117,7 +117,7 @@ class ConditionsTest {
     assertThat(precondition()).isEqualTo(new Precondition.Matches(Set.of()));
     put("If-None-Match: \"a\", W/\"b\"");
     assertThat(precondition()).isEqualTo(new Precondition.MatchesNone(Set.of("a", "b")));
-    edge.ask("DELETE " + KEY, "If-Match: \"a\"");
+    edge.send("DELETE " + KEY, "If-Match: \"a\"");
     assertThat(precondition()).isEqualTo(new Precondition.Matches(Set.of("a")));
     put("If-Modified-Since: " + LONG_AGO);
     assertThat(precondition()).isNull();
@@ -126,16 +126,16 @@ class ConditionsTest {
   @Test
   void failedPreconditionReturnsTheCurrentEtagAndContext() throws Exception {
     useStrongBucket();
-    RawConnection.Answer failed = put("If-None-Match: *");
+    RawConnection.Response failed = put("If-None-Match: *");
     assertThat(failed.status()).isEqualTo(412);
     assertThat(failed.text()).contains("/problems/precondition-failed");
     assertThat(failed.header("etag")).isEqualTo(etag);
     assertThat(failed.header("aitta-context"))
-        .isEqualTo(edge.ask("GET " + KEY).header("aitta-context"));
+        .isEqualTo(edge.send("GET " + KEY).header("aitta-context"));
     assertThat(put("If-Match: " + etag).status()).isEqualTo(204);
     assertThat(put("If-Match: " + etag).status()).isEqualTo(412);
-    edge.ask("DELETE " + KEY);
-    RawConnection.Answer gone = put("If-Match: *");
+    edge.send("DELETE " + KEY);
+    RawConnection.Response gone = put("If-Match: *");
     assertThat(gone.status()).isEqualTo(412);
     assertThat(gone.header("etag")).isNull();
     assertThat(gone.header("aitta-context")).isNotEmpty();
@@ -144,7 +144,7 @@ class ConditionsTest {
   @Test
   void contradictingConditionsAreRefused() throws Exception {
     useStrongBucket();
-    String context = edge.ask("GET " + KEY).header("aitta-context");
+    String context = edge.send("GET " + KEY).header("aitta-context");
     edge.backend.requests.clear();
     String[][] together = {
       {"If-Match: " + etag, "Aitta-Context: " + context},
@@ -157,7 +157,7 @@ class ConditionsTest {
     for (String[] headers : together) {
       assertThat(put(headers).status()).as(String.join(", ", headers)).isEqualTo(400);
     }
-    assertThat(edge.ask("DELETE " + KEY, "If-Unmodified-Since: " + LONG_AGO).status())
+    assertThat(edge.send("DELETE " + KEY, "If-Unmodified-Since: " + LONG_AGO).status())
         .isEqualTo(400);
     assertThat(edge.backend.requests).isEmpty();
   }

@@ -23,11 +23,11 @@ import org.junit.jupiter.api.io.TempDir;
  * limit.
  */
 class ConnectionTest {
-  private static final String PUT = RunningEdge.request("PUT /v1/buckets/b/keys/k", "v");
-  private static final String GET = RunningEdge.request("GET /v1/buckets/b/keys/k", "");
-  private static final String LIVE = RunningEdge.request("GET /health/live", "");
+  private static final String PUT = TestHttpServer.request("PUT /v1/buckets/b/keys/k", "v");
+  private static final String GET = TestHttpServer.request("GET /v1/buckets/b/keys/k", "");
+  private static final String LIVE = TestHttpServer.request("GET /health/live", "");
 
-  @RegisterExtension static final RunningEdge edge = RunningEdge.start();
+  @RegisterExtension static final TestHttpServer edge = TestHttpServer.start();
 
   @Test
   void detectsClientDisconnectImmediately() throws Exception {
@@ -86,9 +86,9 @@ class ConnectionTest {
           engine.setUseClientMode(false);
           return engine;
         };
-    RunningEdge secure = RunningEdge.start(new Protection(null, engines, AuditSink.NONE));
+    TestHttpServer secure = TestHttpServer.start(new Protection(null, engines, AuditSink.NONE));
     secure.backend.script = request -> new CompletableFuture<Outcome>();
-    int port = secure.edge.address().getPort();
+    int port = secure.server.address().getPort();
     try (Socket client = context.getSocketFactory().createSocket("127.0.0.1", port)) {
       client.getOutputStream().write(LIVE.getBytes(StandardCharsets.US_ASCII));
       assertThat(client.getInputStream().readNBytes(15)).asString().isEqualTo("HTTP/1.1 200 OK");
@@ -102,11 +102,11 @@ class ConnectionTest {
 
   @Test
   void connectionBeyondTheLimitWaitsWhileAllOthersAreBusy() throws Exception {
-    RunningEdge small = RunningEdge.start(RunningEdge.withConnections(1));
+    TestHttpServer small = TestHttpServer.start(TestHttpServer.withConnections(1));
     CompletableFuture<Outcome> first = new CompletableFuture<>();
     small.backend.script = request -> first;
     try (RawConnection busy = small.connect().send(GET)) {
-      Awaitility.await().until(() -> small.edge.requests() == 1);
+      Awaitility.await().until(() -> small.server.requests() == 1);
       try (RawConnection waiting = small.connect().send(LIVE)) {
         first.complete(new Outcome.Overloaded("busy"));
         assertThat(busy.read().text()).contains("busy");

@@ -52,8 +52,8 @@ class EveryEndpointIsGuardedTest {
   private static final String ADMIN_ELSEWHERE = token("elsewhere", new Grant(Role.ADMIN, "other-"));
 
   @RegisterExtension
-  static final RunningEdge edge =
-      RunningEdge.start(new Protection(EveryEndpointIsGuardedTest::tokens, null, audit::add));
+  static final TestHttpServer edge =
+      TestHttpServer.start(new Protection(EveryEndpointIsGuardedTest::tokens, null, audit::add));
 
   private static final List<Endpoint> endpoints = new ArrayList<>();
 
@@ -109,7 +109,7 @@ class EveryEndpointIsGuardedTest {
 
   @BeforeAll
   static void readTheDocument() throws Exception {
-    RawConnection.Answer answer = edge.ask("GET /v1/openapi.json", bearer(READER));
+    RawConnection.Response answer = edge.send("GET /v1/openapi.json", bearer(READER));
     for (Map.Entry<String, JsonNode> path :
         Json.MAPPER.readTree(answer.body()).get("paths").properties()) {
       path.getValue()
@@ -123,9 +123,9 @@ class EveryEndpointIsGuardedTest {
 
   @BeforeEach
   void writeSecretValue() throws Exception {
-    edge.askWithBody("PUT /v1/buckets/b/keys/k", "secret", bearer(WRITER));
+    edge.sendWithBody("PUT /v1/buckets/b/keys/k", "secret", bearer(WRITER));
     edge.backend.requests.clear();
-    edge.asked.clear();
+    edge.storeCalls.clear();
     audit.clear();
   }
 
@@ -133,7 +133,7 @@ class EveryEndpointIsGuardedTest {
     return "Authorization: Bearer " + token;
   }
 
-  private static RawConnection.Answer ask(Endpoint endpoint, String... headers) throws Exception {
+  private static RawConnection.Response ask(Endpoint endpoint, String... headers) throws Exception {
     boolean takesBody = endpoint.method.equals("PUT") || endpoint.method.equals("POST");
     String body = takesBody ? "{}" : "";
     List<String> all = new ArrayList<>(List.of(headers));
@@ -141,11 +141,11 @@ class EveryEndpointIsGuardedTest {
     if (takesBody) {
       all.add("Content-Type: application/json");
     }
-    return edge.askWithBody(endpoint.request(), body, all.toArray(String[]::new));
+    return edge.sendWithBody(endpoint.request(), body, all.toArray(String[]::new));
   }
 
-  private static void changesAndRevealsNothing(Endpoint endpoint, RawConnection.Answer answer) {
-    assertThat(edge.asked).as(endpoint.toString()).isEmpty();
+  private static void changesAndRevealsNothing(Endpoint endpoint, RawConnection.Response answer) {
+    assertThat(edge.storeCalls).as(endpoint.toString()).isEmpty();
     assertThat(new String(answer.body(), StandardCharsets.UTF_8))
         .as(endpoint.toString())
         .doesNotContain("secret");
@@ -170,10 +170,10 @@ class EveryEndpointIsGuardedTest {
     for (String[] sent : credentials) {
       Set<String> bodies = new HashSet<>();
       for (Endpoint endpoint : endpoints) {
-        RawConnection.Answer answer = ask(endpoint, sent);
+        RawConnection.Response answer = ask(endpoint, sent);
         if (endpoint.isOpen()) {
           assertThat(answer.status()).as(endpoint.toString()).isNotIn(401, 403);
-          edge.asked.clear();
+          edge.storeCalls.clear();
           continue;
         }
         assertThat(answer.status()).as(endpoint.toString()).isEqualTo(401);
@@ -215,7 +215,7 @@ class EveryEndpointIsGuardedTest {
       }
       for (String token : tooSmall) {
         audit.clear();
-        RawConnection.Answer answer = ask(endpoint, bearer(token));
+        RawConnection.Response answer = ask(endpoint, bearer(token));
         String id = token.substring(0, token.indexOf('.'));
         assertThat(answer.status()).as(endpoint + " " + id).isEqualTo(403);
         changesAndRevealsNothing(endpoint, answer);
@@ -267,13 +267,13 @@ class EveryEndpointIsGuardedTest {
             "GET /health/../v1/buckets/b/keys/k",
             "GET /health/live/",
             "GET /health/%6cive")) {
-      RawConnection.Answer answer = edge.ask(head);
+      RawConnection.Response answer = edge.send(head);
       assertThat(answer.status()).as(head).isEqualTo(401);
-      assertThat(edge.asked).as(head).isEmpty();
+      assertThat(edge.storeCalls).as(head).isEmpty();
     }
-    assertThat(edge.ask("GET /v1/nothing", bearer(READER)).status()).isEqualTo(404);
-    assertThat(edge.ask("PUT /v1/batch", bearer(READER)).status()).isEqualTo(405);
-    assertThat(edge.ask("OPTIONS /v1/buckets", bearer(READER)).status()).isEqualTo(204);
+    assertThat(edge.send("GET /v1/nothing", bearer(READER)).status()).isEqualTo(404);
+    assertThat(edge.send("PUT /v1/batch", bearer(READER)).status()).isEqualTo(405);
+    assertThat(edge.send("OPTIONS /v1/buckets", bearer(READER)).status()).isEqualTo(204);
   }
 
   @Test
@@ -281,20 +281,21 @@ class EveryEndpointIsGuardedTest {
     String token = ADMIN_ELSEWHERE;
     for (String bucket :
         List.of("%62", "b%00other-", "other", "OTHER-", "other-/../b", "other-%2F..%2Fb")) {
-      int status = edge.ask("GET /v1/buckets/" + bucket + "/keys/k", bearer(token)).status();
+      int status = edge.send("GET /v1/buckets/" + bucket + "/keys/k", bearer(token)).status();
       assertThat(status).as(bucket).isIn(400, 403, 404);
-      assertThat(edge.asked).as(bucket).isEmpty();
+      assertThat(edge.storeCalls).as(bucket).isEmpty();
     }
-    assertThat(edge.ask("GET /v1/buckets/%6Fther-x/keys/k", bearer(token)).status()).isEqualTo(404);
-    assertThat(edge.asked).contains("submit");
+    assertThat(edge.send("GET /v1/buckets/%6Fther-x/keys/k", bearer(token)).status())
+        .isEqualTo(404);
+    assertThat(edge.storeCalls).contains("submit");
   }
 
   @Test
   void authenticationPrecedesTheReadinessCheck() throws Exception {
     edge.backend.notReady = "waiting for n2";
-    assertThat(edge.ask("GET /v1/buckets/b/keys/k").status()).isEqualTo(401);
-    assertThat(edge.ask("GET /v1/buckets/b/keys/k", bearer(READER)).status()).isEqualTo(503);
-    assertThat(edge.ask("GET /health/ready").status()).isEqualTo(503);
+    assertThat(edge.send("GET /v1/buckets/b/keys/k").status()).isEqualTo(401);
+    assertThat(edge.send("GET /v1/buckets/b/keys/k", bearer(READER)).status()).isEqualTo(503);
+    assertThat(edge.send("GET /health/ready").status()).isEqualTo(503);
   }
 
   @Test
@@ -305,14 +306,14 @@ class EveryEndpointIsGuardedTest {
               + "Expect: 100-continue\r\n\r\n");
       assertThat(connection.read().status()).isEqualTo(401);
     }
-    assertThat(edge.asked).isEmpty();
+    assertThat(edge.storeCalls).isEmpty();
   }
 
   @Test
   void bearerSchemeIgnoresCaseAndSurroundingSpaces() throws Exception {
     for (String header :
         List.of("authorization: bearer " + READER, "AUTHORIZATION: BEARER   " + READER + " ")) {
-      assertThat(edge.ask("GET /v1/buckets/b/keys/k", header).status()).isEqualTo(200);
+      assertThat(edge.send("GET /v1/buckets/b/keys/k", header).status()).isEqualTo(200);
     }
   }
 }

@@ -14,11 +14,11 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ExplainTest {
   private static final String KEY = "/v1/buckets/b/keys/%2F%ff";
 
-  @RegisterExtension static final RunningEdge edge = RunningEdge.start();
+  @RegisterExtension static final TestHttpServer edge = TestHttpServer.start();
 
   @Test
   void reportHasTheDocumentedJsonFields() throws Exception {
-    RawConnection.Answer answer = edge.ask("GET " + KEY + "?explain=true&timeout=3s");
+    RawConnection.Response answer = edge.send("GET " + KEY + "?explain=true&timeout=3s");
     assertThat(answer.status()).isEqualTo(200);
     assertThat(answer.header("content-type")).isEqualTo("application/json");
     JsonNode report = Json.MAPPER.readTree(answer.body());
@@ -45,12 +45,12 @@ class ExplainTest {
   @ValueSource(
       strings = {"explain=yes", "explain=true&r=1", "explain=true&sibling=1-1", "explain=true&x=1"})
   void contradictingParametersAreRefused(String query) throws Exception {
-    assertThat(edge.ask("GET " + KEY + "?" + query).status()).isEqualTo(400);
+    assertThat(edge.send("GET " + KEY + "?" + query).status()).isEqualTo(400);
   }
 
   @Test
   void explainFalseIsAnOrdinaryRead() throws Exception {
-    assertThat(edge.ask("GET " + KEY + "?explain=false").status()).isEqualTo(404);
-    assertThat(edge.ask("PUT " + KEY + "?explain=true").status()).isEqualTo(400);
+    assertThat(edge.send("GET " + KEY + "?explain=false").status()).isEqualTo(404);
+    assertThat(edge.send("PUT " + KEY + "?explain=true").status()).isEqualTo(400);
   }
 }

@@ -150,7 +150,7 @@ public final class FakeAdministration implements Administration {
             ? new MemberOutcome.Planned(
                 new MovePlan(
                     List.of(new MovePlan.Move(3, "n1", "n2"), new MovePlan.Move(4, null, "n2"))))
-            : MemberOutcome.Begun.INSTANCE);
+            : MemberOutcome.Started.INSTANCE);
   }
 
   @Override

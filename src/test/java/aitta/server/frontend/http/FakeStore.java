@@ -73,7 +73,7 @@ public final class FakeStore implements Store {
   public final FakeAdministration administration = new FakeAdministration(this);
   volatile int ranges = 128;
   public volatile String notReady;
-  public volatile String stoodStill;
+  public volatile String pausedReason;
   public volatile RuntimeException changesFail;
   volatile RuntimeException propertiesFail;
   private final ContextTokens tokens = new ContextTokens(List.of(SECRET));
@@ -96,7 +96,7 @@ public final class FakeStore implements Store {
     ranges = 128;
     feeds = request -> new FeedOutcome.Incomplete("no feed in this test");
     notReady = null;
-    stoodStill = null;
+    pausedReason = null;
     changesFail = null;
     propertiesFail = null;
     administration.changesFail = null;
@@ -128,7 +128,7 @@ public final class FakeStore implements Store {
     Function<Request, CompletionStage<Outcome>> scripted = script;
     return scripted != null
         ? scripted.apply(request)
-        : CompletableFuture.completedFuture(done(request));
+        : CompletableFuture.completedFuture(execute(request));
   }
 
   /** Delegates all listings to another fake store. */
@@ -216,7 +216,7 @@ public final class FakeStore implements Store {
   }
 
   /** Executes a request without recording it. */
-  public synchronized Outcome done(Request request) {
+  public synchronized Outcome execute(Request request) {
     String bucket = request.key().bucket();
     if (properties.getOrDefault(bucket, BucketProperties.DEFAULT).strong()) {
       strongRows.passTo(System.currentTimeMillis());
@@ -265,8 +265,8 @@ public final class FakeStore implements Store {
   @Override
   public CompletionStage<NodeReply<DeletionReport>> startDeletion(
       String bucket, String prefix, String to) {
-    if (stoodStill != null) {
-      return CompletableFuture.completedFuture(new NodeReply.NotReady<>(stoodStill));
+    if (pausedReason != null) {
+      return CompletableFuture.completedFuture(new NodeReply.NotReady<>(pausedReason));
     }
     if (deletions.size() == 4) {
       return given(null);

@@ -7,7 +7,7 @@ import aitta.api.Json;
 import aitta.core.feed.FeedCursors;
 import aitta.core.feed.FeedCursors.FeedCursor;
 import aitta.core.feed.FeedPart;
-import aitta.core.feed.Place;
+import aitta.core.feed.FeedPosition;
 import aitta.core.model.Key;
 import aitta.core.quorum.ListEntry;
 import aitta.core.quorum.ListRequest;
@@ -47,28 +47,29 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 class FeedTest {
   private static final String PATH = "/v1/buckets/b/changes";
   private static final FeedCursor CURSOR =
-      new FeedCursor(false, FeedPart.WHOLE, Collections.nCopies(128, new Place(7, 9)));
+      new FeedCursor(false, FeedPart.WHOLE, Collections.nCopies(128, new FeedPosition(7, 9)));
 
   private static final AtomicReference<TokenTable> tokens = new AtomicReference<>();
 
-  @RegisterExtension static final RunningEdge edge = RunningEdge.start();
+  @RegisterExtension static final TestHttpServer edge = TestHttpServer.start();
 
   @RegisterExtension
-  static final RunningEdge guarded = RunningEdge.start(new Protection(tokens::get, null, e -> {}));
+  static final TestHttpServer guarded =
+      TestHttpServer.start(new Protection(tokens::get, null, e -> {}));
 
   /** A feed that returns the given batches of changes, and then the future {@code end}. */
   private static final class ScriptedFeed implements Feed {
-    private final List<News> news;
-    private final CompletableFuture<News> end;
+    private final List<Batch> news;
+    private final CompletableFuture<Batch> end;
     volatile boolean isClosed;
 
-    ScriptedFeed(CompletableFuture<News> end, News... news) {
+    ScriptedFeed(CompletableFuture<Batch> end, Batch... news) {
       this.news = new ArrayList<>(List.of(news));
       this.end = end;
     }
 
     @Override
-    public synchronized CompletionStage<News> next() {
+    public synchronized CompletionStage<Batch> next() {
       return news.isEmpty() ? end : CompletableFuture.completedFuture(news.remove(0));
     }
 
@@ -90,21 +91,21 @@ class FeedTest {
   }
 
   /** Builds a batch of changes, followed by a cursor unless {@code cursor} is null. */
-  private static Feed.News news(boolean isLast, FeedCursor cursor, Changed... changes) {
+  private static Feed.Batch news(boolean isLast, FeedCursor cursor, Changed... changes) {
     List<Feed.Line> lines = new ArrayList<>();
     List.of(changes).forEach(change -> lines.add(new Feed.Change(change)));
     if (cursor != null) {
-      lines.add(new Feed.Mark(cursor));
+      lines.add(new Feed.Checkpoint(cursor));
     }
-    return new Feed.News(lines, isLast);
+    return new Feed.Batch(lines, isLast);
   }
 
-  private static ScriptedFeed serve(RunningEdge by, Feed.News... news) {
+  private static ScriptedFeed serve(TestHttpServer by, Feed.Batch... news) {
     return serve(by, new CompletableFuture<>(), news);
   }
 
   private static ScriptedFeed serve(
-      RunningEdge by, CompletableFuture<Feed.News> end, Feed.News... news) {
+      TestHttpServer by, CompletableFuture<Feed.Batch> end, Feed.Batch... news) {
     ScriptedFeed feed = new ScriptedFeed(end, news);
     by.backend.feeds = request -> new FeedOutcome.Opened(feed);
     return feed;
@@ -113,7 +114,7 @@ class FeedTest {
   private static HttpResponse<String> get(String query, String... headers) throws Exception {
     HttpRequest.Builder request =
         HttpRequest.newBuilder(
-            URI.create("http://127.0.0.1:" + edge.edge.address().getPort() + PATH + query));
+            URI.create("http://127.0.0.1:" + edge.server.address().getPort() + PATH + query));
     if (headers.length > 0) {
       request.headers(headers);
     }
@@ -123,11 +124,11 @@ class FeedTest {
   @Test
   void changesArrivingDuringDisconnectDoNotLeakReservedMemory() throws Exception {
     CompletableFuture<Void> asked = new CompletableFuture<>();
-    CompletableFuture<Feed.News> last = new CompletableFuture<>();
+    CompletableFuture<Feed.Batch> last = new CompletableFuture<>();
     Feed feed =
         new Feed() {
           @Override
-          public CompletionStage<News> next() {
+          public CompletionStage<Batch> next() {
             return asked.complete(null) ? last : new CompletableFuture<>();
           }
 
@@ -138,12 +139,12 @@ class FeedTest {
         };
     edge.backend.feeds = request -> new FeedOutcome.Opened(feed);
     try (RawConnection client = edge.connect()) {
-      client.send(RunningEdge.request("GET " + PATH + "?values=true", ""));
+      client.send(TestHttpServer.request("GET " + PATH + "?values=true", ""));
       assertThat(client.read().status()).isEqualTo(200);
       await().until(asked::isDone);
     }
     await().until(last::isDone);
-    await().during(Duration.ofMillis(500)).until(() -> edge.edge.bodyBytes() == 0);
+    await().during(Duration.ofMillis(500)).until(() -> edge.server.bodyBytes() == 0);
   }
 
   @Test
@@ -184,7 +185,7 @@ class FeedTest {
     assertThat(answer.headers().firstValue("content-type").get()).startsWith("text/event-stream");
     assertThat(answer.body())
         .isEqualTo("data: {\"key\":\"k\",\"deleted\":true}\n\nid: " + cursor + "\n\n");
-    assertThat(asked.get(0).places()).isEqualTo(CURSOR.places());
+    assertThat(asked.get(0).places()).isEqualTo(CURSOR.positions());
     assertThat(asked.get(0).quiet()).hasHours(1);
   }
 
@@ -194,7 +195,7 @@ class FeedTest {
     String ofPart =
         edge.backend
             .feedCursors()
-            .encode("b", new FeedCursor(false, new FeedPart(1, 2), CURSOR.places()));
+            .encode("b", new FeedCursor(false, new FeedPart(1, 2), CURSOR.positions()));
     for (String wrong :
         List.of(
             "since=1",
@@ -214,7 +215,7 @@ class FeedTest {
     }
     assertThat(get("?since=" + ofPart).body()).contains("part=1/2");
     assertThat(get("", "Accept", "application/json").statusCode()).isEqualTo(406);
-    assertThat(edge.ask("POST " + PATH).status()).isEqualTo(405);
+    assertThat(edge.send("POST " + PATH).status()).isEqualTo(405);
     try (RawConnection old = edge.connect()) {
       old.send("GET " + PATH + " HTTP/1.0\r\nHost: edge\r\n\r\n");
       assertThat(old.read().status()).isEqualTo(426);
@@ -294,11 +295,11 @@ class FeedTest {
 
   @Test
   void failedFeedAbortsTheConnection() throws Exception {
-    CompletableFuture<Feed.News> end = new CompletableFuture<>();
+    CompletableFuture<Feed.Batch> end = new CompletableFuture<>();
     ScriptedFeed feed = serve(edge, end, news(false, null, value("k", 1)));
     end.completeExceptionally(new Feed.CutException("for a test"));
     try (RawConnection connection = edge.connect()) {
-      connection.send(RunningEdge.request("GET " + PATH, ""));
+      connection.send(TestHttpServer.request("GET " + PATH, ""));
       assertThat(connection.readToEnd()).contains("\"k\"").doesNotEndWith("0\r\n\r\n");
     }
     await().until(() -> feed.isClosed);
@@ -308,7 +309,7 @@ class FeedTest {
   void closesTheFeedWhenTheClientDisconnects() throws Exception {
     ScriptedFeed feed = serve(edge, news(false, CURSOR));
     try (RawConnection connection = edge.connect()) {
-      connection.send(RunningEdge.request("GET " + PATH + "?wait=1h", ""));
+      connection.send(TestHttpServer.request("GET " + PATH + "?wait=1h", ""));
       assertThat(connection.read().status()).isEqualTo(200);
       assertThat(feed.isClosed).isFalse();
     }
@@ -318,11 +319,11 @@ class FeedTest {
   @Test
   void clientDisconnectIsNotLoggedAsAnError() throws Exception {
     CompletableFuture<Void> requested = new CompletableFuture<>();
-    CompletableFuture<Feed.News> pending = new CompletableFuture<>();
+    CompletableFuture<Feed.Batch> pending = new CompletableFuture<>();
     Feed feed =
         new Feed() {
           @Override
-          public CompletionStage<News> next() {
+          public CompletionStage<Batch> next() {
             requested.complete(null);
             return pending;
           }
@@ -333,16 +334,16 @@ class FeedTest {
           }
         };
     edge.backend.feeds = request -> new FeedOutcome.Opened(feed);
-    TestKit errors = new TestKit(RunningEdge.SYSTEM);
-    RunningEdge.SYSTEM.getEventStream().subscribe(errors.getRef(), Logging.Error.class);
+    TestKit errors = new TestKit(TestHttpServer.SYSTEM);
+    TestHttpServer.SYSTEM.getEventStream().subscribe(errors.getRef(), Logging.Error.class);
     try (RawConnection connection = edge.connect()) {
-      connection.send(RunningEdge.request("GET " + PATH + "?wait=1h", ""));
+      connection.send(TestHttpServer.request("GET " + PATH + "?wait=1h", ""));
       assertThat(connection.read().status()).isEqualTo(200);
       await().until(requested::isDone);
     }
     await().until(pending::isDone);
     errors.expectNoMessage(Duration.ofMillis(300));
-    RunningEdge.SYSTEM.stop(errors.getRef());
+    TestHttpServer.SYSTEM.stop(errors.getRef());
   }
 
   @Test
@@ -354,7 +355,7 @@ class FeedTest {
     ScriptedFeed feed = serve(guarded, news(false, CURSOR));
     try (RawConnection connection = guarded.connect()) {
       connection.send(
-          RunningEdge.request("GET " + PATH + "?wait=1h", "", "Authorization: Bearer " + token));
+          TestHttpServer.request("GET " + PATH + "?wait=1h", "", "Authorization: Bearer " + token));
       assertThat(connection.read().status()).isEqualTo(200);
       tokens.set(TokensFile.parse(line + "\n")); // a new token table that still has this token
       await().pollDelay(java.time.Duration.ZERO).until(() -> !feed.isClosed);

@@ -27,16 +27,16 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ListTest {
   private static final String KEYS = "/v1/buckets/b/keys";
 
-  @RegisterExtension static final RunningEdge edge = RunningEdge.start();
+  @RegisterExtension static final TestHttpServer edge = TestHttpServer.start();
 
   private static void put(String... keys) throws Exception {
     for (String key : keys) {
-      edge.askWithBody("PUT " + KEYS + "/" + key, "v", "Content-Type: a/b");
+      edge.sendWithBody("PUT " + KEYS + "/" + key, "v", "Content-Type: a/b");
     }
   }
 
   private static JsonNode list(String query) throws Exception {
-    RawConnection.Answer answer = edge.ask("GET " + KEYS + query);
+    RawConnection.Response answer = edge.send("GET " + KEYS + query);
     assertThat(answer.status()).as(answer.toString()).isEqualTo(200);
     assertThat(answer.header("content-type")).isEqualTo("application/json");
     return Json.MAPPER.readTree(answer.body());
@@ -56,7 +56,7 @@ class ListTest {
     assertThat(keys(page))
         .containsExactly("%00", "..", "A", "a", "a%2Bb", "a%2Fb", "b", "%C3%A4", "%FF");
     assertThat(page.has("next")).isFalse();
-    edge.ask("DELETE " + KEYS + "/a");
+    edge.send("DELETE " + KEYS + "/a");
     assertThat(keys(list(""))).doesNotContain("a").hasSize(8);
   }
 
@@ -93,10 +93,10 @@ class ListTest {
 
   @Test
   void includesMetadataAndValuesOnRequest() throws Exception {
-    edge.askWithBody(
+    edge.sendWithBody(
         "PUT " + KEYS + "/one?ttl=1h", "value", "Content-Type: a/b", "Content-Encoding: br");
-    edge.askWithBody("PUT " + KEYS + "/two", "1", "Aitta-Context: none");
-    edge.askWithBody("PUT " + KEYS + "/two", "22", "Aitta-Context: none");
+    edge.sendWithBody("PUT " + KEYS + "/two", "1", "Aitta-Context: none");
+    edge.sendWithBody("PUT " + KEYS + "/two", "22", "Aitta-Context: none");
     JsonNode meta = list("?include=meta").get("keys");
     assertThat(meta.get(0).properties().stream().map(Map.Entry::getKey))
         .containsExactly(
@@ -129,7 +129,7 @@ class ListTest {
   @Test
   void bucketsAreListed() throws Exception {
     for (String bucket : List.of("b", "a", "b.c", "B")) {
-      edge.askWithBody("PUT /v1/buckets/" + bucket + "/keys/k", "v");
+      edge.sendWithBody("PUT /v1/buckets/" + bucket + "/keys/k", "v");
     }
     JsonNode page = buckets("?limit=3");
     assertThat(page.get("buckets").toString()).isEqualTo("[\"B\",\"a\",\"b\"]");
@@ -137,13 +137,14 @@ class ListTest {
     assertThat(rest.toString()).isEqualTo("{\"buckets\":[\"b.c\"]}");
     assertThat(buckets("?prefix=b").get("buckets")).hasSize(2);
     assertThat(buckets("?after=b").get("buckets").toString()).isEqualTo("[\"b.c\"]");
-    assertThat(edge.ask("GET /v1/buckets", "Accept: application/x-ndjson").status()).isEqualTo(406);
+    assertThat(edge.send("GET /v1/buckets", "Accept: application/x-ndjson").status())
+        .isEqualTo(406);
   }
 
   @Test
   void includesBucketSizesOnRequest() throws Exception {
     for (String key : List.of("b/keys/1", "b/keys/2", "a/keys/1", "c/keys/1")) {
-      edge.askWithBody("PUT /v1/buckets/" + key, "four");
+      edge.sendWithBody("PUT /v1/buckets/" + key, "four");
     }
     JsonNode page = buckets("?include=size&limit=2");
     assertThat(page.get("buckets").toString())
@@ -152,14 +153,14 @@ class ListTest {
     JsonNode rest = buckets("?include=size&cursor=" + page.get("next").asText());
     assertThat(rest.get("buckets")).hasSize(1);
     assertThat(buckets("?include=size&after=a&prefix=b").get("buckets")).hasSize(1);
-    assertThat(edge.ask("GET /v1/buckets?include=meta").status()).isEqualTo(400);
+    assertThat(edge.send("GET /v1/buckets?include=meta").status()).isEqualTo(400);
   }
 
   @Test
   void keysWithSeveralVersionsAreListedAcrossBuckets() throws Exception {
     for (String key : List.of("b/keys/1", "b/keys/%FF", "a/keys/1", "newest/keys/1")) {
-      edge.askWithBody("PUT /v1/buckets/" + key, "1", "Aitta-Context: none");
-      edge.askWithBody("PUT /v1/buckets/" + key, "2", "Aitta-Context: none");
+      edge.sendWithBody("PUT /v1/buckets/" + key, "1", "Aitta-Context: none");
+      edge.sendWithBody("PUT /v1/buckets/" + key, "2", "Aitta-Context: none");
     }
     put("one");
     edge.backend.properties.put(
@@ -178,19 +179,19 @@ class ListTest {
     assertThat(streamOf("/v1/conflicts?bucket=a").body())
         .isEqualTo("{\"bucket\":\"a\",\"key\":\"1\",\"siblings\":2}\n");
     for (String wrong : List.of("bucket=", "bucket=.b", "limit=0", "cursor=x", "prefix=b")) {
-      assertThat(edge.ask("GET /v1/conflicts?" + wrong).status()).as(wrong).isEqualTo(400);
+      assertThat(edge.send("GET /v1/conflicts?" + wrong).status()).as(wrong).isEqualTo(400);
     }
-    assertThat(edge.ask("GET /v1/conflicts", "Accept: text/html").status()).isEqualTo(406);
+    assertThat(edge.send("GET /v1/conflicts", "Accept: text/html").status()).isEqualTo(406);
   }
 
   private static JsonNode conflicts(String query) throws Exception {
-    RawConnection.Answer answer = edge.ask("GET /v1/conflicts" + query);
+    RawConnection.Response answer = edge.send("GET /v1/conflicts" + query);
     assertThat(answer.status()).as(answer.toString()).isEqualTo(200);
     return Json.MAPPER.readTree(answer.body());
   }
 
   private static JsonNode buckets(String query) throws Exception {
-    RawConnection.Answer answer = edge.ask("GET /v1/buckets" + query);
+    RawConnection.Response answer = edge.send("GET /v1/buckets" + query);
     assertThat(answer.status()).as(answer.toString()).isEqualTo(200);
     return Json.MAPPER.readTree(answer.body());
   }
@@ -212,7 +213,7 @@ class ListTest {
         "r=1"
       })
   void invalidRequestsAreRefused(String query) throws Exception {
-    assertThat(edge.ask("GET " + KEYS + "?" + query).status()).isEqualTo(400);
+    assertThat(edge.send("GET " + KEYS + "?" + query).status()).isEqualTo(400);
     assertThat(edge.backend.lists).isEmpty();
   }
 
@@ -220,13 +221,13 @@ class ListTest {
   void cursorOfAnotherListingIsRefused() throws Exception {
     put("p1", "p2", "q1", "q2");
     String cursor = list("?prefix=p&limit=1").get("next").asText();
-    assertThat(edge.ask("GET " + KEYS + "?prefix=q&cursor=" + cursor).status()).isEqualTo(400);
-    assertThat(edge.ask("GET /v1/buckets/c/keys?cursor=" + cursor).status()).isEqualTo(400);
+    assertThat(edge.send("GET " + KEYS + "?prefix=q&cursor=" + cursor).status()).isEqualTo(400);
+    assertThat(edge.send("GET /v1/buckets/c/keys?cursor=" + cursor).status()).isEqualTo(400);
     String cut = cursor.substring(0, cursor.length() - 1);
-    assertThat(edge.ask("GET " + KEYS + "?prefix=p&cursor=" + cut).status()).isEqualTo(400);
-    assertThat(edge.ask("GET " + KEYS + "?prefix=" + "p".repeat(1025)).status()).isEqualTo(400);
-    assertThat(edge.ask("GET /v1/buckets?prefix=%00").status()).isEqualTo(400);
-    assertThat(edge.ask("GET /v1/buckets/.b/keys").status()).isEqualTo(400);
+    assertThat(edge.send("GET " + KEYS + "?prefix=p&cursor=" + cut).status()).isEqualTo(400);
+    assertThat(edge.send("GET " + KEYS + "?prefix=" + "p".repeat(1025)).status()).isEqualTo(400);
+    assertThat(edge.send("GET /v1/buckets?prefix=%00").status()).isEqualTo(400);
+    assertThat(edge.send("GET /v1/buckets/.b/keys").status()).isEqualTo(400);
   }
 
   @Test
@@ -234,16 +235,16 @@ class ListTest {
     edge.backend.listScript =
         request -> CompletableFuture.completedFuture(new ListOutcome.Incomplete("no owner"));
     for (String target : List.of(KEYS, "/v1/buckets")) {
-      RawConnection.Answer answer = edge.ask("GET " + target);
+      RawConnection.Response answer = edge.send("GET " + target);
       assertThat(answer.status()).isEqualTo(503);
       assertThat(answer.text()).contains("/problems/quorum-not-met", "\"required\":1");
     }
-    RawConnection.Answer stream = edge.ask("GET " + KEYS, "Accept: application/x-ndjson");
+    RawConnection.Response stream = edge.send("GET " + KEYS, "Accept: application/x-ndjson");
     assertThat(stream.status()).isEqualTo(503);
     edge.backend.listScript =
         request -> CompletableFuture.completedFuture(new ListOutcome.Overloaded("many"));
-    assertThat(edge.ask("GET " + KEYS).status()).isEqualTo(429);
-    assertThat(edge.ask("GET " + KEYS, "Accept: text/html").status()).isEqualTo(406);
+    assertThat(edge.send("GET " + KEYS).status()).isEqualTo(429);
+    assertThat(edge.send("GET " + KEYS, "Accept: text/html").status()).isEqualTo(406);
   }
 
   private static HttpResponse<String> stream(String query) throws Exception {
@@ -251,7 +252,7 @@ class ListTest {
   }
 
   private static HttpResponse<String> streamOf(String target) throws Exception {
-    URI uri = URI.create("http://127.0.0.1:" + edge.edge.address().getPort() + target);
+    URI uri = URI.create("http://127.0.0.1:" + edge.server.address().getPort() + target);
     HttpRequest request =
         HttpRequest.newBuilder(uri).header("Accept", "application/x-ndjson").build();
     return HttpClient.newHttpClient().send(request, HttpResponse.BodyHandlers.ofString());
@@ -280,7 +281,7 @@ class ListTest {
     String request = "GET " + KEYS + " HTTP/1.0\r\nAccept: %s\r\n\r\n";
     try (RawConnection connection = edge.connect()) {
       connection.send(request.formatted("application/x-ndjson"));
-      RawConnection.Answer answer = connection.read();
+      RawConnection.Response answer = connection.read();
       assertThat(answer.status()).isEqualTo(426);
       assertThat(answer.header("upgrade")).isEqualTo("HTTP/1.1");
       assertThat(answer.text()).contains("/problems/upgrade-required", "proxy_http_version 1.1");
@@ -329,7 +330,7 @@ class ListTest {
                             false,
                             request.timeout())));
     try (RawConnection connection = edge.connect()) {
-      connection.send(RunningEdge.request("GET " + KEYS, "", "Accept: application/x-ndjson"));
+      connection.send(TestHttpServer.request("GET " + KEYS, "", "Accept: application/x-ndjson"));
       // Only a complete chunked response ends with this terminator.
       assertThat(connection.readToEnd()).doesNotEndWith("0\r\n\r\n");
     }

@@ -25,13 +25,13 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 class OpenApiTest {
   private static final List<String> METHODS = List.of("get", "head", "put", "post", "delete");
 
-  @RegisterExtension static final RunningEdge edge = RunningEdge.start();
+  @RegisterExtension static final TestHttpServer edge = TestHttpServer.start();
 
   private static JsonNode document;
 
   @BeforeAll
   static void read() throws Exception {
-    RawConnection.Answer answer = edge.ask("GET /v1/openapi.json");
+    RawConnection.Response answer = edge.send("GET /v1/openapi.json");
     assertThat(answer.status()).isEqualTo(200);
     assertThat(answer.header("content-type")).isEqualTo("application/json");
     document = Json.MAPPER.readTree(answer.body());
@@ -76,7 +76,7 @@ class OpenApiTest {
     try (RawConnection connection = edge.connect()) {
       for (String path : paths) {
         String concrete = path.replaceAll("\\{\\w+}", "x");
-        connection.send(RunningEdge.request("OPTIONS " + concrete, ""));
+        connection.send(TestHttpServer.request("OPTIONS " + concrete, ""));
         String allow = connection.read().header("allow");
         Set<String> allowed = new TreeSet<>(allow == null ? List.of() : List.of(allow.split(", ")));
         allowed.remove("OPTIONS");
@@ -118,13 +118,13 @@ class OpenApiTest {
           continue;
         }
         String request = method + " " + concrete(path.getKey());
-        RawConnection.Answer answer = edge.ask(request + "?nobody-knows=1");
+        RawConnection.Response answer = edge.send(request + "?nobody-knows=1");
         assertThat(known(answer)).as(request).isEqualTo(parameters(operation.getValue()));
       }
     }
   }
 
-  private static TreeSet<String> known(RawConnection.Answer answer) throws Exception {
+  private static TreeSet<String> known(RawConnection.Response answer) throws Exception {
     if (answer.status() != 400) {
       return new TreeSet<>(); // The endpoint ignores query parameters.
     }
@@ -201,7 +201,7 @@ class OpenApiTest {
 
   @Test
   void serverAcceptsTheDocumentedParameterExamples() throws Exception {
-    edge.askWithBody("PUT /v1/buckets/b/keys/k", "v");
+    edge.sendWithBody("PUT /v1/buckets/b/keys/k", "v");
     for (Map.Entry<String, JsonNode> path : document.get("paths").properties()) {
       JsonNode get = path.getValue().get("get");
       if (get == null) {
@@ -212,7 +212,7 @@ class OpenApiTest {
         String request = "GET " + concrete(path.getKey());
         if (example != null && parameter.path("required").isMissingNode()) {
           String name = parameter.get("name").asText();
-          int status = edge.ask(request + "?" + name + "=" + example.asText()).status();
+          int status = edge.send(request + "?" + name + "=" + example.asText()).status();
           assertThat(status).as(request + " " + name).isNotIn(400, 405);
         }
       }

@@ -16,19 +16,19 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Tests load shedding when the limits on concurrent requests and on memory are reached. */
 class OverloadTest {
-  private static final String GET = RunningEdge.request("GET /v1/buckets/b/keys/k", "");
+  private static final String GET = TestHttpServer.request("GET /v1/buckets/b/keys/k", "");
   private static final int REQUESTS = 4;
   private static final Duration STALL = Duration.ofSeconds(30);
   private final Queue<Runnable> held = new ConcurrentLinkedQueue<>();
 
   @RegisterExtension
-  final RunningEdge edge =
-      RunningEdge.start(RunningEdge.settings(REQUESTS, 2L * RunningEdge.MAX_VALUE, STALL))
+  final TestHttpServer edge =
+      TestHttpServer.start(TestHttpServer.settings(REQUESTS, 2L * TestHttpServer.MAX_VALUE, STALL))
           .forOneTest();
 
   private CompletableFuture<Outcome> hold(Request request) {
     CompletableFuture<Outcome> answer = new CompletableFuture<>();
-    held.add(() -> answer.complete(edge.backend.done(request)));
+    held.add(() -> answer.complete(edge.backend.execute(request)));
     return answer;
   }
 
@@ -37,7 +37,7 @@ class OverloadTest {
     held.clear();
   }
 
-  private static void isOverloaded(RawConnection.Answer answer) {
+  private static void isOverloaded(RawConnection.Response answer) {
     assertThat(answer.status()).isEqualTo(429);
     assertThat(answer.header("retry-after")).isEqualTo("1");
     assertThat(answer.text()).contains("/problems/overloaded", "nothing was done");
@@ -51,55 +51,57 @@ class OverloadTest {
       waiting.add(edge.connect().send(GET));
     }
     Awaitility.await().until(() -> held.size() == REQUESTS);
-    isOverloaded(edge.ask("GET /v1/buckets/b/keys/k"));
-    isOverloaded(edge.askWithBody("PUT /v1/buckets/b/keys/k", "x"));
+    isOverloaded(edge.send("GET /v1/buckets/b/keys/k"));
+    isOverloaded(edge.sendWithBody("PUT /v1/buckets/b/keys/k", "x"));
     try (RawConnection connection = edge.connect()) {
-      connection.send(RunningEdge.request("PUT /v1/buckets/b/keys/k", "", "Content-Length: 90000"));
+      connection.send(
+          TestHttpServer.request("PUT /v1/buckets/b/keys/k", "", "Content-Length: 90000"));
       isOverloaded(connection.read()); // The 429 arrives although no body was sent.
     }
-    assertThat(edge.ask("GET /health/live").status()).isEqualTo(200);
-    assertThat(edge.ask("GET /health/ready").status()).isEqualTo(200);
+    assertThat(edge.send("GET /health/live").status()).isEqualTo(200);
+    assertThat(edge.send("GET /health/ready").status()).isEqualTo(200);
     release();
     for (RawConnection connection : waiting) {
       assertThat(connection.read().status()).isEqualTo(404);
       connection.close();
     }
     edge.backend.script = null;
-    assertThat(edge.ask("GET /v1/buckets/b/keys/k").status()).isEqualTo(404);
-    assertThat(edge.edge.requests()).isZero();
+    assertThat(edge.send("GET /v1/buckets/b/keys/k").status()).isEqualTo(404);
+    assertThat(edge.server.requests()).isZero();
   }
 
   @Test
   void bodiesBeyondTheMemoryLimitGet429Immediately() throws Exception {
     String head =
-        RunningEdge.request(
-            "PUT /v1/buckets/b/keys/k", "", "Content-Length: " + RunningEdge.MAX_VALUE);
+        TestHttpServer.request(
+            "PUT /v1/buckets/b/keys/k", "", "Content-Length: " + TestHttpServer.MAX_VALUE);
     try (RawConnection one = edge.connect();
         RawConnection two = edge.connect();
         RawConnection three = edge.connect();
         RawConnection four = edge.connect()) {
-      one.send(head).send(new byte[RunningEdge.MAX_VALUE - 1]);
-      two.send(head).send(new byte[RunningEdge.MAX_VALUE - 1]);
-      Awaitility.await().until(() -> edge.edge.bodyBytes() == 2L * RunningEdge.MAX_VALUE);
+      one.send(head).send(new byte[TestHttpServer.MAX_VALUE - 1]);
+      two.send(head).send(new byte[TestHttpServer.MAX_VALUE - 1]);
+      Awaitility.await().until(() -> edge.server.bodyBytes() == 2L * TestHttpServer.MAX_VALUE);
       isOverloaded(three.send(head).read());
-      four.send(RunningEdge.request("PUT /v1/buckets/b/keys/k", "", "Transfer-Encoding: chunked"));
+      four.send(
+          TestHttpServer.request("PUT /v1/buckets/b/keys/k", "", "Transfer-Encoding: chunked"));
       isOverloaded(four.send("5\r\nhello\r\n").read());
       assertThat(one.send(new byte[1]).read().status()).isEqualTo(204);
-      Awaitility.await().until(() -> edge.edge.bodyBytes() == RunningEdge.MAX_VALUE);
-      assertThat(edge.askWithBody("PUT /v1/buckets/b/keys/k", "x").status()).isEqualTo(204);
+      Awaitility.await().until(() -> edge.server.bodyBytes() == TestHttpServer.MAX_VALUE);
+      assertThat(edge.sendWithBody("PUT /v1/buckets/b/keys/k", "x").status()).isEqualTo(204);
     }
-    Awaitility.await().until(() -> edge.edge.bodyBytes() == 0);
+    Awaitility.await().until(() -> edge.server.bodyBytes() == 0);
   }
 
   @Test
   void declaredButUnsentBodiesReserveNoMemory() throws Exception {
     String path = "PUT /v1/buckets/b/keys/k";
-    String head = RunningEdge.request(path, "", "Content-Length: " + RunningEdge.MAX_VALUE);
+    String head = TestHttpServer.request(path, "", "Content-Length: " + TestHttpServer.MAX_VALUE);
     List<RawConnection> announced = new ArrayList<>();
     for (int i = 0; i < 100; i++) { // more than the limit on concurrent requests
       announced.add(edge.connect().send(head));
     }
-    byte[] value = new byte[RunningEdge.MAX_VALUE];
+    byte[] value = new byte[TestHttpServer.MAX_VALUE];
     try (RawConnection other = edge.connect()) {
       assertThat(other.send(head).send(value).read().status()).isEqualTo(204);
     }
@@ -111,38 +113,40 @@ class OverloadTest {
   @Test
   void incompleteChunkCountsAgainstTheMemoryLimit() throws Exception {
     int size = 16 * 1024 * 1024;
-    RunningEdge large = RunningEdge.start(RunningEdge.settings(0, size, 9, 20_000_000L, STALL));
+    TestHttpServer large =
+        TestHttpServer.start(TestHttpServer.settings(0, size, 9, 20_000_000L, STALL));
     String put = "PUT /v1/buckets/b/keys/k";
     try (RawConnection slow = large.connect()) {
-      slow.send(RunningEdge.request(put, "", "Transfer-Encoding: chunked"));
+      slow.send(TestHttpServer.request(put, "", "Transfer-Encoding: chunked"));
       slow.send(Integer.toHexString(size) + "\r\n").send(new byte[size - 1]);
-      Awaitility.await().until(() -> large.edge.bodyBytes() > 15_000_000);
-      isOverloaded(large.ask(put, "Content-Length: 6000000"));
+      Awaitility.await().until(() -> large.server.bodyBytes() > 15_000_000);
+      isOverloaded(large.send(put, "Content-Length: 6000000"));
       assertThat(slow.send("x\r\n0\r\n\r\n").read().status()).isEqualTo(204);
     }
-    Awaitility.await().until(() -> large.edge.bodyBytes() == 0);
+    Awaitility.await().until(() -> large.server.bodyBytes() == 0);
     large.afterAll(null);
   }
 
   @Test
   void unreadResponsesCountAgainstTheMemoryLimit() throws Exception {
     int size = 16 * 1024 * 1024;
-    RunningEdge large = RunningEdge.start(RunningEdge.settings(0, size, 9, 20_000_000L, STALL));
+    TestHttpServer large =
+        TestHttpServer.start(TestHttpServer.settings(0, size, 9, 20_000_000L, STALL));
     large.backend.script =
         request -> CompletableFuture.completedFuture(FakeStore.valueOf(new byte[size]));
     try (RawConnection slow = large.connect()) {
       slow.send(GET);
-      Awaitility.await().until(() -> large.edge.bodyBytes() == size);
-      isOverloaded(large.ask("GET /v1/buckets/b/keys/k"));
-      assertThat(large.ask("HEAD /v1/buckets/b/keys/k").status()).isEqualTo(200);
-      RawConnection.Answer answer = slow.read();
+      Awaitility.await().until(() -> large.server.bodyBytes() == size);
+      isOverloaded(large.send("GET /v1/buckets/b/keys/k"));
+      assertThat(large.send("HEAD /v1/buckets/b/keys/k").status()).isEqualTo(200);
+      RawConnection.Response answer = slow.read();
       assertThat(answer.status()).isEqualTo(200);
       assertThat(answer.body()).hasSize(size);
-      Awaitility.await().until(() -> large.edge.bodyBytes() == 0);
+      Awaitility.await().until(() -> large.server.bodyBytes() == 0);
       slow.send(GET);
-      Awaitility.await().until(() -> large.edge.bodyBytes() == size);
+      Awaitility.await().until(() -> large.server.bodyBytes() == size);
     }
-    Awaitility.await().until(() -> large.edge.bodyBytes() == 0);
+    Awaitility.await().until(() -> large.server.bodyBytes() == 0);
     large.afterAll(null);
   }
 }

@@ -14,9 +14,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ParserProblemsTest {
   private static final String PATH = "/v1/buckets/b/keys/";
 
-  @RegisterExtension static final RunningEdge edge = RunningEdge.start();
+  @RegisterExtension static final TestHttpServer edge = TestHttpServer.start();
 
-  private static void isProblem(RawConnection.Answer answer, int status, String name)
+  private static void isProblem(RawConnection.Response answer, int status, String name)
       throws Exception {
     assertThat(answer.status()).as(answer.toString()).isEqualTo(status);
     assertThat(answer.header("content-type")).isEqualTo("application/problem+json");
@@ -28,9 +28,9 @@ class ParserProblemsTest {
     assertThat(problem.detail()).isNotEmpty();
   }
 
-  private static RawConnection.Answer sent(String text) throws Exception {
+  private static RawConnection.Response sent(String text) throws Exception {
     try (RawConnection connection = edge.connect()) {
-      RawConnection.Answer answer = connection.send(text).read();
+      RawConnection.Response answer = connection.send(text).read();
       assertThat(connection.isAtEnd()).isTrue();
       return answer;
     }
@@ -40,33 +40,33 @@ class ParserProblemsTest {
   void uriLongerThanEightKibReturns414() throws Exception {
     String path = PATH + "k".repeat(8192 - PATH.length());
     // The URI is accepted, but the key is too long.
-    assertThat(edge.ask("GET " + path).status()).isEqualTo(400);
-    isProblem(edge.ask("GET " + path + "k"), 414, "uri-too-long");
-    isProblem(edge.ask("GET " + PATH + "k?" + "x".repeat(100_000)), 414, "uri-too-long");
+    assertThat(edge.send("GET " + path).status()).isEqualTo(400);
+    isProblem(edge.send("GET " + path + "k"), 414, "uri-too-long");
+    isProblem(edge.send("GET " + PATH + "k?" + "x".repeat(100_000)), 414, "uri-too-long");
   }
 
   @Test
   void tooLargeHeadersAre431() throws Exception {
-    isProblem(edge.ask("GET " + PATH + "k", "X: " + "x".repeat(10_000)), 431, "headers-too-large");
-    isProblem(edge.ask("GET " + PATH + "k", "X".repeat(100) + ": x"), 431, "headers-too-large");
+    isProblem(edge.send("GET " + PATH + "k", "X: " + "x".repeat(10_000)), 431, "headers-too-large");
+    isProblem(edge.send("GET " + PATH + "k", "X".repeat(100) + ": x"), 431, "headers-too-large");
     String[] many = new String[70];
     java.util.Arrays.fill(many, "X: y");
-    isProblem(edge.ask("GET " + PATH + "k", many), 431, "headers-too-large");
+    isProblem(edge.send("GET " + PATH + "k", many), 431, "headers-too-large");
   }
 
   @Test
   void headersThatAreTooLargeTogetherAre431() throws Exception {
     String[] long8 = new String[8];
     java.util.Arrays.fill(long8, "X: " + "x".repeat(8_000));
-    assertThat(edge.ask("GET /health/live", long8).status()).isEqualTo(200);
+    assertThat(edge.send("GET /health/live", long8).status()).isEqualTo(200);
     java.util.Arrays.fill(long8, "X: " + "x".repeat(9_000));
-    isProblem(edge.ask("GET /health/live", long8), 431, "headers-too-large");
+    isProblem(edge.send("GET /health/live", long8), 431, "headers-too-large");
   }
 
   @Test
   void parserAcceptsAContextHeaderOfMaximumLength() throws Exception {
-    RawConnection.Answer answer =
-        edge.askWithBody("PUT " + PATH + "k", "x", "Aitta-Context: " + "A".repeat(8192));
+    RawConnection.Response answer =
+        edge.sendWithBody("PUT " + PATH + "k", "x", "Aitta-Context: " + "A".repeat(8192));
     isProblem(answer, 400, "invalid-request");
     assertThat(answer.text()).contains("Aitta-Context");
   }
@@ -74,13 +74,13 @@ class ParserProblemsTest {
   @ParameterizedTest
   @ValueSource(strings = {"FOO", "get", "PURGE", "PROPFIND", "ABCDEFGHIJKLMNOPQRSTUVWXYZ"})
   void unknownMethodIs501(String method) throws Exception {
-    isProblem(edge.ask(method + " " + PATH + "k"), 501, "not-implemented");
+    isProblem(edge.send(method + " " + PATH + "k"), 501, "not-implemented");
   }
 
   @Test
   void connectAndUnsupportedTransferCodingsReturn501() throws Exception {
-    isProblem(edge.ask("CONNECT edge:80"), 501, "not-implemented");
-    isProblem(edge.ask("PUT " + PATH + "k", "Transfer-Encoding: gzip"), 501, "not-implemented");
+    isProblem(edge.send("CONNECT edge:80"), 501, "not-implemented");
+    isProblem(edge.send("PUT " + PATH + "k", "Transfer-Encoding: gzip"), 501, "not-implemented");
   }
 
   @Test
@@ -91,7 +91,7 @@ class ParserProblemsTest {
   @ParameterizedTest
   @CsvSource({"%zz", "%", "%1", "a#b", "a\u00e4b", "a\u00ff"})
   void malformedTargetIs400(String name) throws Exception {
-    isProblem(edge.ask("GET " + PATH + name), 400, "invalid-request");
+    isProblem(edge.send("GET " + PATH + name), 400, "invalid-request");
   }
 
   @ParameterizedTest
@@ -109,7 +109,7 @@ class ParserProblemsTest {
         "hello there\r\n\r\n"
       })
   void malformedRequestGetsAProblemDocumentAndClosesTheConnection(String text) throws Exception {
-    RawConnection.Answer answer = sent(text);
+    RawConnection.Response answer = sent(text);
     assertThat(answer.header("content-type")).isEqualTo("application/problem+json");
     assertThat(answer.status()).isIn(400, 501);
     assertThat(answer.header("connection")).isEqualTo("close");
@@ -124,7 +124,7 @@ class ParserProblemsTest {
   @ParameterizedTest
   @ValueSource(strings = {"hello\r\n", "GET\n"})
   void nonHttpRequestLineReturns400Immediately(String line) throws Exception {
-    RunningEdge patient = RunningEdge.start(RunningEdge.withoutLimitOnHeads());
+    TestHttpServer patient = TestHttpServer.start(TestHttpServer.withoutLimitOnHeads());
     try (RawConnection connection = patient.connect()) {
       isProblem(connection.send(line).read(), 400, "invalid-request");
     } finally {
@@ -142,7 +142,7 @@ class ParserProblemsTest {
         try (RawConnection connection = edge.connect()) {
           connection.send(noise).send("\r\n\r\n");
         }
-        other.send(RunningEdge.request("GET /health/live", ""));
+        other.send(TestHttpServer.request("GET /health/live", ""));
         assertThat(other.read().status()).isEqualTo(200);
       }
     }

@@ -14,10 +14,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Tests how raw request paths are decoded and routed. */
 class PathsTest {
 
-  @RegisterExtension static final RunningEdge edge = RunningEdge.start();
+  @RegisterExtension static final TestHttpServer edge = TestHttpServer.start();
 
   private static Key keyOf(String path) throws Exception {
-    RawConnection.Answer answer = edge.ask("GET " + path);
+    RawConnection.Response answer = edge.send("GET " + path);
     Request request = edge.backend.requests.poll();
     assertThat(request).as(path + " " + answer).isNotNull();
     return request.key();
@@ -31,7 +31,7 @@ class PathsTest {
         byte[] name = new byte[random.nextInt(1, 60)];
         random.nextBytes(name);
         Key key = new Key("b", name);
-        connection.send(RunningEdge.request("GET /v1/buckets/b/keys/" + key.encodedName(), ""));
+        connection.send(TestHttpServer.request("GET /v1/buckets/b/keys/" + key.encodedName(), ""));
         assertThat(connection.read().status()).isEqualTo(404);
         assertThat(edge.backend.requests.poll().key()).isEqualTo(key);
       }
@@ -68,7 +68,7 @@ class PathsTest {
   @Test
   void keyLengthIsLimitedTo1024Bytes() throws Exception {
     assertThat(keyOf("/v1/buckets/b/keys/" + "%FF".repeat(1024)).name()).hasSize(1024);
-    RawConnection.Answer answer = edge.ask("GET /v1/buckets/b/keys/" + "k".repeat(1025));
+    RawConnection.Response answer = edge.send("GET /v1/buckets/b/keys/" + "k".repeat(1025));
     assertThat(answer.status()).isEqualTo(400);
     assertThat(answer.text()).contains("1 to 1024 bytes, not 1025");
   }
@@ -77,29 +77,29 @@ class PathsTest {
   @ValueSource(strings = {"b", "A-z_0.9", "_x", "-x", "%62"})
   void acceptsValidBucketNames(String bucket) throws Exception {
     keyOf("/v1/buckets/" + bucket + "/keys/k");
-    assertThat(edge.ask("GET /v1/buckets/" + bucket).status()).isEqualTo(200);
+    assertThat(edge.send("GET /v1/buckets/" + bucket).status()).isEqualTo(200);
   }
 
   @Test
   void bucketNameIsLimitedTo128Characters() throws Exception {
     keyOf("/v1/buckets/" + "b".repeat(128) + "/keys/k");
-    assertThat(edge.ask("GET /v1/buckets/" + "b".repeat(129) + "/keys/k").status()).isEqualTo(400);
+    assertThat(edge.send("GET /v1/buckets/" + "b".repeat(129) + "/keys/k").status()).isEqualTo(400);
   }
 
   @ParameterizedTest
   @ValueSource(strings = {".b", "..", ".", "", "a%2Fb", "a+b", "%C3%A4", "a%00", "a~"})
   void rejectsInvalidBucketNames(String bucket) throws Exception {
-    RawConnection.Answer key = edge.ask("GET /v1/buckets/" + bucket + "/keys/k");
+    RawConnection.Response key = edge.send("GET /v1/buckets/" + bucket + "/keys/k");
     assertThat(key.status()).isEqualTo(400);
     assertThat(key.text()).contains("bucket '", "128 characters");
-    assertThat(edge.ask("PUT /v1/buckets/" + bucket).status()).isEqualTo(400);
+    assertThat(edge.send("PUT /v1/buckets/" + bucket).status()).isEqualTo(400);
     assertThat(edge.backend.requests).isEmpty();
   }
 
   @Test
   void emptyKeyIsRefused() throws Exception {
-    assertThat(edge.ask("GET /v1/buckets/b/keys/").text()).contains("1 to 1024 bytes, not 0");
-    assertThat(edge.ask("PUT /v1/buckets/b/keys/?w=1").status()).isEqualTo(400);
+    assertThat(edge.send("GET /v1/buckets/b/keys/").text()).contains("1 to 1024 bytes, not 0");
+    assertThat(edge.send("PUT /v1/buckets/b/keys/?w=1").status()).isEqualTo(400);
   }
 
   @ParameterizedTest
@@ -121,7 +121,7 @@ class PathsTest {
       })
   void unknownPathIsNotFound(String path) throws Exception {
     for (String method : new String[] {"GET ", "PUT ", "DELETE "}) {
-      RawConnection.Answer answer = edge.ask(method + path);
+      RawConnection.Response answer = edge.send(method + path);
       assertThat(answer.status()).as(method + path).isEqualTo(404);
       assertThat(answer.text()).contains("/problems/not-found").endsWith("}\n");
       assertThat(answer.header("vary")).isEqualTo("Accept");
@@ -132,15 +132,15 @@ class PathsTest {
 
   @Test
   void errorForASlashInAKeySuggestsPercentEncoding() throws Exception {
-    assertThat(edge.ask("GET /v1/buckets/b/keys/a/b").text()).contains("%2F");
+    assertThat(edge.send("GET /v1/buckets/b/keys/a/b").text()).contains("%2F");
   }
 
   @Test
   void errorForAMissingKeysSegmentSuggestsTheCorrectPath() throws Exception {
-    RawConnection.Answer answer = edge.askWithBody("PUT /v1/buckets/barn/rye", "twelve");
+    RawConnection.Response answer = edge.sendWithBody("PUT /v1/buckets/barn/rye", "twelve");
     assertThat(answer.status()).isEqualTo(404);
     assertThat(answer.text()).contains("to address a key, use /v1/buckets/barn/keys/rye");
-    assertThat(edge.ask("GET /v1/buckets/barn/").text()).doesNotContain("to address a key, use");
+    assertThat(edge.send("GET /v1/buckets/barn/").text()).doesNotContain("to address a key, use");
   }
 
   @ParameterizedTest
@@ -158,25 +158,25 @@ class PathsTest {
       })
   void unsupportedMethodReturns405WithAllowHeader(String method, String path, String allowed)
       throws Exception {
-    RawConnection.Answer wrong = edge.ask(method + " " + path);
+    RawConnection.Response wrong = edge.send(method + " " + path);
     assertThat(wrong.status()).isEqualTo(405);
     assertThat(wrong.header("allow")).isEqualTo(allowed);
     assertThat(wrong.text()).contains("/problems/method-not-allowed");
     assertThat(wrong.header("vary")).isEqualTo("Accept");
-    RawConnection.Answer options = edge.ask("OPTIONS " + path);
+    RawConnection.Response options = edge.send("OPTIONS " + path);
     assertThat(options.status()).isEqualTo(204);
     assertThat(options.header("allow")).isEqualTo(allowed);
   }
 
   @Test
   void asteriskTargetIsValidOnlyForOptions() throws Exception {
-    assertThat(edge.ask("OPTIONS *").status()).isEqualTo(204);
-    assertThat(edge.ask("GET *").status()).isEqualTo(404);
+    assertThat(edge.send("OPTIONS *").status()).isEqualTo(204);
+    assertThat(edge.send("GET *").status()).isEqualTo(404);
   }
 
   @Test
   void errorMessagesPercentEncodeKeys() throws Exception {
-    String text = edge.ask("GET /v1/buckets/b/keys/a%20%FF%22").text();
+    String text = edge.send("GET /v1/buckets/b/keys/a%20%FF%22").text();
     assertThat(text).contains("key a%20%FF%22 has no live version");
   }
 }

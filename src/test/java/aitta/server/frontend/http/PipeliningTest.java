@@ -20,15 +20,15 @@ class PipeliningTest {
   private static final Executor LATER =
       CompletableFuture.delayedExecutor(10, TimeUnit.MILLISECONDS);
 
-  @RegisterExtension static final RunningEdge edge = RunningEdge.start();
+  @RegisterExtension static final TestHttpServer edge = TestHttpServer.start();
 
   @Test
   void responsesKeepRequestOrderAndReadsSeeEarlierWrites() throws Exception {
     edge.backend.script = this::writesTakeAWhile;
     StringBuilder all = new StringBuilder();
     for (int i = 0; i < ROUNDS; i++) {
-      all.append(RunningEdge.request("PUT /v1/buckets/b/keys/k", "value " + i));
-      all.append(RunningEdge.request("GET /v1/buckets/b/keys/k", ""));
+      all.append(TestHttpServer.request("PUT /v1/buckets/b/keys/k", "value " + i));
+      all.append(TestHttpServer.request("GET /v1/buckets/b/keys/k", ""));
     }
     try (RawConnection connection = edge.connect()) {
       connection.send(all.toString());
@@ -41,8 +41,8 @@ class PipeliningTest {
 
   private CompletionStage<Outcome> writesTakeAWhile(Request request) {
     return request instanceof Request.Read
-        ? CompletableFuture.completedFuture(edge.backend.done(request))
-        : CompletableFuture.supplyAsync(() -> edge.backend.done(request), LATER);
+        ? CompletableFuture.completedFuture(edge.backend.execute(request))
+        : CompletableFuture.supplyAsync(() -> edge.backend.execute(request), LATER);
   }
 
   @Test
@@ -50,8 +50,8 @@ class PipeliningTest {
     edge.backend.script = this::writesTakeAWhile;
     try (RawConnection connection = edge.connect()) {
       connection.send(
-          RunningEdge.request("PUT /v1/buckets/b/keys/k", "x")
-              + RunningEdge.request("DELETE /v1/buckets/b/keys/k", "")
+          TestHttpServer.request("PUT /v1/buckets/b/keys/k", "x")
+              + TestHttpServer.request("DELETE /v1/buckets/b/keys/k", "")
               + "NONSENSE / HTTP/1.1\r\n\r\n");
       assertThat(connection.read().status()).isEqualTo(204);
       assertThat(connection.read().status()).isEqualTo(204);

@@ -17,7 +17,7 @@ import java.util.Map;
  */
 public final class RawConnection implements AutoCloseable {
   /** A response as it was received, with header names in lower case. */
-  public record Answer(int status, List<Map.Entry<String, String>> headers, byte[] body) {
+  public record Response(int status, List<Map.Entry<String, String>> headers, byte[] body) {
     /**
      * Returns the value of a header, or null if it is absent. Fails the test if the header is
      * repeated.
@@ -70,16 +70,16 @@ public final class RawConnection implements AutoCloseable {
   }
 
   /** Reads one response, including its body. Use {@link #readHead} for a HEAD request. */
-  public Answer read() throws IOException {
+  public Response read() throws IOException {
     return read(true);
   }
 
   /** Reads the response to a HEAD request, which has no body. */
-  Answer readHead() throws IOException {
+  Response readHead() throws IOException {
     return read(false);
   }
 
-  private Answer read(boolean mayHaveBody) throws IOException {
+  private Response read(boolean mayHaveBody) throws IOException {
     String statusLine = line();
     if (statusLine == null) {
       throw new IOException("the connection closed before a response arrived");
@@ -97,7 +97,7 @@ public final class RawConnection implements AutoCloseable {
       }
     }
     byte[] body = mayHaveBody ? in.readNBytes(length) : new byte[0];
-    return new Answer(status, headers, body);
+    return new Response(status, headers, body);
   }
 
   /** Reads until the connection is closed or reset. */

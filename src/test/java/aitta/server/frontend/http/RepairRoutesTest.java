@@ -11,16 +11,16 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class RepairRoutesTest {
 
-  @RegisterExtension static final RunningEdge edge = RunningEdge.start();
+  @RegisterExtension static final TestHttpServer edge = TestHttpServer.start();
 
   @Test
   void startsRepairOfOneRangeOrAllRanges() throws Exception {
-    assertThat(edge.ask("POST /v1/cluster/repair").status()).isEqualTo(202);
-    assertThat(edge.ask("POST /v1/cluster/repair?range=127").status()).isEqualTo(202);
-    RawConnection.Answer loss = edge.ask("POST /v1/cluster/repair?range=0&accept-loss=true");
+    assertThat(edge.send("POST /v1/cluster/repair").status()).isEqualTo(202);
+    assertThat(edge.send("POST /v1/cluster/repair?range=127").status()).isEqualTo(202);
+    RawConnection.Response loss = edge.send("POST /v1/cluster/repair?range=0&accept-loss=true");
     assertThat(loss.status()).isEqualTo(202);
     assertThat(loss.text()).isEqualTo("{\"accepted\":1,\"silent\":[\"n3\"]}\n");
-    assertThat(edge.ask("POST /v1/cluster/repair?accept-loss=false").status()).isEqualTo(202);
+    assertThat(edge.send("POST /v1/cluster/repair?accept-loss=false").status()).isEqualTo(202);
     assertThat(edge.backend.repairs).containsExactly("-1", "127", "0 accept loss", "-1");
   }
 
@@ -28,7 +28,7 @@ class RepairRoutesTest {
   void dryRunListsLostRangesWithoutStartingARepair() throws Exception {
     String request = "POST /v1/cluster/repair?accept-loss=true&dry-run=true";
     for (String query : new String[] {"", "&range=7"}) {
-      RawConnection.Answer answer = edge.ask(request + query);
+      RawConnection.Response answer = edge.send(request + query);
       assertThat(answer.status()).isEqualTo(200);
       assertThat(Json.MAPPER.readTree(answer.body()).at("/ranges/0/range").asInt())
           .isEqualTo(query.isEmpty() ? -1 : 7);
@@ -51,7 +51,7 @@ class RepairRoutesTest {
         "loss=true"
       })
   void invalidRequestsStartNothing(String query) throws Exception {
-    RawConnection.Answer answer = edge.ask("POST /v1/cluster/repair?" + query);
+    RawConnection.Response answer = edge.send("POST /v1/cluster/repair?" + query);
     assertThat(answer.status()).isEqualTo(400);
     assertThat(answer.text()).contains("/problems/invalid-request");
     assertThat(edge.backend.repairs).isEmpty();
@@ -59,7 +59,7 @@ class RepairRoutesTest {
 
   @Test
   void progressIsReportedRangeByRange() throws Exception {
-    RawConnection.Answer answer = edge.ask("GET /v1/cluster/repair");
+    RawConnection.Response answer = edge.send("GET /v1/cluster/repair");
     assertThat(answer.status()).isEqualTo(200);
     JsonNode ranges = Json.MAPPER.readTree(answer.body()).path("ranges");
     assertThat(ranges.get(0).toString())
@@ -67,17 +67,17 @@ class RepairRoutesTest {
             "{\"range\":0,\"lastRun\":\"2026-11-22T10:00:00Z\",\"keysCompared\":7,"
                 + "\"keysRepaired\":2,\"inSync\":true,\"waitingFor\":[]}");
     assertThat(ranges.get(1).path("lastRun").isNull()).isTrue();
-    assertThat(edge.ask("GET /v1/cluster/repair?range=1").status()).isEqualTo(400);
+    assertThat(edge.send("GET /v1/cluster/repair?range=1").status()).isEqualTo(400);
   }
 
   @Test
   void rejectsUnsupportedMethodsAndRequestsToAnUnreadyNode() throws Exception {
-    RawConnection.Answer answer = edge.ask("DELETE /v1/cluster/repair");
+    RawConnection.Response answer = edge.send("DELETE /v1/cluster/repair");
     assertThat(answer.status()).isEqualTo(405);
     assertThat(answer.header("allow")).isEqualTo("GET, HEAD, POST, OPTIONS");
     edge.backend.notReady = "this node waits for 2 more members";
-    assertThat(edge.ask("POST /v1/cluster/repair").status()).isEqualTo(503);
-    assertThat(edge.ask("GET /v1/cluster/repair").status()).isEqualTo(503);
+    assertThat(edge.send("POST /v1/cluster/repair").status()).isEqualTo(503);
+    assertThat(edge.send("GET /v1/cluster/repair").status()).isEqualTo(503);
     assertThat(edge.backend.repairs).isEmpty();
   }
 }

@@ -34,15 +34,15 @@ class RequestHandlerTest {
 
   @Test
   void rejectedRequestReleasesItsAdmissionPermitWhileItsBodyIsDrained() throws Exception {
-    HttpServerSettings settings = RunningEdge.settings(9, 1000, HOUR);
+    HttpServerSettings settings = TestHttpServer.settings(9, 1000, HOUR);
     BodyReader bodies =
         BodyReader.of(
-            SystemMaterializer.get(RunningEdge.SYSTEM).materializer(),
+            SystemMaterializer.get(TestHttpServer.SYSTEM).materializer(),
             new InFlightRequests(9, 1000),
             settings);
     AdmissionQueue queue = stalledQueue();
     RequestHandler handler =
-        new RequestHandler(null, null, bodies, null, RunningEdge.NO_TELEMETRY, queue, settings);
+        new RequestHandler(null, null, bodies, null, TestHttpServer.NO_TELEMETRY, queue, settings);
     HttpRequest tooLong =
         HttpRequest.PUT("/v1/a")
             .addHeader(RawRequestURI.create("/v1/" + "a".repeat(1 << 20)))
@@ -56,7 +56,7 @@ class RequestHandlerTest {
             (opened, bytes) -> client.complete(opened));
     try {
       new RawConnection(server.address()).close();
-      handler.answer(tooLong, client.get(1, TimeUnit.MINUTES));
+      handler.handle(tooLong, client.get(1, TimeUnit.MINUTES));
       assertThat(freePermits(queue)).isEqualTo(freePermits(stalledQueue()));
     } finally {
       server.close();

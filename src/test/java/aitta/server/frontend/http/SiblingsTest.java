@@ -15,29 +15,29 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 class SiblingsTest {
   private static final String KEY = "/v1/buckets/b/keys/k";
 
-  @RegisterExtension static final RunningEdge edge = RunningEdge.start();
+  @RegisterExtension static final TestHttpServer edge = TestHttpServer.start();
 
   @BeforeEach
   void writeTwice() throws Exception {
     writeSibling("one\u00ff", "Content-Type: a/b", "Content-Encoding: gzip");
-    edge.askWithBody("PUT " + KEY + "?ttl=1h", "two", "Aitta-Context: none");
+    edge.sendWithBody("PUT " + KEY + "?ttl=1h", "two", "Aitta-Context: none");
   }
 
-  private static RawConnection.Answer writeSibling(String body, String... headers)
+  private static RawConnection.Response writeSibling(String body, String... headers)
       throws Exception {
     String[] all = java.util.Arrays.copyOf(headers, headers.length + 1);
     all[headers.length] = "Aitta-Context: none";
-    return edge.askWithBody("PUT " + KEY, body, all);
+    return edge.sendWithBody("PUT " + KEY, body, all);
   }
 
-  private static RawConnection.Answer get(String... headers) throws Exception {
-    return edge.ask("GET " + KEY, headers);
+  private static RawConnection.Response get(String... headers) throws Exception {
+    return edge.send("GET " + KEY, headers);
   }
 
   @Test
   void allVersionsAreListed() throws Exception {
-    edge.ask("DELETE " + KEY, "Aitta-Context: none");
-    RawConnection.Answer answer = get();
+    edge.send("DELETE " + KEY, "Aitta-Context: none");
+    RawConnection.Response answer = get();
     assertThat(answer.status()).isEqualTo(300);
     assertThat(answer.header("content-type")).isEqualTo("application/json");
     assertThat(answer.header("etag")).matches("\"s-[0-9a-f]{32}\"");
@@ -68,17 +68,17 @@ class SiblingsTest {
     assertThat(get("Accept: text/html, application/json;q=0").status()).isEqualTo(406);
     assertThat(get("Accept: text/html, */*;q=0.1").status()).isEqualTo(300);
     assertThat(get("Accept: text/html", "Accept: application/json").status()).isEqualTo(300);
-    edge.askWithBody("PUT " + KEY, "alone");
+    edge.sendWithBody("PUT " + KEY, "alone");
     assertThat(get("Accept: text/html").text()).isEqualTo("alone");
-    edge.ask("DELETE " + KEY);
+    edge.send("DELETE " + KEY);
     assertThat(get("Accept: text/html").status()).isEqualTo(404);
   }
 
   @Test
   void multipartHasEachVersionAsItWasStored() throws Exception {
-    edge.ask("DELETE " + KEY, "Aitta-Context: none");
-    RawConnection.Answer json = get();
-    RawConnection.Answer answer = get("Accept: multipart/mixed, */*;q=0.5");
+    edge.send("DELETE " + KEY, "Aitta-Context: none");
+    RawConnection.Response json = get();
+    RawConnection.Response answer = get("Accept: multipart/mixed, */*;q=0.5");
     assertThat(answer.status()).isEqualTo(300);
     assertThat(answer.header("etag")).isEqualTo(json.header("etag"));
     assertThat(answer.header("aitta-context")).isEqualTo(json.header("aitta-context"));
@@ -114,28 +114,28 @@ class SiblingsTest {
     assertThat(write("Accept: text/html").header("content-type")).isEqualTo("application/json");
   }
 
-  private static RawConnection.Answer write(String accept) throws Exception {
-    return edge.askWithBody("PUT " + KEY + "?return=body", "more", "Aitta-Context: none", accept);
+  private static RawConnection.Response write(String accept) throws Exception {
+    return edge.sendWithBody("PUT " + KEY + "?return=body", "more", "Aitta-Context: none", accept);
   }
 
   @Test
   void singleSiblingHasItsOwnContext() throws Exception {
     JsonNode siblings = Json.MAPPER.readTree(get().body()).get("siblings");
     String etag = siblings.get(0).get("etag").asText();
-    RawConnection.Answer one = edge.ask("GET " + KEY + "?sibling=" + etag);
+    RawConnection.Response one = edge.send("GET " + KEY + "?sibling=" + etag);
     assertThat(one.status()).isEqualTo(200);
     assertThat(one.body()).containsExactly('o', 'n', 'e', 0xff);
     assertThat(one.header("content-type")).isEqualTo("a/b");
     assertThat(one.header("content-encoding")).isEqualTo("gzip");
     assertThat(one.header("etag")).isEqualTo('"' + etag + '"');
     assertThat(one.header("aitta-quorum")).isEqualTo("2/3");
-    assertThat(edge.ask("GET " + KEY + "?sibling=%22" + etag + "%22").status()).isEqualTo(200);
-    assertThat(edge.ask("GET " + KEY + "?sibling=" + etag, "Accept: text/html").status())
+    assertThat(edge.send("GET " + KEY + "?sibling=%22" + etag + "%22").status()).isEqualTo(200);
+    assertThat(edge.send("GET " + KEY + "?sibling=" + etag, "Accept: text/html").status())
         .isEqualTo(200);
     assertThat(
-            edge.ask("GET " + KEY + "?sibling=" + etag, "If-None-Match: \"" + etag + '"').status())
+            edge.send("GET " + KEY + "?sibling=" + etag, "If-None-Match: \"" + etag + '"').status())
         .isEqualTo(304);
-    edge.askWithBody("PUT " + KEY, "three", "Aitta-Context: " + one.header("aitta-context"));
+    edge.sendWithBody("PUT " + KEY, "three", "Aitta-Context: " + one.header("aitta-context"));
     JsonNode left = Json.MAPPER.readTree(get().body()).get("siblings");
     assertThat(left.findValuesAsText("etag"))
         .hasSize(2)
@@ -145,29 +145,29 @@ class SiblingsTest {
 
   @Test
   void unknownSiblingIsNotFound() throws Exception {
-    RawConnection.Answer absent = edge.ask("GET " + KEY + "?sibling=1-2");
+    RawConnection.Response absent = edge.send("GET " + KEY + "?sibling=1-2");
     assertThat(absent.status()).isEqualTo(404);
-    edge.askWithBody("PUT " + KEY, "three", "Aitta-Context: " + absent.header("aitta-context"));
+    edge.sendWithBody("PUT " + KEY, "three", "Aitta-Context: " + absent.header("aitta-context"));
     JsonNode all = Json.MAPPER.readTree(get().body()).get("siblings");
     // The context of the 404 covered no version, so the write added a third sibling.
     assertThat(all).hasSize(3);
-    edge.ask("DELETE " + KEY, "Aitta-Context: none");
+    edge.send("DELETE " + KEY, "Aitta-Context: none");
     String tombstone =
         Json.MAPPER.readTree(get().body()).get("siblings").get(3).get("etag").asText();
-    RawConnection.Answer deleted = edge.ask("GET " + KEY + "?sibling=" + tombstone);
+    RawConnection.Response deleted = edge.send("GET " + KEY + "?sibling=" + tombstone);
     assertThat(deleted.status()).isEqualTo(404);
-    edge.askWithBody("PUT " + KEY, "four", "Aitta-Context: " + deleted.header("aitta-context"));
+    edge.sendWithBody("PUT " + KEY, "four", "Aitta-Context: " + deleted.header("aitta-context"));
     assertThat(get().text()).doesNotContain("\"deleted\"");
-    assertThat(edge.ask("GET " + KEY + "?sibling=").status()).isEqualTo(400);
-    edge.ask("DELETE " + KEY);
-    assertThat(edge.ask("GET " + KEY + "?sibling=1-2").status()).isEqualTo(404);
+    assertThat(edge.send("GET " + KEY + "?sibling=").status()).isEqualTo(400);
+    edge.send("DELETE " + KEY);
+    assertThat(edge.send("GET " + KEY + "?sibling=1-2").status()).isEqualTo(404);
   }
 
   @Test
   void writeWithTheContextOfAReadSupersedesAllSiblingsItReturned() throws Exception {
     String context = get().header("aitta-context");
     writeSibling("three");
-    edge.askWithBody("PUT " + KEY, "merged", "Aitta-Context: " + context);
+    edge.sendWithBody("PUT " + KEY, "merged", "Aitta-Context: " + context);
     JsonNode siblings = Json.MAPPER.readTree(get().body()).get("siblings");
     assertThat(siblings).hasSize(2);
   }
@@ -175,7 +175,7 @@ class SiblingsTest {
   @Test
   void combinedEtagOfSiblingsSupportsConditionalReads() throws Exception {
     String etag = get().header("etag");
-    RawConnection.Answer same = get("If-None-Match: " + etag);
+    RawConnection.Response same = get("If-None-Match: " + etag);
     assertThat(same.status()).isEqualTo(304);
     assertThat(same.header("etag")).isEqualTo(etag);
     assertThat(get("If-Modified-Since: Sat, 06 Nov 2094 08:49:37 GMT").status()).isEqualTo(300);
@@ -183,8 +183,8 @@ class SiblingsTest {
 
   @Test
   void headReturnsTheSameStatusAndHeadersAsGet() throws Exception {
-    RawConnection.Answer get = get();
-    RawConnection.Answer head = edge.ask("HEAD " + KEY);
+    RawConnection.Response get = get();
+    RawConnection.Response head = edge.send("HEAD " + KEY);
     assertThat(head.status()).isEqualTo(300);
     assertThat(head.header("content-length")).isEqualTo(String.valueOf(get.body().length));
     assertThat(head.header("etag")).isEqualTo(get.header("etag"));
@@ -193,8 +193,8 @@ class SiblingsTest {
   @Test
   void keyWithOnlyTombstonesReturns404() throws Exception {
     String context = get().header("aitta-context");
-    edge.ask("DELETE " + KEY, "Aitta-Context: " + context);
-    edge.ask("DELETE " + KEY, "Aitta-Context: none");
+    edge.send("DELETE " + KEY, "Aitta-Context: " + context);
+    edge.send("DELETE " + KEY, "Aitta-Context: none");
     assertThat(get().status()).isEqualTo(404);
   }
 
@@ -202,7 +202,7 @@ class SiblingsTest {
   void lastWriteWinsBucketNeverReturnsSiblings() throws Exception {
     edge.backend.properties.put(
         "b", BucketSamples.of(ConsistencyLevel.QUORUM, ConsistencyLevel.QUORUM, false, true, null));
-    RawConnection.Answer answer = get();
+    RawConnection.Response answer = get();
     assertThat(answer.status()).isEqualTo(200);
     assertThat(answer.text()).isEqualTo("two");
   }

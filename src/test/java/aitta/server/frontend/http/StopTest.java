@@ -15,9 +15,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 class StopTest {
-  private static final String GET = RunningEdge.request("GET /v1/buckets/b/keys/k", "");
+  private static final String GET = TestHttpServer.request("GET /v1/buckets/b/keys/k", "");
 
-  @RegisterExtension final RunningEdge edge = RunningEdge.start().forOneTest();
+  @RegisterExtension final TestHttpServer edge = TestHttpServer.start().forOneTest();
 
   @Test
   void shutdownCompletesPendingRequestsBeforeClosingConnections() throws Exception {
@@ -25,19 +25,19 @@ class StopTest {
     edge.backend.script = request -> late;
     try (RawConnection busy = edge.connect();
         RawConnection idle = edge.connect()) {
-      idle.send(RunningEdge.request("GET /health/live", ""));
+      idle.send(TestHttpServer.request("GET /health/live", ""));
       assertThat(idle.read().header("connection")).isNull();
       busy.send(GET);
-      Awaitility.await().until(() -> edge.edge.open() == 1);
-      CompletionStage<Done> stopped = edge.edge.stop(Duration.ofSeconds(5));
+      Awaitility.await().until(() -> edge.server.open() == 1);
+      CompletionStage<Done> stopped = edge.server.stop(Duration.ofSeconds(5));
       Awaitility.await().untilAsserted(() -> assertThatThrownBy(edge::connect).isNotNull());
-      idle.send(RunningEdge.request("GET /health/live", ""));
-      RawConnection.Answer last = idle.read();
+      idle.send(TestHttpServer.request("GET /health/live", ""));
+      RawConnection.Response last = idle.read();
       assertThat(last.status()).isEqualTo(200);
       assertThat(last.header("connection")).isEqualTo("close");
       assertThat(stopped.toCompletableFuture()).isNotDone();
       late.complete(new Outcome.QuorumNotMet(2, 1, "late"));
-      RawConnection.Answer answer = busy.read();
+      RawConnection.Response answer = busy.read();
       assertThat(answer.status()).isEqualTo(503);
       assertThat(answer.header("connection")).isEqualTo("close");
       assertThat(busy.isAtEnd()).isTrue();
@@ -51,9 +51,9 @@ class StopTest {
     try (RawConnection read = edge.connect();
         RawConnection write = edge.connect()) {
       read.send(GET);
-      write.send(RunningEdge.request("PUT /v1/buckets/b/keys/k", "x"));
-      Awaitility.await().until(() -> edge.edge.open() == 2);
-      edge.edge.stop(Duration.ofMillis(300)).toCompletableFuture().get(5, TimeUnit.SECONDS);
+      write.send(TestHttpServer.request("PUT /v1/buckets/b/keys/k", "x"));
+      Awaitility.await().until(() -> edge.server.open() == 2);
+      edge.server.stop(Duration.ofMillis(300)).toCompletableFuture().get(5, TimeUnit.SECONDS);
       assertThat(read.read().text()).contains("/problems/not-ready");
       assertThat(write.read().text()).contains("/problems/quorum-not-met", "may still take effect");
     }
@@ -62,8 +62,8 @@ class StopTest {
   @Test
   void bindingFailsOnAPortInUse() {
     Duration second = Duration.ofSeconds(1);
-    int port = edge.edge.address().getPort();
-    HttpServerSettings same = RunningEdge.settings(port, 9, 9, 9, second);
-    assertThatThrownBy(() -> RunningEdge.start(same)).hasMessageContaining("Bind failed");
+    int port = edge.server.address().getPort();
+    HttpServerSettings same = TestHttpServer.settings(port, 9, 9, 9, second);
+    assertThatThrownBy(() -> TestHttpServer.start(same)).hasMessageContaining("Bind failed");
   }
 }

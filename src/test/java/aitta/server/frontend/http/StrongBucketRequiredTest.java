@@ -20,17 +20,17 @@ class StrongBucketRequiredTest {
   private static final String KEY = "/v1/buckets/shop/keys/k";
   private static final String PUT = "{'op':'put','bucket':'shop','key':'plain','value':'MQ=='}";
 
-  @RegisterExtension static final RunningEdge edge = RunningEdge.start();
+  @RegisterExtension static final TestHttpServer edge = TestHttpServer.start();
 
-  private static RawConnection.Answer batch(String query, String operations, String... headers)
+  private static RawConnection.Response batch(String query, String operations, String... headers)
       throws Exception {
     String body = ("{'operations':[" + operations + "]}").replace('\'', '"');
     String[] all = Arrays.copyOf(headers, headers.length + 1);
     all[headers.length] = "Content-Type: application/json";
-    return edge.askWithBody("POST /v1/batch" + query, body, all);
+    return edge.sendWithBody("POST /v1/batch" + query, body, all);
   }
 
-  private static JsonNode json(RawConnection.Answer answer) throws Exception {
+  private static JsonNode json(RawConnection.Response answer) throws Exception {
     return Json.MAPPER.readTree(answer.body());
   }
 
@@ -77,13 +77,13 @@ class StrongBucketRequiredTest {
       throws Exception {
     String head = method + " " + KEY + (suffix == null ? "" : suffix);
     String[] headers = header == null ? new String[0] : new String[] {header};
-    RawConnection.Answer refused = edge.askWithBody(head, body, headers);
+    RawConnection.Response refused = edge.sendWithBody(head, body, headers);
     assertThat(refused.status()).isEqualTo(409);
     assertRefusal(json(refused));
-    assertThat(edge.asked).doesNotContain("submit", "explain");
+    assertThat(edge.storeCalls).doesNotContain("submit", "explain");
 
     edge.backend.makeStrong("shop");
-    assertThat(edge.askWithBody(head, body, headers).status()).isEqualTo(statusIfStrong);
+    assertThat(edge.sendWithBody(head, body, headers).status()).isEqualTo(statusIfStrong);
   }
 
   /** The last column is the status in an empty strong bucket. */
@@ -133,8 +133,8 @@ class StrongBucketRequiredTest {
   @ValueSource(strings = {"If-Match: *", "If-None-Match: *"})
   void preconditionOnAWriteOfManyKeysIsRefusedRatherThanIgnored(String header) throws Exception {
     assertThat(batch("", PUT, header).status()).isEqualTo(400);
-    assertThat(edge.ask("DELETE /v1/buckets/shop/keys?all=true", header).status()).isEqualTo(400);
-    assertThat(edge.asked).doesNotContain("submit", "startDeletion");
+    assertThat(edge.send("DELETE /v1/buckets/shop/keys?all=true", header).status()).isEqualTo(400);
+    assertThat(edge.storeCalls).doesNotContain("submit", "startDeletion");
   }
 
   @Test
@@ -142,9 +142,9 @@ class StrongBucketRequiredTest {
     edge.backend.makeStrong("shop");
     edge.backend.script =
         request -> CompletableFuture.completedFuture(new Outcome.StrongBucketRequired("shop"));
-    assertRefusal(json(edge.askWithBody("PUT " + KEY, "1", "If-None-Match: *")));
-    assertRefusal(json(edge.ask("POST " + KEY + "/touch?ttl=1h")));
-    assertRefusal(json(edge.ask("GET " + KEY + "/map")));
+    assertRefusal(json(edge.sendWithBody("PUT " + KEY, "1", "If-None-Match: *")));
+    assertRefusal(json(edge.send("POST " + KEY + "/touch?ttl=1h")));
+    assertRefusal(json(edge.send("GET " + KEY + "/map")));
     assertRefusal(json(batch("?atomic=true", PUT)));
   }
 }

@@ -23,8 +23,8 @@ class StrongExpiryTest {
   private static final String DOOR = "/v1/buckets/b/keys/door";
 
   @RegisterExtension
-  static final RunningEdge edge =
-      RunningEdge.start(RunningEdge.settings(64, 40_000_000, Duration.ofSeconds(30)));
+  static final TestHttpServer edge =
+      TestHttpServer.start(TestHttpServer.settings(64, 40_000_000, Duration.ofSeconds(30)));
 
   private final DecidedRows rows = new DecidedRows();
   private final long logMillis = System.currentTimeMillis() - 45_000;
@@ -39,37 +39,37 @@ class StrongExpiryTest {
                 rows.decide(objects -> new ObjectRequestExecutor(objects, 3).run(request)));
   }
 
-  private static RawConnection.Answer lock() throws Exception {
-    return edge.askWithBody("PUT " + DOOR + "?ttl=30s&return=body", "mine", "If-None-Match: *");
+  private static RawConnection.Response lock() throws Exception {
+    return edge.sendWithBody("PUT " + DOOR + "?ttl=30s&return=body", "mine", "If-None-Match: *");
   }
 
   private static JsonNode batchGet(String query) throws Exception {
     String body = "{\"operations\":[{\"op\":\"get\",\"bucket\":\"b\",\"key\":\"door\"}]}";
-    RawConnection.Answer answer =
-        edge.askWithBody("POST /v1/batch" + query, body, "Content-Type: application/json");
+    RawConnection.Response answer =
+        edge.sendWithBody("POST /v1/batch" + query, body, "Content-Type: application/json");
     return Json.MAPPER.readTree(answer.body()).path("results").get(0);
   }
 
   @Test
   void lockIsHeldUntilItExpiresByTheRaftLogClock() throws Exception {
-    RawConnection.Answer taken = lock();
+    RawConnection.Response taken = lock();
     assertThat(taken.status()).isEqualTo(200);
-    RawConnection.Answer refused = lock();
+    RawConnection.Response refused = lock();
     assertThat(refused.status()).isEqualTo(412);
     assertThat(refused.header("ETag")).isEqualTo(taken.header("ETag"));
-    assertThat(edge.ask("GET " + DOOR).status()).isEqualTo(200);
+    assertThat(edge.send("GET " + DOOR).status()).isEqualTo(200);
     assertThat(batchGet("").path("value").asText()).isEqualTo("bWluZQ==");
     assertThat(batchGet("?atomic=true").path("value").asText()).isEqualTo("bWluZQ==");
 
     rows.passTo(logMillis + 30_000);
-    assertThat(edge.ask("GET " + DOOR).status()).isEqualTo(404);
+    assertThat(edge.send("GET " + DOOR).status()).isEqualTo(404);
   }
 
   @Test
   void mapFieldsStayVisibleWhenOnlyTheLocalClockIsPastTheirExpiry() throws Exception {
-    assertThat(edge.ask("POST " + DOOR + "/map/rye/add?number=7&ttl=30s").status()).isEqualTo(200);
+    assertThat(edge.send("POST " + DOOR + "/map/rye/add?number=7&ttl=30s").status()).isEqualTo(200);
     for (String path : List.of(DOOR, DOOR + "/map")) {
-      JsonNode page = Json.MAPPER.readTree(edge.ask("GET " + path).body());
+      JsonNode page = Json.MAPPER.readTree(edge.send("GET " + path).body());
       assertThat(page.path("fields")).as(path).hasSize(1);
     }
     assertThat(batchGet("").path("status").asInt()).isEqualTo(200);

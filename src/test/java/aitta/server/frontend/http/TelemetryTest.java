@@ -26,7 +26,7 @@ class TelemetryTest {
   private final List<String> counted = new CopyOnWriteArrayList<>();
   private final ListAppender<ILoggingEvent> log = new ListAppender<>();
   private Duration slow = Duration.ofDays(1);
-  private RunningEdge running;
+  private TestHttpServer running;
 
   @BeforeEach
   void listen() {
@@ -45,11 +45,11 @@ class TelemetryTest {
   @Test
   void requestsAreCountedByKind() throws IOException {
     start();
-    running.ask(KEY);
-    running.ask("DELETE /v1/buckets/b/keys/k");
-    running.ask("GET /health/live");
-    running.ask("GET /nowhere");
-    running.ask("PATCH /v1/buckets/b/keys/k");
+    running.send(KEY);
+    running.send("DELETE /v1/buckets/b/keys/k");
+    running.send("GET /health/live");
+    running.send("GET /nowhere");
+    running.send("PATCH /v1/buckets/b/keys/k");
     assertThat(counted)
         .containsExactly("READ 404", "DELETE 204", "HEALTH 200", "OTHER 404", "OTHER 405");
   }
@@ -58,25 +58,25 @@ class TelemetryTest {
   void servesPrometheusMetricsWhileTheNodeIsNotReady() throws IOException {
     start();
     running.backend.notReady = "starting";
-    RawConnection.Answer answer = running.ask("GET /metrics");
+    RawConnection.Response answer = running.send("GET /metrics");
     assertThat(answer.status()).isEqualTo(200);
     assertThat(new String(answer.body(), StandardCharsets.UTF_8)).isEqualTo("all figures\n");
     assertThat(answer.header("content-type")).startsWith("text/plain; version=0.0.4");
     assertThat(answer.header("cache-control")).isEqualTo("no-cache");
-    assertThat(running.ask("HEAD /metrics").status()).isEqualTo(200);
-    assertThat(running.ask("POST /metrics").status()).isEqualTo(405);
+    assertThat(running.send("HEAD /metrics").status()).isEqualTo(200);
+    assertThat(running.send("POST /metrics").status()).isEqualTo(405);
   }
 
   @Test
   void echoesAValidRequestIdAndGeneratesOneOtherwise() throws IOException {
     start();
-    assertThat(running.ask(KEY, "X-Request-Id: order-7/a").header("x-request-id"))
+    assertThat(running.send(KEY, "X-Request-Id: order-7/a").header("x-request-id"))
         .isEqualTo("order-7/a");
-    String fresh = running.ask(KEY).header("x-request-id");
+    String fresh = running.send(KEY).header("x-request-id");
     assertThat(fresh).matches("[0-9a-f]{16}");
-    assertThat(running.ask(KEY).header("x-request-id")).isNotEqualTo(fresh);
+    assertThat(running.send(KEY).header("x-request-id")).isNotEqualTo(fresh);
     for (String odd : List.of("two words", "x".repeat(129))) {
-      assertThat(running.ask(KEY, "X-Request-Id: " + odd).header("x-request-id"))
+      assertThat(running.send(KEY, "X-Request-Id: " + odd).header("x-request-id"))
           .matches("[0-9a-f]{16}");
     }
   }
@@ -84,16 +84,16 @@ class TelemetryTest {
   @Test
   void echoesTraceparentOnlyIfItIsValid() throws IOException {
     start();
-    assertThat(running.ask(KEY, "traceparent: " + TRACE).header("traceparent")).isEqualTo(TRACE);
-    assertThat(running.ask(KEY, "traceparent: 00-x-y-01").header("traceparent")).isNull();
-    assertThat(running.ask(KEY).header("traceparent")).isNull();
+    assertThat(running.send(KEY, "traceparent: " + TRACE).header("traceparent")).isEqualTo(TRACE);
+    assertThat(running.send(KEY, "traceparent: 00-x-y-01").header("traceparent")).isNull();
+    assertThat(running.send(KEY).header("traceparent")).isNull();
   }
 
   @Test
   void slowRequestsAreLoggedWithTheirTrace() throws IOException {
     slow = Duration.ZERO;
     start();
-    running.ask(KEY, "X-Request-Id: order-7", "traceparent: " + TRACE);
+    running.send(KEY, "X-Request-Id: order-7", "traceparent: " + TRACE);
     assertThat(log.list).hasSize(1);
     assertThat(log.list.get(0).getFormattedMessage())
         .startsWith(
@@ -106,7 +106,7 @@ class TelemetryTest {
     slow = Duration.ZERO;
     start();
     for (int i = 0; i < 100; i++) {
-      running.ask("GET /health/live");
+      running.send("GET /health/live");
     }
     assertThat(log.list.size()).isLessThan(100);
   }
@@ -124,8 +124,8 @@ class TelemetryTest {
 
   private void start() {
     running =
-        RunningEdge.start(
-            RunningEdge.settings(64, 1_000_000, Duration.ofSeconds(30)),
+        TestHttpServer.start(
+            TestHttpServer.settings(64, 1_000_000, Duration.ofSeconds(30)),
             new Telemetry() {
               @Override
               public void answered(RequestKind kind, int status, long nanos) {

@@ -21,7 +21,7 @@ class TouchTest {
   private static final String KEY = "/v1/buckets/b/keys/k";
   private static final String TOUCH = "POST " + KEY + "/touch";
 
-  @RegisterExtension static final RunningEdge edge = RunningEdge.start();
+  @RegisterExtension static final TestHttpServer edge = TestHttpServer.start();
 
   @BeforeEach
   void createStrongBucket() {
@@ -29,64 +29,64 @@ class TouchTest {
   }
 
   private static Instant expiry() throws Exception {
-    String text = edge.ask("GET " + KEY).header("aitta-expires");
+    String text = edge.send("GET " + KEY).header("aitta-expires");
     return ZonedDateTime.parse(text, DateTimeFormatter.RFC_1123_DATE_TIME).toInstant();
   }
 
   @Test
   void keepsTheValueAndItsTypeAndMovesTheExpiry() throws Exception {
-    edge.askWithBody("PUT " + KEY + "?ttl=5s", "v", "Content-Type: a/b", "Content-Encoding: br");
-    RawConnection.Answer touched = edge.ask(TOUCH + "?ttl=1h&timeout=5s");
+    edge.sendWithBody("PUT " + KEY + "?ttl=5s", "v", "Content-Type: a/b", "Content-Encoding: br");
+    RawConnection.Response touched = edge.send(TOUCH + "?ttl=1h&timeout=5s");
     assertThat(touched.status()).isEqualTo(204);
     assertThat(touched.header("aitta-context")).isNotEmpty();
-    RawConnection.Answer now = edge.ask("GET " + KEY);
+    RawConnection.Response now = edge.send("GET " + KEY);
     assertThat(now.text()).isEqualTo("v");
     assertThat(now.header("content-type")).isEqualTo("a/b");
     assertThat(now.header("content-encoding")).isEqualTo("br");
     assertThat(now.header("etag")).isEqualTo(touched.header("etag"));
     assertThat(expiry()).isAfter(Instant.now().plus(Duration.ofMinutes(59)));
-    edge.ask(TOUCH + "?ttl=1m");
+    edge.send(TOUCH + "?ttl=1m");
     assertThat(expiry()).isBefore(Instant.now().plus(Duration.ofMinutes(2)));
   }
 
   @Test
   void missingKeyIsNotFound() throws Exception {
-    RawConnection.Answer nothing = edge.ask(TOUCH + "?ttl=1h");
+    RawConnection.Response nothing = edge.send(TOUCH + "?ttl=1h");
     assertThat(nothing.status()).isEqualTo(404);
     assertThat(nothing.header("aitta-context")).isNotEmpty();
-    edge.askWithBody("PUT " + KEY, "one");
-    edge.ask("DELETE " + KEY);
-    assertThat(edge.ask(TOUCH + "?ttl=1h").status()).isEqualTo(404);
+    edge.sendWithBody("PUT " + KEY, "one");
+    edge.send("DELETE " + KEY);
+    assertThat(edge.send(TOUCH + "?ttl=1h").status()).isEqualTo(404);
   }
 
   @Test
   void usesTheBucketsTimeToLiveByDefault() throws Exception {
-    edge.askWithBody("PUT " + KEY, "v");
-    assertThat(edge.ask(TOUCH).text()).contains("'ttl' is missing");
+    edge.sendWithBody("PUT " + KEY, "v");
+    assertThat(edge.send(TOUCH).text()).contains("'ttl' is missing");
     edge.backend.properties.put(
         "b", BucketProperties.of(Map.of("consistency", "strong", "ttl", "2h")));
-    assertThat(edge.ask(TOUCH).status()).isEqualTo(204);
+    assertThat(edge.send(TOUCH).status()).isEqualTo(204);
     assertThat(expiry()).isAfter(Instant.now().plus(Duration.ofMinutes(119)));
   }
 
   @Test
   void refusesInvalidParametersAndConditions() throws Exception {
-    edge.askWithBody("PUT " + KEY, "v");
+    edge.sendWithBody("PUT " + KEY, "v");
     for (String query : new String[] {"?ttl=0s", "?ttl=x", "?ttl=1h&w=1", "?ttl=1h&timeout=2m"}) {
-      assertThat(edge.ask(TOUCH + query).status()).as(query).isEqualTo(400);
+      assertThat(edge.send(TOUCH + query).status()).as(query).isEqualTo(400);
     }
-    assertThat(edge.ask(TOUCH + "?ttl=1h", "If-Match: *").status()).isEqualTo(400);
-    assertThat(edge.ask("GET " + KEY + "/touch").status()).isEqualTo(405);
-    assertThat(edge.ask("POST /v1/buckets/b/keys//touch?ttl=1h").status()).isEqualTo(400);
+    assertThat(edge.send(TOUCH + "?ttl=1h", "If-Match: *").status()).isEqualTo(400);
+    assertThat(edge.send("GET " + KEY + "/touch").status()).isEqualTo(405);
+    assertThat(edge.send("POST /v1/buckets/b/keys//touch?ttl=1h").status()).isEqualTo(400);
     edge.backend.script =
         request -> CompletableFuture.completedFuture(new Outcome.QuorumNotMet(2, 1, "few"));
-    assertThat(edge.ask(TOUCH + "?ttl=1h").status()).isEqualTo(503);
+    assertThat(edge.send(TOUCH + "?ttl=1h").status()).isEqualTo(503);
   }
 
   @Test
   void keyNamedTouchIsAnOrdinaryKey() throws Exception {
-    assertThat(edge.askWithBody("POST /v1/buckets/b/keys/touch", "v").status()).isEqualTo(204);
-    assertThat(edge.askWithBody("PUT /v1/buckets/b/keys/k%2Ftouch", "w").status()).isEqualTo(204);
+    assertThat(edge.sendWithBody("POST /v1/buckets/b/keys/touch", "v").status()).isEqualTo(204);
+    assertThat(edge.sendWithBody("PUT /v1/buckets/b/keys/k%2Ftouch", "w").status()).isEqualTo(204);
     assertThat(edge.backend.requests)
         .extracting(Request::key)
         .containsExactly(Key.of("b", "touch"), Key.of("b", "k/touch"));

@@ -8,7 +8,7 @@ import aitta.core.quorum.ConsistencyLevel;
 import aitta.core.quorum.Outcome;
 import aitta.core.quorum.Request;
 import aitta.server.frontend.http.request.RequestKind;
-import aitta.server.support.metrics.Readings;
+import aitta.server.support.metrics.ScrapeBuilder;
 import aitta.server.support.security.Credentials;
 import java.time.Duration;
 import java.util.Map;
@@ -68,17 +68,18 @@ class NodeMetricsTest {
         .contains("aitta_sample_seconds_bucket{le=\"0.001\"} 3")
         .contains("aitta_sample_seconds_bucket{le=\"+Inf\"} 4")
         .contains("aitta_sample_seconds_sum 0.005");
-    metrics.observe(Readings::new, Runnable::run);
+    metrics.observe(ScrapeBuilder::new, Runnable::run);
     assertThat(text()).doesNotContain("aitta_sample");
   }
 
-  private static final class Sample extends Readings {
+  private static final class Sample extends ScrapeBuilder {
     Sample(long reads) {
       counter("aitta_sample_reads", "Reads", reads);
       gauge("aitta_sample_full", "1 while it is full", true);
       gauges("aitta_sample_held", "Held for each node", "target", Map.of(new NodeId("n2"), 7L));
       counters("aitta_sample_sent", "Sent to each node", "target", Map.of(new NodeId("n3"), 8L));
-      times("aitta_sample_seconds", "Times", new long[] {1_000_000}, new long[] {3, 1}, 5_000_000);
+      durationHistogram(
+          "aitta_sample_seconds", "Times", new long[] {1_000_000}, new long[] {3, 1}, 5_000_000);
     }
   }
 

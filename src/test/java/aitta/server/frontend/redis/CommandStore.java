@@ -81,7 +81,7 @@ public final class CommandStore {
             ? null
             : new Request.Waiter(client.id(), 1, client.maxMillis(), hasWaited ? 1 : 0, 1);
     Outcome outcome = done(one.request().with(now));
-    if (outcome instanceof Outcome.NothingYet nothing) {
+    if (outcome instanceof Outcome.Blocked nothing) {
       PendingRequest again =
           new PendingRequest(one.request().with(nothing.commands()), one.outcome());
       waiting.set(waiting.indexOf(one), again);

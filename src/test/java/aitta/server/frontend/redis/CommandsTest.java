@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import aitta.core.quorum.Outcome;
 import aitta.server.frontend.redis.CommandRunner.RefusedCommands;
-import aitta.server.frontend.redis.command.Keys;
+import aitta.server.frontend.redis.command.KeySpec;
 import aitta.server.support.security.Protection;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -63,7 +63,7 @@ class CommandsTest {
         assertThat(RefusedCommands.instead(name)).as(line).isNotNull();
         assertThat(REFUSED).containsPattern("[` ]" + name + "[` ]");
       } else {
-        Keys keys = command.keys();
+        KeySpec keys = command.keys();
         assertThat(List.of(command.arity(), keys.first(), keys.last(), keys.step()))
             .asString()
             .isEqualTo(List.of(line.split(" ")).subList(1, 5).toString());

@@ -188,12 +188,12 @@ class PipelineTest {
           new RaftReplicaUnderTest(system, TableId.log(RaftReplicaUnderTest.RANGE));
       leader.run(RaftReplicaUnderTest.command("SET", "a", "0"));
       REDIS.backend.script = request -> CompletableFuture.supplyAsync(() -> leader.run(request));
-      long before = leader.statistics.decidedCount();
+      long before = leader.statistics.committedCount();
       client.pipeline(Collections.nCopies(500, "INCR a"));
       assertThat(client.read(500))
           .isEqualTo(IntStream.rangeClosed(1, 500).mapToObj(String::valueOf).toList());
       // One entry is enough, unless the machine is so slow that the leader runs out of time.
-      assertThat(leader.statistics.decidedCount() - before).isBetween(1L, 50L);
+      assertThat(leader.statistics.committedCount() - before).isBetween(1L, 50L);
     }
   }
 }

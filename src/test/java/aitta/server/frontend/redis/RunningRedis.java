@@ -3,7 +3,7 @@ package aitta.server.frontend.redis;
 import aitta.core.model.NodeId;
 import aitta.server.cluster.settings.RuntimeSetting;
 import aitta.server.frontend.http.FakeStore;
-import aitta.server.frontend.http.RunningEdge;
+import aitta.server.frontend.http.TestHttpServer;
 import aitta.server.frontend.redis.channel.ConnectedChannels;
 import aitta.server.frontend.redis.sentinel.Sentinel;
 import aitta.server.support.config.Settings;
@@ -54,7 +54,7 @@ public final class RunningRedis implements BeforeEachCallback, AfterAllCallback 
     try {
       server =
           RedisServer.bind(
-              RunningEdge.SYSTEM,
+              TestHttpServer.SYSTEM,
               new InetSocketAddress("127.0.0.1", 0),
               settings,
               backend,

@@ -324,7 +324,7 @@ class JournalDamageTest {
   }
 
   static boolean isEndLost(OpenJournal journal) {
-    return journal.store.isEndLost(new JournalExpectation(Map.of()));
+    return journal.store.isTailLost(new JournalExpectation(Map.of()));
   }
 
   private Path segment(long generation) {

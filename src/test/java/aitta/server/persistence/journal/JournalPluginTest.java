@@ -198,7 +198,7 @@ class JournalPluginTest {
     start(ConfigFactory.empty());
     assertThat(ask(spawn("good")).last()).isEqualTo("fine");
     probe().expectTerminated(spawn("bad"), Duration.ofSeconds(10));
-    assertThat(JournalMonitor.get(system).isEndLost()).isFalse();
+    assertThat(JournalMonitor.get(system).isTailLost()).isFalse();
     CompletionStage<?> discarded = JournalMonitor.get(system).discard("bad");
     await().until(() -> discarded.toCompletableFuture().isDone());
     ActorRef<Tape.Command> rebuilt = spawn("bad");
@@ -215,7 +215,7 @@ class JournalPluginTest {
     system = Journals.system(dir, ConfigFactory.empty(), new JournalExpectation(Map.of("x", 1L)));
     TestProbe<Tape.State> probe = probe();
     spawn("tape").tell(new Tape.Append("too early", probe.getRef()));
-    await().until(JournalMonitor.get(system)::isEndLost);
+    await().until(JournalMonitor.get(system)::isTailLost);
     probe.expectNoMessage(Duration.ofSeconds(1));
     stop();
     start(ConfigFactory.empty());

@@ -46,15 +46,15 @@ class ReplayThrottleTest {
   @Test
   void blocksAfterFullWindowUntilActorCatchesUp() throws Exception {
     ReplayThrottle throttle = new ReplayThrottle(slow, 100, Duration.ofSeconds(10));
-    throttle.sending(60);
+    throttle.beforeSend(60);
     slow.tell("event", ActorRef.noSender());
-    throttle.sending(40);
+    throttle.beforeSend(40);
     slow.tell("event", ActorRef.noSender());
     CompletableFuture<Void> third =
         CompletableFuture.runAsync(
             () -> {
               try {
-                throttle.sending(1);
+                throttle.beforeSend(1);
               } catch (TimeoutException | InterruptedException e) {
                 throw new IllegalStateException(e);
               }
@@ -69,8 +69,8 @@ class ReplayThrottleTest {
   void timesOutIfActorProcessesNoEvents() throws Exception {
     ReplayThrottle throttle = new ReplayThrottle(slow, 100, Duration.ofMillis(50));
     slow.tell("event", ActorRef.noSender());
-    throttle.sending(100);
-    assertThatThrownBy(() -> throttle.sending(100))
+    throttle.beforeSend(100);
+    assertThatThrownBy(() -> throttle.beforeSend(100))
         .isInstanceOf(TimeoutException.class)
         .hasMessageContaining("did not process the replayed events");
   }
@@ -82,7 +82,7 @@ class ReplayThrottleTest {
     system.stop(slow);
     probe.expectTerminated(slow);
     ReplayThrottle throttle = new ReplayThrottle(slow, 100, Duration.ofHours(1));
-    throttle.sending(100);
-    assertThatThrownBy(() -> throttle.sending(100)).isInstanceOf(TimeoutException.class);
+    throttle.beforeSend(100);
+    assertThatThrownBy(() -> throttle.beforeSend(100)).isInstanceOf(TimeoutException.class);
   }
 }

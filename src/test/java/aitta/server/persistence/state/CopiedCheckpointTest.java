@@ -53,7 +53,7 @@ class CopiedCheckpointTest {
   }
 
   private static void assertWhole(Path copy) {
-    try (SavedState saved = SavedState.open(copy)) {
+    try (CheckpointReader saved = CheckpointReader.open(copy)) {
       saved.verify();
       assertThat(saved.get(TABLE, ROW)).containsExactly(7);
       assertThat(saved.get(TABLE, LARGE_ROW)).isEqualTo(LARGE);

@@ -19,7 +19,7 @@ public final class CrashedStore {
     try {
       Field rocks = StateStore.class.getDeclaredField("rocks");
       rocks.setAccessible(true);
-      SavedState.make((RocksDB) rocks.get(store), folder);
+      CheckpointReader.createCheckpoint((RocksDB) rocks.get(store), folder);
     } catch (ReflectiveOperationException e) {
       throw new AssertionError(e);
     }

@@ -152,11 +152,11 @@ class ClusterReportTest {
     for (String script : List.of("start-n1", "start-n4", "other-n3")) {
       Files.createFile(folder.resolve(script));
     }
-    Map<String, String> starts = StartScripts.beside(folder.resolve("n1"));
+    Map<String, String> starts = StartScripts.nextTo(folder.resolve("n1"));
     assertThat(Reports.cluster(view(FOUR, 1, 2), new NodeReports(() -> 0), starts).nodes())
         .extracting(ClusterReport.Node::start)
         .containsExactly(null, null, null, folder.resolve("start-n4").toString());
-    assertThat(StartScripts.beside(folder.resolve("n3"))).isEmpty();
+    assertThat(StartScripts.nextTo(folder.resolve("n3"))).isEmpty();
   }
 
   @Test

@@ -83,7 +83,7 @@ class ConsistencyChangeTest {
     final CompletableFuture<Void> closing = new CompletableFuture<>();
     volatile CompletableFuture<Void> settled = CompletableFuture.completedFuture(null);
     volatile String hinted; // the bucket for which the node holds hints, or null
-    volatile boolean isDeaf;
+    volatile boolean isUnresponsive;
 
     Member(NodeId id, ActorTestKit kit) throws IOException {
       this.kit = kit;
@@ -93,7 +93,7 @@ class ConsistencyChangeTest {
           new Peers(
               id,
               clock,
-              (from, ask, deadline, reply) -> answer((ControlMessage.Ask) ask, reply),
+              (from, ask, deadline, reply) -> answer((ControlMessage.ControlRequest) ask, reply),
               (to, envelope) -> {
                 nodes.get(to).peers.received(envelope);
                 return true;
@@ -125,8 +125,9 @@ class ConsistencyChangeTest {
               TIMEOUT);
     }
 
-    private void answer(ControlMessage.Ask ask, ActorRef<PeerMessage.Reply> reply) {
-      if (isDeaf) { // simulates a timeout without waiting for it
+    private void answer(
+        ControlMessage.ControlRequest ask, ActorRef<PeerMessage.PeerResponse> reply) {
+      if (isUnresponsive) { // simulates a timeout without waiting for it
         reply.tell(new PeerMessage.Refused(ask.id(), PeerMessage.Reason.LATE, "deaf"));
       } else {
         control.answer(ask, reply);
@@ -141,8 +142,8 @@ class ConsistencyChangeTest {
       return buckets.propertiesOf(bucket).strong();
     }
 
-    void look() {
-      change.look().toCompletableFuture().join();
+    void finishAbandoned() {
+      change.finishAbandoned().toCompletableFuture().join();
     }
 
     void stop() throws IOException {
@@ -258,7 +259,7 @@ class ConsistencyChangeTest {
   void nodeThatMissesTheReopenMessageReopensTheBucketByGossip() {
     lastOwnerHasKey = true;
     CompletableFuture<NodeReply<BucketProperties>> reply = makeStrongHalfWay();
-    nodes.get(C).isDeaf = true;
+    nodes.get(C).isUnresponsive = true;
     listed.complete(null);
     assertThatThrownBy(reply::join).hasCauseInstanceOf(BucketNotEmptyException.class);
     await().untilAsserted(this::assertOpenAndUnchanged);
@@ -268,21 +269,21 @@ class ConsistencyChangeTest {
   void bucketStaysClosedUntilAllNodesHaveTheNewConsistency() throws IOException {
     Member last = restart(C, CUT_OFF);
     CompletableFuture<NodeReply<BucketProperties>> reply = makeStrongHalfWay();
-    last.isDeaf = true;
+    last.isUnresponsive = true;
     listed.complete(null);
     assertThat(reply.join()).isInstanceOf(NodeReply.NotReady.class);
-    nodes.get(A).look();
+    nodes.get(A).finishAbandoned();
     assertThat(makeStrong().join()).isInstanceOf(NodeReply.NotReady.class);
     assertThat(nodes.values()).allMatch(Member::isClosed);
-    last.isDeaf = false;
-    nodes.get(A).look();
+    last.isUnresponsive = false;
+    nodes.get(A).finishAbandoned();
     assertOpenAndStrong();
   }
 
   @Test
   void nodeThatCrashedMidChangeReopensTheBucketAfterRestart() throws IOException {
     makeStrongHalfWay();
-    restart(A, GOSSIPING).look();
+    restart(A, GOSSIPING).finishAbandoned();
     assertOpenAndUnchanged();
   }
 
@@ -290,10 +291,10 @@ class ConsistencyChangeTest {
   void otherNodesReopenTheBucketOnceTheInitiatingNodeIsRemoved() throws IOException {
     makeStrongHalfWay();
     nodes.remove(A).stop();
-    nodes.get(B).look();
+    nodes.get(B).finishAbandoned();
     assertThat(nodes.values()).allMatch(Member::isClosed);
     ring = ringOf(B, C);
-    nodes.get(B).look();
+    nodes.get(B).finishAbandoned();
     assertOpenAndUnchanged();
   }
 
@@ -301,15 +302,15 @@ class ConsistencyChangeTest {
   void changeKnownToOnlyOneSurvivorIsCompletedNotRolledBack() throws IOException {
     Member unaware = restart(C, CUT_OFF);
     CompletableFuture<NodeReply<BucketProperties>> reply = makeStrongHalfWay();
-    unaware.isDeaf = true;
+    unaware.isUnresponsive = true;
     listed.complete(null);
     reply.join();
     nodes.remove(A).stop();
     ring = ringOf(B, C);
-    unaware.isDeaf = false;
-    unaware.look();
+    unaware.isUnresponsive = false;
+    unaware.finishAbandoned();
     assertThat(nodes.values()).allMatch(Member::isClosed);
-    nodes.get(B).look();
+    nodes.get(B).finishAbandoned();
     assertOpenAndStrong();
   }
 
@@ -318,7 +319,7 @@ class ConsistencyChangeTest {
     CompletableFuture<NodeReply<BucketProperties>> reply = makeStrongHalfWay();
     ring = ringOf(B, C); // as if B and C had not yet learned that A has joined
     for (Member node : nodes.values()) {
-      node.look();
+      node.finishAbandoned();
       assertThat(node.change.run(bucket, STRONG).toCompletableFuture())
           .isCompletedWithValueMatching(NodeReply.NotReady.class::isInstance);
     }
@@ -330,7 +331,7 @@ class ConsistencyChangeTest {
 
   @Test
   void bucketReopensEverywhereIfOneNodeFailsToCloseIt() {
-    nodes.get(C).isDeaf = true;
+    nodes.get(C).isUnresponsive = true;
     assertThat(makeStrong().join()).isInstanceOf(NodeReply.NotReady.class);
     await().untilAsserted(this::assertOpenAndUnchanged);
   }

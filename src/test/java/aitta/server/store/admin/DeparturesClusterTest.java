@@ -24,15 +24,15 @@ class DeparturesClusterTest {
   @Test
   void concurrentLeavesAreNotBothGrantedIfTooFewNodesWouldRemain() throws Exception {
     try (InProcessCluster cluster = new InProcessCluster(home, 4).start()) {
-      cluster.awaitTogether();
+      cluster.awaitConnected();
       CompletableFuture<MemberOutcome> first = leave(cluster.node(3), "n1");
       CompletableFuture<MemberOutcome> second = leave(cluster.node(4), "n2");
       List<MemberOutcome> outcomes = List.of(of(first), of(second));
       assertThat(outcomes).hasAtLeastOneElementOfType(MemberOutcome.Conflict.class);
-      long begun = outcomes.stream().filter(MemberOutcome.Begun.INSTANCE::equals).count();
+      long begun = outcomes.stream().filter(MemberOutcome.Started.INSTANCE::equals).count();
       for (InProcessNode node : cluster.nodes()) {
         await(node + " knows which nodes are leaving")
-            .atMost(InProcessCluster.PATIENCE)
+            .atMost(InProcessCluster.TIMEOUT)
             .until(
                 () -> {
                   Ring ring = node.view().ring().orElseThrow();
@@ -42,7 +42,7 @@ class DeparturesClusterTest {
       }
       // Of two successive requests, the second is refused with a reason.
       if (begun == 0) {
-        assertThat(of(leave(cluster.node(3), "n1"))).isEqualTo(MemberOutcome.Begun.INSTANCE);
+        assertThat(of(leave(cluster.node(3), "n1"))).isEqualTo(MemberOutcome.Started.INSTANCE);
       }
       String other = isLeaving(cluster.node(4), "n1") ? "n2" : "n1";
       assertThat(of(leave(cluster.node(4), other)))
@@ -53,7 +53,7 @@ class DeparturesClusterTest {
   }
 
   private static boolean isLeaving(InProcessNode node, String id) {
-    await().atMost(InProcessCluster.PATIENCE).until(() -> isAnyLeaving(ring(node)));
+    await().atMost(InProcessCluster.TIMEOUT).until(() -> isAnyLeaving(ring(node)));
     return ring(node).isLeaving(new NodeId(id));
   }
 

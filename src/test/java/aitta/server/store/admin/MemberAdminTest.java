@@ -107,7 +107,7 @@ class MemberAdminTest {
     RingKeeper.Change change = keeper.expectMessageClass(RingKeeper.Change.class);
     Ring before = ring;
     ring = others.apply(change.change().applyTo(before));
-    change.replyTo().tell(new RingKeeper.Kept(before, ring, ""));
+    change.replyTo().tell(new RingKeeper.ChangeResult(before, ring, ""));
   }
 
   private static MemberOutcome of(CompletionStage<MemberOutcome> outcome) throws Exception {
@@ -119,7 +119,7 @@ class MemberAdminTest {
     CompletionStage<MemberOutcome> outcome = admin.leave("n2", false, false);
     assertThat(outcome.toCompletableFuture()).isNotDone();
     keep();
-    assertThat(of(outcome)).isEqualTo(MemberOutcome.Begun.INSTANCE);
+    assertThat(of(outcome)).isEqualTo(MemberOutcome.Started.INSTANCE);
     assertThat(ring.isLeaving(new NodeId("n2"))).isTrue();
   }
 
@@ -174,7 +174,7 @@ class MemberAdminTest {
 
     CompletionStage<MemberOutcome> forced = admin.leave("n2", true, false);
     keepAndHear(now -> now.withoutMember(new NodeId("n4")));
-    assertThat(of(forced)).isEqualTo(MemberOutcome.Begun.INSTANCE);
+    assertThat(of(forced)).isEqualTo(MemberOutcome.Started.INSTANCE);
     assertThat(ring.isHeldBack(n2)).isFalse();
   }
 
@@ -194,7 +194,7 @@ class MemberAdminTest {
             conflict -> assertThat(conflict.detail()).contains("1 of 16 ranges"));
     CompletionStage<MemberOutcome> outcome = admin.remove("n4", true, false);
     keep();
-    assertThat(of(outcome)).isEqualTo(MemberOutcome.Begun.INSTANCE);
+    assertThat(of(outcome)).isEqualTo(MemberOutcome.Started.INSTANCE);
     assertThat(ring.forced()).containsExactly(5);
     assertThat(ring.replicaSetOf(5).epoch())
         .isGreaterThan(3); // the lost owners may have decided an epoch that no other node has seen
@@ -242,7 +242,7 @@ class MemberAdminTest {
         true); // the silent node is known to be unreachable
     keep();
     assertThat(ring.isRemoved(self)).isTrue();
-    ExitReason reason = membership.expectMessageClass(Membership.End.class).reason();
+    ExitReason reason = membership.expectMessageClass(Membership.Terminate.class).reason();
     assertThat(reason).isInstanceOf(ExitReason.Exit.class);
     assertThat(((ExitReason.Exit) reason).code()).isZero();
   }
@@ -257,7 +257,7 @@ class MemberAdminTest {
     alone = false;
     membership.expectNoMessage(Duration.ofMillis(1200));
     look(decommission, 3);
-    ExitReason reason = membership.expectMessageClass(Membership.End.class).reason();
+    ExitReason reason = membership.expectMessageClass(Membership.Terminate.class).reason();
     assertThat(reason).isInstanceOf(ExitReason.Restart.class);
     assertThat(((ExitReason.Restart) reason).asNew()).isTrue();
     membership.expectNoMessage();
@@ -268,7 +268,7 @@ class MemberAdminTest {
     await()
         .untilAsserted(
             () -> {
-              decommission.look();
+              decommission.check();
               RingKeeper.Command asked = keeper.receiveMessage(Duration.ofMillis(50));
               assertThat(asked).isInstanceOf(RingKeeper.Spread.class);
               strangerAway = isOneAway; // set last, as an earlier reply may still be in use
@@ -278,7 +278,7 @@ class MemberAdminTest {
 
   private static void look(Decommission decommission, int times) {
     for (int i = 0; i < times; i++) {
-      decommission.look();
+      decommission.check();
     }
   }
 }

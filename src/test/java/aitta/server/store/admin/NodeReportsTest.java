@@ -47,7 +47,7 @@ class NodeReportsTest {
     report(SELF, Map.of(THIRD, 3L));
     report(OTHER, Map.of(THIRD, 4L, SELF, 0L));
     report(THIRD, Map.of());
-    assertThat(reports.lacking(view(true))).isEqualTo(Map.of(THIRD, 7L));
+    assertThat(reports.staleness(view(true))).isEqualTo(Map.of(THIRD, 7L));
   }
 
   @Test
@@ -56,7 +56,7 @@ class NodeReportsTest {
     report(THIRD, Map.of(OTHER, 4L));
     nanos.addAndGet(3_600_000_000_000L);
     report(OTHER, Map.of());
-    assertThat(reports.lacking(view(false))).isEqualTo(Map.of(OTHER, 4L));
+    assertThat(reports.staleness(view(false))).isEqualTo(Map.of(OTHER, 4L));
   }
 
   /**
@@ -68,8 +68,8 @@ class NodeReportsTest {
     report(SELF, Map.of(), Map.of(THIRD, 5L));
     report(OTHER, Map.of(), Map.of(THIRD, 3L));
     report(THIRD, Map.of(), Map.of(SELF, 2L));
-    assertThat(reports.lacking(view(true))).isEqualTo(Map.of(THIRD, 10L, SELF, 7L, OTHER, 3L));
-    assertThat(reports.hinted(view(true))).isEmpty();
+    assertThat(reports.staleness(view(true))).isEqualTo(Map.of(THIRD, 10L, SELF, 7L, OTHER, 3L));
+    assertThat(reports.hintCounts(view(true))).isEmpty();
   }
 
   /**
@@ -79,13 +79,13 @@ class NodeReportsTest {
   @Test
   void nodeCountsAsStaleWithoutRecentReportsFromAllReachablePeers() {
     report(OTHER, Map.of());
-    assertThat(reports.lacking(view(false))).isEmpty();
-    assertThat(reports.lacking(view(true))).isEqualTo(Map.of(SELF, 1L));
+    assertThat(reports.staleness(view(false))).isEmpty();
+    assertThat(reports.staleness(view(true))).isEqualTo(Map.of(SELF, 1L));
     report(THIRD, Map.of());
-    assertThat(reports.lacking(view(true))).isEmpty();
+    assertThat(reports.staleness(view(true))).isEmpty();
     nanos.addAndGet(4 * NodeReports.INTERVAL.toNanos());
     report(THIRD, Map.of());
-    assertThat(reports.lacking(view(true))).isEqualTo(Map.of(SELF, 1L));
+    assertThat(reports.staleness(view(true))).isEqualTo(Map.of(SELF, 1L));
   }
 
   @Test
@@ -93,7 +93,7 @@ class NodeReportsTest {
     report(SELF, Map.of(THIRD, 3L, SELF, 0L));
     report(OTHER, Map.of(), Map.of(SELF, 1L));
     report(THIRD, Map.of(OTHER, 4L));
-    assertThat(reports.awaited(view(false))).containsExactly(THIRD);
-    assertThat(reports.awaited(view(true))).containsExactlyInAnyOrder(OTHER, THIRD);
+    assertThat(reports.hintTargets(view(false))).containsExactly(THIRD);
+    assertThat(reports.hintTargets(view(true))).containsExactlyInAnyOrder(OTHER, THIRD);
   }
 }

@@ -105,7 +105,7 @@ class RepairReportsTest {
     RepairReports reports =
         new RepairReports(peers[0], new Owners(N1, () -> ring, node -> true), Set::of);
 
-    LossReport report = reports.acceptLoss(RepairAnswers.ALL).toCompletableFuture().join();
+    LossReport report = reports.acceptLoss(RepairRequestHandler.ALL).toCompletableFuture().join();
     assertThat(report).isEqualTo(new LossReport(shared.size() - 1, List.of("n3")));
     assertThat(accepted).containsExactlyElementsOf(shared.subList(0, shared.size() - 1));
     assertThat(reports.acceptLoss(whole).toCompletableFuture().join())
@@ -146,7 +146,7 @@ class RepairReportsTest {
             DirectRef::of);
     RepairReports reports =
         new RepairReports(peers[0], new Owners(N1, () -> ring, node -> true), Set::of);
-    assertThat(reports.acceptLoss(RepairAnswers.ALL).toCompletableFuture().join().accepted())
+    assertThat(reports.acceptLoss(RepairRequestHandler.ALL).toCompletableFuture().join().accepted())
         .isEqualTo(1);
     assertThat(accepted).containsExactly(5);
   }

@@ -291,7 +291,7 @@ class BackupTest {
   private CompletableFuture<String> ask(String topic, String name) {
     String step = Json.text(Map.of("name", name));
     return new BackupThreads()
-        .answer(() -> BackupSteps.answer(n1.backup, n1.backup::report, topic, step))
+        .submit(() -> BackupSteps.execute(n1.backup, n1.backup::report, topic, step))
         .toCompletableFuture()
         .orTimeout(30, TimeUnit.SECONDS);
   }

@@ -10,7 +10,7 @@ import aitta.core.strong.SavedObjects;
 import aitta.core.version.Siblings;
 import aitta.server.cluster.settings.BucketNotEmptyException;
 import aitta.server.cluster.settings.BucketProperties;
-import aitta.server.frontend.http.RunningEdge;
+import aitta.server.frontend.http.TestHttpServer;
 import aitta.server.store.backup.restore.RestoreBatch;
 import aitta.server.store.backup.restore.RestoreIntake;
 import aitta.server.strong.table.WrittenRaftLog;
@@ -26,13 +26,13 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests merging the backup of a strong bucket into an eventual bucket that already has keys. */
 class RestoreIntoEventualBucketTest {
-  @RegisterExtension static final RunningEdge EDGE = RunningEdge.start();
+  @RegisterExtension static final TestHttpServer EDGE = TestHttpServer.start();
 
   private static final byte[] VALUE = {1};
   private static final String DETAIL = new Outcome.StrongBucketRequired("plain").detail();
 
   private final CommandLineRun aitta =
-      new CommandLineRun("http://127.0.0.1:" + EDGE.edge.address().getPort());
+      new CommandLineRun("http://127.0.0.1:" + EDGE.server.address().getPort());
   private String command;
 
   @BeforeEach

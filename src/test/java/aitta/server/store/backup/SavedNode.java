@@ -2,8 +2,8 @@ package aitta.server.store.backup;
 
 import aitta.core.codec.FeatureLevel;
 import aitta.core.codec.Output;
-import aitta.core.feed.KnownPlaces;
-import aitta.core.feed.Place;
+import aitta.core.feed.FeedPosition;
+import aitta.core.feed.KnownFeedPositions;
 import aitta.core.model.Key;
 import aitta.core.version.Siblings;
 import aitta.core.version.SiblingsFormat;
@@ -48,7 +48,7 @@ public final class SavedNode implements ContinuousBackup.Source, AutoCloseable {
   volatile Consumer<Runnable> duringCheckpoint = meanwhile -> {};
 
   /** The feed history that is stored with each replica. A test changes it to simulate a restart. */
-  public KnownPlaces places = KnownPlaces.NONE.started(7, 0);
+  public KnownFeedPositions places = KnownFeedPositions.NONE.started(7, 0);
 
   private long events;
 
@@ -75,7 +75,7 @@ public final class SavedNode implements ContinuousBackup.Source, AutoCloseable {
     byte[] row = RowNames.of(key);
     Output change = new Output(64).putByte(0).putByte('n');
     change.putRaw(key.bucket().getBytes(StandardCharsets.US_ASCII)).putByte(0);
-    change.putLong(Place.numberOf(events + 1, 0));
+    change.putLong(FeedPosition.numberOf(events + 1, 0));
     apply(
         table,
         0,

@@ -1,6 +1,6 @@
 package aitta.server.store.feed;
 
-import aitta.core.feed.Place;
+import aitta.core.feed.FeedPosition;
 import aitta.core.model.Key;
 import aitta.core.model.NodeId;
 import aitta.core.model.PartKind;
@@ -39,7 +39,7 @@ final class FakeOwners {
   private boolean hasMatches = true;
 
   FakeOwners(int range, List<NodeId> nodes) {
-    nodes.forEach(node -> owners.put(node, new Owner(Place.startOf(node, range))));
+    nodes.forEach(node -> owners.put(node, new Owner(FeedPosition.startOf(node, range))));
   }
 
   /**
@@ -67,7 +67,7 @@ final class FakeOwners {
     return newest;
   }
 
-  Changes answer(Ask fetch) {
+  Changes answer(FetchRequest fetch) {
     return answer(0, fetch.owner(), fetch.after(), text(fetch.prefix()), fetch.max());
   }
 
@@ -77,7 +77,7 @@ final class FakeOwners {
     return answer(fetch.id(), owner, fetch.after(), text(fetch.prefix()), fetch.max());
   }
 
-  private Changes answer(long id, NodeId node, Place after, String prefix, int max) {
+  private Changes answer(long id, NodeId node, FeedPosition after, String prefix, int max) {
     Owner owner = owners.get(node);
     int next = owner.taken.size();
     int from = from(owner, after, next);
@@ -90,14 +90,15 @@ final class FakeOwners {
       Write write = owner.taken.get(i);
       if (last.get(write.key()) == i && write.key().startsWith(prefix)) {
         if (changes.size() == max) {
-          Place before = after.start() == owner.start ? after : new Place(owner.start, from);
+          FeedPosition before =
+              after.start() == owner.start ? after : new FeedPosition(owner.start, from);
           return new Changes(id, changes, before.pausedAt(i), true);
         }
         ListEntry entry = ListEntry.ofKind("b\0" + write.key(), PartKind.MAP, write.version());
         changes.add(new Changed(Key.of("b", write.key()), entry));
       }
     }
-    return new Changes(id, changes, new Place(owner.start, next), false);
+    return new Changes(id, changes, new FeedPosition(owner.start, next), false);
   }
 
   /**
@@ -112,7 +113,7 @@ final class FakeOwners {
    * Translates a reader's position into an index in this owner's writes. The reader has received
    * every write before that index.
    */
-  private int from(Owner owner, Place after, int next) {
+  private int from(Owner owner, FeedPosition after, int next) {
     if (after.start() == 0 || after.start() == owner.start) {
       return (int) Math.min(after.number(), next);
     }

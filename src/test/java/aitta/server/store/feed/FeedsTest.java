@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import aitta.core.feed.FeedPart;
-import aitta.core.feed.Place;
+import aitta.core.feed.FeedPosition;
 import aitta.core.model.Key;
 import aitta.core.model.NodeId;
 import aitta.server.cluster.changes.ChangeSignals;
@@ -74,7 +74,7 @@ class FeedsTest {
   }
 
   private synchronized void answer(
-      PeerMessage.Question request, ActorRef<PeerMessage.Reply> reply) {
+      PeerMessage.PeerRequest request, ActorRef<PeerMessage.PeerResponse> reply) {
     if (request instanceof FeedMessage.Watch watch) {
       watchers.answer(SELF, watch, reply);
     } else if (refusal != null) {
@@ -92,7 +92,7 @@ class FeedsTest {
     signals.changed(0, Key.of("b", key));
   }
 
-  private FeedOutcome open(Place since, Duration wait) throws Exception {
+  private FeedOutcome open(FeedPosition since, Duration wait) throws Exception {
     CompletableFuture<FeedOutcome> outcome = new CompletableFuture<>();
     feeds.tell(
         new Feeds.Open(
@@ -114,28 +114,28 @@ class FeedsTest {
     return ((FeedOutcome.Opened) outcome).feed();
   }
 
-  private static Feed.News next(Feed feed) throws Exception {
+  private static Feed.Batch next(Feed feed) throws Exception {
     return feed.next().toCompletableFuture().get(30, TimeUnit.SECONDS);
   }
 
   /** Reads a feed until it has caught up, and returns all its lines. */
-  private Feed.News all(Place since) throws Exception {
+  private Feed.Batch all(FeedPosition since) throws Exception {
     Feed feed = feed(open(since, Duration.ZERO));
     List<Feed.Line> lines = new ArrayList<>();
-    for (Feed.News news = next(feed); ; news = next(feed)) {
+    for (Feed.Batch news = next(feed); ; news = next(feed)) {
       lines.addAll(news.lines());
       if (news.isLast()) {
-        return new Feed.News(lines, true);
+        return new Feed.Batch(lines, true);
       }
     }
   }
 
-  private static Place cursor(Feed.News news) {
+  private static FeedPosition cursor(Feed.Batch news) {
     Feed.Line last = news.lines().get(news.lines().size() - 1);
-    return ((Feed.Mark) last).cursor().places().get(0);
+    return ((Feed.Checkpoint) last).cursor().positions().get(0);
   }
 
-  private static List<String> keys(Feed.News news) {
+  private static List<String> keys(Feed.Batch news) {
     return news.lines().stream()
         .filter(Feed.Change.class::isInstance)
         .map(line -> ((Feed.Change) line).changed().key().encodedName())
@@ -144,10 +144,10 @@ class FeedsTest {
 
   @Test
   void changeIsDeliveredAsSoonAsItIsSignalled() throws Exception {
-    Feed feed = feed(open(Place.NOW, Duration.ofHours(1)));
+    Feed feed = feed(open(FeedPosition.NOW, Duration.ofHours(1)));
     assertThat(cursor(next(feed))).as("the initial cursor").isNotNull();
     for (int i = 0; i < 20; i++) {
-      CompletableFuture<Feed.News> news = feed.next().toCompletableFuture();
+      CompletableFuture<Feed.Batch> news = feed.next().toCompletableFuture();
       write("k" + i);
       List<String> received = new ArrayList<>(keys(news.get(30, TimeUnit.SECONDS)));
       while (received.isEmpty()) { // the batch held only a cursor
@@ -155,7 +155,7 @@ class FeedsTest {
       }
       assertThat(received).containsExactly("k" + i);
     }
-    assertThat(statistics.toldCount()).isEqualTo(20);
+    assertThat(statistics.deliveredCount()).isEqualTo(20);
     feed.close();
     await().until(() -> statistics.openCount() == 0);
   }
@@ -163,7 +163,7 @@ class FeedsTest {
   @Test
   void nonWaitingFeedEndsWithACursorThatResumesAfterItsChanges() throws Exception {
     write("k1");
-    Feed.News all = all(Place.BEGINNING);
+    Feed.Batch all = all(FeedPosition.BEGINNING);
     assertThat(keys(all)).containsExactly("k1");
     write("k2");
     assertThat(keys(all(cursor(all)))).containsExactly("k2");
@@ -174,12 +174,12 @@ class FeedsTest {
   void strongBucketIsReadFromAnOwnerThatLacksEventualVersions() throws Exception {
     isStrong = true;
     write("k");
-    assertThat(keys(all(Place.BEGINNING))).containsExactly("k");
+    assertThat(keys(all(FeedPosition.BEGINNING))).containsExactly("k");
   }
 
   @Test
   void feedEndsAfterItsIdleTimeout() throws Exception {
-    Feed feed = feed(open(Place.NOW, Duration.ofMillis(100)));
+    Feed feed = feed(open(FeedPosition.NOW, Duration.ofMillis(100)));
     assertThat(next(feed).isLast()).isFalse();
     assertThat(next(feed).isLast()).isTrue();
     await().until(() -> statistics.openCount() == 0);
@@ -188,21 +188,22 @@ class FeedsTest {
   @Test
   void feedIsRefusedForExpiredCursorUnavailableOwnerOrOverload() throws Exception {
     refusal = PeerMessage.Reason.FORGOTTEN;
-    assertThat(open(Place.BEGINNING, Duration.ZERO)).isEqualTo(FeedOutcome.Expired.INSTANCE);
+    assertThat(open(FeedPosition.BEGINNING, Duration.ZERO)).isEqualTo(FeedOutcome.Expired.INSTANCE);
     refusal = PeerMessage.Reason.ROLLED_BACK;
-    assertThat(open(Place.BEGINNING, Duration.ZERO)).isEqualTo(FeedOutcome.Expired.INSTANCE);
+    assertThat(open(FeedPosition.BEGINNING, Duration.ZERO)).isEqualTo(FeedOutcome.Expired.INSTANCE);
     refusal = PeerMessage.Reason.NOT_CAUGHT_UP;
-    assertThat(((FeedOutcome.Incomplete) open(Place.NOW, Duration.ofHours(1))).detail())
+    assertThat(((FeedOutcome.Incomplete) open(FeedPosition.NOW, Duration.ofHours(1))).detail())
         .contains("range 0");
     refusal = null;
-    open(Place.NOW, Duration.ofHours(1));
-    open(Place.NOW, Duration.ofHours(1));
-    assertThat(open(Place.NOW, Duration.ofHours(1))).isInstanceOf(FeedOutcome.Overloaded.class);
+    open(FeedPosition.NOW, Duration.ofHours(1));
+    open(FeedPosition.NOW, Duration.ofHours(1));
+    assertThat(open(FeedPosition.NOW, Duration.ofHours(1)))
+        .isInstanceOf(FeedOutcome.Overloaded.class);
   }
 
   @Test
   void feedIsAbortedWhenItsRangeLosesAllOwners() throws Exception {
-    Feed feed = feed(open(Place.NOW, Duration.ofHours(1)));
+    Feed feed = feed(open(FeedPosition.NOW, Duration.ofHours(1)));
     next(feed);
     refusal = PeerMessage.Reason.NOT_OWNER;
     write("k");
@@ -212,7 +213,7 @@ class FeedsTest {
 
   @Test
   void feedIsAbortedWhenItsBucketBecomesStrong() throws Exception {
-    Feed feed = feed(open(Place.NOW, Duration.ofHours(1)));
+    Feed feed = feed(open(FeedPosition.NOW, Duration.ofHours(1)));
     next(feed);
     isStrong = true;
     assertThatThrownBy(() -> next(feed)).hasCauseInstanceOf(Feed.CutException.class);

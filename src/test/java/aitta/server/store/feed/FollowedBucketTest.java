@@ -3,7 +3,7 @@ package aitta.server.store.feed;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import aitta.core.feed.FeedPart;
-import aitta.core.feed.Place;
+import aitta.core.feed.FeedPosition;
 import aitta.core.model.NodeId;
 import aitta.server.cluster.peer.message.RangeMessage.Changed;
 import aitta.server.store.feed.FollowedBucket.Failure;
@@ -32,11 +32,11 @@ class FollowedBucketTest {
   private static final long SECOND = TimeUnit.SECONDS.toNanos(1);
 
   private final List<FakeOwners> ranges = new ArrayList<>();
-  private final HeldBytes memory = new HeldBytes(300_000);
+  private final FeedMemoryBudget memory = new FeedMemoryBudget(300_000);
   private List<NodeId> owners = NODES;
   private FollowedBucket bucket = new FollowedBucket(range -> owners, false, false);
   private NodeId leader; // null for an eventual bucket
-  private final List<Ask> asked = new ArrayList<>();
+  private final List<FetchRequest> asked = new ArrayList<>();
   private long now = SECOND;
 
   FollowedBucketTest() {
@@ -49,18 +49,18 @@ class FollowedBucketTest {
   private final class Client {
     private final Map<String, Long> known = new HashMap<>();
     private final String prefix;
-    private Reader reader;
-    private List<Place> places;
+    private BucketReader reader;
+    private List<FeedPosition> places;
     private boolean isOver;
-    private int told;
+    private int received;
 
-    Client(String prefix, Place since) {
+    Client(String prefix, FeedPosition since) {
       this.prefix = prefix;
       this.places = Collections.nCopies(RANGES, since);
     }
 
     void open(Duration wait) {
-      reader = new Reader(request(prefix, List.of(0, 1, 2), places, wait), memory);
+      reader = new BucketReader(request(prefix, List.of(0, 1, 2), places, wait), memory);
       isOver = false;
       bucket.open(reader, now);
     }
@@ -78,14 +78,14 @@ class FollowedBucketTest {
         return;
       }
       int left = most;
-      for (Feed.News news = news(); news != null && !isOver; news = news()) {
+      for (Feed.Batch news = news(); news != null && !isOver; news = news()) {
         for (Feed.Line line : news.lines()) {
           if (left-- == 0) {
             reopen(Duration.ofSeconds(5));
             return;
           }
-          if (line instanceof Feed.Mark mark) {
-            places = mark.cursor().places();
+          if (line instanceof Feed.Checkpoint mark) {
+            places = mark.cursor().positions();
           } else {
             take(((Feed.Change) line).changed());
           }
@@ -98,13 +98,13 @@ class FollowedBucketTest {
       String key = new String(change.key().name(), StandardCharsets.US_ASCII);
       assertThat(key).startsWith(prefix);
       known.put(key, change.entry().expiresAtMillis());
-      told++;
+      received++;
     }
 
-    private Feed.News news() {
+    private Feed.Batch news() {
       assertThat(reader.failure()).isNull();
-      Feed.News news = bucket.take(reader, now);
-      assertThat(reader.quietNanos(now))
+      Feed.Batch news = bucket.take(reader, now);
+      assertThat(reader.nanosUntilDue(now))
           .as("the delay until the next check")
           .isBetween(1L, 60 * SECOND);
       return news;
@@ -118,22 +118,22 @@ class FollowedBucketTest {
   }
 
   private static FeedRequest request(
-      String prefix, List<Integer> ranges, List<Place> places, Duration wait) {
+      String prefix, List<Integer> ranges, List<FeedPosition> places, Duration wait) {
     byte[] bytes = prefix.getBytes(StandardCharsets.US_ASCII);
     return new FeedRequest(
         "b", false, bytes, FeedPart.WHOLE, ranges, places, false, wait, Duration.ofSeconds(2));
   }
 
   private void collect() {
-    asked.addAll(bucket.asks());
-    bucket.woken();
+    asked.addAll(bucket.drainRequests());
+    bucket.drainReadyReaders();
   }
 
-  private void answer(Ask fetch) {
+  private void answer(FetchRequest fetch) {
     if (leader == null || leader.equals(fetch.owner())) {
-      bucket.answered(fetch, ranges.get(fetch.range()).answer(fetch), now);
+      bucket.onResponse(fetch, ranges.get(fetch.range()).answer(fetch), now);
     } else {
-      bucket.refused(fetch, Failure.UNAVAILABLE, now);
+      bucket.onFailure(fetch, Failure.UNAVAILABLE, now);
     }
   }
 
@@ -144,7 +144,7 @@ class FollowedBucketTest {
     }
   }
 
-  private static Failure forgottenIn(int range, Ask fetch) {
+  private static Failure forgottenIn(int range, FetchRequest fetch) {
     return fetch.range() == range ? Failure.FORGOTTEN : Failure.UNAVAILABLE;
   }
 
@@ -163,18 +163,18 @@ class FollowedBucketTest {
     for (int i = 0; i < 100; i++) {
       write(i % RANGES, "k" + i % 30);
     }
-    Client client = new Client("", Place.BEGINNING);
+    Client client = new Client("", FeedPosition.BEGINNING);
     client.open(Duration.ZERO);
     while (!client.isOver) {
       settle();
       client.take();
     }
-    assertThat(client.told).isEqualTo(30);
+    assertThat(client.received).isEqualTo(30);
     client.reopen(Duration.ZERO);
     settle();
     client.take();
     assertThat(client.isOver).isTrue();
-    assertThat(client.told).as("no change is delivered twice").isEqualTo(30);
+    assertThat(client.received).as("no change is delivered twice").isEqualTo(30);
   }
 
   /** The clock does not advance, and the client disconnects after 150 lines on each connection. */
@@ -184,7 +184,7 @@ class FollowedBucketTest {
     for (int i = 0; i < 600; i++) {
       write(i % rangesWithKeys, "k" + i);
     }
-    Client client = new Client("", Place.BEGINNING);
+    Client client = new Client("", FeedPosition.BEGINNING);
     client.open(Duration.ZERO);
     for (int connection = 0; connection < 40; connection++) {
       settle();
@@ -198,12 +198,12 @@ class FollowedBucketTest {
     for (int i = 0; i < 3000; i++) {
       write(0, "k" + i);
     }
-    Client client = new Client("", Place.BEGINNING);
+    Client client = new Client("", FeedPosition.BEGINNING);
     client.open(Duration.ZERO);
     settle();
     now += 2 * SECOND;
     client.take();
-    assertThat(client.told).isBetween(1, 2999);
+    assertThat(client.received).isBetween(1, 2999);
     return client;
   }
 
@@ -220,16 +220,16 @@ class FollowedBucketTest {
     Client client = behind();
     owners = List.of(NODES.get(1), NODES.get(2), NODES.get(0));
     readOn(client);
-    assertThat(client.told).isEqualTo(3000);
+    assertThat(client.received).isEqualTo(3000);
   }
 
   @Test
   void laggingReaderRestartsTheRangeIfItsOwnerIsUnreachable() {
     Client client = behind();
-    int before = client.told;
+    int before = client.received;
     owners = NODES.subList(1, 3);
     readOn(client);
-    assertThat(client.told).isEqualTo(before + 3000);
+    assertThat(client.received).isEqualTo(before + 3000);
   }
 
   /**
@@ -238,7 +238,7 @@ class FollowedBucketTest {
    */
   @Test
   void laggingReaderDoesNotAdoptThePositionOfASharedFetcherItHasPassed() {
-    Client waiting = new Client("", Place.NOW);
+    Client waiting = new Client("", FeedPosition.NOW);
     write(0, "k");
     waiting.open(Duration.ofHours(1));
     settle();
@@ -246,7 +246,7 @@ class FollowedBucketTest {
       write(0, "k" + i);
     }
     write(0, "k");
-    Client client = new Client("", Place.BEGINNING);
+    Client client = new Client("", FeedPosition.BEGINNING);
     client.open(Duration.ofHours(1));
     settle();
     now += 2 * SECOND;
@@ -259,16 +259,20 @@ class FollowedBucketTest {
   void feedOpensAfterOneTimeoutIfTheCursorOwnerIsUnresponsive() {
     NodeId silent = NODES.get(0);
     List<Integer> many = IntStream.range(0, 100).boxed().toList();
-    List<Place> places = Collections.nCopies(many.size(), new Place(Place.startOf(silent, 0), 0));
-    Reader reader = new Reader(request("", many, places, Duration.ZERO), memory);
+    List<FeedPosition> places =
+        Collections.nCopies(many.size(), new FeedPosition(FeedPosition.startOf(silent, 0), 0));
+    BucketReader reader = new BucketReader(request("", many, places, Duration.ZERO), memory);
     bucket.open(reader, now);
-    List<Ask> first = bucket.asks();
-    assertThat(first).hasSizeLessThan(many.size()).extracting(Ask::owner).containsOnly(silent);
-    first.forEach(fetch -> bucket.refused(fetch, Failure.TIMEOUT, now));
+    List<FetchRequest> first = bucket.drainRequests();
+    assertThat(first)
+        .hasSizeLessThan(many.size())
+        .extracting(FetchRequest::owner)
+        .containsOnly(silent);
+    first.forEach(fetch -> bucket.onFailure(fetch, Failure.TIMEOUT, now));
     for (collect(); !reader.isOpen(); collect()) {
-      Ask fetch = asked.remove(0);
+      FetchRequest fetch = asked.remove(0);
       assertThat(fetch.owner()).isNotEqualTo(silent);
-      bucket.answered(fetch, ranges.get(0).answer(fetch), now);
+      bucket.onResponse(fetch, ranges.get(0).answer(fetch), now);
     }
   }
 
@@ -282,7 +286,7 @@ class FollowedBucketTest {
     for (int i = 0; i < 30; i++) {
       write(i % RANGES, "k" + i);
     }
-    Client client = new Client("", Place.NOW);
+    Client client = new Client("", FeedPosition.NOW);
     client.open(Duration.ZERO);
     settle();
     client.take();
@@ -290,7 +294,7 @@ class FollowedBucketTest {
       owners = new ArrayList<>(NODES);
       Collections.rotate(owners, -node);
       bucket = new FollowedBucket(range -> owners, false, false);
-      Client local = new Client("", Place.NOW);
+      Client local = new Client("", FeedPosition.NOW);
       local.open(Duration.ofHours(1));
       settle();
       client.open(Duration.ofSeconds(waitSeconds));
@@ -304,21 +308,21 @@ class FollowedBucketTest {
     }
     readOn(client);
     assertThat(client.known).containsOnlyKeys("new1", "new2", "new3");
-    assertThat(client.told).isEqualTo(3);
+    assertThat(client.received).isEqualTo(3);
   }
 
   @Test
   void sharedFetcherStopsWhenItsLastReaderCloses() {
-    Client client = new Client("", Place.NOW);
+    Client client = new Client("", FeedPosition.NOW);
     client.open(Duration.ofHours(1));
     settle();
     bucket.close(client.reader);
     changed(0);
-    assertThat(bucket.asks()).isEmpty();
+    assertThat(bucket.drainRequests()).isEmpty();
   }
 
   private Client waitingInStrongBucket() {
-    Client client = new Client("", Place.NOW);
+    Client client = new Client("", FeedPosition.NOW);
     client.open(Duration.ofHours(1));
     settle();
     client.take();
@@ -338,8 +342,8 @@ class FollowedBucketTest {
     leader = NODES.get(1);
     write(0, "k");
     bucket.changed(leader, BitSet.valueOf(new long[] {1}), now);
-    bucket.asks().forEach(this::answer); // the former leader refuses
-    bucket.asks().forEach(this::answer);
+    bucket.drainRequests().forEach(this::answer); // the former leader refuses
+    bucket.drainRequests().forEach(this::answer);
     client.take();
     assertThat(client.known).containsOnlyKeys("k");
   }
@@ -352,10 +356,10 @@ class FollowedBucketTest {
     for (int i = 0; i < 300; i++) {
       write(i % RANGES, "k" + i);
     }
-    Client client = new Client("", Place.BEGINNING);
+    Client client = new Client("", FeedPosition.BEGINNING);
     client.open(Duration.ofHours(1));
     for (int round = 0; round < 20; round++) {
-      bucket.asks().forEach(this::answer);
+      bucket.drainRequests().forEach(this::answer);
       client.take();
     }
     assertThat(client.known).hasSize(300);
@@ -365,7 +369,7 @@ class FollowedBucketTest {
   void thousandCaughtUpReadersShareOneFetchRequest() {
     List<Client> clients = new ArrayList<>();
     for (int i = 0; i < 1000; i++) {
-      Client client = new Client("k" + (1000 + i), Place.NOW);
+      Client client = new Client("k" + (1000 + i), FeedPosition.NOW);
       client.open(Duration.ofHours(1));
       settle();
       client.take();
@@ -380,15 +384,15 @@ class FollowedBucketTest {
     collect();
     assertThat(asked).hasSize(1);
     answer(asked.remove(0));
-    assertThat(bucket.woken()).containsExactly(clients.get(7).reader);
+    assertThat(bucket.drainReadyReaders()).containsExactly(clients.get(7).reader);
     clients.get(7).take();
     assertThat(clients.get(7).known).containsOnlyKeys("k1007");
   }
 
   @Test
   void slowReaderSwitchesToPrivateFetchersAndMissesNoChange() {
-    Client slow = new Client("", Place.NOW);
-    Client quick = new Client("", Place.NOW);
+    Client slow = new Client("", FeedPosition.NOW);
+    Client quick = new Client("", FeedPosition.NOW);
     slow.open(Duration.ofHours(1));
     quick.open(Duration.ofHours(1));
     settle();
@@ -399,11 +403,11 @@ class FollowedBucketTest {
       quick.take();
     }
     assertThat(slow.reader.own()).as("the slow reader's private fetchers").hasSize(RANGES);
-    while (slow.told < 5000) {
-      int before = slow.told;
+    while (slow.received < 5000) {
+      int before = slow.received;
       slow.take();
       settle();
-      assertThat(slow.told + slow.reader.own().size()).isGreaterThan(before);
+      assertThat(slow.received + slow.reader.own().size()).isGreaterThan(before);
     }
     assertThat(slow.known).isEqualTo(quick.known).hasSize(5000);
     assertThat(slow.reader.own()).as("private fetchers after catching up").isEmpty();
@@ -411,7 +415,7 @@ class FollowedBucketTest {
 
   @Test
   void feedEndsWithACursorAfterItsIdleTimeout() {
-    Client client = new Client("", Place.NOW);
+    Client client = new Client("", FeedPosition.NOW);
     client.open(Duration.ofSeconds(30));
     settle();
     client.take();
@@ -432,13 +436,13 @@ class FollowedBucketTest {
   @Test
   void failsOverToAnotherOwnerWhenOneRefuses() {
     write(0, "k");
-    Client client = new Client("", Place.BEGINNING);
+    Client client = new Client("", FeedPosition.BEGINNING);
     client.open(Duration.ZERO);
     collect();
-    List.copyOf(asked).forEach(fetch -> bucket.refused(fetch, forgottenIn(0, fetch), now));
+    List.copyOf(asked).forEach(fetch -> bucket.onFailure(fetch, forgottenIn(0, fetch), now));
     asked.clear();
     collect();
-    assertThat(asked).extracting(Ask::owner).containsOnly(NODES.get(1));
+    assertThat(asked).extracting(FetchRequest::owner).containsOnly(NODES.get(1));
     settle();
     client.take();
     assertThat(client.known).containsOnlyKeys("k");
@@ -446,15 +450,15 @@ class FollowedBucketTest {
 
   @Test
   void failsOverWhenTheCurrentNodeIsNoLongerAnOwner() {
-    Client client = new Client("", Place.NOW);
+    Client client = new Client("", FeedPosition.NOW);
     client.open(Duration.ofHours(1));
     settle();
     client.take();
     owners = NODES.subList(1, 3);
     write(0, "k");
-    bucket.look(range -> owners, now);
+    bucket.checkOwners(range -> owners, now);
     collect();
-    assertThat(asked).extracting(Ask::owner).hasSize(RANGES).containsOnly(NODES.get(1));
+    assertThat(asked).extracting(FetchRequest::owner).hasSize(RANGES).containsOnly(NODES.get(1));
     settle();
     client.take();
     assertThat(client.known).containsOnlyKeys("k");
@@ -467,7 +471,7 @@ class FollowedBucketTest {
     }
     List<Client> clients = new ArrayList<>();
     for (int i = 0; i < 20; i++) {
-      Client client = new Client("", Place.BEGINNING);
+      Client client = new Client("", FeedPosition.BEGINNING);
       client.open(Duration.ZERO);
       clients.add(client);
     }
@@ -477,7 +481,7 @@ class FollowedBucketTest {
       clients.forEach(Client::take);
       if (memory.hasRoomAgain()) {
         waits++;
-        bucket.goOn(now);
+        bucket.resume(now);
       }
     }
     assertThat(waits).isPositive();
@@ -486,46 +490,46 @@ class FollowedBucketTest {
 
   @Test
   void cursorExpiresOnceNoOwnerCanSupplyTheTombstonesItMissed() {
-    Client client = new Client("", Place.BEGINNING);
+    Client client = new Client("", FeedPosition.BEGINNING);
     client.open(Duration.ofHours(1));
     for (int i = 0; i < NODES.size(); i++) {
       assertThat(client.reader.failure()).isNull();
       collect();
-      List<Ask> now3 = List.copyOf(asked);
+      List<FetchRequest> now3 = List.copyOf(asked);
       asked.clear();
-      now3.forEach(fetch -> bucket.refused(fetch, forgottenIn(1, fetch), now));
+      now3.forEach(fetch -> bucket.onFailure(fetch, forgottenIn(1, fetch), now));
     }
-    assertThat(client.reader.failure().trouble()).isEqualTo(Course.Trouble.EXPIRED);
+    assertThat(client.reader.failure().trouble()).isEqualTo(RangeFetcher.StopReason.EXPIRED);
     assertThat(client.reader.failure().range()).isEqualTo(1);
   }
 
   @Test
   void cursorFromARolledBackHistoryExpiresWithoutFailover() {
-    Client client = new Client("", Place.BEGINNING);
+    Client client = new Client("", FeedPosition.BEGINNING);
     client.open(Duration.ZERO);
-    bucket.refused(bucket.asks().get(0), Failure.ROLLED_BACK, now);
-    assertThat(bucket.asks()).isEmpty();
-    assertThat(client.reader.failure().trouble()).isEqualTo(Course.Trouble.EXPIRED);
+    bucket.onFailure(bucket.drainRequests().get(0), Failure.ROLLED_BACK, now);
+    assertThat(bucket.drainRequests()).isEmpty();
+    assertThat(client.reader.failure().trouble()).isEqualTo(RangeFetcher.StopReason.EXPIRED);
   }
 
   @Test
   void rangeWithoutAnOwnerIsRetriedUntilTheStallTimeout() {
-    Client client = new Client("", Place.NOW);
+    Client client = new Client("", FeedPosition.NOW);
     client.open(Duration.ofHours(1));
     settle();
     client.take();
     int seconds = 0;
     for (; client.reader.failure() == null; seconds++) {
-      bucket.gone(NODES.get(0), now);
+      bucket.onNodeLost(NODES.get(0), now);
       bucket.retry(now);
       for (collect(); !asked.isEmpty(); collect()) {
-        bucket.refused(asked.remove(0), Failure.UNAVAILABLE, now);
+        bucket.onFailure(asked.remove(0), Failure.UNAVAILABLE, now);
       }
       now += SECOND;
-      bucket.endAfter(30 * SECOND, now);
+      bucket.failStalledReaders(30 * SECOND, now);
     }
     assertThat(seconds).isEqualTo(30);
-    assertThat(client.reader.failure().trouble()).isEqualTo(Course.Trouble.SILENCE);
+    assertThat(client.reader.failure().trouble()).isEqualTo(RangeFetcher.StopReason.SILENCE);
   }
 
   @ParameterizedTest
@@ -539,7 +543,7 @@ class FollowedBucketTest {
   private void run(Random random, String story) {
     List<Client> clients = new ArrayList<>();
     for (String prefix : List.of("", "", "1", "12", "")) {
-      clients.add(new Client(prefix, Place.BEGINNING));
+      clients.add(new Client(prefix, FeedPosition.BEGINNING));
     }
     clients.forEach(client -> client.open(wait(random)));
     List<Runnable> late = new ArrayList<>();
@@ -593,15 +597,15 @@ class FollowedBucketTest {
       }
       case 6 -> {
         if (random.nextInt(5) == 0) {
-          bucket.gone(NODES.get(random.nextInt(NODES.size())), now);
+          bucket.onNodeLost(NODES.get(random.nextInt(NODES.size())), now);
         }
       }
       case 7 -> bucket.retry(now);
       default -> {
         if (!asked.isEmpty()) {
-          Ask fetch = asked.remove(random.nextInt(asked.size()));
+          FetchRequest fetch = asked.remove(random.nextInt(asked.size()));
           if (random.nextInt(10) == 0) {
-            bucket.refused(fetch, Failure.UNAVAILABLE, now);
+            bucket.onFailure(fetch, Failure.UNAVAILABLE, now);
           } else {
             answer(fetch);
           }
@@ -615,19 +619,19 @@ class FollowedBucketTest {
     for (int i = 0; i < 5_000; i++) {
       write(0, "k" + i);
     }
-    new Client("", Place.BEGINNING).open(Duration.ZERO);
+    new Client("", FeedPosition.BEGINNING).open(Duration.ZERO);
     collect();
     answer(asked.remove(0));
     collect();
-    assertThat(asked).extracting(Ask::range).containsExactly(1, 2);
+    assertThat(asked).extracting(FetchRequest::range).containsExactly(1, 2);
   }
 
   @Test
   void emittedCursorsNeverContainTheRelativePositionNow() {
-    Client client = new Client("", Place.NOW);
+    Client client = new Client("", FeedPosition.NOW);
     client.open(Duration.ofHours(1));
     collect();
-    List<Ask> slow = List.copyOf(asked.subList(1, RANGES));
+    List<FetchRequest> slow = List.copyOf(asked.subList(1, RANGES));
     asked.removeAll(slow);
     settle();
     write(0, "k");
@@ -637,8 +641,10 @@ class FollowedBucketTest {
     settle();
     assertThat(client.news().lines())
         .hasAtLeastOneElementOfType(Feed.Change.class)
-        .hasAtLeastOneElementOfType(Feed.Mark.class)
+        .hasAtLeastOneElementOfType(Feed.Checkpoint.class)
         .noneMatch(
-            line -> line instanceof Feed.Mark mark && mark.cursor().places().contains(Place.NOW));
+            line ->
+                line instanceof Feed.Checkpoint mark
+                    && mark.cursor().positions().contains(FeedPosition.NOW));
   }
 }

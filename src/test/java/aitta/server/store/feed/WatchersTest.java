@@ -26,7 +26,7 @@ class WatchersTest {
   private final Watchers watchers = new Watchers(signals, () -> now);
   private final WatchedNode watched = new WatchedNode();
   private final BitSet slots = new BitSet();
-  private FeedMessage.Noticed answer; // null while the poll is open
+  private FeedMessage.WatchResponse answer; // null while the poll is open
 
   private void follow(String bucket) {
     slots.set(Watchers.slotOf(bucket));
@@ -35,14 +35,16 @@ class WatchersTest {
 
   private void ask() {
     answer = null;
-    watched.ask(slots);
+    watched.startPoll(slots);
     watchers.answer(
-        NODE, watched.message(1), DirectRef.of(reply -> answer = (FeedMessage.Noticed) reply));
+        NODE,
+        watched.message(1),
+        DirectRef.of(reply -> answer = (FeedMessage.WatchResponse) reply));
   }
 
   private Map<Integer, BitSet> news() {
     assertThat(answer).isNotNull();
-    Map<Integer, BitSet> news = watched.answered(answer);
+    Map<Integer, BitSet> news = watched.onResponse(answer);
     ask();
     return news;
   }
@@ -86,13 +88,13 @@ class WatchersTest {
   void idlePollGetsAnEmptyResponseAndInactiveWatcherIsDropped() {
     follow("b");
     news();
-    watchers.look();
+    watchers.expirePolls();
     assertThat(answer).isNull();
     now += TimeUnit.SECONDS.toNanos(1);
-    watchers.look();
-    assertThat(watched.answered(answer)).isEmpty();
+    watchers.expirePolls();
+    assertThat(watched.onResponse(answer)).isEmpty();
     now += TimeUnit.SECONDS.toNanos(11);
-    watchers.look();
+    watchers.expirePolls();
     signals.changed(1, Key.of("b", "k"));
     ask();
     assertThat(news()).as("a dropped watcher may have missed changes").containsValue(null);

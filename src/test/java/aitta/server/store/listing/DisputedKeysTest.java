@@ -41,7 +41,7 @@ class DisputedKeysTest {
             },
             request::timeout,
             1)
-        .settle(new ListOutcome.Page(entries, "b\0z"), Set.of("b\0written", "b\0deleted"))
+        .resolve(new ListOutcome.Page(entries, "b\0z"), Set.of("b\0written", "b\0deleted"))
         .toCompletableFuture()
         .join();
   }

@@ -52,24 +52,26 @@ class ListingRoundTest {
   @Test
   void rangesOnTheSameNodeShareOneRequest() {
     ListingRound round = round(10, List.of(List.of(A, B), List.of(B, A), List.of(A, C)));
-    List<ListingRound.Ask> asks = round.asks();
-    assertThat(asks).extracting(ListingRound.Ask::node).containsExactly(A, B);
+    List<ListingRound.RowRequest> asks = round.nextRequests();
+    assertThat(asks).extracting(ListingRound.RowRequest::node).containsExactly(A, B);
     assertThat(asks.get(0).ranges()).containsExactly(0, 2);
-    assertThat(round.asks()).isEmpty();
+    assertThat(round.nextRequests()).isEmpty();
     assertThat(round.step()).isEqualTo(ListingRound.Wait.INSTANCE);
   }
 
   @Test
   void pageWaitsWhileANodeMayStillReturnALowerRow() {
     ListingRound round = round(10, List.of(List.of(A), List.of(B)));
-    round.asks();
-    round.answered(1, rows("", List.of(), "k1", "k3"));
+    round.nextRequests();
+    round.onResponse(1, rows("", List.of(), "k1", "k3"));
     assertThat(round.step()).isEqualTo(ListingRound.Wait.INSTANCE);
-    round.answered(2, rows("k2x", List.of(), "k2"));
+    round.onResponse(2, rows("k2x", List.of(), "k2"));
     // B's next row may sort before k3
     assertThat(round.step()).isEqualTo(ListingRound.Wait.INSTANCE);
-    assertThat(round.asks()).extracting(ListingRound.Ask::from).containsExactly("k2x");
-    round.answered(2, rows("", List.of()));
+    assertThat(round.nextRequests())
+        .extracting(ListingRound.RowRequest::from)
+        .containsExactly("k2x");
+    round.onResponse(2, rows("", List.of()));
     assertThat(names(page(round))).containsExactly("k1", "k2", "k3");
     assertThat(page(round).next()).isNull();
   }
@@ -77,22 +79,22 @@ class ListingRoundTest {
   @Test
   void pageHasAContinuationOnlyIfMoreRowsExist() {
     ListingRound more = round(2, List.of(List.of(A)));
-    assertThat(more.asks().get(0).limit()).isEqualTo(3);
-    more.answered(1, rows("", List.of(), "k1", "k2", "k3"));
+    assertThat(more.nextRequests().get(0).limit()).isEqualTo(3);
+    more.onResponse(1, rows("", List.of(), "k1", "k2", "k3"));
     assertThat(names(page(more))).containsExactly("k1", "k2");
     assertThat(page(more).next()).isEqualTo("k3");
     ListingRound exact = round(2, List.of(List.of(A)));
-    exact.asks();
-    exact.answered(1, rows("", List.of(), "k1", "k2"));
+    exact.nextRequests();
+    exact.onResponse(1, rows("", List.of(), "k1", "k2"));
     assertThat(page(exact).next()).isNull();
   }
 
   @Test
   void aBucketInSeveralRangesIsListedOnce() {
     ListingRound round = round(2, List.of(List.of(A), List.of(B)));
-    round.asks();
-    round.answered(1, rows("", List.of(), "x", "y"));
-    round.answered(2, rows("", List.of(), "x", "y"));
+    round.nextRequests();
+    round.onResponse(1, rows("", List.of(), "x", "y"));
+    round.onResponse(2, rows("", List.of(), "x", "y"));
     assertThat(names(page(round))).containsExactly("x", "y");
     assertThat(page(round).next()).isNull();
   }
@@ -100,12 +102,12 @@ class ListingRoundTest {
   @Test
   void bucketSizeIsSummedAcrossNodes() {
     ListingRound round = round(1, List.of(List.of(A), List.of(B)));
-    round.asks();
-    round.answered(1, sizes("", 3, 30));
-    round.answered(2, rows("x\0", List.of()));
+    round.nextRequests();
+    round.onResponse(1, sizes("", 3, 30));
+    round.onResponse(2, rows("x\0", List.of()));
     assertThat(round.step()).isEqualTo(ListingRound.Wait.INSTANCE); // B may hold more of bucket x
-    round.asks();
-    round.answered(2, sizes("", 4, 40));
+    round.nextRequests();
+    round.onResponse(2, sizes("", 4, 40));
     assertThat(page(round).entries())
         .containsExactly(new ListEntry("x\0", List.of(), List.of(7L, 70L)));
   }
@@ -118,13 +120,13 @@ class ListingRoundTest {
   @Test
   void anotherOwnerIsAskedForMissingRanges() {
     ListingRound round = round(10, List.of(List.of(A, B), List.of(A, C)));
-    round.asks();
-    round.answered(1, rows("", List.of(1), "k1"));
+    round.nextRequests();
+    round.onResponse(1, rows("", List.of(1), "k1"));
     assertThat(round.step()).isEqualTo(ListingRound.Wait.INSTANCE);
-    List<ListingRound.Ask> again = round.asks();
-    assertThat(again).extracting(ListingRound.Ask::node).containsExactly(C);
+    List<ListingRound.RowRequest> again = round.nextRequests();
+    assertThat(again).extracting(ListingRound.RowRequest::node).containsExactly(C);
     assertThat(again.get(0).ranges()).containsExactly(1);
-    round.answered(again.get(0).portion(), rows("", List.of(), "k0"));
+    round.onResponse(again.get(0).portion(), rows("", List.of(), "k0"));
     assertThat(names(page(round))).containsExactly("k0", "k1");
   }
 
@@ -134,8 +136,8 @@ class ListingRoundTest {
     assertThat(((ListingRound.Done) none.step()).outcome())
         .isInstanceOf(ListOutcome.Incomplete.class);
     ListingRound failed = round(10, List.of(List.of(A), List.of(B)));
-    failed.asks();
-    failed.answered(1, rows("", List.of(), "k1"));
+    failed.nextRequests();
+    failed.onResponse(1, rows("", List.of(), "k1"));
     failed.failed(2);
     assertThat(((ListingRound.Done) failed.step()).outcome())
         .isInstanceOf(ListOutcome.Incomplete.class);
@@ -144,47 +146,47 @@ class ListingRoundTest {
   @Test
   void slowRequestIsHedgedIfAnotherOwnerExists() {
     ListingRound round = round(10, List.of(List.of(A, B), List.of(C)));
-    round.asks();
-    assertThat(round.slow()).isTrue();
-    assertThat(round.asks()).extracting(ListingRound.Ask::node).containsExactly(B);
-    assertThat(round.slow()).isFalse();
+    round.nextRequests();
+    assertThat(round.hedge()).isTrue();
+    assertThat(round.nextRequests()).extracting(ListingRound.RowRequest::node).containsExactly(B);
+    assertThat(round.hedge()).isFalse();
     assertThat(round.awaited()).containsExactlyInAnyOrder(B, C);
-    round.answered(3, rows("", List.of(), "k"));
-    round.answered(1, rows("", List.of(), "late")); // A's late response is ignored
-    round.answered(2, rows("", List.of()));
+    round.onResponse(3, rows("", List.of(), "k"));
+    round.onResponse(1, rows("", List.of(), "late")); // A's late response is ignored
+    round.onResponse(2, rows("", List.of()));
     assertThat(names(page(round))).containsExactly("k");
   }
 
   @Test
   void slowNodeResponseIsUsedIfItBeatsTheHedgedRequests() {
     ListingRound round = round(10, List.of(List.of(A, B, C), List.of(A, C, B)));
-    round.asks();
-    round.slow();
-    round.answered(round.asks().get(0).portion(), rows("", List.of(), "k0 of B"));
-    round.slow();
-    ListingRound.Ask last = round.asks().get(0);
+    round.nextRequests();
+    round.hedge();
+    round.onResponse(round.nextRequests().get(0).portion(), rows("", List.of(), "k0 of B"));
+    round.hedge();
+    ListingRound.RowRequest last = round.nextRequests().get(0);
     assertThat(round.step()).isEqualTo(ListingRound.Wait.INSTANCE);
 
-    round.answered(1, rows("k2", List.of(), "k0", "k1"));
-    round.answered(last.portion(), rows("", List.of(), "k1 of B"));
+    round.onResponse(1, rows("k2", List.of(), "k0", "k1"));
+    round.onResponse(last.portion(), rows("", List.of(), "k1 of B"));
     assertThat(round.step()).isEqualTo(ListingRound.Wait.INSTANCE);
-    assertThat(round.asks()).extracting(ListingRound.Ask::node).containsExactly(A);
+    assertThat(round.nextRequests()).extracting(ListingRound.RowRequest::node).containsExactly(A);
 
     round.failed(1); // B and C are still available for the remaining rows
-    round.asks().forEach(ask -> round.answered(ask.portion(), rows("", List.of(), "k2")));
+    round.nextRequests().forEach(ask -> round.onResponse(ask.portion(), rows("", List.of(), "k2")));
     assertThat(names(page(round))).containsExactly("k0", "k1", "k2");
   }
 
   @Test
   void reinstatedSlowNodeDoesNotReclaimARangeItReportedMissing() {
     ListingRound round = round(10, List.of(List.of(A, B), List.of(A, C)));
-    round.asks();
-    round.answered(1, rows("k2", List.of(1), "k0"));
-    round.answered(round.asks().get(0).portion(), rows("", List.of(), "k1", "k3"));
+    round.nextRequests();
+    round.onResponse(1, rows("k2", List.of(1), "k0"));
+    round.onResponse(round.nextRequests().get(0).portion(), rows("", List.of(), "k1", "k3"));
     assertThat(round.step()).isEqualTo(ListingRound.Wait.INSTANCE);
-    assertThat(round.asks()).extracting(ListingRound.Ask::node).containsExactly(A);
-    assertThat(round.slow()).isTrue();
-    round.answered(1, rows("", List.of(), "k2"));
+    assertThat(round.nextRequests()).extracting(ListingRound.RowRequest::node).containsExactly(A);
+    assertThat(round.hedge()).isTrue();
+    round.onResponse(1, rows("", List.of(), "k2"));
     assertThat(names(page(round))).containsExactly("k0", "k1", "k2", "k3");
   }
 
@@ -201,14 +203,14 @@ class ListingRoundTest {
       Random random = new Random(seed);
       ListingRound round = round(new ListingRound.Plan("", 100, 1 << 20), needed, owners);
       boolean isLacking = random.nextBoolean();
-      List<ListingRound.Ask> open = new ArrayList<>();
+      List<ListingRound.RowRequest> open = new ArrayList<>();
       while (round.step() == ListingRound.Wait.INSTANCE) {
-        open.addAll(round.asks());
+        open.addAll(round.nextRequests());
         if (random.nextInt(4) == 0) {
-          round.slow();
+          round.hedge();
           continue;
         }
-        ListingRound.Ask ask = open.remove(random.nextInt(open.size()));
+        ListingRound.RowRequest ask = open.remove(random.nextInt(open.size()));
         List<Integer> missing =
             isLacking && ask.node().equals(A) && ask.ranges().contains(0) ? List.of(0) : List.of();
         List<String> its =
@@ -220,7 +222,7 @@ class ListingRoundTest {
         int count = Math.min(its.size(), 1 + random.nextInt(5));
         String reached = count < its.size() ? its.get(count) : "";
         String[] names = its.subList(0, count).toArray(String[]::new);
-        round.answered(ask.portion(), rows(reached, missing, names));
+        round.onResponse(ask.portion(), rows(reached, missing, names));
       }
       assertThat(names(page(round))).as("seed %d", seed).isEqualTo(all);
       assertThat(round.disputed()).as("seed %d", seed).isEmpty();
@@ -230,12 +232,12 @@ class ListingRoundTest {
   @Test
   void deadlineReturnsAPartialPageOrFailsIfThereWasNoProgress() {
     ListingRound round = round(10, List.of(List.of(A), List.of(B)));
-    round.asks();
-    round.answered(1, rows("", List.of(), "k1", "k5"));
-    assertThat(round.late()).isInstanceOf(ListOutcome.Incomplete.class);
-    round.answered(2, rows("k3", List.of(), "k2"));
+    round.nextRequests();
+    round.onResponse(1, rows("", List.of(), "k1", "k5"));
+    assertThat(round.outcomeAtDeadline()).isInstanceOf(ListOutcome.Incomplete.class);
+    round.onResponse(2, rows("k3", List.of(), "k2"));
     round.step();
-    ListOutcome.Page page = (ListOutcome.Page) round.late();
+    ListOutcome.Page page = (ListOutcome.Page) round.outcomeAtDeadline();
     assertThat(names(page)).containsExactly("k1", "k2");
     assertThat(page.next()).isEqualTo("k3");
   }
@@ -243,39 +245,43 @@ class ListingRoundTest {
   @Test
   void aBucketFoundOnOneNodeIsListedDespiteManyDeletedRowsElsewhere() {
     ListingRound round = round(10, List.of(List.of(A), List.of(B)));
-    round.asks();
-    round.answered(1, rows("", List.of(), "b", "c"));
-    round.answered(2, rows("b\0k9", List.of()));
+    round.nextRequests();
+    round.onResponse(1, rows("", List.of(), "b", "c"));
+    round.onResponse(2, rows("b\0k9", List.of()));
     assertThat(round.step()).isEqualTo(ListingRound.Wait.INSTANCE);
-    ListOutcome.Page page = (ListOutcome.Page) round.late();
+    ListOutcome.Page page = (ListOutcome.Page) round.outcomeAtDeadline();
     assertThat(names(page)).containsExactly("b");
     assertThat(page.next()).isEqualTo("b\u0001");
-    assertThat(round.asks()).extracting(ListingRound.Ask::from).containsExactly("b\u0001");
-    round.answered(2, rows("", List.of(), "d"));
+    assertThat(round.nextRequests())
+        .extracting(ListingRound.RowRequest::from)
+        .containsExactly("b\u0001");
+    round.onResponse(2, rows("", List.of(), "d"));
     assertThat(names(page(round))).containsExactly("b", "c", "d");
   }
 
   @Test
   void responseWithoutProgressFailsOverToAnotherOwner() {
     ListingRound round = round(10, List.of(List.of(A, B)));
-    ListingRound.Ask first = round.asks().get(0);
-    round.answered(first.portion(), rows("k", List.of()));
-    ListingRound.Ask second = round.asks().get(0);
-    round.answered(second.portion(), rows("k", List.of()));
-    assertThat(round.asks().get(0).node()).isEqualTo(B);
+    ListingRound.RowRequest first = round.nextRequests().get(0);
+    round.onResponse(first.portion(), rows("k", List.of()));
+    ListingRound.RowRequest second = round.nextRequests().get(0);
+    round.onResponse(second.portion(), rows("k", List.of()));
+    assertThat(round.nextRequests().get(0).node()).isEqualTo(B);
   }
 
   @Test
   void keyReturnedByOnlySomeQueriedOwnersIsDisputed() {
     ListingRound round =
         round(new ListingRound.Plan("", 10, 1 << 20), 2, List.of(List.of(A, B, C)));
-    assertThat(round.asks()).extracting(ListingRound.Ask::node).containsExactly(A, B);
-    round.answered(1, rows("", List.of(), "k1", "k2", "k4"));
+    assertThat(round.nextRequests())
+        .extracting(ListingRound.RowRequest::node)
+        .containsExactly(A, B);
+    round.onResponse(1, rows("", List.of(), "k1", "k2", "k4"));
     assertThat(round.step()).isEqualTo(ListingRound.Wait.INSTANCE);
-    assertThat(round.slow()).isTrue(); // the request to B is hedged to C
-    ListingRound.Ask third = round.asks().get(0);
+    assertThat(round.hedge()).isTrue(); // the request to B is hedged to C
+    ListingRound.RowRequest third = round.nextRequests().get(0);
     assertThat(third.node()).isEqualTo(C);
-    round.answered(third.portion(), rows("", List.of(), "k2", "k3", "k4"));
+    round.onResponse(third.portion(), rows("", List.of(), "k2", "k3", "k4"));
     assertThat(names(page(round))).containsExactly("k1", "k2", "k3", "k4");
     assertThat(round.disputed()).containsExactlyInAnyOrder("k1", "k3");
   }
@@ -323,25 +329,25 @@ class ListingRoundTest {
     }
     ListingRound.Plan plan = new ListingRound.Plan(from, 1 + random.nextInt(100), 1 << 20);
     ListingRound round = round(plan, 1, owners);
-    List<ListingRound.Ask> open = new ArrayList<>();
+    List<ListingRound.RowRequest> open = new ArrayList<>();
     while (true) {
       ListingRound.Step step = round.step();
       if (step instanceof ListingRound.Done done) {
         return (ListOutcome.Page) done.outcome();
       }
-      open.addAll(round.asks());
-      ListingRound.Ask ask = open.remove(random.nextInt(open.size()));
+      open.addAll(round.nextRequests());
+      ListingRound.RowRequest ask = open.remove(random.nextInt(open.size()));
       boolean reliable = ask.node().equals(C);
       if (!reliable && random.nextInt(4) == 0) {
         round.failed(ask.portion());
       } else {
-        round.answered(ask.portion(), answer(ask, data, !reliable && random.nextInt(4) == 0));
+        round.onResponse(ask.portion(), answer(ask, data, !reliable && random.nextInt(4) == 0));
       }
     }
   }
 
   private static ListingMessage.Rows answer(
-      ListingRound.Ask ask, List<TreeSet<String>> data, boolean lacksOne) {
+      ListingRound.RowRequest ask, List<TreeSet<String>> data, boolean lacksOne) {
     List<Integer> missing = lacksOne ? List.of(ask.ranges().get(0)) : List.of();
     TreeMap<String, Integer> all = new TreeMap<>();
     for (int range : ask.ranges()) {
@@ -358,14 +364,16 @@ class ListingRoundTest {
   @Test
   void rangeCountsAsEmptyIfAMajorityNeverHadItsRaftLog() {
     ListingRound round = round(10, List.of(List.of(A, B, C), List.of(A, B, C)));
-    round.answered(
-        round.asks().get(0).portion(), rows("", List.of()).without(List.of(0, 1), List.of(0, 1)));
-    round.answered(
-        round.asks().get(0).portion(), rows("", List.of()).without(List.of(0, 1), List.of(0)));
-    ListingRound.Ask last = round.asks().get(0);
+    round.onResponse(
+        round.nextRequests().get(0).portion(),
+        rows("", List.of()).without(List.of(0, 1), List.of(0, 1)));
+    round.onResponse(
+        round.nextRequests().get(0).portion(),
+        rows("", List.of()).without(List.of(0, 1), List.of(0)));
+    ListingRound.RowRequest last = round.nextRequests().get(0);
     // B has a Raft log for range 1, and C is its leader
     assertThat(last.ranges()).containsExactly(1);
-    round.answered(last.portion(), rows("", List.of(), "k"));
+    round.onResponse(last.portion(), rows("", List.of(), "k"));
     assertThat(names(page(round))).containsExactly("k");
   }
 
@@ -375,8 +383,8 @@ class ListingRoundTest {
         new ListingRound(
             new ListingRound.Plan("", 10, 1 << 20),
             List.of(new ListingRound.RangeOwners(List.of(A), 1, 3)));
-    round.answered(
-        round.asks().get(0).portion(), rows("", List.of()).without(List.of(0), List.of(0)));
+    round.onResponse(
+        round.nextRequests().get(0).portion(), rows("", List.of()).without(List.of(0), List.of(0)));
     assertThat(((ListingRound.Done) round.step()).outcome())
         .isInstanceOf(ListOutcome.Incomplete.class);
   }

@@ -2,7 +2,7 @@ package aitta.server.store.sharding;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import aitta.PassingTime;
+import aitta.VirtualTime;
 import aitta.api.DeletionReport;
 import aitta.api.DeletionReport.State;
 import aitta.core.model.NodeId;
@@ -39,8 +39,8 @@ import org.junit.jupiter.api.Test;
  */
 class DeletionsTest {
   private final ActorTestKit kit =
-      ActorTestKit.create(PassingTime.config().withFallback(ConfigFactory.load()));
-  private final PassingTime time = PassingTime.of(kit.system());
+      ActorTestKit.create(VirtualTime.config().withFallback(ConfigFactory.load()));
+  private final VirtualTime time = VirtualTime.of(kit.system());
   private final AtomicLong pausedNanos = new AtomicLong(); // simulates a process pause
   private final NodeClock clock =
       new NodeClock(() -> 1, () -> time.nanos() + pausedNanos.get(), Duration.ofDays(1));
@@ -283,7 +283,7 @@ class DeletionsTest {
 
   private void pass(Duration duration) {
     time.settle();
-    time.pass(duration);
+    time.advance(duration);
     time.settle();
   }
 }

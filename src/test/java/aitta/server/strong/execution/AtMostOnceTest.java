@@ -10,7 +10,7 @@ import aitta.core.strong.DecidedRows;
 import aitta.core.strong.ObjectStore;
 import aitta.core.strong.RetryReplies;
 import aitta.core.strong.request.RequestExecutor;
-import aitta.core.strong.request.TakesLongException;
+import aitta.core.strong.request.SlowRequestException;
 import aitta.core.strong.row.Transaction;
 import aitta.server.frontend.redis.command.CommandRequest;
 import aitta.server.frontend.redis.execution.RedisCommandExecutor;
@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Test;
  * fresh leader, which knows only the stored rows.
  */
 class AtMostOnceTest {
-  private static final Request.Place PLACE = new Request.Place(7, 20, 3);
+  private static final Request.DedupId PLACE = new Request.DedupId(7, 20, 3);
 
   private final DecidedRows rows = new DecidedRows();
   private final AtomicBoolean isDiskFull = new AtomicBoolean();
@@ -55,7 +55,7 @@ class AtMostOnceTest {
 
   private Outcome run(Request request) {
     RedisCommandExecutor commands =
-        new RedisCommandExecutor(new Random(1), new LuaScripts(), RequestExecutor.LONGEST);
+        new RedisCommandExecutor(new Random(1), new LuaScripts(), RequestExecutor.MAX_RUN_TIME);
     RequestExecutor executor =
         new RequestExecutor() {
           @Override
@@ -94,7 +94,7 @@ class AtMostOnceTest {
     String first = replies(request.at(PLACE));
     assertThat(first).startsWith(":1 :2 ").endsWith(" :500");
     // this request's reply is stored in the same row as the reply for PLACE
-    replies(pipeline(List.of("INCR b")).at(new Request.Place(7, 21, 1)));
+    replies(pipeline(List.of("INCR b")).at(new Request.DedupId(7, 21, 1)));
     assertThat(replies(request.at(PLACE.repeated()))).isEqualTo(first);
     assertThat(replies("GET a")).isEqualTo("$3 500");
   }
@@ -177,7 +177,7 @@ class AtMostOnceTest {
   void longScriptMovesToItsOwnThreadOnlyAsTheFirstCommand() {
     String script = "EVAL redis.call('INCR','a')while(true)do\tend 0";
     assertThat(replies("INCR a", script, "INCR a")).isEqualTo(":1");
-    assertThatThrownBy(() -> replies(script, "INCR a")).isInstanceOf(TakesLongException.class);
+    assertThatThrownBy(() -> replies(script, "INCR a")).isInstanceOf(SlowRequestException.class);
     assertThat(replies("GET a")).isEqualTo("$1 1");
   }
 }

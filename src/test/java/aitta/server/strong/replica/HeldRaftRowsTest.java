@@ -11,8 +11,8 @@ import aitta.core.raft.Write;
 import aitta.core.strong.ObjectStore;
 import aitta.core.strong.SavedObjects;
 import aitta.core.strong.row.Transaction;
+import aitta.server.persistence.state.CheckpointReader;
 import aitta.server.persistence.state.CrashedStore;
-import aitta.server.persistence.state.SavedState;
 import aitta.server.persistence.state.StateSettings;
 import aitta.server.persistence.state.StateStore;
 import aitta.server.persistence.state.table.RowScan;
@@ -20,7 +20,7 @@ import aitta.server.persistence.state.table.TableId;
 import aitta.server.persistence.state.table.TableMark;
 import aitta.server.strong.replica.RaftReplica.EventBatch;
 import aitta.server.strong.table.Change;
-import aitta.server.strong.table.DecidedRows;
+import aitta.server.strong.table.CommittedRows;
 import aitta.server.strong.table.RaftTables;
 import aitta.server.strong.table.SavedRaftLog;
 import aitta.server.strong.table.SnapshotChunk;
@@ -56,14 +56,14 @@ class HeldRaftRowsTest {
   @TempDir Path home;
   private StateStore store;
   private RaftTableWriter writer;
-  private DecidedRows decided;
+  private CommittedRows decided;
   private int folders;
 
   @BeforeEach
   void open() {
     store = StateStore.open(folder(), StateSettings.defaults());
     writer = new RaftTableWriter(store, TABLE);
-    decided = new DecidedRows(new StoredRows(TABLE, store), 0);
+    decided = new CommittedRows(new StoredRows(TABLE, store), 0);
   }
 
   @AfterEach
@@ -221,7 +221,7 @@ class HeldRaftRowsTest {
     Path checkpoint = folder();
     store.checkpoint(checkpoint, () -> {});
     Map<Key, Integer> found = new HashMap<>();
-    try (SavedState saved = SavedState.open(checkpoint)) {
+    try (CheckpointReader saved = CheckpointReader.open(checkpoint)) {
       new SavedRaftLog(saved, TABLE, saved.marks().get(TABLE)).visit(1_000, into(found));
     }
     assertThat(found).isEqualTo(values);

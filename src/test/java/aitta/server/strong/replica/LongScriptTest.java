@@ -44,8 +44,8 @@ class LongScriptTest {
   }
 
   /** Starts a script with an infinite loop, and waits until it blocks other requests. */
-  private CompletableFuture<PeerMessage.Reply> loop(String first) {
-    CompletableFuture<PeerMessage.Reply> reply =
+  private CompletableFuture<PeerMessage.PeerResponse> loop(String first) {
+    CompletableFuture<PeerMessage.PeerResponse> reply =
         replica.send(command("EVAL", first + " while true do end", "0"), TIMEOUT);
     await()
         .atMost(TIMEOUT)
@@ -53,11 +53,11 @@ class LongScriptTest {
     return reply;
   }
 
-  private static boolean busy(CompletableFuture<PeerMessage.Reply> reply) {
+  private static boolean busy(CompletableFuture<PeerMessage.PeerResponse> reply) {
     return outcome(reply) instanceof Outcome.Busy;
   }
 
-  private static Outcome outcome(CompletableFuture<PeerMessage.Reply> reply) {
+  private static Outcome outcome(CompletableFuture<PeerMessage.PeerResponse> reply) {
     return ((PeerMessage.Forwarded) reply.join()).outcome();
   }
 
@@ -71,11 +71,12 @@ class LongScriptTest {
 
   @Test
   void scriptBlocksOnlyItsOwnRangeUntilItIsKilled() {
-    CompletableFuture<PeerMessage.Reply> script = loop("redis.call('GET', 'rye')");
+    CompletableFuture<PeerMessage.PeerResponse> script = loop("redis.call('GET', 'rye')");
     RaftReplicaUnderTest other =
         new RaftReplicaUnderTest(system, TableId.log(RaftReplicaUnderTest.RANGE + 1));
     assertThat(other.write(KEY, "2", 0)).isInstanceOf(Outcome.WriteDone.class);
-    CompletableFuture<PeerMessage.Reply> behind = replica.send(command("GET", "rye"), TIMEOUT);
+    CompletableFuture<PeerMessage.PeerResponse> behind =
+        replica.send(command("GET", "rye"), TIMEOUT);
     assertThat(script).isNotDone();
 
     assertThat(run("SCRIPT", "KILL")).isEqualTo("+OK\r\n");
@@ -87,14 +88,14 @@ class LongScriptTest {
   /** Simulates retries of writes that the previous leader committed but never responded to. */
   @Test
   void retriedWriteGetsItsStoredReplyInsteadOfABusyError() {
-    Request.RunCommands add = command("INCR", "rye").at(new Request.Place(7, 0, 1));
+    Request.RunCommands add = command("INCR", "rye").at(new Request.DedupId(7, 0, 1));
     Request.RunCommands take = command("BLPOP", "jobs", "1").with(new Request.Waiter(5, 1, 1_000));
     run("RPUSH", "jobs", "plough");
     String sum = text(replica.run(add));
     String job = text(outcome(replica.send(take, TIMEOUT)));
     loop("");
-    CompletableFuture<PeerMessage.Reply> added = replica.send(add, Duration.ofMillis(1));
-    CompletableFuture<PeerMessage.Reply> taken = replica.send(take, Duration.ofMillis(1));
+    CompletableFuture<PeerMessage.PeerResponse> added = replica.send(add, Duration.ofMillis(1));
+    CompletableFuture<PeerMessage.PeerResponse> taken = replica.send(take, Duration.ofMillis(1));
     assertThat(text(outcome(added))).isEqualTo(sum).isEqualTo(":2\r\n");
     assertThat(text(outcome(taken))).isEqualTo(job).contains("plough");
   }
@@ -102,7 +103,7 @@ class LongScriptTest {
   @Test
   void scriptCanBeKilledBeforeItsThreadStarts() {
     for (int i = 0; i < 10; i++) {
-      CompletableFuture<PeerMessage.Reply> script =
+      CompletableFuture<PeerMessage.PeerResponse> script =
           replica.send(command("EVAL", "while true do end", "0"), TIMEOUT);
       assertThat(run("SCRIPT", "KILL")).isEqualTo("+OK\r\n");
       assertThat(text(outcome(script))).startsWith("-ERR Script killed by user");
@@ -111,7 +112,7 @@ class LongScriptTest {
 
   @Test
   void scriptThatHasWrittenCannotBeKilledButTimesOutAndRollsBack() {
-    CompletableFuture<PeerMessage.Reply> script = loop("redis.call('SET', 'rye', 5)");
+    CompletableFuture<PeerMessage.PeerResponse> script = loop("redis.call('SET', 'rye', 5)");
     assertThat(run("SCRIPT", "KILL")).startsWith("-UNKILLABLE ");
     assertThat(text(outcome(script)))
         .startsWith("-ERR the script has run for more than 3000 ms; nothing was done");
@@ -138,26 +139,26 @@ class LongScriptTest {
 
   @Test
   void runningScriptIsRedirectedWhenLeadershipIsLost() {
-    CompletableFuture<PeerMessage.Reply> script = loop("redis.call('SET', 'rye', 5)");
+    CompletableFuture<PeerMessage.PeerResponse> script = loop("redis.call('SET', 'rye', 5)");
     List<NodeId> others = List.of(new NodeId("other"));
     replica.tell(new RaftReplica.OwnersChanged(new Members(3, others, others)));
-    assertThat(script.join()).isInstanceOf(PeerMessage.LeaderIs.class);
+    assertThat(script.join()).isInstanceOf(PeerMessage.LeaderHint.class);
   }
 
   @Test
   void runningScriptIsRolledBackAndRedirectedWhenTheReplicaStops() {
-    CompletableFuture<PeerMessage.Reply> script = loop("redis.call('SET', 'rye', 5)");
+    CompletableFuture<PeerMessage.PeerResponse> script = loop("redis.call('SET', 'rye', 5)");
     system.stop(replica.actor);
-    assertThat(script.join()).isInstanceOf(PeerMessage.LeaderIs.class);
+    assertThat(script.join()).isInstanceOf(PeerMessage.LeaderHint.class);
     replica = new RaftReplicaUnderTest(system, TableId.log(RaftReplicaUnderTest.RANGE));
     assertThat(run("GET", "rye")).isEqualTo("$1\r\n1\r\n");
   }
 
   @Test
   void lockQueuedBehindAScriptGetsItsFullTtl() {
-    CompletableFuture<PeerMessage.Reply> script = loop("redis.call('GET', 'rye')");
+    CompletableFuture<PeerMessage.PeerResponse> script = loop("redis.call('GET', 'rye')");
     replica.aheadMillis.set(3_600_000);
-    CompletableFuture<PeerMessage.Reply> lock =
+    CompletableFuture<PeerMessage.PeerResponse> lock =
         replica.send(command("SET", "lock", "a", "NX", "EX", "600"), TIMEOUT);
     run("SCRIPT", "KILL");
     script.join();

@@ -3,7 +3,7 @@ package aitta.server.strong.replica;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import aitta.core.feed.Place;
+import aitta.core.feed.FeedPosition;
 import aitta.core.model.Key;
 import aitta.core.model.NodeId;
 import aitta.server.cluster.peer.message.PeerMessage;
@@ -52,18 +52,18 @@ class RaftFeedTest {
     replica = new RaftReplicaUnderTest(system, TABLE, none, others);
   }
 
-  private CompletableFuture<PeerMessage.Reply> fetch(Place after, int max) {
+  private CompletableFuture<PeerMessage.PeerResponse> fetch(FeedPosition after, int max) {
     RangeMessage.FetchChanges fetch =
         new RangeMessage.FetchChanges(
             1, RaftReplicaUnderTest.RANGE, 1, true, "barn", new byte[0], after, max, false, false);
-    CompletableFuture<PeerMessage.Reply> reply = new CompletableFuture<>();
+    CompletableFuture<PeerMessage.PeerResponse> reply = new CompletableFuture<>();
     replica.tell(
         new RaftReplica.FetchChanges(
             fetch, System.nanoTime() + TIMEOUT.toNanos(), DirectRef.of(reply::complete)));
     return reply.orTimeout(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
   }
 
-  private static Reason reason(PeerMessage.Reply reply) {
+  private static Reason reason(PeerMessage.PeerResponse reply) {
     return ((PeerMessage.Refused) reply).reason();
   }
 
@@ -71,9 +71,9 @@ class RaftFeedTest {
   @Test
   void ownerWithoutALeaderRefusesInsteadOfWaiting() {
     start(OTHER);
-    assertThat(reason(fetch(Place.NOW, 9).join())).isEqualTo(Reason.NOT_CAUGHT_UP);
+    assertThat(reason(fetch(FeedPosition.NOW, 9).join())).isEqualTo(Reason.NOT_CAUGHT_UP);
     await().atMost(TIMEOUT).until(() -> replica.states.hasReplayed(RaftReplicaUnderTest.RANGE));
-    assertThat(reason(fetch(Place.NOW, 9).join())).isEqualTo(Reason.NOT_CAUGHT_UP);
+    assertThat(reason(fetch(FeedPosition.NOW, 9).join())).isEqualTo(Reason.NOT_CAUGHT_UP);
   }
 
   @Test
@@ -81,7 +81,7 @@ class RaftFeedTest {
     start();
     write("rye");
     write("oats");
-    Place before = changes(Place.BEGINNING, 9).at();
+    FeedPosition before = changes(FeedPosition.BEGINNING, 9).at();
     system.close();
     copy(dir, snapshot);
     open();
@@ -89,7 +89,7 @@ class RaftFeedTest {
     write("oats");
     write("barley");
     assertThat(changes(before, 9).changes()).hasSize(2);
-    Place after = changes(before, 9).at();
+    FeedPosition after = changes(before, 9).at();
 
     system.close();
     system = TestSystem.real(snapshot);
@@ -105,8 +105,8 @@ class RaftFeedTest {
   void cursorOfAPartialPageRecordsTheLatestChangeNumber() {
     start();
     List.of("rye", "oats", "barley").forEach(this::write);
-    RangeMessage.Changes first = changes(Place.BEGINNING, 1);
-    assertThat(first.at().number()).isEqualTo(changes(Place.NOW, 1).at().number());
+    RangeMessage.Changes first = changes(FeedPosition.BEGINNING, 1);
+    assertThat(first.at().number()).isEqualTo(changes(FeedPosition.NOW, 1).at().number());
     assertThat(changes(first.at(), 9).changes())
         .extracting(change -> change.key().encodedName())
         .containsExactly("oats", "barley");
@@ -116,7 +116,7 @@ class RaftFeedTest {
     replica.write(Key.of("barn", key), "1", 0);
   }
 
-  private RangeMessage.Changes changes(Place after, int max) {
+  private RangeMessage.Changes changes(FeedPosition after, int max) {
     return (RangeMessage.Changes) fetch(after, max).join();
   }
 

@@ -83,11 +83,11 @@ class RaftReplicaPersistenceTest {
       journal.failNextPersisted(TABLE.persistenceId());
       assertThat(replica.run(DELETE)).isInstanceOf(Outcome.QuorumNotMet.class);
 
-      CompletableFuture<PeerMessage.Reply> late = new CompletableFuture<>();
+      CompletableFuture<PeerMessage.PeerResponse> late = new CompletableFuture<>();
       failed.tell(
           new Execute(
               new LeaderRequest(7, null, READ, Long.MAX_VALUE / 2, DirectRef.of(late::complete))));
-      assertThat(late).succeedsWithin(TIMEOUT).isEqualTo(new PeerMessage.LeaderIs(7, List.of()));
+      assertThat(late).succeedsWithin(TIMEOUT).isEqualTo(new PeerMessage.LeaderHint(7, List.of()));
       assertThat(valueAt(replica)).isEqualTo("12");
     }
   }
@@ -100,7 +100,7 @@ class RaftReplicaPersistenceTest {
       replica.write(KEY, "12", 0);
       await().atMost(TIMEOUT).until(() -> !replica.rows().isEmpty());
       journal.hold();
-      CompletableFuture<PeerMessage.Reply> response = replica.send(DELETE, TIMEOUT);
+      CompletableFuture<PeerMessage.PeerResponse> response = replica.send(DELETE, TIMEOUT);
       await().atMost(TIMEOUT).until(() -> journal.held() == 1);
 
       List<NodeId> others = List.of(new NodeId("other"));

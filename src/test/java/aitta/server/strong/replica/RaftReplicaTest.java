@@ -59,7 +59,7 @@ class RaftReplicaTest {
     replica.delete(KEY); // waits until the replica is the leader
     replica.write(KEY, "12", replica.nowMillis() + 3_000);
     // The three entries are the leader's no-op, the write, and the deletion of the expired object.
-    await().atMost(TIMEOUT).until(() -> replica.statistics.decidedCount() == 3);
+    await().atMost(TIMEOUT).until(() -> replica.statistics.committedCount() == 3);
     await().atMost(TIMEOUT).until(() -> replica.rows().isEmpty());
   }
 
@@ -105,7 +105,11 @@ class RaftReplicaTest {
     replica.aheadMillis.set(0);
     long deadline = System.nanoTime() + TIMEOUT.toNanos();
     Map<Integer, Long> times =
-        replica.router.led(List.of(TABLE.range()), deadline).toCompletableFuture().join();
+        replica
+            .router
+            .confirmLeadership(List.of(TABLE.range()), deadline)
+            .toCompletableFuture()
+            .join();
     assertThat(times.get(TABLE.range())).isGreaterThanOrEqualTo(written);
   }
 
@@ -130,7 +134,8 @@ class RaftReplicaTest {
     LostRaftLogs none = new LostRaftLogs(List.of(), 1, (ranges, loss) -> {}, TableId::next);
     replica = new RaftReplicaUnderTest(system, TABLE, none, new NodeId("other"));
     await().atMost(TIMEOUT).until(() -> !replica.sent.isEmpty());
-    Message told = RaftFormat.decodeMessage(((PeerMessage.OfRaft) replica.sent.peek()).message());
+    Message told =
+        RaftFormat.decodeMessage(((PeerMessage.RaftPayload) replica.sent.peek()).message());
     assertThat(told.body()).isEqualTo(Message.Signal.NEWER_TERM);
 
     RaftStates other = new RaftStates();
@@ -160,7 +165,7 @@ class RaftReplicaTest {
         .until(
             () ->
                 replica.router.running().getOrDefault(TABLE.range(), Optional.empty()).isPresent());
-    Queue<PeerMessage.Reply> replies = new ConcurrentLinkedQueue<>();
+    Queue<PeerMessage.PeerResponse> replies = new ConcurrentLinkedQueue<>();
     PeerMessage.FetchObjects fetch =
         new PeerMessage.FetchObjects(1, RaftReplicaUnderTest.RANGE, new byte[0]);
     await()

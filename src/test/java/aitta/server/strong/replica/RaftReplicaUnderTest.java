@@ -93,7 +93,7 @@ public final class RaftReplicaUnderTest {
     }
 
     @Override
-    public Aside runAside(
+    public WorkerExecution runOnWorker(
         Request request,
         ObjectStore objects,
         Function<Supplier<Outcome>, Outcome> around,
@@ -185,18 +185,18 @@ public final class RaftReplicaUnderTest {
         .outcome();
   }
 
-  private PeerMessage.Reply ask(Request request) {
+  private PeerMessage.PeerResponse ask(Request request) {
     return send(request, TIMEOUT).join();
   }
 
   /** Sends a request once, with the given timeout, and returns the future response. */
-  public CompletableFuture<PeerMessage.Reply> send(Request request, Duration timeout) {
-    CompletableFuture<PeerMessage.Reply> answer = new CompletableFuture<>();
+  public CompletableFuture<PeerMessage.PeerResponse> send(Request request, Duration timeout) {
+    CompletableFuture<PeerMessage.PeerResponse> answer = new CompletableFuture<>();
     long deadline = clock.nanos() + timeout.toNanos();
-    ActorRef<PeerMessage.Reply> replyTo =
+    ActorRef<PeerMessage.PeerResponse> replyTo =
         DirectRef.of(
             reply -> {
-              if (!(reply instanceof PeerMessage.Underway)) {
+              if (!(reply instanceof PeerMessage.InProgress)) {
                 answer.complete(reply);
               }
             });

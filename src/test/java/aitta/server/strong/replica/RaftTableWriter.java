@@ -48,7 +48,8 @@ public final class RaftTableWriter {
 
   /** Persists one batch for a snapshot chunk, and returns whether that completed the chunk. */
   boolean install(byte[] from, SnapshotChunk chunk) {
-    SnapshotReceiver.Part part = new SnapshotReceiver.Part(chunk.at(), from, chunk);
+    SnapshotReceiver.ReceivedChunk part =
+        new SnapshotReceiver.ReceivedChunk(chunk.at(), from, chunk);
     replay(events.next(state(), state().applied(), part, Map.of()));
     return events.written().part() == part;
   }

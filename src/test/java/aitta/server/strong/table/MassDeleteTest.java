@@ -27,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
  * number of earlier deletes.
  */
 class MassDeleteTest {
-  private static final TableId TABLE = new TableId(TableId.LOG, 0, 1);
+  private static final TableId TABLE = new TableId(TableId.RAFT_LOG, 0, 1);
   private static final Key SORTED = Key.of("b", "a");
   private static final int SMALL = 3_000;
 
@@ -93,7 +93,7 @@ class MassDeleteTest {
                 Cleaner cleaner = new Cleaner(objects);
                 cleaner.expire(1_000);
                 cleaner.forget(10, 1_000);
-                cleaner.nextEnd(10);
+                cleaner.nextCleanupMillis(10);
                 assertThat(objects.bucket("b").objects()).isEmpty();
               });
 

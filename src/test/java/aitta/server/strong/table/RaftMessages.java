@@ -12,7 +12,7 @@ import java.util.function.UnaryOperator;
 public final class RaftMessages {
   private RaftMessages() {}
 
-  public static Message of(PeerMessage.OfRaft envelope) {
+  public static Message of(PeerMessage.RaftPayload envelope) {
     return RaftFormat.decodeMessage(envelope.message());
   }
 
@@ -27,9 +27,9 @@ public final class RaftMessages {
   }
 
   /** Returns a copy of a Raft message with a different body. */
-  public static PeerMessage.OfRaft with(PeerMessage.OfRaft envelope, Message.Body body) {
+  public static PeerMessage.RaftPayload with(PeerMessage.RaftPayload envelope, Message.Body body) {
     Message message = of(envelope);
     Message changed = new Message(message.epoch(), message.term(), body);
-    return new PeerMessage.OfRaft(envelope.id(), envelope.range(), RaftFormat.encode(changed));
+    return new PeerMessage.RaftPayload(envelope.id(), envelope.range(), RaftFormat.encode(changed));
   }
 }

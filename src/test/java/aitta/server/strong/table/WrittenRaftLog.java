@@ -20,13 +20,13 @@ import java.util.function.Consumer;
  */
 public final class WrittenRaftLog {
   private final RaftTableWriter writer;
-  private final DecidedRows decided;
+  private final CommittedRows decided;
   private long last; // index of the last entry
 
   public WrittenRaftLog(StateStore store, int range) {
     TableId table = TableId.log(range);
     this.writer = new RaftTableWriter(store, table);
-    this.decided = new DecidedRows(new StoredRows(table, store), 0);
+    this.decided = new CommittedRows(new StoredRows(table, store), 0);
   }
 
   /** Appends an entry without applying it. */

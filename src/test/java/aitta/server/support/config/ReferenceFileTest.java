@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 
 /** Checks that {@code conf/aitta.conf} documents exactly the settings that the code reads. */
 class ReferenceFileTest {
-  private final Config packed = ConfigLayers.packed();
+  private final Config packed = ConfigLayers.defaults();
 
   @Test
   void everySettingInTheFileIsReadAndEverySettingReadIsInTheFile() {

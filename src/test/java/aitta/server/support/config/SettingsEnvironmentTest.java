@@ -257,7 +257,7 @@ class SettingsEnvironmentTest {
    * if client traffic is not encrypted.
    */
   private static List<String> exposed(String bind, String... set) {
-    return bound(bind, set).exposures().stream()
+    return bound(bind, set).securityWarnings().stream()
         .map(line -> line.contains("clear") ? "clear" : line.replaceAll("\\D*(\\d+).*", "$1"))
         .toList();
   }

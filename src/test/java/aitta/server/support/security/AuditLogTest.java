@@ -57,8 +57,8 @@ class AuditLogTest {
 
   @Test
   void adminActionsAndDenialsGoToSeparateFiles() throws Exception {
-    log.keep(event(202));
-    log.keep(event(401));
+    log.log(event(202));
+    log.log(event(401));
     assertThat(Files.readAllLines(file)).containsExactly(event(202).line());
     assertThat(Files.readAllLines(AuditFile.ofRefusals(file))).containsExactly(event(401).line());
   }
@@ -72,18 +72,18 @@ class AuditLogTest {
 
   @Test
   void floodOfDenialsNeitherFillsTheDiskNorEvictsAdminActions() throws Exception {
-    log.keep(event(202));
+    log.log(event(202));
     for (int second = 0; second < 10; second++) {
-      for (int i = 0; i < 2 * AuditLog.REFUSALS_A_SECOND; i++) {
-        log.keep(event(401));
+      for (int i = 0; i < 2 * AuditLog.MAX_REFUSALS_PER_SECOND; i++) {
+        log.log(event(401));
       }
       nanos.addAndGet(Duration.ofSeconds(1).toNanos());
     }
-    log.keep(event(403));
+    log.log(event(403));
     List<String> refused = Files.readAllLines(AuditFile.ofRefusals(file));
     assertThat(refused.subList(refused.size() - 2, refused.size()))
         .containsExactly(
-            "{\"outcome\":\"left-out\",\"attempts\":" + AuditLog.REFUSALS_A_SECOND + "}",
+            "{\"outcome\":\"left-out\",\"attempts\":" + AuditLog.MAX_REFUSALS_PER_SECOND + "}",
             event(403).line());
     assertThat(Files.readAllLines(file)).containsExactly(event(202).line());
     try (var files = Files.list(folder)) {

@@ -47,15 +47,16 @@ public final class TestAuthority {
   public record Issued(Path certificate, Path key, X509Certificate parsed, KeyPair keys) {}
 
   /** The key algorithm, validity period and key usage of a certificate to issue. */
-  public record Wish(String algorithm, Duration from, Duration to, boolean serverOnly) {
-    public static final Wish USUAL =
-        new Wish("EC", Duration.ofHours(-1), Duration.ofDays(90), false);
+  public record CertificateOptions(
+      String algorithm, Duration from, Duration to, boolean serverOnly) {
+    public static final CertificateOptions USUAL =
+        new CertificateOptions("EC", Duration.ofHours(-1), Duration.ofDays(90), false);
   }
 
   public TestAuthority(Path folder, String name) {
     this.folder = folder;
     this.name = name;
-    this.own = sign(name, keys.getPublic(), Wish.USUAL, true);
+    this.own = sign(name, keys.getPublic(), CertificateOptions.USUAL, true);
     write(authorities(), pem("CERTIFICATE", encoded(own)));
   }
 
@@ -65,11 +66,11 @@ public final class TestAuthority {
   }
 
   public Issued issue(String subject) {
-    return issue(subject, Wish.USUAL);
+    return issue(subject, CertificateOptions.USUAL);
   }
 
   /** Issues a certificate for 127.0.0.1 and localhost. */
-  public Issued issue(String subject, Wish wish) {
+  public Issued issue(String subject, CertificateOptions wish) {
     KeyPair pair = keys(wish.algorithm());
     X509Certificate certificate = sign(subject, pair.getPublic(), wish, false);
     Path certificateFile = folder.resolve(subject + "-cert.pem");
@@ -131,7 +132,8 @@ public final class TestAuthority {
     }
   }
 
-  private X509Certificate sign(String subject, PublicKey key, Wish wish, boolean isAuthority) {
+  private X509Certificate sign(
+      String subject, PublicKey key, CertificateOptions wish, boolean isAuthority) {
     X509v3CertificateBuilder builder =
         new JcaX509v3CertificateBuilder(
             new X500Name("CN=" + name),

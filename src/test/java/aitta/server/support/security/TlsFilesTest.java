@@ -40,9 +40,9 @@ class TlsFilesTest {
     rsa = authority.issue("rsa", options("RSA", -1, 90, false));
   }
 
-  private static TestAuthority.Wish options(
+  private static TestAuthority.CertificateOptions options(
       String algorithm, int fromDays, int toDays, boolean serverOnly) {
-    return new TestAuthority.Wish(
+    return new TestAuthority.CertificateOptions(
         algorithm, Duration.ofDays(fromDays), Duration.ofDays(toDays), serverOnly);
   }
 
@@ -85,11 +85,11 @@ class TlsFilesTest {
       Instant end = Instant.now().plus(Duration.ofDays(1000));
       List<Long> loggedHours =
           LongStream.rangeClosed(-8 * 24, 25)
-              .filter(hour -> opened.remind(end, end.plus(Duration.ofHours(hour))))
+              .filter(hour -> opened.logExpiryIfDue(end, end.plus(Duration.ofHours(hour))))
               .boxed()
               .toList();
       assertThat(loggedHours).containsExactly(-168L, -144L, -120L, -96L, -72L, -48L, -24L, 0L, 24L);
-      assertThat(opened.remind(end, end.plus(Duration.ofHours(47)))).isFalse();
+      assertThat(opened.logExpiryIfDue(end, end.plus(Duration.ofHours(47)))).isFalse();
     }
   }
 

@@ -32,12 +32,12 @@ class WatchedFilesTest {
   @Test
   void changeIsAppliedAfterTwoIdenticalReads() throws Exception {
     Files.writeString(file, "tw");
-    watched.look();
+    watched.poll();
     assertThat(watched.current()).isEqualTo("one");
     Files.writeString(file, "two");
-    watched.look();
+    watched.poll();
     assertThat(watched.current()).isEqualTo("one");
-    watched.look();
+    watched.poll();
     assertThat(watched.current()).isEqualTo("two");
   }
 
@@ -45,16 +45,16 @@ class WatchedFilesTest {
   void invalidFileKeepsThePreviousValue() throws Exception {
     Files.writeString(file, "bad");
     for (int i = 0; i < 5; i++) {
-      watched.look();
+      watched.poll();
     }
     assertThat(watched.current()).isEqualTo("one");
     assertThat(watched.isStale()).isTrue();
     Files.delete(file);
-    watched.look();
+    watched.poll();
     assertThat(watched.current()).isEqualTo("one");
     Files.writeString(file, "three");
-    watched.look();
-    watched.look();
+    watched.poll();
+    watched.poll();
     assertThat(watched.current()).isEqualTo("three");
     assertThat(watched.isStale()).isFalse();
   }
@@ -62,10 +62,10 @@ class WatchedFilesTest {
   @Test
   void restoredFileIsNoLongerStale() throws Exception {
     Files.writeString(file, "bad");
-    watched.look();
-    watched.look();
+    watched.poll();
+    watched.poll();
     Files.writeString(file, "one");
-    watched.look();
+    watched.poll();
     assertThat(watched.isStale()).isFalse();
   }
 

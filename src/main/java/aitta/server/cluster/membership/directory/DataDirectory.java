@@ -90,19 +90,20 @@ public final class DataDirectory implements Closeable {
     // change.
     new AtomicFile(path, IDENTITY).read();
     Folders.create(path);
-    if (!Folders.close(path)) {
+    if (!Folders.restrictToOwner(path)) {
       LOG.warn(
           "Other users of this machine may be able to read the data directory {}. Run chmod 700"
               + " on it, or set AITTA_DATA_DIR to a subdirectory of it",
           path);
     }
-    DirectoryLock lock = DirectoryLock.take(path.resolve("lock"), new DirectoryCheck(path)::inUse);
+    DirectoryLock lock =
+        DirectoryLock.acquire(path.resolve("lock"), new DirectoryCheck(path)::inUse);
     try {
       DataDirectory directory = new DataDirectory(path, lock);
       // Checked before reading any file that may need a newer feature level.
       if (!directory.level().isKnown()) {
         throw new DataDirectoryException(
-            "the data directory " + path + " needs " + directory.level().needed());
+            "the data directory " + path + " needs " + directory.level().describeRequirement());
       }
       directory.identify(node, cluster);
       directory.start = directory.startFile.read(Long.class).orElse(0L);
@@ -131,7 +132,7 @@ public final class DataDirectory implements Closeable {
     if (identity.rangesMade()) {
       check.isComplete(List.of(ringFile, claimsFile, secretsFile, startFile));
     }
-    if (!fingerprint.isTrue()) {
+    if (!fingerprint.matches()) {
       // Write the new id before the fingerprint, so that two directories with the same id are never
       // both trusted.
       keepIdentity(

@@ -32,7 +32,7 @@ final class DirectoryFingerprint {
    * Returns whether the file exists and its content matches its actual inode number and creation
    * time.
    */
-  boolean isTrue() throws IOException {
+  boolean matches() throws IOException {
     byte[] content = file.read().orElse(null);
     if (content == null) {
       return false;

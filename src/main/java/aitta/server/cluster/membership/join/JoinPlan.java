@@ -181,7 +181,7 @@ public record JoinPlan(
     if (peer.level().number() > level) {
       return String.format(
           "node %s cannot join the cluster of node %s at %s, which needs %s",
-          joining, peer.node(), peer.at(), peer.level().needed());
+          joining, peer.node(), peer.at(), peer.level().describeRequirement());
     }
     if (!ring.isEmpty() && peer.hasRing() && !ring.equals(peer.ring())) {
       return String.format(
@@ -209,11 +209,12 @@ public record JoinPlan(
     if (hasRing() && progress.unservingFor() >= times.aloneAfter()) {
       return FormAlone.INSTANCE;
     }
-    if (suitable.stream().anyMatch(peer -> namesake(self, directory, at, peer).isPresent())) {
+    if (suitable.stream()
+        .anyMatch(peer -> findDuplicateId(self, directory, at, peer).isPresent())) {
       // Wait until the other member with this node id responds or becomes unreachable.
       return Wait.INSTANCE;
     }
-    long timeoutMillis = isBlocked(best) ? times.blockedPatience() : times.joinTimeout();
+    long timeoutMillis = isBlocked(best) ? times.blockedJoinTimeout() : times.joinTimeout();
     if (progress.joiningFor() >= timeoutMillis) {
       return new ChangePort(
           String.format(
@@ -237,7 +238,7 @@ public record JoinPlan(
    *
    * @param at this node's address; a member at that address is an earlier actor system of this node
    */
-  public static Optional<ObservedMember> namesake(
+  public static Optional<ObservedMember> findDuplicateId(
       NodeId self, String directory, HostPort at, NodeStatus peer) {
     return peer.members().stream()
         .filter(member -> member.node().equals(self))

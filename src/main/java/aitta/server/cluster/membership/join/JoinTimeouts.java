@@ -13,7 +13,7 @@ import java.time.Duration;
  * @param rankStep the additional wait per rank
  * @param rankCap the maximum wait for any rank
  * @param joinTimeout the timeout for a join that the peers are expected to accept
- * @param blockedPatience the timeout for a join that is known to be blocked
+ * @param blockedJoinTimeout the timeout for a join that is known to be blocked
  * @param aloneAfter the time without a cluster after which a node with a ring serves requests by
  *     itself
  * @param splitCheckEvery the interval between checks for split clusters
@@ -26,7 +26,7 @@ public record JoinTimeouts(
     long rankStep,
     long rankCap,
     long joinTimeout,
-    long blockedPatience,
+    long blockedJoinTimeout,
     long aloneAfter,
     long splitCheckEvery) {
 

@@ -44,7 +44,7 @@ public final class SplitDetector {
   }
 
   /** Compares the status of a node outside this cluster with that of this node. */
-  public Finding hear(NodeStatus here, NodeStatus there) {
+  public Finding onProbeResponse(NodeStatus here, NodeStatus there) {
     if (!SplitMergeRule.isSplit(here, there)) {
       inARow.remove(there.at());
       return Nothing.INSTANCE;
@@ -64,7 +64,7 @@ public final class SplitDetector {
     if (here.hasRing() && there.hasRing() && !here.ring().equals(there.ring())) {
       return foreignRing(here, there, ours, theirs);
     }
-    if (SplitMergeRule.loses(ours, theirs) && SplitMergeRule.isTurnOf(self, ours)) {
+    if (SplitMergeRule.loses(ours, theirs) && SplitMergeRule.movesNext(self, ours)) {
       return new GiveUp(
           String.format(
               "merging split clusters: nodes %s are joining the cluster of nodes %s through %s",

@@ -62,7 +62,7 @@ public final class SplitMergeRule {
    * Returns whether {@code self} is the next node to move to the other cluster. The nodes of the
    * losing side move one at a time, lowest id first, so that the others keep serving requests.
    */
-  public static boolean isTurnOf(NodeId self, Side here) {
+  public static boolean movesNext(NodeId self, Side here) {
     return here.lowest().equals(self);
   }
 }

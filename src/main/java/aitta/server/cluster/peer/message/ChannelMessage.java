@@ -8,12 +8,12 @@ public final class ChannelMessage {
   private ChannelMessage() {}
 
   /** A request that the receiving node's pub/sub service handles. */
-  public sealed interface OfListeners extends PeerMessage.Question {}
+  public sealed interface PubSubRequest extends PeerMessage.PeerRequest {}
 
   /**
    * Delivers published messages to the receiver's subscribers. The response is {@link Delivered}.
    */
-  public record Deliver(long id, List<Notice.Published> messages) implements OfListeners {
+  public record Deliver(long id, List<Notice.Published> messages) implements PubSubRequest {
     public Deliver {
       messages = List.copyOf(messages);
     }
@@ -27,7 +27,8 @@ public final class ChannelMessage {
    * @param version orders the announcements within one start; the highest is current
    * @param slots a bit set of the hash slots in which the sender has subscribed channels
    */
-  public record Want(long id, long start, long version, long[] slots) implements OfListeners {}
+  public record AnnounceSubscriptions(long id, long start, long version, long[] slots)
+      implements PubSubRequest {}
 
   /**
    * Asks which channels or patterns have subscribers on the receiving node.
@@ -37,39 +38,41 @@ public final class ChannelMessage {
    *     pattern}
    * @param pattern a Redis glob pattern, one character per byte
    */
-  public record AskListeners(long id, String bucket, int kind, List<String> names, String pattern)
-      implements OfListeners {
-    public AskListeners {
+  public record CountSubscribers(
+      long id, String bucket, int kind, List<String> names, String pattern)
+      implements PubSubRequest {
+    public CountSubscribers {
       names = List.copyOf(names);
     }
   }
 
   /**
-   * The response to {@link Deliver} and {@link Want}.
+   * The response to {@link Deliver} and {@link AnnounceSubscriptions}.
    *
    * @param listeners for each message, the number of subscribers that receive it
    */
-  public record Delivered(long id, long[] listeners) implements PeerMessage.Reply {}
+  public record Delivered(long id, long[] listeners) implements PeerMessage.PeerResponse {}
 
   /**
    * A request that changes the receiver's Lua script cache. The response is an empty {@link
    * Delivered}.
    */
-  public sealed interface OfScripts extends OfListeners {}
+  public sealed interface ScriptCacheRequest extends PubSubRequest {}
 
   /** Adds a Lua script to the cache of the receiver. */
-  public record LoadScript(long id, byte[] text) implements OfScripts {}
+  public record LoadScript(long id, byte[] text) implements ScriptCacheRequest {}
 
   /** Empties the script cache of the receiver. */
-  public record FlushScripts(long id) implements OfScripts {}
+  public record FlushScripts(long id) implements ScriptCacheRequest {}
 
   /** The name of a channel or pattern and its number of subscribers. */
-  public record Heard(String name, long listeners) {}
+  public record SubscriberCount(String name, long listeners) {}
 
-  /** The response to {@link AskListeners}. */
-  public record Listeners(long id, List<Heard> heard) implements PeerMessage.Reply {
-    public Listeners {
-      heard = List.copyOf(heard);
+  /** The response to {@link CountSubscribers}. */
+  public record SubscriberCounts(long id, List<SubscriberCount> counts)
+      implements PeerMessage.PeerResponse {
+    public SubscriberCounts {
+      counts = List.copyOf(counts);
     }
   }
 }

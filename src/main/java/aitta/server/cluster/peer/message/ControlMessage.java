@@ -9,8 +9,9 @@ public final class ControlMessage {
    *
    * @param topic selects the handler on the receiving node
    */
-  public record Ask(long id, String topic, String document) implements PeerMessage.Question {}
+  public record ControlRequest(long id, String topic, String document)
+      implements PeerMessage.PeerRequest {}
 
-  /** The response to {@link Ask}, with a JSON body. */
-  public record Told(long id, String document) implements PeerMessage.Reply {}
+  /** The response to {@link ControlRequest}, with a JSON body. */
+  public record ControlResponse(long id, String document) implements PeerMessage.PeerResponse {}
 }

@@ -5,17 +5,17 @@ public final class FeedMessage {
   private FeedMessage() {}
 
   /** A change feed request that concerns all replicas of the receiving node. */
-  public sealed interface OfFeeds extends PeerMessage.Question {}
+  public sealed interface FeedWatchRequest extends PeerMessage.PeerRequest {}
 
   /**
    * A long poll for changes in the receiver's replicas. It replaces the sender's previous poll. The
-   * receiver responds with {@link Noticed} as soon as something changes, and at least every two
-   * seconds.
+   * receiver responds with {@link WatchResponse} as soon as something changes, and at least every
+   * two seconds.
    *
    * @param heard the sequence number of the last response that the sender received, or 0
    * @param slots a bit set of the hash slots of the buckets that the sender's clients follow
    */
-  public record Watch(long id, long heard, long[] slots) implements OfFeeds {}
+  public record Watch(long id, long heard, long[] slots) implements FeedWatchRequest {}
 
   /**
    * Reports the ranges that have changed since the previous response to {@link Watch}.
@@ -25,6 +25,6 @@ public final class FeedMessage {
    * @param changes one element per change: the bucket's hash slot in the upper 32 bits, and the
    *     range in the lower 32 bits
    */
-  public record Noticed(long id, long number, boolean lost, long[] changes)
-      implements PeerMessage.Reply {}
+  public record WatchResponse(long id, long number, boolean lost, long[] changes)
+      implements PeerMessage.PeerResponse {}
 }

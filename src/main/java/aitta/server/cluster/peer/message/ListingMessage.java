@@ -29,7 +29,7 @@ public final class ListingMessage {
       ListRequest.Show show,
       boolean latest,
       boolean ledOnly)
-      implements PeerMessage.Question {
+      implements PeerMessage.PeerRequest {
     public ListRows {
       ranges = List.copyOf(ranges);
     }
@@ -54,7 +54,7 @@ public final class ListingMessage {
       String reached,
       List<Integer> missing,
       List<Integer> withoutLog)
-      implements PeerMessage.Reply {
+      implements PeerMessage.PeerResponse {
     public Rows {
       entries = List.copyOf(entries);
       missing = List.copyOf(missing);

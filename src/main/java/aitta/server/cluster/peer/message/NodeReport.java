@@ -29,7 +29,7 @@ public record NodeReport(
     int orphanedFolders,
     List<RangeTransfer> transfers,
     int logs)
-    implements PeerMessage.Question {
+    implements PeerMessage.PeerRequest {
   static final int MAX_TRANSFERS = 64;
 
   public NodeReport {

@@ -11,7 +11,7 @@ public final class OwnerMessage {
   private OwnerMessage() {}
 
   /** A request that concerns the replica set of one range. */
-  public sealed interface OfOwners extends PeerMessage.Question {
+  public sealed interface OwnershipRequest extends PeerMessage.PeerRequest {
     int range();
   }
 
@@ -19,13 +19,14 @@ public final class OwnerMessage {
    * The Paxos prepare request (phase 1) for choosing the replica set that follows {@code epoch}.
    */
   public record Prepare(long id, int range, int epoch, ProposalNumber proposal)
-      implements OfOwners {}
+      implements OwnershipRequest {}
 
   /**
    * The Paxos accept request (phase 2), which proposes {@code next} as the range's next replica
    * set.
    */
-  public record Accept(long id, ProposalNumber proposal, ReplicaSet next) implements OfOwners {
+  public record Accept(long id, ProposalNumber proposal, ReplicaSet next)
+      implements OwnershipRequest {
     @Override
     public int range() {
       return next.range();
@@ -35,18 +36,18 @@ public final class OwnerMessage {
   /**
    * The response to {@link Prepare} and {@link Accept}. It is sent only after the vote is on disk.
    */
-  public record Voted(long id, Acceptor.Reply reply) implements PeerMessage.Reply {}
+  public record Voted(long id, Acceptor.Reply reply) implements PeerMessage.PeerResponse {}
 
   /** Announces a decided replica set. There is no response. */
-  public record Decided(long id, ReplicaSet replicaSet) implements OfOwners {
+  public record Decided(long id, ReplicaSet replicaSet) implements OwnershipRequest {
     @Override
     public int range() {
       return replicaSet.range();
     }
   }
 
-  /** Requests the state of an owner's replica. The response is {@link Stands}. */
-  public record AskStands(long id, int range) implements OfOwners {}
+  /** Requests the state of an owner's replica. The response is {@link OwnerState}. */
+  public record FetchOwnerState(long id, int range) implements OwnershipRequest {}
 
   /**
    * The state of an owner's replica.
@@ -57,7 +58,7 @@ public final class OwnerMessage {
    * @param bytes the size of the replica
    * @param comparedWith the owners with which the replica has completed anti-entropy in this epoch
    */
-  public record Stands(
+  public record OwnerState(
       long id,
       ReplicaSet replicaSet,
       boolean sealed,
@@ -65,21 +66,22 @@ public final class OwnerMessage {
       long keys,
       long bytes,
       List<NodeId> comparedWith)
-      implements PeerMessage.Reply {
-    public Stands {
+      implements PeerMessage.PeerResponse {
+    public OwnerState {
       comparedWith = List.copyOf(comparedWith);
     }
   }
 
   /**
    * Asks a future owner to copy the range into a pending replica. The receiver responds immediately
-   * with {@link FillIs}, and the sender repeats the request until the copy is complete.
+   * with {@link FillStatus}, and the sender repeats the request until the copy is complete.
    *
    * @param replicaSet the current replica set, which does not include the future owner
    * @param giver the owner that is being replaced, or the sender if the replica set grows
    * @param bytes the size of the range
    */
-  public record Fill(long id, ReplicaSet replicaSet, NodeId giver, long bytes) implements OfOwners {
+  public record Fill(long id, ReplicaSet replicaSet, NodeId giver, long bytes)
+      implements OwnershipRequest {
     @Override
     public int range() {
       return replicaSet.range();
@@ -92,11 +94,12 @@ public final class OwnerMessage {
    * @param filled whether the pending replica has all data that the owners had when it contacted
    *     them
    */
-  public record FillIs(long id, boolean filled) implements PeerMessage.Reply {}
+  public record FillStatus(long id, boolean filled) implements PeerMessage.PeerResponse {}
 
   /**
    * Rejects a request because the range has a newer replica set than the request assumed, and
    * returns that replica set.
    */
-  public record ReplicaSetIs(long id, ReplicaSet replicaSet) implements PeerMessage.Reply {}
+  public record NewerReplicaSet(long id, ReplicaSet replicaSet)
+      implements PeerMessage.PeerResponse {}
 }

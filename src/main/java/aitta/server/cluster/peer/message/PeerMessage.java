@@ -18,37 +18,37 @@ public sealed interface PeerMessage {
   long id();
 
   /** A request from one node to another. */
-  sealed interface Question extends PeerMessage
-      permits OfReplica,
-          OfHints,
+  sealed interface PeerRequest extends PeerMessage
+      permits ReplicaRequest,
+          HintRequest,
           Forward,
-          OfRaft,
-          AskLeader,
+          RaftPayload,
+          ForwardToLeader,
           LeaderSuspected,
           FetchObjects,
           Greet,
           NodeReport,
           Unreadable,
-          RangeMessage.OfRange,
-          OwnerMessage.OfOwners,
+          RangeMessage.RangeMaintenanceRequest,
+          OwnerMessage.OwnershipRequest,
           ListingMessage.ListRows,
-          ChannelMessage.OfListeners,
-          FeedMessage.OfFeeds,
+          ChannelMessage.PubSubRequest,
+          FeedMessage.FeedWatchRequest,
           RelayMessage,
-          ControlMessage.Ask {}
+          ControlMessage.ControlRequest {}
 
   /** The response to the request with the same id. */
-  sealed interface Reply extends PeerMessage
+  sealed interface PeerResponse extends PeerMessage
       permits DataReply,
           DigestReply,
           ContextReply,
           Stored,
           HintStored,
-          Underway,
-          GoOn,
+          InProgress,
+          Proceed,
           Forwarded,
-          LeaderIs,
-          Objects,
+          LeaderHint,
+          ObjectsPage,
           Greeted,
           Refused,
           RangeMessage.Compared,
@@ -64,20 +64,20 @@ public sealed interface PeerMessage {
           RangeMessage.CaughtUp,
           RangeMessage.Changes,
           OwnerMessage.Voted,
-          OwnerMessage.Stands,
-          OwnerMessage.FillIs,
-          OwnerMessage.ReplicaSetIs,
+          OwnerMessage.OwnerState,
+          OwnerMessage.FillStatus,
+          OwnerMessage.NewerReplicaSet,
           ListingMessage.Rows,
           ChannelMessage.Delivered,
-          ChannelMessage.Listeners,
-          FeedMessage.Noticed,
-          ControlMessage.Told {}
+          ChannelMessage.SubscriberCounts,
+          FeedMessage.WatchResponse,
+          ControlMessage.ControlResponse {}
 
   /**
    * A request to the replica of the key's range. The replica executes it only if both nodes are in
    * the same replica set epoch; see {@link aitta.core.ring}.
    */
-  sealed interface OfReplica extends Question {
+  sealed interface ReplicaRequest extends PeerRequest {
     /**
      * The epoch value for requests that are not part of a quorum. A replica executes them in any
      * epoch.
@@ -91,7 +91,7 @@ public sealed interface PeerMessage {
   }
 
   /** A request to the receiving node's hint store. */
-  sealed interface OfHints extends Question {
+  sealed interface HintRequest extends PeerRequest {
     Key key();
   }
 
@@ -101,7 +101,7 @@ public sealed interface PeerMessage {
    * @param maxBytes the size limit for the values; if they are larger, or if the limit is 0, the
    *     response contains only a digest
    */
-  record Fetch(long id, Key key, int maxBytes, int epoch) implements OfReplica {
+  record Fetch(long id, Key key, int maxBytes, int epoch) implements ReplicaRequest {
     /**
      * Creates a request for either all values or only a digest.
      *
@@ -120,7 +120,7 @@ public sealed interface PeerMessage {
      *
      * @param caughtUp whether the replica counts towards strict reads
      */
-    public Reply answer(Siblings stored, boolean caughtUp) {
+    public PeerResponse toResponse(Siblings stored, boolean caughtUp) {
       return maxBytes > 0 && stored.valueBytes() <= maxBytes
           ? new DataReply(id, stored, caughtUp)
           : new DigestReply(id, stored.digest(), caughtUp);
@@ -131,9 +131,9 @@ public sealed interface PeerMessage {
    * Requests a key's causal context from an owner, so that a write without a context can replace
    * all existing versions.
    */
-  record FetchContext(long id, Key key, int epoch) implements OfReplica {
+  record FetchContext(long id, Key key, int epoch) implements ReplicaRequest {
     /** Builds the response from the stored versions. */
-    public ContextReply answer(Siblings stored, boolean caughtUp) {
+    public ContextReply toResponse(Siblings stored, boolean caughtUp) {
       return new ContextReply(
           id, new ClientContext(stored.context(), stored.highestTimestamp()), caughtUp);
     }
@@ -147,7 +147,7 @@ public sealed interface PeerMessage {
    * @param seqNr the sequence number of the last durable event of the sender's replica
    */
   record Store(long id, Key key, Siblings siblings, long incarnation, long seqNr, int epoch)
-      implements OfReplica {
+      implements ReplicaRequest {
     public Store(long id, Key key, Siblings siblings, int epoch) {
       this(id, key, siblings, 0, 0, epoch);
     }
@@ -158,14 +158,15 @@ public sealed interface PeerMessage {
   }
 
   /** Requests the hints for a key that the receiver holds on behalf of these owners. */
-  record FetchHint(long id, Key key, List<NodeId> owners, boolean full) implements OfHints {
+  record FetchHint(long id, Key key, List<NodeId> owners, boolean full) implements HintRequest {
     public FetchHint {
       owners = List.copyOf(owners);
     }
   }
 
   /** Asks a fallback node to store a hint for owners that cannot be reached. */
-  record StoreHint(long id, Key key, Set<NodeId> targets, Siblings siblings) implements OfHints {
+  record StoreHint(long id, Key key, Set<NodeId> targets, Siblings siblings)
+      implements HintRequest {
     public StoreHint {
       targets = Set.copyOf(targets);
     }
@@ -175,13 +176,13 @@ public sealed interface PeerMessage {
    * Asks an owner to coordinate a write that a client sent to a non-owner. The write's timeout is
    * the client's remaining time.
    *
-   * @param patienceMillis how much longer the sender waits after it learns that the write is in
+   * @param extraWaitMillis how much longer the sender waits after it learns that the write is in
    *     progress, before it tries another owner
    * @param replaced the versions that previously contacted owners may have created for the same
    *     write
    */
-  record Forward(long id, Request.Write write, int patienceMillis, ClientContext replaced)
-      implements Question {}
+  record Forward(long id, Request.Write write, int extraWaitMillis, ClientContext replaced)
+      implements PeerRequest {}
 
   /**
    * The request of the {@link aitta.server.cluster.peer.Handshake}, in which two nodes exchange
@@ -190,7 +191,7 @@ public sealed interface PeerMessage {
    * @param level the number of the newest {@link aitta.core.codec.FeatureLevel} that the sender
    *     supports
    */
-  record Greet(long id, int level) implements Question {}
+  record Greet(long id, int level) implements PeerRequest {}
 
   /**
    * A placeholder for a received request that is corrupt or comes from a newer version. It is never
@@ -198,28 +199,28 @@ public sealed interface PeerMessage {
    *
    * @param why the reason to include in the refusal
    */
-  record Unreadable(long id, String why) implements Question {}
+  record Unreadable(long id, String why) implements PeerRequest {}
 
   /**
    * The versions of a key that a node stores.
    *
    * @param caughtUp whether this response counts towards a strict read quorum
    */
-  record DataReply(long id, Siblings siblings, boolean caughtUp) implements Reply {}
+  record DataReply(long id, Siblings siblings, boolean caughtUp) implements PeerResponse {}
 
   /**
    * The digest of the versions of a key that a node stores.
    *
    * @param caughtUp whether this response counts towards a strict read quorum
    */
-  record DigestReply(long id, Digest digest, boolean caughtUp) implements Reply {}
+  record DigestReply(long id, Digest digest, boolean caughtUp) implements PeerResponse {}
 
   /**
    * The causal context and highest timestamp of a key on one owner.
    *
    * @param caughtUp whether this response counts towards a strict read quorum
    */
-  record ContextReply(long id, ClientContext context, boolean caughtUp) implements Reply {}
+  record ContextReply(long id, ClientContext context, boolean caughtUp) implements PeerResponse {}
 
   /**
    * Confirms that the siblings are on disk.
@@ -238,14 +239,14 @@ public sealed interface PeerMessage {
       boolean concurrent,
       long incarnation,
       long seqNr)
-      implements Reply {
+      implements PeerResponse {
     public Stored(long id, long newestTimestamp) {
       this(id, newestTimestamp, true, false, 0, 0);
     }
   }
 
   /** Confirms that a hint for these owners is on disk. */
-  record HintStored(long id, Set<NodeId> targets) implements Reply {
+  record HintStored(long id, Set<NodeId> targets) implements PeerResponse {
     public HintStored {
       targets = Set.copyOf(targets);
     }
@@ -255,64 +256,64 @@ public sealed interface PeerMessage {
    * An interim response: the owner is coordinating a forwarded write, or the leader needs more time
    * for a request. The final response is {@link Forwarded}.
    *
-   * @param back the id to which the requester must send {@link GoOn} before the write is executed;
-   *     0 if no confirmation is needed
+   * @param proceedId the id to which the requester must send {@link Proceed} before the write is
+   *     executed; 0 if no confirmation is needed
    * @param made the version that the write will store, if it has been created already
    */
-  record Underway(long id, long back, ClientContext made) implements Reply {}
+  record InProgress(long id, long proceedId, ClientContext made) implements PeerResponse {}
 
   /**
    * Allows an owner to execute a forwarded write: the client is still waiting, and the write has
    * not been sent to another owner. The owner requests this confirmation once it knows which
    * versions the write replaces.
    */
-  record GoOn(long id) implements Reply {}
+  record Proceed(long id) implements PeerResponse {}
 
   /** The response to {@link Greet}, with the feature level of the responding node. */
-  record Greeted(long id, int level) implements Reply {}
+  record Greeted(long id, int level) implements PeerResponse {}
 
   /** The outcome of a request that was forwarded to an owner or a leader. */
-  record Forwarded(long id, Outcome outcome) implements Reply {}
+  record Forwarded(long id, Outcome outcome) implements PeerResponse {}
 
   /**
    * Carries a Raft message between two replicas of a range. There is no response.
    *
    * @param message the encoded Raft message
    */
-  record OfRaft(long id, int range, byte[] message) implements Question {}
+  record RaftPayload(long id, int range, byte[] message) implements PeerRequest {}
 
   /** Forwards a client's request to the leader of a range. The response is {@link Forwarded}. */
-  record AskLeader(long id, int range, Request request) implements Question {}
+  record ForwardToLeader(long id, int range, Request request) implements PeerRequest {}
 
   /**
    * Reports that the leader of a range did not respond to the sender's request in time. There is no
    * response.
    */
-  record LeaderSuspected(long id, int range, NodeId leader) implements Question {}
+  record LeaderSuspected(long id, int range, NodeId leader) implements PeerRequest {}
 
   /**
    * Requests one page of a range's objects from its Raft leader.
    *
    * @param from the first row of the page; empty for the first page
    */
-  record FetchObjects(long id, int range, byte[] from) implements Question {}
+  record FetchObjects(long id, int range, byte[] from) implements PeerRequest {}
 
   /**
    * The response to {@link FetchObjects}.
    *
    * @param part one page of objects, as encoded by the Raft replica
    */
-  record Objects(long id, byte[] part) implements Reply {}
+  record ObjectsPage(long id, byte[] part) implements PeerResponse {}
 
   /**
    * Reports that the receiver is not the leader and did not execute the request.
    *
    * @param leader the current leader, or an empty list if it is unknown
    */
-  record LeaderIs(long id, List<NodeId> leader) implements Reply {}
+  record LeaderHint(long id, List<NodeId> leader) implements PeerResponse {}
 
   /** Reports that a node refused a request, and why. */
-  record Refused(long id, Reason reason, String detail) implements Reply {}
+  record Refused(long id, Reason reason, String detail) implements PeerResponse {}
 
   /**
    * The reason why a node refused a request. The ordinals are part of the wire format, so add new

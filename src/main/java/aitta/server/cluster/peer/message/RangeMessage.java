@@ -1,6 +1,6 @@
 package aitta.server.cluster.peer.message;
 
-import aitta.core.feed.Place;
+import aitta.core.feed.FeedPosition;
 import aitta.core.model.Key;
 import aitta.core.quorum.ListEntry;
 import aitta.core.version.Digest;
@@ -36,7 +36,7 @@ public final class RangeMessage {
   /**
    * A request that concerns one range, or all ranges of the receiving node if {@link #range} is -1.
    */
-  public sealed interface OfRange extends PeerMessage.Question {
+  public sealed interface RangeMaintenanceRequest extends PeerMessage.PeerRequest {
     int range();
   }
 
@@ -44,14 +44,15 @@ public final class RangeMessage {
    * Compares two replicas of a range by their Merkle tree roots. The response is {@link Compared}.
    *
    * @param at the change feed position just after the sender's latest change; {@link
-   *     Place#BEGINNING} if the sender does not report it
+   *     FeedPosition#BEGINNING} if the sender does not report it
    * @param had a position of the receiver's replica: at {@code at}, the sender has all changes that
    *     the receiver had at this position
    */
-  public record Compare(long id, int range, ReplicaStatus mine, long root, Place at, Place had)
-      implements OfRange {
+  public record Compare(
+      long id, int range, ReplicaStatus mine, long root, FeedPosition at, FeedPosition had)
+      implements RangeMaintenanceRequest {
     public Compare(long id, int range, ReplicaStatus mine, long root) {
-      this(id, range, mine, root, Place.BEGINNING, Place.BEGINNING);
+      this(id, range, mine, root, FeedPosition.BEGINNING, FeedPosition.BEGINNING);
     }
   }
 
@@ -62,18 +63,19 @@ public final class RangeMessage {
    * @param branches the hashes of the Merkle tree's branches; empty if the roots are equal
    * @param at the change feed position just after the last change that the tree includes
    */
-  public record Compared(long id, ReplicaStatus theirs, long keys, long[] branches, Place at)
-      implements PeerMessage.Reply {}
+  public record Compared(long id, ReplicaStatus theirs, long keys, long[] branches, FeedPosition at)
+      implements PeerMessage.PeerResponse {}
 
   /** Requests the leaf hashes under these branches of the Merkle tree. */
-  public record FetchLeaves(long id, int range, int[] branches) implements OfRange {}
+  public record FetchLeaves(long id, int range, int[] branches)
+      implements RangeMaintenanceRequest {}
 
   /**
    * The response to {@link FetchLeaves}.
    *
    * @param hashes the leaf hashes, in the order of the requested branches
    */
-  public record Leaves(long id, long[] hashes) implements PeerMessage.Reply {}
+  public record Leaves(long id, long[] hashes) implements PeerMessage.PeerResponse {}
 
   /**
    * Requests the keys in some leaves of the Merkle tree.
@@ -81,7 +83,8 @@ public final class RangeMessage {
    * @param leaves the leaves, in ascending order
    * @param after the row after which to resume in the first leaf; empty to start at its first key
    */
-  public record ListKeys(long id, int range, int[] leaves, byte[] after) implements OfRange {}
+  public record ListKeys(long id, int range, int[] leaves, byte[] after)
+      implements RangeMaintenanceRequest {}
 
   /** A key, its Merkle tree leaf, and the hash of its siblings. */
   public record KeyHash(int leaf, Key key, long hash) {}
@@ -92,14 +95,16 @@ public final class RangeMessage {
    * @param keys at most {@link #MAX_KEYS} keys, sorted by leaf and then by row
    * @param more whether the leaves may contain more keys
    */
-  public record KeyList(long id, List<KeyHash> keys, boolean more) implements PeerMessage.Reply {
+  public record KeyList(long id, List<KeyHash> keys, boolean more)
+      implements PeerMessage.PeerResponse {
     public KeyList {
       keys = List.copyOf(keys);
     }
   }
 
   /** Requests the siblings of these keys. The response is {@link SiblingsPage}. */
-  public record FetchSiblings(long id, int range, List<Key> keys) implements OfRange {
+  public record FetchSiblings(long id, int range, List<Key> keys)
+      implements RangeMaintenanceRequest {
     public FetchSiblings {
       keys = List.copyOf(keys);
     }
@@ -113,7 +118,8 @@ public final class RangeMessage {
    * @param siblings the siblings of a prefix of the requested keys: at least one key, and as many
    *     as fit into {@link #MAX_PAGE_BYTES}
    */
-  public record SiblingsPage(long id, List<KeySiblings> siblings) implements PeerMessage.Reply {
+  public record SiblingsPage(long id, List<KeySiblings> siblings)
+      implements PeerMessage.PeerResponse {
     public SiblingsPage {
       siblings = List.copyOf(siblings);
     }
@@ -124,14 +130,14 @@ public final class RangeMessage {
    * PeerMessage.Stored} once all are on disk.
    */
   public record StoreSiblings(long id, int range, ReplicaStatus mine, List<KeySiblings> siblings)
-      implements OfRange {
+      implements RangeMaintenanceRequest {
     public StoreSiblings {
       siblings = List.copyOf(siblings);
     }
   }
 
   /** Requests the last tombstone garbage collection that the replica has applied. */
-  public record FetchCollection(long id, int range) implements OfRange {}
+  public record FetchCollection(long id, int range) implements RangeMaintenanceRequest {}
 
   /**
    * A key that has only tombstones and expired versions, together with the digest of those
@@ -145,7 +151,7 @@ public final class RangeMessage {
    * @param number the sequence number of the tombstone collection, or 0 if there has been none
    */
   public record LastCollection(long id, long number, long proposal, List<DeadKey> keys)
-      implements PeerMessage.Reply {
+      implements PeerMessage.PeerResponse {
     public LastCollection {
       keys = List.copyOf(keys);
     }
@@ -159,7 +165,8 @@ public final class RangeMessage {
    * @param proposal the random id of the proposal
    */
   public record ApproveCollection(
-      long id, int range, long number, long proposal, List<DeadKey> keys) implements OfRange {
+      long id, int range, long number, long proposal, List<DeadKey> keys)
+      implements RangeMaintenanceRequest {
     public ApproveCollection {
       keys = List.copyOf(keys);
     }
@@ -170,14 +177,14 @@ public final class RangeMessage {
    *
    * @param held the indexes of the approved keys in the request
    */
-  public record Approved(long id, int[] held) implements PeerMessage.Reply {}
+  public record Approved(long id, int[] held) implements PeerMessage.PeerResponse {}
 
   /**
    * Asks a replica to garbage collect these keys, except keys that have received newer versions.
    * The response is {@link PeerMessage.Stored}.
    */
   public record ApplyCollection(long id, int range, long number, long proposal, List<DeadKey> keys)
-      implements OfRange {
+      implements RangeMaintenanceRequest {
     public ApplyCollection {
       keys = List.copyOf(keys);
     }
@@ -194,7 +201,8 @@ public final class RangeMessage {
    * Asks whether the receiver has ever seen the sender's replicas at a later sequence number, which
    * would mean that they lost events.
    */
-  public record Confirm(long id, List<RangeIncarnation> incarnations) implements OfRange {
+  public record Confirm(long id, List<RangeIncarnation> incarnations)
+      implements RangeMaintenanceRequest {
     public Confirm {
       incarnations = List.copyOf(incarnations);
     }
@@ -213,32 +221,33 @@ public final class RangeMessage {
    * @param denied the ranges whose replicas were seen at a later sequence number and have therefore
    *     lost events
    */
-  public record Confirmed(long id, int[] confirmed, int[] denied) implements PeerMessage.Reply {}
+  public record Confirmed(long id, int[] confirmed, int[] denied)
+      implements PeerMessage.PeerResponse {}
 
   /** Asks the receiver for which of these keys it holds any hint. */
-  public record HintsAbout(long id, int range, List<Key> keys) implements OfRange {
-    public HintsAbout {
+  public record FindHints(long id, int range, List<Key> keys) implements RangeMaintenanceRequest {
+    public FindHints {
       keys = List.copyOf(keys);
     }
   }
 
   /**
-   * The response to {@link HintsAbout}.
+   * The response to {@link FindHints}.
    *
    * @param held the indexes of the requested keys that have hints
    */
-  public record HeldHints(long id, int[] held) implements PeerMessage.Reply {}
+  public record HeldHints(long id, int[] held) implements PeerMessage.PeerResponse {}
 
   /** Asks the receiver to run anti-entropy with the other owners of the range now. */
-  public record StartRepair(long id, int range) implements OfRange {}
+  public record StartRepair(long id, int range) implements RangeMaintenanceRequest {}
 
   /** Asks the first owner of a range to collect its tombstones now. There is no response. */
-  public record StartCollection(long id, int range) implements OfRange {}
+  public record StartCollection(long id, int range) implements RangeMaintenanceRequest {}
 
-  public record Started(long id) implements PeerMessage.Reply {}
+  public record Started(long id) implements PeerMessage.PeerResponse {}
 
   /** Requests the results of the latest anti-entropy runs. */
-  public record RepairProgress(long id) implements OfRange {
+  public record RepairProgress(long id) implements RangeMaintenanceRequest {
     @Override
     public int range() {
       return -1;
@@ -254,14 +263,14 @@ public final class RangeMessage {
   public record RangeRepair(
       int range, long lastRunMillis, long keysCompared, long keysRepaired, boolean inSync) {}
 
-  public record Progress(long id, List<RangeRepair> ranges) implements PeerMessage.Reply {
+  public record Progress(long id, List<RangeRepair> ranges) implements PeerMessage.PeerResponse {
     public Progress {
       ranges = List.copyOf(ranges);
     }
   }
 
   /** Asks the receiver which of its replicas have caught up. */
-  public record FetchCaughtUp(long id) implements OfRange {
+  public record FetchCaughtUp(long id) implements RangeMaintenanceRequest {
     @Override
     public int range() {
       return -1;
@@ -275,14 +284,14 @@ public final class RangeMessage {
    * @param logs the ranges whose Raft replicas may have lost entries and are waiting to recover
    *     them
    */
-  public record CaughtUp(long id, int[] ranges, int[] logs) implements PeerMessage.Reply {}
+  public record CaughtUp(long id, int[] ranges, int[] logs) implements PeerMessage.PeerResponse {}
 
   /**
    * Notifies the receiver that an operator has accepted data loss in a range. The receiver's
    * replica then counts as caught up, and its Raft replica continues from the most up-to-date
    * reachable log.
    */
-  public record AcceptLoss(long id, int range) implements OfRange {}
+  public record AcceptLoss(long id, int range) implements RangeMaintenanceRequest {}
 
   /**
    * The maximum total size of the values in one {@link Changes} response. The values of a single
@@ -299,10 +308,10 @@ public final class RangeMessage {
    * owner no longer has, although another owner may still be able to resume. {@link
    * PeerMessage.Reason#ROLLED_BACK} is final.
    *
-   * @param epoch the replica set epoch, as in {@link PeerMessage.OfReplica}
+   * @param epoch the replica set epoch, as in {@link PeerMessage.ReplicaRequest}
    * @param strong whether the bucket is strong
    * @param prefix selects the keys with this prefix; empty for all keys
-   * @param after a position that any owner returned, or a constant of {@link Place}
+   * @param after a position that any owner returned, or a constant of {@link FeedPosition}
    * @param max the maximum number of changes in the response
    * @param latest whether the bucket's conflict policy is {@code latest}
    * @param values whether to include values
@@ -314,11 +323,11 @@ public final class RangeMessage {
       boolean strong,
       String bucket,
       byte[] prefix,
-      Place after,
+      FeedPosition after,
       int max,
       boolean latest,
       boolean values)
-      implements OfRange {}
+      implements RangeMaintenanceRequest {}
 
   /**
    * The current state of a key that has changed.
@@ -339,8 +348,8 @@ public final class RangeMessage {
    * @param at the position from which to resume; it advances even if the bucket has not changed
    * @param more whether more changes may already be available
    */
-  public record Changes(long id, List<Changed> changes, Place at, boolean more)
-      implements PeerMessage.Reply {
+  public record Changes(long id, List<Changed> changes, FeedPosition at, boolean more)
+      implements PeerMessage.PeerResponse {
     public Changes {
       changes = List.copyOf(changes);
     }

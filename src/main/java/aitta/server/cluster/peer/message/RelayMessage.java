@@ -6,7 +6,7 @@ import aitta.core.model.NodeId;
  * A message that travels from one node to another through a third; see {@link
  * aitta.server.cluster.peer.Relays}. Its id is always 0.
  */
-public sealed interface RelayMessage extends PeerMessage.Question {
+public sealed interface RelayMessage extends PeerMessage.PeerRequest {
   /** The node to which the relay forwards the message. */
   NodeId target();
 

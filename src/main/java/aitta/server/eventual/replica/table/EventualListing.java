@@ -69,7 +69,7 @@ public record EventualListing(RowStore store, IntFunction<TableId> tables, LongS
     }
 
     private RowScan inHashOrder() {
-      byte[] behind = bytes(ListRequest.behind(request.to()));
+      byte[] behind = bytes(ListRequest.prefixEnd(request.to()));
       return new LeafScan(store, table, bytes(request.from()), bytes(request.to()), behind);
     }
 
@@ -126,7 +126,7 @@ public record EventualListing(RowStore store, IntFunction<TableId> tables, LongS
       RangeStatistics size = RangeStatistics.decode(rows.value());
       long left = expiry.isEmpty() ? 0 : new Input(bytes(expiry)).getLong() - nowMillis;
       if (!expiry.isEmpty() && left <= 0) {
-        seek(name + RowNames.sizeEnd(nowMillis + 1));
+        seek(name + RowNames.expirySuffix(nowMillis + 1));
         return null;
       }
       long expiring = expiry.isEmpty() ? 0 : size.keys();

@@ -61,7 +61,8 @@ public final class KeyIndex {
       int leaf = MerkleTree.leafOf(change.key().token(), ranges, tree.leafCount());
       leaves.put(leaf, tree.change(leaf, hash(row, before), hash(row, after)));
       if (before.isEmpty() != after.isEmpty()) {
-        rows.stage(new RowChange(RowNames.listed(leaf, row), after.isEmpty() ? null : LISTED));
+        rows.stage(
+            new RowChange(RowNames.leafIndexRow(leaf, row), after.isEmpty() ? null : LISTED));
       }
       if (hasSiblings(before) != hasSiblings(after)) {
         rows.stage(new RowChange(RowNames.conflict(row), hasSiblings(after) ? LISTED : null));

@@ -12,7 +12,7 @@ import java.util.Arrays;
  * outside the requested bounds, such as those of other buckets.
  */
 public final class LeafScan implements RowScan {
-  private static final int LEAF_AT = RowNames.listed().length;
+  private static final int LEAF_AT = RowNames.leafIndexRow().length;
   private static final int ROW_AT = LEAF_AT + ListRequest.LEAF;
 
   private final RowStore store;
@@ -34,7 +34,7 @@ public final class LeafScan implements RowScan {
     this.table = table;
     this.lowerBound = lowerBound;
     this.upperBound = upperBound;
-    byte[] listed = RowNames.listed();
+    byte[] listed = RowNames.leafIndexRow();
     this.scan = store.scan(table, RowNames.joined(listed, from), RowNames.endOf(listed));
   }
 
@@ -43,9 +43,9 @@ public final class LeafScan implements RowScan {
     while (scan.next()) {
       byte[] row = scan.row();
       if (compare(row, lowerBound) < 0) {
-        scan.seek(RowNames.listed(RowNames.leafOf(row), lowerBound));
+        scan.seek(RowNames.leafIndexRow(RowNames.leafOf(row), lowerBound));
       } else if (compare(row, upperBound) >= 0) {
-        scan.seek(RowNames.listed(RowNames.leafOf(row) + 1, lowerBound));
+        scan.seek(RowNames.leafIndexRow(RowNames.leafOf(row) + 1, lowerBound));
       } else {
         return true;
       }
@@ -64,7 +64,7 @@ public final class LeafScan implements RowScan {
 
   @Override
   public void seek(byte[] row) {
-    scan.seek(RowNames.joined(RowNames.listed(), row));
+    scan.seek(RowNames.joined(RowNames.leafIndexRow(), row));
   }
 
   @Override

@@ -1,8 +1,8 @@
 package aitta.server.eventual.replica.table;
 
 import aitta.core.codec.MalformedException;
-import aitta.core.feed.KnownPlaces;
-import aitta.core.feed.Place;
+import aitta.core.feed.FeedPosition;
+import aitta.core.feed.KnownFeedPositions;
 import aitta.core.merkle.MerkleTree;
 import aitta.core.model.Key;
 import aitta.core.ring.Acceptor;
@@ -41,7 +41,7 @@ public final class ReplicaTable {
   private List<KeyChange> uncommitted = List.of();
   private BucketSizes sizes;
   private @Nullable KeyIndex keyIndex; // This field and the next are loaded on first use.
-  private @Nullable KnownPlaces places;
+  private @Nullable KnownFeedPositions places;
 
   /**
    * Creates the table of one replica.
@@ -126,9 +126,9 @@ public final class ReplicaTable {
         changes.put(dead.key(), change(dead.key(), before, Siblings.EMPTY, changes.size()));
       }
     }
-    KnownPlaces next = places();
+    KnownFeedPositions next = places();
     for (KeyChange change : changes.values()) {
-      next = next.forgotten(change.key().bucket(), change.before().change());
+      next = next.withCollectedTombstone(change.key().bucket(), change.before().change());
     }
     if (next != places()) {
       storePlaces(next);
@@ -148,13 +148,13 @@ public final class ReplicaTable {
     rows.stage(sources.row(directoryId));
   }
 
-  public void storePlaces(KnownPlaces next) {
+  public void storePlaces(KnownFeedPositions next) {
     places = next;
     rows.stage(RowChange.put(RowNames.PLACES, next.encode()));
   }
 
   private KeyChange change(Key key, Previous before, Siblings after, int position) {
-    long number = Place.numberOf(rows.currentSeqNr(), position);
+    long number = FeedPosition.numberOf(rows.currentSeqNr(), position);
     return new KeyChange(key, RowNames.of(key), before, new StoredSiblings(after, number));
   }
 
@@ -269,9 +269,9 @@ public final class ReplicaTable {
     return keyIndex().tree();
   }
 
-  public KnownPlaces places() {
+  public KnownFeedPositions places() {
     if (places == null) {
-      places = KnownPlaces.decode(rows.get(RowNames.PLACES));
+      places = KnownFeedPositions.decode(rows.get(RowNames.PLACES));
     }
     return places;
   }

@@ -127,14 +127,14 @@ public final class RowNames {
    * @param end the expiry time in ms since 1970, or 0 for objects that never expire
    */
   static String sizeUntil(String bucket, long end) {
-    return bucket + '\0' + (end == 0 ? "" : sizeEnd(end));
+    return bucket + '\0' + (end == 0 ? "" : expirySuffix(end));
   }
 
   /**
    * Encodes an expiry time as the suffix of a bucket size row. The suffixes sort in chronological
    * order.
    */
-  public static String sizeEnd(long end) {
+  public static String expirySuffix(long end) {
     return new String(new Output(8).putLong(end).toBytes(), StandardCharsets.ISO_8859_1);
   }
 
@@ -153,7 +153,7 @@ public final class RowNames {
   }
 
   /** Returns the prefix of the index that lists the keys of each Merkle leaf. */
-  static byte[] listed() {
+  static byte[] leafIndexRow() {
     return KEYS.clone();
   }
 
@@ -175,16 +175,16 @@ public final class RowNames {
   }
 
   /** Returns the name of the index row that lists a key under its Merkle leaf. */
-  public static byte[] listed(int leaf, byte[] keyRow) {
+  public static byte[] leafIndexRow(int leaf, byte[] keyRow) {
     return with(KEYS, leaf, keyRow);
   }
 
   /** Returns the exclusive upper bound of the index rows that list a Merkle leaf's keys. */
-  public static byte[] endOfListed(int leaf) {
+  public static byte[] endOfLeafIndex(int leaf) {
     return with(KEYS, leaf + 1, new byte[0]);
   }
 
-  public static byte[] keyRowOfListed(byte[] listed) {
+  public static byte[] keyRowOfLeafIndexRow(byte[] listed) {
     return Arrays.copyOfRange(listed, LEAF_PREFIX, listed.length);
   }
 

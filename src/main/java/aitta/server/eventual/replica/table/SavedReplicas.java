@@ -1,10 +1,10 @@
 package aitta.server.eventual.replica.table;
 
-import aitta.core.feed.KnownPlaces;
-import aitta.core.feed.Place;
+import aitta.core.feed.FeedPosition;
+import aitta.core.feed.KnownFeedPositions;
 import aitta.core.merkle.MerkleTree;
 import aitta.server.cluster.peer.message.RangeMessage.DeadKey;
-import aitta.server.persistence.state.SavedState;
+import aitta.server.persistence.state.CheckpointReader;
 import aitta.server.persistence.state.TableScan;
 import aitta.server.persistence.state.table.RowScan;
 import aitta.server.persistence.state.table.TableId;
@@ -41,8 +41,8 @@ public final class SavedReplicas {
    *
    * @param mark the table's last applied sequence number
    */
-  public static Place placeOf(TableRows state, TableId table, TableMark mark) {
-    return places(state, table).end(Place.behind(mark.seqNr()));
+  public static FeedPosition placeOf(TableRows state, TableId table, TableMark mark) {
+    return places(state, table).end(FeedPosition.firstNumberAfter(mark.seqNr()));
   }
 
   /**
@@ -56,8 +56,9 @@ public final class SavedReplicas {
    *     for this table
    */
   public static List<byte[]> changedSince(
-      Place after, TableRows state, TableId table, RowScan rows, int max) {
-    long from = places(state, table).toldUntil(after.start(), after.number(), Long.MAX_VALUE);
+      FeedPosition after, TableRows state, TableId table, RowScan rows, int max) {
+    long from =
+        places(state, table).survivingChangeNumber(after.start(), after.number(), Long.MAX_VALUE);
     if (from < 0) {
       return null;
     }
@@ -76,8 +77,8 @@ public final class SavedReplicas {
     return changed;
   }
 
-  private static KnownPlaces places(TableRows state, TableId table) {
-    return KnownPlaces.decode(state.get(table, RowNames.PLACES));
+  private static KnownFeedPositions places(TableRows state, TableId table) {
+    return KnownFeedPositions.decode(state.get(table, RowNames.PLACES));
   }
 
   /**
@@ -85,7 +86,7 @@ public final class SavedReplicas {
    *
    * @param ranges the number of ranges in the ring
    */
-  public static long[] leaves(SavedState state, TableId table, int ranges) {
+  public static long[] leaves(CheckpointReader state, TableId table, int ranges) {
     long[] leaves = new long[MerkleTree.leavesFor(ranges)];
     try (TableScan scan = state.scan(table, RowNames.leaves(), RowNames.endOf(RowNames.leaves()))) {
       while (scan.next()) {

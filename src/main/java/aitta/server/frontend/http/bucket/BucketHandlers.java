@@ -48,7 +48,7 @@ public record BucketHandlers(
   public CompletionStage<HttpResponse> update(ApiCall call, String bucket) throws Refusal {
     call.query(List.of());
     JsonBodies.checkType(call);
-    return bodies.with(
+    return bodies.readThen(
         call,
         MAX_BODY,
         bytes -> {
@@ -72,7 +72,7 @@ public record BucketHandlers(
       BucketUpdate change,
       Function<BucketProperties, HttpResponse> answer)
       throws Refusal {
-    call.checkWaiting();
+    call.requireConnected();
     return storeCall.run(
         TIMEOUT,
         () -> store.changeProperties(bucket, change),
@@ -113,17 +113,17 @@ public record BucketHandlers(
         throws Refusal {
       Object value = scalar(json);
       Optional<?> parsed =
-          property.takes(value) && value != null
+          property.acceptsJsonType(value) && value != null
               ? property.parse(value.toString(), replicas)
               : Optional.empty();
-      if (parsed.isEmpty() && !(value == null && property.takes(null))) {
+      if (parsed.isEmpty() && !(value == null && property.acceptsJsonType(null))) {
         throw Refusal.invalid(
             "property '"
                 + property.label()
                 + "' is "
-                + Refusal.shown(json.toString())
+                + Refusal.truncate(json.toString())
                 + "; it must be "
-                + property.right(replicas));
+                + property.validValues(replicas));
       }
       return parsed.orElse(null);
     }

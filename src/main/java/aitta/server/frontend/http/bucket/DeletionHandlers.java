@@ -43,7 +43,7 @@ public record DeletionHandlers(Store store, HttpServerSettings settings, StoreCa
           "headers If-Match and If-None-Match do not apply to a deletion of many keys; send them"
               + " with the deletion of a single key instead");
     }
-    call.checkWaiting();
+    call.requireConnected();
     return storeCall.run(
         TIMEOUT,
         () -> store.startDeletion(bucket, prefix, keys.to()),
@@ -66,7 +66,7 @@ public record DeletionHandlers(Store store, HttpServerSettings settings, StoreCa
 
   private static HttpResponse begun(String bucket, DeletionReport report) {
     if (report == null) {
-      return Problems.answer(
+      return Problems.response(
           InFlightRequests.overloaded(
               "this node has reached its limit of concurrent bulk deletions"));
     }
@@ -87,7 +87,7 @@ public record DeletionHandlers(Store store, HttpServerSettings settings, StoreCa
 
   private static HttpResponse shown(String bucket, String id, DeletionReport report) {
     if (report == null || !report.bucket().equals(bucket)) {
-      return Problems.answer(
+      return Problems.response(
           ProblemType.NOT_FOUND,
           String.format(
               "bucket %s has no deletion with the id %s; deletions are kept in memory only, so it may have been lost in a restart",

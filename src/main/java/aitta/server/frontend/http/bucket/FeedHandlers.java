@@ -51,14 +51,14 @@ public record FeedHandlers(
    * The idle time after which a feed sends a heartbeat, so that clients and proxies keep the
    * connection open.
    */
-  static final Duration SILENCE = Duration.ofSeconds(15);
+  static final Duration HEARTBEAT_INTERVAL = Duration.ofSeconds(15);
 
   /** Disables response buffering in nginx, so that each line is forwarded immediately. */
   private static final HttpHeader UNBUFFERED = RawHeader.create("X-Accel-Buffering", "no");
 
   /** Opens a change feed and responds with a stream of its changes. */
   public CompletionStage<HttpResponse> open(ApiCall call, String bucket) throws Refusal {
-    FeedForm form = FeedForm.of(call.accept());
+    FeedFormat form = FeedFormat.of(call.accept());
     KeyStream.checkVersion(call, "");
     FeedCursors cursors = store.feedCursors();
     FeedRequest request =
@@ -78,13 +78,13 @@ public record FeedHandlers(
             outcome ->
                 outcome instanceof FeedOutcome.Opened opened
                     ? answer(form, lines(opened.feed(), form, request, cursors, call))
-                    : Problems.answer(refusal(outcome)));
+                    : Problems.response(refusal(outcome)));
   }
 
-  private static HttpResponse answer(FeedForm form, Source<ByteString, NotUsed> lines) {
+  private static HttpResponse answer(FeedFormat form, Source<ByteString, NotUsed> lines) {
     List<HttpHeader> headers = Responses.headers();
     headers.add(UNBUFFERED);
-    return Responses.answer(200, headers, HttpEntities.createChunked(form.contentType(), lines));
+    return Responses.response(200, headers, HttpEntities.createChunked(form.contentType(), lines));
   }
 
   private static Refusal refusal(FeedOutcome outcome) {
@@ -101,24 +101,24 @@ public record FeedHandlers(
   }
 
   private Source<ByteString, NotUsed> lines(
-      Feed feed, FeedForm form, FeedRequest request, FeedCursors cursors, ApiCall call) {
+      Feed feed, FeedFormat form, FeedRequest request, FeedCursors cursors, ApiCall call) {
     SharedKillSwitch killSwitch = open.begin(call, request.bucket());
-    InFlightRequests.Room room = inFlight.room();
+    InFlightRequests.MemoryReservation room = inFlight.newReservation();
     Runnable cleanup =
         () -> {
           open.end(killSwitch);
           feed.close();
         };
     // This also closes the feed if the connection closes before the stream starts.
-    call.atEnd(cleanup);
-    call.endWithClient();
+    call.addCleanup(cleanup);
+    call.closeWithClient();
     Source<ByteString, NotUsed> text =
         Source.unfoldResourceAsync(
                 () -> CompletableFuture.completedFuture(new FeedReader(feed, call.caller())),
                 FeedReader::next,
                 reader -> CompletableFuture.completedFuture(Done.getInstance()))
-            .map(news -> KeyStream.held(text(news, form, request, cursors), room));
-    if (form == FeedForm.EVENTS) {
+            .map(news -> KeyStream.reserve(text(news, form, request, cursors), room));
+    if (form == FeedFormat.EVENTS) {
       text =
           text.recover(
               new PFBuilder<Throwable, ByteString>()
@@ -128,17 +128,17 @@ public record FeedHandlers(
                       failure -> EventStreams.RETRY)
                   .build());
     }
-    return text.keepAlive(SILENCE, form::silence)
+    return text.keepAlive(HEARTBEAT_INTERVAL, form::heartbeat)
         .via(killSwitch.flow())
         .backpressureTimeout(settings.streamStall())
         .watchTermination(
             (nothing, sent) -> {
               sent.whenComplete(
                   (done, failure) -> {
-                    call.over(cleanup);
+                    call.runCleanup(cleanup);
                     // Release the memory here rather than when the connection closes, because a
                     // batch of changes may still be encoded after that.
-                    room.giveBack();
+                    room.release();
                   });
               return nothing;
             });
@@ -155,7 +155,7 @@ public record FeedHandlers(
       this.caller = caller;
     }
 
-    CompletionStage<Optional<Feed.News>> next() {
+    CompletionStage<Optional<Feed.Batch>> next() {
       return isOver
           ? CompletableFuture.completedFuture(Optional.empty())
           : feed.next()
@@ -171,21 +171,23 @@ public record FeedHandlers(
      * Ends the stream normally if the client has disconnected. Closing a feed fails its pending
      * request, and Pekko would log that failure as an error.
      */
-    private CompletionStage<Optional<Feed.News>> endIfDisconnected(Throwable failure) {
+    private CompletionStage<Optional<Feed.Batch>> endIfDisconnected(Throwable failure) {
       return caller.isWaiting().getAsBoolean()
           ? CompletableFuture.failedFuture(failure)
           : CompletableFuture.completedFuture(Optional.empty());
     }
   }
 
-  private ByteString text(Feed.News news, FeedForm form, FeedRequest request, FeedCursors cursors) {
+  private ByteString text(
+      Feed.Batch news, FeedFormat form, FeedRequest request, FeedCursors cursors) {
     ByteStringBuilder text = new ByteStringBuilder();
     long now = clock.getAsLong();
     for (Feed.Line line : news.lines()) {
       text.append(
-          line instanceof Feed.Mark mark
+          line instanceof Feed.Checkpoint mark
               ? form.cursor(cursors.encode(request.bucket(), mark.cursor()))
-              : form.change(FeedForm.line(((Feed.Change) line).changed(), request.values(), now)));
+              : form.change(
+                  FeedFormat.line(((Feed.Change) line).changed(), request.values(), now)));
     }
     return text.result();
   }

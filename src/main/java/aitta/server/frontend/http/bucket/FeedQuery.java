@@ -6,7 +6,7 @@ import aitta.core.feed.FeedCursors.FeedCursor;
 import aitta.core.feed.FeedCursors.InvalidCursorException;
 import aitta.core.feed.FeedCursors.OtherClusterException;
 import aitta.core.feed.FeedPart;
-import aitta.core.feed.Place;
+import aitta.core.feed.FeedPosition;
 import aitta.core.model.Key;
 import aitta.server.cluster.settings.BucketProperties;
 import aitta.server.frontend.http.response.Refusal;
@@ -64,7 +64,7 @@ record FeedQuery(
   }
 
   private static FeedPart part(String text, int usable) throws Refusal {
-    int least = FeedPart.leastFor(usable);
+    int least = FeedPart.minimumParts(usable);
     Matcher form = PART.matcher(text == null ? FeedPart.WHOLE.toString() : text);
     int number = form.matches() ? Integer.parseInt(form.group(1)) : 0;
     int of = form.matches() ? Integer.parseInt(form.group(2)) : 0;
@@ -83,16 +83,17 @@ record FeedQuery(
             : "parameter 'part' is invalid: " + right);
   }
 
-  private List<Place> since(String text, FeedPart part, int count) throws Refusal {
+  private List<FeedPosition> since(String text, FeedPart part, int count) throws Refusal {
     if (text == null || text.equals(NOW)) {
-      return Collections.nCopies(count, Place.NOW);
+      return Collections.nCopies(count, FeedPosition.NOW);
     }
     return text.equals(ALL)
-        ? Collections.nCopies(count, Place.BEGINNING)
+        ? Collections.nCopies(count, FeedPosition.BEGINNING)
         : places("parameter 'since'", text, part, count);
   }
 
-  private List<Place> places(String what, String text, FeedPart part, int count) throws Refusal {
+  private List<FeedPosition> places(String what, String text, FeedPart part, int count)
+      throws Refusal {
     FeedCursor cursor;
     try {
       cursor = cursors.decode(bucket, text);
@@ -114,10 +115,10 @@ record FeedQuery(
               + " is a cursor for a different part of the feed; use it with part="
               + cursor.part());
     }
-    if (cursor.strong() != properties.strong() || cursor.places().size() != count) {
+    if (cursor.strong() != properties.strong() || cursor.positions().size() != count) {
       throw expired("the bucket's consistency settings changed after the cursor was issued");
     }
-    return cursor.places();
+    return cursor.positions();
   }
 
   /**

@@ -46,9 +46,9 @@ final class KeyStream {
   private static final Duration RETRY_AFTER = Duration.ofMillis(500);
 
   /** Fails a response stream, which aborts its connection. The client does not see the message. */
-  static final class CutException extends RuntimeException {
+  static final class StreamAbortedException extends RuntimeException {
 
-    CutException(String why) {
+    StreamAbortedException(String why) {
       super(why, null, false, false);
     }
   }
@@ -57,7 +57,7 @@ final class KeyStream {
   private final ListRequest whole;
   private final Duration stall;
   private final LongSupplier clock;
-  private final InFlightRequests.Room room; // holds the memory for unsent lines
+  private final InFlightRequests.MemoryReservation room; // holds the memory for unsent lines
 
   /**
    * Creates a stream that fetches its pages with {@code pages}.
@@ -71,7 +71,7 @@ final class KeyStream {
       ListRequest whole,
       Duration stall,
       LongSupplier clock,
-      InFlightRequests.Room room) {
+      InFlightRequests.MemoryReservation room) {
     this.room = room;
     this.pages = pages;
     this.whole = whole;
@@ -92,11 +92,11 @@ final class KeyStream {
         .thenApply(
             outcome ->
                 outcome instanceof ListOutcome.Page first
-                    ? Responses.answer(
+                    ? Responses.response(
                         200,
                         Responses.headers(),
                         HttpEntities.createChunked(CONTENT_TYPE, lines(first)))
-                    : Problems.answer(ListResponses.refusal(outcome)));
+                    : Problems.response(ListResponses.refusal(outcome)));
   }
 
   /**
@@ -147,26 +147,26 @@ final class KeyStream {
         .backpressureTimeout(stall)
         .watchTermination(
             (nothing, sent) -> {
-              sent.whenComplete((done, failure) -> room.giveBack());
+              sent.whenComplete((done, failure) -> room.release());
               return nothing;
             });
   }
 
   private ByteString linesOf(ListOutcome.Page page) {
-    return held(ListResponses.lines(page, whole.show(), clock.getAsLong()), room);
+    return reserve(ListResponses.lines(page, whole.show(), clock.getAsLong()), room);
   }
 
   /**
    * Reserves memory for the next chunk of a stream, and releases that of the previous chunk, which
    * the client has consumed. Aborts the stream if the memory limit is reached.
    */
-  static ByteString held(ByteString lines, InFlightRequests.Room room) {
-    room.giveBack();
+  static ByteString reserve(ByteString lines, InFlightRequests.MemoryReservation room) {
+    room.release();
     if (lines.size() > SMALL) {
       try {
         room.grow(lines.size());
       } catch (Refusal noRoom) {
-        throw new CutException("aborted a streamed response: " + noRoom.getMessage());
+        throw new StreamAbortedException("aborted a streamed response: " + noRoom.getMessage());
       }
     }
     return lines;
@@ -203,7 +203,7 @@ final class KeyStream {
               }
               if (System.nanoTime() - sinceNanos > stall.toNanos()) {
                 return CompletableFuture.failedFuture(
-                    new CutException(
+                    new StreamAbortedException(
                         "aborted a streamed listing after a page failed repeatedly: " + outcome));
               }
               return CompletableFuture.supplyAsync(

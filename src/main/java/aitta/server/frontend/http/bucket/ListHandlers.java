@@ -37,7 +37,7 @@ public record ListHandlers(
     Query parameters = call.query(OF_BUCKETS);
     ListQuery query = ListQuery.ofBuckets(parameters, settings);
     boolean sizes = parameters.choice("include", List.of("size")) != null;
-    if (!MediaRanges.takeJson(call.accept())) {
+    if (!MediaRanges.acceptsJson(call.accept())) {
       throw notAcceptable("application/json");
     }
     ListRequest request =
@@ -131,7 +131,7 @@ public record ListHandlers(
             request,
             settings.streamStall(),
             clock,
-            storeCall.inFlight().room())
+            storeCall.inFlight().newReservation())
         .answer(call);
   }
 

@@ -72,7 +72,7 @@ record ListQuery(String from, String to, int limit, Duration timeout) {
           "parameters 'after' and 'cursor' are mutually exclusive; send only one of" + " them");
     }
     String start = from.compareTo(prefix) > 0 ? from : prefix;
-    String to = ListRequest.behind(prefix);
+    String to = ListRequest.prefixEnd(prefix);
     return new ListQuery(
         cursor == null ? start : Cursor.decode(cursor, start, to),
         to,

@@ -31,7 +31,7 @@ final class ListResponses {
 
   static HttpResponse buckets(ListOutcome outcome) {
     if (!(outcome instanceof ListOutcome.Page page)) {
-      return Problems.answer(refusal(outcome));
+      return Problems.response(refusal(outcome));
     }
     List<String> names = page.entries().stream().map(ListEntry::name).toList();
     return Responses.ok(new BucketPage(names, next(page)));
@@ -39,7 +39,7 @@ final class ListResponses {
 
   static HttpResponse sizes(ListOutcome outcome) {
     if (!(outcome instanceof ListOutcome.Page page)) {
-      return Problems.answer(refusal(outcome));
+      return Problems.response(refusal(outcome));
     }
     List<BucketSizePage.BucketSize> sizes =
         page.entries().stream()
@@ -53,7 +53,7 @@ final class ListResponses {
 
   static HttpResponse keys(ListOutcome outcome, ListRequest.Show show, long nowMillis) {
     if (!(outcome instanceof ListOutcome.Page page)) {
-      return Problems.answer(refusal(outcome));
+      return Problems.response(refusal(outcome));
     }
     Object document =
         switch (show) {

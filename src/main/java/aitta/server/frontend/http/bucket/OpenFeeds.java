@@ -42,7 +42,7 @@ public final class OpenFeeds {
    * Aborts the feeds whose access tokens no longer grant read access. The server calls this method
    * twice a second.
    */
-  public void look() {
+  public void abortRevoked() {
     Object now = guard.tokens();
     if (now == tokens) {
       return;
@@ -54,7 +54,8 @@ public final class OpenFeeds {
   private void check(SharedKillSwitch killSwitch, OpenFeed feed) {
     if (!guard.mayStillRead(feed.call(), feed.bucket())) {
       killSwitch.abort(
-          new KeyStream.CutException("aborted a change feed because its access token was revoked"));
+          new KeyStream.StreamAbortedException(
+              "aborted a change feed because its access token was revoked"));
     }
   }
 }

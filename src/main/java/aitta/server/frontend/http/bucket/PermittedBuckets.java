@@ -44,7 +44,7 @@ final class PermittedBuckets {
   }
 
   private static ListRequest within(String prefix, ListRequest request) {
-    String behind = ListRequest.behind(prefix);
+    String behind = ListRequest.prefixEnd(prefix);
     String from = request.from().compareTo(prefix) > 0 ? request.from() : prefix;
     boolean isShorter =
         !behind.isEmpty() && (request.to().isEmpty() || behind.compareTo(request.to()) < 0);

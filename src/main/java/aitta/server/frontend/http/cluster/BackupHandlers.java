@@ -40,7 +40,7 @@ public record BackupHandlers(Administration admin, BodyReader bodies, StoreCall 
   public CompletionStage<HttpResponse> start(ApiCall call) throws Refusal {
     call.query(List.of());
     JsonBodies.checkType(call);
-    return bodies.with(
+    return bodies.readThen(
         call,
         MAX_BODY,
         bytes -> {
@@ -103,7 +103,7 @@ public record BackupHandlers(Administration admin, BodyReader bodies, StoreCall 
 
   private static HttpResponse started(String name, BackupCoordinator.Started begun) {
     if (begun.conflict() != null) {
-      return Problems.answer(ProblemType.BACKUP_CONFLICT, begun.conflict());
+      return Problems.response(ProblemType.BACKUP_CONFLICT, begun.conflict());
     }
     List<HttpHeader> headers = Responses.headersWith("Location", "/v1/cluster/backup/" + name);
     return Responses.json(202, headers, begun.report());
@@ -121,14 +121,14 @@ public record BackupHandlers(Administration admin, BodyReader bodies, StoreCall 
 
   private static HttpResponse shown(String name, BackupReport report) {
     return report == null
-        ? Problems.answer(
+        ? Problems.response(
             ProblemType.NOT_FOUND, "no reachable node has a backup named '" + name + "'")
         : Responses.ok(report);
   }
 
   public CompletionStage<HttpResponse> restore(ApiCall call) throws Refusal {
     boolean merge = call.query(List.of("merge")).flag("merge", false);
-    return bodies.with(
+    return bodies.readThen(
         call,
         RestoreBatch.MAX_BYTES,
         bytes -> {
@@ -152,15 +152,15 @@ public record BackupHandlers(Administration admin, BodyReader bodies, StoreCall 
 
   private static HttpResponse restored(RestoreIntake.Outcome outcome) {
     if (outcome instanceof RestoreIntake.Outcome.StrongBucketRequired refused) {
-      return Problems.answer(ProblemType.STRONG_BUCKET_REQUIRED, refused.detail());
+      return Problems.response(ProblemType.STRONG_BUCKET_REQUIRED, refused.detail());
     }
     if (outcome instanceof RestoreIntake.Outcome.QuorumNotMet failed) {
       String detail = failed.detail() + "; retry the request";
-      return Problems.answer(
+      return Problems.response(
           new Refusal(Problem.quorumNotMet(failed.required(), failed.received(), detail)));
     }
     return outcome instanceof RestoreIntake.Outcome.Failed failed
-        ? Problems.answer(Problems.notReady(failed.detail()))
+        ? Problems.response(Problems.notReady(failed.detail()))
         : Responses.ok(new RestoreReport(((RestoreIntake.Outcome.Done) outcome).covered()));
   }
 }

@@ -50,7 +50,7 @@ public record ClusterHandlers(Administration admin, IntSupplier ranges, StoreCal
 
   public CompletionStage<HttpResponse> metrics(ApiCall call) throws Refusal {
     Query query = call.query(OF_METRICS);
-    int last = query.number("last", 1, MetricsReport.MOST, MetricsReport.MOST);
+    int last = query.number("last", 1, MetricsReport.MAX_READINGS, MetricsReport.MAX_READINGS);
     String node = query.text("node");
     return storeCall.run(
         TIMEOUT,
@@ -60,7 +60,7 @@ public record ClusterHandlers(Administration admin, IntSupplier ranges, StoreCal
 
   private static HttpResponse shown(String node, MetricsReport report) {
     return report == null
-        ? Problems.answer(ProblemType.NOT_FOUND, "there is no node '" + node + "'")
+        ? Problems.response(ProblemType.NOT_FOUND, "there is no node '" + node + "'")
         : Responses.ok(report);
   }
 

@@ -158,7 +158,7 @@ public final class ConsoleHandlers {
     if (known != null && EntityTags.parse("If-None-Match", known).hasWeakly(file.etag())) {
       return Responses.empty(304, headers);
     }
-    return Responses.answer(200, headers, HttpEntities.create(file.type(), file.bytes()));
+    return Responses.response(200, headers, HttpEntities.create(file.type(), file.bytes()));
   }
 
   /**

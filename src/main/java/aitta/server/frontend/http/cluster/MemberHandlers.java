@@ -61,9 +61,9 @@ public record MemberHandlers(Administration admin, StoreCall storeCall) {
     if (outcome instanceof MemberOutcome.Planned planned) {
       return Responses.ok(planned.plan());
     } else if (outcome instanceof MemberOutcome.Unknown unknown) {
-      return Problems.answer(ProblemType.NOT_FOUND, unknown.detail());
+      return Problems.response(ProblemType.NOT_FOUND, unknown.detail());
     } else if (outcome instanceof MemberOutcome.Conflict conflict) {
-      return Problems.answer(ProblemType.MEMBERSHIP_CONFLICT, conflict.detail());
+      return Problems.response(ProblemType.MEMBERSHIP_CONFLICT, conflict.detail());
     }
     List<HttpHeader> headers = Responses.headersWith("Location", "/v1/cluster");
     return Responses.empty(202, headers);

@@ -64,6 +64,6 @@ public record NodeHandlers(Store store, Telemetry telemetry) {
   }
 
   private static HttpResponse document(ContentType type, ByteString content) {
-    return Responses.answer(200, Responses.headers(), HttpEntities.create(type, content));
+    return Responses.response(200, Responses.headers(), HttpEntities.create(type, content));
   }
 }

@@ -33,7 +33,7 @@ public record SettingsHandlers(Administration admin, BodyReader bodies, StoreCal
   public CompletionStage<HttpResponse> update(ApiCall call) throws Refusal {
     call.query(List.of());
     JsonBodies.checkType(call);
-    return bodies.with(
+    return bodies.readThen(
         call,
         MAX_BODY,
         bytes -> {
@@ -64,12 +64,12 @@ public record SettingsHandlers(Administration admin, BodyReader bodies, StoreCal
       if (!RuntimeSetting.isKnown(key)) {
         throw Refusal.invalid(
             "setting '"
-                + Refusal.shown(key)
+                + Refusal.truncate(key)
                 + "' is unknown; supported settings: "
                 + String.join(", ", RuntimeSetting.keys()));
       }
       boolean isForm = RuntimeSetting.isNumber(key) ? value.isIntegralNumber() : value.isTextual();
-      String wrong = RuntimeSetting.wrong(key, isForm ? value.asText() : "");
+      String wrong = RuntimeSetting.validationError(key, isForm ? value.asText() : "");
       if (!value.isNull() && wrong != null) {
         throw Refusal.invalid("setting '" + key + "' must be null or " + wrong);
       }

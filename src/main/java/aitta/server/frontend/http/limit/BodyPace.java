@@ -12,10 +12,10 @@ public final class BodyPace {
    * The limits on a slow upload.
    *
    * @param stall the longest allowed pause, which is also the size of the idle-time budget
-   * @param leastRate the minimum sustained rate in bytes per second; if it is 0, any byte refills
-   *     the whole budget
+   * @param minRate the minimum sustained rate in bytes per second; if it is 0, any byte refills the
+   *     whole budget
    */
-  public record Limits(Duration stall, int leastRate) {}
+  public record Limits(Duration stall, int minRate) {}
 
   private final Limits limits;
   private long leftNanos; // the idle-time budget that remained at lastNanos
@@ -31,9 +31,9 @@ public final class BodyPace {
   void arrived(int bytes, long nowNanos) {
     long most = limits.stall().toNanos();
     long back =
-        limits.leastRate() == 0
+        limits.minRate() == 0
             ? most
-            : Duration.ofSeconds(bytes).dividedBy(limits.leastRate()).toNanos();
+            : Duration.ofSeconds(bytes).dividedBy(limits.minRate()).toNanos();
     leftNanos = Math.min(most, leftNanos - (nowNanos - lastNanos) + back);
     lastNanos = nowNanos;
   }
@@ -55,13 +55,13 @@ public final class BodyPace {
    * Returns the error detail for an upload that timed out, which says whether it stalled or was too
    * slow.
    */
-  String complaint(long nowNanos, long size) {
+  String timeoutDetail(long nowNanos, long size) {
     return quiet(nowNanos).compareTo(limits.stall()) >= 0
         ? String.format(
             "the body stalled for %s ms, after %s bytes", limits.stall().toMillis(), size)
         : String.format(
             "the upload was slower than %s bytes per second (aitta.http.min-body-rate)"
                 + " and was aborted after %s bytes",
-            limits.leastRate(), size);
+            limits.minRate(), size);
   }
 }

@@ -38,7 +38,7 @@ public final class BodySink extends GraphStage<SinkShape<ByteString>> {
   private final long announced;
   private final int limit;
   private final BodyPace.Limits pace;
-  private final InFlightRequests.Room room;
+  private final InFlightRequests.MemoryReservation room;
   private final LongSupplier nanos;
   private final UnreadBody rest;
   private final CompletableFuture<byte[]> result = new CompletableFuture<>();
@@ -54,7 +54,7 @@ public final class BodySink extends GraphStage<SinkShape<ByteString>> {
       long announced,
       int limit,
       BodyPace.Limits pace,
-      InFlightRequests.Room room,
+      InFlightRequests.MemoryReservation room,
       LongSupplier nanos) {
     this.announced = announced;
     this.limit = limit;
@@ -71,13 +71,13 @@ public final class BodySink extends GraphStage<SinkShape<ByteString>> {
    * @param room the memory reservation, which grows with the body
    */
   public static BodySink gathering(
-      long announced, int limit, BodyPace.Limits pace, InFlightRequests.Room room) {
+      long announced, int limit, BodyPace.Limits pace, InFlightRequests.MemoryReservation room) {
     return new BodySink(announced, limit, pace, room, System::nanoTime);
   }
 
   /** Creates a sink that reads and discards one body. */
   public static BodySink discarding(long announced) {
-    BodyPace.Limits pace = new BodyPace.Limits(UnreadBody.SILENCE, 0);
+    BodyPace.Limits pace = new BodyPace.Limits(UnreadBody.IDLE_TIMEOUT, 0);
     BodySink sink = new BodySink(announced, 0, pace, null, System::nanoTime);
     sink.result.cancel(false);
     return sink;
@@ -95,7 +95,7 @@ public final class BodySink extends GraphStage<SinkShape<ByteString>> {
    * Records bytes read from the socket. They may belong to an incomplete HTTP chunk, which Pekko
    * has not delivered yet.
    */
-  public void taken(int bytes) {
+  public void bytesReceived(int bytes) {
     AsyncCallback<Integer> callback = arrivals;
     if (callback != null && bytes > 0) {
       callback.invoke(bytes);
@@ -237,7 +237,7 @@ public final class BodySink extends GraphStage<SinkShape<ByteString>> {
       // Keep the stage alive even if upstream has failed, so that the timer still delays closing
       // the connection.
       setKeepGoing(true);
-      scheduleAtFixedRate(STALLED, UnreadBody.SILENCE, UnreadBody.SILENCE);
+      scheduleAtFixedRate(STALLED, UnreadBody.IDLE_TIMEOUT, UnreadBody.IDLE_TIMEOUT);
     }
 
     @Override
@@ -245,7 +245,7 @@ public final class BodySink extends GraphStage<SinkShape<ByteString>> {
       long now = nanos.getAsLong();
       Duration quiet = arrival.quiet(now);
       if (result.isDone()) {
-        if (quiet.compareTo(UnreadBody.SILENCE) >= 0 && !key.equals(STILL_SILENT)) {
+        if (quiet.compareTo(UnreadBody.IDLE_TIMEOUT) >= 0 && !key.equals(STILL_SILENT)) {
           // The silence may be due to a pause of this process, with bytes waiting in the socket.
           // Check again shortly.
           scheduleOnce(STILL_SILENT, RECHECK_DELAY);
@@ -259,7 +259,8 @@ public final class BodySink extends GraphStage<SinkShape<ByteString>> {
       if (left.isNegative() || left.isZero()) {
         giveUp(
             new Refusal(
-                ProblemType.REQUEST_TIMEOUT, arrival.complaint(now, size) + "; nothing was done"));
+                ProblemType.REQUEST_TIMEOUT,
+                arrival.timeoutDetail(now, size) + "; nothing was done"));
       } else {
         scheduleOnce(STALLED, left);
       }

@@ -41,7 +41,7 @@ public final class InFlightRequests {
    * Refuses a request early, before its body is read, if all request slots are in use. Does not
    * take a slot.
    */
-  public void checkRoom() throws Refusal {
+  public void checkCapacity() throws Refusal {
     if (requests.get() >= maxRequests) {
       throw tooManyRequests();
     }
@@ -68,7 +68,7 @@ public final class InFlightRequests {
         ProblemType.OVERLOADED, detail + "; nothing was done, try again later", RETRY_AFTER);
   }
 
-  public static Refusal noRoom() {
+  public static Refusal memoryExhausted() {
     return overloaded("this node has reached its memory limit for request and response bodies");
   }
 
@@ -78,14 +78,14 @@ public final class InFlightRequests {
   }
 
   /** A growable reservation of memory for one body. This class is thread-safe. */
-  public final class Room {
+  public final class MemoryReservation {
     private long bytes;
 
     /** Reserves additional bytes, or refuses with 429 if that would exceed the memory limit. */
     public synchronized void grow(long more) throws Refusal {
       if (bodyBytes.addAndGet(more) > maxBodyBytes) {
         bodyBytes.addAndGet(-more);
-        throw noRoom();
+        throw memoryExhausted();
       }
       bytes += more;
     }
@@ -97,13 +97,13 @@ public final class InFlightRequests {
     }
 
     /** Releases all reserved bytes. This method is idempotent. */
-    public synchronized void giveBack() {
+    public synchronized void release() {
       bodyBytes.addAndGet(-bytes);
       bytes = 0;
     }
   }
 
-  public Room room() {
-    return new Room();
+  public MemoryReservation newReservation() {
+    return new MemoryReservation();
   }
 }

@@ -13,20 +13,20 @@ import java.util.concurrent.CompletableFuture;
  */
 public final class UnreadBody {
   /** The idle time after which the client is assumed to have stopped writing. */
-  static final Duration SILENCE = Duration.ofSeconds(1);
+  static final Duration IDLE_TIMEOUT = Duration.ofSeconds(1);
 
   /**
    * An unused body of up to this many bytes is drained before the response is sent, so that the
    * connection can be reused.
    */
-  public static final int SHORT = 64 * 1024;
+  public static final int SHORT_BODY_BYTES = 64 * 1024;
 
   private static final int MAX_DRAIN_BYTES = 64 * 1024 * 1024;
   private static final long MAX_DRAIN_NANOS = Duration.ofSeconds(10).toNanos();
 
   private final long announced;
   private final CompletableFuture<Boolean> shortly = new CompletableFuture<>();
-  private final CompletableFuture<Void> over = new CompletableFuture<>();
+  private final CompletableFuture<Void> finished = new CompletableFuture<>();
   private long startNanos;
   private long read;
 
@@ -40,16 +40,16 @@ public final class UnreadBody {
   }
 
   /**
-   * Returns a future that is true if the body ended within the time {@link #SILENCE} and the size
-   * {@link #SHORT}.
+   * Returns a future that is true if the body ended within the time {@link #IDLE_TIMEOUT} and the
+   * size {@link #SHORT_BODY_BYTES}.
    */
   public CompletableFuture<Boolean> endedShortly() {
     return shortly;
   }
 
   /** Returns a future that completes when draining has stopped. */
-  public CompletableFuture<Void> over() {
-    return over;
+  public CompletableFuture<Void> finished() {
+    return finished;
   }
 
   /** Starts the time limit for draining the rest of the body. */
@@ -60,16 +60,16 @@ public final class UnreadBody {
   /** Records discarded bytes and returns whether to keep draining. */
   boolean wants(int bytes) {
     read += bytes;
-    if (read > SHORT) {
+    if (read > SHORT_BODY_BYTES) {
       shortly.complete(false);
     }
     // Stop at the last byte of a long body. A pipelined request may follow it and must not be
     // executed, because the current response closes the connection.
-    boolean all = announced > SHORT && read >= announced;
+    boolean all = announced > SHORT_BODY_BYTES && read >= announced;
     if (all || read >= MAX_DRAIN_BYTES) {
-      over.complete(null);
+      finished.complete(null);
     }
-    return !over.isDone();
+    return !finished.isDone();
   }
 
   /**
@@ -80,15 +80,15 @@ public final class UnreadBody {
   boolean wantsAfter(Duration quiet) {
     shortly.complete(false);
     boolean late = System.nanoTime() - startNanos >= MAX_DRAIN_NANOS;
-    if (late || quiet.compareTo(SILENCE) >= 0) {
-      over.complete(null);
+    if (late || quiet.compareTo(IDLE_TIMEOUT) >= 0) {
+      finished.complete(null);
     }
-    return !over.isDone();
+    return !finished.isDone();
   }
 
   /** Records that the body has ended or its connection has closed. */
   void ended() {
     shortly.complete(true);
-    over.complete(null);
+    finished.complete(null);
   }
 }

@@ -1,6 +1,6 @@
 package aitta.server.frontend.http.object;
 
-import aitta.api.BatchAnswer;
+import aitta.api.BatchResponse;
 import aitta.core.model.Key;
 import aitta.core.model.Spread;
 import aitta.core.quorum.Outcome;
@@ -31,7 +31,7 @@ import org.apache.pekko.http.javadsl.model.headers.RawHeader;
 record AtomicBatch(ApiCall call, BatchRequests requests, StoreCall storeCall) {
   CompletionStage<HttpResponse> run(List<BatchItem> operations, Duration timeout) throws Refusal {
     if (operations.isEmpty()) {
-      return CompletableFuture.completedStage(Responses.ok(new BatchAnswer(List.of())));
+      return CompletableFuture.completedStage(Responses.ok(new BatchResponse(List.of())));
     }
     List<Request> all = new ArrayList<>(operations.size());
     for (int i = 0; i < operations.size(); i++) {
@@ -47,7 +47,7 @@ record AtomicBatch(ApiCall call, BatchRequests requests, StoreCall storeCall) {
     Store store = requests.store();
     return storeCall.run(
         timeout,
-        () -> store.submit(new Request.Several(all, timeout), call.caller()),
+        () -> store.submit(new Request.Batch(all, timeout), call.caller()),
         outcome -> answer(operations, all, outcome));
   }
 
@@ -76,33 +76,33 @@ record AtomicBatch(ApiCall call, BatchRequests requests, StoreCall storeCall) {
   }
 
   private HttpResponse answer(List<BatchItem> operations, List<Request> all, Outcome outcome) {
-    if (outcome instanceof Outcome.OneRefused one) {
+    if (outcome instanceof Outcome.BatchRefused one) {
       int index = one.index();
       return refused(index, result(operations.get(index), all.get(index), one.outcome()));
     }
-    if (!(outcome instanceof Outcome.AllDone done)) {
-      return Problems.answer(OutcomeResponses.refusal(outcome));
+    if (!(outcome instanceof Outcome.BatchDone done)) {
+      return Problems.response(OutcomeResponses.refusal(outcome));
     }
-    InFlightRequests.Room room = storeCall.inFlight().room();
-    List<BatchAnswer.Result> results = new ArrayList<>(all.size());
+    InFlightRequests.MemoryReservation room = storeCall.inFlight().newReservation();
+    List<BatchResponse.Result> results = new ArrayList<>(all.size());
     for (int i = 0; i < all.size(); i++) {
       results.add(result(operations.get(i), all.get(i), done.outcomes().get(i)));
       room.hold(BatchRun.size(results.get(i)));
     }
     try {
-      return Responses.ok(new BatchAnswer(results));
+      return Responses.ok(new BatchResponse(results));
     } finally {
-      room.giveBack();
+      room.release();
     }
   }
 
-  private BatchAnswer.Result result(BatchItem operation, Request request, Outcome outcome) {
+  private BatchResponse.Result result(BatchItem operation, Request request, Outcome outcome) {
     BucketProperties bucket = requests.store().properties(request.key().bucket());
     return new ObjectResponses(request.key(), bucket, requests.store().tokens(), requests.clock())
         .toOperation(outcome, operation.kind());
   }
 
-  private static HttpResponse refused(int index, BatchAnswer.Result result) {
+  private static HttpResponse refused(int index, BatchResponse.Result result) {
     List<HttpHeader> headers = new ArrayList<>();
     if (result.context() != null) {
       headers.add(RawHeader.create("Aitta-Context", result.context()));
@@ -110,6 +110,6 @@ record AtomicBatch(ApiCall call, BatchRequests requests, StoreCall storeCall) {
     if (result.etag() != null) {
       headers.add(Responses.etag(result.etag()));
     }
-    return Problems.answer(result.problem().ofOperation(index), headers);
+    return Problems.response(result.problem().ofOperation(index), headers);
   }
 }

@@ -37,7 +37,7 @@ public record BatchHandlers(
    */
   private static final int OPERATIONS_PER_TIMEOUT = 100;
 
-  public CompletionStage<HttpResponse> answer(ApiCall call) throws Refusal {
+  public CompletionStage<HttpResponse> handle(ApiCall call) throws Refusal {
     Query query = call.query(BatchRequests.PARAMETERS);
     RequestOptions options = RequestOptions.of(query, settings.replicas());
     BatchRequests requests = new BatchRequests(store, settings, options, fields, clock);
@@ -49,8 +49,8 @@ public record BatchHandlers(
               + " on each operation instead");
     }
     JsonBodies.checkType(call);
-    storeCall.inFlight().checkRoom();
-    return bodies.with(call, MAX_BYTES, body -> run(call, requests, timeout, isAtomic, body));
+    storeCall.inFlight().checkCapacity();
+    return bodies.readThen(call, MAX_BYTES, body -> run(call, requests, timeout, isAtomic, body));
   }
 
   private CompletionStage<HttpResponse> run(

@@ -91,15 +91,15 @@ record BatchRequests(
     Duration ttl = ttl(operation, key);
     Request.Content content =
         operation.kind() == BatchItem.Kind.ADD
-            ? FieldValues.addition(
+            ? FieldValues.increment(
                 "number", operation.get("number").getBytes(StandardCharsets.UTF_8))
             : value(operation, key);
-    return content.lasting(ttl, clock.getAsLong());
+    return content.withTtl(ttl, clock.getAsLong());
   }
 
   private WriteConditions conditions(BatchItem operation, Key key) throws Refusal {
     if (operation.kind() == BatchItem.Kind.ADD) {
-      return WriteConditions.ADDITION;
+      return WriteConditions.INCREMENT;
     }
     return WriteConditions.of(
         operation.get("context"),

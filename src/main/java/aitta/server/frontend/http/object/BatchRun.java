@@ -1,6 +1,6 @@
 package aitta.server.frontend.http.object;
 
-import aitta.api.BatchAnswer;
+import aitta.api.BatchResponse;
 import aitta.api.FieldPage;
 import aitta.api.Problem;
 import aitta.api.SiblingList;
@@ -62,24 +62,24 @@ final class BatchRun {
   /**
    * An authorized operation that is waiting to be submitted to the store.
    *
-   * @param line the ordering key: operations that share it run serially
+   * @param orderingKey the ordering key: operations that share it run serially
    * @param token the key's position on the ring, which depends on the bucket's properties
    */
-  private record Step(int index, BatchItem operation, Key key, Key line, Token token) {}
+  private record Step(int index, BatchItem operation, Key key, Key orderingKey, Token token) {}
 
   private final ApiCall call;
   private final BatchRequests requests;
   private final StoreCall storeCall;
   private final long deadlineNanos;
   private final long maxResponseBytes;
-  private final BatchAnswer.Result[] results;
+  private final BatchResponse.Result[] results;
   // Holds the memory for the results until the response has been built.
-  private final InFlightRequests.Room room;
+  private final InFlightRequests.MemoryReservation room;
 
   // The following fields are guarded by this object's monitor.
   private final LinkedList<Step> ready = new LinkedList<>();
   private final Map<Key, Deque<Step>> waiting = new HashMap<>();
-  private final CompletableFuture<BatchAnswer> answer = new CompletableFuture<>();
+  private final CompletableFuture<BatchResponse> answer = new CompletableFuture<>();
   private long responseBytes;
   private int left;
 
@@ -95,8 +95,8 @@ final class BatchRun {
     this.storeCall = storeCall;
     this.deadlineNanos = deadlineNanos;
     this.maxResponseBytes = maxResponseBytes;
-    this.room = storeCall.inFlight().room();
-    this.results = new BatchAnswer.Result[operations.size()];
+    this.room = storeCall.inFlight().newReservation();
+    this.results = new BatchResponse.Result[operations.size()];
     this.left = operations.size();
     Key[] keys = new Key[results.length]; // null for an operation that was refused
     for (int i = 0; i < results.length; i++) {
@@ -105,7 +105,7 @@ final class BatchRun {
         AccessGuard.admitOperation(call, operations.get(i).requiredRole(), key.bucket());
         keys[i] = key;
       } catch (Refusal refusal) {
-        recordResult(i, BatchAnswer.Result.of(refusal.problem()));
+        recordResult(i, BatchResponse.Result.of(refusal.problem()));
       }
     }
     Set<Key> named = new HashSet<>(Arrays.asList(keys));
@@ -120,18 +120,18 @@ final class BatchRun {
   }
 
   private void add(Step step) {
-    Deque<Step> others = waiting.get(step.line());
+    Deque<Step> others = waiting.get(step.orderingKey());
     if (others == null) {
-      waiting.put(step.line(), new ArrayDeque<>());
+      waiting.put(step.orderingKey(), new ArrayDeque<>());
       ready.add(step);
     } else {
       others.add(step);
     }
   }
 
-  CompletableFuture<BatchAnswer> start() {
+  CompletableFuture<BatchResponse> start() {
     if (results.length == 0) {
-      answer.complete(new BatchAnswer(List.of()));
+      answer.complete(new BatchResponse(List.of()));
     }
     int concurrency = Math.max(MIN_CONCURRENCY, storeCall.inFlight().free() / FREE_SLOTS_DIVISOR);
     ready.sort(Comparator.comparing(Step::token));
@@ -146,7 +146,7 @@ final class BatchRun {
   private void runReady() {
     for (Step step = next(); step != null; step = next()) {
       Step submitted = step;
-      CompletableFuture<BatchAnswer.Result> result = submit(submitted);
+      CompletableFuture<BatchResponse.Result> result = submit(submitted);
       if (!result.isDone()) {
         result.whenComplete(
             (done, failure) -> {
@@ -163,10 +163,10 @@ final class BatchRun {
     return ready.poll();
   }
 
-  private CompletableFuture<BatchAnswer.Result> submit(Step step) {
+  private CompletableFuture<BatchResponse.Result> submit(Step step) {
     Duration time = Duration.ofNanos(deadlineNanos - System.nanoTime());
     if (time.compareTo(HttpServerSettings.MIN_TIMEOUT) < 0) {
-      return CompletableFuture.completedFuture(BatchAnswer.Result.of(tooLate()));
+      return CompletableFuture.completedFuture(BatchResponse.Result.of(tooLate()));
     }
     try {
       Function<Caller, CompletionStage<Outcome>> request =
@@ -185,46 +185,46 @@ final class BatchRun {
         1, 0, "the batch timed out before this operation began; nothing was done");
   }
 
-  private BatchAnswer.Result result(Step step, Outcome outcome) {
+  private BatchResponse.Result result(Step step, Outcome outcome) {
     Store store = requests.store();
     BucketProperties bucket = store.properties(step.key().bucket());
     return new ObjectResponses(step.key(), bucket, store.tokens(), requests.clock())
         .toOperation(outcome, step.operation().kind());
   }
 
-  private synchronized void completed(Step step, BatchAnswer.Result result, Throwable failure) {
-    Deque<Step> others = waiting.get(step.line());
+  private synchronized void completed(Step step, BatchResponse.Result result, Throwable failure) {
+    Deque<Step> others = waiting.get(step.orderingKey());
     if (!others.isEmpty()) {
       ready.addFirst(others.poll());
     }
     recordResult(step.index(), failure == null ? result : failed(step, failure));
   }
 
-  private static BatchAnswer.Result failed(Step step, Throwable failure) {
+  private static BatchResponse.Result failed(Step step, Throwable failure) {
     Throwable cause = Stages.cause(failure);
     Refusal refusal =
         cause instanceof Refusal known
             ? known
             : Problems.internal("batch " + step.operation().kind() + " " + step.key(), cause);
-    return BatchAnswer.Result.of(refusal.problem());
+    return BatchResponse.Result.of(refusal.problem());
   }
 
   /**
    * Records the result of one operation. A value that would exceed the response size limit or the
    * memory limit is replaced with an error. The status of a write is always recorded.
    */
-  private synchronized void recordResult(int index, BatchAnswer.Result result) {
+  private synchronized void recordResult(int index, BatchResponse.Result result) {
     long size = size(result);
     boolean shows = result.value() != null || result.siblings() != null || result.fields() != null;
-    BatchAnswer.Result kept = result;
+    BatchResponse.Result kept = result;
     if (shows && responseBytes + size > maxResponseBytes) {
-      kept = BatchAnswer.Result.of(responseTooLarge());
+      kept = BatchResponse.Result.of(responseTooLarge());
       size = size(kept);
     } else if (shows && size > SMALL_RESULT_BYTES) {
       try {
         room.grow(size);
       } catch (Refusal noMemory) {
-        kept = BatchAnswer.Result.of(noMemory.problem());
+        kept = BatchResponse.Result.of(noMemory.problem());
         size = size(kept);
       }
     } else {
@@ -233,13 +233,13 @@ final class BatchRun {
     responseBytes += size;
     results[index] = kept;
     if (--left == 0) {
-      answer.complete(new BatchAnswer(Arrays.asList(results)));
+      answer.complete(new BatchResponse(Arrays.asList(results)));
     }
   }
 
   /** Releases the memory reserved for the results. Called after the response has been built. */
   void end() {
-    room.giveBack();
+    room.release();
   }
 
   private Problem responseTooLarge() {
@@ -251,7 +251,7 @@ final class BatchRun {
   }
 
   /** Estimates the JSON size of a result in bytes. Large results are never underestimated. */
-  static long size(BatchAnswer.Result result) {
+  static long size(BatchResponse.Result result) {
     long size = RESULT_OVERHEAD_BYTES + base64(result.value()) + length(result.context());
     size += length(result.contentType()) + length(result.contentEncoding());
     size += size(result.siblings());

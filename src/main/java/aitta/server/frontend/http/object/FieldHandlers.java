@@ -55,7 +55,7 @@ public record FieldHandlers(Store store, HttpServerSettings settings, StoreCall 
         outcome ->
             outcome instanceof Outcome.PartsRead parts
                 ? FieldResponses.page(parts, kind)
-                : Problems.answer(OutcomeResponses.refusal(outcome)));
+                : Problems.response(OutcomeResponses.refusal(outcome)));
   }
 
   private static PartRange range(Key key, PartKind kind, Query query) throws Refusal {
@@ -86,7 +86,7 @@ public record FieldHandlers(Store store, HttpServerSettings settings, StoreCall 
     } else {
       boolean up = order == PartOrder.LOWEST;
       from = bound(query, up ? "min" : "max", order::from);
-      to = bound(query, up ? "max" : "min", order::behind);
+      to = bound(query, up ? "max" : "min", order::after);
     }
     int limit = query.number("limit", 1, PartRange.MAX_LIMIT, DEFAULT_LIMIT);
     PartRange range = new PartRange(order, from, to, limit);

@@ -1,6 +1,6 @@
 package aitta.server.frontend.http.object;
 
-import aitta.api.BatchAnswer;
+import aitta.api.BatchResponse;
 import aitta.api.FieldPage;
 import aitta.api.ProblemType;
 import aitta.core.model.Key;
@@ -32,11 +32,11 @@ final class FieldResponses {
    */
   static HttpResponse ofObject(Outcome.PartsRead read, String context, ReadConditions conditions) {
     HttpResponse answer =
-        switch (conditions.judgeFields()) {
+        switch (conditions.evaluateForCollection()) {
           case SEND -> page(read, kindOf(read.page()));
           case NOT_MODIFIED -> Responses.empty(304);
           case FAILED ->
-              Problems.answer(
+              Problems.response(
                   ProblemType.PRECONDITION_FAILED,
                   "the object is a collection and has no ETag; only If-Match: * can match it");
         };
@@ -44,8 +44,8 @@ final class FieldResponses {
   }
 
   /** Builds the batch result that corresponds to {@link #ofObject}. */
-  static BatchAnswer.Result toOperation(Outcome.PartsRead read, String context) {
-    return BatchAnswer.Result.of(document(read.page(), kindOf(read.page())), context);
+  static BatchResponse.Result toOperation(Outcome.PartsRead read, String context) {
+    return BatchResponse.Result.of(document(read.page(), kindOf(read.page())), context);
   }
 
   /** Builds a 200 response with a page of fields. The page may be empty. */

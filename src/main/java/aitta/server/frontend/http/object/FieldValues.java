@@ -48,7 +48,7 @@ final class FieldValues {
    *
    * @param what describes the amount in the error message
    */
-  static Request.Content addition(String what, byte[] number) throws Refusal {
+  static Request.Content increment(String what, byte[] number) throws Refusal {
     checkNumber(what, number);
     return new Request.Content(number, DecimalText.TYPE, "", 0);
   }

@@ -91,8 +91,8 @@ public record ObjectHandlers(
             .write(
                 key,
                 bucket,
-                WriteConditions.ADDITION,
-                FieldValues.addition("parameter 'number'", number).lasting(ttl, clock.getAsLong()),
+                WriteConditions.INCREMENT,
+                FieldValues.increment("parameter 'number'", number).withTtl(ttl, clock.getAsLong()),
                 call.idempotencyKey(),
                 timeout);
     ObjectResponses answers = new ObjectResponses(key, bucket, store.tokens(), clock);
@@ -119,7 +119,7 @@ public record ObjectHandlers(
     }
     BodyReader.expectNone(call);
     Duration timeout = query.timeout(settings.defaultTimeout());
-    Request.Content content = Request.Content.present(0).lasting(ttl, clock.getAsLong());
+    Request.Content content = Request.Content.present(0).withTtl(ttl, clock.getAsLong());
     Request.Write write =
         RequestOptions.of(query, settings.replicas())
             .write(key, bucket, WriteConditions.TOUCH, content, call.idempotencyKey(), timeout);
@@ -186,14 +186,14 @@ public record ObjectHandlers(
     RequestOptions options = RequestOptions.of(query, settings.replicas());
     Duration timeout = query.timeout(settings.defaultTimeout());
     ObjectResponses answers = new ObjectResponses(key, bucket, store.tokens(), clock);
-    storeCall.inFlight().checkRoom();
-    return bodies.with(
+    storeCall.inFlight().checkCapacity();
+    return bodies.readThen(
         call,
         settings.maxValueBytes(),
         value -> {
           FieldValues.check(key, value);
           Request.Content content =
-              new Request.Content(value, type, encoding, 0).lasting(ttl, clock.getAsLong());
+              new Request.Content(value, type, encoding, 0).withTtl(ttl, clock.getAsLong());
           Request.Write write =
               options.write(key, bucket, conditions, content, call.idempotencyKey(), timeout);
           return storeCall.run(

@@ -1,6 +1,6 @@
 package aitta.server.frontend.http.object;
 
-import aitta.api.BatchAnswer;
+import aitta.api.BatchResponse;
 import aitta.api.Problem;
 import aitta.api.ProblemType;
 import aitta.api.SiblingList;
@@ -65,11 +65,11 @@ record ObjectResponses(Key key, BucketProperties bucket, ContextTokens tokens, L
       }
       view = new ClientView.One(version);
     }
-    return switch (conditions.judge(view, now)) {
+    return switch (conditions.evaluate(view, now)) {
       case FAILED -> failed(seen, view);
       case NOT_MODIFIED ->
           Responses.notModified(view.currentEtag(), Responses.headers(token(seen), quorum));
-      default -> shown(view, seen, quorum, () -> SiblingsForm.of(accept), now);
+      default -> shown(view, seen, quorum, () -> SiblingsFormat.of(accept), now);
     };
   }
 
@@ -101,7 +101,8 @@ record ObjectResponses(Key key, BucketProperties bucket, ContextTokens tokens, L
       ClientView view = view(done.siblings());
       // The view is empty if the written version has already been superseded or has expired.
       if (view != ClientView.Nothing.INSTANCE) {
-        return shown(view, done.siblings().seen(), quorum, () -> SiblingsForm.orJson(accept), now);
+        return shown(
+            view, done.siblings().seen(), quorum, () -> SiblingsFormat.orJson(accept), now);
       }
     }
     List<HttpHeader> headers = Responses.headers(token(done.seen()), quorum);
@@ -130,7 +131,7 @@ record ObjectResponses(Key key, BucketProperties bucket, ContextTokens tokens, L
   /**
    * Builds the result of one batch operation. The result of an increment contains the new value.
    */
-  BatchAnswer.Result toOperation(Outcome outcome, BatchItem.Kind kind) {
+  BatchResponse.Result toOperation(Outcome outcome, BatchItem.Kind kind) {
     if (outcome instanceof Outcome.ReadDone done) {
       return read(done.siblings());
     }
@@ -142,34 +143,34 @@ record ObjectResponses(Key key, BucketProperties bucket, ContextTokens tokens, L
         return read(done.siblings());
       }
       String etag = kind == BatchItem.Kind.DELETE ? null : done.dot().etag();
-      return BatchAnswer.Result.of(204, etag, token(done.seen()));
+      return BatchResponse.Result.of(204, etag, token(done.seen()));
     }
     if (outcome instanceof Outcome.PreconditionFailed failed) {
       ClientView view = view(failed.current());
       Problem problem = preconditionFailed(view);
-      return BatchAnswer.Result.of(problem, view.currentEtag(), token(failed.current().seen()));
+      return BatchResponse.Result.of(problem, view.currentEtag(), token(failed.current().seen()));
     }
-    return BatchAnswer.Result.of(OutcomeResponses.refusal(outcome).problem());
+    return BatchResponse.Result.of(OutcomeResponses.refusal(outcome).problem());
   }
 
-  private BatchAnswer.Result read(Siblings siblings) {
+  private BatchResponse.Result read(Siblings siblings) {
     long now = clock.getAsLong();
     ClientView view = view(siblings);
     ClientContext seen = siblings.seen();
     if (view == ClientView.Nothing.INSTANCE) {
-      return BatchAnswer.Result.of(404, null, siblings.isEmpty() ? null : token(seen));
+      return BatchResponse.Result.of(404, null, siblings.isEmpty() ? null : token(seen));
     }
     String context = token(seen);
     if (view instanceof ClientView.Several several) {
       List<SiblingList.Sibling> all = SiblingsJson.of(several, now).siblings();
-      return BatchAnswer.Result.of(all, several.etag(), context);
+      return BatchResponse.Result.of(all, several.etag(), context);
     }
     Version version = PartText.shown(key, ((ClientView.One) view).version());
-    return BatchAnswer.Result.of(SiblingsJson.of(version, now), context);
+    return BatchResponse.Result.of(SiblingsJson.of(version, now), context);
   }
 
   private HttpResponse shown(
-      ClientView view, ClientContext seen, String quorum, Supplier<SiblingsForm> form, long now) {
+      ClientView view, ClientContext seen, String quorum, Supplier<SiblingsFormat> form, long now) {
     List<HttpHeader> headers = Responses.headers(token(seen), quorum);
     if (view instanceof ClientView.One one) {
       return Responses.value(one.version(), headers, now);
@@ -179,7 +180,7 @@ record ObjectResponses(Key key, BucketProperties bucket, ContextTokens tokens, L
       case JSON -> Responses.siblings(several, headers, now);
       case MULTIPART -> Responses.parts(several, headers, now);
       default ->
-          Problems.answer(
+          Problems.response(
               ProblemType.NOT_ACCEPTABLE,
               "the key has siblings (concurrent versions); the Accept header must allow"
                   + " application/json or multipart/mixed");
@@ -201,14 +202,14 @@ record ObjectResponses(Key key, BucketProperties bucket, ContextTokens tokens, L
     if (quorum != null) {
       headers.add(RawHeader.create("Aitta-Quorum", quorum));
     }
-    return Problems.answer(Problem.of(ProblemType.NOT_FOUND, detail), headers);
+    return Problems.response(Problem.of(ProblemType.NOT_FOUND, detail), headers);
   }
 
   private HttpResponse other(Outcome outcome) {
     if (outcome instanceof Outcome.PreconditionFailed failed) {
       return failed(failed.current().seen(), view(failed.current()));
     }
-    return Problems.answer(OutcomeResponses.refusal(outcome));
+    return Problems.response(OutcomeResponses.refusal(outcome));
   }
 
   private HttpResponse failed(ClientContext current, ClientView view) {
@@ -218,7 +219,7 @@ record ObjectResponses(Key key, BucketProperties bucket, ContextTokens tokens, L
     if (etag != null) {
       headers.add(Responses.etag(etag));
     }
-    return Problems.answer(preconditionFailed(view), headers);
+    return Problems.response(preconditionFailed(view), headers);
   }
 
   private static Problem preconditionFailed(ClientView current) {
@@ -239,7 +240,7 @@ record ObjectResponses(Key key, BucketProperties bucket, ContextTokens tokens, L
   }
 
   /** The format in which siblings are returned. */
-  private enum SiblingsForm {
+  private enum SiblingsFormat {
     JSON,
     MULTIPART,
     /** The client accepts neither JSON nor multipart. */
@@ -248,7 +249,7 @@ record ObjectResponses(Key key, BucketProperties bucket, ContextTokens tokens, L
     private static final String MIXED = "multipart/mixed";
 
     /** Returns the format that the Accept header prefers. JSON wins a tie. */
-    static SiblingsForm of(String accept) {
+    static SiblingsFormat of(String accept) {
       double json = MediaRanges.weight(accept, MediaRanges.JSON);
       double multipart = MediaRanges.weight(accept, MIXED);
       if (json <= 0 && multipart <= 0) {
@@ -258,8 +259,8 @@ record ObjectResponses(Key key, BucketProperties bucket, ContextTokens tokens, L
     }
 
     /** Returns the format that the Accept header prefers, or JSON if it accepts neither format. */
-    static SiblingsForm orJson(String accept) {
-      SiblingsForm form = of(accept);
+    static SiblingsFormat orJson(String accept) {
+      SiblingsFormat form = of(accept);
       return form == NONE ? JSON : form;
     }
   }

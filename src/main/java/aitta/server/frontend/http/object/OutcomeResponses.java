@@ -36,7 +36,7 @@ final class OutcomeResponses {
           "the object is "
               + wrong.detail()
               + "; nothing was done. "
-              + (wrong.isOfRedis()
+              + (wrong.isRedisOnly()
                   ? "Use a Redis client to read or change it"
                   : "Delete it first, or use another key"));
     }

@@ -39,23 +39,23 @@ record ReadConditions(
   }
 
   /** Evaluates the preconditions for the versions that the client would see. */
-  Verdict judge(ClientView view, long nowMillis) {
+  Verdict evaluate(ClientView view, long nowMillis) {
     if (this == NONE) {
       return Verdict.SEND;
     }
     long modified = view instanceof ClientView.One one ? lastModified(one, nowMillis) : -1;
-    return judge(view.currentEtag(), modified);
+    return evaluate(view.currentEtag(), modified);
   }
 
   /**
    * Evaluates the preconditions for a collection object, which has neither an ETag nor a
    * modification time.
    */
-  Verdict judgeFields() {
-    return judge("", -1);
+  Verdict evaluateForCollection() {
+    return evaluate("", -1);
   }
 
-  private Verdict judge(String etag, long modified) {
+  private Verdict evaluate(String etag, long modified) {
     if (ifMatch != null) {
       if (!ifMatch.hasStrongly(etag)) {
         return Verdict.FAILED;

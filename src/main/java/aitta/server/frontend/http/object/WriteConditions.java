@@ -16,7 +16,7 @@ import aitta.server.frontend.http.syntax.EntityTags;
  */
 record WriteConditions(Supersedes supersedes, Precondition precondition) {
   /** Conditions of an increment, which takes neither a context nor a precondition. */
-  static final WriteConditions ADDITION = new WriteConditions(Supersedes.Increment.INSTANCE, null);
+  static final WriteConditions INCREMENT = new WriteConditions(Supersedes.Increment.INSTANCE, null);
 
   /** The conditions of a touch (a TTL update), which requires the object to exist. */
   static final WriteConditions TOUCH =

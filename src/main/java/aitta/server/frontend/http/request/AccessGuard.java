@@ -43,7 +43,7 @@ public final class AccessGuard {
   }
 
   /** Admits any client with a valid token. */
-  public void admitAnybody(ApiCall call) throws Refusal {
+  public void admitAnyToken(ApiCall call) throws Refusal {
     admit(call, RequiredAccess.Plain.ANY_TOKEN, null);
   }
 
@@ -56,7 +56,7 @@ public final class AccessGuard {
   public void admit(ApiCall call, RequiredAccess need, String encodedBucket) throws Refusal {
     call.isAdministration(need.isAdministration());
     if (tokens == null) {
-      call.by(Principal.ANYONE);
+      call.authenticatedAs(Principal.ANYONE);
     }
     if (need == RequiredAccess.Plain.OPEN) {
       return;
@@ -66,7 +66,7 @@ public final class AccessGuard {
       return;
     }
     Principal principal = principal(call);
-    call.by(principal);
+    call.authenticatedAs(principal);
     if (principal == null) {
       throw unauthenticated(call);
     }
@@ -158,7 +158,7 @@ public final class AccessGuard {
     if (!isRefused && (!call.isAdministration() || call.isRead())) {
       return;
     }
-    audit.keep(
+    audit.log(
         new AuditEvent(
             Instant.now(),
             call.principal() == null ? null : call.principal().id(),

@@ -128,7 +128,7 @@ public final class ApiCall {
   }
 
   /** Records the client once it is authenticated. */
-  void by(Principal known) {
+  void authenticatedAs(Principal known) {
     principal = known;
   }
 
@@ -171,27 +171,27 @@ public final class ApiCall {
    * Refuses a write whose client has already disconnected. Such a request may have been delayed for
    * a long time and could overwrite newer changes.
    */
-  public void checkWaiting() throws Refusal {
+  public void requireConnected() throws Refusal {
     if (!client.isWaiting()) {
       throw Problems.notReady("the client closed the connection; nothing was done");
     }
   }
 
   /**
-   * Registers a cleanup action that runs when the connection closes, unless {@link #over} runs it
-   * earlier.
+   * Registers a cleanup action that runs when the connection closes, unless {@link #runCleanup}
+   * runs it earlier.
    */
-  public void atEnd(Runnable action) {
+  public void addCleanup(Runnable action) {
     client.atEnd(action);
   }
 
-  /** Runs a cleanup action registered with {@link #atEnd} now, and unregisters it. */
-  public void over(Runnable action) {
-    client.over(action);
+  /** Runs a cleanup action registered with {@link #addCleanup} now, and unregisters it. */
+  public void runCleanup(Runnable action) {
+    client.runCloseActionNow(action);
   }
 
   /** Makes the server close the connection as soon as the client closes its side. */
-  public void endWithClient() {
+  public void closeWithClient() {
     client.endWithClient();
   }
 
@@ -249,7 +249,7 @@ public final class ApiCall {
    * @param queueTime the time spent in the queue, which is deducted from the request's timeout
    * @param release releases the admission permit once the request no longer needs the CPU
    */
-  public void runs(Duration queueTime, Runnable release) {
+  public void admitted(Duration queueTime, Runnable release) {
     permitRelease.set(release);
     waited = queueTime;
   }
@@ -258,7 +258,7 @@ public final class ApiCall {
    * Releases the admission permit, if the request holds one. Called when the response is ready or
    * the request starts waiting for its body.
    */
-  public void rests() {
+  public void releasePermit() {
     Runnable release = permitRelease.getAndSet(null);
     if (release != null) {
       release.run();
@@ -351,7 +351,7 @@ public final class ApiCall {
   /** Records the sink that consumes the request body. The body stream can be consumed only once. */
   void readBy(BodySink sink) {
     bodySink = sink;
-    client.watch(sink::taken);
+    client.watch(sink::bytesReceived);
   }
 
   /** Returns the sink that consumes the request body, or null if reading has not started. */

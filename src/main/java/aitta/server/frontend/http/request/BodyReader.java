@@ -26,7 +26,7 @@ import org.apache.pekko.util.ByteString;
 public record BodyReader(
     Materializer materializer, InFlightRequests inFlight, BodyPace.Limits pace) {
   /** Handles a request once its whole body has arrived. */
-  public interface Use {
+  public interface BodyHandler {
     CompletionStage<HttpResponse> answer(byte[] body) throws Refusal;
   }
 
@@ -46,24 +46,25 @@ public record BodyReader(
    *     or truncated
    * @throws Refusal if the Content-Length exceeds the limit or the available memory
    */
-  public CompletionStage<HttpResponse> with(ApiCall call, int limit, Use use) throws Refusal {
+  public CompletionStage<HttpResponse> readThen(ApiCall call, int limit, BodyHandler use)
+      throws Refusal {
     RequestEntity entity = call.request().entity();
     long length = announced(entity);
     if (length > limit) {
       throw BodySink.tooLarge(limit);
     }
-    InFlightRequests.Room room = inFlight.room();
+    InFlightRequests.MemoryReservation room = inFlight.newReservation();
     if (entity.isStrict()) {
       room.grow(length);
     } else if (!inFlight.hasRoom(Math.max(0, length))) {
-      throw InFlightRequests.noRoom();
+      throw InFlightRequests.memoryExhausted();
     }
     return read(call, entity, limit, room)
         .thenCompose(body -> answer(use, body))
-        .whenComplete((answer, failure) -> room.giveBack());
+        .whenComplete((answer, failure) -> room.release());
   }
 
-  private static CompletionStage<HttpResponse> answer(Use use, byte[] body) {
+  private static CompletionStage<HttpResponse> answer(BodyHandler use, byte[] body) {
     try {
       return use.answer(body);
     } catch (Refusal refusal) {
@@ -72,11 +73,11 @@ public record BodyReader(
   }
 
   private CompletionStage<byte[]> read(
-      ApiCall call, RequestEntity entity, int limit, InFlightRequests.Room room) {
+      ApiCall call, RequestEntity entity, int limit, InFlightRequests.MemoryReservation room) {
     if (entity instanceof HttpEntity.Strict strict) {
       return CompletableFuture.completedFuture(strict.getData().toArray());
     }
-    call.rests(); // A slow upload must not hold an admission permit.
+    call.releasePermit(); // A slow upload must not hold an admission permit.
     return run(call, BodySink.gathering(announced(entity), limit, pace, room)).result();
   }
 
@@ -95,8 +96,8 @@ public record BodyReader(
    * ignored.
    */
   public static void expectNone(ApiCall call) throws Refusal {
-    if (announced(call.request().entity()) > UnreadBody.SHORT) {
-      throw BodySink.tooLarge(UnreadBody.SHORT);
+    if (announced(call.request().entity()) > UnreadBody.SHORT_BODY_BYTES) {
+      throw BodySink.tooLarge(UnreadBody.SHORT_BODY_BYTES);
     }
   }
 
@@ -105,7 +106,7 @@ public record BodyReader(
    * short unread body is drained first, which keeps the connection usable. After a longer one, the
    * connection closes once the client has had time to finish sending.
    */
-  public CompletionStage<HttpResponse> settle(ApiCall call, HttpResponse answer) {
+  public CompletionStage<HttpResponse> drainUnread(ApiCall call, HttpResponse answer) {
     BodySink sink = call.bodySink();
     if (call.request().entity().isStrict() || sink == null && call.awaitsContinue()) {
       return CompletableFuture.completedFuture(answer);
@@ -116,7 +117,7 @@ public record BodyReader(
     }
     long length = announced(call.request().entity());
     UnreadBody rest = run(call, BodySink.discarding(length)).rest();
-    if (length > UnreadBody.SHORT) {
+    if (length > UnreadBody.SHORT_BODY_BYTES) {
       return CompletableFuture.completedFuture(lingering(answer, rest));
     }
     return rest.endedShortly().thenApply(ended -> ended ? answer : lingering(answer, rest));
@@ -131,7 +132,7 @@ public record BodyReader(
       return answer;
     }
     Source<ByteString, ?> nothing =
-        Source.completionStageSource(rest.over().thenApply(over -> Source.<ByteString>empty()));
+        Source.completionStageSource(rest.finished().thenApply(over -> Source.<ByteString>empty()));
     Source<ByteString, ?> bytes = Source.single(strict.getData()).concat(nothing);
     ResponseEntity entity =
         HttpEntities.create(strict.getContentType(), strict.getData().size(), bytes);

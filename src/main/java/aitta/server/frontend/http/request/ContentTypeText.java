@@ -46,7 +46,7 @@ public final class ContentTypeText {
       throw Refusal.invalid(
           name
               + " is '"
-              + Refusal.shown(type)
+              + Refusal.truncate(type)
               + "'; it must be type/subtype, with parameters as ;name=value");
     }
     return type;

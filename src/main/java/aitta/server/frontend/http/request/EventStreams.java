@@ -55,6 +55,6 @@ public final class EventStreams {
   /** Returns a stream that has no events and asks the client to reconnect. */
   public static HttpResponse retry() {
     List<HttpHeader> headers = Responses.headers();
-    return Responses.answer(200, headers, HttpEntities.create(ContentTypes.parse(TYPE), RETRY));
+    return Responses.response(200, headers, HttpEntities.create(ContentTypes.parse(TYPE), RETRY));
   }
 }

@@ -20,19 +20,19 @@ public final class Problems {
 
   private Problems() {}
 
-  public static HttpResponse answer(Problem problem, List<HttpHeader> extra) {
+  public static HttpResponse response(Problem problem, List<HttpHeader> extra) {
     List<HttpHeader> headers = Responses.headers();
     headers.addAll(extra);
-    return Responses.answer(
+    return Responses.response(
         problem.status(), headers, HttpEntities.create(TYPE, Responses.line(problem)));
   }
 
-  public static HttpResponse answer(ProblemType type, String detail) {
-    return answer(Problem.of(type, detail), List.of());
+  public static HttpResponse response(ProblemType type, String detail) {
+    return response(Problem.of(type, detail), List.of());
   }
 
-  public static HttpResponse answer(Refusal refusal) {
-    return answer(refusal.problem(), refusal.headers());
+  public static HttpResponse response(Refusal refusal) {
+    return response(refusal.problem(), refusal.headers());
   }
 
   /**

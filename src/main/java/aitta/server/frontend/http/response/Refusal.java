@@ -26,7 +26,7 @@ public final class Refusal extends Exception {
   }
 
   /** Truncates client input so that it can be quoted in an error message. */
-  public static String shown(String sent) {
+  public static String truncate(String sent) {
     return sent.length() <= SHOWN ? sent : sent.substring(0, SHOWN) + "…";
   }
 

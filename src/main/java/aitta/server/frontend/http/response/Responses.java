@@ -82,7 +82,7 @@ public final class Responses {
     headers.add(SANDBOX);
     // Skipping the copy is safe, because stored values are never modified.
     ByteString bytes = ByteString.fromArrayUnsafe(version.value());
-    return answer(200, headers, HttpEntities.create(ContentTypes.NO_CONTENT_TYPE, bytes));
+    return response(200, headers, HttpEntities.create(ContentTypes.NO_CONTENT_TYPE, bytes));
   }
 
   /** Builds a 304 (Not Modified) response with the given ETag. */
@@ -104,7 +104,7 @@ public final class Responses {
     headers.add(etag(several.etag()));
     Multipart parts = Multipart.of(several, nowMillis);
     headers.add(new StoredType(parts.contentType()));
-    return answer(300, headers, HttpEntities.create(ContentTypes.NO_CONTENT_TYPE, parts.bytes()));
+    return response(300, headers, HttpEntities.create(ContentTypes.NO_CONTENT_TYPE, parts.bytes()));
   }
 
   /**
@@ -123,7 +123,7 @@ public final class Responses {
   }
 
   public static HttpResponse json(int status, List<HttpHeader> headers, Object document) {
-    return answer(
+    return response(
         status, headers, HttpEntities.create(ContentTypes.APPLICATION_JSON, line(document)));
   }
 
@@ -134,7 +134,7 @@ public final class Responses {
 
   public static <T> HttpResponse of(NodeReply<T> reply, Function<T, HttpResponse> answer) {
     if (reply instanceof NodeReply.NotReady<T> notReady) {
-      return Problems.answer(Problems.notReady(notReady.detail()));
+      return Problems.response(Problems.notReady(notReady.detail()));
     }
     return answer.apply(((NodeReply.Given<T>) reply).value());
   }
@@ -144,10 +144,10 @@ public final class Responses {
   }
 
   public static HttpResponse empty(int status, List<HttpHeader> headers) {
-    return answer(status, headers, HttpEntities.EMPTY);
+    return response(status, headers, HttpEntities.EMPTY);
   }
 
-  public static HttpResponse answer(int status, List<HttpHeader> headers, ResponseEntity entity) {
+  public static HttpResponse response(int status, List<HttpHeader> headers, ResponseEntity entity) {
     return HttpResponse.create()
         .withStatus(StatusCodes.get(status))
         .withHeaders(headers)

@@ -64,7 +64,7 @@ public record EntityTags(boolean any, Set<String> strong, Set<String> weak) {
   }
 
   private static Refusal illFormed(String header, String value) {
-    String shown = Refusal.shown(value);
+    String shown = Refusal.truncate(value);
     return Refusal.invalid(
         String.format(
             "header %s is '%s'; it must be * or entity tags in double quotes, separated by commas",

@@ -25,7 +25,7 @@ public final class MediaRanges {
    *
    * @param accept the Accept header, or null if it is absent
    */
-  public static boolean takeJson(String accept) {
+  public static boolean acceptsJson(String accept) {
     return weight(accept, JSON) > 0;
   }
 

@@ -216,6 +216,6 @@ public final class Query {
   }
 
   private static String shown(String decoded) {
-    return Refusal.shown(new String(PercentText.bytes(decoded), StandardCharsets.UTF_8));
+    return Refusal.truncate(new String(PercentText.bytes(decoded), StandardCharsets.UTF_8));
   }
 }

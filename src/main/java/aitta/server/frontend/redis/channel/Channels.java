@@ -38,7 +38,7 @@ public final class Channels {
   private final UnaryOperator<String> events;
   private final Listeners listeners = new Listeners();
   private final Map<NodeId, PeerLink> links = new ConcurrentHashMap<>();
-  private final Wanted interests;
+  private final SubscriptionInterests interests;
   private final ScriptCache scripts;
 
   /**
@@ -59,7 +59,7 @@ public final class Channels {
     this.others = others;
     this.sharing = sharing;
     this.events = events;
-    this.interests = new Wanted(peers, start, others, listeners::slots);
+    this.interests = new SubscriptionInterests(peers, start, others, listeners::slots);
     this.scripts = new ScriptCache(peers, () -> others.get().keySet());
   }
 
@@ -174,48 +174,50 @@ public final class Channels {
         CompletableFuture.completedFuture(new TreeMap<>(own));
     String text = new String(pattern, StandardCharsets.ISO_8859_1);
     for (NodeId node : isEverywhere ? others.get().keySet() : List.<NodeId>of()) {
-      CompletableFuture<PeerMessage.Reply> there =
+      CompletableFuture<PeerMessage.PeerResponse> there =
           peers.request(
               node,
-              id -> new ChannelMessage.AskListeners(id, shared, kind.ordinal(), names, text),
+              id -> new ChannelMessage.CountSubscribers(id, shared, kind.ordinal(), names, text),
               COUNT_TIMEOUT_MILLIS);
       all = all.thenCombine(there, Channels::sum);
     }
     return all;
   }
 
-  private static Map<String, Long> sum(Map<String, Long> counts, PeerMessage.Reply reply) {
-    if (reply instanceof ChannelMessage.Listeners more) {
-      more.heard().forEach(one -> counts.merge(one.name(), one.listeners(), Long::sum));
+  private static Map<String, Long> sum(Map<String, Long> counts, PeerMessage.PeerResponse reply) {
+    if (reply instanceof ChannelMessage.SubscriberCounts more) {
+      more.counts().forEach(one -> counts.merge(one.name(), one.listeners(), Long::sum));
     }
     return counts;
   }
 
   /** Handles a Pub/Sub or script cache request from another node. */
   public void answer(
-      NodeId from, ChannelMessage.OfListeners request, ActorRef<PeerMessage.Reply> replyTo) {
+      NodeId from,
+      ChannelMessage.PubSubRequest request,
+      ActorRef<PeerMessage.PeerResponse> replyTo) {
     if (request instanceof ChannelMessage.Deliver deliver) {
       long[] counts = deliver.messages().stream().mapToLong(listeners::deliver).toArray();
       replyTo.tell(new ChannelMessage.Delivered(deliver.id(), counts));
-    } else if (request instanceof ChannelMessage.OfScripts change) {
+    } else if (request instanceof ChannelMessage.ScriptCacheRequest change) {
       scripts.apply(change);
       replyTo.tell(new ChannelMessage.Delivered(change.id(), new long[0]));
-    } else if (request instanceof ChannelMessage.Want want) {
+    } else if (request instanceof ChannelMessage.AnnounceSubscriptions want) {
       interests.note(from, want);
       replyTo.tell(new ChannelMessage.Delivered(want.id(), new long[0]));
     } else {
-      ChannelMessage.AskListeners ask = (ChannelMessage.AskListeners) request;
+      ChannelMessage.CountSubscribers ask = (ChannelMessage.CountSubscribers) request;
       byte[] pattern = ask.pattern().getBytes(StandardCharsets.ISO_8859_1);
-      List<ChannelMessage.Heard> heard = new ArrayList<>();
+      List<ChannelMessage.SubscriberCount> heard = new ArrayList<>();
       listeners
           .find(ask.bucket(), Kind.values()[ask.kind()], ask.names(), new Glob(pattern))
-          .forEach((name, count) -> heard.add(new ChannelMessage.Heard(name, count)));
-      replyTo.tell(new ChannelMessage.Listeners(ask.id(), heard));
+          .forEach((name, count) -> heard.add(new ChannelMessage.SubscriberCount(name, count)));
+      replyTo.tell(new ChannelMessage.SubscriberCounts(ask.id(), heard));
     }
   }
 
   /** Sends changes in this node's subscriptions to the other nodes. Call it once per second. */
-  public void look() {
-    interests.look();
+  public void refreshInterests() {
+    interests.refresh();
   }
 }

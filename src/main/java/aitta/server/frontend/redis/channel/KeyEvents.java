@@ -46,7 +46,7 @@ public final class KeyEvents {
     boolean isWanted =
         letters.indexOf(change.kind()) >= 0
             || letters.indexOf('A') >= 0 && ALL.indexOf(change.kind()) >= 0;
-    if (!isWanted || !BucketProperties.isOfRedis(change.key().bucket())) {
+    if (!isWanted || !BucketProperties.isRedisDatabase(change.key().bucket())) {
       return List.of();
     }
     List<Notice.Published> messages = new ArrayList<>();
@@ -63,7 +63,7 @@ public final class KeyEvents {
       Notice.Changed change, String about, byte[] name, byte[] content) {
     String bucket = change.key().bucket();
     String number =
-        bucket.equals(BucketProperties.OF_REDIS_CLUSTER)
+        bucket.equals(BucketProperties.REDIS_CLUSTER_BUCKET)
             ? "0"
             : bucket.substring(bucket.indexOf('-') + 1);
     byte[] start = bytes(about + number + "__:");

@@ -93,7 +93,7 @@ final class PeerLink {
     if (batch.isEmpty()) {
       return;
     }
-    CompletableFuture<PeerMessage.Reply> answer = new CompletableFuture<>();
+    CompletableFuture<PeerMessage.PeerResponse> answer = new CompletableFuture<>();
     long id = peers.open((from, reply) -> answer.complete(reply));
     answer
         .completeOnTimeout(null, TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)
@@ -107,7 +107,7 @@ final class PeerLink {
     peers.ask(node, new ChannelMessage.Deliver(id, messages), MAX_DELAY_MILLIS);
   }
 
-  private void answered(List<OutgoingMessage> batch, PeerMessage.Reply reply) {
+  private void answered(List<OutgoingMessage> batch, PeerMessage.PeerResponse reply) {
     List<OutgoingMessage> unconfirmed;
     synchronized (this) {
       isUnresponsive = reply == null;

@@ -66,7 +66,7 @@ public final class ScriptCache {
   }
 
   /** Applies the broadcast of another node. */
-  void apply(ChannelMessage.OfScripts change) {
+  void apply(ChannelMessage.ScriptCacheRequest change) {
     if (change instanceof ChannelMessage.LoadScript load) {
       texts.put(ScriptHash.of(load.text()), load.text());
     } else {
@@ -74,7 +74,7 @@ public final class ScriptCache {
     }
   }
 
-  private CompletionStage<Void> broadcast(LongFunction<PeerMessage.Question> request) {
+  private CompletionStage<Void> broadcast(LongFunction<PeerMessage.PeerRequest> request) {
     return CompletableFuture.allOf(
         otherNodes.get().stream()
             .map(node -> peers.request(node, request, BROADCAST_TIMEOUT_MILLIS))

@@ -3,10 +3,10 @@
  * other nodes. Nothing is written to disk. The Dynamo paper has no counterpart.
  *
  * <p>Each node has its own {@linkplain aitta.server.frontend.redis.channel.Listeners subscribers},
- * and sends the other nodes a {@linkplain aitta.server.frontend.redis.channel.Wanted summary of
- * their topics}: one bit for each of 1,024 hash slots of channel names. A message is forwarded to
- * the nodes that have announced its slot, and to nodes that have announced nothing yet. A range
- * leader publishes {@linkplain aitta.server.frontend.redis.channel.KeyEvents keyspace
+ * and sends the other nodes a {@linkplain aitta.server.frontend.redis.channel.SubscriptionInterests
+ * summary of their topics}: one bit for each of 1,024 hash slots of channel names. A message is
+ * forwarded to the nodes that have announced its slot, and to nodes that have announced nothing
+ * yet. A range leader publishes {@linkplain aitta.server.frontend.redis.channel.KeyEvents keyspace
  * notifications} once a change is committed.
  *
  * <p>Invariants:

@@ -12,7 +12,7 @@ import java.util.regex.Pattern;
  */
 public class Arguments {
   /** The maximum number of elements that one command may return or scan. */
-  public static final int MOST = 1 << 20;
+  public static final int MAX_ELEMENTS = 1 << 20;
 
   private static final Pattern INTEGER = Pattern.compile("0|-?[1-9][0-9]{0,18}");
 
@@ -93,17 +93,18 @@ public class Arguments {
     return number;
   }
 
-  /** Parses a non-negative element count and caps it at {@link #MOST}. */
+  /** Parses a non-negative element count and caps it at {@link #MAX_ELEMENTS}. */
   public int count(int at) {
-    return (int) Math.min(MOST, atLeast(0, at, "ERR value is out of range, must be positive"));
+    return (int)
+        Math.min(MAX_ELEMENTS, atLeast(0, at, "ERR value is out of range, must be positive"));
   }
 
   /** Returns Redis's error for a command with too few or too many arguments. */
-  public RedisError wrongNumber() {
-    return wrongNumber(word(0));
+  public RedisError wrongArity() {
+    return wrongArity(word(0));
   }
 
-  private static RedisError wrongNumber(String name) {
+  private static RedisError wrongArity(String name) {
     return new RedisError(
         "ERR wrong number of arguments for '" + name.toLowerCase(Locale.ROOT) + "' command");
   }
@@ -123,7 +124,7 @@ public class Arguments {
         if (arity >= 0 ? size() == arity : size() >= -arity) {
           return word;
         }
-        throw wrongNumber(text(0) + '|' + word);
+        throw wrongArity(text(0) + '|' + word);
       }
     }
     throw new RedisError(

@@ -16,7 +16,8 @@ import java.util.List;
  * @param isTransaction whether the commands run atomically, with an array for all their replies.
  *     Otherwise they are a pipeline, of which the leader runs a prefix
  * @param watched the keys under WATCH; if any has changed, no command is executed
- * @param hasSeldomEvents whether the keyspace events {@code keymiss} and {@code new} are enabled
+ * @param emitsMissAndNewEvents whether the keyspace events {@code keymiss} and {@code new} are
+ *     enabled
  */
 public record CommandRequest(
     int protocol,
@@ -26,7 +27,7 @@ public record CommandRequest(
     boolean isTransaction,
     List<Watched> watched,
     List<List<byte[]>> commands,
-    boolean hasSeldomEvents) {
+    boolean emitsMissAndNewEvents) {
   private static final int FORMAT = 1;
 
   /**
@@ -40,7 +41,7 @@ public record CommandRequest(
   /** Returns a copy that runs as a transaction with the given watched keys. */
   public CommandRequest asTransaction(List<Watched> seen) {
     return new CommandRequest(
-        protocol, ttlMillis, maxValueBytes, maxBytes, true, seen, commands, hasSeldomEvents);
+        protocol, ttlMillis, maxValueBytes, maxBytes, true, seen, commands, emitsMissAndNewEvents);
   }
 
   /** Returns a copy that holds only the given command. */
@@ -53,7 +54,7 @@ public record CommandRequest(
         isTransaction,
         watched,
         List.of(command),
-        hasSeldomEvents);
+        emitsMissAndNewEvents);
   }
 
   public byte[] encode() {
@@ -72,7 +73,7 @@ public record CommandRequest(
       out.putVarint(command.size());
       command.forEach(out::putBytes);
     }
-    out.putByte(hasSeldomEvents ? 1 : 0);
+    out.putByte(emitsMissAndNewEvents ? 1 : 0);
     return out.toBytes();
   }
 

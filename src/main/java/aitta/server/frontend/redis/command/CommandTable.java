@@ -1,6 +1,6 @@
 package aitta.server.frontend.redis.command;
 
-import aitta.server.frontend.redis.command.DataCommand.Work;
+import aitta.server.frontend.redis.command.DataCommand.Handler;
 import java.util.Collections;
 import java.util.Map;
 import java.util.TreeMap;
@@ -21,30 +21,35 @@ public final class CommandTable {
   }
 
   /** Registers a read-only command whose first argument is its only key. */
-  public void read(String name, int arity, Work handler) {
-    read(name, arity, Keys.ONE, handler);
+  public void read(String name, int arity, Handler handler) {
+    read(name, arity, KeySpec.ONE, handler);
   }
 
-  public void read(String name, int arity, Keys keys, Work handler) {
+  public void read(String name, int arity, KeySpec keys, Handler handler) {
     add(name, arity, true, keys, handler);
   }
 
   /** Registers a write command whose first argument is its only key. */
-  public void write(String name, int arity, Work handler) {
-    write(name, arity, Keys.ONE, handler);
+  public void write(String name, int arity, Handler handler) {
+    write(name, arity, KeySpec.ONE, handler);
   }
 
-  public void write(String name, int arity, Keys keys, Work handler) {
+  public void write(String name, int arity, KeySpec keys, Handler handler) {
     add(name, arity, false, keys, handler);
   }
 
-  private void add(String name, int arity, boolean isRead, Keys keys, Work handler) {
-    add(name, arity, isRead, keys, Patience.NONE, handler);
+  private void add(String name, int arity, boolean isRead, KeySpec keys, Handler handler) {
+    add(name, arity, isRead, keys, BlockTimeout.NONE, handler);
   }
 
-  /** Registers a command that may block its client; see {@link Call#await}. */
+  /** Registers a command that may block its client; see {@link CommandCall#await}. */
   public void add(
-      String name, int arity, boolean isRead, Keys keys, Patience blockTimeout, Work handler) {
+      String name,
+      int arity,
+      boolean isRead,
+      KeySpec keys,
+      BlockTimeout blockTimeout,
+      Handler handler) {
     byName.put(
         name, new DataCommand(name, arity, isRead, keys, familyOf(name), blockTimeout, handler));
   }

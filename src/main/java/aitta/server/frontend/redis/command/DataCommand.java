@@ -9,23 +9,23 @@ import java.util.List;
  * @param name the command name in upper case
  * @param arity the number of arguments including the name; -n means at least n
  * @param isRead whether the command is read-only
- * @param patience extracts the timeout of a blocking command from its arguments
+ * @param blockTimeout extracts the timeout of a blocking command from its arguments
  */
 public record DataCommand(
     String name,
     int arity,
     boolean isRead,
-    Keys keys,
+    KeySpec keys,
     CommandFamily family,
-    Patience patience,
-    Work work) {
+    BlockTimeout blockTimeout,
+    Handler handler) {
   /**
    * The implementation of a command. If it throws a {@link
    * aitta.server.frontend.redis.protocol.RedisError}, all its changes are rolled back.
    */
   @FunctionalInterface
-  public interface Work {
-    Reply run(Call call);
+  public interface Handler {
+    Reply run(CommandCall call);
   }
 
   /** Returns the arguments that are keys. */

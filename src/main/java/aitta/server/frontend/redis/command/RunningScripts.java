@@ -3,7 +3,7 @@ package aitta.server.frontend.redis.command;
 import aitta.core.quorum.Outcome;
 import aitta.core.quorum.Request;
 import aitta.core.strong.request.RequestExecutor;
-import aitta.core.strong.request.TakesLongException;
+import aitta.core.strong.request.SlowRequestException;
 import aitta.server.frontend.redis.command.ScriptRunner.Host;
 import aitta.server.frontend.redis.protocol.RedisError;
 import aitta.server.frontend.redis.protocol.Reply;
@@ -16,7 +16,7 @@ import java.util.concurrent.atomic.AtomicReference;
  * Runs the Lua scripts of one request under a shared time limit. Other threads can abort the
  * scripts, for example for {@code SCRIPT KILL}. This class is thread-safe.
  */
-public final class RunningScripts implements RequestExecutor.Aside {
+public final class RunningScripts implements RequestExecutor.WorkerExecution {
   public static final String NOT_BUSY = "NOTBUSY No scripts in execution right now.";
 
   /** An upper bound on the size of an encoded {@code SCRIPT KILL} request. */
@@ -72,7 +72,7 @@ public final class RunningScripts implements RequestExecutor.Aside {
     State now = state.get();
     boolean isLate = System.nanoTime() - startNanos > timeLimit.toNanos();
     if (now == State.CANCELLED || isLate && !isFinalAttempt) {
-      throw new TakesLongException();
+      throw new SlowRequestException();
     }
     if (now == State.KILLED) {
       throw new RedisError("ERR Script killed by user with SCRIPT KILL; nothing was done");
@@ -83,7 +83,7 @@ public final class RunningScripts implements RequestExecutor.Aside {
     }
   }
 
-  public boolean isUnwanted() {
+  public boolean isCancelled() {
     return state.get() == State.CANCELLED;
   }
 
@@ -102,7 +102,7 @@ public final class RunningScripts implements RequestExecutor.Aside {
    * request.
    */
   @Override
-  public Outcome answer(Request other) {
+  public Outcome respondTo(Request other) {
     if (!(other instanceof Request.RunCommands run)
         || run.waiter() != null
         || run.commands().length > MAX_KILL_BYTES

@@ -9,9 +9,9 @@ import java.util.List;
  *
  * @param count the number of elements to examine in one call
  * @param type the key type to filter by; null for all types
- * @param isBare whether to return only names (NOVALUES or NOSCORES)
+ * @param namesOnly whether to return only names (NOVALUES or NOSCORES)
  */
-public record ScanOptions(Glob pattern, int count, String type, boolean isBare) {
+public record ScanOptions(Glob pattern, int count, String type, boolean namesOnly) {
   /**
    * The lower bound for COUNT. Smaller pages would make a scan slower through extra round trips.
    */
@@ -25,7 +25,7 @@ public record ScanOptions(Glob pattern, int count, String type, boolean isBare) 
    * @param extraOption the option that this command accepts in addition to MATCH and COUNT; null if
    *     there is none
    */
-  public static ScanOptions of(Call call, int from, String extraOption) {
+  public static ScanOptions of(CommandCall call, int from, String extraOption) {
     Glob pattern = Glob.ALL;
     long count = MIN_COUNT;
     String type = null;
@@ -51,7 +51,7 @@ public record ScanOptions(Glob pattern, int count, String type, boolean isBare) 
         pattern, (int) Math.min(MAX_COUNT, Math.max(MIN_COUNT, count)), type, isBare);
   }
 
-  public static Reply step(long cursor, List<Reply> found) {
+  public static Reply page(long cursor, List<Reply> found) {
     return Reply.array(Reply.of(Long.toString(cursor)), Reply.all(found));
   }
 }

@@ -59,11 +59,11 @@ public final class Score {
 
   /** Returns the score as a reply, or the nil reply if the score is null. */
   public static Reply reply(Double score) {
-    return score == null ? Reply.NIL : out -> out.decimal(shown(score));
+    return score == null ? Reply.NIL : out -> out.decimal(format(score));
   }
 
   /** Formats a score as Redis does, with the fewest digits that parse back to the same double. */
-  public static String shown(double score) {
+  public static String format(double score) {
     if (Double.isInfinite(score)) {
       return score > 0 ? "inf" : "-inf";
     }

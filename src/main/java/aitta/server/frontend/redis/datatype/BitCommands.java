@@ -1,6 +1,6 @@
 package aitta.server.frontend.redis.datatype;
 
-import aitta.server.frontend.redis.command.Call;
+import aitta.server.frontend.redis.command.CommandCall;
 import aitta.server.frontend.redis.command.CommandTable;
 import aitta.server.frontend.redis.protocol.RedisError;
 import aitta.server.frontend.redis.protocol.Reply;
@@ -17,7 +17,7 @@ final class BitCommands {
     table.read("BITPOS", -3, BitCommands::find);
   }
 
-  private static int offset(Call call) {
+  private static int offset(CommandCall call) {
     long offset;
     try {
       offset = call.integer(2);
@@ -34,16 +34,16 @@ final class BitCommands {
     return at / 8 < value.length ? value[at / 8] >> (7 - at % 8) & 1 : 0;
   }
 
-  private static byte[] value(Call call) {
+  private static byte[] value(CommandCall call) {
     byte[] found = call.value(call.key());
-    return found == null ? Call.NOTHING : found;
+    return found == null ? CommandCall.EMPTY : found;
   }
 
-  private static Reply get(Call call) {
+  private static Reply get(CommandCall call) {
     return Reply.of(bit(value(call), offset(call)));
   }
 
-  private static Reply set(Call call) {
+  private static Reply set(CommandCall call) {
     int at = offset(call);
     String bit = call.text(3);
     if (!bit.equals("0") && !bit.equals("1")) {
@@ -58,7 +58,7 @@ final class BitCommands {
         (byte) (bit.equals("1") ? after[byteIndex] | mask : after[byteIndex] & ~mask);
     call.change(call.key(), after);
     if (!Arrays.equals(before, after)) {
-      call.tell(call.key(), '$', "setbit");
+      call.emitEvent(call.key(), '$', "setbit");
     }
     return Reply.of(bit(before, at));
   }
@@ -76,7 +76,7 @@ final class BitCommands {
      * @param clampsEnd whether a negative end before a negative start is still clamped to the first
      *     byte or bit, as in BITPOS, instead of giving an empty range, as in BITCOUNT
      */
-    static BitRange of(Call call, int at, boolean clampsEnd, byte[] value) {
+    static BitRange of(CommandCall call, int at, boolean clampsEnd, byte[] value) {
       String unit = call.size() > at + 2 ? call.word(at + 2) : "BYTE";
       if (call.size() > at + 3 || !unit.equals("BYTE") && !unit.equals("BIT")) {
         throw new RedisError(RedisError.SYNTAX);
@@ -92,7 +92,7 @@ final class BitCommands {
     }
   }
 
-  private static Reply count(Call call) {
+  private static Reply count(CommandCall call) {
     if (call.size() == 3) {
       throw new RedisError(RedisError.SYNTAX);
     }
@@ -107,7 +107,7 @@ final class BitCommands {
     return Reply.of(count);
   }
 
-  private static Reply find(Call call) {
+  private static Reply find(CommandCall call) {
     long bit = call.integer(2);
     if (bit != 0 && bit != 1) {
       throw new RedisError("ERR The bit argument must be 1 or 0.");

@@ -1,9 +1,9 @@
 package aitta.server.frontend.redis.datatype;
 
 import aitta.core.model.Key;
-import aitta.server.frontend.redis.command.Call;
+import aitta.server.frontend.redis.command.CommandCall;
 import aitta.server.frontend.redis.command.CommandTable;
-import aitta.server.frontend.redis.command.Keys;
+import aitta.server.frontend.redis.command.KeySpec;
 import aitta.server.frontend.redis.protocol.RedisError;
 import aitta.server.frontend.redis.protocol.Reply;
 import java.util.ArrayList;
@@ -29,7 +29,7 @@ final class BitFieldCommands {
    * @param bits the width: 1 to 64 if signed, 1 to 63 if unsigned
    */
   private record BitField(long offset, int bits, boolean isSigned) {
-    static BitField of(Call call, int at) {
+    static BitField of(CommandCall call, int at) {
       String type = call.text(at);
       if (!type.matches("[iu][1-9][0-9]?")) {
         throw invalidType();
@@ -112,12 +112,12 @@ final class BitFieldCommands {
   static void addTo(CommandTable table) {
     table.write("BITFIELD", -2, call -> run(call, false));
     table.read("BITFIELD_RO", -2, call -> run(call, true));
-    table.write("BITOP", -4, new Keys(2, -1, 1), BitFieldCommands::combine);
+    table.write("BITOP", -4, new KeySpec(2, -1, 1), BitFieldCommands::combine);
   }
 
-  private static Reply run(Call call, boolean readsOnly) {
+  private static Reply run(CommandCall call, boolean readsOnly) {
     byte[] found = call.value(call.key());
-    byte[] value = found == null ? Call.NOTHING : found.clone();
+    byte[] value = found == null ? CommandCall.EMPTY : found.clone();
     boolean isChanged = false;
     Overflow overflow = Overflow.WRAP;
     List<Reply> replies = new ArrayList<>();
@@ -155,7 +155,7 @@ final class BitFieldCommands {
     }
     if (isChanged) {
       call.change(call.key(), value);
-      call.tell(call.key(), '$', "setbit");
+      call.emitEvent(call.key(), '$', "setbit");
     }
     return Reply.all(replies);
   }
@@ -169,7 +169,7 @@ final class BitFieldCommands {
     throw new RedisError("ERR Invalid OVERFLOW type specified");
   }
 
-  private static Reply combine(Call call) {
+  private static Reply combine(CommandCall call) {
     String operation = call.word(1);
     if (!List.of("AND", "OR", "XOR", "NOT").contains(operation)) {
       throw new RedisError(RedisError.SYNTAX);
@@ -182,7 +182,7 @@ final class BitFieldCommands {
     int length = 0;
     for (Key key : call.keysFrom(3)) {
       byte[] value = call.value(key);
-      values.add(value == null ? Call.NOTHING : value);
+      values.add(value == null ? CommandCall.EMPTY : value);
       length = Math.max(length, value == null ? 0 : value.length);
     }
     IntBinaryOperator combined =
@@ -204,7 +204,7 @@ final class BitFieldCommands {
       call.delete(call.key(2));
     } else {
       call.set(call.key(2), result);
-      call.tell(call.key(2), '$', "set");
+      call.emitEvent(call.key(2), '$', "set");
     }
     return Reply.of(length);
   }

@@ -2,10 +2,10 @@ package aitta.server.frontend.redis.datatype;
 
 import aitta.core.model.Key;
 import aitta.core.strong.ObjectStore;
-import aitta.server.frontend.redis.command.Call;
+import aitta.server.frontend.redis.command.CommandCall;
+import aitta.server.frontend.redis.command.CommandOptions;
 import aitta.server.frontend.redis.command.CommandTable;
-import aitta.server.frontend.redis.command.Keys;
-import aitta.server.frontend.redis.command.Options;
+import aitta.server.frontend.redis.command.KeySpec;
 import aitta.server.frontend.redis.protocol.RedisError;
 import aitta.server.frontend.redis.protocol.Reply;
 
@@ -14,12 +14,12 @@ final class CopyCommands {
   private CopyCommands() {}
 
   static void addTo(CommandTable table) {
-    table.write("RENAME", 3, Keys.TWO, call -> rename(call, false));
-    table.write("RENAMENX", 3, Keys.TWO, call -> rename(call, true));
-    table.write("COPY", -3, Keys.TWO, CopyCommands::copy);
+    table.write("RENAME", 3, KeySpec.TWO, call -> rename(call, false));
+    table.write("RENAMENX", 3, KeySpec.TWO, call -> rename(call, true));
+    table.write("COPY", -3, KeySpec.TWO, CopyCommands::copy);
   }
 
-  private static Reply rename(Call call, boolean onlyNew) {
+  private static Reply rename(CommandCall call, boolean onlyNew) {
     ObjectStore objects = call.objects();
     if (objects.find(call.key(1)) == null) {
       throw new RedisError("ERR no such key");
@@ -29,8 +29,8 @@ final class CopyCommands {
     }
     objects.rename(call.key(1), call.key(2));
     if (!call.key(1).equals(call.key(2))) {
-      call.tell(call.key(1), 'g', "rename_from");
-      call.tell(call.key(2), 'g', "rename_to");
+      call.emitEvent(call.key(1), 'g', "rename_from");
+      call.emitEvent(call.key(2), 'g', "rename_to");
     }
     return onlyNew ? Reply.of(1) : Reply.OK;
   }
@@ -39,8 +39,8 @@ final class CopyCommands {
    * Copies a key within one database. A copy to another database is handled by the node that holds
    * the client's connection.
    */
-  private static Reply copy(Call call) {
-    Options options = Options.of(call, 3, "DB:1 REPLACE");
+  private static Reply copy(CommandCall call) {
+    CommandOptions options = CommandOptions.of(call, 3, "DB:1 REPLACE");
     if (options.has("DB")) {
       throw new RedisError("ERR COPY to another database is not possible in a transaction");
     }
@@ -54,7 +54,7 @@ final class CopyCommands {
             && (options.has("REPLACE") || objects.find(to) == null)
             && objects.copy(call.key(), to);
     if (isDone) {
-      call.tell(to, 'g', "copy_to");
+      call.emitEvent(to, 'g', "copy_to");
     }
     return Reply.of(isDone);
   }

@@ -2,12 +2,12 @@ package aitta.server.frontend.redis.datatype;
 
 import aitta.core.strong.UnstorableKeyException;
 import aitta.core.strong.WrongTypeException;
-import aitta.server.frontend.redis.command.Call;
+import aitta.server.frontend.redis.command.CommandCall;
 import aitta.server.frontend.redis.command.CommandFamily;
 import aitta.server.frontend.redis.command.CommandTable;
 import aitta.server.frontend.redis.command.DataCommand;
-import aitta.server.frontend.redis.command.NothingYetException;
 import aitta.server.frontend.redis.command.RunningScripts;
+import aitta.server.frontend.redis.command.WouldBlockException;
 import aitta.server.frontend.redis.datatype.stream.GroupCommands;
 import aitta.server.frontend.redis.datatype.stream.PendingCommands;
 import aitta.server.frontend.redis.datatype.stream.StreamCommands;
@@ -62,7 +62,7 @@ public final class DataCommands {
     SortedSetCommands.addTo(table);
     ScoreCommands.addTo(table);
     RangeCommands.addTo(table);
-    CombiningCommands.addTo(table);
+    SetOperationCommands.addTo(table);
     FieldCommands.addTo(table);
     table.beginFamily(CommandFamily.CHANNEL);
     PublishCommands.addTo(table);
@@ -82,9 +82,9 @@ public final class DataCommands {
    * Executes a command atomically. If the command fails, its changes are rolled back and an error
    * reply is returned.
    *
-   * @throws NothingYetException if the command has to block
+   * @throws WouldBlockException if the command has to block
    */
-  public static Reply run(Call call) {
+  public static Reply run(CommandCall call) {
     DataCommand command = find(call.word(0));
     // a running script would have intercepted SCRIPT KILL
     if (RunningScripts.isKill(call.arguments())) {
@@ -100,12 +100,12 @@ public final class DataCommands {
       return call.objects()
           .atomically(
               () ->
-                  call.hasSeldomEvents()
-                      ? SeldomEvents.run(command, call)
-                      : command.work().run(call));
-    } catch (NothingYetException e) {
-      if (call.isOfTransaction()) {
-        return e.nothing();
+                  call.emitsMissAndNewEvents()
+                      ? MissAndNewEvents.run(command, call)
+                      : command.handler().run(call));
+    } catch (WouldBlockException e) {
+      if (call.isInTransaction()) {
+        return e.timeoutReply();
       }
       throw e;
     } catch (WrongTypeException e) {

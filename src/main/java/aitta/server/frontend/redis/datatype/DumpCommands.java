@@ -13,9 +13,9 @@ import aitta.core.strong.StreamEntries;
 import aitta.core.strong.StreamEntries.Entry;
 import aitta.core.strong.StreamHead;
 import aitta.core.strong.StreamId;
-import aitta.server.frontend.redis.command.Call;
+import aitta.server.frontend.redis.command.CommandCall;
+import aitta.server.frontend.redis.command.CommandOptions;
 import aitta.server.frontend.redis.command.CommandTable;
-import aitta.server.frontend.redis.command.Options;
 import aitta.server.frontend.redis.command.Score;
 import aitta.server.frontend.redis.datatype.dump.Dump;
 import aitta.server.frontend.redis.datatype.dump.StreamDump;
@@ -41,7 +41,7 @@ final class DumpCommands {
     table.write("RESTORE-ASKING", -4, DumpCommands::restore);
   }
 
-  private static Reply dump(Call call) {
+  private static Reply dump(CommandCall call) {
     StoredObject found = call.objects().find(call.key());
     if (found == null) {
       return Reply.NIL;
@@ -62,13 +62,13 @@ final class DumpCommands {
     return Reply.of(new Dump(found.kind(), values).bytes());
   }
 
-  private static StreamDump dumpStream(Call call) {
+  private static StreamDump dumpStream(CommandCall call) {
     StreamEntries stream = call.stream();
     List<SavedGroup> groups = new ArrayList<>();
     for (ConsumerGroup group : stream.groups().all()) {
       Group state = group.state();
       int name = state.group().length;
-      call.take(name);
+      call.chargeReply(name);
       groups.add(
           new SavedGroup(
               state,
@@ -83,17 +83,17 @@ final class DumpCommands {
     return new StreamDump(entries, stream.head(), groups);
   }
 
-  private static <T> List<T> read(Call call, Iterable<T> items, ToLongFunction<T> bytes) {
+  private static <T> List<T> read(CommandCall call, Iterable<T> items, ToLongFunction<T> bytes) {
     List<T> read = new ArrayList<>();
     for (T item : items) {
-      call.take(bytes.applyAsLong(item));
+      call.chargeReply(bytes.applyAsLong(item));
       read.add(item);
     }
     return read;
   }
 
-  private static Reply restore(Call call) {
-    Options options = Options.of(call, 4, "REPLACE ABSTTL IDLETIME:1 FREQ:1");
+  private static Reply restore(CommandCall call) {
+    CommandOptions options = CommandOptions.of(call, 4, "REPLACE ABSTTL IDLETIME:1 FREQ:1");
     long ttl = call.integer(2);
     if (ttl < 0) {
       throw new RedisError("ERR Invalid TTL value, must be >= 0");
@@ -105,8 +105,8 @@ final class DumpCommands {
     if (!options.has("REPLACE") && objects.find(key) != null) {
       throw new RedisError("BUSYKEY Target key name already exists.");
     }
-    Dump dump = Dump.parse(call.bytes(3), call::take);
-    call.tell(key, 'g', "restore");
+    Dump dump = Dump.parse(call.bytes(3), call::chargeReply);
+    call.emitEvent(key, 'g', "restore");
     if (dump.kind() == ObjectType.VALUE) {
       objects.setValue(key, call.checked(dump.fields().get(Dump.VALUE)), expires);
       return Reply.OK;
@@ -124,7 +124,7 @@ final class DumpCommands {
     return Reply.OK;
   }
 
-  private static void restore(Call call, StreamDump dump) {
+  private static void restore(CommandCall call, StreamDump dump) {
     StreamEntries stream = call.stream();
     for (Entry entry : dump.entries()) {
       if (entry.id().compareTo(stream.head().last()) <= 0) {
@@ -144,7 +144,7 @@ final class DumpCommands {
     }
   }
 
-  private static void put(Call call, Fields fields, byte[] name, byte[] value) {
+  private static void put(CommandCall call, Fields fields, byte[] name, byte[] value) {
     call.checked(name);
     if (fields instanceof StoredSortedSet sortedSet) {
       sortedSet.put(name, Score.parse(value));

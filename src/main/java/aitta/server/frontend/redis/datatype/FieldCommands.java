@@ -5,9 +5,9 @@ import aitta.core.strong.Fields;
 import aitta.core.strong.Fields.Field;
 import aitta.core.strong.ObjectType;
 import aitta.server.frontend.redis.command.Arguments;
-import aitta.server.frontend.redis.command.Call;
+import aitta.server.frontend.redis.command.CommandCall;
+import aitta.server.frontend.redis.command.CommandOptions;
 import aitta.server.frontend.redis.command.CommandTable;
-import aitta.server.frontend.redis.command.Options;
 import aitta.server.frontend.redis.command.ScanOptions;
 import aitta.server.frontend.redis.command.Score;
 import aitta.server.frontend.redis.protocol.RedisError;
@@ -46,7 +46,7 @@ final class FieldCommands {
     table.write("SPOP", -2, FieldCommands::pop);
     table.read("HSCAN", -3, call -> scan(call, ObjectType.MAP, "NOVALUES", value));
     table.read("SSCAN", -3, call -> scan(call, ObjectType.SET, null, null));
-    Function<Field, Reply> shown = member -> Reply.of(Score.shown(Score.of(member)));
+    Function<Field, Reply> shown = member -> Reply.of(Score.format(Score.of(member)));
     table.read("ZSCAN", -3, call -> scan(call, ObjectType.SORTED_SET, "NOSCORES", shown));
   }
 
@@ -62,8 +62,8 @@ final class FieldCommands {
         call -> {
           boolean isOne = call.size() == 2;
           long count = isOne ? 1 : call.integer(2);
-          boolean withValues = Options.of(call, 3, option).has(option);
-          if (count < -Arguments.MOST) {
+          boolean withValues = CommandOptions.of(call, 3, option).has(option);
+          if (count < -Arguments.MAX_ELEMENTS) {
             throw new RedisError("ERR value is out of range");
           }
           List<Field> drawn = draw(call, call.fields(kind), count);
@@ -81,13 +81,13 @@ final class FieldCommands {
    * Picks up to {@code count} distinct random fields. A negative count picks {@code -count} fields
    * and allows repeats.
    */
-  private static List<Field> draw(Call call, Fields fields, long count) {
+  private static List<Field> draw(CommandCall call, Fields fields, long count) {
     long all = fields.count();
     if (count >= all || all == 0) {
       return call.read(fields.all());
     }
-    Supplier<Field> any = () -> fields.draw(call.random());
-    if (all <= MAX_NAMES && all / Fields.ROWS_A_DRAW < Math.abs(count)) {
+    Supplier<Field> any = () -> fields.randomField(call.random());
+    if (all <= MAX_NAMES && all / Fields.ROWS_PER_RANDOM_FIELD < Math.abs(count)) {
       List<byte[]> sortKeys = new ArrayList<>();
       fields.all().forEach(field -> sortKeys.add(field.sortKey()));
       any = () -> fields.withSortKey(sortKeys.get(call.random().nextInt(sortKeys.size())));
@@ -102,13 +102,13 @@ final class FieldCommands {
     return drawn;
   }
 
-  private static void add(Call call, Field field, List<Field> drawn) {
-    call.take(field.name().length + field.value().bytes().length);
+  private static void add(CommandCall call, Field field, List<Field> drawn) {
+    call.chargeReply(field.name().length + field.value().bytes().length);
     drawn.add(field);
   }
 
   private static List<Field> drawDifferent(
-      Call call, Fields fields, Supplier<Field> any, int count) {
+      CommandCall call, Fields fields, Supplier<Field> any, int count) {
     List<Field> drawn = new ArrayList<>();
     TreeMap<byte[], Field> seen = new TreeMap<>(Arrays::compareUnsigned);
     for (int i = 0; i < 2 * count && drawn.size() < count; i++) {
@@ -127,7 +127,7 @@ final class FieldCommands {
     return drawn;
   }
 
-  private static Reply pop(Call call) {
+  private static Reply pop(CommandCall call) {
     if (call.size() > 3) {
       throw new RedisError(RedisError.SYNTAX);
     }
@@ -137,7 +137,7 @@ final class FieldCommands {
     List<byte[]> names = SetCommands.names(draw(call, members, count));
     names.forEach(members::remove);
     if (!names.isEmpty()) {
-      call.tellOfRemoval(call.key(), 's', "spop");
+      call.emitRemovalEvent(call.key(), 's', "spop");
     }
     return isOne ? Reply.of(names.isEmpty() ? null : names.get(0)) : SetCommands.set(names);
   }
@@ -149,7 +149,7 @@ final class FieldCommands {
    * @param value produces the value or score that follows each name; null for sets
    */
   private static Reply scan(
-      Call call, ObjectType kind, String namesOnlyOption, Function<Field, Reply> value) {
+      CommandCall call, ObjectType kind, String namesOnlyOption, Function<Field, Reply> value) {
     ScanOptions options = ScanOptions.of(call, 3, namesOnlyOption);
     Key key = call.key();
     Fields fields = call.fields(kind);
@@ -160,17 +160,17 @@ final class FieldCommands {
     long bytes = 0;
     for (Field field : fields.range(from, null, false)) {
       if (scanned++ == options.count() || bytes >= MAX_PAGE_BYTES) {
-        return ScanOptions.step(call.cursors().at(call.bucket(), key, field.sortKey()), found);
+        return ScanOptions.page(call.cursors().at(call.bucket(), key, field.sortKey()), found);
       }
       bytes += field.name().length + field.value().bytes().length;
       if (options.pattern().matches(field.name())) {
-        call.take(field.name().length + field.value().bytes().length);
+        call.chargeReply(field.name().length + field.value().bytes().length);
         found.add(Reply.of(field.name()));
-        if (value != null && !options.isBare()) {
+        if (value != null && !options.namesOnly()) {
           found.add(value.apply(field));
         }
       }
     }
-    return ScanOptions.step(0, found);
+    return ScanOptions.page(0, found);
   }
 }

@@ -3,7 +3,7 @@ package aitta.server.frontend.redis.datatype;
 import aitta.core.strong.Fields;
 import aitta.core.strong.Fields.Field;
 import aitta.core.strong.ObjectType;
-import aitta.server.frontend.redis.command.Call;
+import aitta.server.frontend.redis.command.CommandCall;
 import aitta.server.frontend.redis.command.CommandTable;
 import aitta.server.frontend.redis.protocol.Reply;
 import java.util.List;
@@ -41,59 +41,59 @@ final class HashCommands {
     table.read("HGETALL", 2, HashCommands::all);
   }
 
-  private static long set(Call call) {
+  private static long set(CommandCall call) {
     if (call.size() % 2 != 0) {
-      throw call.wrongNumber();
+      throw call.wrongArity();
     }
     Fields fields = call.fields(ObjectType.MAP);
     long added = 0;
     for (int i = 2; i < call.size(); i += 2) {
       added += fields.put(call.name(i), call.checked(call.bytes(i + 1))) ? 1 : 0;
     }
-    call.tell(call.key(), 'h', "hset");
+    call.emitEvent(call.key(), 'h', "hset");
     return added;
   }
 
-  private static Reply setNew(Call call) {
+  private static Reply setNew(CommandCall call) {
     Fields fields = call.fields(ObjectType.MAP);
     boolean isNew =
         !fields.has(call.name(2)) && fields.put(call.name(2), call.checked(call.bytes(3)));
     if (isNew) {
-      call.tell(call.key(), 'h', "hset");
+      call.emitEvent(call.key(), 'h', "hset");
     }
     return Reply.of(isNew);
   }
 
   /** Executes HDEL, SREM or ZREM, and returns the number of fields or members removed. */
-  static Reply remove(Call call, ObjectType kind) {
+  static Reply remove(CommandCall call, ObjectType kind) {
     Fields fields = call.fields(kind);
     long count = call.from(2).stream().filter(fields::remove).count();
     if (count > 0) {
       char letter = kind == ObjectType.MAP ? 'h' : kind == ObjectType.SET ? 's' : 'z';
-      call.tellOfRemoval(call.key(), letter, call.ownName());
+      call.emitRemovalEvent(call.key(), letter, call.lowerCaseName());
     }
     return Reply.of(count);
   }
 
-  private static byte[] get(Call call, byte[] name) {
+  private static byte[] get(CommandCall call, byte[] name) {
     byte[] value = call.fields(ObjectType.MAP).get(name);
-    call.take(value == null ? 0 : value.length);
+    call.chargeReply(value == null ? 0 : value.length);
     return value;
   }
 
-  private static Reply length(Call call) {
+  private static Reply length(CommandCall call) {
     byte[] value = call.fields(ObjectType.MAP).get(call.bytes(2));
     return Reply.of(value == null ? 0 : value.length);
   }
 
-  private static Reply values(Call call) {
+  private static Reply values(CommandCall call) {
     return Reply.values(
         call.read(call.fields(ObjectType.MAP).all()).stream()
             .map(field -> field.value().bytes())
             .toList());
   }
 
-  private static Reply all(Call call) {
+  private static Reply all(CommandCall call) {
     List<Field> fields = call.read(call.fields(ObjectType.MAP).all());
     return out -> {
       out.map(fields.size());

@@ -1,9 +1,9 @@
 package aitta.server.frontend.redis.datatype;
 
 import aitta.core.model.Key;
-import aitta.server.frontend.redis.command.Call;
+import aitta.server.frontend.redis.command.CommandCall;
 import aitta.server.frontend.redis.command.CommandTable;
-import aitta.server.frontend.redis.command.Keys;
+import aitta.server.frontend.redis.command.KeySpec;
 import aitta.server.frontend.redis.protocol.Reply;
 
 /** Commands on strings that hold a {@link HyperLogLog}. */
@@ -12,11 +12,11 @@ final class HyperLogLogCommands {
 
   static void addTo(CommandTable table) {
     table.write("PFADD", -2, HyperLogLogCommands::add);
-    table.read("PFCOUNT", -2, Keys.ALL, call -> Reply.of(union(call).estimate()));
-    table.write("PFMERGE", -2, Keys.ALL, HyperLogLogCommands::merge);
+    table.read("PFCOUNT", -2, KeySpec.ALL, call -> Reply.of(union(call).estimate()));
+    table.write("PFMERGE", -2, KeySpec.ALL, HyperLogLogCommands::merge);
   }
 
-  private static Reply add(Call call) {
+  private static Reply add(CommandCall call) {
     byte[] stored = call.objects().value(call.key());
     HyperLogLog sketch = stored == null ? new HyperLogLog() : HyperLogLog.decode(stored);
     boolean isChanged = stored == null;
@@ -29,18 +29,18 @@ final class HyperLogLogCommands {
     return Reply.of(isChanged);
   }
 
-  private static Reply merge(Call call) {
+  private static Reply merge(CommandCall call) {
     store(call, union(call));
     return Reply.OK;
   }
 
-  private static void store(Call call, HyperLogLog sketch) {
+  private static void store(CommandCall call, HyperLogLog sketch) {
     call.change(call.key(), sketch.encode());
-    call.tell(call.key(), '$', "pfadd"); // Redis also reports PFMERGE under this name
+    call.emitEvent(call.key(), '$', "pfadd"); // Redis also reports PFMERGE under this name
   }
 
   /** Merges the sketches under all keys of the command. A missing key counts as empty. */
-  private static HyperLogLog union(Call call) {
+  private static HyperLogLog union(CommandCall call) {
     HyperLogLog union = new HyperLogLog();
     for (Key key : call.keysFrom(1).stream().distinct().toList()) {
       byte[] stored = call.value(key);

@@ -2,10 +2,10 @@ package aitta.server.frontend.redis.datatype;
 
 import aitta.core.strong.ObjectStore;
 import aitta.core.strong.StoredObject;
-import aitta.server.frontend.redis.command.Call;
+import aitta.server.frontend.redis.command.CommandCall;
+import aitta.server.frontend.redis.command.CommandOptions;
 import aitta.server.frontend.redis.command.CommandTable;
-import aitta.server.frontend.redis.command.Keys;
-import aitta.server.frontend.redis.command.Options;
+import aitta.server.frontend.redis.command.KeySpec;
 import aitta.server.frontend.redis.protocol.RedisError;
 import aitta.server.frontend.redis.protocol.Reply;
 import java.util.HashSet;
@@ -33,15 +33,15 @@ final class KeyCommands {
       table.write(
           name,
           -2,
-          Keys.ALL,
+          KeySpec.ALL,
           call -> Reply.of(call.keysFrom(1).stream().filter(call::delete).count()));
     }
     for (String name : List.of("EXISTS", "TOUCH")) {
-      table.read(name, -2, Keys.ALL, KeyCommands::exist);
+      table.read(name, -2, KeySpec.ALL, KeyCommands::exist);
     }
     table.read("TYPE", 2, call -> Reply.simple(type(call, call.objects().find(call.key()))));
-    table.read("OBJECT", -2, Keys.NONE.andCounted(-2), KeyCommands::describe);
-    table.read("MEMORY", -2, Keys.NONE.andCounted(-2), KeyCommands::memory);
+    table.read("OBJECT", -2, KeySpec.NONE.andCounted(-2), KeyCommands::describe);
+    table.read("MEMORY", -2, KeySpec.NONE.andCounted(-2), KeyCommands::memory);
     table.read("TTL", 2, call -> expiry(call, 1000, true));
     table.read("PTTL", 2, call -> expiry(call, 1, true));
     table.read("EXPIRETIME", 2, call -> expiry(call, 1000, false));
@@ -53,16 +53,16 @@ final class KeyCommands {
     table.write("PERSIST", 2, call -> expireAt(call, ObjectStore.NEVER, before -> before != 0));
   }
 
-  private static Reply exist(Call call) {
+  private static Reply exist(CommandCall call) {
     return Reply.of(
         call.keysFrom(1).stream().filter(key -> call.objects().find(key) != null).count());
   }
 
-  private static String type(Call call, StoredObject found) {
+  private static String type(CommandCall call, StoredObject found) {
     return found == null ? "none" : call.typeOf(found);
   }
 
-  private static Reply describe(Call call) {
+  private static Reply describe(CommandCall call) {
     String what = call.subcommand("ENCODING:3 REFCOUNT:3 FREQ:3 IDLETIME:3");
     String type = type(call, call.objects().find(call.key(2)));
     if (type.equals("none")) {
@@ -88,11 +88,11 @@ final class KeyCommands {
   }
 
   /** Estimates the size of an object from the totals in its own row, without reading members. */
-  private static Reply memory(Call call) {
+  private static Reply memory(CommandCall call) {
     if (call.subcommand("USAGE:-3 HELP:2").equals("HELP")) {
       return Reply.all(MEMORY_HELP.stream().map(Reply::simple).toList());
     }
-    Options options = Options.of(call, 3, "SAMPLES:1");
+    CommandOptions options = CommandOptions.of(call, 3, "SAMPLES:1");
     if (options.has("SAMPLES") && call.integer(options.at("SAMPLES")) < 0) {
       throw new RedisError(RedisError.SYNTAX);
     }
@@ -108,7 +108,7 @@ final class KeyCommands {
    *
    * @param unit the length of the reply's time unit in milliseconds
    */
-  private static Reply expiry(Call call, long unit, boolean fromNow) {
+  private static Reply expiry(CommandCall call, long unit, boolean fromNow) {
     StoredObject found = call.objects().find(call.key());
     if (found == null || found.expiresAtMillis() == ObjectStore.NEVER) {
       return Reply.of(found == null ? -2 : -1);
@@ -117,7 +117,7 @@ final class KeyCommands {
     return Reply.of((Math.max(0, millis) + unit / 2) / unit);
   }
 
-  private static Reply expire(Call call, String unit) {
+  private static Reply expire(CommandCall call, String unit) {
     long millis = call.time(unit, 2);
     Set<String> options = new HashSet<>();
     for (int i = 3; i < call.size(); i++) {
@@ -147,7 +147,7 @@ final class KeyCommands {
    *
    * @param condition tests the current expiry time and decides whether to replace it
    */
-  static Reply expireAt(Call call, long millis, LongPredicate condition) {
+  static Reply expireAt(CommandCall call, long millis, LongPredicate condition) {
     StoredObject found = call.objects().find(call.key());
     if (found == null || !condition.test(found.expiresAtMillis())) {
       return Reply.of(0);
@@ -155,7 +155,7 @@ final class KeyCommands {
     call.objects().expireAt(call.key(), millis);
     boolean isGone = millis != ObjectStore.NEVER && millis <= call.now();
     String event = millis == ObjectStore.NEVER ? "persist" : isGone ? "del" : "expire";
-    call.tell(call.key(), 'g', event);
+    call.emitEvent(call.key(), 'g', event);
     return Reply.of(1);
   }
 }

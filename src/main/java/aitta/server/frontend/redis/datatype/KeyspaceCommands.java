@@ -3,10 +3,10 @@ package aitta.server.frontend.redis.datatype;
 import aitta.core.strong.Bucket;
 import aitta.core.strong.BucketSize;
 import aitta.core.strong.StoredObject;
-import aitta.server.frontend.redis.command.Call;
+import aitta.server.frontend.redis.command.CommandCall;
 import aitta.server.frontend.redis.command.CommandTable;
 import aitta.server.frontend.redis.command.Glob;
-import aitta.server.frontend.redis.command.Keys;
+import aitta.server.frontend.redis.command.KeySpec;
 import aitta.server.frontend.redis.command.ScanOptions;
 import aitta.server.frontend.redis.protocol.RedisError;
 import aitta.server.frontend.redis.protocol.Reply;
@@ -26,15 +26,15 @@ final class KeyspaceCommands {
   private KeyspaceCommands() {}
 
   static void addTo(CommandTable table) {
-    table.read("DBSIZE", 1, Keys.NONE, KeyspaceCommands::size);
-    table.read("KEYS", 2, Keys.NONE, KeyspaceCommands::keys);
-    table.read("SCAN", -2, Keys.NONE, KeyspaceCommands::scan);
-    table.read("RANDOMKEY", 1, Keys.NONE, KeyspaceCommands::any);
-    table.read("WATCH", -2, Keys.ALL, KeyspaceCommands::changes);
-    table.write("FLUSHDB", -1, Keys.NONE, KeyspaceCommands::flush);
+    table.read("DBSIZE", 1, KeySpec.NONE, KeyspaceCommands::size);
+    table.read("KEYS", 2, KeySpec.NONE, KeyspaceCommands::keys);
+    table.read("SCAN", -2, KeySpec.NONE, KeyspaceCommands::scan);
+    table.read("RANDOMKEY", 1, KeySpec.NONE, KeyspaceCommands::any);
+    table.read("WATCH", -2, KeySpec.ALL, KeyspaceCommands::changes);
+    table.write("FLUSHDB", -1, KeySpec.NONE, KeyspaceCommands::flush);
   }
 
-  private static Bucket bucket(Call call) {
+  private static Bucket bucket(CommandCall call) {
     return call.objects().bucket(call.bucket());
   }
 
@@ -42,29 +42,29 @@ final class KeyspaceCommands {
    * Returns the number of keys. {@code INFO} adds an argument, which a client cannot do, to get the
    * number of keys with a time to live as well.
    */
-  private static Reply size(Call call) {
+  private static Reply size(CommandCall call) {
     BucketSize size = bucket(call).size();
     return call.size() == 1
         ? Reply.of(size.keys())
         : Reply.array(Reply.of(size.keys()), Reply.of(size.expiring()));
   }
 
-  private static Reply any(Call call) {
-    StoredObject drawn = bucket(call).draw(call.random());
+  private static Reply any(CommandCall call) {
+    StoredObject drawn = bucket(call).randomObject(call.random());
     return Reply.of(drawn == null ? null : drawn.key().name());
   }
 
-  private static Reply keys(Call call) {
+  private static Reply keys(CommandCall call) {
     Glob pattern = new Glob(call.bytes(1));
     List<byte[]> names = new ArrayList<>();
     each(
         call,
         pattern,
-        Call.NOTHING,
+        CommandCall.EMPTY,
         found -> {
           byte[] name = found.key().name();
           if (pattern.matches(name)) {
-            call.take(name.length);
+            call.chargeReply(name.length);
             names.add(name);
           }
           return true;
@@ -76,11 +76,12 @@ final class KeyspaceCommands {
    * Visits, in order and starting at {@code from}, the keys that have the pattern's literal prefix,
    * until {@code step} returns false.
    */
-  private static void each(Call call, Glob pattern, byte[] from, Predicate<StoredObject> step) {
+  private static void each(
+      CommandCall call, Glob pattern, byte[] from, Predicate<StoredObject> step) {
     byte[] prefix = pattern.prefix();
     byte[] first = Arrays.compareUnsigned(from, prefix) > 0 ? from : prefix;
     for (StoredObject found : bucket(call).objects(first, null)) {
-      call.look();
+      call.countScanned();
       if (!startsWith(found.key().name(), prefix) || !step.test(found)) {
         return;
       }
@@ -92,7 +93,7 @@ final class KeyspaceCommands {
     return same < 0 || same >= prefix.length;
   }
 
-  private static Reply scan(Call call) {
+  private static Reply scan(CommandCall call) {
     ScanOptions options = ScanOptions.of(call, 2, "TYPE");
     byte[] from =
         call.cursors()
@@ -118,19 +119,19 @@ final class KeyspaceCommands {
           boolean isOfType =
               options.type() == null || options.type().equalsIgnoreCase(call.typeOf(found));
           if (isOfType && options.pattern().matches(name)) {
-            call.take(name.length);
+            call.chargeReply(name.length);
             names.add(Reply.of(name));
           }
           return true;
         });
-    return ScanOptions.step(next[0], names);
+    return ScanOptions.page(next[0], names);
   }
 
   /**
    * Executes WATCH: returns the number of each key's last change, which EXEC later compares to
    * detect concurrent writes.
    */
-  private static Reply changes(Call call) {
+  private static Reply changes(CommandCall call) {
     return Reply.all(
         call.keysFrom(1).stream().map(key -> Reply.of(call.objects().lastChange(key))).toList());
   }
@@ -139,12 +140,12 @@ final class KeyspaceCommands {
    * Deletes one batch of keys for FLUSHDB, and replies {@code MORE} if keys may remain. In a
    * transaction, deletes all keys at once.
    */
-  private static Reply flush(Call call) {
+  private static Reply flush(CommandCall call) {
     if (call.size() > 2 || call.size() == 2 && !List.of("SYNC", "ASYNC").contains(call.word(1))) {
       throw new RedisError(RedisError.SYNTAX);
     }
-    int most = call.isOfTransaction() ? Integer.MAX_VALUE : MAX_DELETED;
-    boolean hasMore = bucket(call).delete(Call.NOTHING, most);
+    int most = call.isInTransaction() ? Integer.MAX_VALUE : MAX_DELETED;
+    boolean hasMore = bucket(call).delete(CommandCall.EMPTY, most);
     return hasMore ? Reply.simple("MORE") : Reply.OK;
   }
 }

@@ -1,9 +1,9 @@
 package aitta.server.frontend.redis.datatype;
 
 import aitta.core.strong.StoredList;
-import aitta.server.frontend.redis.command.Call;
+import aitta.server.frontend.redis.command.CommandCall;
+import aitta.server.frontend.redis.command.CommandOptions;
 import aitta.server.frontend.redis.command.CommandTable;
-import aitta.server.frontend.redis.command.Options;
 import aitta.server.frontend.redis.protocol.RedisError;
 import aitta.server.frontend.redis.protocol.Reply;
 import java.util.ArrayList;
@@ -33,37 +33,37 @@ final class ListCommands {
    * Reads the elements from index {@code from} up to but excluding {@code to}, and charges them to
    * the reply's memory budget.
    */
-  static List<byte[]> read(Call call, StoredList list, long from, long to) {
+  static List<byte[]> read(CommandCall call, StoredList list, long from, long to) {
     List<byte[]> read = new ArrayList<>();
     for (long index = from; index < to; index++) {
       byte[] element = list.get(index);
-      call.take(element.length);
+      call.chargeReply(element.length);
       read.add(element);
     }
     return read;
   }
 
   /** Parses a list index. A negative index counts from the end of the list. */
-  private static long index(Call call, int at, StoredList list) {
+  private static long index(CommandCall call, int at, StoredList list) {
     long index = call.integer(at);
     return index < 0 ? index + list.count() : index;
   }
 
-  private static Reply get(Call call) {
+  private static Reply get(CommandCall call) {
     StoredList list = call.list();
     byte[] element = list.get(index(call, 2, list));
-    call.take(element == null ? 0 : element.length);
+    call.chargeReply(element == null ? 0 : element.length);
     return Reply.of(element);
   }
 
-  private static Reply range(Call call) {
+  private static Reply range(CommandCall call) {
     StoredList list = call.list();
     long from = Math.max(0, index(call, 2, list));
     return Reply.values(
         read(call, list, from, Math.min(list.count() - 1, index(call, 3, list)) + 1));
   }
 
-  private static Reply set(Call call) {
+  private static Reply set(CommandCall call) {
     StoredList list = call.list();
     if (list.object() == null) {
       throw new RedisError("ERR no such key");
@@ -73,22 +73,22 @@ final class ListCommands {
       throw new RedisError("ERR index out of range");
     }
     list.set(index, call.checked(call.bytes(3)));
-    call.tell(call.key(), 'l', "lset");
+    call.emitEvent(call.key(), 'l', "lset");
     return Reply.OK;
   }
 
-  private static Reply trim(Call call) {
+  private static Reply trim(CommandCall call) {
     StoredList list = call.list();
     long from = Math.max(0, index(call, 2, list));
     boolean isThere = list.object() != null;
-    list.keep(from, Math.min(list.count() - 1, index(call, 3, list)) + 1);
+    list.trim(from, Math.min(list.count() - 1, index(call, 3, list)) + 1);
     if (isThere) {
-      call.tellOfRemoval(call.key(), 'l', "ltrim");
+      call.emitRemovalEvent(call.key(), 'l', "ltrim");
     }
     return Reply.OK;
   }
 
-  private static Reply insert(Call call) {
+  private static Reply insert(CommandCall call) {
     boolean isAfter = call.word(2).equals("AFTER");
     if (!isAfter && !call.word(2).equals("BEFORE")) {
       throw new RedisError(RedisError.SYNTAX);
@@ -102,18 +102,18 @@ final class ListCommands {
       return Reply.of(-1);
     }
     list.insert(found.get(0) + (isAfter ? 1 : 0), call.checked(call.bytes(4)));
-    call.tell(call.key(), 'l', "linsert");
+    call.emitEvent(call.key(), 'l', "linsert");
     return Reply.of(list.count());
   }
 
-  private static Reply remove(Call call) {
+  private static Reply remove(CommandCall call) {
     long count = call.integer(2);
     long maxMatches = count == 0 || count == Long.MIN_VALUE ? Long.MAX_VALUE : Math.abs(count);
     StoredList list = call.list();
     List<Long> found = find(call, list, call.bytes(3), count < 0, maxMatches, Long.MAX_VALUE);
     list.remove(new TreeSet<>(found));
     if (!found.isEmpty()) {
-      call.tellOfRemoval(call.key(), 'l', "lrem");
+      call.emitRemovalEvent(call.key(), 'l', "lrem");
     }
     return Reply.of(found.size());
   }
@@ -126,7 +126,7 @@ final class ListCommands {
    * @param maxCompared the maximum number of elements to compare
    */
   private static List<Long> find(
-      Call call,
+      CommandCall call,
       StoredList list,
       byte[] element,
       boolean fromEnd,
@@ -135,7 +135,7 @@ final class ListCommands {
     List<Long> found = new ArrayList<>();
     long count = list.count();
     for (long i = 0; i < Math.min(count, maxCompared) && found.size() < maxMatches; i++) {
-      call.look();
+      call.countScanned();
       long index = fromEnd ? count - 1 - i : i;
       if (Arrays.equals(list.get(index), element)) {
         found.add(index);
@@ -144,8 +144,8 @@ final class ListCommands {
     return found;
   }
 
-  private static Reply find(Call call) {
-    Options options = Options.of(call, 3, "RANK:1 COUNT:1 MAXLEN:1");
+  private static Reply find(CommandCall call) {
+    CommandOptions options = CommandOptions.of(call, 3, "RANK:1 COUNT:1 MAXLEN:1");
     long rank = options.has("RANK") ? call.integer(options.at("RANK")) : 1;
     if (rank == 0) {
       throw new RedisError(
@@ -173,7 +173,7 @@ final class ListCommands {
     return isOne ? indexes.isEmpty() ? Reply.NIL : indexes.get(0) : Reply.all(indexes);
   }
 
-  private static long atLeastZero(Call call, Options options, String name) {
+  private static long atLeastZero(CommandCall call, CommandOptions options, String name) {
     return call.atLeast(0, options.at(name), "ERR " + name + " can't be negative");
   }
 }

@@ -3,11 +3,11 @@ package aitta.server.frontend.redis.datatype;
 import aitta.core.model.Key;
 import aitta.core.strong.ObjectType;
 import aitta.core.strong.StoredList;
-import aitta.server.frontend.redis.command.Call;
+import aitta.server.frontend.redis.command.BlockTimeout;
+import aitta.server.frontend.redis.command.CommandCall;
+import aitta.server.frontend.redis.command.CommandOptions;
 import aitta.server.frontend.redis.command.CommandTable;
-import aitta.server.frontend.redis.command.Keys;
-import aitta.server.frontend.redis.command.Options;
-import aitta.server.frontend.redis.command.Patience;
+import aitta.server.frontend.redis.command.KeySpec;
 import aitta.server.frontend.redis.protocol.RedisError;
 import aitta.server.frontend.redis.protocol.Reply;
 import java.util.ArrayList;
@@ -24,24 +24,24 @@ final class ListEndCommands {
     table.write("RPUSHX", -3, call -> pushToList(call, false));
     table.write("LPOP", -2, call -> pop(call, true));
     table.write("RPOP", -2, call -> pop(call, false));
-    table.write("LMOVE", 5, Keys.TWO, call -> move(call, isLeft(call, 3), isLeft(call, 4)));
-    table.write("RPOPLPUSH", 3, Keys.TWO, call -> move(call, false, true));
-    table.write("LMPOP", -4, Keys.NONE.andCounted(1), call -> popSeveral(call, 1));
-    Patience last = Patience.secondsAt(-1);
-    table.add("BLPOP", -3, false, Keys.ALL_BUT_LAST, last, call -> popOne(call, true));
-    table.add("BRPOP", -3, false, Keys.ALL_BUT_LAST, last, call -> popOne(call, false));
-    table.add("BLMOVE", 6, false, Keys.TWO, last, ListEndCommands::awaitMove);
-    table.add("BRPOPLPUSH", 4, false, Keys.TWO, last, ListEndCommands::awaitMove);
+    table.write("LMOVE", 5, KeySpec.TWO, call -> move(call, isLeft(call, 3), isLeft(call, 4)));
+    table.write("RPOPLPUSH", 3, KeySpec.TWO, call -> move(call, false, true));
+    table.write("LMPOP", -4, KeySpec.NONE.andCounted(1), call -> popSeveral(call, 1));
+    BlockTimeout last = BlockTimeout.secondsAt(-1);
+    table.add("BLPOP", -3, false, KeySpec.ALL_BUT_LAST, last, call -> popOne(call, true));
+    table.add("BRPOP", -3, false, KeySpec.ALL_BUT_LAST, last, call -> popOne(call, false));
+    table.add("BLMOVE", 6, false, KeySpec.TWO, last, ListEndCommands::awaitMove);
+    table.add("BRPOPLPUSH", 4, false, KeySpec.TWO, last, ListEndCommands::awaitMove);
     table.add(
         "BLMPOP",
         -5,
         false,
-        Keys.NONE.andCounted(2),
-        Patience.secondsAt(1),
+        KeySpec.NONE.andCounted(2),
+        BlockTimeout.secondsAt(1),
         call -> popSeveral(call, 2));
   }
 
-  private static boolean isLeft(Call call, int at) {
+  private static boolean isLeft(CommandCall call, int at) {
     return switch (call.word(at)) {
       case "LEFT" -> true;
       case "RIGHT" -> false;
@@ -49,14 +49,14 @@ final class ListEndCommands {
     };
   }
 
-  private static Reply push(Call call, boolean toLeft) {
+  private static Reply push(CommandCall call, boolean toLeft) {
     StoredList list = call.list();
     call.from(2).forEach(element -> add(list, call.checked(element), toLeft));
-    call.tell(call.key(), 'l', toLeft ? "lpush" : "rpush");
+    call.emitEvent(call.key(), 'l', toLeft ? "lpush" : "rpush");
     return Reply.of(list.count());
   }
 
-  private static Reply pushToList(Call call, boolean toLeft) {
+  private static Reply pushToList(CommandCall call, boolean toLeft) {
     return call.list().object() == null ? Reply.of(0) : push(call, toLeft);
   }
 
@@ -68,9 +68,9 @@ final class ListEndCommands {
     }
   }
 
-  private static Reply pop(Call call, boolean fromLeft) {
+  private static Reply pop(CommandCall call, boolean fromLeft) {
     if (call.size() > 3) {
-      throw call.wrongNumber();
+      throw call.wrongArity();
     }
     if (call.size() == 2) {
       return Reply.of(takeOne(call, call.list(), fromLeft));
@@ -81,9 +81,9 @@ final class ListEndCommands {
         : Reply.values(take(call, call.key(), fromLeft, count));
   }
 
-  private static byte[] take(Call call, StoredList list, boolean fromLeft) {
+  private static byte[] take(CommandCall call, StoredList list, boolean fromLeft) {
     byte[] taken = fromLeft ? list.removeFirst() : list.removeLast();
-    call.take(taken == null ? 0 : taken.length);
+    call.chargeReply(taken == null ? 0 : taken.length);
     return taken;
   }
 
@@ -91,27 +91,27 @@ final class ListEndCommands {
    * Pops one element from the list under the command's first key. Returns null if the list is
    * empty.
    */
-  private static byte[] takeOne(Call call, StoredList list, boolean fromLeft) {
+  private static byte[] takeOne(CommandCall call, StoredList list, boolean fromLeft) {
     byte[] taken = take(call, list, fromLeft);
     if (taken != null) {
-      call.tellOfRemoval(call.key(), 'l', fromLeft ? "lpop" : "rpop");
+      call.emitRemovalEvent(call.key(), 'l', fromLeft ? "lpop" : "rpop");
     }
     return taken;
   }
 
-  private static List<byte[]> take(Call call, Key key, boolean fromLeft, int most) {
+  private static List<byte[]> take(CommandCall call, Key key, boolean fromLeft, int most) {
     StoredList list = call.objects().list(key);
     List<byte[]> taken = new ArrayList<>();
     for (long left = Math.min(most, list.count()); left > 0; left--) {
       taken.add(take(call, list, fromLeft));
     }
     if (!taken.isEmpty()) {
-      call.tellOfRemoval(key, 'l', fromLeft ? "lpop" : "rpop");
+      call.emitRemovalEvent(key, 'l', fromLeft ? "lpop" : "rpop");
     }
     return taken;
   }
 
-  private static Reply move(Call call, boolean fromLeft, boolean toLeft) {
+  private static Reply move(CommandCall call, boolean fromLeft, boolean toLeft) {
     StoredList from = call.list();
     if (from.object() == null) {
       return Reply.NIL;
@@ -120,23 +120,23 @@ final class ListEndCommands {
     byte[] moved = from.get(fromLeft ? 0 : from.count() - 1);
     // Push first: if both lists are the same, popping its only element would delete it and its TTL.
     add(to, moved, toLeft);
-    call.tell(call.key(2), 'l', toLeft ? "lpush" : "rpush");
+    call.emitEvent(call.key(2), 'l', toLeft ? "lpush" : "rpush");
     return Reply.of(takeOne(call, from, fromLeft));
   }
 
-  private static Reply awaitMove(Call call) {
+  private static Reply awaitMove(CommandCall call) {
     boolean isNamed = call.size() == 6;
     boolean fromLeft = isNamed && isLeft(call, 3);
     boolean toLeft = !isNamed || isLeft(call, 4);
-    return call.first(List.of(call.key()), ObjectType.LIST) == null
-        ? call.await(List.of(call.key()), call.isOfTransaction() ? Reply.NIL : Reply.NO_ARRAY)
+    return call.firstExisting(List.of(call.key()), ObjectType.LIST) == null
+        ? call.await(List.of(call.key()), call.isInTransaction() ? Reply.NIL : Reply.NO_ARRAY)
         : move(call, fromLeft, toLeft);
   }
 
   /** Executes BLPOP or BRPOP: pops from the first non-empty list, or blocks if all are empty. */
-  private static Reply popOne(Call call, boolean fromLeft) {
+  private static Reply popOne(CommandCall call, boolean fromLeft) {
     List<Key> keys = call.keysFrom(1).subList(0, call.size() - 2);
-    Key key = call.first(keys, ObjectType.LIST);
+    Key key = call.firstExisting(keys, ObjectType.LIST);
     return key == null
         ? call.await(keys, Reply.NO_ARRAY)
         : Reply.values(List.of(key.name(), take(call, key, fromLeft, 1).get(0)));
@@ -147,15 +147,15 @@ final class ListEndCommands {
    *
    * @param at the index of the {@code numkeys} argument
    */
-  private static Reply popSeveral(Call call, int at) {
-    List<Key> keys = call.keysBehind(at, RedisError.NO_KEYS, RedisError.SYNTAX);
+  private static Reply popSeveral(CommandCall call, int at) {
+    List<Key> keys = call.countedKeys(at, RedisError.NO_KEYS, RedisError.SYNTAX);
     boolean fromLeft = isLeft(call, at + 1 + keys.size());
-    Options options = Options.of(call, at + 2 + keys.size(), "COUNT:1");
+    CommandOptions options = CommandOptions.of(call, at + 2 + keys.size(), "COUNT:1");
     if (options.has("COUNT")) {
       call.atLeast(1, options.at("COUNT"), "ERR count should be greater than 0");
     }
     int count = options.has("COUNT") ? call.count(options.at("COUNT")) : 1;
-    Key key = call.first(keys, ObjectType.LIST);
+    Key key = call.firstExisting(keys, ObjectType.LIST);
     if (key == null) {
       return call.await(keys, Reply.NO_ARRAY);
     }

@@ -6,7 +6,7 @@ import aitta.core.strong.Fields;
 import aitta.core.strong.ObjectType;
 import aitta.core.strong.StoredObject;
 import aitta.server.frontend.redis.command.Arguments;
-import aitta.server.frontend.redis.command.Call;
+import aitta.server.frontend.redis.command.CommandCall;
 import aitta.server.frontend.redis.command.CommandTable;
 import aitta.server.frontend.redis.protocol.RedisError;
 import aitta.server.frontend.redis.protocol.Reply;
@@ -25,11 +25,11 @@ final class NumberCommands {
     table.write("INCRBYFLOAT", 3, NumberCommands::addDecimal);
   }
 
-  private static Reply add(Call call, long number) {
+  private static Reply add(CommandCall call, long number) {
     byte[] before = call.value(call.key());
     long sum = sum(before, number, RedisError.NO_INTEGER);
     set(call, Long.toString(sum).getBytes(StandardCharsets.US_ASCII));
-    call.tell(call.key(), '$', "incrby");
+    call.emitEvent(call.key(), '$', "incrby");
     return Reply.of(sum);
   }
 
@@ -45,14 +45,14 @@ final class NumberCommands {
    * Stores a number and keeps the key's TTL. The value gets the counter content type, so that HTTP
    * clients also see it as a counter.
    */
-  private static void set(Call call, byte[] number) {
+  private static void set(CommandCall call, byte[] number) {
     Key key = call.key();
     StoredObject found = call.objects().find(key);
-    long expires = found == null ? call.usualExpiry() : found.expiresAtMillis();
+    long expires = found == null ? call.defaultExpiry() : found.expiresAtMillis();
     call.objects().setValue(key, number, DecimalText.TYPE, "", expires);
   }
 
-  private static Reply subtract(Call call) {
+  private static Reply subtract(CommandCall call) {
     long number = call.integer(2);
     if (number == Long.MIN_VALUE) {
       throw new RedisError("ERR decrement would overflow");
@@ -60,38 +60,38 @@ final class NumberCommands {
     return add(call, -number);
   }
 
-  private static Reply addDecimal(Call call) {
+  private static Reply addDecimal(CommandCall call) {
     byte[] before = call.value(call.key());
     if (call.word(2).matches("[+-]?INF(INITY)?")) {
       throw new RedisError("ERR increment would produce NaN or Infinity");
     }
     byte[] sum = sum(before, call.bytes(2), RedisError.NO_NUMBER);
     set(call, sum);
-    call.tell(call.key(), '$', "incrbyfloat");
+    call.emitEvent(call.key(), '$', "incrbyfloat");
     return Reply.of(sum);
   }
 
   private static byte[] sum(byte[] before, byte[] added, String notANumber) {
-    BigDecimal number = Call.decimal(added, RedisError.NO_NUMBER);
-    BigDecimal first = before == null ? BigDecimal.ZERO : Call.decimal(before, notANumber);
-    return DecimalText.format(Call.sum(first, number));
+    BigDecimal number = CommandCall.decimal(added, RedisError.NO_NUMBER);
+    BigDecimal first = before == null ? BigDecimal.ZERO : CommandCall.decimal(before, notANumber);
+    return DecimalText.format(CommandCall.sum(first, number));
   }
 
-  static Reply addToField(Call call) {
+  static Reply addToField(CommandCall call) {
     long number = call.integer(3);
     Fields fields = call.fields(ObjectType.MAP);
     long sum = sum(fields.get(call.bytes(2)), number, "ERR hash value is not an integer");
     fields.put(
         call.name(2), Long.toString(sum).getBytes(StandardCharsets.US_ASCII), DecimalText.TYPE, "");
-    call.tell(call.key(), 'h', "hincrby");
+    call.emitEvent(call.key(), 'h', "hincrby");
     return Reply.of(sum);
   }
 
-  static Reply addDecimalToField(Call call) {
+  static Reply addDecimalToField(CommandCall call) {
     Fields fields = call.fields(ObjectType.MAP);
     byte[] sum = sum(fields.get(call.bytes(2)), call.bytes(3), "ERR hash value is not a float");
     fields.put(call.name(2), sum, DecimalText.TYPE, "");
-    call.tell(call.key(), 'h', "hincrbyfloat");
+    call.emitEvent(call.key(), 'h', "hincrbyfloat");
     return Reply.of(sum);
   }
 }

@@ -2,9 +2,9 @@ package aitta.server.frontend.redis.datatype;
 
 import aitta.core.strong.row.Notice;
 import aitta.server.frontend.redis.channel.Topic;
-import aitta.server.frontend.redis.command.Call;
+import aitta.server.frontend.redis.command.CommandCall;
 import aitta.server.frontend.redis.command.CommandTable;
-import aitta.server.frontend.redis.command.Keys;
+import aitta.server.frontend.redis.command.KeySpec;
 import aitta.server.frontend.redis.protocol.Reply;
 
 /**
@@ -15,15 +15,15 @@ final class PublishCommands {
   private PublishCommands() {}
 
   static void addTo(CommandTable table) {
-    table.write("PUBLISH", 3, Keys.NONE, call -> publish(call, false));
+    table.write("PUBLISH", 3, KeySpec.NONE, call -> publish(call, false));
     table.write("SPUBLISH", 3, call -> publish(call, true));
   }
 
   /** Queues the message and replies 0, because no subscriber has received it yet. */
-  private static Reply publish(Call call, boolean isSharded) {
+  private static Reply publish(CommandCall call, boolean isSharded) {
     Topic.checkPublishable(call.bytes(1));
     call.objects()
-        .note(new Notice.Published(call.bucket(), isSharded, call.bytes(1), call.bytes(2)));
+        .addNotice(new Notice.Published(call.bucket(), isSharded, call.bytes(1), call.bytes(2)));
     return Reply.of(0);
   }
 }

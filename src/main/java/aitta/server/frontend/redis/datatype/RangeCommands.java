@@ -2,10 +2,10 @@ package aitta.server.frontend.redis.datatype;
 
 import aitta.core.strong.Fields.Field;
 import aitta.core.strong.StoredSortedSet;
-import aitta.server.frontend.redis.command.Call;
+import aitta.server.frontend.redis.command.CommandCall;
+import aitta.server.frontend.redis.command.CommandOptions;
 import aitta.server.frontend.redis.command.CommandTable;
-import aitta.server.frontend.redis.command.Keys;
-import aitta.server.frontend.redis.command.Options;
+import aitta.server.frontend.redis.command.KeySpec;
 import aitta.server.frontend.redis.command.Score;
 import aitta.server.frontend.redis.protocol.RedisError;
 import aitta.server.frontend.redis.protocol.Reply;
@@ -24,14 +24,14 @@ final class RangeCommands {
     addRangeRead(table, "ZREVRANGEBYLEX", "LIMIT:2 WITHSCORES", "BYLEX", "REV");
     table.read("ZCOUNT", 4, call -> Reply.of(span(call, 1, with("BYSCORE")).count()));
     table.read("ZLEXCOUNT", 4, call -> Reply.of(span(call, 1, with("BYLEX")).count()));
-    table.write("ZREMRANGEBYRANK", 4, call -> remove(call, Options.NONE));
+    table.write("ZREMRANGEBYRANK", 4, call -> remove(call, CommandOptions.NONE));
     table.write("ZREMRANGEBYSCORE", 4, call -> remove(call, with("BYSCORE")));
     table.write("ZREMRANGEBYLEX", 4, call -> remove(call, with("BYLEX")));
-    table.write("ZRANGESTORE", -5, Keys.TWO, RangeCommands::store);
+    table.write("ZRANGESTORE", -5, KeySpec.TWO, RangeCommands::store);
   }
 
-  private static Options with(String option) {
-    return Options.NONE.and(option);
+  private static CommandOptions with(String option) {
+    return CommandOptions.NONE.and(option);
   }
 
   /**
@@ -46,22 +46,22 @@ final class RangeCommands {
         name,
         -4,
         call -> {
-          Options options = Options.of(call, 4, known).and(implied);
+          CommandOptions options = CommandOptions.of(call, 4, known).and(implied);
           List<Field> found = span(call, 1, options).read(call, options.has("REV"));
           return SortedSetCommands.reply(found, options.has("WITHSCORES"));
         });
   }
 
-  private static Reply remove(Call call, Options options) {
+  private static Reply remove(CommandCall call, CommandOptions options) {
     int count = span(call, 1, options).remove(call, false).size();
     if (count > 0) {
-      call.tellOfRemoval(call.key(), 'z', call.ownName());
+      call.emitRemovalEvent(call.key(), 'z', call.lowerCaseName());
     }
     return Reply.of(count);
   }
 
-  private static Reply store(Call call) {
-    Options options = Options.of(call, 5, "BYSCORE BYLEX REV LIMIT:2");
+  private static Reply store(CommandCall call) {
+    CommandOptions options = CommandOptions.of(call, 5, "BYSCORE BYLEX REV LIMIT:2");
     List<Field> found = span(call, 2, options).read(call, options.has("REV"));
     if (found.isEmpty()) {
       call.delete(call.key());
@@ -70,7 +70,7 @@ final class RangeCommands {
     call.objects().delete(call.key());
     StoredSortedSet stored = call.sortedSet();
     found.forEach(member -> stored.put(member.name(), Score.of(member)));
-    call.tell(call.key(), 'z', "zrangestore");
+    call.emitEvent(call.key(), 'z', "zrangestore");
     return Reply.of(found.size());
   }
 
@@ -79,7 +79,7 @@ final class RangeCommands {
    *
    * @param at the index of the key argument, which the two bounds follow
    */
-  private static Span span(Call call, int at, Options options) {
+  private static RankRange span(CommandCall call, int at, CommandOptions options) {
     boolean byScore = options.has("BYSCORE");
     boolean byName = options.has("BYLEX");
     boolean hasLimit = options.has("LIMIT");
@@ -90,13 +90,15 @@ final class RangeCommands {
     if (!byScore && !byName) {
       long start = call.integer(at + 1);
       long last = call.integer(at + 2);
-      return Span.ofRanks(call.objects().sortedSet(call.key(at)), start, last, isReversed);
+      return RankRange.ofRanks(call.objects().sortedSet(call.key(at)), start, last, isReversed);
     }
     byte[] least = call.bytes(isReversed ? at + 2 : at + 1);
     byte[] greatest = call.bytes(isReversed ? at + 1 : at + 2);
     StoredSortedSet members = call.objects().sortedSet(call.key(at));
-    Span span =
-        byScore ? Span.ofScores(members, least, greatest) : Span.ofNames(members, least, greatest);
+    RankRange span =
+        byScore
+            ? RankRange.ofScores(members, least, greatest)
+            : RankRange.ofNames(members, least, greatest);
     return !hasLimit
         ? span
         : span.limited(

@@ -1,7 +1,7 @@
 package aitta.server.frontend.redis.datatype;
 
 import aitta.core.strong.StoredSortedSet;
-import aitta.server.frontend.redis.command.Call;
+import aitta.server.frontend.redis.command.CommandCall;
 import aitta.server.frontend.redis.command.CommandTable;
 import aitta.server.frontend.redis.command.Score;
 import aitta.server.frontend.redis.protocol.RedisError;
@@ -19,7 +19,7 @@ final class ScoreCommands {
     table.write("ZINCRBY", 4, call -> increment(call, Set.of(), 2));
   }
 
-  private static Reply add(Call call) {
+  private static Reply add(CommandCall call) {
     Set<String> options = new HashSet<>();
     int at = 2;
     while (List.of("NX", "XX", "GT", "LT", "CH", "INCR").contains(call.word(at))) {
@@ -43,7 +43,7 @@ final class ScoreCommands {
     return increment(call, options, at);
   }
 
-  private static Reply addAll(Call call, Set<String> options, int from) {
+  private static Reply addAll(CommandCall call, Set<String> options, int from) {
     StoredSortedSet members = call.sortedSet();
     boolean isChanged = false;
     long count = 0;
@@ -59,7 +59,7 @@ final class ScoreCommands {
       }
     }
     if (isChanged) {
-      call.tell(call.key(), 'z', "zadd");
+      call.emitEvent(call.key(), 'z', "zadd");
     }
     return Reply.of(count);
   }
@@ -67,7 +67,7 @@ final class ScoreCommands {
   /**
    * Increments a member's score. The increment is at index {@code at} and the member follows it.
    */
-  private static Reply increment(Call call, Set<String> options, int at) {
+  private static Reply increment(CommandCall call, Set<String> options, int at) {
     double number = Score.parse(call.bytes(at));
     byte[] name = call.name(at + 1);
     StoredSortedSet members = call.sortedSet();
@@ -81,7 +81,7 @@ final class ScoreCommands {
     }
     members.put(name, sum);
     if (before == null || before != sum) {
-      call.tell(call.key(), 'z', "zincr");
+      call.emitEvent(call.key(), 'z', "zincr");
     }
     return Score.reply(sum);
   }

@@ -2,10 +2,10 @@ package aitta.server.frontend.redis.datatype;
 
 import aitta.core.model.Spread;
 import aitta.server.frontend.redis.command.Arguments;
-import aitta.server.frontend.redis.command.Call;
+import aitta.server.frontend.redis.command.CommandCall;
 import aitta.server.frontend.redis.command.CommandTable;
 import aitta.server.frontend.redis.command.DataCommand;
-import aitta.server.frontend.redis.command.Keys;
+import aitta.server.frontend.redis.command.KeySpec;
 import aitta.server.frontend.redis.protocol.RedisError;
 import aitta.server.frontend.redis.protocol.Reply;
 import aitta.server.frontend.redis.protocol.RespWriter;
@@ -28,12 +28,12 @@ final class ScriptCommands {
   private ScriptCommands() {}
 
   static void addTo(CommandTable table) {
-    Keys keys = Keys.NONE.andCounted(2);
+    KeySpec keys = KeySpec.NONE.andCounted(2);
     table.write("EVAL", -3, keys, call -> run(call, false));
     table.read("EVAL_RO", -3, keys, call -> run(call, true));
   }
 
-  private static Reply run(Call call, boolean isReadOnly) {
+  private static Reply run(CommandCall call, boolean isReadOnly) {
     long count = call.integer(2);
     if (count < 0) {
       throw new RedisError("ERR Number of keys can't be negative");
@@ -57,7 +57,7 @@ final class ScriptCommands {
   }
 
   private static Reply reply(
-      Call script, List<byte[]> keys, boolean isReadOnly, List<byte[]> arguments) {
+      CommandCall script, List<byte[]> keys, boolean isReadOnly, List<byte[]> arguments) {
     String name = Arguments.word(arguments.get(0));
     if (REFUSED.contains(name)) {
       return Reply.error("ERR This Redis command is not allowed from script");
@@ -91,7 +91,7 @@ final class ScriptCommands {
         }
       }
     }
-    return DataCommands.run(script.within(arguments));
+    return DataCommands.run(script.nested(arguments));
   }
 
   private static byte[] ascii(long number) {

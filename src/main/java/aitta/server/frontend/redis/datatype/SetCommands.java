@@ -3,16 +3,16 @@ package aitta.server.frontend.redis.datatype;
 import aitta.core.strong.Fields;
 import aitta.core.strong.Fields.Field;
 import aitta.core.strong.ObjectType;
-import aitta.server.frontend.redis.command.Call;
+import aitta.server.frontend.redis.command.CommandCall;
 import aitta.server.frontend.redis.command.CommandTable;
-import aitta.server.frontend.redis.command.Keys;
+import aitta.server.frontend.redis.command.KeySpec;
 import aitta.server.frontend.redis.protocol.Reply;
 import java.util.Collection;
 import java.util.List;
 
 /**
  * Redis's basic set commands. Unions, intersections and differences are in {@link
- * CombiningCommands}.
+ * SetOperationCommands}.
  */
 final class SetCommands {
   private SetCommands() {}
@@ -20,7 +20,7 @@ final class SetCommands {
   static void addTo(CommandTable table) {
     table.write("SADD", -3, SetCommands::add);
     table.write("SREM", -3, call -> HashCommands.remove(call, ObjectType.SET));
-    table.write("SMOVE", 4, Keys.TWO, SetCommands::move);
+    table.write("SMOVE", 4, KeySpec.TWO, SetCommands::move);
     table.read("SMEMBERS", 2, call -> set(names(call.read(call.fields(ObjectType.SET).all()))));
     table.read("SCARD", 2, call -> Reply.of(call.fields(ObjectType.SET).count()));
     table.read("SISMEMBER", 3, call -> Reply.of(call.fields(ObjectType.SET).has(call.bytes(2))));
@@ -38,24 +38,24 @@ final class SetCommands {
     };
   }
 
-  private static Reply add(Call call) {
+  private static Reply add(CommandCall call) {
     Fields members = call.fields(ObjectType.SET);
     long added = 0;
     for (int i = 2; i < call.size(); i++) {
       added += members.add(call.name(i)) ? 1 : 0;
     }
     if (added > 0) {
-      call.tell(call.key(), 's', "sadd");
+      call.emitEvent(call.key(), 's', "sadd");
     }
     return Reply.of(added);
   }
 
-  private static Reply haveSeveral(Call call) {
+  private static Reply haveSeveral(CommandCall call) {
     Fields members = call.fields(ObjectType.SET);
     return Reply.all(call.from(2).stream().map(name -> Reply.of(members.has(name))).toList());
   }
 
-  private static Reply move(Call call) {
+  private static Reply move(CommandCall call) {
     byte[] member = call.bytes(3);
     Fields from = call.fields(ObjectType.SET);
     if (from.object() == null) {
@@ -67,9 +67,9 @@ final class SetCommands {
     }
     if (!call.key(1).equals(call.key(2))) {
       from.remove(member);
-      call.tellOfRemoval(call.key(1), 's', "srem");
+      call.emitRemovalEvent(call.key(1), 's', "srem");
       if (to.add(member)) {
-        call.tell(call.key(2), 's', "sadd");
+        call.emitEvent(call.key(2), 's', "sadd");
       }
     }
     return Reply.of(1);

@@ -5,10 +5,10 @@ import aitta.core.strong.Fields.Field;
 import aitta.core.strong.ObjectType;
 import aitta.core.strong.StoredObject;
 import aitta.server.frontend.redis.command.Arguments;
-import aitta.server.frontend.redis.command.Call;
+import aitta.server.frontend.redis.command.CommandCall;
+import aitta.server.frontend.redis.command.CommandOptions;
 import aitta.server.frontend.redis.command.CommandTable;
-import aitta.server.frontend.redis.command.Keys;
-import aitta.server.frontend.redis.command.Options;
+import aitta.server.frontend.redis.command.KeySpec;
 import aitta.server.frontend.redis.command.Score;
 import aitta.server.frontend.redis.protocol.RedisError;
 import aitta.server.frontend.redis.protocol.Reply;
@@ -36,11 +36,12 @@ final class SortCommands {
   private record WeightedElement(byte[] element, byte[] weight) {}
 
   static void addTo(CommandTable table) {
-    table.write("SORT", -2, Keys.ONE.andBehind("STORE"), call -> sort(call, KNOWN + " STORE:1"));
+    table.write(
+        "SORT", -2, KeySpec.ONE.andAfterOption("STORE"), call -> sort(call, KNOWN + " STORE:1"));
     table.read("SORT_RO", -2, call -> sort(call, KNOWN));
   }
 
-  private static Reply sort(Call call, String known) {
+  private static Reply sort(CommandCall call, String known) {
     List<byte[]> wanted = new ArrayList<>(); // GET may be given several times
     List<byte[]> others = new ArrayList<>(call.arguments().subList(0, 2));
     for (int i = 2; i < call.size(); i++) {
@@ -51,7 +52,7 @@ final class SortCommands {
       }
     }
     Arguments rest = new Arguments(others);
-    Options options = Options.of(rest, 2, known);
+    CommandOptions options = CommandOptions.of(rest, 2, known);
     byte[] by = options.has("BY") ? rest.bytes(options.at("BY")) : null;
     Stream<byte[]> sorted = sorted(call, by, options);
     if (options.has("LIMIT")) {
@@ -72,16 +73,16 @@ final class SortCommands {
         : Reply.values(found);
   }
 
-  private static Reply store(Call call, Key to, List<byte[]> elements) {
+  private static Reply store(CommandCall call, Key to, List<byte[]> elements) {
     if (elements.isEmpty()) {
       call.delete(to);
       return Reply.of(0);
     }
     call.objects().delete(to);
     for (byte[] element : elements) {
-      call.objects().list(to).addLast(element == null ? Call.NOTHING : element);
+      call.objects().list(to).addLast(element == null ? CommandCall.EMPTY : element);
     }
-    call.tell(to, 'l', "sortstore");
+    call.emitEvent(to, 'l', "sortstore");
     return Reply.of(elements.size());
   }
 
@@ -91,7 +92,7 @@ final class SortCommands {
    * @param by the BY pattern that names the sort keys, or null to sort by the elements themselves.
    *     A pattern without {@code *} keeps the stored order
    */
-  private static Stream<byte[]> sorted(Call call, byte[] by, Options options) {
+  private static Stream<byte[]> sorted(CommandCall call, byte[] by, CommandOptions options) {
     boolean isSorted = by == null || isPattern(by);
     List<byte[]> elements = elements(call, !isSorted && options.has("DESC"));
     if (!isSorted) {
@@ -116,7 +117,7 @@ final class SortCommands {
         .map(WeightedElement::element);
   }
 
-  private static List<byte[]> elements(Call call, boolean reversed) {
+  private static List<byte[]> elements(CommandCall call, boolean reversed) {
     StoredObject found = call.objects().find(call.key());
     if (found == null) {
       return List.of();
@@ -153,16 +154,16 @@ final class SortCommands {
    *
    * @param option {@code BY} or {@code GET}, for the error message
    */
-  private static byte[] lookUp(Call call, String option, byte[] pattern, byte[] element) {
+  private static byte[] lookUp(CommandCall call, String option, byte[] pattern, byte[] element) {
     String name = text(pattern);
     if (name.equals("#")) {
-      call.take(element.length);
+      call.chargeReply(element.length);
       return element;
     }
     if (call.bucket().equals(DataCommands.CLUSTER_BUCKET)) {
       throw new RedisError("ERR " + option + " option of SORT denied in cluster mode.");
     }
-    call.take(0); // a nil element also takes memory in the reply
+    call.chargeReply(0); // a nil element also takes memory in the reply
     int star = name.indexOf('*');
     if (star < 0) {
       return null;
@@ -181,7 +182,7 @@ final class SortCommands {
         kind == ObjectType.VALUE
             ? found.value().bytes()
             : call.objects().fields(key, kind).get(bytes(name.substring(end + 2)));
-    call.take(value == null ? 0 : value.length);
+    call.chargeReply(value == null ? 0 : value.length);
     return value;
   }
 

@@ -4,11 +4,11 @@ import aitta.core.model.Key;
 import aitta.core.strong.Fields.Field;
 import aitta.core.strong.ObjectType;
 import aitta.core.strong.StoredSortedSet;
-import aitta.server.frontend.redis.command.Call;
+import aitta.server.frontend.redis.command.BlockTimeout;
+import aitta.server.frontend.redis.command.CommandCall;
+import aitta.server.frontend.redis.command.CommandOptions;
 import aitta.server.frontend.redis.command.CommandTable;
-import aitta.server.frontend.redis.command.Keys;
-import aitta.server.frontend.redis.command.Options;
-import aitta.server.frontend.redis.command.Patience;
+import aitta.server.frontend.redis.command.KeySpec;
 import aitta.server.frontend.redis.command.Score;
 import aitta.server.frontend.redis.protocol.RedisError;
 import aitta.server.frontend.redis.protocol.Reply;
@@ -30,16 +30,16 @@ final class SortedSetCommands {
     table.write("ZREM", -3, call -> HashCommands.remove(call, ObjectType.SORTED_SET));
     table.write("ZPOPMIN", -2, call -> pop(call, false));
     table.write("ZPOPMAX", -2, call -> pop(call, true));
-    table.write("ZMPOP", -4, Keys.NONE.andCounted(1), call -> popSeveral(call, 1));
-    Patience last = Patience.secondsAt(-1);
-    table.add("BZPOPMIN", -3, false, Keys.ALL_BUT_LAST, last, call -> popOne(call, false));
-    table.add("BZPOPMAX", -3, false, Keys.ALL_BUT_LAST, last, call -> popOne(call, true));
+    table.write("ZMPOP", -4, KeySpec.NONE.andCounted(1), call -> popSeveral(call, 1));
+    BlockTimeout last = BlockTimeout.secondsAt(-1);
+    table.add("BZPOPMIN", -3, false, KeySpec.ALL_BUT_LAST, last, call -> popOne(call, false));
+    table.add("BZPOPMAX", -3, false, KeySpec.ALL_BUT_LAST, last, call -> popOne(call, true));
     table.add(
         "BZMPOP",
         -5,
         false,
-        Keys.NONE.andCounted(2),
-        Patience.secondsAt(1),
+        KeySpec.NONE.andCounted(2),
+        BlockTimeout.secondsAt(1),
         call -> popSeveral(call, 2));
   }
 
@@ -55,13 +55,13 @@ final class SortedSetCommands {
         nestsFrom);
   }
 
-  private static Reply scores(Call call) {
+  private static Reply scores(CommandCall call) {
     StoredSortedSet members = call.sortedSet();
     return Reply.all(call.from(2).stream().map(name -> Score.reply(members.score(name))).toList());
   }
 
-  private static Reply rank(Call call, boolean reversed) {
-    boolean withScore = Options.of(call, 3, "WITHSCORE").has("WITHSCORE");
+  private static Reply rank(CommandCall call, boolean reversed) {
+    boolean withScore = CommandOptions.of(call, 3, "WITHSCORE").has("WITHSCORE");
     StoredSortedSet members = call.sortedSet();
     long lower = members.rank(call.bytes(2));
     if (lower < 0) {
@@ -71,7 +71,7 @@ final class SortedSetCommands {
     return withScore ? Reply.array(rank, Score.reply(members.score(call.bytes(2)))) : rank;
   }
 
-  private static Reply pop(Call call, boolean reversed) {
+  private static Reply pop(CommandCall call, boolean reversed) {
     if (call.size() > 3) {
       throw new RedisError(RedisError.SYNTAX);
     }
@@ -80,11 +80,11 @@ final class SortedSetCommands {
     return pairs(pop(call, call.key(), reversed, count), isOne ? 4 : 3);
   }
 
-  private static List<Field> pop(Call call, Key key, boolean reversed, int count) {
-    Span all = Span.ofRanks(call.objects().sortedSet(key), 0, -1, false);
+  private static List<Field> pop(CommandCall call, Key key, boolean reversed, int count) {
+    RankRange all = RankRange.ofRanks(call.objects().sortedSet(key), 0, -1, false);
     List<Field> taken = all.limited(0, count, reversed).remove(call, reversed);
     if (!taken.isEmpty()) {
-      call.tellOfRemoval(key, 'z', reversed ? "zpopmax" : "zpopmin");
+      call.emitRemovalEvent(key, 'z', reversed ? "zpopmax" : "zpopmin");
     }
     return taken;
   }
@@ -93,9 +93,9 @@ final class SortedSetCommands {
    * Executes BZPOPMIN or BZPOPMAX: pops from the first non-empty sorted set, or blocks if all are
    * empty.
    */
-  private static Reply popOne(Call call, boolean reversed) {
+  private static Reply popOne(CommandCall call, boolean reversed) {
     List<Key> keys = call.keysFrom(1).subList(0, call.size() - 2);
-    Key key = call.first(keys, ObjectType.SORTED_SET);
+    Key key = call.firstExisting(keys, ObjectType.SORTED_SET);
     if (key == null) {
       return call.await(keys, Reply.NO_ARRAY);
     }
@@ -108,9 +108,9 @@ final class SortedSetCommands {
    *
    * @param at the index of the {@code numkeys} argument
    */
-  private static Reply popSeveral(Call call, int at) {
-    List<Key> keys = call.keysBehind(at, RedisError.NO_KEYS, RedisError.SYNTAX);
-    Options options = Options.of(call, at + 1 + keys.size(), "MIN MAX COUNT:1");
+  private static Reply popSeveral(CommandCall call, int at) {
+    List<Key> keys = call.countedKeys(at, RedisError.NO_KEYS, RedisError.SYNTAX);
+    CommandOptions options = CommandOptions.of(call, at + 1 + keys.size(), "MIN MAX COUNT:1");
     if (options.has("MIN") == options.has("MAX")) {
       throw new RedisError(RedisError.SYNTAX);
     }
@@ -118,7 +118,7 @@ final class SortedSetCommands {
       call.atLeast(1, options.at("COUNT"), "ERR count should be greater than 0");
     }
     int count = options.has("COUNT") ? call.count(options.at("COUNT")) : 1;
-    Key key = call.first(keys, ObjectType.SORTED_SET);
+    Key key = call.firstExisting(keys, ObjectType.SORTED_SET);
     if (key == null) {
       return call.await(keys, Reply.NO_ARRAY);
     }

@@ -4,9 +4,9 @@ import aitta.core.model.Key;
 import aitta.core.strong.ObjectStore;
 import aitta.core.strong.ObjectType;
 import aitta.core.strong.StoredObject;
-import aitta.server.frontend.redis.command.Call;
+import aitta.server.frontend.redis.command.CommandCall;
 import aitta.server.frontend.redis.command.CommandTable;
-import aitta.server.frontend.redis.command.Keys;
+import aitta.server.frontend.redis.command.KeySpec;
 import aitta.server.frontend.redis.protocol.RedisError;
 import aitta.server.frontend.redis.protocol.Reply;
 import java.util.Arrays;
@@ -24,9 +24,9 @@ final class StringCommands {
     table.read("STRLEN", 2, StringCommands::length);
     table.read("GETRANGE", 4, StringCommands::part);
     table.read("SUBSTR", 4, StringCommands::part);
-    table.read("MGET", -2, Keys.ALL, StringCommands::several);
-    table.write("MSET", -3, Keys.PAIRS, StringCommands::setSeveral);
-    table.write("MSETNX", -3, Keys.PAIRS, StringCommands::setNew);
+    table.read("MGET", -2, KeySpec.ALL, StringCommands::several);
+    table.write("MSET", -3, KeySpec.PAIRS, StringCommands::setSeveral);
+    table.write("MSETNX", -3, KeySpec.PAIRS, StringCommands::setNew);
     table.write("SET", -3, StringCommands::set);
     table.write("SETEX", 4, call -> setFor(call, "EX"));
     table.write("PSETEX", 4, call -> setFor(call, "PX"));
@@ -40,16 +40,16 @@ final class StringCommands {
     table.write("SETRANGE", 4, StringCommands::overwrite);
   }
 
-  private static Reply length(Call call) {
+  private static Reply length(CommandCall call) {
     StoredObject found = call.objects().find(call.key(), ObjectType.VALUE);
     return Reply.of(found == null ? 0 : found.bytes());
   }
 
-  private static Reply part(Call call) {
+  private static Reply part(CommandCall call) {
     long start = call.integer(2);
     long end = call.integer(3);
     byte[] found = call.value(call.key());
-    byte[] value = found == null ? Call.NOTHING : found;
+    byte[] value = found == null ? CommandCall.EMPTY : found;
     int from = from(start, value.length);
     int to = to(from, last(start, end, value.length), value.length);
     return Reply.of(Arrays.copyOfRange(value, from, to));
@@ -78,7 +78,7 @@ final class StringCommands {
     return (int) Math.max(from, Math.min(length - 1, last < 0 ? last + length : last) + 1);
   }
 
-  private static Reply several(Call call) {
+  private static Reply several(CommandCall call) {
     return Reply.values(
         call.keysFrom(1).stream()
             .map(
@@ -89,21 +89,21 @@ final class StringCommands {
             .toList());
   }
 
-  private static Reply setSeveral(Call call) {
+  private static Reply setSeveral(CommandCall call) {
     if (call.size() % 2 == 0) {
-      throw call.wrongNumber();
+      throw call.wrongArity();
     }
     for (int i = 1; i < call.size(); i += 2) {
       call.set(call.key(i), call.bytes(i + 1));
-      call.tell(call.key(i), '$', "set");
+      call.emitEvent(call.key(i), '$', "set");
     }
     return Reply.OK;
   }
 
   /** Executes SETNX or MSETNX: sets all the keys, or none if any of them exists. */
-  private static Reply setNew(Call call) {
+  private static Reply setNew(CommandCall call) {
     if (call.size() % 2 == 0) {
-      throw call.wrongNumber();
+      throw call.wrongArity();
     }
     for (int i = 1; i < call.size(); i += 2) {
       call.checked(call.bytes(i + 1));
@@ -115,21 +115,21 @@ final class StringCommands {
     return Reply.of(1);
   }
 
-  private static Reply setFor(Call call, String unit) {
+  private static Reply setFor(CommandCall call, String unit) {
     long expires = call.expiry(unit, 2);
     call.objects().setValue(call.key(), call.checked(call.bytes(3)), expires);
-    call.tell(call.key(), '$', "set");
-    call.tell(call.key(), 'g', "expire");
+    call.emitEvent(call.key(), '$', "set");
+    call.emitEvent(call.key(), 'g', "expire");
     return Reply.OK;
   }
 
-  private static Reply set(Call call) {
+  private static Reply set(CommandCall call) {
     Set<String> options = new HashSet<>();
-    long expires = call.usualExpiry();
+    long expires = call.defaultExpiry();
     byte[] wanted = null;
     for (int i = 3; i < call.size(); i++) {
       String option = call.word(i);
-      if (Call.isTime(option)) {
+      if (CommandCall.isTime(option)) {
         expires = call.expiry(option, ++i);
         option = "EX";
       } else if (option.equals("IFEQ")) {
@@ -156,29 +156,29 @@ final class StringCommands {
     if (isDone) {
       boolean keeps = options.contains("KEEPTTL") && found != null;
       call.objects().setValue(key, value, keeps ? found.expiresAtMillis() : expires);
-      call.tell(key, '$', "set");
+      call.emitEvent(key, '$', "set");
       if (options.contains("EX")) {
-        call.tell(key, 'g', "expire");
+        call.emitEvent(key, 'g', "expire");
       }
     }
     return options.contains("GET") ? Reply.of(before) : isDone ? Reply.OK : Reply.NIL;
   }
 
-  private static Reply getAndSet(Call call) {
+  private static Reply getAndSet(CommandCall call) {
     byte[] before = call.value(call.key());
     call.set(call.key(), call.bytes(2));
-    call.tell(call.key(), '$', "set");
+    call.emitEvent(call.key(), '$', "set");
     return Reply.of(before);
   }
 
-  private static Reply getAndDelete(Call call) {
+  private static Reply getAndDelete(CommandCall call) {
     byte[] before = call.value(call.key());
     call.delete(call.key());
     return Reply.of(before);
   }
 
   /** Executes {@code DELEX key [IFEQ value | IFNE value]}, the conditional delete of Redis 8.4. */
-  private static Reply deleteIf(Call call) {
+  private static Reply deleteIf(CommandCall call) {
     if (call.size() == 2) {
       return Reply.of(call.delete(call.key()));
     }
@@ -189,7 +189,7 @@ final class StringCommands {
     return deleteIf(call, 3, ifEqual);
   }
 
-  private static Reply deleteIf(Call call, int at, boolean ifEqual) {
+  private static Reply deleteIf(CommandCall call, int at, boolean ifEqual) {
     byte[] before = call.value(call.key());
     return Reply.of(
         before != null
@@ -197,13 +197,13 @@ final class StringCommands {
             && call.delete(call.key()));
   }
 
-  private static Reply getAndExpire(Call call) {
+  private static Reply getAndExpire(CommandCall call) {
     if (call.size() == 2) {
       return Reply.of(call.value(call.key()));
     }
     String option = call.word(2);
     boolean persists = option.equals("PERSIST");
-    if (call.size() != (persists ? 3 : 4) || !persists && !Call.isTime(option)) {
+    if (call.size() != (persists ? 3 : 4) || !persists && !CommandCall.isTime(option)) {
       throw new RedisError(RedisError.SYNTAX);
     }
     long expires = persists ? ObjectStore.NEVER : call.expiry(option, 3);
@@ -212,12 +212,12 @@ final class StringCommands {
     return Reply.of(value);
   }
 
-  private static Reply append(Call call) {
+  private static Reply append(CommandCall call) {
     byte[] before = call.value(call.key());
     return write(call, before, before == null ? 0 : before.length, call.bytes(2));
   }
 
-  private static Reply overwrite(Call call) {
+  private static Reply overwrite(CommandCall call) {
     long offset = call.integer(2);
     if (offset < 0) {
       throw new RedisError("ERR offset is out of range");
@@ -233,13 +233,13 @@ final class StringCommands {
    * Writes {@code part} into the string at offset {@code from}, padding with zeros if necessary,
    * and replies with the new length.
    */
-  private static Reply write(Call call, byte[] found, long from, byte[] part) {
+  private static Reply write(CommandCall call, byte[] found, long from, byte[] part) {
     call.checkSize(Math.min(from, Integer.MAX_VALUE) + part.length);
-    byte[] before = found == null ? Call.NOTHING : found;
+    byte[] before = found == null ? CommandCall.EMPTY : found;
     byte[] after = Arrays.copyOf(before, Math.max(before.length, (int) from + part.length));
     System.arraycopy(part, 0, after, (int) from, part.length);
     call.change(call.key(), after);
-    call.tell(call.key(), '$', call.ownName());
+    call.emitEvent(call.key(), '$', call.lowerCaseName());
     return Reply.of(after.length);
   }
 }

@@ -32,7 +32,7 @@ public record CombinedExecutor(RedisCommandExecutor commands, Channels channels)
   }
 
   @Override
-  public Aside runAside(
+  public WorkerExecution runOnWorker(
       Request request,
       ObjectStore objects,
       Function<Supplier<Outcome>, Outcome> around,
@@ -41,7 +41,7 @@ public record CombinedExecutor(RedisCommandExecutor commands, Channels channels)
   }
 
   @Override
-  public void tell(List<Notice> notices, Runnable then) {
+  public void publish(List<Notice> notices, Runnable then) {
     channels.tell(notices, then);
   }
 }

@@ -5,14 +5,14 @@ import aitta.core.quorum.Outcome;
 import aitta.core.quorum.Request;
 import aitta.core.strong.ObjectStore;
 import aitta.core.strong.request.RequestExecutor;
-import aitta.core.strong.request.TakesLongException;
+import aitta.core.strong.request.SlowRequestException;
 import aitta.core.strong.row.EntryFullException;
-import aitta.server.frontend.redis.command.Call;
+import aitta.server.frontend.redis.command.CommandCall;
 import aitta.server.frontend.redis.command.CommandRequest;
-import aitta.server.frontend.redis.command.Cursors;
-import aitta.server.frontend.redis.command.NothingYetException;
 import aitta.server.frontend.redis.command.RunningScripts;
+import aitta.server.frontend.redis.command.ScanCursors;
 import aitta.server.frontend.redis.command.ScriptRunner;
+import aitta.server.frontend.redis.command.WouldBlockException;
 import aitta.server.frontend.redis.datatype.DataCommands;
 import aitta.server.frontend.redis.protocol.RedisError;
 import aitta.server.frontend.redis.protocol.Reply;
@@ -51,7 +51,7 @@ public final class RedisCommandExecutor {
   private final RandomGenerator random;
   private final ScriptRunner scripts;
   private final Duration scriptTimeout;
-  private final Cursors cursors = new Cursors();
+  private final ScanCursors cursors = new ScanCursors();
   private final Executor threads = threads();
 
   /**
@@ -103,14 +103,14 @@ public final class RedisCommandExecutor {
   /**
    * Like {@link #run}, but allows scripts only a few milliseconds.
    *
-   * @throws TakesLongException if the scripts need longer; the request then had no effect
+   * @throws SlowRequestException if the scripts need longer; the request then had no effect
    */
   public Outcome runBriefly(Request.RunCommands request, ObjectStore objects) {
     return run(request, objects, new RunningScripts(scripts, BRIEF, false).begin());
   }
 
-  /** Runs commands on a script thread; see {@link RequestExecutor#runAside}. */
-  public RequestExecutor.Aside runAside(
+  /** Runs commands on a script thread; see {@link RequestExecutor#runOnWorker}. */
+  public RequestExecutor.WorkerExecution runAside(
       Request.RunCommands request,
       ObjectStore objects,
       Function<Supplier<Outcome>, Outcome> around,
@@ -121,7 +121,7 @@ public final class RedisCommandExecutor {
           Outcome outcome = failed(INTERNAL_ERROR);
           try {
             outcome = around.apply(() -> run(request, objects, running.begin()));
-          } catch (TakesLongException e) {
+          } catch (SlowRequestException e) {
             outcome = null;
           } finally {
             done.accept(outcome);
@@ -134,11 +134,11 @@ public final class RedisCommandExecutor {
     boolean isAlone = objects.isUnchanged();
     try {
       return objects.atomically(() -> runAll(request, objects, running));
-    } catch (NothingYetException e) {
+    } catch (WouldBlockException e) {
       return request.waiter() != null && request.waiter().mayWait()
-          ? new Outcome.NothingYet(
-              e.keys(), CommandRequest.decode(request.commands()).with(e.again()).encode())
-          : done(request, e.nothing());
+          ? new Outcome.Blocked(
+              e.keys(), CommandRequest.decode(request.commands()).with(e.retryCommand()).encode())
+          : done(request, e.timeoutReply());
     } catch (EntryFullException e) {
       if (isAlone) {
         return failed(
@@ -147,12 +147,12 @@ public final class RedisCommandExecutor {
       throw e;
     } catch (RedisError e) {
       return failed(e.getMessage() + "; nothing was done");
-    } catch (TakesLongException | CorruptionException e) {
+    } catch (SlowRequestException | CorruptionException e) {
       throw e;
     } catch (RuntimeException e) { // An uncaught exception would crash the range leader.
       // The run was cancelled, so the data that it read may have changed.
-      if (running.isUnwanted()) {
-        throw new TakesLongException();
+      if (running.isCancelled()) {
+        throw new SlowRequestException();
       }
       LOG.error("A Redis command failed with an unexpected exception; please report this bug", e);
       return failed(INTERNAL_ERROR);
@@ -187,8 +187,9 @@ public final class RedisCommandExecutor {
     boolean hasWaited = request.waiter() != null && request.waiter().waitedMillis() > 0;
     List<List<byte[]>> all = commands.commands();
     for (List<byte[]> arguments : commands.isTransaction() ? all : all.subList(0, 1)) {
-      Call call =
-          new Call(arguments, commands, bucket, objects, random, cursors, running, hasWaited);
+      CommandCall call =
+          new CommandCall(
+              arguments, commands, bucket, objects, random, cursors, running, hasWaited);
       DataCommands.run(call).writeTo(out);
       if (commands.isTransaction()) {
         call.checkReply(out.size());

@@ -83,7 +83,7 @@ public final class RespReader {
    *
    * @return false if no command is partially received, or if it is already being skipped
    */
-  public boolean passOver() {
+  public boolean skipCommand() {
     boolean holds = missing > 0 && !isSkipping;
     isSkipping |= holds;
     if (holds) {
@@ -146,7 +146,7 @@ public final class RespReader {
         if (line == null) {
           return null;
         }
-        List<byte[]> words = TypedLine.words(line);
+        List<byte[]> words = InlineCommand.words(line);
         if (words == null) {
           throw new MalformedException("unbalanced quotes in request");
         }
@@ -194,7 +194,7 @@ public final class RespReader {
         throw new MalformedException("invalid bulk length");
       }
       if (length > room) {
-        passOver();
+        skipCommand();
       }
     }
     if (isSkipping) {

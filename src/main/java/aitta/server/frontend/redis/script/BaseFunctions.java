@@ -28,7 +28,7 @@ final class BaseFunctions {
           .add("math", MathFunctions.ALL)
           .add("bit", BitFunctions.ALL)
           .add("cjson", JsonFunctions.ALL)
-          .add("cmsgpack", PackFunctions.ALL)
+          .add("cmsgpack", MessagePackFunctions.ALL)
           .add("struct", StructFunctions.ALL)
           .add("os", new ReadOnlyTable().add("clock", all -> seconds()).seal())
           .add("assert", BaseFunctions::check)
@@ -119,19 +119,19 @@ final class BaseFunctions {
       return all;
     }
     LuaValue message = all.arg(2).isnil() ? LuaValue.valueOf("assertion failed!") : text(all, 2);
-    throw new ScriptError(LuaValue.valueOf(Run.current().where(1)).concat(message));
+    throw new ScriptError(LuaValue.valueOf(ScriptExecution.current().where(1)).concat(message));
   }
 
   private static Varargs fail(Varargs all) {
     LuaValue error = all.arg1();
     throw new ScriptError(
         error instanceof LuaString text
-            ? LuaValue.valueOf(Run.current().where(integer(all, 2, 1))).concat(text)
+            ? LuaValue.valueOf(ScriptExecution.current().where(integer(all, 2, 1))).concat(text)
             : error);
   }
 
   private static Varargs attempt(LuaValue work, Varargs arguments, LuaValue handler) {
-    Run run = Run.current();
+    ScriptExecution run = ScriptExecution.current();
     run.enter();
     try {
       return LuaValue.varargsOf(LuaValue.TRUE, work.invoke(arguments));
@@ -200,7 +200,7 @@ final class BaseFunctions {
   }
 
   private static Varargs set(Varargs all) {
-    Run.current().takeSlot();
+    ScriptExecution.current().chargeTableEntry();
     table(all, 1).rawset(all.arg(2), all.arg(3));
     return all.arg1();
   }
@@ -229,7 +229,8 @@ final class BaseFunctions {
     }
     try {
       String name = all.arg(2).optjstring("string");
-      return new LuaClosure(LuaScripts.compile(Replies.bytes(text), name), Run.current().globals());
+      return new LuaClosure(
+          LuaScripts.compile(LuaReplies.bytes(text), name), ScriptExecution.current().globals());
     } catch (LuaError e) {
       return LuaValue.varargsOf(LuaValue.NIL, ScriptError.valueOf(e));
     }

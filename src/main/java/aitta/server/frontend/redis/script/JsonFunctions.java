@@ -27,18 +27,18 @@ final class JsonFunctions {
   private JsonFunctions() {}
 
   private static Varargs allowGaps(Varargs all) {
-    Run.current().allowGaps(all.arg1().toboolean());
+    ScriptExecution.current().allowSparseArrays(all.arg1().toboolean());
     return all;
   }
 
   private static LuaValue encode(LuaValue value) {
-    Bytes out = new Bytes();
+    LuaStringBuilder out = new LuaStringBuilder();
     write(value, out, 0);
     return out.done();
   }
 
-  private static void write(LuaValue value, Bytes out, int depth) {
-    Run.current().step();
+  private static void write(LuaValue value, LuaStringBuilder out, int depth) {
+    ScriptExecution.current().step();
     if (value instanceof LuaString text) {
       write(text, out);
     } else if (value instanceof LuaNumber) {
@@ -61,7 +61,7 @@ final class JsonFunctions {
     }
   }
 
-  private static void write(LuaTable table, Bytes out, int depth) {
+  private static void write(LuaTable table, LuaStringBuilder out, int depth) {
     int size = sizeOf(table);
     if (size > 0) {
       for (int i = 1; i <= size; i++) {
@@ -93,7 +93,7 @@ final class JsonFunctions {
     double highest = 0;
     int count = 0;
     for (Varargs next = table.next(LuaValue.NIL); !next.isnil(1); next = table.next(next.arg1())) {
-      Run.current().step();
+      ScriptExecution.current().step();
       double at = next.arg1() instanceof LuaNumber number ? number.todouble() : 0;
       if (at < 1 || at != Math.rint(at)) {
         return 0;
@@ -102,7 +102,7 @@ final class JsonFunctions {
       count++;
     }
     if (highest > 10 && highest > 2.0 * count) {
-      if (Run.current().allowsGaps()) {
+      if (ScriptExecution.current().allowsSparseArrays()) {
         return 0;
       }
       throw new LuaError("Cannot serialise table: excessively sparse array");
@@ -110,7 +110,7 @@ final class JsonFunctions {
     return (int) highest;
   }
 
-  private static void write(LuaString text, Bytes out) {
+  private static void write(LuaString text, LuaStringBuilder out) {
     out.add("\"");
     for (int i = 0; i < text.m_length; i++) {
       int c = text.luaByte(i);

@@ -58,7 +58,7 @@ final class JsonReader {
   }
 
   private LuaValue value() {
-    Run.current().takeSlot();
+    ScriptExecution.current().chargeTableEntry();
     int c = next();
     if (c == '"') {
       return string();
@@ -156,7 +156,7 @@ final class JsonReader {
   }
 
   private LuaString string() {
-    Bytes out = new Bytes();
+    LuaStringBuilder out = new LuaStringBuilder();
     int from = at++;
     while (at < text.m_length) {
       int c = text.luaByte(at++);
@@ -176,7 +176,7 @@ final class JsonReader {
         "Expected value but found unexpected end of string at character " + (from + 1));
   }
 
-  private void escaped(Bytes out, int c) {
+  private void escaped(LuaStringBuilder out, int c) {
     int plain = "\"\\/bfnrt".indexOf(c);
     if (plain >= 0) {
       out.add("\"\\/\b\f\n\r\t".charAt(plain));

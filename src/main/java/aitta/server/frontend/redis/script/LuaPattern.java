@@ -15,7 +15,7 @@ final class LuaPattern {
   private static final int OPEN = -1;
   private static final int POSITION = -2;
 
-  private final Run run = Run.current();
+  private final ScriptExecution run = ScriptExecution.current();
   private final byte[] text;
   private final byte[] pattern;
   private final int[] from = new int[MAX_CAPTURES];
@@ -317,6 +317,6 @@ final class LuaPattern {
 
   /** Returns a substring of the text and charges it to the script's memory limit. */
   LuaString part(int start, int end) {
-    return run.made(Arrays.copyOfRange(text, start, end));
+    return run.newString(Arrays.copyOfRange(text, start, end));
   }
 }

@@ -58,7 +58,7 @@ public final class LuaScripts implements ScriptRunner {
   public Reply run(
       byte[] text, List<byte[]> keys, List<byte[]> arguments, Host host, Runnable check) {
     String hash = ScriptHash.of(text);
-    Run run = new Run(host, check);
+    ScriptExecution run = new ScriptExecution(host, check);
     run.begin();
     try {
       CompiledScript script = known.getIfPresent(hash);
@@ -69,10 +69,10 @@ public final class LuaScripts implements ScriptRunner {
       }
       Environment globals = new Environment(run, table(keys), table(arguments));
       run.globals(globals);
-      return Replies.of(new LuaClosure(script.script(), globals).invoke(LuaValue.NONE).arg1());
+      return LuaReplies.of(new LuaClosure(script.script(), globals).invoke(LuaValue.NONE).arg1());
     } catch (LuaError e) {
       return Reply.error(described(e, hash));
-    } catch (StoppedError e) {
+    } catch (ScriptAbortedError e) {
       if (e.getCause() instanceof RuntimeException cause) {
         throw cause;
       }
@@ -91,13 +91,13 @@ public final class LuaScripts implements ScriptRunner {
    * @throws RedisError with the compiler's message if it does not
    */
   public static void check(byte[] text) {
-    Run run = new Run(null, () -> {});
+    ScriptExecution run = new ScriptExecution(null, () -> {});
     run.begin();
     try {
       compile(text);
     } catch (LuaError e) {
       throw new RedisError(described(e, ""));
-    } catch (StoppedError e) {
+    } catch (ScriptAbortedError e) {
       throw new RedisError("ERR " + e.getMessage());
     } finally {
       run.end();
@@ -127,7 +127,7 @@ public final class LuaScripts implements ScriptRunner {
 
   /** Compiles Lua source code. Precompiled bytecode is not accepted. */
   static Prototype compile(byte[] text, String name) {
-    Run.current().take((long) COMPILED_BYTES_PER_SOURCE_BYTE * text.length);
+    ScriptExecution.current().chargeMemory((long) COMPILED_BYTES_PER_SOURCE_BYTE * text.length);
     try {
       return new PatchedPrototype(LuaC.instance.compile(new ByteArrayInputStream(text), name));
     } catch (IOException e) {
@@ -169,7 +169,7 @@ public final class LuaScripts implements ScriptRunner {
     private final LuaTable keys;
     private final LuaTable arguments;
 
-    Environment(Run run, LuaTable keys, LuaTable arguments) {
+    Environment(ScriptExecution run, LuaTable keys, LuaTable arguments) {
       this.debuglib = run;
       this.keys = keys;
       this.arguments = arguments;

@@ -45,7 +45,7 @@ final class MathFunctions {
     ALL.add(
         "randomseed",
         all -> {
-          Run.current().seed((long) number(all, 1));
+          ScriptExecution.current().seed((long) number(all, 1));
           return LuaValue.NONE;
         });
     ALL.seal();
@@ -84,7 +84,7 @@ final class MathFunctions {
   }
 
   private static Varargs random(Varargs all) {
-    double drawn = Run.current().random().nextDouble();
+    double drawn = ScriptExecution.current().random().nextDouble();
     if (all.narg() == 0) {
       return LuaValue.valueOf(drawn);
     }

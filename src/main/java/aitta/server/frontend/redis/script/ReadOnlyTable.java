@@ -20,7 +20,8 @@ final class ReadOnlyTable extends LuaTable {
         new VarArgFunction() {
           @Override
           public Varargs invoke(Varargs arguments) {
-            Run.current().check(); // one library call can cost as much as many instructions
+            ScriptExecution.current()
+                .check(); // one library call can cost as much as many instructions
             try {
               return work.apply(arguments);
             } catch (BadArgumentException e) {

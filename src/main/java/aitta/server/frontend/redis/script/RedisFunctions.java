@@ -59,16 +59,16 @@ final class RedisFunctions {
     for (int i = 1; i <= arguments.narg(); i++) {
       LuaValue argument = arguments.arg(i);
       if (argument instanceof LuaString text) {
-        command.add(Replies.bytes(text));
+        command.add(LuaReplies.bytes(text));
       } else if (argument instanceof LuaNumber) {
         String text = NumberText.general(argument.todouble(), 17);
         command.add(text.getBytes(StandardCharsets.US_ASCII));
       } else {
         return error("ERR Lua redis lib command arguments must be strings or integers");
       }
-      Run.current().take(command.get(i - 1).length);
+      ScriptExecution.current().chargeMemory(command.get(i - 1).length);
     }
-    return Replies.read(Run.current().command(command));
+    return LuaReplies.read(ScriptExecution.current().command(command));
   }
 
   private static LuaTable error(String text) {
@@ -96,7 +96,7 @@ final class RedisFunctions {
     if (arguments.narg() != 1) {
       throw ScriptError.of("ERR wrong number of arguments");
     }
-    return LuaValue.valueOf(ScriptHash.of(Replies.bytes(BaseFunctions.text(arguments, 1))));
+    return LuaValue.valueOf(ScriptHash.of(LuaReplies.bytes(BaseFunctions.text(arguments, 1))));
   }
 
   /**
@@ -115,7 +115,7 @@ final class RedisFunctions {
     if (arguments.narg() != 1 || chosen != 2 && chosen != 3) {
       throw ScriptError.of("ERR RESP version must be 2 or 3.");
     }
-    Run.current().protocol(chosen);
+    ScriptExecution.current().protocol(chosen);
     return LuaValue.NONE;
   }
 }

@@ -20,7 +20,7 @@ final class ScriptError extends LuaError {
 
   ScriptError(LuaValue value) {
     super(value);
-    this.line = Run.current().line();
+    this.line = ScriptExecution.current().line();
   }
 
   /**
@@ -50,7 +50,7 @@ final class ScriptError extends LuaError {
     return LuaValue.valueOf(
         text.startsWith(LuaScripts.NAME)
             ? text.replaceFirst("^(\\w+:\\d+):? ", "$1: ")
-            : Run.current().where(1) + text);
+            : ScriptExecution.current().where(1) + text);
   }
 
   /** Returns the source line at which the error occurred, or 0 if it is unknown. */
@@ -61,7 +61,7 @@ final class ScriptError extends LuaError {
     String text = String.valueOf(error.getMessage());
     return text.matches("(?s)" + LuaScripts.NAME + ":\\d{1,8}[: ].*")
         ? Integer.parseInt(text.split("[: ]")[1])
-        : Run.current().line();
+        : ScriptExecution.current().line();
   }
 
   /** Rewrites LuaJ's error messages to match those of Lua 5.1. */

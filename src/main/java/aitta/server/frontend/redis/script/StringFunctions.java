@@ -56,7 +56,7 @@ final class StringFunctions {
   }
 
   private static byte[] bytes(Varargs all, int at) {
-    return Replies.bytes(text(all, at));
+    return LuaReplies.bytes(text(all, at));
   }
 
   /**
@@ -80,7 +80,7 @@ final class StringFunctions {
     for (int i = 0; i < text.length; i++) {
       text[i] = (byte) change.applyAsInt(text[i]);
     }
-    return Run.current().made(text);
+    return ScriptExecution.current().newString(text);
   }
 
   private static Varargs reversed(Varargs all) {
@@ -89,13 +89,13 @@ final class StringFunctions {
     for (int i = 0; i < text.length; i++) {
       reversed[i] = text[text.length - 1 - i];
     }
-    return Run.current().made(reversed);
+    return ScriptExecution.current().newString(reversed);
   }
 
   private static Varargs repeated(Varargs all) {
     byte[] text = bytes(all, 1);
     long count = Math.max(0, integer(all, 2, 0));
-    Run.current().take(text.length * count);
+    ScriptExecution.current().chargeMemory(text.length * count);
     byte[] repeated = new byte[(int) (text.length * count)];
     for (int i = 0; i < repeated.length; i++) {
       repeated[i] = text[i % text.length];
@@ -110,7 +110,7 @@ final class StringFunctions {
     int last = integer(all, 3, first);
     int to = last < 0 ? text.m_length + last + 1 : Math.min(last, text.m_length);
     LuaValue[] codes = new LuaValue[Math.max(0, to - from)];
-    Run.current().take(16L * codes.length);
+    ScriptExecution.current().chargeMemory(16L * codes.length);
     for (int i = 0; i < codes.length; i++) {
       codes[i] = LuaValue.valueOf(text.luaByte(from + i));
     }
@@ -126,7 +126,7 @@ final class StringFunctions {
       }
       text[i] = (byte) code;
     }
-    return Run.current().made(text);
+    return ScriptExecution.current().newString(text);
   }
 
   private static Varargs find(Varargs all, boolean includePositions) {
@@ -137,7 +137,7 @@ final class StringFunctions {
     boolean isAnchored = !isPlain && pattern.length > 0 && pattern[0] == '^';
     LuaPattern matcher = new LuaPattern(text, pattern);
     for (int i = from; i <= text.length; i++) {
-      Run.current().step();
+      ScriptExecution.current().step();
       int end = isPlain ? plainEnd(text, pattern, i) : matcher.match(i, isAnchored ? 1 : 0);
       if (end >= 0) {
         LuaValue[] results = captures(matcher, i, end, includePositions);
@@ -179,7 +179,8 @@ final class StringFunctions {
   private static Varargs matches(Varargs all) {
     byte[] text = bytes(all, 1);
     byte[] pattern = bytes(all, 2);
-    Run.current().take((long) text.length + pattern.length); // the iterator keeps these copies
+    ScriptExecution.current()
+        .chargeMemory((long) text.length + pattern.length); // the iterator keeps these copies
     int[] next = {0};
     return new ReadOnlyTable()
         .add(
@@ -187,7 +188,7 @@ final class StringFunctions {
             nothing -> {
               LuaPattern matcher = new LuaPattern(text, pattern);
               for (int i = next[0]; i <= text.length; i++) {
-                Run.current().step();
+                ScriptExecution.current().step();
                 int end = matcher.match(i, 0);
                 if (end >= 0) {
                   next[0] = end == i ? end + 1 : end;
@@ -217,7 +218,7 @@ final class StringFunctions {
     int count = 0;
     int at = 0;
     while (count < most) {
-      Run.current().step();
+      ScriptExecution.current().step();
       int end = matcher.match(at, isAnchored ? 1 : 0);
       if (end >= 0) {
         count++;
@@ -226,7 +227,7 @@ final class StringFunctions {
       if (end > at) {
         at = end;
       } else if (at < text.length) {
-        Run.current().take(2);
+        ScriptExecution.current().chargeMemory(2);
         out.write(text[at++]);
       } else {
         break;
@@ -235,15 +236,16 @@ final class StringFunctions {
         break;
       }
     }
-    Run.current().take(text.length);
+    ScriptExecution.current().chargeMemory(text.length);
     if (at < text.length) {
       out.write(text, at, text.length - at);
     }
-    return LuaValue.varargsOf(Run.current().made(out.toByteArray()), LuaValue.valueOf(count));
+    return LuaValue.varargsOf(
+        ScriptExecution.current().newString(out.toByteArray()), LuaValue.valueOf(count));
   }
 
   private static void append(ByteArrayOutputStream out, LuaString part) {
-    Run.current().take(2L * part.m_length);
+    ScriptExecution.current().chargeMemory(2L * part.m_length);
     out.write(part.m_bytes, part.m_offset, part.m_length);
   }
 
@@ -281,6 +283,6 @@ final class StringFunctions {
         out.write(next);
       }
     }
-    return Run.current().made(out.toByteArray());
+    return ScriptExecution.current().newString(out.toByteArray());
   }
 }

@@ -33,7 +33,7 @@ final class StructFunctions {
 
   private static List<Item> items(Varargs all) {
     String format = BaseFunctions.text(all, 1).tojstring();
-    Run.current().take(64L * format.length());
+    ScriptExecution.current().chargeMemory(64L * format.length());
     List<Item> items = new ArrayList<>();
     boolean isLittle = true;
     for (int i = 0; i < format.length(); ) {
@@ -78,7 +78,7 @@ final class StructFunctions {
   }
 
   private static Varargs pack(Varargs all) {
-    Bytes out = new Bytes();
+    LuaStringBuilder out = new LuaStringBuilder();
     int argument = 1;
     for (Item item : items(all)) {
       switch (item.kind()) {
@@ -107,7 +107,7 @@ final class StructFunctions {
   }
 
   private static Varargs unpack(Varargs all) {
-    byte[] data = Replies.bytes(BaseFunctions.text(all, 2));
+    byte[] data = LuaReplies.bytes(BaseFunctions.text(all, 2));
     int at = BaseFunctions.integer(all, 3, 1) - 1;
     List<LuaValue> values = new ArrayList<>();
     for (Item item : items(all)) {
@@ -136,7 +136,7 @@ final class StructFunctions {
   private static LuaValue read(Item item, byte[] data, int at, int size) {
     if (item.kind() == 'c' || item.kind() == 's') {
       int end = at + size - (item.kind() == 's' ? 1 : 0);
-      return Run.current().made(Arrays.copyOfRange(data, at, end));
+      return ScriptExecution.current().newString(Arrays.copyOfRange(data, at, end));
     }
     long number = number(data, at, size, item.isLittle());
     return switch (item.kind()) {

@@ -28,7 +28,7 @@ final class TableFunctions {
   private TableFunctions() {}
 
   private static Varargs insert(Varargs all) {
-    Run.current().takeSlot();
+    ScriptExecution.current().chargeTableEntry();
     LuaTable table = table(all, 1);
     int size = table.length();
     if (all.narg() == 2) {
@@ -36,7 +36,7 @@ final class TableFunctions {
     } else if (all.narg() == 3) {
       int at = (int) BaseFunctions.number(all, 2);
       for (int i = Math.max(size + 1, at); i > at; i--) {
-        Run.current().step();
+        ScriptExecution.current().step();
         table.rawset(i, table.rawget(i - 1));
       }
       table.rawset(at, all.arg(3));
@@ -55,7 +55,7 @@ final class TableFunctions {
     }
     LuaValue removed = table.rawget(at);
     for (int i = at; i < size; i++) {
-      Run.current().step();
+      ScriptExecution.current().step();
       table.rawset(i, table.rawget(i + 1));
     }
     table.rawset(size, LuaValue.NIL);
@@ -83,8 +83,8 @@ final class TableFunctions {
   }
 
   private static void append(ByteArrayOutputStream out, LuaString text) {
-    Run.current().step();
-    Run.current().take(2L * text.m_length);
+    ScriptExecution.current().step();
+    ScriptExecution.current().chargeMemory(2L * text.m_length);
     out.write(text.m_bytes, text.m_offset, text.m_length);
   }
 
@@ -125,7 +125,7 @@ final class TableFunctions {
   }
 
   private static boolean isBefore(LuaValue one, LuaValue other, LuaValue order) {
-    Run.current().step();
+    ScriptExecution.current().step();
     if (!order.isnil()) {
       return order.call(one, other).toboolean();
     }
@@ -138,7 +138,7 @@ final class TableFunctions {
     double highest = 0;
     LuaTable table = table(all, 1);
     for (Varargs next = table.next(LuaValue.NIL); !next.isnil(1); next = table.next(next.arg1())) {
-      Run.current().step();
+      ScriptExecution.current().step();
       highest = next.arg1() instanceof LuaNumber at ? Math.max(highest, at.todouble()) : highest;
     }
     return LuaValue.valueOf(highest);

@@ -36,11 +36,12 @@ final class TextFormat {
         throw new LuaError("invalid option '%' to 'format'");
       }
       String shown = one(item, all, ++argument);
-      Run.current().take(4L * shown.length());
+      ScriptExecution.current().chargeMemory(4L * shown.length());
       out.append(shown);
       at = item.end();
     }
-    return Run.current().made(out.toString().getBytes(StandardCharsets.ISO_8859_1));
+    return ScriptExecution.current()
+        .newString(out.toString().getBytes(StandardCharsets.ISO_8859_1));
   }
 
   private static String latin(LuaString text) {

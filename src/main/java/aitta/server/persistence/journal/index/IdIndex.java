@@ -61,7 +61,7 @@ public final class IdIndex {
   /** Makes the record at {@code offset} visible to replays. */
   public synchronized void add(long generation, long lastSeqNr, int offset, int bytes) {
     RecordRun last = runs.isEmpty() ? null : runs.get(runs.size() - 1);
-    if (last == null || !last.takes(generation, lastSeqNr)) {
+    if (last == null || !last.accepts(generation, lastSeqNr)) {
       last = new RecordRun(generation, lastSeqNr);
       runs.add(last);
     }
@@ -73,7 +73,7 @@ public final class IdIndex {
    * Raises the highest and the deleted sequence number to the values that recovery has read from
    * disk.
    */
-  synchronized void note(Marks marks, Released released) {
+  synchronized void advanceTo(Marks marks, Released released) {
     highest = Math.max(highest, marks.highest());
     if (marks.deletedTo() > deletedTo) {
       delete(marks.deletedTo(), released);

@@ -46,7 +46,7 @@ final class RecordRun {
    * Returns whether a record can be added to this run: it must be in the same segment, and its
    * sequence number relative to the run's base must fit in an int.
    */
-  boolean takes(long generation, long lastSeqNr) {
+  boolean accepts(long generation, long lastSeqNr) {
     return this.generation == generation && lastSeqNr - baseSeqNr <= Integer.MAX_VALUE;
   }
 

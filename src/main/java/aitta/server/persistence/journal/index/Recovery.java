@@ -29,8 +29,8 @@ public final class Recovery {
    * The result of scanning the journal directory.
    *
    * @param damages log messages that describe the corrupt or missing parts
-   * @param isEndLost whether the unreadable parts may include the newest events of some persistence
-   *     id
+   * @param isTailLost whether the unreadable parts may include the newest events of some
+   *     persistence id
    * @param nextGeneration a segment number higher than any ever used in this directory
    * @param leftovers the numbers of segment files that are no longer in use
    */
@@ -38,7 +38,7 @@ public final class Recovery {
       JournalIndex index,
       Segments segments,
       List<String> damages,
-      boolean isEndLost,
+      boolean isTailLost,
       long nextGeneration,
       List<Long> leftovers) {}
 
@@ -85,7 +85,7 @@ public final class Recovery {
         findings.index(),
         segments,
         findings.damages(),
-        findings.isEndLost(),
+        findings.isTailLost(),
         newest + 1,
         leftovers);
   }

@@ -66,7 +66,7 @@ final class RecoveryFindings implements SegmentScan.Visitor {
   }
 
   private void note(String id, IdIndex.Marks marks) {
-    index.of(id).note(marks, segments::release);
+    index.of(id).advanceTo(marks, segments::release);
   }
 
   @Override
@@ -108,7 +108,7 @@ final class RecoveryFindings implements SegmentScan.Visitor {
    * any persistence id. In older segments, such a loss appears as a gap in sequence numbers
    * instead.
    */
-  boolean isEndLost() {
+  boolean isTailLost() {
     return endIsLost;
   }
 }

@@ -28,7 +28,7 @@ public final class DirectoryLock implements Closeable {
    * @param refusal creates the exception to throw if the lock is already held, given a description
    *     of the holder
    */
-  public static <E extends Exception> DirectoryLock take(Path file, Function<String, E> refusal)
+  public static <E extends Exception> DirectoryLock acquire(Path file, Function<String, E> refusal)
       throws IOException, E {
     FileChannel channel =
         FileChannel.open(

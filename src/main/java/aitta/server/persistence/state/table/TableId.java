@@ -9,7 +9,7 @@ import java.util.regex.Pattern;
  *
  * <p>Ids are ordered by their components, like the tables in the store.
  *
- * @param kind the type of the rows: {@link #RANGE}, {@link #HINTS}, {@link #LOG}, or another
+ * @param kind the type of the rows: {@link #RANGE}, {@link #HINTS}, {@link #RAFT_LOG}, or another
  *     positive number
  * @param range the index of the key range, or 0 for kinds with one table per node
  * @param taken distinguishes successive tables of a range: the replica set epoch in which this node
@@ -25,7 +25,7 @@ public record TableId(byte kind, int range, int taken) implements Comparable<Tab
   public static final byte HINTS = 2;
 
   /** The kind of table that stores a range's Raft log and the objects of strong buckets. */
-  public static final byte LOG = 3;
+  public static final byte RAFT_LOG = 3;
 
   /**
    * The maximum number of tables that a range can have in one epoch. Each table after the first
@@ -74,7 +74,7 @@ public record TableId(byte kind, int range, int taken) implements Comparable<Tab
 
   /** Returns the first table of a range's Raft log. */
   public static TableId log(int range) {
-    return new TableId(LOG, range, 0);
+    return new TableId(RAFT_LOG, range, 0);
   }
 
   /**

@@ -3,7 +3,7 @@ package aitta.server.store.backup.continuous;
 import aitta.api.BackupReport;
 import aitta.api.BackupReport.State;
 import aitta.api.BackupSchedule;
-import aitta.server.cluster.engine.SavedPlace;
+import aitta.server.cluster.engine.SavedPosition;
 import aitta.server.persistence.state.table.RowStore;
 import aitta.server.persistence.state.table.TableId;
 import aitta.server.persistence.state.table.TableMark;
@@ -63,7 +63,7 @@ public final class ContinuousBackup implements AutoCloseable {
       Instant savedUntil,
       long number,
       long bytes,
-      Map<Integer, SavedPlace> places,
+      Map<Integer, SavedPosition> places,
       String failure) {
     /** Returns the time after which writes may be missing from the backup. */
     Instant unsavedFrom() {
@@ -135,7 +135,7 @@ public final class ContinuousBackup implements AutoCloseable {
   public void start() {
     scheduleNextPoll();
     compactionThread.scheduleWithFixedDelay(
-        this::fold, COMPACTION_INTERVAL_SECONDS, COMPACTION_INTERVAL_SECONDS, TimeUnit.SECONDS);
+        this::compact, COMPACTION_INTERVAL_SECONDS, COMPACTION_INTERVAL_SECONDS, TimeUnit.SECONDS);
   }
 
   private void scheduleNextPoll() {
@@ -213,7 +213,7 @@ public final class ContinuousBackup implements AutoCloseable {
                   + " 'aitta restore --verify-only'")
               .formatted(clock.instant().truncatedTo(ChronoUnit.SECONDS), found.getMessage());
       LOG.error("backup '{}' {}", name, loss);
-      saver.beginAnew();
+      saver.startNewBase();
     }
     saver.save();
   }
@@ -226,19 +226,20 @@ public final class ContinuousBackup implements AutoCloseable {
    * Compacts old backup files once enough new ones have accumulated. Only one thread may call this
    * method.
    */
-  void fold() {
+  void compact() {
     BackupSchedule schedule = schedules.get();
     Progress now = progress;
     if (now != null && !now.name().equals(compactedName)) {
       compactedName = now.name();
       compacted = 0;
     }
-    boolean isWorthIt = now != null && now.number() >= compacted + IncrementFolding.USUAL_WIDTH;
+    boolean isWorthIt =
+        now != null && now.number() >= compacted + IncrementCompaction.DEFAULT_WIDTH;
     if (schedule != null && isWorthIt) {
       try {
         IncrementFolder folder = folder(now.name());
-        new IncrementFolding(
-                folder, identity.ranges(), schedule.keep(), IncrementFolding.USUAL_WIDTH)
+        new IncrementCompaction(
+                folder, identity.ranges(), schedule.keep(), IncrementCompaction.DEFAULT_WIDTH)
             .run(now.number(), clock.instant());
         compacted = now.number();
       } catch (BackupDamagedException e) {
@@ -263,7 +264,7 @@ public final class ContinuousBackup implements AutoCloseable {
     }
     Progress now = progress;
     Instant last = now == null ? started : now.unsavedFrom();
-    SavedPlace saved = now == null ? null : now.places().get(SavedPlace.part(range, false));
+    SavedPosition saved = now == null ? null : now.places().get(SavedPosition.part(range, false));
     return saved != null && saved.collections() >= collection - 1
         || clock.instant().isAfter(last.plus(MAX_COLLECTION_DELAY));
   }
@@ -285,7 +286,9 @@ public final class ContinuousBackup implements AutoCloseable {
     IncrementFolder folder = folder(name);
     BackupSchedule schedule = schedules.get();
     if (schedule == null || !schedule.name().equals(name)) {
-      return IncrementFolder.isOne(folder.path()) ? share(folder, State.DONE, null) : null;
+      return IncrementFolder.isContinuousBackup(folder.path())
+          ? share(folder, State.DONE, null)
+          : null;
     }
     Progress now = progress;
     if (now == null || !now.name().equals(name)) {

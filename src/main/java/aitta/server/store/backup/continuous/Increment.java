@@ -46,7 +46,7 @@ record Increment(long from, long to, Instant until) {
    * Returns whether this is an empty marker file, which records that nothing changed up to its
    * time.
    */
-  boolean isMark() {
+  boolean isMarker() {
     return from == to;
   }
 
@@ -69,7 +69,7 @@ record Increment(long from, long to, Instant until) {
     while (true) {
       Optional<Increment> next =
           byStart.getOrDefault(reached, List.of()).stream()
-              .filter(one -> !one.isMark() && one.to <= to && !one.until.isAfter(until))
+              .filter(one -> !one.isMarker() && one.to <= to && !one.until.isAfter(until))
               .max(Comparator.comparingLong(Increment::to).thenComparing(Increment::until));
       if (next.isEmpty()) {
         return path;

@@ -2,7 +2,7 @@ package aitta.server.store.backup.continuous;
 
 import aitta.core.strong.SavedObjects;
 import aitta.core.version.Siblings;
-import aitta.server.cluster.engine.SavedPlace;
+import aitta.server.cluster.engine.SavedPosition;
 import aitta.server.store.backup.continuous.IncrementHeader.Section;
 import aitta.server.store.backup.format.Manifest;
 import aitta.server.store.backup.format.MergedRows;
@@ -66,7 +66,9 @@ final class IncrementChain implements AutoCloseable {
   IncrementHeader header(String fileName) {
     Manifest since = readers.get(readers.size() - 1).header().manifest();
     return new IncrementHeader(
-        header().manifest().as(fileName, since.started()), header().secrets(), header().places());
+        header().manifest().forCompactedFile(fileName, since.started()),
+        header().secrets(),
+        header().places());
   }
 
   /**
@@ -76,7 +78,7 @@ final class IncrementChain implements AutoCloseable {
   Set<Integer> held() {
     return Stream.of(readers.get(0), readers.get(readers.size() - 1))
         .flatMap(reader -> reader.header().places().stream())
-        .map(SavedPlace::part)
+        .map(SavedPosition::part)
         .collect(Collectors.toSet());
   }
 
@@ -109,11 +111,11 @@ final class IncrementChain implements AutoCloseable {
     SavedRows rows =
         new MergedRows(
             found.stream().map(IncrementReader::rows).toList(),
-            SavedPlace.isStrong(part) ? SavedObjects::newer : Siblings::join);
+            SavedPosition.isStrong(part) ? SavedObjects::newer : Siblings::join);
     return new Replica(
         folder,
         new Section(part, isWhole, collections, last.forgotten()),
-        isWhole && SavedPlace.isStrong(part) ? new StrongRows(rows) : rows);
+        isWhole && SavedPosition.isStrong(part) ? new StrongRows(rows) : rows);
   }
 
   @Override

@@ -31,7 +31,7 @@ public record IncrementFolder(Path path) {
   private static final byte[] END = {0x50, 0x2a, 0x4d, 0x18, 8, 0, 0, 0};
 
   /** Returns whether a folder contains files of a continuous backup. */
-  public static boolean isOne(Path folder) throws IOException {
+  public static boolean isContinuousBackup(Path folder) throws IOException {
     return Files.isDirectory(folder) && !new IncrementFolder(folder).list().isEmpty();
   }
 
@@ -92,7 +92,7 @@ public record IncrementFolder(Path path) {
     NavigableMap<Long, Instant> restorable = new TreeMap<>(); // Keyed by Increment.to.
     for (Increment one : all) {
       boolean hasPredecessor = one.from() == 0 || restorable.containsKey(one.from());
-      if (!one.isMark() && hasPredecessor && isComplete(one)) {
+      if (!one.isMarker() && hasPredecessor && isComplete(one)) {
         restorable.put(one.to(), one.until());
       }
     }
@@ -106,7 +106,7 @@ public record IncrementFolder(Path path) {
     }
     Instant until =
         all.stream()
-            .filter(one -> one.isMark() && one.to() == last)
+            .filter(one -> one.isMarker() && one.to() == last)
             .map(Increment::until)
             .reduce(restorable.get(last), (one, other) -> one.isAfter(other) ? one : other);
     return new TimeSpan(restorable.get(first), until);

@@ -1,6 +1,6 @@
 package aitta.server.store.backup.continuous;
 
-import aitta.server.cluster.engine.SavedPlace;
+import aitta.server.cluster.engine.SavedPosition;
 import aitta.server.cluster.peer.message.RangeMessage.DeadKey;
 import aitta.server.store.backup.format.ClusterSecrets;
 import aitta.server.store.backup.format.Manifest;
@@ -12,10 +12,11 @@ import java.util.List;
  * @param manifest lists this file as its only file
  * @param places the position in each replica from which the next incremental backup continues
  */
-public record IncrementHeader(Manifest manifest, ClusterSecrets secrets, List<SavedPlace> places) {
+public record IncrementHeader(
+    Manifest manifest, ClusterSecrets secrets, List<SavedPosition> places) {
 
   /** The serialized form of the header's replica positions. */
-  record Places(List<SavedPlace> places) {
+  record Places(List<SavedPosition> places) {
     Places {
       places = List.copyOf(places);
     }
@@ -24,7 +25,7 @@ public record IncrementHeader(Manifest manifest, ClusterSecrets secrets, List<Sa
   /**
    * The header of one replica's section in a backup file. The replica's keys follow it.
    *
-   * @param part see {@link SavedPlace#part(int, boolean)}
+   * @param part see {@link SavedPosition#part(int, boolean)}
    * @param isWhole whether the section holds all keys of the replica, so that earlier files are not
    *     needed
    * @param collections the number of tombstone garbage collections that the replica had applied.

@@ -1,7 +1,7 @@
 package aitta.server.store.backup.continuous;
 
 import aitta.server.cluster.engine.LiveReplica;
-import aitta.server.cluster.engine.SavedPlace;
+import aitta.server.cluster.engine.SavedPosition;
 import aitta.server.cluster.peer.message.RangeMessage.DeadKey;
 import aitta.server.store.backup.continuous.IncrementHeader.Section;
 import aitta.server.store.backup.format.BackupDamagedException;
@@ -40,7 +40,7 @@ final class IncrementSaver {
      * Opens the current state of the replicas. A replica that has not changed since its position in
      * {@code saved} may be omitted.
      */
-    List<LiveReplica> changed(Map<Integer, SavedPlace> saved) throws IOException;
+    List<LiveReplica> changed(Map<Integer, SavedPosition> saved) throws IOException;
 
     /**
      * Returns the parts that this node replicates. A part is the eventual or the strong data of one
@@ -63,13 +63,13 @@ final class IncrementSaver {
    *
    * @param saved the position after which changes are written, or null to write all keys
    */
-  private record Change(LiveReplica replica, Section section, SavedPlace saved) {}
+  private record Change(LiveReplica replica, Section section, SavedPosition saved) {}
 
   private final IncrementFolder folder;
   private final Source source;
   private final Clock clock;
   private long number; // The sequence number of the last backup that wrote a file.
-  private Map<Integer, SavedPlace> places = Map.of(); // The backed-up position of each part.
+  private Map<Integer, SavedPosition> places = Map.of(); // The backed-up position of each part.
   private Instant savedUntil; // The time of the last backup. The files contain no later write.
   // The start time of the last backup. The files contain every earlier write.
   private Instant startedAt;
@@ -106,9 +106,9 @@ final class IncrementSaver {
       continueAfter(chain.get(chain.size() - 1));
     }
     for (Increment one : folder.list()) {
-      if (one.isMark() && mark == null) {
+      if (one.isMarker() && mark == null) {
         mark = one;
-      } else if (one.isMark() || !all.contains(one)) {
+      } else if (one.isMarker() || !all.contains(one)) {
         folder.delete(one); // The file is left over from a crash.
       }
     }
@@ -121,7 +121,7 @@ final class IncrementSaver {
   private void checkOwnFolder(List<Increment> all) throws IOException {
     List<Increment> newestFirst =
         all.stream()
-            .filter(one -> !one.isMark())
+            .filter(one -> !one.isMarker())
             .sorted(Comparator.comparingLong(Increment::to).reversed())
             .toList();
     for (Increment one : newestFirst) {
@@ -157,8 +157,8 @@ final class IncrementSaver {
     }
   }
 
-  private static Map<Integer, SavedPlace> byPart(List<SavedPlace> all) {
-    Map<Integer, SavedPlace> places = new TreeMap<>();
+  private static Map<Integer, SavedPosition> byPart(List<SavedPosition> all) {
+    Map<Integer, SavedPosition> places = new TreeMap<>();
     all.forEach(place -> places.put(place.part(), place));
     return places;
   }
@@ -179,12 +179,12 @@ final class IncrementSaver {
   }
 
   /** Returns the position up to which each part has been backed up. */
-  Map<Integer, SavedPlace> places() {
+  Map<Integer, SavedPosition> places() {
     return places;
   }
 
   /** Makes the next backup a new base with all data, because an earlier file is unusable. */
-  void beginAnew() {
+  void startNewBase() {
     hasBase = false;
   }
 
@@ -221,16 +221,16 @@ final class IncrementSaver {
     // If the clock moved back, start a new base: a restore can find a base without consulting the
     // times of earlier files.
     hasBase &= !clock.instant().isBefore(savedUntil);
-    Map<Integer, SavedPlace> before = hasBase ? places : Map.of();
+    Map<Integer, SavedPosition> before = hasBase ? places : Map.of();
     Instant begun = clock.instant(); // The replicas contain every write before this time.
     List<LiveReplica> replicas = source.changed(before);
     try {
       Instant now = clock.instant(); // The replicas contain no write after this time.
-      Map<Integer, SavedPlace> next = new TreeMap<>(before);
+      Map<Integer, SavedPosition> next = new TreeMap<>(before);
       next.keySet().retainAll(source.parts());
       List<Change> changes = new ArrayList<>();
       for (LiveReplica replica : replicas) {
-        SavedPlace place = replica.place();
+        SavedPosition place = replica.position();
         Change change = change(replica, before.get(place.part()));
         next.put(place.part(), place);
         if (change != null) {
@@ -272,22 +272,22 @@ final class IncrementSaver {
    *
    * @return null if the replica has not changed
    */
-  private static Change change(LiveReplica replica, SavedPlace saved) {
-    SavedPlace now = replica.place();
+  private static Change change(LiveReplica replica, SavedPosition saved) {
+    SavedPosition now = replica.position();
     boolean isNew = saved == null || saved.taken() != now.taken();
     long missed = isNew ? 0 : now.collections() - saved.collections();
-    List<DeadKey> forgotten = isNew || missed != 0 ? replica.forgotten() : List.of();
+    List<DeadKey> forgotten = isNew || missed != 0 ? replica.collectedKeys() : List.of();
     boolean isWhole = isNew || missed != 0 && (missed != 1 || forgotten.isEmpty());
     List<byte[]> names = isWhole ? null : replica.changedSince(saved);
     if (names != null && names.isEmpty() && forgotten.isEmpty()) {
       return null;
     }
-    long state = SavedPlace.isStrong(now.part()) ? now.next() : now.collections();
+    long state = SavedPosition.isStrong(now.part()) ? now.next() : now.collections();
     Section section = new Section(now.part(), names == null, state, forgotten);
     return new Change(replica, section, names == null ? null : saved);
   }
 
-  private void write(List<Change> changes, Map<Integer, SavedPlace> next, Instant now)
+  private void write(List<Change> changes, Map<Integer, SavedPosition> next, Instant now)
       throws IOException {
     Increment file = new Increment(hasBase ? number : 0, number + 1, now);
     IncrementHeader header =

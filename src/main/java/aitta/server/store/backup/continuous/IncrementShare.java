@@ -87,7 +87,7 @@ public final class IncrementShare implements NodeShare {
     Instant until = null;
     for (Increment next : Increment.byStart(all).getOrDefault(last.to(), List.of())) {
       Instant looked = next.until();
-      if (!next.isMark()) {
+      if (!next.isMarker()) {
         try (IncrementReader reader = new IncrementReader(folder.file(next))) {
           looked = Instant.parse(reader.header().manifest().started());
         } catch (BackupDamagedException e) {
@@ -143,7 +143,7 @@ public final class IncrementShare implements NodeShare {
     List<Increment> all = new ArrayList<>(folder.list());
     Set<Increment> needed = new HashSet<>(folder.path(all, from));
     for (Increment one : all) {
-      if (!one.isMark() && one.until().isAfter(from) && folder.isComplete(one)) {
+      if (!one.isMarker() && one.until().isAfter(from) && folder.isComplete(one)) {
         needed.add(one);
       }
     }

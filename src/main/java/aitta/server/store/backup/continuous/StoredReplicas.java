@@ -1,7 +1,7 @@
 package aitta.server.store.backup.continuous;
 
 import aitta.server.cluster.engine.LiveReplica;
-import aitta.server.cluster.engine.SavedPlace;
+import aitta.server.cluster.engine.SavedPosition;
 import aitta.server.eventual.replica.EventualLiveReplica;
 import aitta.server.persistence.state.table.TableId;
 import aitta.server.persistence.state.table.TableMark;
@@ -29,14 +29,14 @@ record StoredReplicas(ContinuousBackup.Source node, NodeBackup.Identity identity
     Map<Integer, TableId> newest = new TreeMap<>();
     for (TableId table : all) { // The tables are sorted, so a newer table replaces an older one.
       if (table.kind() != TableId.HINTS) {
-        newest.put(SavedPlace.part(table.range(), table.kind() == TableId.LOG), table);
+        newest.put(SavedPosition.part(table.range(), table.kind() == TableId.RAFT_LOG), table);
       }
     }
     return newest;
   }
 
   @Override
-  public List<LiveReplica> changed(Map<Integer, SavedPlace> saved) {
+  public List<LiveReplica> changed(Map<Integer, SavedPosition> saved) {
     Map<TableId, TableMark> marks = node.marks();
     List<LiveReplica> changed = new ArrayList<>();
     try {
@@ -55,8 +55,8 @@ record StoredReplicas(ContinuousBackup.Source node, NodeBackup.Identity identity
     }
   }
 
-  private LiveReplica open(TableId table, TableMark mark, SavedPlace saved) {
-    return table.kind() == TableId.LOG
+  private LiveReplica open(TableId table, TableMark mark, SavedPosition saved) {
+    return table.kind() == TableId.RAFT_LOG
         ? StrongLiveReplica.open(node.rows(), table, mark, saved)
         : EventualLiveReplica.open(node.rows(), table, mark, saved);
   }

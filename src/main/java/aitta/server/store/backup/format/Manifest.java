@@ -67,7 +67,7 @@ public record Manifest(
    * Returns a copy of this manifest for a compacted file, which has another name and an earlier
    * start time.
    */
-  public Manifest as(String file, String since) {
+  public Manifest forCompactedFile(String file, String since) {
     return new Manifest(
         format,
         name,
@@ -129,7 +129,7 @@ public record Manifest(
       throw new BackupDamagedException(file + " is damaged: " + e.getMessage());
     }
     if (!manifest.level().isKnown()) {
-      throw new BackupFormatException(file + " needs " + manifest.level().needed());
+      throw new BackupFormatException(file + " needs " + manifest.level().describeRequirement());
     }
     return manifest;
   }

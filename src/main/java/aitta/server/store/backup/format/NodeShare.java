@@ -19,7 +19,7 @@ public interface NodeShare extends AutoCloseable {
    * Returns the saved replicas of a part, which is the eventual or the strong data of one range.
    * Parts must be requested in ascending order, and each must be read before the next is requested.
    *
-   * @param part see {@link aitta.server.cluster.engine.SavedPlace#part(int, boolean)}
+   * @param part see {@link aitta.server.cluster.engine.SavedPosition#part(int, boolean)}
    */
   List<? extends SavedReplica> replicas(int part) throws IOException;
 

@@ -5,13 +5,13 @@ import aitta.core.model.Key;
 import aitta.core.strong.SavedObjects;
 import aitta.core.version.Siblings;
 import aitta.core.version.SiblingsFormat;
-import aitta.server.cluster.engine.SavedPlace;
+import aitta.server.cluster.engine.SavedPosition;
 import aitta.server.cluster.peer.message.RangeMessage.DeadKey;
 import aitta.server.eventual.hint.SavedHints;
 import aitta.server.eventual.replica.RangeReplicaSerializer;
 import aitta.server.eventual.replica.table.RowNames;
 import aitta.server.eventual.replica.table.SavedReplicas;
-import aitta.server.persistence.state.SavedState;
+import aitta.server.persistence.state.CheckpointReader;
 import aitta.server.persistence.state.TableScan;
 import aitta.server.persistence.state.table.CorruptionException;
 import aitta.server.persistence.state.table.StorageException;
@@ -40,7 +40,11 @@ public final class SavedShare implements NodeShare {
 
   /** The replica of one range in a checkpoint. */
   record Replica(
-      SavedShare share, SavedState state, TableId table, long collections, List<DeadKey> forgotten)
+      SavedShare share,
+      CheckpointReader state,
+      TableId table,
+      long collections,
+      List<DeadKey> forgotten)
       implements SavedReplica {
     @Override
     public SavedRows rows() throws IOException {
@@ -74,7 +78,7 @@ public final class SavedShare implements NodeShare {
   private final Path folder;
   private final Manifest manifest;
   private final ClusterSecrets secrets;
-  private final List<SavedState> states = new ArrayList<>();
+  private final List<CheckpointReader> states = new ArrayList<>();
   private final List<Replica> replicas = new ArrayList<>();
   private final List<SavedRaftLog> logs = new ArrayList<>();
   private SavedHints hints;
@@ -116,7 +120,7 @@ public final class SavedShare implements NodeShare {
     for (String name : List.of(ShareFolder.STATE, ShareFolder.FIRST)) {
       Path path = folder.resolve(name);
       if (Files.isDirectory(path)) {
-        SavedState state = SavedState.open(path);
+        CheckpointReader state = CheckpointReader.open(path);
         states.add(state);
         state
             .newest(TableId.RANGE)
@@ -127,14 +131,14 @@ public final class SavedShare implements NodeShare {
                   }
                 });
         state
-            .newest(TableId.LOG)
+            .newest(TableId.RAFT_LOG)
             .forEach((table, mark) -> logs.add(new SavedRaftLog(state, table, mark)));
       }
     }
     hints = new SavedHints(states, manifest.ranges());
   }
 
-  private Replica replicaIn(SavedState state, TableId table, TableMark mark) {
+  private Replica replicaIn(CheckpointReader state, TableId table, TableMark mark) {
     byte[] row = state.get(table, SavedReplicas.collectionRow());
     long collections = RangeReplicaSerializer.decodeState(mark.note()).collections();
     return new Replica(this, state, table, collections, SavedReplicas.collection(row, collections));
@@ -166,7 +170,7 @@ public final class SavedShare implements NodeShare {
   @Override
   public List<Replica> replicas(int part) {
     return replicas.stream()
-        .filter(replica -> SavedPlace.part(replica.table().range(), false) == part)
+        .filter(replica -> SavedPosition.part(replica.table().range(), false) == part)
         .toList();
   }
 
@@ -189,7 +193,7 @@ public final class SavedShare implements NodeShare {
   public void verify() throws IOException {
     reading(
         () -> {
-          states.forEach(SavedState::verify);
+          states.forEach(CheckpointReader::verify);
           for (Replica replica : replicas) {
             try (TableScan scan = replica.state().scan(replica.table(), RowNames.FIRST_KEY, null)) {
               while (scan.next()) {
@@ -238,7 +242,7 @@ public final class SavedShare implements NodeShare {
 
   @Override
   public void close() {
-    states.forEach(SavedState::close);
+    states.forEach(CheckpointReader::close);
   }
 
   @Override

@@ -5,8 +5,8 @@ import aitta.api.BackupReport.State;
 import aitta.api.Json;
 import aitta.core.model.NodeId;
 import aitta.server.cluster.control.ControlRequests;
-import aitta.server.store.backup.full.BackupSteps.Answer;
 import aitta.server.store.backup.full.BackupSteps.Step;
+import aitta.server.store.backup.full.BackupSteps.StepResponse;
 import aitta.server.support.concurrent.Stages;
 import java.io.IOException;
 import java.time.Duration;
@@ -78,10 +78,10 @@ public final class BackupCoordinator {
             reachable(members), BackupSteps.PREPARE, new Step(name, null, null), PREPARE_MILLIS)
         .thenCompose(
             result -> {
-              List<NodeId> ready = nodesWhere(result, Answer.DONE::equals);
+              List<NodeId> ready = nodesWhere(result, StepResponse.DONE::equals);
               String conflict =
                   result.values().stream()
-                      .map(Answer::conflict)
+                      .map(StepResponse::conflict)
                       .filter(Objects::nonNull)
                       .findFirst()
                       .orElse(null);
@@ -107,7 +107,7 @@ public final class BackupCoordinator {
     checkpoint(ready, BackupSteps.FIRST_CHECKPOINT, new Step(name, null, null))
         .thenCompose(
             result -> {
-              List<NodeId> done = nodesWhere(result, Answer.DONE::equals);
+              List<NodeId> done = nodesWhere(result, StepResponse.DONE::equals);
               abort(name, ready.stream().filter(node -> !done.contains(node)).toList());
               Set<NodeId> missing = new TreeSet<>(members);
               missing.removeAll(done);
@@ -118,7 +118,7 @@ public final class BackupCoordinator {
             (result, failure) -> {
               boolean complete =
                   failure == null
-                      && nodesWhere(result, Answer.DONE::equals).size() == members.size();
+                      && nodesWhere(result, StepResponse.DONE::equals).size() == members.size();
               LOG.info(
                   "backup '{}' is {}", name, complete ? "complete" : "not complete: " + result);
             });
@@ -141,11 +141,11 @@ public final class BackupCoordinator {
         .thenApply(result -> merge(name, members, result));
   }
 
-  static BackupReport merge(String name, Set<NodeId> members, Map<NodeId, Answer> result) {
+  static BackupReport merge(String name, Set<NodeId> members, Map<NodeId, StepResponse> result) {
     List<BackupReport.Node> shares = new ArrayList<>();
     boolean known = false;
     for (NodeId node : members) {
-      Answer answer = result.get(node);
+      StepResponse answer = result.get(node);
       if (answer == null) {
         shares.add(share(node, State.UNREACHABLE, null));
       } else if (answer.failure() != null) {
@@ -187,7 +187,8 @@ public final class BackupCoordinator {
     return members.stream().filter(nodes::isReachable).toList();
   }
 
-  private static List<NodeId> nodesWhere(Map<NodeId, Answer> result, Predicate<Answer> which) {
+  private static List<NodeId> nodesWhere(
+      Map<NodeId, StepResponse> result, Predicate<StepResponse> which) {
     return result.entrySet().stream()
         .filter(one -> which.test(one.getValue()))
         .map(Map.Entry::getKey)
@@ -199,11 +200,12 @@ public final class BackupCoordinator {
   }
 
   /** Runs a step that may take hours, without waiting for nodes that fail during it. */
-  private CompletionStage<Map<NodeId, Answer>> checkpoint(
+  private CompletionStage<Map<NodeId, StepResponse>> checkpoint(
       Collection<NodeId> some, String topic, Step step) {
-    Map<NodeId, CompletableFuture<Answer>> answers = ask(some, topic, step, CHECKPOINT_MILLIS);
+    Map<NodeId, CompletableFuture<StepResponse>> answers =
+        ask(some, topic, step, CHECKPOINT_MILLIS);
     checkLater(step.name(), answers, Set.of());
-    return Stages.given(answers);
+    return Stages.nonNullResults(answers);
   }
 
   /**
@@ -213,14 +215,14 @@ public final class BackupCoordinator {
    *     the backup after two such checks in a row
    */
   private void checkLater(
-      String name, Map<NodeId, CompletableFuture<Answer>> answers, Set<NodeId> unreachable) {
+      String name, Map<NodeId, CompletableFuture<StepResponse>> answers, Set<NodeId> unreachable) {
     if (!answers.values().stream().allMatch(CompletableFuture::isDone)) {
       later.accept(CHECK_INTERVAL, () -> check(name, answers, unreachable));
     }
   }
 
   private void check(
-      String name, Map<NodeId, CompletableFuture<Answer>> answers, Set<NodeId> unreachable) {
+      String name, Map<NodeId, CompletableFuture<StepResponse>> answers, Set<NodeId> unreachable) {
     Set<NodeId> unreachableNow = new TreeSet<>(answers.keySet());
     unreachableNow.removeIf(nodes::isReachable);
     unreachableNow.stream()
@@ -247,27 +249,27 @@ public final class BackupCoordinator {
   }
 
   /** Returns whether a node's report shows that the node is no longer running the backup. */
-  private static boolean hasEnded(Answer answer) {
+  private static boolean hasEnded(StepResponse answer) {
     return answer.failure() == null
         && (answer.report() == null || answer.report().state() != State.RUNNING);
   }
 
-  private static Answer outcome(BackupReport.Node share) {
+  private static StepResponse outcome(BackupReport.Node share) {
     if (share == null) {
       return BackupSteps.failed("the node no longer has a record of the backup; start it again");
     }
-    return share.state() == State.DONE ? Answer.DONE : BackupSteps.failed(share.detail());
+    return share.state() == State.DONE ? StepResponse.DONE : BackupSteps.failed(share.detail());
   }
 
   /** Sends a step to the nodes, and collects the responses that arrive within the timeout. */
-  private CompletionStage<Map<NodeId, Answer>> askAll(
+  private CompletionStage<Map<NodeId, StepResponse>> askAll(
       Collection<NodeId> some, String topic, Step step, int millis) {
-    return Stages.given(ask(some, topic, step, millis));
+    return Stages.nonNullResults(ask(some, topic, step, millis));
   }
 
-  private Map<NodeId, CompletableFuture<Answer>> ask(
+  private Map<NodeId, CompletableFuture<StepResponse>> ask(
       Collection<NodeId> some, String topic, Step step, int millis) {
-    Map<NodeId, CompletableFuture<Answer>> answers = new TreeMap<>();
+    Map<NodeId, CompletableFuture<StepResponse>> answers = new TreeMap<>();
     for (NodeId node : some) {
       answers.put(
           node,
@@ -279,9 +281,9 @@ public final class BackupCoordinator {
     return answers;
   }
 
-  private static Answer parse(String document) {
+  private static StepResponse parse(String document) {
     try {
-      return document == null ? null : BackupSteps.read(document, Answer.class);
+      return document == null ? null : BackupSteps.read(document, StepResponse.class);
     } catch (IOException e) {
       return BackupSteps.failed(e.getMessage());
     }

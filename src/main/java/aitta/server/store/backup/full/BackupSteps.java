@@ -41,8 +41,8 @@ public final class BackupSteps {
    *     has no share
    */
   @JsonInclude(JsonInclude.Include.NON_NULL)
-  record Answer(String conflict, String failure, BackupReport.Node report) {
-    static final Answer DONE = new Answer(null, null, null);
+  record StepResponse(String conflict, String failure, BackupReport.Node report) {
+    static final StepResponse DONE = new StepResponse(null, null, null);
   }
 
   private BackupSteps() {}
@@ -61,8 +61,8 @@ public final class BackupSteps {
    *
    * @return the response as JSON
    */
-  public static String answer(NodeBackup backup, Reports reports, String topic, String document) {
-    Answer answer;
+  public static String execute(NodeBackup backup, Reports reports, String topic, String document) {
+    StepResponse answer;
     try {
       Step step = read(document, Step.class);
       answer =
@@ -75,11 +75,11 @@ public final class BackupSteps {
     return Json.text(answer);
   }
 
-  private static Answer run(NodeBackup backup, Reports reports, String topic, Step step)
+  private static StepResponse run(NodeBackup backup, Reports reports, String topic, Step step)
       throws IOException {
     switch (topic) {
       case PREPARE -> {
-        return new Answer(backup.prepare(step.name()), null, null);
+        return new StepResponse(backup.prepare(step.name()), null, null);
       }
       case FIRST_CHECKPOINT -> backup.firstCheckpoint(step.name());
       case SECOND_CHECKPOINT ->
@@ -87,10 +87,10 @@ public final class BackupSteps {
       case STILL_RUNNING -> backup.keepWaiting(step.name());
       case ABORT -> backup.abort(step.name(), "the coordinating node aborted the backup");
       default -> {
-        return new Answer(null, null, reports.of(step.name()));
+        return new StepResponse(null, null, reports.of(step.name()));
       }
     }
-    return Answer.DONE;
+    return StepResponse.DONE;
   }
 
   /** Returns the failure response of a node that has not finished loading its data. */
@@ -98,8 +98,8 @@ public final class BackupSteps {
     return Json.text(failed("the node is still starting; try again in a moment"));
   }
 
-  static Answer failed(String why) {
-    return new Answer(null, String.valueOf(why), null);
+  static StepResponse failed(String why) {
+    return new StepResponse(null, String.valueOf(why), null);
   }
 
   public static <T> T read(String document, Class<T> type) throws IOException {

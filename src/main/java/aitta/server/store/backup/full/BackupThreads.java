@@ -16,14 +16,14 @@ import java.util.function.Supplier;
  * blocks a thread forever, so nothing else may depend on these threads.
  */
 public final class BackupThreads {
-  static final int MOST = 16;
+  static final int MAX_THREADS = 16;
   private static final int IDLE_SECONDS = 10;
 
   // The pool has no queue, because a queued step could wait forever for a thread.
   private final Executor threads =
       new ThreadPoolExecutor(
           0,
-          MOST,
+          MAX_THREADS,
           IDLE_SECONDS,
           TimeUnit.SECONDS,
           new SynchronousQueue<>(),
@@ -34,7 +34,7 @@ public final class BackupThreads {
    *
    * @param step returns the JSON response of {@link BackupSteps}
    */
-  public CompletionStage<String> answer(Supplier<String> step) {
+  public CompletionStage<String> submit(Supplier<String> step) {
     try {
       return CompletableFuture.supplyAsync(step, threads);
     } catch (RejectedExecutionException e) {
@@ -42,7 +42,7 @@ public final class BackupThreads {
           Json.text(
               BackupSteps.failed(
                   "all "
-                      + MOST
+                      + MAX_THREADS
                       + " backup threads are busy; check whether the backup folder is responding")));
     }
   }

@@ -2,7 +2,7 @@ package aitta.server.store.backup.restore;
 
 import aitta.core.codec.MalformedException;
 import aitta.core.version.Siblings;
-import aitta.server.cluster.engine.SavedPlace;
+import aitta.server.cluster.engine.SavedPosition;
 import aitta.server.cluster.settings.BucketProperties;
 import aitta.server.cluster.settings.BucketSnapshot;
 import aitta.server.eventual.replica.table.RowNames;
@@ -88,7 +88,7 @@ public final class SavedCluster implements AutoCloseable {
   }
 
   private static NodeShare open(Path share, Instant at) throws IOException {
-    if (!Files.exists(share.resolve(Manifest.FILE)) && IncrementFolder.isOne(share)) {
+    if (!Files.exists(share.resolve(Manifest.FILE)) && IncrementFolder.isContinuousBackup(share)) {
       return IncrementShare.open(share, at == null ? Instant.MAX : at);
     }
     if (at != null) {
@@ -129,7 +129,8 @@ public final class SavedCluster implements AutoCloseable {
   }
 
   private static boolean isShare(Path folder) throws IOException {
-    return Files.exists(folder.resolve(Manifest.FILE)) || IncrementFolder.isOne(folder);
+    return Files.exists(folder.resolve(Manifest.FILE))
+        || IncrementFolder.isContinuousBackup(folder);
   }
 
   private void checkSameBackup() throws IOException {
@@ -254,13 +255,13 @@ public final class SavedCluster implements AutoCloseable {
    * replicas and hints. A key of a strong bucket has its state in the newest Raft log of the range.
    */
   public void visit(int range, Consumer<String> warnings, Visitor visitor) throws IOException {
-    SavedRange eventual = new SavedRange(replicas(SavedPlace.part(range, false)), warnings);
+    SavedRange eventual = new SavedRange(replicas(SavedPosition.part(range, false)), warnings);
     for (NodeShare share : shares) {
       share.hints(range, eventual::addHint);
     }
     eventual.visit(RowNames::keyOf, visitor);
     List<SavedReplica> newest =
-        replicas(SavedPlace.part(range, true)).stream()
+        replicas(SavedPosition.part(range, true)).stream()
             .sorted(Comparator.comparingLong(SavedReplica::collections).reversed())
             .limit(1)
             .toList();

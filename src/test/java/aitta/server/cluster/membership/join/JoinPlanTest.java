@@ -135,10 +135,10 @@ class JoinPlanTest {
   @Test
   void joinBlockedByAnOldIncarnationChangesPortEarly() {
     NodeStatus peer = joined(1, "r", up(1), gone(2), gone(3));
-    assertThat(withRing(3).next(joining(TIMES.blockedPatience(), peer)))
+    assertThat(withRing(3).next(joining(TIMES.blockedJoinTimeout(), peer)))
         .isInstanceOf(JoinPlan.ChangePort.class);
     NodeStatus onlySelfInTheWay = joined(1, "r", up(1), up(2), gone(3));
-    assertThat(withRing(3).next(joining(TIMES.blockedPatience(), onlySelfInTheWay)))
+    assertThat(withRing(3).next(joining(TIMES.blockedJoinTimeout(), onlySelfInTheWay)))
         .isInstanceOf(JoinPlan.Join.class);
     NodeStatus otherIsOver =
         joined(
@@ -147,7 +147,7 @@ class JoinPlanTest {
             up(1),
             new ObservedMember(roles(2, 1, "r"), at(2), 2, MemberStage.DOWN, 2, false),
             gone(3));
-    assertThat(withRing(3).next(joining(TIMES.blockedPatience(), otherIsOver)))
+    assertThat(withRing(3).next(joining(TIMES.blockedJoinTimeout(), otherIsOver)))
         .isInstanceOf(JoinPlan.Join.class);
   }
 

@@ -25,8 +25,8 @@ class SplitDetectorTest {
   @Test
   void smallerClusterDissolvesAfterTwoProbesConfirmTheSplit() {
     SplitDetector detector = detector(3);
-    assertThat(detector.hear(small, large)).isEqualTo(SplitDetector.Nothing.INSTANCE);
-    assertThat(detector.hear(small, large)).isInstanceOf(SplitDetector.GiveUp.class);
+    assertThat(detector.onProbeResponse(small, large)).isEqualTo(SplitDetector.Nothing.INSTANCE);
+    assertThat(detector.onProbeResponse(small, large)).isInstanceOf(SplitDetector.GiveUp.class);
   }
 
   @Test
@@ -34,24 +34,25 @@ class SplitDetectorTest {
     SplitDetector detector = detector(3);
     NodeStatus together = joined(3, "r", up(1), up(2), up(3));
     NodeStatus knowsAll = joined(1, "r", up(1), up(2), up(3));
-    detector.hear(small, large);
-    assertThat(detector.hear(together, knowsAll)).isEqualTo(SplitDetector.Nothing.INSTANCE);
-    assertThat(detector.hear(small, large)).isEqualTo(SplitDetector.Nothing.INSTANCE);
+    detector.onProbeResponse(small, large);
+    assertThat(detector.onProbeResponse(together, knowsAll))
+        .isEqualTo(SplitDetector.Nothing.INSTANCE);
+    assertThat(detector.onProbeResponse(small, large)).isEqualTo(SplitDetector.Nothing.INSTANCE);
   }
 
   @Test
   void largerClusterDoesNotDissolve() {
     SplitDetector detector = detector(1);
-    detector.hear(large, small);
-    assertThat(detector.hear(large, small)).isEqualTo(SplitDetector.Nothing.INSTANCE);
+    detector.onProbeResponse(large, small);
+    assertThat(detector.onProbeResponse(large, small)).isEqualTo(SplitDetector.Nothing.INSTANCE);
   }
 
   @Test
   void nodeExitsIfItsSeedBelongsToALargerClusterWithAnotherRing() {
     NodeStatus other = joined(1, "q", up(1), up(2));
     SplitDetector detector = detector(3);
-    detector.hear(small, other);
-    assertThat(detector.hear(small, other))
+    detector.onProbeResponse(small, other);
+    assertThat(detector.onProbeResponse(small, other))
         .asInstanceOf(InstanceOfAssertFactories.type(SplitDetector.Foreign.class))
         .satisfies(
             foreign -> {
@@ -66,8 +67,8 @@ class SplitDetectorTest {
     SplitDetector detector =
         // The seed address 9 has been reassigned to a node of another cluster.
         new SplitDetector(id(1), addresses(1, 9));
-    detector.hear(large, other);
-    assertThat(detector.hear(large, other))
+    detector.onProbeResponse(large, other);
+    assertThat(detector.onProbeResponse(large, other))
         .asInstanceOf(InstanceOfAssertFactories.type(SplitDetector.Foreign.class))
         .extracting(SplitDetector.Foreign::ends)
         .isEqualTo(false);
@@ -91,8 +92,8 @@ class SplitDetectorTest {
             FeatureLevel.FIRST);
     NodeStatus other = joined(9, "q", up(8), up(9));
     SplitDetector detector = new SplitDetector(id(1), addresses(9));
-    detector.hear(alone, other);
-    assertThat(detector.hear(alone, other))
+    detector.onProbeResponse(alone, other);
+    assertThat(detector.onProbeResponse(alone, other))
         .asInstanceOf(InstanceOfAssertFactories.type(SplitDetector.Foreign.class))
         .extracting(SplitDetector.Foreign::ends)
         .isEqualTo(true);
@@ -102,8 +103,8 @@ class SplitDetectorTest {
   void nodeKeepsRunningIfOnlyANonSeedHasAnotherRing() {
     NodeStatus stranger = joined(9, "q", up(8), up(9));
     SplitDetector detector = detector(3);
-    detector.hear(small, stranger);
-    assertThat(detector.hear(small, stranger))
+    detector.onProbeResponse(small, stranger);
+    assertThat(detector.onProbeResponse(small, stranger))
         .asInstanceOf(InstanceOfAssertFactories.type(SplitDetector.Foreign.class))
         .extracting(SplitDetector.Foreign::ends)
         .isEqualTo(false);

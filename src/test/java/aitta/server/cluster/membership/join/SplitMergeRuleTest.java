@@ -97,7 +97,7 @@ class SplitMergeRuleTest {
 
   @Test
   void nodesLeaveTheDissolvingClusterInIdOrder() {
-    assertThat(SplitMergeRule.isTurnOf(id(2), side(true, 2, 3))).isTrue();
-    assertThat(SplitMergeRule.isTurnOf(id(3), side(true, 2, 3))).isFalse();
+    assertThat(SplitMergeRule.movesNext(id(2), side(true, 2, 3))).isTrue();
+    assertThat(SplitMergeRule.movesNext(id(3), side(true, 2, 3))).isFalse();
   }
 }

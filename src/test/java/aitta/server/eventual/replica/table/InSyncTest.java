@@ -41,8 +41,9 @@ class InSyncTest extends ReplicaFixture {
       tree.change(leaf, 0, KeyIndex.hash(RowNames.of(key), Writes.set(1L << 20, i + 1, "v")));
     }
     int before = replica.rows.read();
-    PeerMessage.Question compare = new RangeMessage.Compare(1, TABLE.range(), PEERS, tree.root());
-    PeerMessage.Reply reply = get(replica.ask(compare));
+    PeerMessage.PeerRequest compare =
+        new RangeMessage.Compare(1, TABLE.range(), PEERS, tree.root());
+    PeerMessage.PeerResponse reply = get(replica.ask(compare));
     assertThat(((RangeMessage.Compared) reply).branches()).as("in sync").isEmpty();
     assertThat(((RangeMessage.Compared) reply).keys()).isEqualTo(KEYS);
     assertThat(replica.rows.read()).isEqualTo(before);
@@ -58,7 +59,7 @@ class InSyncTest extends ReplicaFixture {
   }
 
   private void fill() {
-    List<CompletableFuture<PeerMessage.Reply>> open = new ArrayList<>();
+    List<CompletableFuture<PeerMessage.PeerResponse>> open = new ArrayList<>();
     for (int i = 0; i < KEYS; i++) {
       open.add(replica.store(key(i), Writes.set(1L << 20, i + 1, "v")));
       if (open.size() == AT_ONCE) {

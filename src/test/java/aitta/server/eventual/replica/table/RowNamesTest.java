@@ -47,21 +47,23 @@ class RowNamesTest {
   @Test
   void indexRowsComeBeforeTheKeysAndCanBeDecoded() {
     byte[] key = RowNames.of(KEYS.get(4));
-    assertThat(RowNames.keyRowOfListed(RowNames.listed(1023, key))).isEqualTo(key);
+    assertThat(RowNames.keyRowOfLeafIndexRow(RowNames.leafIndexRow(1023, key))).isEqualTo(key);
     assertThat(RowNames.keyRowOfDead(RowNames.dead(1L << 40, key))).isEqualTo(key);
     assertThat(RowNames.leafOf(RowNames.leaf(1023))).isEqualTo(1023);
     assertThat(Arrays.compareUnsigned(RowNames.leaf(1023), RowNames.endOf(RowNames.leaves())))
         .isNegative();
-    assertThat(Arrays.compareUnsigned(RowNames.listed(255, key), RowNames.endOfListed(255)))
+    assertThat(
+            Arrays.compareUnsigned(RowNames.leafIndexRow(255, key), RowNames.endOfLeafIndex(255)))
         .isNegative();
-    assertThat(Arrays.compareUnsigned(RowNames.listed(256, key), RowNames.endOfListed(255)))
+    assertThat(
+            Arrays.compareUnsigned(RowNames.leafIndexRow(256, key), RowNames.endOfLeafIndex(255)))
         .isPositive();
     assertThat(Arrays.compareUnsigned(RowNames.dead(255, key), RowNames.dead(256, key)))
         .isNegative();
     for (byte[] row :
         List.of(
             RowNames.leaf(7),
-            RowNames.listed(7, key),
+            RowNames.leafIndexRow(7, key),
             RowNames.dead(7, key),
             RowNames.COLLECTION)) {
       assertThat(Arrays.compareUnsigned(row, RowNames.FIRST_KEY)).isNegative();

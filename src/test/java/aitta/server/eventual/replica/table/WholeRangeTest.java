@@ -59,7 +59,7 @@ class WholeRangeTest extends ReplicaFixture {
     return (RangeMessage.Compared) get(replica.ask(new RangeMessage.Compare(1, RANGE, mine, root)));
   }
 
-  private PeerMessage.Reply storeSets(ReplicaStatus mine, KeySiblings... sets) {
+  private PeerMessage.PeerResponse storeSets(ReplicaStatus mine, KeySiblings... sets) {
     return get(replica.ask(new RangeMessage.StoreSiblings(2, RANGE, mine, List.of(sets))));
   }
 
@@ -123,7 +123,7 @@ class WholeRangeTest extends ReplicaFixture {
   @Test
   void siblingsFromPeerAreMergedAndAcknowledgedWithSequenceNumber() {
     get(replica.store(KEY, Writes.set(PEER, 1, "here")));
-    PeerMessage.Reply reply =
+    PeerMessage.PeerResponse reply =
         storeSets(
             ELSEWHERE,
             new KeySiblings(KEY, Writes.set(PEER + 1, 1, "there")),
@@ -164,9 +164,9 @@ class WholeRangeTest extends ReplicaFixture {
     assertThat(full().caughtUp()).isFalse();
     assertThat(replica.replica().recovery()).isEqualTo(RecoveryState.CATCHING_UP);
     // A confirmation has no effect on a replica that lost its disk.
-    replica.judge(RangeReplica.Verdict.CONFIRMED);
+    replica.applyVerdict(RangeReplica.Verdict.CONFIRMED);
     assertThat(full().caughtUp()).isFalse();
-    replica.judge(RangeReplica.Verdict.CAUGHT_UP);
+    replica.applyVerdict(RangeReplica.Verdict.CAUGHT_UP);
     replica.awaitCaughtUp();
     assertThat(full().caughtUp()).isTrue();
     assertThat(acknowledged("plain").caughtUp()).isTrue();
@@ -188,7 +188,7 @@ class WholeRangeTest extends ReplicaFixture {
     assertThat(full().caughtUp()).isFalse();
     assertThat(((PeerMessage.Stored) get(replica.store(KEY, siblings))).incarnation()).isZero();
     assertThat(compare(ELSEWHERE, 0).theirs().incarnation()).isZero();
-    replica.judge(RangeReplica.Verdict.CONFIRMED);
+    replica.applyVerdict(RangeReplica.Verdict.CONFIRMED);
     await().until(() -> full().caughtUp()); // The confirmation must become durable first.
     assertThat(compare(ELSEWHERE, 0).theirs().incarnation()).isNotZero();
   }
@@ -198,7 +198,7 @@ class WholeRangeTest extends ReplicaFixture {
     get(replica.store(KEY, Writes.set(PEER, 1, "value")));
     long incarnation = replica.replica().status().incarnation();
     restartUnverified();
-    replica.judge(RangeReplica.Verdict.DENIED);
+    replica.applyVerdict(RangeReplica.Verdict.DENIED);
     assertThat(replica.replica().recovery()).isEqualTo(RecoveryState.CATCHING_UP);
     assertThat(replica.replica().status().incarnation()).isNotEqualTo(incarnation);
     get(
@@ -264,7 +264,7 @@ class WholeRangeTest extends ReplicaFixture {
     assertThat(replica.replica().recovery()).isEqualTo(RecoveryState.CATCHING_UP);
     assertThat(replica.replica().status().collections()).isEqualTo(1);
     assertThat(replica.discarded).isEmpty();
-    replica.judge(RangeReplica.Verdict.CAUGHT_UP);
+    replica.applyVerdict(RangeReplica.Verdict.CAUGHT_UP);
     replica.awaitCaughtUp();
     await().until(() -> replica.discarded.equals(List.of(TABLE)));
   }
@@ -407,7 +407,7 @@ class WholeRangeTest extends ReplicaFixture {
     await().until(() -> Writes.values(replica.fetch(other)).equals(Set.of("whole")));
     assertThat(replica.fetch(KEY)).isEqualTo(Siblings.EMPTY);
     assertThat(full().caughtUp()).isFalse();
-    replica.judge(RangeReplica.Verdict.LOSS_ACCEPTED);
+    replica.applyVerdict(RangeReplica.Verdict.LOSS_ACCEPTED);
     replica.awaitCaughtUp();
     await().until(() -> replica.discarded.equals(List.of(TABLE)));
     assertThat(system.store().tables()).contains(TableId.range(RANGE, TABLE.taken() + 1));
@@ -430,7 +430,7 @@ class WholeRangeTest extends ReplicaFixture {
     damage(TABLE);
     damage(TABLE.next());
     replica.diskFull.set(false);
-    replica.judge(RangeReplica.Verdict.LOSS_ACCEPTED);
+    replica.applyVerdict(RangeReplica.Verdict.LOSS_ACCEPTED);
     await().until(() -> replica.discarded.equals(List.of(TABLE, TABLE.next())));
     assertThat(Writes.values(replica.fetch(OTHER))).containsExactly("whole");
   }
@@ -459,7 +459,7 @@ class WholeRangeTest extends ReplicaFixture {
               .toArray(KeySiblings[]::new));
     }
     damage(TABLE);
-    replica.judge(RangeReplica.Verdict.LOSS_ACCEPTED);
+    replica.applyVerdict(RangeReplica.Verdict.LOSS_ACCEPTED);
     replica.awaitCaughtUp();
     await().pollInterval(Duration.ofMillis(1)).until(() -> !dead().isEmpty());
     assertThat(replica.discarded).containsExactly(TABLE);
@@ -481,8 +481,8 @@ class WholeRangeTest extends ReplicaFixture {
   private void restartAlone() {
     reopen();
     ReplicaSet alone = new ReplicaSet(RANGE, 2, List.of(ReplicaUnderTest.SELF));
-    replica = ReplicaUnderTest.knowing(system, "directory-1", alone);
-    replica.judge(RangeReplica.Verdict.CAUGHT_UP);
+    replica = ReplicaUnderTest.withReplicaSet(system, "directory-1", alone);
+    replica.applyVerdict(RangeReplica.Verdict.CAUGHT_UP);
   }
 
   private List<DeadKey> dead() {
@@ -504,7 +504,7 @@ class WholeRangeTest extends ReplicaFixture {
         get(replica.ask(new RangeMessage.ApproveCollection(9, RANGE, number, 5, keys)));
   }
 
-  private PeerMessage.Reply apply(long number, List<DeadKey> keys) {
+  private PeerMessage.PeerResponse apply(long number, List<DeadKey> keys) {
     return get(replica.ask(new RangeMessage.ApplyCollection(10, RANGE, number, 5, keys)));
   }
 }

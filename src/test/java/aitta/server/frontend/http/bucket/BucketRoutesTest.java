@@ -8,7 +8,7 @@ import aitta.server.cluster.settings.BucketProperties;
 import aitta.server.cluster.settings.BucketSamples;
 import aitta.server.cluster.settings.TooManySettingsException;
 import aitta.server.frontend.http.RawConnection;
-import aitta.server.frontend.http.RunningEdge;
+import aitta.server.frontend.http.TestHttpServer;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -20,26 +20,26 @@ class BucketRoutesTest {
   private static final String BUCKET = "/v1/buckets/b";
   private static final String DEFAULTS = Json.text(BucketProperties.DEFAULT.json()) + "\n";
 
-  @RegisterExtension static final RunningEdge edge = RunningEdge.start();
+  @RegisterExtension static final TestHttpServer edge = TestHttpServer.start();
 
-  private static RawConnection.Answer put(String json) throws Exception {
-    return edge.askWithBody("PUT " + BUCKET, json, "Content-Type: application/json");
+  private static RawConnection.Response put(String json) throws Exception {
+    return edge.sendWithBody("PUT " + BUCKET, json, "Content-Type: application/json");
   }
 
   @Test
   void bucketThatWasNeverUsedHasTheDefaults() throws Exception {
-    RawConnection.Answer answer = edge.ask("GET " + BUCKET);
+    RawConnection.Response answer = edge.send("GET " + BUCKET);
     assertThat(answer.status()).isEqualTo(200);
     assertThat(answer.header("content-type")).isEqualTo("application/json");
     assertThat(answer.header("vary")).isEqualTo("Accept");
     assertThat(answer.text()).isEqualTo(DEFAULTS);
-    assertThat(edge.ask("HEAD " + BUCKET).header("content-length"))
+    assertThat(edge.send("HEAD " + BUCKET).header("content-length"))
         .isEqualTo(String.valueOf(DEFAULTS.length()));
   }
 
   @Test
   void partialUpdateReturnsAllProperties() throws Exception {
-    RawConnection.Answer answer = put("{\"r\":\"one\",\"w\":3,\"ttl\":\"48h\"}");
+    RawConnection.Response answer = put("{\"r\":\"one\",\"w\":3,\"ttl\":\"48h\"}");
     assertThat(answer.status()).isEqualTo(200);
     assertThat(answer.text())
         .startsWith(
@@ -59,8 +59,8 @@ class BucketRoutesTest {
   @Test
   void deleteRestoresDefaultProperties() throws Exception {
     put("{\"r\":1}");
-    assertThat(edge.ask("DELETE " + BUCKET).status()).isEqualTo(204);
-    assertThat(edge.ask("GET " + BUCKET).text()).isEqualTo(DEFAULTS);
+    assertThat(edge.send("DELETE " + BUCKET).status()).isEqualTo(204);
+    assertThat(edge.send("GET " + BUCKET).text()).isEqualTo(DEFAULTS);
   }
 
   @ParameterizedTest
@@ -87,7 +87,7 @@ class BucketRoutesTest {
         "null;must be an object"
       })
   void invalidUpdateIsRejectedWithAnExplanation(String json, String explanation) throws Exception {
-    RawConnection.Answer answer = put(json);
+    RawConnection.Response answer = put(json);
     assertThat(answer.status()).isEqualTo(400);
     assertThat(answer.text().replace("\\\"", "'")).contains(explanation);
     assertThat(edge.backend.properties).isEmpty();
@@ -97,7 +97,7 @@ class BucketRoutesTest {
   void rejectsInvalidUtf8AndDeeplyNestedJson() throws Exception {
     assertThat(put("{\"r\u00ff\":1}").status()).isEqualTo(400);
     assertThat(put("[".repeat(5_000)).status()).isEqualTo(400);
-    assertThat(edge.askWithBody("PUT " + BUCKET, "", "Content-Type: application/json").status())
+    assertThat(edge.sendWithBody("PUT " + BUCKET, "", "Content-Type: application/json").status())
         .isEqualTo(400);
   }
 
@@ -111,7 +111,7 @@ class BucketRoutesTest {
         "Content-Type: application/jsonx"
       })
   void nonJsonContentTypeReturns415(String header) throws Exception {
-    RawConnection.Answer answer = edge.askWithBody("PUT " + BUCKET, "{\"r\":1}", header);
+    RawConnection.Response answer = edge.sendWithBody("PUT " + BUCKET, "{\"r\":1}", header);
     assertThat(answer.status()).isEqualTo(415);
     assertThat(answer.text()).contains("/problems/unsupported-media-type");
     assertThat(edge.backend.properties).isEmpty();
@@ -119,8 +119,8 @@ class BucketRoutesTest {
 
   @Test
   void compressedJsonReturns415() throws Exception {
-    RawConnection.Answer answer =
-        edge.askWithBody(
+    RawConnection.Response answer =
+        edge.sendWithBody(
             "PUT " + BUCKET, "\u001f", "Content-Type: application/json", "Content-Encoding: gzip");
     assertThat(answer.status()).isEqualTo(415);
     assertThat(answer.text()).contains("Content-Encoding gzip");
@@ -134,21 +134,21 @@ class BucketRoutesTest {
         "application/json;"
       })
   void acceptsJsonWithAUtf8CharsetParameter(String type) throws Exception {
-    assertThat(edge.askWithBody("PUT " + BUCKET, "{\"r\":1}", "Content-Type: " + type).status())
+    assertThat(edge.sendWithBody("PUT " + BUCKET, "{\"r\":1}", "Content-Type: " + type).status())
         .isEqualTo(200);
   }
 
   @Test
   void parametersAndLargeBodiesAreRefused() throws Exception {
-    assertThat(edge.ask("GET " + BUCKET + "?r=1").text()).contains("parameter 'r' is unknown");
-    assertThat(edge.ask("DELETE " + BUCKET + "?force=true").status()).isEqualTo(400);
+    assertThat(edge.send("GET " + BUCKET + "?r=1").text()).contains("parameter 'r' is unknown");
+    assertThat(edge.send("DELETE " + BUCKET + "?force=true").status()).isEqualTo(400);
     assertThat(put("{\"r\":1" + " ".repeat(70_000) + "}").status()).isEqualTo(413);
   }
 
   @Test
   void errorForTooManyBucketsStatesTheLimit() throws Exception {
     edge.backend.changesFail = TooManySettingsException.ofBuckets(77);
-    RawConnection.Answer answer = put("{\"r\":1}");
+    RawConnection.Response answer = put("{\"r\":1}");
     assertThat(answer.status()).isEqualTo(400);
     assertThat(answer.text()).contains("/problems/invalid-request", "77 buckets");
   }
@@ -156,7 +156,7 @@ class BucketRoutesTest {
   @Test
   void unreadyNodeReturns503() throws Exception {
     edge.backend.notReady = "starting";
-    assertThat(edge.ask("GET " + BUCKET).status()).isEqualTo(503);
+    assertThat(edge.send("GET " + BUCKET).status()).isEqualTo(503);
     assertThat(put("{}").text()).contains("/problems/not-ready");
   }
 }

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import aitta.api.Json;
 import aitta.server.frontend.http.RawConnection;
-import aitta.server.frontend.http.RunningEdge;
+import aitta.server.frontend.http.TestHttpServer;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.util.List;
 import java.util.Map;
@@ -16,14 +16,14 @@ class DeletionRoutesTest {
   private static final String KEYS = "/v1/buckets/b/keys";
   private static final String ALL = "DELETE " + KEYS + "?all=true";
 
-  @RegisterExtension static final RunningEdge edge = RunningEdge.start();
+  @RegisterExtension static final TestHttpServer edge = TestHttpServer.start();
 
   @Test
   void deletionReturns202WithTheUrlOfItsProgressReport() throws Exception {
-    RawConnection.Answer begun = edge.ask("DELETE " + KEYS + "?prefix=a%FF");
+    RawConnection.Response begun = edge.send("DELETE " + KEYS + "?prefix=a%FF");
     assertThat(begun.status()).isEqualTo(202);
     assertThat(begun.header("location")).isEqualTo("/v1/buckets/b/deletions/n1.0");
-    RawConnection.Answer progress = edge.ask("GET " + begun.header("location"));
+    RawConnection.Response progress = edge.send("GET " + begun.header("location"));
     assertThat(progress.status()).isEqualTo(200);
     JsonNode report = Json.MAPPER.readTree(progress.body());
     assertThat(report.properties().stream().map(Map.Entry::getKey))
@@ -35,36 +35,36 @@ class DeletionRoutesTest {
   @Test
   void deletingTheWholeBucketRequiresAllTrue() throws Exception {
     for (String query : List.of("", "?prefix=", "?all=false", "?all=true&prefix=a", "?all=")) {
-      RawConnection.Answer answer = edge.ask("DELETE " + KEYS + query);
+      RawConnection.Response answer = edge.send("DELETE " + KEYS + query);
       assertThat(answer.status()).as(query).isEqualTo(400);
     }
-    assertThat(edge.ask("DELETE " + KEYS + "?prefix=").text()).contains("all=true");
+    assertThat(edge.send("DELETE " + KEYS + "?prefix=").text()).contains("all=true");
     assertThat(edge.backend.deletions).isEmpty();
-    assertThat(edge.ask(ALL).status()).isEqualTo(202);
+    assertThat(edge.send(ALL).status()).isEqualTo(202);
     assertThat(edge.backend.deletions.get("n1.0").prefix()).isEmpty();
   }
 
   @Test
   void recentlyPausedNodeRefusesToStartADeletion() throws Exception {
-    edge.backend.stoodStill = "it may be old";
-    RawConnection.Answer answer = edge.ask(ALL);
+    edge.backend.pausedReason = "it may be old";
+    RawConnection.Response answer = edge.send(ALL);
     assertThat(answer.status()).isEqualTo(503);
     assertThat(answer.text()).contains("/problems/not-ready", "it may be old");
   }
 
   @Test
   void invalidRequestsAreRefused() throws Exception {
-    assertThat(edge.ask("DELETE " + KEYS + "?limit=1").status()).isEqualTo(400);
-    assertThat(edge.ask("DELETE " + KEYS + "?prefix=" + "p".repeat(1025)).status()).isEqualTo(400);
-    assertThat(edge.ask("DELETE /v1/buckets/.b/keys").status()).isEqualTo(400);
-    assertThat(edge.ask("GET /v1/buckets/b/deletions/n1.9").status()).isEqualTo(404);
+    assertThat(edge.send("DELETE " + KEYS + "?limit=1").status()).isEqualTo(400);
+    assertThat(edge.send("DELETE " + KEYS + "?prefix=" + "p".repeat(1025)).status()).isEqualTo(400);
+    assertThat(edge.send("DELETE /v1/buckets/.b/keys").status()).isEqualTo(400);
+    assertThat(edge.send("GET /v1/buckets/b/deletions/n1.9").status()).isEqualTo(404);
     assertThat(edge.backend.deletions).isEmpty();
-    edge.ask(ALL);
-    assertThat(edge.ask("GET /v1/buckets/c/deletions/n1.0").status()).isEqualTo(404);
-    assertThat(edge.ask("DELETE /v1/buckets/b/deletions/n1.0").status()).isEqualTo(405);
+    edge.send(ALL);
+    assertThat(edge.send("GET /v1/buckets/c/deletions/n1.0").status()).isEqualTo(404);
+    assertThat(edge.send("DELETE /v1/buckets/b/deletions/n1.0").status()).isEqualTo(405);
     for (int i = 1; i < 4; i++) {
-      edge.ask(ALL);
+      edge.send(ALL);
     }
-    assertThat(edge.ask(ALL).status()).isEqualTo(429);
+    assertThat(edge.send(ALL).status()).isEqualTo(429);
   }
 }

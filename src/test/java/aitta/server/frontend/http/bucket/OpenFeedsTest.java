@@ -62,17 +62,17 @@ class OpenFeedsTest {
     assertThat(feed)
         .failsWithin(TIMEOUT)
         .withThrowableOfType(ExecutionException.class)
-        .withCauseInstanceOf(KeyStream.CutException.class);
+        .withCauseInstanceOf(KeyStream.StreamAbortedException.class);
   }
 
   @Test
   void revokingATokenAbortsBothOpenAndOpeningFeeds() throws TokensFile.MalformedException {
     tokens.set(tableOf(token));
     CompletionStage<Done> before = open();
-    feeds.look();
+    feeds.abortRevoked();
     assertThat(before.toCompletableFuture()).isNotDone();
     tokens.set(tableOf(TokenText.fresh("other", new Random(6))));
-    feeds.look();
+    feeds.abortRevoked();
     assertAborted(before);
     assertAborted(open());
   }

@@ -3,7 +3,7 @@ package aitta.server.frontend.http.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import aitta.server.frontend.http.RawConnection;
-import aitta.server.frontend.http.RunningEdge;
+import aitta.server.frontend.http.TestHttpServer;
 import aitta.server.store.backup.restore.RestoreBatch;
 import aitta.server.store.backup.restore.RestoreIntake;
 import java.nio.charset.StandardCharsets;
@@ -17,7 +17,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class BackupRoutesTest {
   private static final String JSON = "Content-Type: application/json";
 
-  @RegisterExtension static final RunningEdge edge = RunningEdge.start();
+  @RegisterExtension static final TestHttpServer edge = TestHttpServer.start();
 
   @BeforeEach
   void forget() {
@@ -26,20 +26,20 @@ class BackupRoutesTest {
     edge.backend.administration.restore = new RestoreIntake.Outcome.Done(0);
   }
 
-  private static RawConnection.Answer begin(String body) throws Exception {
-    return edge.askWithBody("POST /v1/cluster/backup", body, JSON);
+  private static RawConnection.Response begin(String body) throws Exception {
+    return edge.sendWithBody("POST /v1/cluster/backup", body, JSON);
   }
 
   @Test
   void backupStartsAndReportsItsProgress() throws Exception {
-    RawConnection.Answer begun = begin("{\"name\":\"monday\"}");
+    RawConnection.Response begun = begin("{\"name\":\"monday\"}");
     assertThat(begun.status()).isEqualTo(202);
     assertThat(begun.header("location")).isEqualTo("/v1/cluster/backup/monday");
-    String report = edge.ask("GET /v1/cluster/backup/monday").text();
+    String report = edge.send("GET /v1/cluster/backup/monday").text();
     assertThat(report)
         .contains("\"name\":\"monday\"", "\"state\":\"done\"", "\"bytes\":7", "/b/monday/n1");
     assertThat(begun.text()).contains("\"state\":\"done\"");
-    assertThat(edge.ask("GET /v1/cluster/backup/tuesday").status()).isEqualTo(404);
+    assertThat(edge.send("GET /v1/cluster/backup/tuesday").status()).isEqualTo(404);
   }
 
   @Test
@@ -57,7 +57,7 @@ class BackupRoutesTest {
   @Test
   void duplicateBackupNameReturns409() throws Exception {
     begin("{\"name\":\"monday\"}");
-    RawConnection.Answer again = begin("{\"name\":\"monday\"}");
+    RawConnection.Response again = begin("{\"name\":\"monday\"}");
     assertThat(again.status()).isEqualTo(409);
     assertThat(again.text()).contains("/problems/backup-conflict", "it is there");
   }
@@ -83,7 +83,7 @@ class BackupRoutesTest {
         "{\"name\":\"a\"} more"
       })
   void invalidRequestsStartNothing(String body) throws Exception {
-    RawConnection.Answer answer = begin(body);
+    RawConnection.Response answer = begin(body);
     assertThat(answer.status()).isEqualTo(400);
     assertThat(answer.text()).contains("/problems/invalid-request");
     assertThat(edge.backend.administration.backups).isEmpty();
@@ -91,12 +91,12 @@ class BackupRoutesTest {
 
   @Test
   void rejectsInvalidContentTypesNamesAndMethods() throws Exception {
-    assertThat(edge.askWithBody("POST /v1/cluster/backup", "{\"name\":\"a\"}").status())
+    assertThat(edge.sendWithBody("POST /v1/cluster/backup", "{\"name\":\"a\"}").status())
         .isEqualTo(415);
-    assertThat(edge.ask("GET /v1/cluster/backup/a%2Fb").status()).isEqualTo(400);
-    assertThat(edge.ask("GET /v1/cluster/backup").status()).isEqualTo(405);
-    assertThat(edge.ask("GET /v1/cluster/restore").status()).isEqualTo(405);
-    assertThat(edge.ask("DELETE /v1/cluster/backup/a").header("allow"))
+    assertThat(edge.send("GET /v1/cluster/backup/a%2Fb").status()).isEqualTo(400);
+    assertThat(edge.send("GET /v1/cluster/backup").status()).isEqualTo(405);
+    assertThat(edge.send("GET /v1/cluster/restore").status()).isEqualTo(405);
+    assertThat(edge.send("DELETE /v1/cluster/backup/a").header("allow"))
         .isEqualTo("GET, HEAD, OPTIONS");
   }
 
@@ -105,8 +105,8 @@ class BackupRoutesTest {
     byte[] secret = "sixteen bytes !!".getBytes(StandardCharsets.US_ASCII);
     String piece =
         new String(new RestoreBatch(List.of(secret), List.of()).encode(), StandardCharsets.UTF_8);
-    assertThat(edge.askWithBody("POST /v1/cluster/restore", "nonsense").status()).isEqualTo(400);
-    assertThat(edge.askWithBody("POST /v1/cluster/restore", piece.substring(1)).status())
+    assertThat(edge.sendWithBody("POST /v1/cluster/restore", "nonsense").status()).isEqualTo(400);
+    assertThat(edge.sendWithBody("POST /v1/cluster/restore", piece.substring(1)).status())
         .isEqualTo(400);
     assertThat(edge.backend.administration.restored).isEmpty();
   }

@@ -3,7 +3,7 @@ package aitta.server.frontend.http.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import aitta.server.frontend.http.RawConnection;
-import aitta.server.frontend.http.RunningEdge;
+import aitta.server.frontend.http.TestHttpServer;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,11 +20,11 @@ class ConsoleRoutesTest {
   private static final Pattern NAMED =
       Pattern.compile("(?:from '\\./|import\\('\\./|=\"/console/)([a-z-]+\\.[a-z]+)['\"]");
 
-  @RegisterExtension static final RunningEdge edge = RunningEdge.start();
+  @RegisterExtension static final TestHttpServer edge = TestHttpServer.start();
 
   @Test
   void contentSecurityPolicyAllowsOnlySameOriginScriptsAndConnections() throws IOException {
-    RawConnection.Answer page = edge.ask("GET /");
+    RawConnection.Response page = edge.send("GET /");
     assertThat(page.status()).isEqualTo(200);
     assertThat(page.header("content-type")).isEqualToIgnoringCase("text/html; charset=utf-8");
     assertThat(page.header("x-content-type-options")).isEqualTo("nosniff");
@@ -47,7 +47,7 @@ class ConsoleRoutesTest {
       assertThat(ConsoleHandlers.FILES).containsExactlyInAnyOrderElementsOf(served);
     }
     for (String name : ConsoleHandlers.FILES) {
-      RawConnection.Answer answer = edge.ask("GET /console/" + name);
+      RawConnection.Response answer = edge.send("GET /console/" + name);
       assertThat(answer.status()).as(name).isEqualTo(200);
       assertThat(answer.body()).isEqualTo(Files.readAllBytes(FOLDER.resolve(name)));
       String type =
@@ -73,23 +73,23 @@ class ConsoleRoutesTest {
   @Test
   void unchangedFileIsNotSentAgain() throws IOException {
     for (String path : List.of("/", "/console/main.js")) {
-      RawConnection.Answer first = edge.ask("GET " + path);
+      RawConnection.Response first = edge.send("GET " + path);
       String etag = first.header("etag");
       assertThat(etag).matches("\"[0-9a-f]{24}\"");
       assertThat(first.header("cache-control")).isEqualTo("no-cache");
-      RawConnection.Answer again = edge.ask("GET " + path, "If-None-Match: W/" + etag);
+      RawConnection.Response again = edge.send("GET " + path, "If-None-Match: W/" + etag);
       assertThat(again.status()).isEqualTo(304);
       assertThat(again.header("etag")).isEqualTo(etag);
       assertThat(again.body()).isEmpty();
-      assertThat(edge.ask("GET " + path, "If-None-Match: \"other\"").status()).isEqualTo(200);
-      RawConnection.Answer head = edge.ask("HEAD " + path);
+      assertThat(edge.send("GET " + path, "If-None-Match: \"other\"").status()).isEqualTo(200);
+      RawConnection.Response head = edge.send("HEAD " + path);
       assertThat(head.header("etag")).isEqualTo(etag);
     }
   }
 
   @Test
   void redirectsDocsPathWithoutTrailingSlash() throws IOException {
-    RawConnection.Answer answer = edge.ask("GET /docs");
+    RawConnection.Response answer = edge.send("GET /docs");
     assertThat(answer.status()).isEqualTo(308);
     assertThat(answer.header("location")).isEqualTo("/docs/");
   }
@@ -97,8 +97,8 @@ class ConsoleRoutesTest {
   @Test
   void servesTheConsoleBeforeTheNodeIsReady() throws IOException {
     edge.backend.notReady = "this node waits for 2 more members";
-    assertThat(edge.ask("GET /").status()).isEqualTo(200);
-    assertThat(edge.ask("GET /console/main.js").status()).isEqualTo(200);
+    assertThat(edge.send("GET /").status()).isEqualTo(200);
+    assertThat(edge.send("GET /console/main.js").status()).isEqualTo(200);
     assertThat(edge.backend.requests).isEmpty();
   }
 
@@ -115,11 +115,11 @@ class ConsoleRoutesTest {
             "/console/../console/main.js",
             "/console/main%2Ejs",
             "/index.html")) {
-      RawConnection.Answer answer = edge.ask("GET " + path);
+      RawConnection.Response answer = edge.send("GET " + path);
       assertThat(answer.status()).as(path).isEqualTo(404);
       assertThat(answer.text()).contains("/problems/not-found");
     }
-    assertThat(edge.ask("POST /").status()).isEqualTo(405);
-    assertThat(edge.ask("DELETE /console/main.js").status()).isEqualTo(405);
+    assertThat(edge.send("POST /").status()).isEqualTo(405);
+    assertThat(edge.send("DELETE /console/main.js").status()).isEqualTo(405);
   }
 }

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import aitta.server.cluster.settings.TooManySettingsException;
 import aitta.server.frontend.http.RawConnection;
-import aitta.server.frontend.http.RunningEdge;
+import aitta.server.frontend.http.TestHttpServer;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -16,7 +16,7 @@ class SettingsRoutesTest {
   private static final Map<String, String> BEFORE =
       Map.of("repair.rate", "16MiB", "repair.concurrency", "2");
 
-  @RegisterExtension static final RunningEdge edge = RunningEdge.start();
+  @RegisterExtension static final TestHttpServer edge = TestHttpServer.start();
 
   @BeforeEach
   void reset() {
@@ -24,20 +24,20 @@ class SettingsRoutesTest {
     edge.backend.administration.settings.putAll(BEFORE);
   }
 
-  private static RawConnection.Answer put(String body) throws Exception {
-    return edge.askWithBody("PUT /v1/cluster/settings", body, "Content-Type: application/json");
+  private static RawConnection.Response put(String body) throws Exception {
+    return edge.sendWithBody("PUT /v1/cluster/settings", body, "Content-Type: application/json");
   }
 
   @Test
   void returnsAllEffectiveSettings() throws Exception {
-    RawConnection.Answer answer = edge.ask("GET /v1/cluster/settings");
+    RawConnection.Response answer = edge.send("GET /v1/cluster/settings");
     assertThat(answer.status()).isEqualTo(200);
     assertThat(answer.text()).isEqualTo("{\"repair.concurrency\":2,\"repair.rate\":\"16MiB\"}\n");
   }
 
   @Test
   void partialUpdateReturnsAllSettings() throws Exception {
-    RawConnection.Answer answer =
+    RawConnection.Response answer =
         put(
             "{\"repair.concurrency\":4,\"log.level\":\"debug\",\"log.level.aitta.hint\":\"trace\"}");
     assertThat(answer.status()).isEqualTo(200);
@@ -75,7 +75,7 @@ class SettingsRoutesTest {
         "{\"repair.concurrency\":3,\"repair.concurrency\":4}"
       })
   void invalidValuesChangeNothing(String body) throws Exception {
-    RawConnection.Answer answer = put(body);
+    RawConnection.Response answer = put(body);
     assertThat(answer.status()).isEqualTo(400);
     assertThat(answer.text()).contains("/problems/invalid-request");
     assertThat(edge.backend.administration.settings).isEqualTo(BEFORE);
@@ -84,7 +84,7 @@ class SettingsRoutesTest {
   @Test
   void errorForTooManySettingsStatesTheLimit() throws Exception {
     edge.backend.administration.changesFail = TooManySettingsException.ofNodes(77);
-    RawConnection.Answer answer = put("{\"log.level.aitta.hint\":\"trace\"}");
+    RawConnection.Response answer = put("{\"log.level.aitta.hint\":\"trace\"}");
     assertThat(answer.status()).isEqualTo(400);
     assertThat(answer.text()).contains("/problems/invalid-request", "77 runtime settings");
   }
@@ -94,7 +94,7 @@ class SettingsRoutesTest {
     assertThat(put("{\"repair.speed\":1}").text())
         .contains("repair.speed", "hint.batch-count, hint.rate", "log.level.<logger>");
     assertThat(put("{\"repair.rate\":\"1KiB\"}").text()).contains("64KiB to 10GiB");
-    assertThat(edge.askWithBody("PUT /v1/cluster/settings", "{}").status()).isEqualTo(415);
-    assertThat(edge.ask("POST /v1/cluster/settings").status()).isEqualTo(405);
+    assertThat(edge.sendWithBody("PUT /v1/cluster/settings", "{}").status()).isEqualTo(415);
+    assertThat(edge.send("POST /v1/cluster/settings").status()).isEqualTo(405);
   }
 }

@@ -39,7 +39,7 @@ class BodyPaceTest {
     BodyPace pace = new BodyPace(LIMITS, 0);
     long half = Duration.ofSeconds(15).toNanos();
     pace.arrived(1, half);
-    assertThat(pace.complaint(2 * half, 1)).contains("1024 bytes per second", "min-body-rate");
-    assertThat(pace.complaint(3 * half, 1)).contains("stalled for 30000 ms, after 1 bytes");
+    assertThat(pace.timeoutDetail(2 * half, 1)).contains("1024 bytes per second", "min-body-rate");
+    assertThat(pace.timeoutDetail(3 * half, 1)).contains("stalled for 30000 ms, after 1 bytes");
   }
 }

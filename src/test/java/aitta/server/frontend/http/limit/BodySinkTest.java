@@ -3,7 +3,7 @@ package aitta.server.frontend.http.limit;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import aitta.server.frontend.http.RunningEdge;
+import aitta.server.frontend.http.TestHttpServer;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -22,8 +22,8 @@ class BodySinkTest {
   private final InFlightRequests inFlight = new InFlightRequests(1, 100);
 
   private BodySink run(long announced, int limit, Source<ByteString, ?> body) {
-    BodySink sink = BodySink.gathering(announced, limit, PACE, inFlight.room());
-    body.runWith(Sink.fromGraph(sink), RunningEdge.SYSTEM);
+    BodySink sink = BodySink.gathering(announced, limit, PACE, inFlight.newReservation());
+    body.runWith(Sink.fromGraph(sink), TestHttpServer.SYSTEM);
     return sink;
   }
 
@@ -56,18 +56,18 @@ class BodySinkTest {
     Duration stall = Duration.ofMillis(20);
     AtomicLong nanos = new AtomicLong();
     BodySink sink =
-        new BodySink(-1, 25, new BodyPace.Limits(stall, 0), inFlight.room(), nanos::get);
+        new BodySink(-1, 25, new BodyPace.Limits(stall, 0), inFlight.newReservation(), nanos::get);
     Source<ByteString, ?> arriving =
         Source.tick(stall.multipliedBy(2), stall.multipliedBy(2), FIVE)
             .take(5)
             .map(
                 bytes -> {
                   nanos.addAndGet(stall.toNanos() * 3 / 4);
-                  sink.taken(bytes.size());
+                  sink.bytesReceived(bytes.size());
                   return bytes;
                 });
     (inOneChunk ? arriving.fold(ByteString.emptyByteString(), ByteString::concat) : arriving)
-        .runWith(Sink.fromGraph(sink), RunningEdge.SYSTEM);
+        .runWith(Sink.fromGraph(sink), TestHttpServer.SYSTEM);
     assertThat(got(sink.result())).hasSize(25);
   }
 
@@ -79,18 +79,18 @@ class BodySinkTest {
     BodySink sink = run(-1, 9, Source.from(excess).concat(Source.single(FIVE)));
     assertThatThrownBy(() -> got(sink.result())).hasMessageContaining("9 bytes");
     assertThat(sink.rest().endedShortly().get(5, TimeUnit.SECONDS)).isTrue();
-    sink.rest().over().get(5, TimeUnit.SECONDS);
+    sink.rest().finished().get(5, TimeUnit.SECONDS);
   }
 
   @Test
   void stopsDrainingAnIdleOrEndlessBody() throws Exception {
     BodySink silent = BodySink.discarding(-1);
-    Source.<ByteString>maybe().runWith(Sink.fromGraph(silent), RunningEdge.SYSTEM);
+    Source.<ByteString>maybe().runWith(Sink.fromGraph(silent), TestHttpServer.SYSTEM);
     assertThat(silent.rest().endedShortly().get(5, TimeUnit.SECONDS)).isFalse();
-    silent.rest().over().get(5, TimeUnit.SECONDS);
+    silent.rest().finished().get(5, TimeUnit.SECONDS);
     BodySink endless = BodySink.discarding(-1);
     ByteString many = ByteString.fromArray(new byte[1 << 20]);
-    Source.repeat(many).runWith(Sink.fromGraph(endless), RunningEdge.SYSTEM);
-    endless.rest().over().get(5, TimeUnit.SECONDS);
+    Source.repeat(many).runWith(Sink.fromGraph(endless), TestHttpServer.SYSTEM);
+    endless.rest().finished().get(5, TimeUnit.SECONDS);
   }
 }

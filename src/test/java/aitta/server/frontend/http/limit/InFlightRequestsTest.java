@@ -12,9 +12,9 @@ class InFlightRequestsTest {
   @Test
   void requestSlotsAreLimitedAndReusableAfterRelease() throws Exception {
     inFlight.enter();
-    inFlight.checkRoom();
+    inFlight.checkCapacity();
     inFlight.enter();
-    assertThatThrownBy(inFlight::checkRoom).isInstanceOf(Refusal.class);
+    assertThatThrownBy(inFlight::checkCapacity).isInstanceOf(Refusal.class);
     assertThatThrownBy(inFlight::enter).hasMessageContaining("nothing was done");
     assertThat(inFlight.requests()).isEqualTo(2);
     inFlight.leave();
@@ -23,16 +23,16 @@ class InFlightRequestsTest {
 
   @Test
   void failedReservationHoldsNoAdditionalMemory() throws Exception {
-    InFlightRequests.Room one = inFlight.room();
-    InFlightRequests.Room two = inFlight.room();
+    InFlightRequests.MemoryReservation one = inFlight.newReservation();
+    InFlightRequests.MemoryReservation two = inFlight.newReservation();
     one.grow(60);
     two.grow(40);
     assertThatThrownBy(() -> one.grow(1)).isInstanceOf(Refusal.class);
     assertThat(inFlight.bodyBytes()).isEqualTo(100);
-    one.giveBack();
-    one.giveBack();
+    one.release();
+    one.release();
     assertThat(inFlight.bodyBytes()).isEqualTo(40);
-    two.giveBack();
+    two.release();
     assertThat(inFlight.bodyBytes()).isZero();
   }
 }

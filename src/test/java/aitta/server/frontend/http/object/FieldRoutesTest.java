@@ -6,7 +6,7 @@ import aitta.core.model.Key;
 import aitta.core.quorum.ConsistencyLevel;
 import aitta.core.quorum.Request;
 import aitta.server.frontend.http.RawConnection;
-import aitta.server.frontend.http.RunningEdge;
+import aitta.server.frontend.http.TestHttpServer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -22,12 +22,12 @@ class FieldRoutesTest {
   private static final String PATH = "/v1/buckets/b/keys/k";
   private static final Key KEY = Key.of("b", "k");
 
-  @RegisterExtension static final RunningEdge edge = RunningEdge.start();
+  @RegisterExtension static final TestHttpServer edge = TestHttpServer.start();
 
   @BeforeEach
   void writeAField() throws Exception {
     edge.backend.makeStrong("b");
-    edge.askWithBody("PUT " + PATH + "/map/rye", "12");
+    edge.sendWithBody("PUT " + PATH + "/map/rye", "12");
   }
 
   /** Builds an unconditional write; a null value deletes. */
@@ -51,17 +51,17 @@ class FieldRoutesTest {
    * Reads the object, and applies one concurrent write after each store request that the read
    * makes.
    */
-  private static RawConnection.Answer readDuring(Request.Write... writes) throws Exception {
+  private static RawConnection.Response readDuring(Request.Write... writes) throws Exception {
     Queue<Request.Write> pending = new ArrayDeque<>(List.of(writes));
     edge.backend.script =
         request -> {
-          var outcome = CompletableFuture.completedFuture(edge.backend.done(request));
+          var outcome = CompletableFuture.completedFuture(edge.backend.execute(request));
           if (!pending.isEmpty()) {
-            edge.backend.done(pending.remove());
+            edge.backend.execute(pending.remove());
           }
           return outcome;
         };
-    return edge.ask("GET " + PATH);
+    return edge.send("GET " + PATH);
   }
 
   @Test
@@ -71,7 +71,7 @@ class FieldRoutesTest {
 
   @Test
   void returnsTheFieldsOfAnObjectThatWasRecreatedDuringTheRead() throws Exception {
-    RawConnection.Answer answer = readDuring(write(KEY, null), write(KEY.inMap("oats"), "9"));
+    RawConnection.Response answer = readDuring(write(KEY, null), write(KEY.inMap("oats"), "9"));
     assertThat(answer.status()).isEqualTo(200);
     assertThat(answer.text()).contains("oats").doesNotContain("rye");
   }

@@ -9,7 +9,7 @@ import aitta.core.quorum.Request;
 import aitta.core.version.Siblings;
 import aitta.server.cluster.settings.BucketSamples;
 import aitta.server.frontend.http.RawConnection;
-import aitta.server.frontend.http.RunningEdge;
+import aitta.server.frontend.http.TestHttpServer;
 import aitta.server.frontend.http.response.HttpDates;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -23,23 +23,23 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ObjectRoutesTest {
   private static final String KEY = "/v1/buckets/b/keys/k";
 
-  @RegisterExtension static final RunningEdge edge = RunningEdge.start();
+  @RegisterExtension static final TestHttpServer edge = TestHttpServer.start();
 
-  private static RawConnection.Answer put(String body, String... headers) throws Exception {
-    return edge.askWithBody("PUT " + KEY, body, headers);
+  private static RawConnection.Response put(String body, String... headers) throws Exception {
+    return edge.sendWithBody("PUT " + KEY, body, headers);
   }
 
-  private static RawConnection.Answer get(String... headers) throws Exception {
-    return edge.ask("GET " + KEY, headers);
+  private static RawConnection.Response get(String... headers) throws Exception {
+    return edge.send("GET " + KEY, headers);
   }
 
   @Test
   void readReturnsTheStoredValueWithAllMetadataHeaders() throws Exception {
-    RawConnection.Answer written =
+    RawConnection.Response written =
         put("\u00ff\u0000hello", "Content-Type: Text/Plain; charset=\"latin1\"; b=2; a=1");
     assertThat(written.status()).isEqualTo(204);
     assertThat(written.header("content-length")).isNull();
-    RawConnection.Answer read = get();
+    RawConnection.Response read = get();
     assertThat(read.status()).isEqualTo(200);
     assertThat(read.body()).containsExactly(0xff, 0, 'h', 'e', 'l', 'l', 'o');
     assertThat(read.header("content-type")).isEqualTo("Text/Plain; charset=\"latin1\"; b=2; a=1");
@@ -59,15 +59,15 @@ class ObjectRoutesTest {
   @Test
   void headIsGetWithoutTheBody() throws Exception {
     put("hello", "Content-Type: a/b", "Content-Encoding: gzip");
-    RawConnection.Answer get = edge.ask("GET " + KEY, "X-Request-Id: same");
-    RawConnection.Answer head = edge.ask("HEAD " + KEY, "X-Request-Id: same");
+    RawConnection.Response get = edge.send("GET " + KEY, "X-Request-Id: same");
+    RawConnection.Response head = edge.send("HEAD " + KEY, "X-Request-Id: same");
     assertThat(head.status()).isEqualTo(200);
     assertThat(head.body()).isEmpty();
     assertThat(head.headers())
         .filteredOn(header -> !header.getKey().equals("date"))
         .containsExactlyElementsOf(
             get.headers().stream().filter(h -> !h.getKey().equals("date")).toList());
-    assertThat(edge.ask("HEAD /v1/buckets/b/keys/none").header("content-length")).isNotNull();
+    assertThat(edge.send("HEAD /v1/buckets/b/keys/none").header("content-length")).isNotNull();
   }
 
   @ParameterizedTest
@@ -88,7 +88,7 @@ class ObjectRoutesTest {
 
   @Test
   void rejectsPartialWriteWithContentRange() throws Exception {
-    RawConnection.Answer answer = put("x", "Content-Range: bytes 0-0/5");
+    RawConnection.Response answer = put("x", "Content-Range: bytes 0-0/5");
     assertThat(answer.status()).isEqualTo(400);
     assertThat(answer.text()).contains("Content-Range");
     assertThat(edge.backend.requests).isEmpty();
@@ -98,7 +98,7 @@ class ObjectRoutesTest {
   void contentTypeDefaultsToOctetStream() throws Exception {
     put("x");
     assertThat(get().header("content-type")).isEqualTo("application/octet-stream");
-    edge.ask("PUT " + KEY);
+    edge.send("PUT " + KEY);
     assertThat(get().header("content-type")).isEqualTo("application/octet-stream");
     assertThat(get().header("content-length")).isEqualTo("0");
   }
@@ -113,7 +113,7 @@ class ObjectRoutesTest {
         "Content-Encoding: gzip,,br"
       })
   void rejectsMalformedContentTypeOrEncoding(String header) throws Exception {
-    RawConnection.Answer answer = put("x", header);
+    RawConnection.Response answer = put("x", header);
     assertThat(answer.status()).isEqualTo(400);
     assertThat(answer.text()).contains("header Content-");
     assertThat(edge.backend.requests).isEmpty();
@@ -127,7 +127,7 @@ class ObjectRoutesTest {
 
   @Test
   void postWritesAValueLikePut() throws Exception {
-    RawConnection.Answer answer = edge.askWithBody("POST " + KEY, "x");
+    RawConnection.Response answer = edge.sendWithBody("POST " + KEY, "x");
     assertThat(answer.status()).isEqualTo(204);
     assertThat(answer.header("etag")).isNotNull();
     assertThat(get().text()).isEqualTo("x");
@@ -135,7 +135,7 @@ class ObjectRoutesTest {
 
   @Test
   void missingKeyReturns404WithContextAndQuorumHeaders() throws Exception {
-    RawConnection.Answer answer = get();
+    RawConnection.Response answer = get();
     assertThat(answer.status()).isEqualTo(404);
     assertThat(answer.header("content-type")).isEqualTo("application/problem+json");
     assertThat(answer.text()).contains("\"type\":\"/problems/not-found\"", "\"status\":404");
@@ -147,13 +147,13 @@ class ObjectRoutesTest {
   @Test
   void deleteReturnsAContextButNoEtag() throws Exception {
     put("x");
-    RawConnection.Answer answer = edge.ask("DELETE " + KEY);
+    RawConnection.Response answer = edge.send("DELETE " + KEY);
     assertThat(answer.status()).isEqualTo(204);
     assertThat(answer.header("aitta-context")).isNotEmpty();
     assertThat(answer.header("aitta-quorum")).isEqualTo("2/3");
     assertThat(answer.header("etag")).isNull();
     assertThat(get().status()).isEqualTo(404);
-    assertThat(edge.ask("DELETE " + KEY).status()).isEqualTo(204);
+    assertThat(edge.send("DELETE " + KEY).status()).isEqualTo(204);
   }
 
   @Test
@@ -179,26 +179,27 @@ class ObjectRoutesTest {
   @Test
   void rejectsForeignCorruptedOrOversizedContextTokens() throws Exception {
     String context = put("1").header("aitta-context");
-    String other = edge.ask("GET /v1/buckets/b/keys/other").header("aitta-context");
+    String other = edge.send("GET /v1/buckets/b/keys/other").header("aitta-context");
     edge.backend.requests.clear();
     String[] wrong = {
       other, context.substring(1), context + "AAAA", "None", "ä", "x".repeat(8200), context + " x"
     };
     for (String token : wrong) {
-      RawConnection.Answer answer = put("2", "Aitta-Context: " + token);
+      RawConnection.Response answer = put("2", "Aitta-Context: " + token);
       assertThat(answer.status()).as(token).isEqualTo(400);
       assertThat(answer.text()).contains("Aitta-Context");
     }
-    RawConnection.Answer twice = put("2", "Aitta-Context: " + context, "Aitta-Context: " + context);
+    RawConnection.Response twice =
+        put("2", "Aitta-Context: " + context, "Aitta-Context: " + context);
     assertThat(twice.text()).contains("Aitta-Context is given twice");
     assertThat(edge.backend.requests).isEmpty();
   }
 
   @Test
   void passesQueryParametersToTheStore() throws Exception {
-    edge.ask("GET " + KEY + "?r=2&strict=true&timeout=1500ms");
-    edge.ask("DELETE " + KEY + "?w=all&strict=false&timeout=1ms");
-    edge.ask("GET " + KEY);
+    edge.send("GET " + KEY + "?r=2&strict=true&timeout=1500ms");
+    edge.send("DELETE " + KEY + "?w=all&strict=false&timeout=1ms");
+    edge.send("GET " + KEY);
     Key key = Key.of("b", "k");
     Duration timeout = Duration.ofMillis(1500);
     assertThat(edge.backend.requests)
@@ -226,7 +227,7 @@ class ObjectRoutesTest {
         "b", BucketSamples.of(ConsistencyLevel.ALL, ConsistencyLevel.ONE, true, true, hour));
     put("x");
     get();
-    edge.askWithBody("PUT " + KEY + "?w=2&strict=false&ttl=1d", "x");
+    edge.sendWithBody("PUT " + KEY + "?w=2&strict=false&ttl=1d", "x");
     long now = System.currentTimeMillis();
     assertThat(edge.backend.requests)
         .satisfiesExactly(
@@ -271,7 +272,7 @@ class ObjectRoutesTest {
   })
   void invalidParameterIsRejectedByNameWithoutCallingTheStore(
       String method, String query, String name) throws Exception {
-    RawConnection.Answer answer = edge.ask(method + " " + KEY + "?" + query);
+    RawConnection.Response answer = edge.send(method + " " + KEY + "?" + query);
     assertThat(answer.status()).isEqualTo(400);
     if (!method.equals("HEAD")) {
       assertThat(answer.text())
@@ -283,13 +284,13 @@ class ObjectRoutesTest {
 
   @Test
   void writeWithReturnBodyRespondsLikeARead() throws Exception {
-    RawConnection.Answer single =
-        edge.askWithBody("PUT " + KEY + "?return=body", "one", "Content-Type: a/b");
+    RawConnection.Response single =
+        edge.sendWithBody("PUT " + KEY + "?return=body", "one", "Content-Type: a/b");
     assertThat(single.status()).isEqualTo(200);
     assertThat(single.text()).isEqualTo("one");
     assertThat(single.header("content-type")).isEqualTo("a/b");
-    RawConnection.Answer withSibling =
-        edge.askWithBody(
+    RawConnection.Response withSibling =
+        edge.sendWithBody(
             "PUT " + KEY + "?return=body", "two", "Aitta-Context: none", "Accept: text/html");
     assertThat(withSibling.status()).isEqualTo(300);
     assertThat(withSibling.header("aitta-context")).isEqualTo(get().header("aitta-context"));
@@ -297,7 +298,7 @@ class ObjectRoutesTest {
 
   @Test
   void readReportsTheExpiryTime() throws Exception {
-    edge.askWithBody("PUT " + KEY + "?ttl=1h", "x");
+    edge.sendWithBody("PUT " + KEY + "?ttl=1h", "x");
     long expires = HttpDates.parse(get().header("aitta-expires"));
     long hour = Duration.ofHours(1).toMillis();
     assertThat(expires - System.currentTimeMillis()).isBetween(hour - 60_000, hour);
@@ -307,12 +308,12 @@ class ObjectRoutesTest {
   void lastModifiedIsNeverLaterThanDate() throws Exception {
     for (int i = 0; i < 20; i++) {
       put("x");
-      RawConnection.Answer answer = get();
+      RawConnection.Response answer = get();
       assertThat(HttpDates.parse(answer.header("last-modified")))
           .isLessThanOrEqualTo(HttpDates.parse(answer.header("date")));
     }
     edge.backend.writeFromTheFuture(Key.of("b", "k"));
-    RawConnection.Answer answer = get();
+    RawConnection.Response answer = get();
     assertThat(HttpDates.parse(answer.header("last-modified")))
         .isLessThanOrEqualTo(HttpDates.parse(answer.header("date")));
   }
@@ -329,7 +330,7 @@ class ObjectRoutesTest {
                   case "overloaded" -> new Outcome.Overloaded("busy");
                   default -> new Outcome.TooManySiblings(101, 7);
                 });
-    RawConnection.Answer answer = put("x");
+    RawConnection.Response answer = put("x");
     assertThat(answer.status()).isEqualTo(status);
     assertThat(answer.text()).contains("/problems/" + name);
     boolean tellsWhen = status == 429 || name.equals("not-ready");
@@ -343,18 +344,18 @@ class ObjectRoutesTest {
   void storeExceptionReturns500WithAnErrorIdAndKeepsTheConnectionOpen() throws Exception {
     try (RawConnection connection = edge.connect()) {
       edge.backend.script = request -> CompletableFuture.failedFuture(new RuntimeException("boom"));
-      connection.send(RunningEdge.request("GET " + KEY, ""));
-      RawConnection.Answer failed = connection.read();
+      connection.send(TestHttpServer.request("GET " + KEY, ""));
+      RawConnection.Response failed = connection.read();
       assertThat(failed.status()).isEqualTo(500);
       assertThat(failed.text()).containsPattern("\"id\":\"[0-9a-f]{12}\"").doesNotContain("boom");
       edge.backend.script =
           request -> {
             throw new IllegalStateException("bang");
           };
-      connection.send(RunningEdge.request("GET " + KEY, ""));
+      connection.send(TestHttpServer.request("GET " + KEY, ""));
       assertThat(connection.read().status()).isEqualTo(500);
       edge.backend.script = null;
-      connection.send(RunningEdge.request("GET " + KEY, ""));
+      connection.send(TestHttpServer.request("GET " + KEY, ""));
       assertThat(connection.read().status()).isEqualTo(404);
     }
   }
@@ -362,7 +363,7 @@ class ObjectRoutesTest {
   @Test
   void unreadyNodeReturns503WithoutCallingTheStore() throws Exception {
     edge.backend.notReady = "this node waits for its ring";
-    RawConnection.Answer answer = put("x");
+    RawConnection.Response answer = put("x");
     assertThat(answer.status()).isEqualTo(503);
     assertThat(answer.text()).contains("/problems/not-ready", "waits for its ring");
     assertThat(answer.header("retry-after")).isNotNull();
@@ -373,11 +374,11 @@ class ObjectRoutesTest {
   void immediatelySupersededWriteStillReportsSuccess() throws Exception {
     edge.backend.script =
         request -> {
-          Outcome.WriteDone done = (Outcome.WriteDone) edge.backend.done(request);
+          Outcome.WriteDone done = (Outcome.WriteDone) edge.backend.execute(request);
           return CompletableFuture.completedFuture(
               new Outcome.WriteDone(Siblings.EMPTY, done.dot(), done.seen(), 2, 3));
         };
-    RawConnection.Answer answer = edge.askWithBody("PUT " + KEY + "?return=body", "x");
+    RawConnection.Response answer = edge.sendWithBody("PUT " + KEY + "?return=body", "x");
     assertThat(answer.status()).isEqualTo(204);
     assertThat(answer.header("etag")).isNotNull();
   }

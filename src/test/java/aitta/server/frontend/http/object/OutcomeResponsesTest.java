@@ -29,9 +29,9 @@ class OutcomeResponsesTest {
           Outcome.PartsRead.class,
           Outcome.WriteDone.class,
           Outcome.CommandsDone.class,
-          Outcome.NothingYet.class, // only for blocking Redis commands
-          Outcome.AllDone.class,
-          Outcome.OneRefused.class,
+          Outcome.Blocked.class, // only for blocking Redis commands
+          Outcome.BatchDone.class,
+          Outcome.BatchRefused.class,
           Outcome.PreconditionFailed.class);
 
   @Test

@@ -7,7 +7,7 @@ import aitta.api.Problem;
 import aitta.core.model.Key;
 import aitta.core.quorum.Request;
 import aitta.server.frontend.http.RawConnection;
-import aitta.server.frontend.http.RunningEdge;
+import aitta.server.frontend.http.TestHttpServer;
 import aitta.server.frontend.http.object.BatchHandlers;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -25,23 +25,23 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Tests the handling of request bodies that are complete, oversized, stalled or truncated. */
 class BodyReaderTest {
   private static final String PUT = "PUT /v1/buckets/b/keys/k";
-  private static final int MAX = RunningEdge.MAX_VALUE;
+  private static final int MAX = TestHttpServer.MAX_VALUE;
 
-  @RegisterExtension static final RunningEdge edge = RunningEdge.start();
+  @RegisterExtension static final TestHttpServer edge = TestHttpServer.start();
 
   @RegisterExtension
-  static final RunningEdge shortStallServer =
-      RunningEdge.start(RunningEdge.settings(64, 10L * MAX, Duration.ofMillis(300)));
+  static final TestHttpServer shortStallServer =
+      TestHttpServer.start(TestHttpServer.settings(64, 10L * MAX, Duration.ofMillis(300)));
 
   private static String head(String... headers) {
-    return RunningEdge.request(PUT, "", headers);
+    return TestHttpServer.request(PUT, "", headers);
   }
 
   private static byte[] stored() {
     return edge.backend.state.get(Key.of("b", "k")).versions().get(0).value();
   }
 
-  private static void isTooLarge(RawConnection.Answer answer) throws Exception {
+  private static void isTooLarge(RawConnection.Response answer) throws Exception {
     assertThat(answer.status()).isEqualTo(413);
     Problem problem = Json.MAPPER.readValue(answer.body(), Problem.class);
     assertThat(problem.type()).isEqualTo("/problems/value-too-large");
@@ -91,7 +91,7 @@ class BodyReaderTest {
       assertThat(stored()).isEqualTo(value);
       connection.send(head("Transfer-Encoding: chunked")).send(chunk(value)).send("0\r\n\r\n");
       assertThat(connection.read().status()).isEqualTo(204);
-      assertThat(edge.edge.bodyBytes()).isZero();
+      assertThat(edge.server.bodyBytes()).isZero();
     }
   }
 
@@ -142,7 +142,7 @@ class BodyReaderTest {
       connection.send(head("Transfer-Encoding: chunked"));
       isTooLarge(connection.send(Integer.toHexString(BatchHandlers.MAX_BYTES + 1) + "\r\n").read());
     }
-    assertThat(edge.edge.bodyBytes()).isZero();
+    assertThat(edge.server.bodyBytes()).isZero();
   }
 
   @Test
@@ -162,7 +162,7 @@ class BodyReaderTest {
     }
     try (RawConnection connection = edge.connect()) {
       connection.send(
-          RunningEdge.request(PUT + "?bad=1", "", "Content-Length: 5", "Expect: 100-continue"));
+          TestHttpServer.request(PUT + "?bad=1", "", "Content-Length: 5", "Expect: 100-continue"));
       assertThat(connection.read().status()).isEqualTo(400);
     }
   }
@@ -172,14 +172,14 @@ class BodyReaderTest {
   void bodyThatStopsArrivingIsTimedOut(String framing) throws Exception {
     try (RawConnection connection = shortStallServer.connect()) {
       connection.send(head(framing) + (framing.startsWith("T") ? chunk(new byte[5]) : "hello"));
-      RawConnection.Answer answer = connection.read();
+      RawConnection.Response answer = connection.read();
       assertThat(answer.status()).isEqualTo(408);
       assertThat(answer.text()).contains("/problems/request-timeout", "after 5 bytes");
       assertThat(answer.header("connection")).isEqualTo("close");
       assertThat(connection.isAtEnd()).isTrue();
     }
     assertThat(shortStallServer.backend.requests).isEmpty();
-    assertThat(shortStallServer.edge.bodyBytes()).isZero();
+    assertThat(shortStallServer.server.bodyBytes()).isZero();
   }
 
   @Test
@@ -189,8 +189,8 @@ class BodyReaderTest {
       connection.send(head("Content-Length: 50000")).send(new byte[1_000]);
       connection.close();
     }
-    Awaitility.await().until(() -> edge.edge.bodyBytes() == 0);
-    Awaitility.await().until(() -> edge.edge.open() == 0);
+    Awaitility.await().until(() -> edge.server.bodyBytes() == 0);
+    Awaitility.await().until(() -> edge.server.open() == 0);
     assertThat(edge.backend.requests).isEmpty();
   }
 
@@ -200,7 +200,7 @@ class BodyReaderTest {
     try (RawConnection connection = edge.connect()) {
       connection.send(head("Transfer-Encoding: chunked")).send(chunks);
       connection.send(chunks.endsWith("x") ? "x".repeat(300) : "");
-      RawConnection.Answer answer = connection.read();
+      RawConnection.Response answer = connection.read();
       assertThat(answer.status()).isEqualTo(400);
       assertThat(answer.text()).contains("/problems/invalid-request");
     }
@@ -211,13 +211,13 @@ class BodyReaderTest {
   void rejectedRequestWithASmallBodyKeepsTheConnectionOpen() throws Exception {
     try (RawConnection connection = edge.connect()) {
       for (String framing : new String[] {"Content-Length: 5", "Transfer-Encoding: chunked"}) {
-        connection.send(RunningEdge.request(PUT + "?bad=1", "", framing));
+        connection.send(TestHttpServer.request(PUT + "?bad=1", "", framing));
         connection.send(framing.startsWith("T") ? "5\r\nhello\r\n0\r\n\r\n" : "hello");
-        RawConnection.Answer answer = connection.read();
+        RawConnection.Response answer = connection.read();
         assertThat(answer.status()).isEqualTo(400);
         assertThat(answer.header("connection")).isNull();
       }
-      connection.send(RunningEdge.request("GET /health/live", ""));
+      connection.send(TestHttpServer.request("GET /health/live", ""));
       assertThat(connection.read().status()).isEqualTo(200);
     }
   }
@@ -225,7 +225,7 @@ class BodyReaderTest {
   @Test
   void errorResponseIsSentEvenIfTheBodyNeverArrives() throws Exception {
     try (RawConnection connection = edge.connect()) {
-      connection.send(RunningEdge.request(PUT + "?bad=1", "", "Content-Length: 5"));
+      connection.send(TestHttpServer.request(PUT + "?bad=1", "", "Content-Length: 5"));
       assertThat(connection.read().status()).isEqualTo(400);
       assertThat(connection.isAtEnd()).isTrue();
     }
@@ -236,7 +236,7 @@ class BodyReaderTest {
     try (RawConnection connection = edge.connect()) {
       for (String method : new String[] {"GET", "DELETE"}) {
         connection.send(
-            RunningEdge.request(method + " /v1/buckets/b/keys/k", "", "Content-Length: 5"));
+            TestHttpServer.request(method + " /v1/buckets/b/keys/k", "", "Content-Length: 5"));
         assertThat(connection.send("hello").read().status()).isIn(404, 204);
       }
     }
@@ -244,7 +244,8 @@ class BodyReaderTest {
 
   @Test
   void rejectsALongBodyOnDelete() throws Exception {
-    RawConnection.Answer answer = edge.ask("DELETE /v1/buckets/b/keys/k", "Content-Length: 70000");
+    RawConnection.Response answer =
+        edge.send("DELETE /v1/buckets/b/keys/k", "Content-Length: 70000");
     assertThat(answer.status()).isEqualTo(413);
     assertThat(answer.text()).contains("\"limit\":65536");
     assertThat(edge.backend.requests).isEmpty();
@@ -254,7 +255,7 @@ class BodyReaderTest {
   void jdkHttpClientHandlesUploadsContinueAnd413() throws Exception {
     HttpClient client = HttpClient.newHttpClient();
     URI uri =
-        URI.create("http://127.0.0.1:" + edge.edge.address().getPort() + "/v1/buckets/b/keys/k");
+        URI.create("http://127.0.0.1:" + edge.server.address().getPort() + "/v1/buckets/b/keys/k");
     var request = java.net.http.HttpRequest.newBuilder(uri).timeout(Duration.ofSeconds(10));
     byte[] value = random(50_000);
     HttpResponse<Void> put =

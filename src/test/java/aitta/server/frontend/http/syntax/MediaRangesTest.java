@@ -22,7 +22,7 @@ class MediaRangesTest {
         "application/json;q=high"
       })
   void acceptsJsonWhenTheBestMatchingRangeAllowsIt(String accept) {
-    assertThat(MediaRanges.takeJson(accept)).isTrue();
+    assertThat(MediaRanges.acceptsJson(accept)).isTrue();
   }
 
   @ParameterizedTest
@@ -36,11 +36,11 @@ class MediaRangesTest {
         "text/plain;x=\"application/json,application/json\""
       })
   void rejectsJsonWhenNoRangeMatchesOrItsQualityIsZero(String accept) {
-    assertThat(MediaRanges.takeJson(accept)).isFalse();
+    assertThat(MediaRanges.acceptsJson(accept)).isFalse();
   }
 
   @Test
   void acceptsJsonWithoutAnAcceptHeader() {
-    assertThat(MediaRanges.takeJson(null)).isTrue();
+    assertThat(MediaRanges.acceptsJson(null)).isTrue();
   }
 }

@@ -110,7 +110,7 @@ class ChannelsTest {
     await()
         .untilAsserted(
             () -> {
-              nodes.of(1).look();
+              nodes.of(1).refreshInterests();
               long before = nodes.sent.get();
               publish(0, "news", "1");
               assertThat(nodes.sent).hasValue(before);
@@ -146,7 +146,7 @@ class ChannelsTest {
     await()
         .untilAsserted(
             () -> {
-              nodes.of(1).look();
+              nodes.of(1).refreshInterests();
               publish(0, "news", "heard");
               assertThat(heard.all).contains("heard");
             });

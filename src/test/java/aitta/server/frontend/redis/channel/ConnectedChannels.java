@@ -38,7 +38,7 @@ public final class ConnectedChannels implements AutoCloseable {
       ids.add(new NodeId("n" + i));
     }
     ids.forEach(id -> nodes.put(id, start(id)));
-    ids.forEach(id -> nodes.get(id).channels().look());
+    ids.forEach(id -> nodes.get(id).channels().refreshInterests());
   }
 
   private Node start(NodeId self) {
@@ -49,7 +49,7 @@ public final class ConnectedChannels implements AutoCloseable {
             self,
             clock,
             (from, request, deadline, reply) ->
-                channels[0].answer(from, (ChannelMessage.OfListeners) request, reply),
+                channels[0].answer(from, (ChannelMessage.PubSubRequest) request, reply),
             (to, envelope) -> pass(self, to, envelope),
             DirectRef::of);
     channels[0] =

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import aitta.api.BackupReport;
 import aitta.api.BackupReport.State;
 import aitta.api.BackupSchedule;
-import aitta.core.feed.Place;
+import aitta.core.feed.FeedPosition;
 import aitta.core.model.Key;
 import aitta.core.version.Dot;
 import aitta.core.version.Siblings;
@@ -141,7 +141,7 @@ class ContinuousBackupTest {
     passes(Duration.ZERO);
     try (SavedNode after = new SavedNode(home.resolve("after"), home, "n1", clock)) {
       after.put(KEY, siblings(1));
-      after.places = after.places.started(8, Place.behind(1));
+      after.places = after.places.started(8, FeedPosition.firstNumberAfter(1));
       after.put(KEY, siblings(3));
       now = now.plus(Duration.ofMinutes(1));
       backupOf(after).saveIfDue();
@@ -169,7 +169,7 @@ class ContinuousBackupTest {
       }
     }
     assertThatThrownBy(() -> saved(null)).hasMessageContaining("0000000040-");
-    backup.fold();
+    backup.compact();
     node.put(KEY, siblings(71));
     passes(Duration.ofMinutes(1));
     assertThat(saved(null)).containsExactly(siblings(71));
@@ -223,7 +223,7 @@ class ContinuousBackupTest {
       node.put(KEY, siblings(i));
       passes(Duration.ofMinutes(1));
     }
-    backup.fold();
+    backup.compact();
     passes(Duration.ofMinutes(1));
     assertThat(backup.report("shop").detail()).isNull();
     assertThat(new IncrementFolder(home.resolve("b/shop/n1")).span())

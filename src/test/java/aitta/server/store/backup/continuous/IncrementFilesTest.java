@@ -165,7 +165,7 @@ class IncrementFilesTest {
     Duration keep = Duration.ofMinutes(7);
     for (int i = 3; i < 14; i++) {
       save("key-" + i);
-      new IncrementFolding(files, SavedNode.RANGES, keep, 3)
+      new IncrementCompaction(files, SavedNode.RANGES, keep, 3)
           .run(minutes, START.plusSeconds(60 * i));
     }
     assertThat(files.list().stream().map(one -> one.from() + "-" + one.to()).sorted())

@@ -213,7 +213,8 @@ class IncrementTest {
     saved.set(i, now);
     moments.put(savers.get(i).savedUntil(), live());
     IncrementFolder folder = new IncrementFolder(home.resolve("n" + i));
-    new IncrementFolding(folder, SavedNode.RANGES, KEEP, 4).run(savers.get(i).number(), time.now);
+    new IncrementCompaction(folder, SavedNode.RANGES, KEEP, 4)
+        .run(savers.get(i).number(), time.now);
   }
 
   private Map<Key, List<Version>> live() {

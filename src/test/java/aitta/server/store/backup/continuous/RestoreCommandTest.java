@@ -9,7 +9,7 @@ import aitta.core.version.Dot;
 import aitta.core.version.Siblings;
 import aitta.core.version.Version;
 import aitta.server.frontend.http.FakeAdministration;
-import aitta.server.frontend.http.RunningEdge;
+import aitta.server.frontend.http.TestHttpServer;
 import aitta.server.store.backup.SavedNode;
 import aitta.server.store.backup.full.NodeBackup;
 import aitta.server.store.backup.restore.RestoreIntake;
@@ -30,7 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Tests what {@code aitta restore} reports about a full and a continuous backup of the same data.
  */
 class RestoreCommandTest {
-  @RegisterExtension static final RunningEdge EDGE = RunningEdge.start();
+  @RegisterExtension static final TestHttpServer EDGE = TestHttpServer.start();
 
   private static final String SPAN = "2026-12-21T10:01:00Z to 2026-12-21T10:04:00Z";
 
@@ -39,7 +39,7 @@ class RestoreCommandTest {
   private final Clock clock = ((InstantSource) () -> now).withZone(ZoneOffset.UTC);
   private final FakeAdministration cluster = EDGE.backend.administration;
   private final CommandLineRun aitta =
-      new CommandLineRun("http://127.0.0.1:" + EDGE.edge.address().getPort());
+      new CommandLineRun("http://127.0.0.1:" + EDGE.server.address().getPort());
 
   /** The continuous backup has a base, two incremental backups and a minute without changes. */
   @BeforeEach

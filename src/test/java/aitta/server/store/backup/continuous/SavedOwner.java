@@ -4,7 +4,7 @@ import aitta.core.codec.FeatureLevel;
 import aitta.core.model.Key;
 import aitta.core.version.Siblings;
 import aitta.server.cluster.engine.LiveReplica;
-import aitta.server.cluster.engine.SavedPlace;
+import aitta.server.cluster.engine.SavedPosition;
 import aitta.server.cluster.peer.message.RangeMessage.DeadKey;
 import aitta.server.eventual.replica.table.RowNames;
 import aitta.server.store.backup.SavedNode;
@@ -27,7 +27,7 @@ public final class SavedOwner implements IncrementSaver.Source {
   private record Row(Siblings siblings, long change) {}
 
   static final int RANGE = 3;
-  private static final int PART = SavedPlace.part(RANGE, false);
+  private static final int PART = SavedPosition.part(RANGE, false);
   private final String node;
   private final Map<byte[], Row> rows = new TreeMap<>(Arrays::compareUnsigned);
   private final Map<Key, Siblings> graves = new TreeMap<>();
@@ -90,24 +90,24 @@ public final class SavedOwner implements IncrementSaver.Source {
   }
 
   @Override
-  public List<LiveReplica> changed(Map<Integer, SavedPlace> saved) {
+  public List<LiveReplica> changed(Map<Integer, SavedPosition> saved) {
     whileOpening.run();
     return List.of(new Live());
   }
 
   private final class Live implements LiveReplica {
     @Override
-    public SavedPlace place() {
-      return new SavedPlace(PART, taken, start, next, collections);
+    public SavedPosition position() {
+      return new SavedPosition(PART, taken, start, next, collections);
     }
 
     @Override
-    public List<DeadKey> forgotten() {
+    public List<DeadKey> collectedKeys() {
       return forgotten;
     }
 
     @Override
-    public List<byte[]> changedSince(SavedPlace place) {
+    public List<byte[]> changedSince(SavedPosition place) {
       long from = place.start() == start ? place.next() : 0;
       List<byte[]> names =
           rows.entrySet().stream()

@@ -158,7 +158,7 @@ class StrongIncrementTest {
     IncrementSaver saver =
         new IncrementSaver(folder, new StoredReplicas(node, identity, "b"), clock);
     saver.save();
-    new IncrementFolding(folder, SavedNode.RANGES, Duration.ofMinutes(25), 3)
+    new IncrementCompaction(folder, SavedNode.RANGES, Duration.ofMinutes(25), 3)
         .run(saver.number(), now);
   }
 

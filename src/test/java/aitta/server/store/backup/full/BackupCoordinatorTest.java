@@ -82,7 +82,7 @@ class BackupCoordinatorTest {
             if (asked == null || older.contains(node) && topic.equals(BackupSteps.STILL_RUNNING)) {
               return;
             }
-            String said = BackupSteps.answer(asked, asked::report, topic, document);
+            String said = BackupSteps.execute(asked, asked::report, topic, document);
             boolean isLost = node.equals(N3) && lostResponsesOfN3.contains(topic);
             // The node responds only if it has not failed during the step.
             if (running.get(node) == asked && !isLost) {

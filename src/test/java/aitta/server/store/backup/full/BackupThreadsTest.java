@@ -13,10 +13,10 @@ class BackupThreadsTest {
     BackupThreads threads = new BackupThreads();
     CompletableFuture<String> hang = new CompletableFuture<>();
     List<CompletableFuture<String>> hanging =
-        Stream.generate(() -> threads.answer(hang::join).toCompletableFuture())
-            .limit(BackupThreads.MOST)
+        Stream.generate(() -> threads.submit(hang::join).toCompletableFuture())
+            .limit(BackupThreads.MAX_THREADS)
             .toList();
-    assertThat(threads.answer(() -> "{}").toCompletableFuture().getNow(""))
+    assertThat(threads.submit(() -> "{}").toCompletableFuture().getNow(""))
         .contains("failure", "check whether the backup folder is responding");
     hang.complete("{}");
     assertThat(hanging).allSatisfy(step -> assertThat(step.join()).isEqualTo("{}"));

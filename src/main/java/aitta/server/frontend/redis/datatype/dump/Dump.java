@@ -121,7 +121,7 @@ public record Dump(ObjectType kind, Map<byte[], byte[]> fields, StreamDump strea
   private void write(ByteArrayOutputStream out, byte[] name, byte[] value) {
     write(out, kind == ObjectType.LIST ? value : name);
     if (kind == ObjectType.SORTED_SET) {
-      byte[] score = Score.shown(Score.parse(value)).getBytes(StandardCharsets.US_ASCII);
+      byte[] score = Score.format(Score.parse(value)).getBytes(StandardCharsets.US_ASCII);
       out.write(score.length); // a score's length always fits in one byte
       out.writeBytes(score);
     } else if (kind == ObjectType.MAP) {

@@ -200,9 +200,9 @@ final class DumpReader {
     return count;
   }
 
-  /** Rejects an element count that is negative or exceeds {@link Arguments#MOST}. */
+  /** Rejects an element count that is negative or exceeds {@link Arguments#MAX_ELEMENTS}. */
   private static int checked(long count) {
-    if (count < 0 || count > Arguments.MOST) {
+    if (count < 0 || count > Arguments.MAX_ELEMENTS) {
       throw bad();
     }
     return (int) count;

@@ -2,7 +2,7 @@ package aitta.server.frontend.redis.datatype.stream;
 
 import aitta.core.strong.StreamEntries.Entry;
 import aitta.core.strong.row.Transaction;
-import aitta.server.frontend.redis.command.Call;
+import aitta.server.frontend.redis.command.CommandCall;
 
 /**
  * Limits how much one command delivers to a consumer. Without it, a consumer that reads a long
@@ -20,7 +20,7 @@ final class DeliveryBudget {
   private final long changedBefore;
   private long read;
 
-  DeliveryBudget(Call call) {
+  DeliveryBudget(CommandCall call) {
     this.rows = call.objects().rows();
     this.changedBefore = rows.bytes();
   }

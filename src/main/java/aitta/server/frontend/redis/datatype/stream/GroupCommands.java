@@ -7,9 +7,9 @@ import aitta.core.strong.GroupRecord.Consumer;
 import aitta.core.strong.GroupRecord.Group;
 import aitta.core.strong.StreamEntries;
 import aitta.core.strong.StreamId;
-import aitta.server.frontend.redis.command.Call;
+import aitta.server.frontend.redis.command.CommandCall;
 import aitta.server.frontend.redis.command.CommandTable;
-import aitta.server.frontend.redis.command.Keys;
+import aitta.server.frontend.redis.command.KeySpec;
 import aitta.server.frontend.redis.protocol.RedisError;
 import aitta.server.frontend.redis.protocol.Reply;
 import java.util.List;
@@ -34,7 +34,7 @@ public final class GroupCommands {
 
   /** The options of {@code CREATE} and {@code SETID}. */
   private record GroupOptions(boolean createsStream, long entriesRead) {
-    static GroupOptions of(Call call, boolean isCreate) {
+    static GroupOptions of(CommandCall call, boolean isCreate) {
       boolean createsStream = false;
       long entriesRead = Group.UNKNOWN;
       for (int at = 5; at < call.size(); at++) {
@@ -56,10 +56,10 @@ public final class GroupCommands {
   private GroupCommands() {}
 
   public static void addTo(CommandTable table) {
-    table.write("XGROUP", -2, Keys.NONE.andCounted(-2), GroupCommands::run);
+    table.write("XGROUP", -2, KeySpec.NONE.andCounted(-2), GroupCommands::run);
   }
 
-  private static Reply run(Call call) {
+  private static Reply run(CommandCall call) {
     return switch (call.subcommand(
         "CREATE:-5 SETID:-5 DESTROY:4 CREATECONSUMER:5 DELCONSUMER:5 HELP:2")) {
       case "CREATE" -> create(call);
@@ -71,7 +71,7 @@ public final class GroupCommands {
     };
   }
 
-  private static Reply create(Call call) {
+  private static Reply create(CommandCall call) {
     GroupOptions options = GroupOptions.of(call, true);
     StreamEntries stream =
         options.createsStream() ? call.objects().stream(call.key(2)) : existingStream(call);
@@ -81,11 +81,11 @@ public final class GroupCommands {
       throw new RedisError("BUSYGROUP Consumer Group name already exists");
     }
     stream.groups().create(checkName(call.bytes(3)), id, options.entriesRead());
-    call.tell(call.key(2), 't', "xgroup-create");
+    call.emitEvent(call.key(2), 't', "xgroup-create");
     return Reply.OK;
   }
 
-  private static Reply setId(Call call) {
+  private static Reply setId(CommandCall call) {
     GroupOptions options = GroupOptions.of(call, false);
     StreamEntries stream = existingStream(call);
     ConsumerGroup group = namedGroup(call, stream);
@@ -93,20 +93,20 @@ public final class GroupCommands {
         call.word(4).equals("$") ? stream.head().last() : StreamIds.bound(call.bytes(4), 0);
     group.moveTo(id, options.entriesRead());
     call.objects().wake(call.key(2)); // wake blocked readers: entries may be deliverable again
-    call.tell(call.key(2), 't', "xgroup-setid");
+    call.emitEvent(call.key(2), 't', "xgroup-setid");
     return Reply.OK;
   }
 
-  private static Reply destroy(Call call) {
+  private static Reply destroy(CommandCall call) {
     ConsumerGroup group = existingStream(call).groups().find(call.bytes(3));
     if (group != null) {
       group.destroy();
-      call.tell(call.key(2), 't', "xgroup-destroy");
+      call.emitEvent(call.key(2), 't', "xgroup-destroy");
     }
     return Reply.of(group != null);
   }
 
-  private static Reply createConsumer(Call call) {
+  private static Reply createConsumer(CommandCall call) {
     ConsumerGroup group = namedGroup(call, existingStream(call));
     boolean isNew = group.consumer(call.bytes(4)) == null;
     if (isNew) {
@@ -115,18 +115,18 @@ public final class GroupCommands {
     return Reply.of(isNew);
   }
 
-  private static Reply deleteConsumer(Call call) {
+  private static Reply deleteConsumer(CommandCall call) {
     ConsumerGroup group = namedGroup(call, existingStream(call));
     Consumer consumer = group.consumer(call.bytes(4));
     if (consumer == null) {
       return Reply.of(0);
     }
     group.delete(consumer);
-    call.tell(call.key(2), 't', "xgroup-delconsumer");
+    call.emitEvent(call.key(2), 't', "xgroup-delconsumer");
     return Reply.of(consumer.pending().count());
   }
 
-  private static StreamEntries existingStream(Call call) {
+  private static StreamEntries existingStream(CommandCall call) {
     StreamEntries stream = call.objects().stream(call.key(2));
     if (stream.object() == null) {
       throw new RedisError(
@@ -137,7 +137,7 @@ public final class GroupCommands {
   }
 
   /** Finds the group of a command of the form {@code COMMAND SUBCOMMAND key group}. */
-  static ConsumerGroup namedGroup(Call call, StreamEntries stream) {
+  static ConsumerGroup namedGroup(CommandCall call, StreamEntries stream) {
     ConsumerGroup group = stream.groups().find(call.bytes(3));
     if (group == null) {
       throw new RedisError(
@@ -148,9 +148,9 @@ public final class GroupCommands {
   }
 
   /** Records that a consumer is active now, and creates it if necessary. */
-  static void markSeen(Call call, Key key, ConsumerGroup group, byte[] consumer) {
+  static void markSeen(CommandCall call, Key key, ConsumerGroup group, byte[] consumer) {
     if (group.markSeen(checkName(consumer), call.now())) {
-      call.tell(key, 't', "xgroup-createconsumer");
+      call.emitEvent(key, 't', "xgroup-createconsumer");
     }
   }
 

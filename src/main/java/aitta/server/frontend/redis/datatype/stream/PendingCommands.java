@@ -8,7 +8,7 @@ import aitta.core.strong.GroupRecord.Pending;
 import aitta.core.strong.StreamEntries.Entry;
 import aitta.core.strong.StreamId;
 import aitta.server.frontend.redis.command.Arguments;
-import aitta.server.frontend.redis.command.Call;
+import aitta.server.frontend.redis.command.CommandCall;
 import aitta.server.frontend.redis.command.CommandTable;
 import aitta.server.frontend.redis.protocol.RedisError;
 import aitta.server.frontend.redis.protocol.Reply;
@@ -34,7 +34,7 @@ public final class PendingCommands {
    * @param idsOnly whether the reply has only ids (JUSTID), which does not count as a delivery
    */
   private record Claim(long deliveredMillis, long deliveries, boolean idsOnly) {
-    Reply apply(Call call, ConsumerGroup group, Entry entry, long earlierDeliveries) {
+    Reply apply(CommandCall call, ConsumerGroup group, Entry entry, long earlierDeliveries) {
       byte[] consumer = call.bytes(3);
       GroupCommands.markSeen(call, call.key(), group, consumer);
       long count = deliveries >= 0 ? deliveries : earlierDeliveries + (idsOnly ? 0 : 1);
@@ -52,7 +52,7 @@ public final class PendingCommands {
     table.write("XAUTOCLAIM", -6, PendingCommands::claimIdle);
   }
 
-  private static ConsumerGroup group(Call call) {
+  private static ConsumerGroup group(CommandCall call) {
     ConsumerGroup group = call.stream().groups().find(call.bytes(2));
     if (group == null) {
       throw new RedisError(
@@ -62,7 +62,7 @@ public final class PendingCommands {
     return group;
   }
 
-  private static Reply acknowledge(Call call) {
+  private static Reply acknowledge(CommandCall call) {
     ConsumerGroup group = call.stream().groups().find(call.bytes(2));
     if (group == null) {
       return Reply.of(0);
@@ -74,7 +74,7 @@ public final class PendingCommands {
     return Reply.of(acknowledged);
   }
 
-  private static Reply summary(Call call) {
+  private static Reply summary(CommandCall call) {
     ConsumerGroup group = group(call);
     Backlog backlog = group.state().pending();
     if (backlog.count() == 0) {
@@ -82,10 +82,10 @@ public final class PendingCommands {
     }
     List<Reply> consumers = new ArrayList<>();
     for (Consumer consumer : group.consumers()) {
-      call.look();
+      call.countScanned();
       long count = consumer.pending().count();
       if (count > 0) {
-        call.take(consumer.name().length);
+        call.chargeReply(consumer.name().length);
         consumers.add(Reply.array(Reply.of(consumer.name()), Reply.of(Long.toString(count))));
       }
     }
@@ -97,7 +97,7 @@ public final class PendingCommands {
   }
 
   /** Executes {@code XPENDING key group [IDLE ms] start end count [consumer]}. */
-  private static Reply list(Call call) {
+  private static Reply list(CommandCall call) {
     if (call.size() < 6 || call.size() > 9) {
       throw new RedisError(RedisError.SYNTAX);
     }
@@ -117,11 +117,11 @@ public final class PendingCommands {
     }
     List<Reply> found = new ArrayList<>();
     for (Iterator<Pending> all = range.iterator(); found.size() < count && all.hasNext(); ) {
-      call.look();
+      call.countScanned();
       Pending entry = all.next();
       long idle = entry.idleMillis(call.now());
       if (idle >= minIdle) {
-        call.take(entry.consumer().length);
+        call.chargeReply(entry.consumer().length);
         found.add(
             Reply.array(
                 StreamReads.reply(entry.id()),
@@ -134,7 +134,7 @@ public final class PendingCommands {
   }
 
   /** Executes {@code XCLAIM key group consumer min-idle id... [option...]}. */
-  private static Reply claim(Call call) {
+  private static Reply claim(CommandCall call) {
     ConsumerGroup group = group(call);
     long minIdle = integer(call, 4, "min-idle-time");
     List<StreamId> ids = new ArrayList<>();
@@ -186,7 +186,7 @@ public final class PendingCommands {
   }
 
   /** Executes {@code XAUTOCLAIM key group consumer min-idle start [COUNT n] [JUSTID]}. */
-  private static Reply claimIdle(Call call) {
+  private static Reply claimIdle(CommandCall call) {
     long minIdle = integer(call, 4, "min-idle-time");
     StreamId start = StreamIds.start(call.bytes(5));
     long count = DEFAULT_AUTOCLAIM_COUNT;
@@ -209,7 +209,7 @@ public final class PendingCommands {
     List<Reply> claimed = new ArrayList<>();
     List<Reply> deleted = new ArrayList<>();
     DeliveryBudget budget = new DeliveryBudget(call);
-    long attempts = Math.min(Arguments.MOST, count * ATTEMPTS_PER_CLAIM);
+    long attempts = Math.min(Arguments.MAX_ELEMENTS, count * ATTEMPTS_PER_CLAIM);
     StreamId cursor = StreamId.ZERO;
     for (Pending pending : group.pending(start, StreamId.MAX)) {
       if (attempts-- == 0 || claimed.size() + deleted.size() == count || budget.isSpent()) {
@@ -230,7 +230,7 @@ public final class PendingCommands {
     return Reply.array(StreamReads.reply(cursor), Reply.all(claimed), Reply.all(deleted));
   }
 
-  private static long integer(Call call, int at, String what) {
+  private static long integer(CommandCall call, int at, String what) {
     return Arguments.integer(
         call.bytes(at), "ERR Invalid " + what + " argument for " + call.word(0));
   }

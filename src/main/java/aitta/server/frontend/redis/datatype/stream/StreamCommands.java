@@ -3,9 +3,9 @@ package aitta.server.frontend.redis.datatype.stream;
 import aitta.core.strong.StreamEntries;
 import aitta.core.strong.StreamHead;
 import aitta.core.strong.StreamId;
-import aitta.server.frontend.redis.command.Call;
+import aitta.server.frontend.redis.command.CommandCall;
+import aitta.server.frontend.redis.command.CommandOptions;
 import aitta.server.frontend.redis.command.CommandTable;
-import aitta.server.frontend.redis.command.Options;
 import aitta.server.frontend.redis.protocol.RedisError;
 import aitta.server.frontend.redis.protocol.Reply;
 import java.nio.charset.StandardCharsets;
@@ -25,12 +25,12 @@ public final class StreamCommands {
     table.write("XSETID", -3, StreamCommands::setId);
   }
 
-  private static Reply add(Call call) {
+  private static Reply add(CommandCall call) {
     StreamTrim trim = StreamTrim.of(call, true);
-    int at = trim.behind();
+    int at = trim.nextArgument();
     List<byte[]> fields = at < call.size() ? call.from(at + 1) : List.of();
     if (fields.isEmpty() || fields.size() % 2 == 1) {
-      throw call.wrongNumber();
+      throw call.wrongArity();
     }
     String given = new String(call.bytes(at), StandardCharsets.ISO_8859_1);
     StreamId wanted = given.equals("*") || given.endsWith("-*") ? null : idOf(call, at);
@@ -50,12 +50,12 @@ public final class StreamCommands {
     }
     call.checkSize(fields.stream().mapToLong(field -> field.length).sum());
     stream.add(id, fields);
-    call.tell(call.key(), 't', "xadd");
+    call.emitEvent(call.key(), 't', "xadd");
     trim.run(call);
     return Reply.of(id.toString());
   }
 
-  private static StreamId idOf(Call call, int at) {
+  private static StreamId idOf(CommandCall call, int at) {
     StreamId id = StreamIds.parse(call.bytes(at), 0);
     if (id.equals(StreamId.ZERO)) {
       throw new RedisError("ERR The ID specified in XADD must be greater than 0-0");
@@ -79,7 +79,7 @@ public final class StreamCommands {
     return isSame ? last.next() : new StreamId(millis, 0);
   }
 
-  private static Reply delete(Call call) {
+  private static Reply delete(CommandCall call) {
     StreamEntries stream = call.stream();
     if (stream.object() == null) {
       return Reply.of(0);
@@ -87,14 +87,14 @@ public final class StreamCommands {
     List<StreamId> ids = call.from(2).stream().map(id -> StreamIds.parse(id, 0)).toList();
     long removed = ids.stream().filter(stream::remove).count();
     if (removed > 0) {
-      call.tell(call.key(), 't', "xdel");
+      call.emitEvent(call.key(), 't', "xdel");
     }
     return Reply.of(removed);
   }
 
-  private static Reply setId(Call call) {
+  private static Reply setId(CommandCall call) {
     StreamId id = StreamIds.parse(call.bytes(2), 0);
-    Options options = Options.of(call, 3, "ENTRIESADDED:1 MAXDELETEDID:1");
+    CommandOptions options = CommandOptions.of(call, 3, "ENTRIESADDED:1 MAXDELETEDID:1");
     long added = -1;
     if (options.has("ENTRIESADDED")) {
       added = call.integer(options.at("ENTRIESADDED"));
@@ -127,7 +127,7 @@ public final class StreamCommands {
         id,
         deleted.equals(StreamId.ZERO) ? head.deleted() : deleted,
         added < 0 ? head.added() : added);
-    call.tell(call.key(), 't', "xsetid");
+    call.emitEvent(call.key(), 't', "xsetid");
     return Reply.OK;
   }
 

@@ -8,9 +8,9 @@ import aitta.core.strong.StreamEntries;
 import aitta.core.strong.StreamEntries.Entry;
 import aitta.core.strong.StreamHead;
 import aitta.core.strong.StreamId;
-import aitta.server.frontend.redis.command.Call;
+import aitta.server.frontend.redis.command.CommandCall;
 import aitta.server.frontend.redis.command.CommandTable;
-import aitta.server.frontend.redis.command.Keys;
+import aitta.server.frontend.redis.command.KeySpec;
 import aitta.server.frontend.redis.protocol.RedisError;
 import aitta.server.frontend.redis.protocol.Reply;
 import java.util.ArrayList;
@@ -46,10 +46,10 @@ public final class StreamInfo {
   private StreamInfo() {}
 
   public static void addTo(CommandTable table) {
-    table.read("XINFO", -2, Keys.NONE.andCounted(-2), StreamInfo::run);
+    table.read("XINFO", -2, KeySpec.NONE.andCounted(-2), StreamInfo::run);
   }
 
-  private static Reply run(Call call) {
+  private static Reply run(CommandCall call) {
     String subcommand = call.subcommand("STREAM:-3 GROUPS:3 CONSUMERS:4 HELP:2");
     if (subcommand.equals("HELP")) {
       return Reply.all(HELP.stream().map(Reply::simple).toList());
@@ -69,7 +69,7 @@ public final class StreamInfo {
     };
   }
 
-  private static Reply stream(Call call, StreamEntries stream) {
+  private static Reply stream(CommandCall call, StreamEntries stream) {
     boolean isFull = call.size() > 3;
     boolean hasCount = call.size() == 6 && call.word(4).equals("COUNT");
     if (isFull && (!call.word(3).equals("FULL") || call.size() > 4 && !hasCount)) {
@@ -101,12 +101,12 @@ public final class StreamInfo {
     return Reply.map(all);
   }
 
-  private static Reply edge(Call call, StreamEntries stream, boolean isLast) {
+  private static Reply edge(CommandCall call, StreamEntries stream, boolean isLast) {
     Iterator<Entry> entries = stream.range(StreamId.ZERO, StreamId.MAX, isLast).iterator();
     return entries.hasNext() ? StreamReads.reply(call, entries.next()) : Reply.NIL;
   }
 
-  private static Reply group(Call call, ConsumerGroup group) {
+  private static Reply group(CommandCall call, ConsumerGroup group) {
     Group state = group.state();
     Map<String, Reply> all = named(call, state.group());
     all.put("consumers", Reply.of(state.consumers()));
@@ -115,7 +115,7 @@ public final class StreamInfo {
     return Reply.map(all);
   }
 
-  private static Reply fullGroup(Call call, ConsumerGroup group, long limit) {
+  private static Reply fullGroup(CommandCall call, ConsumerGroup group, long limit) {
     Group state = group.state();
     Map<String, Reply> all = named(call, state.group());
     addPosition(all, group);
@@ -137,14 +137,15 @@ public final class StreamInfo {
     all.put("lag", lag.isEmpty() ? Reply.NIL : Reply.of(lag.getAsLong()));
   }
 
-  private static Reply consumer(Call call, Consumer consumer) {
+  private static Reply consumer(CommandCall call, Consumer consumer) {
     Map<String, Reply> all = named(call, consumer.name());
     all.put("pending", Reply.of(consumer.pending().count()));
     all.put("idle", Reply.of(Math.max(0, call.now() - consumer.seenMillis())));
     return Reply.map(all);
   }
 
-  private static Reply fullConsumer(Call call, ConsumerGroup group, Consumer consumer, long limit) {
+  private static Reply fullConsumer(
+      CommandCall call, ConsumerGroup group, Consumer consumer, long limit) {
     Map<String, Reply> all = named(call, consumer.name());
     all.put("seen-time", Reply.of(consumer.seenMillis()));
     all.put("pel-count", Reply.of(consumer.pending().count()));
@@ -153,8 +154,8 @@ public final class StreamInfo {
     return Reply.map(all);
   }
 
-  private static Reply pending(Call call, Pending entry, boolean withConsumer) {
-    call.take(entry.consumer().length);
+  private static Reply pending(CommandCall call, Pending entry, boolean withConsumer) {
+    call.chargeReply(entry.consumer().length);
     Reply id = StreamReads.reply(entry.id());
     Reply time = Reply.of(entry.deliveredMillis());
     Reply deliveries = Reply.of(entry.deliveries());
@@ -163,8 +164,8 @@ public final class StreamInfo {
         : Reply.array(id, time, deliveries);
   }
 
-  private static Map<String, Reply> named(Call call, byte[] name) {
-    call.take(name.length + DESCRIPTION_BYTES);
+  private static Map<String, Reply> named(CommandCall call, byte[] name) {
+    call.chargeReply(name.length + DESCRIPTION_BYTES);
     Map<String, Reply> all = new LinkedHashMap<>();
     all.put("name", Reply.of(name));
     return all;

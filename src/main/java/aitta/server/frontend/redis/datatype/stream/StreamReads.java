@@ -11,11 +11,11 @@ import aitta.core.strong.StreamEntries;
 import aitta.core.strong.StreamEntries.Entry;
 import aitta.core.strong.StreamId;
 import aitta.server.frontend.redis.command.Arguments;
-import aitta.server.frontend.redis.command.Call;
+import aitta.server.frontend.redis.command.BlockTimeout;
+import aitta.server.frontend.redis.command.CommandCall;
+import aitta.server.frontend.redis.command.CommandOptions;
 import aitta.server.frontend.redis.command.CommandTable;
-import aitta.server.frontend.redis.command.Keys;
-import aitta.server.frontend.redis.command.Options;
-import aitta.server.frontend.redis.command.Patience;
+import aitta.server.frontend.redis.command.KeySpec;
 import aitta.server.frontend.redis.protocol.RedisError;
 import aitta.server.frontend.redis.protocol.Reply;
 import java.nio.charset.StandardCharsets;
@@ -31,7 +31,7 @@ public final class StreamReads {
    * @param groupAt the index of the group name, which the consumer name follows; 0 for {@code
    *     XREAD}
    * @param count the maximum number of entries per stream
-   * @param blockMillis the BLOCK timeout; see {@link Patience#millis}
+   * @param blockMillis the BLOCK timeout; see {@link BlockTimeout#millis}
    * @param keysAt the index of the first key
    */
   private record Read(
@@ -95,7 +95,7 @@ public final class StreamReads {
       return millis == 0 ? Waiter.FOR_EVER : millis;
     }
 
-    List<Key> keys(Call call) {
+    List<Key> keys(CommandCall call) {
       return call.arguments().subList(keysAt, keysAt + streams).stream().map(call::key).toList();
     }
 
@@ -110,16 +110,16 @@ public final class StreamReads {
     table.read("XLEN", 2, call -> Reply.of(call.stream().count()));
     table.read("XRANGE", -4, call -> range(call, 2, 3, false));
     table.read("XREVRANGE", -4, call -> range(call, 3, 2, true));
-    Keys keys = Keys.NONE.andHalfBehind("STREAMS");
-    Patience block = call -> Read.of(call).blockMillis();
+    KeySpec keys = KeySpec.NONE.andHalfAfterOption("STREAMS");
+    BlockTimeout block = call -> Read.of(call).blockMillis();
     table.add("XREAD", -4, true, keys, block, StreamReads::readNew);
     table.add("XREADGROUP", -7, false, keys, block, StreamReads::readAsConsumer);
   }
 
-  private static Reply range(Call call, int startAt, int endAt, boolean reversed) {
+  private static Reply range(CommandCall call, int startAt, int endAt, boolean reversed) {
     StreamId start = StreamIds.start(call.bytes(startAt));
     StreamId end = StreamIds.end(call.bytes(endAt));
-    Options options = Options.of(call, 4, "COUNT:1");
+    CommandOptions options = CommandOptions.of(call, 4, "COUNT:1");
     long most = options.has("COUNT") ? call.integer(options.at("COUNT")) : Long.MAX_VALUE;
     StreamEntries stream = call.stream();
     if (stream.object() == null) {
@@ -130,7 +130,7 @@ public final class StreamReads {
         : Reply.all(read(call, stream.range(start, end, reversed), most));
   }
 
-  private static List<Reply> read(Call call, Iterable<Entry> entries, long most) {
+  private static List<Reply> read(CommandCall call, Iterable<Entry> entries, long most) {
     List<Reply> read = new ArrayList<>();
     for (Iterator<Entry> all = entries.iterator(); read.size() < most && all.hasNext(); ) {
       read.add(reply(call, all.next()));
@@ -138,8 +138,8 @@ public final class StreamReads {
     return read;
   }
 
-  static Reply reply(Call call, Entry entry) {
-    call.take(entry.bytes());
+  static Reply reply(CommandCall call, Entry entry) {
+    call.chargeReply(entry.bytes());
     return Reply.array(reply(entry.id()), Reply.values(entry.fields()));
   }
 
@@ -147,7 +147,7 @@ public final class StreamReads {
     return Reply.of(id.toString());
   }
 
-  private static Reply readNew(Call call) {
+  private static Reply readNew(CommandCall call) {
     Read read = Read.of(call);
     List<Key> keys = read.keys(call);
     List<Reply> found = new ArrayList<>(); // alternating keys and their entries
@@ -168,7 +168,7 @@ public final class StreamReads {
     return found.isEmpty() ? call.await(keys, Reply.NO_ARRAY, again) : byStream(found);
   }
 
-  private static Reply readAsConsumer(Call call) {
+  private static Reply readAsConsumer(CommandCall call) {
     Read read = Read.of(call);
     List<Key> keys = read.keys(call);
     byte[] consumer = GroupCommands.checkName(call.bytes(read.groupAt() + 1));
@@ -192,7 +192,7 @@ public final class StreamReads {
     return found.isEmpty() ? call.await(keys, Reply.NO_ARRAY) : byStream(found);
   }
 
-  private static ConsumerGroup group(Call call, Key key, int groupAt) {
+  private static ConsumerGroup group(CommandCall call, Key key, int groupAt) {
     if (call.hasWaited()) {
       StoredObject object = call.objects().find(key);
       if (object == null || object.kind() != ObjectType.STREAM) {
@@ -215,7 +215,7 @@ public final class StreamReads {
    * Returns the id after which a consumer rereads its pending entries, or {@link StreamId#MAX} if
    * it asks for new entries with {@code >}.
    */
-  private static StreamId historyPosition(Call call, int at) {
+  private static StreamId historyPosition(CommandCall call, int at) {
     return switch (call.word(at)) {
       case ">" -> StreamId.MAX;
       case "$" ->
@@ -228,7 +228,7 @@ public final class StreamReads {
   }
 
   private static Reply deliverNew(
-      Call call, Read read, ConsumerGroup group, DeliveryBudget budget) {
+      CommandCall call, Read read, ConsumerGroup group, DeliveryBudget budget) {
     List<Reply> entries = new ArrayList<>();
     for (Entry entry : group.undelivered()) {
       group.advanceTo(entry.id());
@@ -245,13 +245,13 @@ public final class StreamReads {
   }
 
   private static Reply deliverAgain(
-      Call call, Read read, ConsumerGroup group, StreamId after, DeliveryBudget budget) {
+      CommandCall call, Read read, ConsumerGroup group, StreamId after, DeliveryBudget budget) {
     List<Reply> entries = new ArrayList<>();
     Consumer consumer = group.consumer(call.bytes(read.groupAt() + 1));
     for (Pending pending : group.pendingOf(consumer, after.next(), StreamId.MAX)) {
       Entry entry = group.stream().entry(pending.id());
       if (entry == null) {
-        call.take(0);
+        call.chargeReply(0);
         entries.add(Reply.array(reply(pending.id()), Reply.NO_ARRAY));
       } else {
         group.assign(entry.id(), consumer.name(), call.now(), pending.deliveries() + 1);
@@ -268,7 +268,7 @@ public final class StreamReads {
   /**
    * Returns the id after which XREAD starts to read. {@code $} means the stream's current last id.
    */
-  private static StreamId seen(Call call, int at, StreamEntries stream) {
+  private static StreamId seen(CommandCall call, int at, StreamEntries stream) {
     return switch (call.word(at)) {
       case "$" -> stream.head().last();
       case ">" ->

@@ -1,7 +1,7 @@
 package aitta.server.frontend.redis.datatype.stream;
 
 import aitta.core.strong.StreamId;
-import aitta.server.frontend.redis.command.Call;
+import aitta.server.frontend.redis.command.CommandCall;
 import aitta.server.frontend.redis.protocol.RedisError;
 
 /**
@@ -9,11 +9,11 @@ import aitta.server.frontend.redis.protocol.RedisError;
  *
  * @param kept the minimum number of entries to keep (MAXLEN)
  * @param before only entries with a lower id are deleted (MINID)
- * @param most the maximum number of entries to delete (LIMIT)
+ * @param limit the maximum number of entries to delete (LIMIT)
  * @param onlyExisting whether XADD must not create a missing stream (NOMKSTREAM)
- * @param behind the index of the first argument after the options
+ * @param nextArgument the index of the first argument after the options
  */
-record StreamTrim(long kept, StreamId before, long most, boolean onlyExisting, int behind) {
+record StreamTrim(long kept, StreamId before, long limit, boolean onlyExisting, int nextArgument) {
   /**
    * The default LIMIT for approximate trimming ({@code ~}): the most entries that one command
    * deletes.
@@ -22,7 +22,7 @@ record StreamTrim(long kept, StreamId before, long most, boolean onlyExisting, i
 
   /** Parses the trimming options and applies defaults for those that are missing. */
   private static final class Parser {
-    private final Call call;
+    private final CommandCall call;
     private long kept = -1;
     private StreamId before;
     private long limit = -1;
@@ -30,7 +30,7 @@ record StreamTrim(long kept, StreamId before, long most, boolean onlyExisting, i
     private boolean onlyExisting;
     private int at = 2;
 
-    Parser(Call call) {
+    Parser(CommandCall call) {
       this.call = call;
     }
 
@@ -99,7 +99,7 @@ record StreamTrim(long kept, StreamId before, long most, boolean onlyExisting, i
    *
    * @param isXadd true for XADD, which also accepts NOMKSTREAM and has an id after the options
    */
-  static StreamTrim of(Call call, boolean isXadd) {
+  static StreamTrim of(CommandCall call, boolean isXadd) {
     Parser parser = new Parser(call);
     while (parser.at < call.size() && parser.next(isXadd)) {
       // The loop condition consumes one option per iteration.
@@ -114,10 +114,10 @@ record StreamTrim(long kept, StreamId before, long most, boolean onlyExisting, i
   }
 
   /** Trims the stream and returns the number of deleted entries. */
-  long run(Call call) {
-    long removed = most == 0 ? 0 : call.stream().trim(kept, before, most);
+  long run(CommandCall call) {
+    long removed = limit == 0 ? 0 : call.stream().trim(kept, before, limit);
     if (removed > 0) {
-      call.tell(call.key(), 't', "xtrim");
+      call.emitEvent(call.key(), 't', "xtrim");
     }
     return removed;
   }

@@ -1,0 +1,53 @@
+package aitta.cli.transfer;
+
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+
+/**
+ * Counts the records that an import skips, and saves them to a file if {@code --skip-bad} is given.
+ */
+public final class SkippedRecords {
+  private final Path file;
+  private long count;
+
+  /**
+   * Creates an empty counter.
+   *
+   * @param file receives the lines and items that cannot be imported; null if such a record should
+   *     abort the import
+   */
+  public SkippedRecords(Path file) {
+    this.file = file;
+  }
+
+  /** Returns whether the import skips records that cannot be imported, instead of aborting. */
+  boolean isSkippingEnabled() {
+    return file != null;
+  }
+
+  public synchronized long count() {
+    return count;
+  }
+
+  /** Counts a skipped archive entry that has no content, such as a symbolic link. */
+  synchronized void add() {
+    count++;
+  }
+
+  /**
+   * Counts a skipped line and appends it to the file. The line must include its line terminator.
+   */
+  synchronized void save(byte[] line) throws IOException {
+    count++;
+    Files.write(file, line, StandardOpenOption.CREATE, StandardOpenOption.APPEND);
+  }
+
+  void save(Item item) throws IOException {
+    ByteArrayOutputStream line = new ByteArrayOutputStream();
+    new NdjsonWriter(line).write(item);
+    save(line.toByteArray());
+  }
+}

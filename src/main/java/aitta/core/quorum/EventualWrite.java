@@ -1,0 +1,253 @@
+package aitta.core.quorum;
+
+import aitta.core.model.NodeId;
+import aitta.core.ring.Route;
+import aitta.core.version.ClientContext;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * The state machine of one write to an eventual bucket. The coordinator reports events to the
+ * current phase, and then executes the resulting {@link #steps}. Not thread-safe.
+ *
+ * <pre>
+ * Preparing ── version assigned ──▶ Replicating ── durable on w nodes ──▶ Responded ── every owner has it or a hint ──▶ End
+ *                                     │     ▲
+ *                                     └─────┘ a version was missed: assign another one
+ * </pre>
+ *
+ * <p>A write may need a second version. Suppose that owners A and B hold version a1. B then
+ * replaces a1 with b1, which is acknowledged while A is unreachable. Now A coordinates an
+ * overwrite. Its a2 supersedes only a1, so readers would see a2 and b1 as siblings. But B reports
+ * that a2 has a sibling. A therefore reads the context from a quorum, assigns a3, which supersedes
+ * a1, a2 and b1, and responds once w nodes have a3. Usually no owner reports a sibling, and a2 is
+ * final.
+ */
+public final class EventualWrite {
+  /**
+   * The time limits of a write, in nanoseconds on the coordinator's monotonic clock.
+   *
+   * @param assignUntil time after which no version is assigned
+   * @param fallbackAfter how long to wait for an owner before a hint is sent to a fallback node
+   */
+  public record Times(long deadline, long assignUntil, long fallbackAfter) {}
+
+  /** State of the coordinator's own replica of the range. */
+  public enum OwnReplica {
+    CAUGHT_UP,
+    /** The replica is still catching up, or the coordinator has no replica of the range. */
+    NOT_CAUGHT_UP,
+    /**
+     * The replica accepts no more writes in this epoch, so the coordinator acts as a fallback node.
+     */
+    SEALED
+  }
+
+  /** How long to wait for a fallback node to store a hint before another node is tried. */
+  private static final long HINT_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+  /**
+   * How long after the deadline the coordinator keeps trying to store the version, or a hint, for
+   * the remaining owners.
+   */
+  private static final long LINGER_NANOS = TimeUnit.SECONDS.toNanos(5);
+
+  /** The typical time for a change of owners to be decided and propagated. */
+  private static final long OWNER_CHANGE_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
+
+  final NodeId self;
+  final Request.Write request;
+  private final ClientContext made;
+  private final Times times;
+  private final int sealedEpoch; // epoch in which this node's replica is sealed; 0 if it is not
+  Route route; // the owners to which the newest version is sent
+  private WritePhase phase;
+  boolean isSlow; // whether the first timeout for the owners' responses has passed
+  int rereads; // how often the context was read after the first version was sent
+  private long wakeAt;
+  private long now;
+  private List<WriteStep> steps = new ArrayList<>();
+
+  /**
+   * Starts a write.
+   *
+   * @param made versions that other owners may have created in earlier attempts at this write
+   */
+  public EventualWrite(
+      NodeId self,
+      Request.Write request,
+      ClientContext made,
+      Times times,
+      Route route,
+      OwnReplica own,
+      long nanos) {
+    this.self = self;
+    this.request = request;
+    this.made = made;
+    this.times = times;
+    this.route = route;
+    this.sealedEpoch = own == OwnReplica.SEALED ? route.epoch() : 0;
+    this.now = nanos;
+    // A version from an earlier attempt may have superseded writes that this replica missed. The
+    // other owners would then report no siblings, so the context must be read first.
+    become(new Preparing(this)).begin(own == OwnReplica.CAUGHT_UP && made.context().isEmpty());
+  }
+
+  /**
+   * Sets the current time, and returns the current phase so that the caller can report an event to
+   * it.
+   */
+  public WritePhase at(long nanos) {
+    now = nanos;
+    return phase;
+  }
+
+  /** Returns and clears the steps that result from the events reported since the last call. */
+  public List<WriteStep> steps() {
+    List<WriteStep> taken = steps;
+    steps = new ArrayList<>();
+    return taken;
+  }
+
+  /**
+   * Returns the time at which the coordinator must call {@link WritePhase#wake}. While the context
+   * is being read, only the deadline applies.
+   */
+  public long wakeAt() {
+    return wakeAt;
+  }
+
+  /** Returns the route to which the newest version is sent. */
+  public Route route() {
+    return route;
+  }
+
+  /**
+   * Returns whether the coordinator acts as an owner, so that its own replica assigns the versions.
+   * Otherwise it acts as a fallback node.
+   */
+  public boolean isOwner() {
+    return route.isOwner(self) && route.epoch() != sealedEpoch;
+  }
+
+  /** Returns whether the write is still in its first phase, in which no version has been sent. */
+  public boolean isPreparing() {
+    return phase instanceof Preparing;
+  }
+
+  // The methods below are called by the phases.
+
+  <P extends WritePhase> P become(P next) {
+    phase = next;
+    return next;
+  }
+
+  void add(WriteStep step) {
+    steps.add(step);
+  }
+
+  void send(List<WriteRound.Send> messages) {
+    steps.addAll(messages);
+  }
+
+  void assign(ClientContext replaced) {
+    add(new WriteStep.Assign(replaced.join(made)));
+    wakeAfterResponseTimeout();
+  }
+
+  /**
+   * Creates the round that replicates a version to the current owners. In a last-write-wins bucket
+   * the winner depends on the timestamps that the owners hold, so a strict quorum must consist of
+   * caught-up owners, which know every acknowledged write.
+   */
+  WriteRound round() {
+    int caughtUp = request.latest() && isStrictQuorum() ? route.owners().size() / 2 + 1 : 0;
+    return new WriteRound(WriteRound.Plan.of(self, route, w(), request.strict(), caughtUp));
+  }
+
+  /**
+   * Sends hints to further fallback nodes in place of the owners or hint holders that have not
+   * responded.
+   */
+  void replaceSilent(WriteRound round) {
+    send(isSlow ? round.replaceSilentHolders() : round.slow());
+    ownersAreSlow();
+  }
+
+  void ownersAreSlow() {
+    isSlow = true;
+    wakeAfter(HINT_TIMEOUT_NANOS);
+  }
+
+  /**
+   * Sets the timer for the outstanding responses. It fires after at most half of the remaining
+   * time, so that other nodes can still be tried.
+   */
+  void wakeAfterResponseTimeout() {
+    wakeAfter(Math.min((times.deadline() - now) / 2, times.fallbackAfter()));
+  }
+
+  void wakeAfterOwnerChange() {
+    wakeAfter(OWNER_CHANGE_NANOS);
+  }
+
+  private void wakeAfter(long nanos) {
+    long at = now + nanos;
+    wakeAt = phase instanceof Responded || at - times.deadline() < 0 ? at : times.deadline();
+  }
+
+  /**
+   * Returns whether enough time is left before the deadline to wait for a change of owners and
+   * resend the version.
+   */
+  boolean hasTimeForOwnerChange() {
+    return now + OWNER_CHANGE_NANOS - times.deadline() < 0;
+  }
+
+  boolean isLate() {
+    return now - times.deadline() >= 0;
+  }
+
+  boolean hasLingered() {
+    return now - times.deadline() - LINGER_NANOS >= 0;
+  }
+
+  boolean mayAssign() {
+    return now - times.assignUntil() < 0;
+  }
+
+  int w() {
+    return request.w().of(route.owners().size());
+  }
+
+  /**
+   * Returns whether a majority of the owners must store the write, with no fallback nodes. Such a
+   * write supersedes every write that was acknowledged before it.
+   */
+  public boolean isStrictQuorum() {
+    return request.strict() && w() > route.owners().size() / 2;
+  }
+
+  /**
+   * Returns whether the context may be read again if another owner reports a sibling. The limit is
+   * one read per other owner, because with many concurrent writers the newest version always has a
+   * sibling.
+   */
+  boolean mayReadAgain() {
+    return request.replacesAll() && isStrictQuorum() && rereads < route.owners().size() - 1;
+  }
+
+  /**
+   * Whether this is an overwrite in a {@code latest} bucket, which replaces other versions by its
+   * timestamp and so does not have to know their dots. A delete relies on its timestamp only if a
+   * majority confirms it, so that a slow clock cannot make it miss an acknowledged value.
+   */
+  boolean isReplacingByTime() {
+    boolean isUnconfirmedDelete = request.content() == null && w() <= route.owners().size() / 2;
+    return request.replacesAll()
+        && request.latest()
+        && !isUnconfirmedDelete
+        && made.context().isEmpty();
+  }
+}

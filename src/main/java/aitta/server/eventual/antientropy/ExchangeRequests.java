@@ -1,0 +1,83 @@
+package aitta.server.eventual.antientropy;
+
+import aitta.server.cluster.peer.message.PeerMessage;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import java.util.function.LongFunction;
+
+/**
+ * Tracks the outstanding requests of one anti-entropy exchange, each with the callback for its
+ * response.
+ */
+final class ExchangeRequests {
+
+  private final Map<Integer, Consumer<PeerMessage.PeerResponse>> open = new HashMap<>();
+  private List<ExchangeStep> steps = new ArrayList<>();
+  private int lastTag;
+  private boolean ended;
+
+  /**
+   * Queues a request to one replica. A response of a type other than {@code wanted} fails the
+   * exchange.
+   */
+  <R extends PeerMessage.PeerResponse> void request(
+      ExchangeSide side,
+      LongFunction<PeerMessage.PeerRequest> request,
+      Class<R> wanted,
+      Consumer<R> then) {
+    requestAny(
+        side,
+        request,
+        reply -> {
+          if (wanted.isInstance(reply)) {
+            then.accept(wanted.cast(reply));
+          } else {
+            end(new ExchangeStep.Failed(describe(side, reply)));
+          }
+        });
+  }
+
+  void requestAny(
+      ExchangeSide side,
+      LongFunction<PeerMessage.PeerRequest> request,
+      Consumer<PeerMessage.PeerResponse> then) {
+    lastTag++;
+    open.put(lastTag, then);
+    steps.add(new ExchangeStep.SendRequest(lastTag, side, request));
+  }
+
+  static String describe(ExchangeSide side, PeerMessage.PeerResponse reply) {
+    String who = side == ExchangeSide.OWN ? "this node's replica" : "the peer's replica";
+    if (reply instanceof PeerMessage.Refused refused) {
+      return who + " refused: " + refused.reason() + ", " + refused.detail();
+    }
+    return who + " sent an unexpected response: " + reply.getClass().getSimpleName();
+  }
+
+  void end(ExchangeStep.End end) {
+    if (!ended) {
+      ended = true;
+      open.clear();
+      steps.clear();
+      steps.add(end);
+    }
+  }
+
+  /** Passes a response to its callback. Ignores a response that is no longer expected. */
+  void replied(int tag, PeerMessage.PeerResponse reply) {
+    Consumer<PeerMessage.PeerResponse> then = open.remove(tag);
+    if (then != null) {
+      then.accept(reply);
+    }
+  }
+
+  /** Returns and clears the steps queued since the last call. */
+  List<ExchangeStep> take() {
+    List<ExchangeStep> taken = steps;
+    steps = new ArrayList<>();
+    return taken;
+  }
+}

@@ -1,0 +1,59 @@
+package aitta.server.eventual.antientropy;
+
+import aitta.server.cluster.peer.message.RangeMessage.RangeIncarnation;
+import aitta.server.eventual.replica.PeerPositions.PeerPosition;
+import aitta.server.eventual.replica.table.RecoveryState;
+import java.util.List;
+import java.util.function.Function;
+
+/**
+ * The response to a restarted node that asks whether this node has ever seen a later state of its
+ * replicas.
+ *
+ * <p>This node abstains for a range if its own replica is catching up or still loading, because it
+ * may have lost what it knew. The exception is a new owner that was added to a single owner and has
+ * lost nothing since, because no other node could verify that owner.
+ *
+ * @param confirmed ranges for which this node has seen no later state
+ * @param denied ranges for which this node has seen a later state
+ */
+public record VerificationResponse(int[] confirmed, int[] denied) {
+  /**
+   * Checks the positions that a restarted node reports against those that this node has recorded.
+   *
+   * @param seen returns, for a range, the latest known position of the requesting node's replica,
+   *     or null
+   */
+  public static VerificationResponse to(
+      List<RangeIncarnation> positions,
+      LocalReplicas replicas,
+      Function<Integer, PeerPosition> seen) {
+    int[] confirmed =
+        positions.stream()
+            .filter(
+                position ->
+                    knows(replicas, position) && isTrue(position, seen.apply(position.range())))
+            .mapToInt(RangeIncarnation::range)
+            .toArray();
+    int[] denied =
+        positions.stream()
+            .filter(
+                position ->
+                    knows(replicas, position) && !isTrue(position, seen.apply(position.range())))
+            .mapToInt(RangeIncarnation::range)
+            .toArray();
+    return new VerificationResponse(confirmed, denied);
+  }
+
+  private static boolean knows(LocalReplicas replicas, RangeIncarnation position) {
+    return replicas
+        .of(position.range())
+        .filter(own -> own.recovery() != RecoveryState.CATCHING_UP || own.canVerifyPeer())
+        .isPresent();
+  }
+
+  private static boolean isTrue(RangeIncarnation position, PeerPosition seen) {
+    return seen == null
+        || seen.incarnation() == position.incarnation() && seen.seqNr() <= position.seqNr();
+  }
+}

@@ -1,0 +1,66 @@
+package aitta.server.eventual.ownership;
+
+import aitta.core.ring.Owners;
+import aitta.server.cluster.peer.message.OwnerMessage;
+import aitta.server.cluster.peer.message.PeerMessage;
+import aitta.server.eventual.antientropy.ComparedEpochs;
+import aitta.server.eventual.replica.ReplicaGuardian;
+import aitta.server.eventual.replica.ReplicaStatistics;
+import aitta.server.eventual.replica.table.RecoveryState;
+import java.util.Map;
+import java.util.function.IntPredicate;
+import org.apache.pekko.actor.typed.ActorRef;
+
+/**
+ * Handles those requests from other nodes about range ownership that do not go through a replica
+ * actor. This class is thread-safe.
+ *
+ * @param epochs the epochs in which this node's replicas completed their exchanges
+ * @param supervisor the actor that fills pending replicas
+ * @param isLogSettled tests whether this node has a range's strong objects, if there may be any
+ */
+public record OwnershipRequestHandler(
+    Owners owners,
+    ReplicaStatistics statistics,
+    Map<Integer, ActorRef<ReplicaGuardian.Command>> replicas,
+    ComparedEpochs epochs,
+    ActorRef<ReplicaSupervisor.Command> supervisor,
+    IntPredicate isLogSettled) {
+  /**
+   * Handles a request. The response, if there is one, may be sent asynchronously.
+   *
+   * @return false if this class does not handle requests of that type
+   */
+  public boolean handle(
+      PeerMessage.PeerRequest request, ActorRef<PeerMessage.PeerResponse> replyTo) {
+    if (request instanceof OwnerMessage.Decided decided) {
+      owners.learn(decided.replicaSet());
+    } else if (request instanceof OwnerMessage.Fill fill) {
+      supervisor.tell(new ReplicaSupervisor.Fill(fill, replyTo));
+    } else if (request instanceof OwnerMessage.FetchOwnerState ask) {
+      replyTo.tell(stands(ask));
+    } else {
+      return false;
+    }
+    return true;
+  }
+
+  private PeerMessage.PeerResponse stands(OwnerMessage.FetchOwnerState ask) {
+    ReplicaStatistics.ReplicaSummary replica = statistics.of(ask.range()).orElse(null);
+    if (replica == null) {
+      boolean starting = replicas.containsKey(ask.range());
+      return new PeerMessage.Refused(
+          ask.id(),
+          starting ? PeerMessage.Reason.STARTING : PeerMessage.Reason.NOT_OWNER,
+          "range " + ask.range());
+    }
+    return new OwnerMessage.OwnerState(
+        ask.id(),
+        replica.replicaSet(),
+        replica.sealed(),
+        replica.recovery() == RecoveryState.CAUGHT_UP && isLogSettled.test(ask.range()),
+        replica.statistics().keys(),
+        replica.statistics().bytes(),
+        epochs.with(ask.range(), replica.replicaSet().epoch()));
+  }
+}

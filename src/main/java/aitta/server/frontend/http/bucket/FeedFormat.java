@@ -1,0 +1,119 @@
+package aitta.server.frontend.http.bucket;
+
+import aitta.api.FeedLine;
+import aitta.api.KeyPage;
+import aitta.api.ProblemType;
+import aitta.api.SiblingList;
+import aitta.core.model.Key;
+import aitta.core.quorum.ListRequest;
+import aitta.server.cluster.peer.message.RangeMessage.Changed;
+import aitta.server.frontend.http.request.EventStreams;
+import aitta.server.frontend.http.response.Refusal;
+import aitta.server.frontend.http.response.Responses;
+import aitta.server.frontend.http.syntax.MediaRanges;
+import java.util.Objects;
+import org.apache.pekko.http.javadsl.model.ContentType;
+import org.apache.pekko.http.javadsl.model.ContentTypes;
+import org.apache.pekko.util.ByteString;
+
+/** The wire formats of a change feed. */
+enum FeedFormat {
+  /** Newline-delimited JSON. The heartbeat is an empty line. */
+  LINES(KeyStream.TYPE, "\n") {
+    @Override
+    ByteString change(FeedLine line) {
+      return Responses.line(line);
+    }
+
+    @Override
+    ByteString cursor(String cursor) {
+      return Responses.line(FeedLine.ofCursor(cursor));
+    }
+  },
+  /** Server-sent events, for browsers (HTML standard, section 9.2). */
+  EVENTS(EventStreams.TYPE, ":\n\n") {
+    @Override
+    ByteString change(FeedLine line) {
+      return DATA.concat(Responses.line(line)).concat(END);
+    }
+
+    @Override
+    ByteString cursor(String cursor) {
+      return ByteString.fromString("id: " + cursor + "\n\n");
+    }
+  };
+
+  private static final ByteString DATA = ByteString.fromString("data: ");
+  private static final ByteString END = ByteString.fromString("\n");
+
+  private final String type;
+  private final ByteString heartbeat;
+
+  FeedFormat(String type, String silence) {
+    this.type = type;
+    this.heartbeat = ByteString.fromString(silence);
+  }
+
+  /**
+   * Returns the format that the Accept header prefers. Refuses the request with 406 if it accepts
+   * neither.
+   */
+  static FeedFormat of(String accept) throws Refusal {
+    double lines = MediaRanges.weight(accept, LINES.type);
+    double events = MediaRanges.weight(accept, EVENTS.type);
+    if (lines <= 0 && events <= 0) {
+      throw new Refusal(
+          ProblemType.NOT_ACCEPTABLE,
+          "the Accept header of a feed request must allow " + LINES.type + " or " + EVENTS.type);
+    }
+    return EventStreams.isPreferred(accept) ? EVENTS : LINES;
+  }
+
+  ContentType contentType() {
+    return ContentTypes.parse(type);
+  }
+
+  /** Returns the heartbeat that is sent while there are no changes. */
+  ByteString heartbeat() {
+    return heartbeat;
+  }
+
+  abstract ByteString change(FeedLine line);
+
+  abstract ByteString cursor(String cursor);
+
+  /**
+   * Converts a change to its JSON document.
+   *
+   * @param whole whether to include values in addition to metadata
+   */
+  static FeedLine line(Changed change, boolean whole, long nowMillis) {
+    Key key = change.key();
+    if (change.isDeleted()) {
+      return FeedLine.ofDeleted(key.encodedName());
+    }
+    ListRequest.Show show = whole ? ListRequest.Show.VALUES : ListRequest.Show.META;
+    KeyPage.Entry entry = ListResponses.entry(change.entry(), show, nowMillis);
+    return new FeedLine(
+        key.encodedName(),
+        entry.kind(),
+        null,
+        entry.etag(),
+        entry.siblings() == null ? entry.lastModified() : newest(entry),
+        entry.size(),
+        entry.expires(),
+        whole ? entry.contentType() : null,
+        whole ? entry.contentEncoding() : null,
+        entry.value(),
+        whole ? entry.siblings() : null,
+        null);
+  }
+
+  private static String newest(KeyPage.Entry entry) {
+    return entry.siblings().stream()
+        .map(SiblingList.Sibling::lastModified)
+        .filter(Objects::nonNull)
+        .max(String::compareTo)
+        .orElse(null);
+  }
+}

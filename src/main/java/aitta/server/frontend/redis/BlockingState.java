@@ -1,0 +1,87 @@
+package aitta.server.frontend.redis;
+
+import aitta.core.quorum.Request.Waiter;
+import aitta.server.store.Store;
+import java.util.concurrent.ThreadLocalRandom;
+
+/**
+ * Tracks whether a connection is blocked in a command such as {@code BLPOP}, and why the command
+ * was unblocked. This class is thread-safe.
+ */
+final class BlockingState {
+  /** The reason why a blocking command returned without data. */
+  enum Reason {
+    /** The command timed out. */
+    TIME,
+    /** Another client sent {@code CLIENT UNBLOCK} with the {@code ERROR} option. */
+    UNBLOCKED,
+    /** The node is shutting down, so the client must reconnect to another node. */
+    STOP
+  }
+
+  private final long id = ThreadLocalRandom.current().nextLong();
+  private long number;
+  private Store store; // null while the client is not blocked
+  private Reason reason = Reason.TIME;
+  private boolean hasClientEnded; // The client has closed its sending side.
+  private boolean isClientGone;
+
+  /** Returns the descriptor that identifies the client's next blocking command to the leader. */
+  synchronized Waiter next(long maxMillis) {
+    return new Waiter(id, ++number, maxMillis);
+  }
+
+  /** Records that a blocking command was submitted to the store. */
+  synchronized void begin(Store submittedTo) {
+    store = submittedTo;
+    reason = Reason.TIME;
+    if (hasClientEnded) {
+      store.release(id, isClientGone);
+    }
+  }
+
+  /** Records that the blocking command has completed. */
+  synchronized void end() {
+    store = null;
+  }
+
+  /**
+   * Returns why the last blocking command was unblocked. Meaningful only if it returned no data.
+   */
+  synchronized Reason reason() {
+    return reason;
+  }
+
+  /** Returns whether the client has closed its sending side or the whole connection. */
+  synchronized boolean hasClientEnded() {
+    return hasClientEnded;
+  }
+
+  synchronized boolean isBlocked() {
+    return store != null;
+  }
+
+  /** Unblocks the client's blocking command. Returns false if the client is not blocked. */
+  synchronized boolean end(Reason why) {
+    if (store == null) {
+      return false;
+    }
+    reason = why;
+    store.release(id, false);
+    return true;
+  }
+
+  /**
+   * Records that the client has closed its sending side. The current command is unblocked, and
+   * later commands do not block.
+   *
+   * @param isGone whether the client will not read a reply either, so nothing may be popped for it
+   */
+  synchronized void clientEnded(boolean isGone) {
+    hasClientEnded = true;
+    isClientGone |= isGone;
+    if (store != null) {
+      store.release(id, isClientGone);
+    }
+  }
+}

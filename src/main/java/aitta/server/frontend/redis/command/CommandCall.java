@@ -1,0 +1,438 @@
+package aitta.server.frontend.redis.command;
+
+import aitta.core.model.Key;
+import aitta.core.strong.Fields;
+import aitta.core.strong.Fields.Field;
+import aitta.core.strong.ObjectStore;
+import aitta.core.strong.ObjectType;
+import aitta.core.strong.StoredList;
+import aitta.core.strong.StoredObject;
+import aitta.core.strong.StoredSortedSet;
+import aitta.core.strong.StreamEntries;
+import aitta.core.strong.row.Notice;
+import aitta.server.frontend.redis.protocol.RedisError;
+import aitta.server.frontend.redis.protocol.Reply;
+import java.math.BigDecimal;
+import java.math.MathContext;
+import java.math.RoundingMode;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.random.RandomGenerator;
+
+/**
+ * One execution of a data command on the leader of its key range. Gives the command its arguments
+ * and access to the stored objects.
+ *
+ * <p>The data that the command reads counts against a memory limit, because it is likely to end up
+ * in the reply. Not thread-safe.
+ */
+public final class CommandCall extends Arguments {
+  public static final byte[] EMPTY = {};
+
+  /** The estimated memory overhead per reply element, in bytes. */
+  private static final int ELEMENT_OVERHEAD_BYTES = 64;
+
+  /** The maximum reply size. A reply is sent between nodes as a single message. */
+  private static final long MAX_REPLY_BYTES = 64L << 20;
+
+  private static final int DIGITS = 38;
+  private static final int DECIMALS = 17; // the precision of Redis's INCRBYFLOAT
+
+  private final CommandRequest request;
+  private final String bucket;
+  private final ObjectStore objects;
+  private final RandomGenerator random;
+  private final ScanCursors cursors;
+  private final RunningScripts scripts;
+  private final boolean hasWaited;
+  private long replyBytes;
+  private int scanned;
+
+  /**
+   * Creates the execution context of one command.
+   *
+   * @param hasWaited true if the client is blocked and its command is being retried
+   */
+  public CommandCall(
+      List<byte[]> arguments,
+      CommandRequest request,
+      String bucket,
+      ObjectStore objects,
+      RandomGenerator random,
+      ScanCursors cursors,
+      RunningScripts scripts,
+      boolean hasWaited) {
+    super(arguments);
+    this.request = request;
+    this.bucket = bucket;
+    this.objects = objects;
+    this.random = random;
+    this.cursors = cursors;
+    this.scripts = scripts;
+    this.hasWaited = hasWaited;
+  }
+
+  /**
+   * Returns the context for a command that this command's script invokes. The nested command cannot
+   * block.
+   */
+  public CommandCall nested(List<byte[]> other) {
+    return new CommandCall(
+        other, request.asTransaction(List.of()), bucket, objects, random, cursors, scripts, false);
+  }
+
+  public RunningScripts scripts() {
+    return scripts;
+  }
+
+  public ObjectStore objects() {
+    return objects;
+  }
+
+  public String bucket() {
+    return bucket;
+  }
+
+  public RandomGenerator random() {
+    return random;
+  }
+
+  public ScanCursors cursors() {
+    return cursors;
+  }
+
+  /** Returns true if the client is blocked and its command is being retried. */
+  public boolean hasWaited() {
+    return hasWaited;
+  }
+
+  public boolean isInTransaction() {
+    return request.isTransaction();
+  }
+
+  /**
+   * Returns the first of the keys that exists, or null if none does. Blocking commands such as
+   * BLPOP use this method to choose a key.
+   *
+   * <p>A key of the wrong type is an error on the first attempt, but is skipped once the client has
+   * blocked.
+   */
+  public Key firstExisting(List<Key> keys, ObjectType kind) {
+    for (Key key : keys) {
+      StoredObject found = objects.find(key);
+      if (found != null && (found.kind() == kind || !hasWaited)) {
+        objects.find(key, kind);
+        return key;
+      }
+    }
+    return null;
+  }
+
+  /**
+   * Blocks the client until one of the keys changes, and then runs the command again. This method
+   * always throws {@link WouldBlockException}. Commands in transactions and scripts never block.
+   *
+   * @param timeoutReply the reply if the command may not block or times out
+   */
+  public Reply await(List<Key> keys, Reply timeoutReply) {
+    return await(keys, timeoutReply, arguments());
+  }
+
+  /**
+   * Blocks the client until one of the keys changes, and then runs a rewritten command.
+   *
+   * @param retryCommand the command to retry; XREAD, for example, replaces {@code $} with the
+   *     current last id
+   */
+  public Reply await(List<Key> keys, Reply timeoutReply, List<byte[]> retryCommand) {
+    throw new WouldBlockException(
+        keys.stream().filter(Key::isStorable).toList(), timeoutReply, retryCommand);
+  }
+
+  public long now() {
+    return objects.millis();
+  }
+
+  /**
+   * Charges one element of the given size to the reply's memory budget.
+   *
+   * @throws RedisError if the budget is exceeded
+   */
+  public void chargeReply(long bytes) {
+    replyBytes += bytes + ELEMENT_OVERHEAD_BYTES;
+    checkReply(replyBytes);
+  }
+
+  /**
+   * Throws a {@link RedisError} if a reply of this size exceeds the request's memory budget or the
+   * maximum reply size.
+   */
+  public void checkReply(long bytes) {
+    if (bytes > request.maxBytes()) {
+      throw RedisError.noMemory(request.maxBytes());
+    }
+    if (bytes > MAX_REPLY_BYTES) {
+      throw new RedisError(
+          "ERR a reply may have up to "
+              + (MAX_REPLY_BYTES >> 20)
+              + " MiB; request fewer elements at a time");
+    }
+  }
+
+  /**
+   * Counts one scanned key or member, and fails the command above {@link #MAX_ELEMENTS}. The limit
+   * exists because all other commands on the range wait for this one.
+   */
+  public void countScanned() {
+    if (++scanned > MAX_ELEMENTS) {
+      throw new RedisError(
+          "ERR a command may examine at most "
+              + MAX_ELEMENTS
+              + " keys or members; use SCAN, HSCAN, SSCAN or ZSCAN to iterate over more");
+    }
+  }
+
+  /** Returns the key of a single-key command, which is argument 1. */
+  public Key key() {
+    return key(1);
+  }
+
+  public Key key(int at) {
+    return key(bytes(at));
+  }
+
+  /**
+   * Returns the key with this name in the command's bucket. A key that is empty or too long reads
+   * as absent and cannot be written.
+   */
+  public Key key(byte[] name) {
+    return Key.ofAnyLength(bucket, name);
+  }
+
+  /** Returns the arguments from the given index to the end as keys. */
+  public List<Key> keysFrom(int at) {
+    return from(at).stream().map(this::key).toList();
+  }
+
+  /**
+   * Parses {@code numkeys key [key ...]}, where {@code numkeys} is at index {@code at}.
+   *
+   * @param none the error message if {@code numkeys} is not a positive integer
+   * @param tooFew the error message if fewer keys follow than {@code numkeys} says
+   */
+  public List<Key> countedKeys(int at, String none, String tooFew) {
+    long count = atLeast(1, at, none);
+    if (count > size() - at - 1) {
+      throw new RedisError(tooFew);
+    }
+    return arguments().subList(at + 1, at + 1 + (int) count).stream().map(this::key).toList();
+  }
+
+  /**
+   * Returns the string stored under the key, or null if the key does not exist. Its size is charged
+   * to the reply's memory budget.
+   */
+  public byte[] value(Key key) {
+    byte[] value = objects.value(key);
+    chargeReply(value == null ? 0 : value.length);
+    return value;
+  }
+
+  /**
+   * Returns the expiry time of a value written without a TTL, in epoch milliseconds, or {@link
+   * ObjectStore#NEVER} if there is no default TTL.
+   */
+  public long defaultExpiry() {
+    return request.ttlMillis() == 0 ? ObjectStore.NEVER : now() + request.ttlMillis();
+  }
+
+  /** Stores a string with the default TTL, replacing any existing object. */
+  public void set(Key key, byte[] value) {
+    objects.setValue(key, checked(value), defaultExpiry());
+  }
+
+  /** Updates a string and keeps its TTL and other metadata. A new key gets the default TTL. */
+  public void change(Key key, byte[] value) {
+    if (objects.find(key) == null) {
+      set(key, value);
+    } else {
+      objects.changeValue(key, checked(value));
+    }
+  }
+
+  /**
+   * Records a keyspace notification, which is published once the write has committed.
+   *
+   * @param kind the event class, as a letter of Redis's {@code notify-keyspace-events} setting
+   * @param event the event name that Redis uses
+   */
+  public void emitEvent(Key key, char kind, String event) {
+    if (key.isStorable()) {
+      objects.addNotice(new Notice.Changed(key, kind, event));
+    }
+  }
+
+  /** Whether the keyspace events {@code keymiss} and {@code new} are enabled. */
+  public boolean emitsMissAndNewEvents() {
+    return request.emitsMissAndNewEvents();
+  }
+
+  /**
+   * Records a keyspace notification for removed elements, followed by {@code del} if the removal
+   * emptied and therefore deleted the key.
+   */
+  public void emitRemovalEvent(Key key, char kind, String event) {
+    emitEvent(key, kind, event);
+    if (objects.find(key) == null) {
+      emitEvent(key, 'g', "del");
+    }
+  }
+
+  /** Returns the command name in lower case, as used in keyspace events and error messages. */
+  public String lowerCaseName() {
+    return word(0).toLowerCase(Locale.ROOT);
+  }
+
+  /** Deletes a key. If the key existed, records a {@code del} notification and returns true. */
+  public boolean delete(Key key) {
+    boolean isDone = objects.delete(key);
+    if (isDone) {
+      emitEvent(key, 'g', "del");
+    }
+    return isDone;
+  }
+
+  /** Returns the value unchanged, or throws a {@link RedisError} if it exceeds the size limit. */
+  public byte[] checked(byte[] value) {
+    checkSize(value.length);
+    return value;
+  }
+
+  public void checkSize(long size) {
+    RedisError.checkSize(size, request.maxValueBytes());
+  }
+
+  /** Returns an argument as the name of a field or member to store, after checking its size. */
+  public byte[] name(int at) {
+    return checked(bytes(at));
+  }
+
+  /** Returns the fields or members of the object under the command's first key. */
+  public Fields fields(ObjectType kind) {
+    return objects.fields(key(), kind);
+  }
+
+  public StoredSortedSet sortedSet() {
+    return objects.sortedSet(key());
+  }
+
+  public StoredList list() {
+    return objects.list(key());
+  }
+
+  public StreamEntries stream() {
+    return objects.stream(key());
+  }
+
+  /** Returns the object's type as Redis's TYPE command reports it. */
+  public String typeOf(StoredObject object) {
+    return switch (object.kind()) {
+      case VALUE -> "string";
+      case MAP -> "hash";
+      case SET -> "set";
+      case SORTED_SET -> "zset";
+      case LIST -> "list";
+      case STREAM -> "stream";
+    };
+  }
+
+  /** Reads all the fields into a list and charges them to the reply's memory budget. */
+  public List<Field> read(Iterable<Field> fields) {
+    return read(fields, Long.MAX_VALUE);
+  }
+
+  /** Reads only the field names and charges them to the reply's memory budget. */
+  public List<byte[]> names(Iterable<Field> fields) {
+    List<byte[]> names = new ArrayList<>();
+    for (Field field : fields) {
+      chargeReply(field.name().length);
+      names.add(field.name());
+    }
+    return names;
+  }
+
+  public List<Field> read(Iterable<Field> fields, long most) {
+    List<Field> read = new ArrayList<>();
+    if (most > 0) {
+      for (Field field : fields) {
+        chargeReply(field.name().length + field.value().bytes().length);
+        read.add(field);
+        if (read.size() == most) {
+          break;
+        }
+      }
+    }
+    return read;
+  }
+
+  /**
+   * Parses a decimal number of up to 40 characters. Throws a {@link RedisError} with the given
+   * message for any other input.
+   */
+  public static BigDecimal decimal(byte[] text, String error) {
+    if (text.length <= DIGITS + 2) {
+      try {
+        BigDecimal number = new BigDecimal(new String(text, StandardCharsets.ISO_8859_1));
+        if (Math.abs((long) number.scale()) <= DIGITS) {
+          return number;
+        }
+      } catch (NumberFormatException e) {
+        throw new RedisError(error);
+      }
+    }
+    throw new RedisError(error);
+  }
+
+  /** Adds two decimal numbers and rounds the sum to 17 decimal places. */
+  public static BigDecimal sum(BigDecimal before, BigDecimal number) {
+    BigDecimal sum = before.add(number).round(new MathContext(DIGITS));
+    return sum.scale() > DECIMALS ? sum.setScale(DECIMALS, RoundingMode.HALF_EVEN) : sum;
+  }
+
+  /** Returns true if the option, given in upper case, sets an expiry time. */
+  public static boolean isTime(String option) {
+    return List.of("EX", "PX", "EXAT", "PXAT").contains(option);
+  }
+
+  /**
+   * Parses the argument of an expiry option, which must be positive.
+   *
+   * @param unit {@code EX} or {@code PX} for a TTL, {@code EXAT} or {@code PXAT} for a Unix time
+   * @return the expiry time in epoch milliseconds
+   */
+  public long expiry(String unit, int at) {
+    if (integer(at) <= 0) {
+      throw invalidExpiry();
+    }
+    return time(unit, at);
+  }
+
+  /**
+   * Parses an expiry time like {@link #expiry}, but also accepts zero and negative arguments.
+   * Returns epoch milliseconds, at least 1.
+   */
+  public long time(String unit, int at) {
+    try {
+      long millis = Math.multiplyExact(integer(at), unit.startsWith("EX") ? 1000 : 1);
+      return Math.max(1, Math.addExact(millis, unit.endsWith("AT") ? 0 : now()));
+    } catch (ArithmeticException e) {
+      throw invalidExpiry();
+    }
+  }
+
+  private RedisError invalidExpiry() {
+    return new RedisError("ERR invalid expire time in '" + lowerCaseName() + "' command");
+  }
+}

@@ -1,0 +1,81 @@
+package aitta.server.frontend.redis.command;
+
+import aitta.core.model.BoundedMap;
+import aitta.core.model.Key;
+import aitta.core.model.Md5;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.util.Map;
+import java.util.function.Function;
+
+/**
+ * Maps the numeric cursors of SCAN, HSCAN, SSCAN and ZSCAN to positions.
+ *
+ * <p>A cursor is a hash of the next name to return, so any leader can find the position by
+ * searching for that name. This node caches recent cursors to avoid the search. If the cursor is
+ * not cached and the search fails, for example because the name was deleted, the scan restarts from
+ * the beginning and so misses nothing. This class is thread-safe.
+ */
+public final class ScanCursors {
+  /** The maximum number of cached cursors, which take about 5 MB with the longest names. */
+  private static final int MAX_CACHED = 4096;
+
+  /**
+   * The width of a cursor. Some clients handle only 53-bit integers, and cluster mode needs the
+   * remaining bits for the key range.
+   */
+  public static final int BITS = 39;
+
+  private final Map<Long, byte[]> names = BoundedMap.ofLastAdded(MAX_CACHED);
+
+  /**
+   * Returns a cursor that resumes the scan at the given name, and caches it.
+   *
+   * @param owner the object whose fields are scanned; null when scanning the keys of a bucket
+   */
+  public long at(String bucket, Key owner, byte[] name) {
+    long cursor = cursorOf(bucket, owner, name);
+    synchronized (names) {
+      names.remove(cursor); // reinserting the cursor makes it the last to be evicted
+      names.put(cursor, name);
+    }
+    return cursor;
+  }
+
+  private static long cursorOf(String bucket, Key owner, byte[] name) {
+    MessageDigest digest = Md5.start();
+    digest.update(bucket.getBytes(StandardCharsets.US_ASCII));
+    if (owner != null) {
+      digest.update((byte) 0);
+      digest.update(owner.name());
+    }
+    digest.update((byte) 0);
+    long hash = ByteBuffer.wrap(digest.digest(name)).getLong();
+    return Math.max(1, hash >>> Long.SIZE - BITS);
+  }
+
+  /** Returns the name at which a scan resumes, or an empty array to scan from the beginning. */
+  public <T> byte[] find(
+      long cursor, String bucket, Key owner, Iterable<T> all, Function<T, byte[]> nameOf) {
+    if (cursor == 0) {
+      return CommandCall.EMPTY;
+    }
+    synchronized (names) {
+      byte[] known = names.get(cursor);
+      if (known != null) {
+        return known;
+      }
+    }
+    int left = Arguments.MAX_ELEMENTS; // bounded, because other commands wait for this search
+    for (T one : all) {
+      if (left-- == 0) {
+        break;
+      }
+      if (cursorOf(bucket, owner, nameOf.apply(one)) == cursor) {
+        return nameOf.apply(one);
+      }
+    }
+    return CommandCall.EMPTY;
+  }
+}

@@ -1,0 +1,176 @@
+package aitta.server.frontend.redis.script;
+
+import aitta.server.frontend.redis.protocol.Reply;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import org.luaj.vm2.LuaError;
+import org.luaj.vm2.LuaNumber;
+import org.luaj.vm2.LuaString;
+import org.luaj.vm2.LuaTable;
+import org.luaj.vm2.LuaValue;
+import org.luaj.vm2.Varargs;
+
+/** Converts between RESP replies and Lua values by Redis's conversion rules. */
+final class LuaReplies {
+  private static final int MAX_DEPTH = 100;
+  private static final LuaString OK = LuaValue.valueOf("ok");
+
+  private LuaReplies() {}
+
+  /** Converts a script's return value to a reply. */
+  static Reply of(LuaValue value) {
+    return of(value, 0);
+  }
+
+  private static Reply of(LuaValue value, int depth) {
+    ScriptExecution.current().chargeTableEntry();
+    if (depth > MAX_DEPTH) {
+      return Reply.error("ERR reached lua stack limit");
+    }
+    if (value instanceof LuaString text) {
+      ScriptExecution.current().chargeMemory(text.m_length);
+      return Reply.of(bytes(text));
+    }
+    if (value instanceof LuaNumber) {
+      return Reply.of((long) value.todouble());
+    }
+    if (value.isboolean()) {
+      return value.toboolean() ? Reply.of(1) : Reply.NIL;
+    }
+    return value instanceof LuaTable table ? ofTable(table, depth) : Reply.NIL;
+  }
+
+  private static Reply ofTable(LuaTable table, int depth) {
+    if (table.rawget(ScriptError.ERR) instanceof LuaString error) {
+      return Reply.error(error.tojstring());
+    }
+    if (table.rawget(OK) instanceof LuaString status) {
+      String text = status.tojstring().replace('\r', ' ').replace('\n', ' ');
+      return Reply.simple(text);
+    }
+    if (table.rawget("double") instanceof LuaNumber number) {
+      String text = NumberText.general(number.todouble(), 17);
+      return out -> out.decimal(text);
+    }
+    if (table.rawget("map") instanceof LuaTable map) {
+      List<Reply> all = new ArrayList<>();
+      for (Varargs next = map.next(LuaValue.NIL); !next.isnil(1); next = map.next(next.arg1())) {
+        all.add(of(next.arg1(), depth + 1));
+        all.add(of(next.arg(2), depth + 1));
+      }
+      return out -> {
+        out.map(all.size() / 2);
+        all.forEach(one -> one.writeTo(out));
+      };
+    }
+    if (table.rawget("set") instanceof LuaTable set) {
+      List<Reply> all = new ArrayList<>();
+      for (Varargs next = set.next(LuaValue.NIL); !next.isnil(1); next = set.next(next.arg1())) {
+        all.add(of(next.arg1(), depth + 1));
+      }
+      return out -> {
+        out.set(all.size());
+        all.forEach(one -> one.writeTo(out));
+      };
+    }
+    List<Reply> all = new ArrayList<>();
+    for (int i = 1; !table.rawget(i).isnil(); i++) {
+      all.add(of(table.rawget(i), depth + 1));
+    }
+    return Reply.all(all);
+  }
+
+  static byte[] bytes(LuaString text) {
+    return Arrays.copyOfRange(text.m_bytes, text.m_offset, text.m_offset + text.m_length);
+  }
+
+  /** Converts the RESP-encoded reply of a command to a Lua value. */
+  static LuaValue read(byte[] reply) {
+    return new Reader(reply).next();
+  }
+
+  private static final class Reader {
+    private final byte[] reply;
+    private int at;
+
+    Reader(byte[] reply) {
+      this.reply = reply;
+    }
+
+    private LuaString line() {
+      int from = at;
+      while (reply[at] != '\r') {
+        at++;
+      }
+      at += 2;
+      return ScriptExecution.current().newString(Arrays.copyOfRange(reply, from, at - 2));
+    }
+
+    LuaValue next() {
+      ScriptExecution.current().chargeTableEntry();
+      char type = (char) reply[at++];
+      LuaString line = line();
+      return switch (type) {
+        case '+' -> table("ok", line);
+        case '-' -> ScriptError.table(line);
+        case ':' -> LuaValue.valueOf(Long.parseLong(line.tojstring()));
+        case ',' -> table("double", LuaValue.valueOf(decimal(line.tojstring())));
+        case '_' -> LuaValue.NIL;
+        case '$', '=' -> text(line.toint());
+        case '*' -> line.toint() < 0 ? LuaValue.FALSE : array(line.toint());
+        case '~' -> table("set", members(line.toint()));
+        case '%' -> table("map", pairs(line.toint()));
+        default ->
+            throw new LuaError("cannot convert a RESP reply of type '" + type + "' to a Lua value");
+      };
+    }
+
+    private LuaValue text(int size) {
+      if (size < 0) {
+        return LuaValue.FALSE;
+      }
+      at += size + 2;
+      return ScriptExecution.current().newString(Arrays.copyOfRange(reply, at - size - 2, at - 2));
+    }
+
+    private LuaTable array(int size) {
+      LuaTable all = new LuaTable(size, 0);
+      for (int i = 1; i <= size; i++) {
+        all.rawset(i, next());
+      }
+      return all;
+    }
+
+    private LuaTable members(int size) {
+      LuaTable all = new LuaTable(0, size);
+      for (int i = 0; i < size; i++) {
+        all.rawset(next(), LuaValue.TRUE);
+      }
+      return all;
+    }
+
+    private LuaTable pairs(int size) {
+      LuaTable all = new LuaTable(0, size);
+      for (int i = 0; i < size; i++) {
+        LuaValue name = next();
+        all.rawset(name, next());
+      }
+      return all;
+    }
+
+    private static double decimal(String text) {
+      return switch (text) {
+        case "inf" -> Double.POSITIVE_INFINITY;
+        case "-inf" -> Double.NEGATIVE_INFINITY;
+        default -> Double.parseDouble(text);
+      };
+    }
+
+    private static LuaTable table(String name, LuaValue value) {
+      LuaTable table = new LuaTable();
+      table.rawset(LuaValue.valueOf(name), value);
+      return table;
+    }
+  }
+}

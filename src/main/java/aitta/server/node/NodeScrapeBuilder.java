@@ -1,0 +1,339 @@
+package aitta.server.node;
+
+import aitta.api.ClusterReport;
+import aitta.core.ring.Ring;
+import aitta.server.cluster.NodeContext;
+import aitta.server.cluster.membership.directory.OrphanedFolders;
+import aitta.server.cluster.membership.view.ClusterView;
+import aitta.server.cluster.peer.Peers;
+import aitta.server.cluster.peer.message.NodeReport;
+import aitta.server.cluster.peer.message.RangeMessage.RangeRepair;
+import aitta.server.cluster.peer.message.RangeTransfer;
+import aitta.server.cluster.request.CoordinatorStatistics;
+import aitta.server.eventual.hint.HintStatistics;
+import aitta.server.eventual.replica.ReplicaStatistics;
+import aitta.server.eventual.replica.table.RangeStatistics;
+import aitta.server.eventual.replica.table.RowCache;
+import aitta.server.frontend.http.HttpServer;
+import aitta.server.frontend.redis.RedisTraffic;
+import aitta.server.persistence.journal.JournalMonitor;
+import aitta.server.persistence.journal.JournalStatistics;
+import aitta.server.persistence.state.StateStatistics;
+import aitta.server.persistence.state.StateStore;
+import aitta.server.persistence.state.table.DiskSpace;
+import aitta.server.persistence.state.table.StorageException;
+import aitta.server.store.admin.Reports;
+import aitta.server.store.feed.FeedStatistics;
+import aitta.server.strong.replica.RaftStatistics;
+import aitta.server.support.metrics.ScrapeBuilder;
+import java.time.Duration;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
+import org.apache.pekko.actor.typed.ActorSystem;
+
+/**
+ * Reads the metrics of a running node's components for one scrape. Components that have not started
+ * yet contribute no metrics. The constructor may block on disk I/O.
+ */
+final class NodeScrapeBuilder extends ScrapeBuilder {
+  NodeScrapeBuilder(
+      NodeContext node,
+      HttpServer edge,
+      RedisTraffic redis,
+      ActorSystem<?> system,
+      DataPlane data) {
+    ClusterView view = node.view().get();
+    gauge("aitta_node_ready", "1 while the node serves requests", node.readiness().get().ready());
+    gauge("aitta_http_open_requests", "Requests in progress", edge.open());
+    gauge(
+        "aitta_http_body_bytes", "Request and response bodies in memory, bytes", edge.bodyBytes());
+    redis(redis);
+    cluster(view);
+    JournalMonitor.get(system).statistics().ifPresent(this::journal);
+    store(data.store());
+    gauge(
+        "aitta_clock_ahead_seconds",
+        "Distance of the highest timestamp received ahead of this node's clock",
+        data.clock().aheadMillis() / 1000.0);
+    counter(
+        "aitta_clock_not_adopted",
+        "Timestamps ignored because they were too far ahead",
+        data.clock().notAdopted());
+    if (data.actors() != null) {
+      actors(data.actors(), data.actors().reports().of(view.self()));
+    }
+  }
+
+  private void actors(DataWiring data, NodeReport own) {
+    gauge("aitta_ring_transfers", "Ranges being transferred to this node", own.transfers().size());
+    gauges("aitta_hint_held", "Hints stored for each node", "target", own.hintsFor());
+    messages(data.shared().peers());
+    coordinators(data.engines().statistics());
+    logs(data.logStatistics());
+    feeds(data.feeds().statistics());
+    hints(data.local().hintStatistics());
+    replicas(data.local().router().statistics());
+    repair(data.repairs().own().join());
+    rowCache(data.local().rowCache().statistics());
+    transfers(data.repairWiring().transfers(), data.throttling().handoff().bytesPerSecond());
+    OrphanedFolders.Count orphaned = data.reimporter().count();
+    gauges(
+        "aitta_orphaned_data_folders",
+        "Folders with orphaned data in the data directory",
+        "state",
+        Map.of(
+            "waiting",
+            (long) orphaned.waiting(),
+            "left",
+            (long) orphaned.left(),
+            "done",
+            (long) orphaned.done()));
+    Duration saved = data.backups().continuous().age();
+    gauge(
+        "aitta_backup_age_seconds",
+        "Time since the continuous backup last saved all of this node's data",
+        saved == null ? Double.NaN : saved.toMillis() / 1000.0);
+  }
+
+  private void redis(RedisTraffic redis) {
+    gauge("aitta_redis_connections", "Open Redis client connections", redis.connections());
+    counter("aitta_redis_connections_opened", "Redis connections since startup", redis.opened());
+    counter(
+        "aitta_redis_connections_ended",
+        "Redis connections closed for lack of memory",
+        redis.ended());
+    gauge("aitta_redis_held_bytes", "Memory of commands and replies, bytes", redis.heldBytes());
+  }
+
+  private void cluster(ClusterView view) {
+    Map<String, Long> statuses = new TreeMap<>();
+    for (ClusterReport.Status status : ClusterReport.Status.values()) {
+      statuses.put(status.name().toLowerCase(Locale.ROOT), 0L);
+    }
+    for (ClusterReport.Status status : Reports.statuses(view)) {
+      statuses.merge(status.name().toLowerCase(Locale.ROOT), 1L, Long::sum);
+    }
+    gauges("aitta_membership_nodes", "Nodes by status, as seen by this node", "status", statuses);
+    gauge(
+        "aitta_membership_unreachable",
+        "Nodes that this node cannot reach",
+        view.peers().keySet().stream().filter(peer -> !view.isDirect(peer)).count());
+    gauge("aitta_ring_version", "Version of the ring", view.ring().map(Ring::version).orElse(0L));
+    gauge(
+        "aitta_ring_ranges_owned",
+        "Ranges that this node owns",
+        view.ring().map(ring -> ring.rangesOwnedBy(view.self()).size()).orElse(0));
+  }
+
+  private void messages(Peers peers) {
+    counter("aitta_peer_sent", "Messages sent to other nodes", peers.sentCount());
+    counter(
+        "aitta_peer_unsent",
+        "Messages not sent because the node's address is unknown",
+        peers.unsentCount());
+    counter("aitta_peer_received", "Messages received from other nodes", peers.receivedCount());
+  }
+
+  private void coordinators(CoordinatorStatistics coordinators) {
+    counter(
+        "aitta_coordinator_hedges",
+        "Reads that asked one more owner because another was slow",
+        coordinators.hedges());
+    counter("aitta_coordinator_stand_ins", "Requests to fallback nodes", coordinators.fallbacks());
+    counter(
+        "aitta_coordinator_read_repairs",
+        "Stale replicas repaired by reads",
+        coordinators.readRepairs());
+    counter(
+        "aitta_coordinator_forwards",
+        "Writes forwarded to an owner that coordinates them",
+        coordinators.forwards());
+    gauge(
+        "aitta_coordinator_hottest_key_share",
+        "Share of all requests that go to the most requested key; 0 if none stands out",
+        coordinators.hottestKeyShare());
+  }
+
+  private void logs(RaftStatistics logs) {
+    gauge("aitta_log_ranges_led", "Ranges whose strong buckets this node leads", logs.led().size());
+    gauge(
+        "aitta_log_open_requests",
+        "Requests in progress on this node's Raft leaders",
+        logs.openCount());
+    counter(
+        "aitta_log_entries",
+        "Raft entries that this node knows to be committed",
+        logs.committedCount());
+    counter(
+        "aitta_log_requests",
+        "Requests executed by this node's Raft leaders",
+        logs.executedCount());
+  }
+
+  private void feeds(FeedStatistics feeds) {
+    gauge("aitta_feed_open", "Open change feeds", feeds.openCount());
+    counter("aitta_feed_changes", "Changes delivered to change feeds", feeds.deliveredCount());
+    counter(
+        "aitta_feed_cut", "Feeds closed because no owner of a range responded", feeds.cutCount());
+  }
+
+  private void hints(HintStatistics hints) {
+    counters(
+        "aitta_hint_delivered",
+        "Hints delivered to their target",
+        "target",
+        hints.deliveredCounts());
+    counter("aitta_hint_kept", "Hints stored for unreachable owners", hints.storedCount());
+    counter("aitta_hint_refused", "Hints refused because there is no room", hints.refusedCount());
+    counter(
+        "aitta_hint_left_to_repair",
+        "Hints dropped because they were too old; anti-entropy repairs their keys",
+        hints.expiredCount());
+    gauge(
+        "aitta_hint_damaged_places", "Corrupt regions in the stored hints", hints.damagedPlaces());
+    gauge("aitta_hint_bytes", "Size of all hints, bytes", hints.bytes());
+  }
+
+  private void replicas(ReplicaStatistics replicas) {
+    RangeStatistics held = replicas.total();
+    gauge("aitta_replica_keys", "Keys in this node's replicas", held.keys());
+    gauge("aitta_replica_bytes", "Size of the values in this node's replicas, bytes", held.bytes());
+    gauge(
+        "aitta_replica_ranges_ready",
+        "Ranges whose replica here serves requests",
+        replicas.readyRanges());
+    gauge(
+        "aitta_replica_ranges_catching_up",
+        "Ranges whose replica here is catching up and does not count for strict reads",
+        replicas.readyRanges() - replicas.caughtUpRanges());
+  }
+
+  private void repair(List<RangeRepair> ranges) {
+    counter(
+        "aitta_antientropy_keys_compared",
+        "Keys compared one by one between replicas",
+        ranges.stream().mapToLong(RangeRepair::keysCompared).sum());
+    counter(
+        "aitta_antientropy_keys_repaired",
+        "Keys repaired on a replica",
+        ranges.stream().mapToLong(RangeRepair::keysRepaired).sum());
+    gauge(
+        "aitta_antientropy_ranges_compared",
+        "Ranges that this node has compared completely",
+        ranges.stream().filter(range -> range.lastRunMillis() > 0).count());
+    gauge(
+        "aitta_antientropy_ranges_apart",
+        "Ranges whose replicas still differed after the last comparison",
+        ranges.stream().filter(range -> range.lastRunMillis() > 0 && !range.inSync()).count());
+  }
+
+  private void journal(JournalStatistics journal) {
+    gauge("aitta_journal_segments", "Segments in use", journal.segments());
+    gauge("aitta_journal_spares", "Preallocated files for later segments", journal.spares());
+    gauge("aitta_journal_disk_bytes", "Size of all files of the journal", journal.bytesOnDisk());
+    gauge(
+        "aitta_journal_in_use_bytes",
+        "Size of records in segments still needed",
+        journal.bytesInUse());
+    gauge("aitta_journal_queued", "Writes waiting for the writer thread", journal.queued());
+    counter("aitta_journal_groups", "Group commits, each with one fsync", journal.groups());
+    counter("aitta_journal_records", "Records written", journal.records());
+    counter("aitta_journal_record_bytes", "Bytes of records written", journal.recordBytes());
+    gauge("aitta_journal_group_records", "Records in the newest group", journal.lastGroupRecords());
+    counter("aitta_journal_failures", "Failures of the journal's disk", journal.failures());
+    JournalStatistics.Fsyncs fsyncs = journal.fsyncs();
+    durationHistogram(
+        "aitta_journal_fsync_seconds",
+        "Time to fsync a group commit",
+        fsyncs.boundsNanos(),
+        fsyncs.counts(),
+        fsyncs.sumNanos());
+  }
+
+  private void store(StateStore store) {
+    try {
+      state(store.statistics());
+      disk(store.diskSpace());
+    } catch (StorageException e) {
+      // The store is being closed, so this scrape omits its metrics.
+    }
+  }
+
+  private void state(StateStatistics state) {
+    gauge("aitta_storage_table_bytes", "RocksDB table files", state.tableBytes());
+    gauge("aitta_storage_blob_bytes", "RocksDB blob files", state.blobBytes());
+    gauge("aitta_storage_memtable_bytes", "RocksDB memtables", state.memtableBytes());
+    gauge("aitta_storage_block_cache_bytes", "RocksDB block cache", state.blockCacheBytes());
+    gauge("aitta_storage_table_reader_bytes", "RocksDB indexes", state.tableReaderBytes());
+    counter("aitta_storage_blob_read_bytes", "Bytes read from blob files", state.blobBytesRead());
+    counter("aitta_storage_block_cache_hits", "Blocks found in the cache", state.blockCacheHits());
+    counter("aitta_storage_block_cache_misses", "Blocks read from disk", state.blockCacheMisses());
+    counter(
+        "aitta_storage_filter_hits",
+        "Reads of absent rows answered by a filter",
+        state.filterHits());
+    counter("aitta_storage_flushed_bytes", "Bytes written by flushes", state.flushedBytes());
+    counter(
+        "aitta_storage_compaction_read_bytes",
+        "Bytes read by compaction",
+        state.compactionReadBytes());
+    counter(
+        "aitta_storage_compaction_written_bytes",
+        "Bytes written by compaction",
+        state.compactionWrittenBytes());
+    gauge(
+        "aitta_storage_pending_compaction_bytes",
+        "Bytes waiting for compaction",
+        state.pendingCompactionBytes());
+    counter(
+        "aitta_storage_stall_seconds",
+        "Total time that writes waited for flush or compaction",
+        state.stallMicros() / 1e6);
+    gauge("aitta_storage_level0_files", "Files that every read must check", state.level0Files());
+    counter(
+        "aitta_storage_background_errors",
+        "Failed flushes and compactions",
+        state.backgroundErrors());
+    gauge(
+        "aitta_storage_writes_stopped",
+        "1 while writes wait for compaction",
+        state.writesStopped());
+  }
+
+  private void rowCache(RowCache.Statistics rowCache) {
+    gauge(
+        "aitta_storage_row_cache_bytes",
+        "Size of rows cached in the heap, approximately",
+        rowCache.bytes());
+    counter("aitta_storage_row_cache_hits", "Rows found in the heap cache", rowCache.hits());
+    counter(
+        "aitta_storage_row_cache_misses", "Rows not found in the heap cache", rowCache.misses());
+  }
+
+  private void disk(DiskSpace disk) {
+    gauge("aitta_storage_disk_free_bytes", "Free space on the disk", disk.usableBytes());
+    gauge("aitta_storage_disk_total_bytes", "Size of the file system", disk.totalBytes());
+    gauge(
+        "aitta_storage_disk_reserve_bytes",
+        "Free space below which the disk counts as full",
+        disk.reserveBytes());
+    gauge(
+        "aitta_storage_disk_full",
+        "1 while new data is refused because the disk is full",
+        disk.full());
+  }
+
+  private void transfers(List<RangeTransfer> transfers, long bytesPerSecond) {
+    gauge("aitta_handoff_ranges", "Ranges being transferred to this node", transfers.size());
+    gauge(
+        "aitta_handoff_bytes_left",
+        "Bytes of these ranges still to be transferred",
+        Math.max(0, transfers.stream().mapToLong(one -> one.bytesTotal() - one.bytesDone()).sum()));
+    gauge(
+        "aitta_handoff_pace_bytes",
+        "Allowed bytes per second for transfers: handoff.rate, or less while requests wait",
+        bytesPerSecond);
+  }
+}

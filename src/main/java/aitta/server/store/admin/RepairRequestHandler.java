@@ -1,0 +1,93 @@
+package aitta.server.store.admin;
+
+import aitta.core.model.NodeId;
+import aitta.server.cluster.peer.message.PeerMessage;
+import aitta.server.cluster.peer.message.PeerMessage.Reason;
+import aitta.server.cluster.peer.message.RangeMessage;
+import aitta.server.eventual.antientropy.LocalReplicas;
+import aitta.server.eventual.antientropy.RepairScheduler;
+import aitta.server.eventual.antientropy.TombstoneCollector;
+import aitta.server.eventual.antientropy.VerificationResponse;
+import aitta.server.eventual.replica.PeerPositions;
+import aitta.server.eventual.replica.table.RecoveryState;
+import aitta.server.strong.replica.RaftRouter;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Handles the peer requests about repair and recovery that no single replica can handle. They
+ * concern both the replicas of eventual buckets and the Raft logs of strong buckets. This class is
+ * thread-safe.
+ *
+ * @param repairs runs this node's anti-entropy exchanges
+ * @param positions the highest positions ever observed for the replicas of other nodes
+ * @param logs this node's Raft replicas
+ */
+public record RepairRequestHandler(
+    ActorRef<RepairScheduler.Command> repairs,
+    ActorRef<TombstoneCollector.Command> collector,
+    LocalReplicas replicas,
+    PeerPositions positions,
+    RaftRouter logs) {
+  private static final Logger LOG = LoggerFactory.getLogger(RepairRequestHandler.class);
+
+  /** The range index that means all ranges. */
+  public static final int ALL = -1;
+
+  /**
+   * Handles a request; the response may be sent asynchronously.
+   *
+   * @return false if the request is not about repair or recovery
+   */
+  public boolean handle(
+      NodeId from, PeerMessage.PeerRequest request, ActorRef<PeerMessage.PeerResponse> replyTo) {
+    if (request instanceof RangeMessage.StartRepair start) {
+      repairs.tell(new RepairScheduler.Begin(start.range()));
+      replyTo.tell(new RangeMessage.Started(start.id()));
+    } else if (request instanceof RangeMessage.StartCollection start) {
+      collector.tell(new TombstoneCollector.Collect(start.range()));
+    } else if (request instanceof RangeMessage.FetchCaughtUp fetch) {
+      replyTo.tell(new RangeMessage.CaughtUp(fetch.id(), caughtUp(), logs.waiting()));
+    } else if (request instanceof RangeMessage.AcceptLoss accept) {
+      replyTo.tell(acceptLoss(accept));
+    } else if (request instanceof RangeMessage.RepairProgress progress) {
+      repairs.tell(new RepairScheduler.Report(progress.id(), replyTo));
+    } else if (request instanceof RangeMessage.Confirm confirm) {
+      VerificationResponse answer =
+          VerificationResponse.to(
+              confirm.incarnations(), replicas, range -> positions.of(range, from));
+      replyTo.tell(new RangeMessage.Confirmed(confirm.id(), answer.confirmed(), answer.denied()));
+    } else {
+      return false;
+    }
+    return true;
+  }
+
+  private int[] caughtUp() {
+    return replicas.ranges().stream()
+        .filter(range -> is(range, RecoveryState.CAUGHT_UP))
+        .mapToInt(range -> range)
+        .toArray();
+  }
+
+  private boolean is(int range, RecoveryState recovery) {
+    return replicas.of(range).filter(replica -> replica.recovery() == recovery).isPresent();
+  }
+
+  private PeerMessage.PeerResponse acceptLoss(RangeMessage.AcceptLoss accept) {
+    int range = accept.range();
+    logs.acceptLoss(range);
+    if (replicas.of(range).isEmpty()) {
+      String detail = "this node has no replica of range " + range + " yet";
+      return new PeerMessage.Refused(accept.id(), Reason.NOT_OWNER, detail);
+    }
+    if (!is(range, RecoveryState.CAUGHT_UP)) {
+      LOG.warn(
+          "range {}: an operator has accepted data loss; the range resumes with the data on this node",
+          range);
+      replicas.acceptLoss(range);
+    }
+    return new RangeMessage.Started(accept.id());
+  }
+}

@@ -1,0 +1,122 @@
+package aitta.server.store.backup.continuous;
+
+import aitta.core.version.Siblings;
+import aitta.server.cluster.engine.SavedPosition;
+import aitta.server.store.backup.continuous.IncrementChain.Replica;
+import aitta.server.store.backup.format.SavedRows;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * Compacts the files of a continuous backup. It merges consecutive files so that a restore has few
+ * to read, and replaces the files older than the retention period with a new base. It reads only
+ * the backup folder.
+ *
+ * @param keep the retention period: how far back a restore can go
+ * @param width the number of files that are merged into one, at each of the two levels
+ */
+record IncrementCompaction(IncrementFolder folder, int ranges, Duration keep, int width) {
+  static final int DEFAULT_WIDTH = 32;
+
+  /**
+   * The base is rewritten once that would move it forward by at least the retention period divided
+   * by this number.
+   */
+  private static final int BASES_PER_RETENTION = 7;
+
+  /**
+   * Runs all compactions that are due.
+   *
+   * @param saved the sequence number of the last complete incremental backup
+   * @throws aitta.server.store.backup.format.BackupDamagedException if a file is damaged, in which
+   *     case a new base is needed
+   */
+  void run(long saved, Instant now) throws IOException {
+    List<Increment> some = next(complete(saved), now.minus(keep));
+    while (!some.isEmpty()) {
+      Increment merged = merge(some);
+      if (merged.from() == 0) {
+        // The new base is about to become the only copy of this data.
+        IncrementReader.verify(folder.file(merged));
+        for (Increment old : complete(merged.to())) {
+          if (!old.equals(merged)) {
+            folder.delete(old);
+          }
+        }
+      }
+      some = next(complete(saved), now.minus(keep));
+    }
+  }
+
+  private List<Increment> complete(long saved) throws IOException {
+    return folder.list().stream().filter(one -> one.to() <= saved && !one.isMarker()).toList();
+  }
+
+  /**
+   * Returns the next files to merge, or an empty list if no compaction is due. The files are either
+   * a run of incremental backups, or the base with the files older than the retention period.
+   */
+  List<Increment> next(List<Increment> all, Instant kept) {
+    Map<Long, List<Increment>> byStart = Increment.byStart(all);
+    // Several bases exist only if an older file was damaged, so compaction starts at the newest
+    // base.
+    long base =
+        byStart.getOrDefault(0L, List.of()).stream().mapToLong(Increment::to).max().orElse(0);
+    for (long saves = width; saves <= (long) width * width; saves *= width) {
+      for (long from : byStart.keySet()) {
+        long to = from + saves;
+        boolean isMerged = byStart.get(from).stream().anyMatch(one -> one.to() >= to);
+        if (from >= base && from % saves == 0 && !isMerged) {
+          List<Increment> some = Increment.path(byStart, from, to, Instant.MAX);
+          if (!some.isEmpty() && some.get(some.size() - 1).to() == to) {
+            return some;
+          }
+        }
+      }
+    }
+    List<Increment> old = Increment.path(byStart, 0, Long.MAX_VALUE, kept);
+    if (old.size() < 2 || old.get(0).to() != base) {
+      return List.of();
+    }
+    Instant worthIt = old.get(0).until().plus(keep.dividedBy(BASES_PER_RETENTION));
+    return old.get(old.size() - 1).until().isBefore(worthIt) ? List.of() : old;
+  }
+
+  private Increment merge(List<Increment> some) throws IOException {
+    Increment last = some.get(some.size() - 1);
+    Increment merged = new Increment(some.get(0).from(), last.to(), last.until());
+    try (IncrementChain chain = new IncrementChain(folder.path(), some)) {
+      IncrementHeader header = chain.header(merged.fileName());
+      Set<Integer> held = chain.held();
+      try (IncrementWriter writer = new IncrementWriter(folder.file(merged), header)) {
+        for (int part = 0; part < 2 * ranges; part++) {
+          Replica replica = chain.replica(part);
+          if (replica != null && (merged.from() > 0 || held.contains(part))) {
+            write(replica, writer);
+          }
+        }
+        writer.finish();
+      }
+    }
+    return merged;
+  }
+
+  private static void write(Replica replica, IncrementWriter writer) throws IOException {
+    boolean hasNothingBefore =
+        replica.section().isWhole() && !SavedPosition.isStrong(replica.section().part());
+    writer.begin(replica.section());
+    SavedRows rows = replica.rows();
+    for (byte[] row = rows.next(); row != null; row = rows.next()) {
+      Siblings siblings = rows.siblings();
+      // A full copy needs no record of garbage-collected keys.
+      if (!hasNothingBefore || !siblings.versions().isEmpty()) {
+        writer.write(row, siblings);
+      }
+    }
+    writer.end();
+  }
+}

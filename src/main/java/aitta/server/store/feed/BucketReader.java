@@ -1,0 +1,308 @@
+package aitta.server.store.feed;
+
+import aitta.core.feed.FeedCursors.FeedCursor;
+import aitta.core.feed.FeedPosition;
+import aitta.server.cluster.peer.message.RangeMessage.Changed;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * The state of one client's feed: its position in each range, and the lines that are buffered for
+ * it. Not thread-safe.
+ */
+final class BucketReader {
+  /**
+   * The buffer limit per client. A reader that exceeds it leaves the shared fetchers, and resumes
+   * with its own once the client has drained the buffer.
+   */
+  static final long MAX_BYTES = 64 << 10;
+
+  /** The interval at which cursors are sent while the position advances. */
+  static final long CURSOR_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+  /**
+   * Maximum number of changes between two cursors. A backlog is sent much faster than a client may
+   * process it, so purely time-based cursors would give a slow client no point to resume from.
+   */
+  static final int CURSOR_CHANGES = 100;
+
+  /**
+   * Maximum number of concurrent requests while the feed is opening, when the responses are small.
+   */
+  private static final int MAX_IN_FLIGHT_WHILE_OPENING = 32;
+
+  private static final int MAX_IN_FLIGHT = 4;
+
+  /** Lower and upper bounds on the delay before the reader is checked again. */
+  private static final long MIN_DELAY_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+
+  private static final long MAX_DELAY_NANOS = TimeUnit.MINUTES.toNanos(1);
+
+  /** The reason why a reader cannot continue, and the range that caused it. */
+  record Failure(RangeFetcher.StopReason trouble, int range) {}
+
+  private final FeedRequest request;
+  private final FeedMemoryBudget memory;
+
+  private final Map<Integer, RangeFetcher> own = new HashMap<>(); // its private fetchers, by range
+  private final Map<Integer, RangeFetcher> shared =
+      new HashMap<>(); // its shared fetchers, by range
+  // where it is ahead of a shared fetcher
+  private final Map<Integer, FeedPosition> ahead = new HashMap<>();
+  private final Deque<RangeFetcher> queue =
+      new ArrayDeque<>(); // fetchers waiting to send a request
+  private List<Feed.Line> lines = new ArrayList<>();
+  private long bytes;
+  private int inFlight;
+  private int unknown; // number of ranges for which no owner has responded yet
+  private int finished; // number of fully read ranges, if the feed ends on catching up
+  private Failure failure;
+  private boolean hasMoved; // whether the position has advanced since the last cursor
+  private boolean needsCursor = true; // whether a cursor must precede the next change
+  private int changesSinceCursor;
+  private long cursorNanos;
+  private long changedNanos; // when the feed was opened or last received a change
+
+  BucketReader(FeedRequest request, FeedMemoryBudget memory) {
+    this.request = request;
+    this.memory = memory;
+  }
+
+  FeedRequest request() {
+    return request;
+  }
+
+  /** Returns whether the feed waits for new changes after it has caught up. */
+  boolean waits() {
+    return !request.quiet().isZero();
+  }
+
+  Map<Integer, RangeFetcher> own() {
+    return own;
+  }
+
+  /** Returns the private or shared fetcher of one of the reader's ranges. */
+  RangeFetcher fetcher(int range) {
+    return own.getOrDefault(range, shared.get(range));
+  }
+
+  /** Returns the fetchers that this reader shares with other readers. */
+  List<RangeFetcher> shared() {
+    return List.copyOf(shared.values());
+  }
+
+  boolean shares(RangeFetcher fetcher) {
+    return shared.get(fetcher.range()) == fetcher;
+  }
+
+  // Fetching
+
+  /** Switches a range to a private fetcher. */
+  void read(RangeFetcher fetcher) {
+    shared.remove(fetcher.range());
+    ahead.remove(fetcher.range());
+    own.put(fetcher.range(), fetcher);
+    queue.add(fetcher);
+  }
+
+  /**
+   * Switches a range to a shared fetcher. The reader's private fetcher must not be behind the
+   * shared one.
+   */
+  void share(RangeFetcher fetcher) {
+    RangeFetcher mine = own.remove(fetcher.range());
+    if (mine != null && mine.position().number() > fetcher.position().number()) {
+      ahead.put(fetcher.range(), mine.position());
+    }
+    shared.put(fetcher.range(), fetcher);
+    fetcher.addSharer();
+  }
+
+  /**
+   * Returns whether the reader has already received everything up to this position of its shared
+   * fetcher.
+   */
+  boolean hasReceivedUpTo(int range, FeedPosition at) {
+    FeedPosition mine = ahead.get(range);
+    if (mine == null) {
+      return false;
+    }
+    boolean isBeyond = mine.start() == at.start() && mine.number() >= at.number();
+    if (!isBeyond) {
+      ahead.remove(range);
+    }
+    return isBeyond;
+  }
+
+  void enqueue(RangeFetcher fetcher) {
+    queue.add(fetcher);
+  }
+
+  /** Dequeues the next fetcher that may send a request, or returns null if none may do so now. */
+  RangeFetcher next() {
+    if (queue.isEmpty()) {
+      return null;
+    }
+    if (isOpen()) {
+      boolean mayAsk =
+          inFlight < (request.values() ? 1 : MAX_IN_FLIGHT) && !isFull() && !memory.isFull();
+      return mayAsk ? queue.poll() : null;
+    }
+    // The client reads nothing until the feed is open, so ranges that have responded wait for the
+    // others.
+    for (Iterator<RangeFetcher> all = queue.iterator();
+        all.hasNext() && inFlight < MAX_IN_FLIGHT_WHILE_OPENING; ) {
+      RangeFetcher fetcher = all.next();
+      if (!fetcher.isEstablished()) {
+        all.remove();
+        return fetcher;
+      }
+    }
+    return null;
+  }
+
+  void onRequestSent(FetchRequest fetch) {
+    inFlight++;
+    memory.hold(fetch.bytes(request.values()));
+  }
+
+  void onRequestCompleted(FetchRequest fetch) {
+    inFlight--;
+    memory.release(fetch.bytes(request.values()));
+  }
+
+  /**
+   * Clears the buffer and releases its memory, after the client has taken the lines or has
+   * disconnected.
+   */
+  void close() {
+    lines = new ArrayList<>();
+    memory.release(bytes);
+    bytes = 0;
+  }
+
+  void awaitsFirstAnswer() {
+    unknown++;
+  }
+
+  void hasFirstAnswer() {
+    unknown--;
+  }
+
+  /** Returns whether an owner has responded for every range. */
+  boolean isOpen() {
+    return unknown == 0;
+  }
+
+  /** Records that a range has been read to its end. */
+  void finished() {
+    finished++;
+  }
+
+  void fail(RangeFetcher.StopReason trouble, int range) {
+    failure = failure == null ? new Failure(trouble, range) : failure;
+  }
+
+  /** Returns the reason why the reader cannot continue, or null if it has not failed. */
+  Failure failure() {
+    return failure;
+  }
+
+  // Delivery to the client
+
+  /** Buffers a change for the client, preceded by a cursor if one is due. */
+  void deliver(Changed change, long nowNanos) {
+    if (needsCursor || changesSinceCursor >= CURSOR_CHANGES) {
+      addCursor(nowNanos);
+    }
+    lines.add(new Feed.Change(change));
+    changesSinceCursor++;
+    bytes += change.entry().bytes();
+    memory.hold(change.entry().bytes());
+    changedNanos = nowNanos;
+    hasMoved = true;
+  }
+
+  /** Records that the position has advanced, even if no change matched the reader's prefix. */
+  void moved() {
+    hasMoved = true;
+  }
+
+  /**
+   * Records that a range has switched to another owner, which may hold and deliver older versions
+   * of some keys. A new cursor must come first: a client that resumed from an earlier cursor would
+   * never receive the newer versions again.
+   */
+  void onNumberingSwitched() {
+    needsCursor = true;
+  }
+
+  boolean isFull() {
+    return bytes >= MAX_BYTES || bytes > 0 && memory.isFull();
+  }
+
+  void opened(long nowNanos) {
+    changedNanos = nowNanos;
+  }
+
+  private boolean isOver(long nowNanos, boolean isFetchFailing) {
+    return waits()
+        ? own.isEmpty() && !isFetchFailing && nowNanos - changedNanos >= request.quiet().toNanos()
+        : finished == request.ranges().size();
+  }
+
+  /**
+   * Removes and returns the lines buffered for the client.
+   *
+   * @param isFetchFailing whether a shared fetcher is failing, so that an idle feed may still be
+   *     missing changes
+   * @return null if there are no lines
+   */
+  Feed.Batch take(long nowNanos, boolean isFetchFailing) {
+    boolean isLast = isOver(nowNanos, isFetchFailing);
+    boolean isDue = hasMoved && nowNanos - cursorNanos >= CURSOR_NANOS;
+    if (isLast || isDue || cursorNanos == 0) {
+      addCursor(nowNanos);
+    }
+    if (lines.isEmpty()) {
+      return null;
+    }
+    List<Feed.Line> batch = lines;
+    close();
+    return new Feed.Batch(batch, isLast);
+  }
+
+  /**
+   * Returns the delay until a cursor or the idle timeout may be due, assuming that no change
+   * arrives.
+   */
+  long nanosUntilDue(long nowNanos) {
+    long untilCursor = hasMoved ? cursorNanos + CURSOR_NANOS - nowNanos : MAX_DELAY_NANOS;
+    long untilEnd =
+        waits() && own.isEmpty()
+            ? changedNanos + request.quiet().toNanos() - nowNanos
+            : MAX_DELAY_NANOS;
+    return Math.max(MIN_DELAY_NANOS, Math.min(MAX_DELAY_NANOS, Math.min(untilCursor, untilEnd)));
+  }
+
+  private void addCursor(long nowNanos) {
+    List<FeedPosition> places = new ArrayList<>(request.ranges().size());
+    for (int range : request.ranges()) {
+      places.add(fetcher(range).position());
+    }
+    if (places.contains(FeedPosition.NOW)) {
+      return; // a client that resumed from NOW would skip the changes in between
+    }
+    lines.add(new Feed.Checkpoint(new FeedCursor(request.strong(), request.part(), places)));
+    cursorNanos = nowNanos;
+    changesSinceCursor = 0;
+    needsCursor = false;
+    hasMoved = false;
+  }
+}

@@ -1,0 +1,330 @@
+package aitta.server.strong.execution;
+
+import aitta.core.model.Key;
+import aitta.core.model.NodeId;
+import aitta.core.quorum.Outcome;
+import aitta.core.quorum.Request;
+import aitta.core.strong.ObjectStore;
+import aitta.core.strong.row.EntryFullException;
+import aitta.server.support.clock.NodeClock;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
+import java.util.function.BiFunction;
+import java.util.function.LongConsumer;
+
+/**
+ * The clients that are blocked at the leader of a range in commands such as {@code BLPOP}. An entry
+ * that changes an object also serves the clients that are blocked on it, in arrival order.
+ *
+ * <p>An element that is popped for a client on a dead node is lost. A client is therefore served
+ * only if its node has sent a message very recently. Otherwise the leader first checks that the
+ * node is alive, and later clients wait for that check. Clients on unreachable nodes are skipped.
+ * Confined to the replica's actor.
+ */
+final class BlockedClientQueue {
+  /** Maximum number of blocked clients per range. */
+  private static final int MAX_CLIENTS = 100_000;
+
+  /** Maximum total size of the blocked clients' commands per range. */
+  private static final long MAX_BYTES = 64L << 20;
+
+  /** How long after its last message a node is assumed to be alive. */
+  private static final long ALIVE_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+
+  /** How long a node has to respond to a liveness check. */
+  private static final long LIVENESS_TIMEOUT_MILLIS = 500;
+
+  /**
+   * A blocked client.
+   *
+   * @param request carries the id under which the client's later response is sent
+   * @param keys the command is retried when one of these objects changes
+   */
+  private record BlockedClient(
+      LeaderRequest request, Request.RunCommands run, long sinceNanos, List<Key> keys) {
+    private static final Comparator<BlockedClient> IN_ORDER =
+        (blocked, other) -> {
+          int order = Long.signum(blocked.sinceNanos - other.sinceNanos);
+          return order != 0
+              ? order
+              : Long.compare(blocked.run.waiter().id(), other.run.waiter().id());
+        };
+  }
+
+  private final NodeId self;
+  private final BiFunction<Request, ObjectStore, Outcome> executor;
+  private final AllOrNothing allOrNothing;
+  private final NodeClock clock;
+  private final LongConsumer startLivenessTimer;
+  private final Map<Long, BlockedClient> byClient = new HashMap<>();
+  private final Map<Key, TreeSet<BlockedClient>> byKey = new HashMap<>();
+  private final Map<NodeId, Long> heardNanos = new HashMap<>();
+  private final Set<NodeId> probed = new HashSet<>(); // nodes with a pending liveness check
+  private final Set<NodeId> unreachable = new HashSet<>(); // nodes that have become unreachable
+  // keys changed since their blocked clients were last tried
+  private final Set<Key> changed = new LinkedHashSet<>();
+  private long bytes;
+
+  /**
+   * Creates an empty queue.
+   *
+   * @param executor executes a request
+   * @param startLivenessTimer schedules a call of {@link #onLivenessTimeout} after the given
+   *     milliseconds
+   */
+  BlockedClientQueue(
+      NodeId self,
+      BiFunction<Request, ObjectStore, Outcome> executor,
+      AllOrNothing allOrNothing,
+      NodeClock clock,
+      LongConsumer startLivenessTimer) {
+    this.self = self;
+    this.executor = executor;
+    this.allOrNothing = allOrNothing;
+    this.clock = clock;
+    this.startLivenessTimer = startLivenessTimer;
+  }
+
+  /**
+   * Returns whether a blocked client may be servable now: one of its keys has changed, and no
+   * liveness check is pending.
+   */
+  boolean isReady() {
+    return !changed.isEmpty() && probed.isEmpty();
+  }
+
+  /**
+   * Returns whether a liveness check is pending. New blocking requests must then wait, so that they
+   * do not overtake the clients that are already blocked.
+   */
+  boolean isHeld() {
+    return !probed.isEmpty();
+  }
+
+  /**
+   * Returns whether a liveness check of {@code node} is pending. Null stands for the local node.
+   */
+  boolean isBeingProbed(NodeId node) {
+    return probed.contains(node);
+  }
+
+  /**
+   * Records that a message has arrived from a node, which completes any liveness check of that
+   * node.
+   */
+  void heard(NodeId node) {
+    heardNanos.put(node, clock.nanos());
+    probed.remove(node);
+    unreachable.remove(node);
+  }
+
+  /** Handles a change in the set of reachable nodes. */
+  void onReachabilityChanged(Set<NodeId> before, Set<NodeId> now) {
+    unreachable.addAll(before);
+    unreachable.removeAll(now);
+    unreachable.remove(self);
+  }
+
+  /**
+   * Drops the blocked clients of the nodes that did not respond to the liveness check. If such a
+   * node is alive after all, it resends their commands.
+   */
+  void onLivenessTimeout() {
+    for (BlockedClient blocked : List.copyOf(byClient.values())) {
+      if (probed.contains(blocked.request().from())) {
+        giveUp(blocked);
+      }
+    }
+    probed.clear();
+  }
+
+  private void giveUp(BlockedClient blocked) {
+    remove(blocked);
+    blocked.request().redirect(null);
+  }
+
+  /**
+   * Executes a blocking command, and queues the client if the command cannot complete yet. A
+   * duplicate is not executed again, nor is a stale request that arrives after the client's next
+   * one.
+   *
+   * @return {@link Outcome.Blocked} if the client is now blocked or no longer waits for this
+   *     request
+   */
+  Outcome run(LeaderRequest request, Request.RunCommands run, ObjectStore objects) {
+    Request.Waiter client = run.waiter();
+    BlockedClient before = byClient.get(client.id());
+    if (before != null && before.run().waiter().number() > client.number()
+        || objects.blockingReplies().lastOf(client.id()) > client.number()) {
+      return new Outcome.Blocked(List.of(), run.commands());
+    }
+    if (before != null) {
+      remove(before);
+    }
+    if (run.commands().length == 0) {
+      // An empty command cancels the wait of a client that has disconnected.
+      return new Outcome.Blocked(List.of(), run.commands());
+    }
+    Outcome outcome = once(run, objects);
+    if (!(outcome instanceof Outcome.Blocked nothing)) {
+      return outcome;
+    }
+    if (byClient.size() >= MAX_CLIENTS || bytes >= MAX_BYTES) {
+      return new Outcome.Overloaded(
+          byClient.size()
+              + " clients are already blocked on keys of this range, which is at its limit; retry later");
+    }
+    long since = clock.nanos() - TimeUnit.MILLISECONDS.toNanos(client.waitedMillis());
+    long waited = Math.max(1, client.waitedMillis());
+    add(
+        new BlockedClient(
+            request.as(client.replyId()),
+            run.with(nothing.commands())
+                .with(
+                    new Request.Waiter(
+                        client.id(),
+                        client.number(),
+                        client.maxMillis(),
+                        waited,
+                        client.replyId())),
+            before == null ? since : before.sinceNanos(),
+            nothing.keys()));
+    return new Outcome.Blocked(List.of(), nothing.commands());
+  }
+
+  private Outcome once(Request.RunCommands run, ObjectStore objects) {
+    Request.Waiter client = run.waiter();
+    byte[] known = objects.blockingReplies().find(client.id(), client.number());
+    if (known != null) {
+      return new Outcome.CommandsDone(known);
+    }
+    return allOrNothing.run(
+        run,
+        objects,
+        () -> {
+          long before = objects.changes();
+          Outcome outcome = executor.apply(run, objects);
+          // Empty replies and errors are stored too. Otherwise an earlier attempt that is still in
+          // flight could pop an element that no client receives.
+          boolean isKept = objects.changes() != before || !run.isRead();
+          if (isKept && outcome instanceof Outcome.CommandsDone done) {
+            objects.blockingReplies().keep(client.id(), client.number(), done.reply());
+          }
+          return outcome;
+        });
+  }
+
+  private void add(BlockedClient blocked) {
+    byClient.put(blocked.run().waiter().id(), blocked);
+    bytes += blocked.run().commands().length;
+    for (Key key : blocked.keys()) {
+      byKey.computeIfAbsent(key, any -> new TreeSet<>(BlockedClient.IN_ORDER)).add(blocked);
+    }
+  }
+
+  private void remove(BlockedClient blocked) {
+    byClient.remove(blocked.run().waiter().id());
+    bytes -= blocked.run().commands().length;
+    for (Key key : blocked.keys()) {
+      TreeSet<BlockedClient> queue = byKey.get(key);
+      if (queue != null && queue.remove(blocked) && queue.isEmpty()) {
+        byKey.remove(key);
+        changed.remove(key);
+      }
+    }
+  }
+
+  /**
+   * Serves the clients that are blocked on changed keys.
+   *
+   * @param answer receives each served request and its outcome
+   * @throws EntryFullException if the remaining clients have to be served in a later entry
+   */
+  void serve(ObjectStore objects, BiConsumer<LeaderRequest, Outcome> answer) {
+    note(objects);
+    while (isReady()) {
+      Key key = changed.iterator().next();
+      if (serve(key, objects, answer)) {
+        changed.remove(key);
+      }
+      note(objects);
+    }
+  }
+
+  /** Records which keys with blocked clients have changed, for the next call of {@link #serve}. */
+  void note(ObjectStore objects) {
+    for (Key key : objects.takeChanged()) {
+      if (byKey.containsKey(key)) {
+        changed.add(key);
+      }
+    }
+  }
+
+  /**
+   * Serves the clients that are blocked on one key. Returns false if a liveness check has to
+   * complete first.
+   */
+  private boolean serve(Key key, ObjectStore objects, BiConsumer<LeaderRequest, Outcome> answer) {
+    TreeSet<BlockedClient> queue = byKey.get(key);
+    BlockedClient blocked = queue == null ? null : queue.first();
+    while (blocked != null && objects.mayUnblock(key)) {
+      NodeId node = blocked.request().from();
+      if (unreachable.contains(node) || hasTimedOut(blocked)) {
+        giveUp(blocked);
+        blocked = queue.higher(blocked);
+        continue;
+      }
+      if (!isAlive(node)) {
+        probed.add(node);
+        blocked.request().redirect(self);
+        startLivenessTimer.accept(LIVENESS_TIMEOUT_MILLIS);
+        return false;
+      }
+      note(objects);
+      Outcome outcome = once(blocked.run(), objects);
+      if (outcome instanceof Outcome.Blocked) {
+        objects.takeChanged(); // discard the changes that were rolled back
+      } else {
+        remove(blocked);
+        answer.accept(blocked.request(), outcome);
+      }
+      blocked = queue.higher(blocked);
+    }
+    return true;
+  }
+
+  /**
+   * Returns whether the client's blocking timeout has expired. Such a client has made its final
+   * attempt, possibly at another leader, so the request queued here is stale.
+   */
+  private boolean hasTimedOut(BlockedClient blocked) {
+    long waited = TimeUnit.NANOSECONDS.toMillis(clock.nanos() - blocked.sinceNanos());
+    return waited >= blocked.run().waiter().maxMillis();
+  }
+
+  private boolean isAlive(NodeId node) {
+    Long heard = heardNanos.get(node);
+    return node.equals(self) || heard != null && clock.nanos() - heard < ALIVE_NANOS;
+  }
+
+  /** Sends all to another leader. */
+  void redirectAll(NodeId leader) {
+    List<BlockedClient> all = new ArrayList<>(byClient.values());
+    byClient.clear();
+    byKey.clear();
+    changed.clear();
+    probed.clear();
+    heardNanos.clear();
+    bytes = 0;
+    all.forEach(blocked -> blocked.request().redirect(leader));
+  }
+}

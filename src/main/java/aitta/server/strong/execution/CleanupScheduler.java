@@ -1,0 +1,78 @@
+package aitta.server.strong.execution;
+
+import aitta.core.strong.ObjectStore;
+import aitta.core.strong.request.Cleaner;
+import java.util.function.LongConsumer;
+
+/**
+ * Schedules the leader's deletion of expired objects, orphaned field rows and old delete records.
+ * The work is done in bounded batches, one per Raft entry, with a pause between batches.
+ *
+ * <p>A range is checked shortly after a change and when its next object expires; an idle range
+ * costs nothing. Followers run the same timers, so that a new leader starts with any overdue work.
+ */
+public final class CleanupScheduler {
+  /** Limit per Raft entry for each kind of work: expired objects, field rows and delete records. */
+  private static final int MAX_ROWS = 1_000;
+
+  private static final long PAUSE_MILLIS = 50;
+
+  /** Delay between a committed change and the next check for expired objects. */
+  private static final long CHECK_DELAY_MILLIS = 1_000;
+
+  private static final long MAX_SLEEP_MILLIS = 86_400_000;
+
+  private final long graceMillis;
+  private final LongConsumer startTimer;
+  private boolean isDue;
+  private boolean isSoon; // whether the timer is set to fire within CHECK_DELAY_MILLIS
+
+  /**
+   * Creates the schedule for one range.
+   *
+   * @param graceMillis how long delete records are kept for change feeds
+   * @param startTimer schedules a call of {@link #wake} after the given milliseconds, replacing any
+   *     earlier timer
+   */
+  public CleanupScheduler(long graceMillis, LongConsumer startTimer) {
+    this.graceMillis = graceMillis;
+    this.startTimer = startTimer;
+  }
+
+  /**
+   * Schedules a check after an entry was committed, because the entry may have left something to
+   * delete.
+   */
+  void changed() {
+    if (!isSoon) {
+      isSoon = true;
+      startTimer.accept(CHECK_DELAY_MILLIS);
+    }
+  }
+
+  void wake() {
+    isSoon = false;
+    isDue = true;
+  }
+
+  boolean isDue() {
+    return isDue;
+  }
+
+  /** Deletes one batch and schedules the next check. */
+  void run(ObjectStore objects) {
+    isDue = false;
+    Cleaner cleaner = new Cleaner(objects);
+    boolean hasMore = cleaner.expire(MAX_ROWS);
+    hasMore |= cleaner.clear(MAX_ROWS);
+    hasMore |= cleaner.forget(graceMillis, MAX_ROWS);
+    long next = cleaner.nextCleanupMillis(graceMillis);
+    if (hasMore) {
+      isSoon = true;
+      startTimer.accept(PAUSE_MILLIS);
+    } else if (next != ObjectStore.NEVER && !isSoon) {
+      long sleep = Math.max(PAUSE_MILLIS, next - objects.millis());
+      startTimer.accept(Math.min(MAX_SLEEP_MILLIS, sleep));
+    }
+  }
+}

@@ -1,0 +1,136 @@
+package aitta.server.strong.execution;
+
+import aitta.core.model.NodeId;
+import aitta.core.quorum.Outcome;
+import aitta.core.raft.Position;
+import aitta.core.strong.request.RequestExecutor;
+import aitta.core.strong.row.Notice;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+
+/**
+ * Holds a leader's responses until they are safe to send: until their entry is committed or, for
+ * requests that changed nothing, until a majority has confirmed the leadership. Confined to the
+ * replica's actor.
+ */
+public final class PendingResponses {
+  /**
+   * A response that waits to be sent.
+   *
+   * @param notices notifications, such as published messages, to deliver before the response
+   */
+  record PendingResponse(LeaderRequest request, Outcome outcome, List<Notice> notices) {}
+
+  /** The responses that wait for the leadership confirmation with this read number. */
+  private record Reading(long read, List<PendingResponse> answers) {}
+
+  private final RequestExecutor executor;
+  private final int n;
+  private final Deque<Reading> reading = new ArrayDeque<>();
+  private Position proposedAt; // position of the proposed entry, or null
+  private List<PendingResponse> decided = List.of(); // responses to send when that entry commits
+  private List<Notice> ended = List.of(); // notifications for objects that expire in that entry
+  private long lastRead;
+
+  /**
+   * Creates an empty set of responses.
+   *
+   * @param n number of owners of the range
+   */
+  public PendingResponses(RequestExecutor executor, int n) {
+    this.executor = executor;
+    this.n = n;
+  }
+
+  int count() {
+    int count = decided.size();
+    for (Reading one : reading) {
+      count += one.answers().size();
+    }
+    return count;
+  }
+
+  /**
+   * Holds the responses of requests that changed nothing. Returns the read number for which the
+   * leadership must be confirmed.
+   */
+  long holdUntilConfirmed(List<PendingResponse> answers) {
+    reading.add(new Reading(++lastRead, answers));
+    return lastRead;
+  }
+
+  /**
+   * Holds responses until the entry at {@code at} is committed.
+   *
+   * @param notices notifications for the objects that expire in that entry
+   */
+  void holdUntilCommitted(Position at, List<PendingResponse> answers, List<Notice> notices) {
+    proposedAt = at;
+    decided = answers;
+    ended = notices;
+  }
+
+  /** Sends the responses that were waiting for the committed entry at {@code at}. */
+  public void decided(Position at) {
+    if (at.equals(proposedAt)) {
+      proposedAt = null;
+      tell(decided);
+      executor.publish(ended, () -> {});
+      decided = List.of();
+    }
+  }
+
+  /**
+   * Sends the responses of all reads up to this number, after the leadership has been confirmed.
+   */
+  public void confirmed(long read) {
+    while (!reading.isEmpty() && reading.peek().read() <= read) {
+      tell(reading.remove().answers());
+    }
+  }
+
+  private void tell(List<PendingResponse> answers) {
+    for (PendingResponse answer : answers) {
+      executor.publish(answer.notices(), () -> answer.request().respond(answer.outcome()));
+    }
+  }
+
+  /** Redirects all reads up to this number, because the leadership could not be confirmed. */
+  public void unconfirmed(long read, NodeId leader) {
+    while (!reading.isEmpty() && reading.peek().read() <= read) {
+      reading.remove().answers().forEach(answer -> answer.request().redirect(leader));
+    }
+  }
+
+  /**
+   * Fails the requests of a proposal that was rejected or whose fate is unknown. Requests that are
+   * safe to retry are redirected; the others get an error that reports an unknown outcome.
+   */
+  public void lost(Position at, boolean mayBeDecided, NodeId leader) {
+    if (at != null && at.equals(proposedAt)) {
+      proposedAt = null;
+      for (PendingResponse answer : decided) {
+        if (mayBeDecided && !answer.request().request().mayRepeat()) {
+          answer.request().respond(unknownOutcome());
+        } else {
+          answer.request().redirect(leader);
+        }
+      }
+      decided = List.of();
+    }
+  }
+
+  /** Fails all pending responses. A proposed entry may still be committed by the next leader. */
+  public void fail() {
+    lost(proposedAt, true, null);
+    unconfirmed(lastRead, null);
+  }
+
+  private Outcome unknownOutcome() {
+    return new Outcome.QuorumNotMet(
+        n / 2 + 1,
+        1,
+        "the leader of the range changed before the write was confirmed; it may have been done");
+  }
+}

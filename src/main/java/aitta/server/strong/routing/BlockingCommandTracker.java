@@ -1,0 +1,427 @@
+package aitta.server.strong.routing;
+
+import aitta.core.model.Key;
+import aitta.core.model.NodeId;
+import aitta.core.quorum.Outcome;
+import aitta.core.quorum.Request;
+import aitta.core.ring.Route;
+import aitta.server.cluster.peer.Peers;
+import aitta.server.cluster.peer.message.PeerMessage;
+import aitta.server.cluster.request.Caller;
+import aitta.server.cluster.request.RequestActor;
+import aitta.server.cluster.request.RequestPool;
+import aitta.server.support.clock.NodeClock;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.PostStop;
+import org.apache.pekko.actor.typed.PreRestart;
+import org.apache.pekko.actor.typed.javadsl.AbstractBehavior;
+import org.apache.pekko.actor.typed.javadsl.ActorContext;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.apache.pekko.actor.typed.javadsl.Receive;
+import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
+
+/**
+ * Tracks the clients of this node that are in a blocking Redis command, such as {@code BLPOP}. The
+ * clients are queued at the leader of the range; this actor keeps an entry and a timer for each.
+ *
+ * <p>The command is resent when the leader asks for that, when the leader becomes unreachable, and
+ * periodically in case a response was lost. When the client's timeout expires, a final non-blocking
+ * attempt cancels the wait, so that no element is popped for a client that already has its
+ * response.
+ *
+ * <p>Each client has at most one attempt in flight. Otherwise a delayed attempt could arrive after
+ * the final one and pop an element that no client receives.
+ */
+public final class BlockingCommandTracker extends AbstractBehavior<BlockingCommandTracker.Command> {
+  public sealed interface Command {}
+
+  /**
+   * Starts a blocking command.
+   *
+   * @param replyTo receives exactly one outcome, possibly hours later
+   */
+  public record Submit(Request.RunCommands request, Caller caller, ActorRef<Outcome> replyTo)
+      implements Command {}
+
+  /**
+   * Unblocks a client before its timeout.
+   *
+   * @param client id of the {@link Request.Waiter}
+   * @param isGone whether the client has disconnected, in which case no element may be popped for
+   *     it
+   */
+  public record Release(long client, boolean isGone) implements Command {}
+
+  private record Answered(long replyId, Request.RunCommands asked, Outcome outcome)
+      implements Command {}
+
+  private record Replied(long client, PeerMessage.PeerResponse reply) implements Command {}
+
+  private record Wake(long client, long replyId) implements Command {}
+
+  private enum CheckReachability implements Command {
+    INSTANCE
+  }
+
+  /** Delay before a failed attempt is retried. */
+  private static final Duration RETRY_DELAY = Duration.ofMillis(250);
+
+  /**
+   * How long failed attempts are retried. Retries are safe because the leader deduplicates them.
+   */
+  private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(5);
+
+  /** Time beyond a request's timeout after which the router actor is considered to have failed. */
+  private static final Duration ROUTER_GRACE = Duration.ofMinutes(1);
+
+  /**
+   * Limits the rate of renewals, which resend a blocked command in case a response was lost. A
+   * client renews after its request's timeout, or after this duration times the number of blocked
+   * clients if that is longer: 5 s for 1,000 clients.
+   */
+  private static final Duration RENEWAL_SPACING = Duration.ofMillis(5);
+
+  /**
+   * Maximum interval between renewals. The leader must still remember a lost response when the
+   * renewal arrives.
+   */
+  private static final Duration MAX_RENEWAL = Duration.ofSeconds(60);
+
+  /** Interval between checks of the leaders' reachability while any client is blocked. */
+  private static final Duration REACHABILITY_CHECK_INTERVAL = Duration.ofMillis(250);
+
+  /** The state of one client's blocking command. */
+  private static final class BlockedCommand {
+    Request.RunCommands request;
+    final Caller caller;
+    final ActorRef<Outcome> replyTo;
+    final long sinceNanos;
+    long replyId; // correlation id for the leader's later messages
+    boolean isAsking; // whether an attempt is in flight
+    boolean isResendRequested; // whether the leader asked for a resend during that attempt
+    boolean hasWaited;
+    boolean mayBeServed; // true once the client was queued at a leader or a response was lost
+    boolean isDue; // whether the client has timed out or was unblocked
+    boolean isLast; // whether the final, non-blocking attempt was sent
+    long failedNanos; // start of the current series of failed attempts
+    boolean hasFailed;
+
+    BlockedCommand(Submit message, long sinceNanos) {
+      this.request = message.request();
+      this.caller = message.caller();
+      this.replyTo = message.replyTo();
+      this.sinceNanos = sinceNanos;
+    }
+
+    long client() {
+      return request.waiter().id();
+    }
+
+    Key key() {
+      return request.key();
+    }
+  }
+
+  private final TimerScheduler<Command> timers;
+  private final Peers peers;
+  private final NodeClock clock;
+  private final Route.Routes routes;
+  private final LeaderCache leaders;
+  private final RequestPool routers;
+  private final Map<Long, BlockedCommand> waiting = new HashMap<>();
+  private Set<NodeId> reachable = Set.of();
+
+  private BlockingCommandTracker(
+      ActorContext<Command> context,
+      TimerScheduler<Command> timers,
+      RoutingContext shared,
+      RequestPool routers) {
+    super(context);
+    this.timers = timers;
+    this.peers = shared.peers();
+    this.clock = shared.clock();
+    this.routes = shared.routes();
+    this.leaders = shared.leaders();
+    this.routers = routers;
+  }
+
+  /**
+   * Creates the actor.
+   *
+   * @param routers the actors that send each attempt to the leader
+   */
+  public static Behavior<Command> create(RoutingContext shared, RequestPool routers) {
+    return Behaviors.setup(
+        context ->
+            Behaviors.withTimers(
+                timers -> new BlockingCommandTracker(context, timers, shared, routers)));
+  }
+
+  @Override
+  public Receive<Command> createReceive() {
+    return newReceiveBuilder()
+        .onMessage(Submit.class, this::onSubmit)
+        .onMessage(Release.class, this::onRelease)
+        .onMessage(Answered.class, this::onAnswered)
+        .onMessage(Replied.class, this::onReplied)
+        .onMessage(Wake.class, this::onWake)
+        .onMessage(CheckReachability.class, message -> onCheckReachability())
+        .onSignal(PreRestart.class, signal -> onEnd())
+        .onSignal(PostStop.class, signal -> onEnd())
+        .build();
+  }
+
+  private Behavior<Command> onSubmit(Submit message) {
+    BlockedCommand blocked = new BlockedCommand(message, clock.nanos());
+    long client = blocked.client();
+    blocked.replyId =
+        peers.open(getContext().getSelf(), (from, reply) -> new Replied(client, reply));
+    waiting.put(client, blocked);
+    ask(blocked);
+    return this;
+  }
+
+  private void ask(BlockedCommand blocked) {
+    timers.cancel(blocked);
+    blocked.isAsking = true;
+    blocked.isResendRequested = false;
+    blocked.isLast = blocked.isDue;
+    long replyId = blocked.replyId;
+    Caller caller = blocked.caller;
+    NodeId self = peers.self();
+    Request.RunCommands asked =
+        new Request.RunCommands(
+            blocked.key(),
+            blocked.request.commands(),
+            blocked.request.isRead(),
+            timeout(blocked),
+            state(blocked, blocked.isLast ? 0 : replyId));
+    getContext()
+        .ask(
+            Outcome.class,
+            routers.actorFor(asked.key()),
+            asked.timeout().plus(ROUTER_GRACE),
+            replyTo -> new RequestActor.Submit(asked, caller, replyTo),
+            (outcome, failure) ->
+                new Answered(
+                    replyId, asked, failure == null ? outcome : RequestActor.aborted(self)));
+  }
+
+  /**
+   * Returns the timeout of the next attempt. It is the request's own timeout, capped after a
+   * failure at the remainder of {@link #RETRY_NANOS}.
+   */
+  private Duration timeout(BlockedCommand blocked) {
+    Duration usual = blocked.request.timeout();
+    if (!blocked.hasFailed || blocked.hasWaited && !blocked.isLast) {
+      return usual;
+    }
+    long left =
+        Math.max(RETRY_DELAY.toNanos(), RETRY_NANOS - (clock.nanos() - blocked.failedNanos));
+    return usual.toNanos() < left ? usual : Duration.ofNanos(left);
+  }
+
+  private Request.Waiter state(BlockedCommand blocked, long replyId) {
+    Request.Waiter client = blocked.request.waiter();
+    return new Request.Waiter(
+        client.id(), client.number(), client.maxMillis(), waitedMillis(blocked), replyId);
+  }
+
+  private long waitedMillis(BlockedCommand blocked) {
+    return TimeUnit.NANOSECONDS.toMillis(clock.nanos() - blocked.sinceNanos);
+  }
+
+  /** Returns the waiting client, or null if the request with this reply id has ended. */
+  private BlockedCommand find(long client, long replyId) {
+    BlockedCommand blocked = waiting.get(client);
+    return blocked != null && blocked.replyId == replyId ? blocked : null;
+  }
+
+  private Behavior<Command> onAnswered(Answered message) {
+    BlockedCommand blocked = find(message.asked().waiter().id(), message.replyId());
+    Outcome outcome = message.outcome();
+    if (blocked == null) {
+      if (outcome instanceof Outcome.Blocked) {
+        cancelAtLeader(message.asked()); // the client left before the leader queued it
+      }
+      return this;
+    }
+    blocked.isAsking = false;
+    blocked.mayBeServed |=
+        outcome instanceof Outcome.Blocked || outcome instanceof Outcome.QuorumNotMet;
+    if (outcome instanceof Outcome.Blocked nothing) {
+      blocked.hasWaited = true;
+      blocked.hasFailed = false;
+      blocked.request = blocked.request.with(nothing.commands());
+      wakeAfter(
+          blocked.isDue || blocked.isResendRequested ? Duration.ZERO : renewal(blocked), blocked);
+    } else if (outcome instanceof Outcome.CommandsDone) {
+      end(blocked, outcome);
+    } else if (isRetried(blocked, outcome)) {
+      timers.startSingleTimer(blocked, new Wake(blocked.client(), blocked.replyId), RETRY_DELAY);
+    } else {
+      fail(blocked, outcome);
+    }
+    return this;
+  }
+
+  /**
+   * Fails a blocking command. If an earlier attempt may have popped an element, the outcome is
+   * reported as unknown, even if the last attempt was refused.
+   */
+  private void fail(BlockedCommand blocked, Outcome outcome) {
+    if (blocked.hasWaited) {
+      cancelAtLeader(blocked.request);
+    }
+    if (!blocked.mayBeServed
+        || blocked.request.isRead()
+        || outcome instanceof Outcome.QuorumNotMet) {
+      end(blocked, outcome);
+      return;
+    }
+    int quorum = routes.of(blocked.key()).owners().size() / 2 + 1;
+    end(
+        blocked,
+        new Outcome.QuorumNotMet(
+            quorum,
+            0,
+            "the blocking command could not be resent to the leader; it may have been done"));
+  }
+
+  /**
+   * Returns whether to retry after a failed attempt. A client that is already blocked stays
+   * blocked; other clients retry for at most {@link #RETRY_NANOS}.
+   */
+  private boolean isRetried(BlockedCommand blocked, Outcome outcome) {
+    if (!blocked.hasFailed) {
+      blocked.hasFailed = true;
+      blocked.failedNanos = clock.nanos();
+    }
+    return blocked.hasWaited && !blocked.isLast
+        || (blocked.mayBeServed || outcome instanceof Outcome.Busy)
+            && clock.nanos() - blocked.failedNanos < RETRY_NANOS;
+  }
+
+  /** Returns the delay until the blocked command is resent to the leader. */
+  private Duration renewal(BlockedCommand blocked) {
+    Duration spread = RENEWAL_SPACING.multipliedBy(waiting.size());
+    Duration wanted =
+        blocked.request.timeout().compareTo(spread) > 0 ? blocked.request.timeout() : spread;
+    return wanted.compareTo(MAX_RENEWAL) < 0 ? wanted : MAX_RENEWAL;
+  }
+
+  private void wakeAfter(Duration time, BlockedCommand blocked) {
+    long left = blocked.request.waiter().maxMillis() - waitedMillis(blocked);
+    long millis = Math.max(0, Math.min(time.toMillis(), left));
+    timers.startSingleTimer(
+        blocked, new Wake(blocked.client(), blocked.replyId), Duration.ofMillis(millis));
+    if (!timers.isTimerActive(CheckReachability.INSTANCE)) {
+      timers.startTimerWithFixedDelay(
+          CheckReachability.INSTANCE, CheckReachability.INSTANCE, REACHABILITY_CHECK_INTERVAL);
+    }
+  }
+
+  private Behavior<Command> onWake(Wake message) {
+    BlockedCommand blocked = find(message.client(), message.replyId());
+    if (blocked != null && !blocked.isAsking) {
+      blocked.isDue |= waitedMillis(blocked) >= blocked.request.waiter().maxMillis();
+      ask(blocked);
+    }
+    return this;
+  }
+
+  /**
+   * Handles a message from the leader to a blocked client: either the result, or a request to
+   * resend the command.
+   */
+  private Behavior<Command> onReplied(Replied message) {
+    BlockedCommand blocked = find(message.client(), message.reply().id());
+    if (blocked == null) {
+      return this;
+    }
+    if (message.reply() instanceof PeerMessage.Forwarded answer) {
+      end(blocked, answer.outcome());
+    } else if (!blocked.caller.isWaiting().getAsBoolean()) {
+      giveUp(blocked);
+    } else if (blocked.isAsking) {
+      blocked.isResendRequested = true; // the response in flight may predate this request
+    } else {
+      ask(blocked);
+    }
+    return this;
+  }
+
+  /** Resends the commands of the clients whose leader is unknown or has become unreachable. */
+  private Behavior<Command> onCheckReachability() {
+    Set<NodeId> now = routes.reachable();
+    if (now != reachable) {
+      reachable = now;
+      for (BlockedCommand blocked : List.copyOf(waiting.values())) {
+        NodeId leader = leaders.of(routes.of(blocked.key()).range());
+        if (!blocked.isAsking && (leader == null || !now.contains(leader))) {
+          ask(blocked);
+        }
+      }
+    }
+    return this;
+  }
+
+  private Behavior<Command> onRelease(Release message) {
+    BlockedCommand blocked = waiting.get(message.client());
+    if (blocked == null) {
+      return this;
+    }
+    if (message.isGone()) {
+      giveUp(blocked);
+    } else if (!blocked.isDue) {
+      blocked.isDue = true;
+      if (!blocked.isAsking) {
+        ask(blocked);
+      }
+    }
+    return this;
+  }
+
+  private void giveUp(BlockedCommand blocked) {
+    cancelAtLeader(blocked.request);
+    end(blocked, new Outcome.NotReady("the client has disconnected"));
+  }
+
+  private void cancelAtLeader(Request.RunCommands request) {
+    int range = routes.of(request.key()).range();
+    NodeId leader = leaders.of(range);
+    if (leader != null) {
+      Request.Waiter client = request.waiter();
+      Request.Waiter gone =
+          new Request.Waiter(
+              client.id(), client.number(), client.maxMillis(), client.waitedMillis(), 0);
+      Request last =
+          new Request.RunCommands(request.key(), new byte[0], true, request.timeout(), gone);
+      peers.ask(leader, new PeerMessage.ForwardToLeader(0, range, last), 0);
+    }
+  }
+
+  private void end(BlockedCommand blocked, Outcome outcome) {
+    waiting.remove(blocked.request.waiter().id());
+    peers.close(blocked.replyId);
+    timers.cancel(blocked);
+    if (waiting.isEmpty()) {
+      timers.cancel(CheckReachability.INSTANCE);
+    }
+    blocked.replyTo.tell(outcome);
+  }
+
+  private Behavior<Command> onEnd() {
+    for (BlockedCommand blocked : List.copyOf(waiting.values())) {
+      end(blocked, new Outcome.NotReady("this node is stopping"));
+    }
+    return this;
+  }
+}

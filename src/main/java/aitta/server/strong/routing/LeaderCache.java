@@ -1,0 +1,52 @@
+package aitta.server.strong.routing;
+
+import aitta.core.model.NodeId;
+import aitta.core.quorum.Request.DedupId;
+import java.util.concurrent.ConcurrentLinkedDeque;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReferenceArray;
+
+/**
+ * Caches the last known Raft leader of each range, and allocates the {@link DedupId} ids that
+ * leaders use to deduplicate this node's retried requests. This class is thread-safe.
+ */
+public final class LeaderCache {
+  private final AtomicReferenceArray<NodeId> leaders;
+  private final long node = ThreadLocalRandom.current().nextLong();
+  private final AtomicInteger places = new AtomicInteger();
+  private final ConcurrentLinkedDeque<DedupId> free =
+      new ConcurrentLinkedDeque<>(); // most recently used first
+
+  public LeaderCache(int ranges) {
+    leaders = new AtomicReferenceArray<>(ranges);
+  }
+
+  /** Returns the cached leader of a range, or null if it is unknown. */
+  public NodeId of(int range) {
+    return leaders.get(range);
+  }
+
+  /** Allocates a deduplication id for a write that may have to be retried at several leaders. */
+  DedupId takePlace() {
+    DedupId last = free.poll();
+    return last == null ? new DedupId(node, places.getAndIncrement(), 1) : last.next();
+  }
+
+  /**
+   * Releases a deduplication id for reuse. Each reuse has a higher sequence number, so leaders
+   * still recognize late duplicates of the old request.
+   */
+  void givePlace(DedupId used) {
+    free.push(used);
+  }
+
+  /**
+   * Updates the cached leader of a range.
+   *
+   * @param leader null to clear the cache entry
+   */
+  public void learn(int range, NodeId leader) {
+    leaders.set(range, leader);
+  }
+}

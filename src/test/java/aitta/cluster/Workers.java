@@ -1,0 +1,82 @@
+package aitta.cluster;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.locks.LockSupport;
+
+/** Runs test workers on parallel threads and propagates their failures. */
+final class Workers {
+  private Workers() {}
+
+  /** The task of one worker. Workers are numbered from 0. */
+  interface Task<T> {
+    T run(int worker) throws Exception;
+  }
+
+  /**
+   * Pauses a client for 10 ms between requests. Without this think time, a few clients would take
+   * all CPU time away from nodes that are starting or moving data.
+   */
+  static void think() {
+    LockSupport.parkNanos(10_000_000);
+    if (Thread.interrupted()) {
+      throw new CancellationException("the worker was interrupted");
+    }
+  }
+
+  /**
+   * Runs the task on {@code workers} threads and waits for all of them.
+   *
+   * @return each worker's result, in worker order
+   * @throws AssertionError if a worker failed; the others are interrupted
+   */
+  static <T> List<T> inParallel(int workers, Task<T> share) {
+    try (Running<T> running = start(workers, share)) {
+      return running.join();
+    }
+  }
+
+  /** Like {@link #inParallel}, but returns immediately, so that the caller can inject faults. */
+  static <T> Running<T> start(int workers, Task<T> share) {
+    ExecutorService threads = Executors.newFixedThreadPool(workers);
+    List<Future<T>> futures = new ArrayList<>();
+    for (int i = 0; i < workers; i++) {
+      int worker = i;
+      Callable<T> task = () -> share.run(worker);
+      futures.add(threads.submit(task));
+    }
+    return new Running<>(threads, futures);
+  }
+
+  record Running<T>(ExecutorService threads, List<Future<T>> futures) implements AutoCloseable {
+    List<T> join() {
+      List<T> results = new ArrayList<>();
+      for (Future<T> future : futures) {
+        try {
+          results.add(future.get());
+        } catch (ExecutionException e) {
+          throw new AssertionError("a worker failed: " + e.getCause(), e.getCause());
+        } catch (InterruptedException e) {
+          Thread.currentThread().interrupt();
+          throw new AssertionError("interrupted while workers run", e);
+        }
+      }
+      return results;
+    }
+
+    boolean isDone() {
+      return futures.stream().allMatch(Future::isDone);
+    }
+
+    @Override
+    public void close() {
+      threads.shutdownNow();
+    }
+  }
+}

@@ -1,0 +1,89 @@
+package aitta.core.raft;
+
+import java.util.random.RandomGenerator;
+
+/** Initial cluster states for the model checker and the random walks. */
+final class InitialStates {
+  private static final RandomGenerator NO_CHANCE = () -> 1L << 33;
+  private static final int A = 0;
+  private static final int B = 1;
+  private static final int C = 2;
+  private static final int D = 3;
+  private static final int E = 4;
+
+  private InitialStates() {}
+
+  /** Returns a cluster whose replicas have just started and have no leader. */
+  static RaftModel beginning(int owners, Flaw flaw) {
+    return begin(owners, owners, flaw, NO_CHANCE);
+  }
+
+  private static RaftModel begin(int first, int owners, Flaw flaw, RandomGenerator random) {
+    RaftModel world = new RaftModel(first, owners, flaw, random);
+    settle(world, true);
+    return world;
+  }
+
+  /** Returns a cluster in which A is the leader and has committed its first entry. */
+  static RaftModel leader(int owners, Flaw flaw) {
+    return lead(beginning(owners, flaw));
+  }
+
+  private static RaftModel lead(RaftModel world) {
+    play(world, Step.Kind.WAKE, A, 0);
+    settle(world, true);
+    return world;
+  }
+
+  /** Returns a cluster in which A and C have both won the pre-vote for the same term. */
+  static RaftModel twoCandidates(Flaw flaw) {
+    RaftModel world = beginning(3, flaw);
+    play(world, Step.Kind.WAKE, A, 0);
+    play(world, Step.Kind.WAKE, C, 0);
+    settle(world, false);
+    return world;
+  }
+
+  /** Returns a cluster in which A is the leader, but B and C consider it unreachable. */
+  static RaftModel lostLeader(Flaw flaw, RandomGenerator random) {
+    RaftModel world = lead(begin(3, 3, flaw, random));
+    play(world, Step.Kind.FIND_GONE, B, A);
+    play(world, Step.Kind.FIND_GONE, C, A);
+    return world;
+  }
+
+  /**
+   * Returns a cluster in the middle of a reconfiguration. A leads {A,B,C}, B has missed an entry,
+   * and D replaces C. That entry is either still in flight to C, or committed by A and C. In the
+   * latter case E then replaces A, if the protocol already allows it.
+   */
+  static RaftModel newOwners(boolean isDecided, Flaw flaw, RandomGenerator random) {
+    RaftModel world = lead(begin(3, 5, flaw, random));
+    play(world, Step.Kind.PROPOSE, A, 0);
+    world.packets.removeIf(packet -> packet.to() == B);
+    if (isDecided) {
+      settle(world, true);
+    }
+    play(world, Step.Kind.REPLACE, D, C);
+    if (isDecided) {
+      play(world, Step.Kind.REPLACE, E, A);
+    }
+    return world;
+  }
+
+  private static void play(RaftModel world, Step.Kind kind, int node, int other) {
+    Step step = new Step(kind, node, other);
+    if (world.allows(step)) {
+      world.play(step);
+    }
+  }
+
+  private static void settle(RaftModel world, boolean writes) {
+    for (int i = 0; i < 100; i++) {
+      play(world, Step.Kind.DELIVER, 0, 0);
+      for (int node = 0; writes && node < world.logs.length; node++) {
+        play(world, Step.Kind.WRITE, node, 0);
+      }
+    }
+  }
+}

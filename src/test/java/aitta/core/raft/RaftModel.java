@@ -1,0 +1,390 @@
+package aitta.core.raft;
+
+import aitta.core.model.NodeId;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.random.RandomGenerator;
+import java.util.stream.IntStream;
+
+/**
+ * A model of one Raft group: its replicas, their disks, the messages in flight and the responses to
+ * clients. Messages may be lost, delayed, reordered or duplicated. Timers may fire at any time,
+ * which models stalled and fast clocks. The safety properties are checked after every step.
+ */
+final class RaftModel {
+  private static final int MOST_BYTES = 4;
+
+  /** A message in flight. */
+  record Packet(int from, int to, Message message) {}
+
+  /**
+   * A read that has not been served yet.
+   *
+   * @param seen the highest index that any response had depended on when the read started
+   */
+  record PendingRead(int node, long number, long seen) {}
+
+  final RaftProtocol[] logs;
+  final StoredLog[] disks;
+  final Write[] writes;
+  private final long[] tables; // applied index as of each node's pending write
+  private final List<Map<NodeId, Promise>> promised; // promises as of each pending write
+  private final StoredLog[] copies; // a backup of each node's disk
+  private int starts;
+  final List<Packet> packets;
+  final int[] copying; // the source of each node's snapshot transfer; -1 if none
+  final Position[] proposed;
+  private final Text[] contents; // content of each node's last proposal
+  private final List<Text> unsent; // proposals that clients will retry
+  final Position[] turns; // each node's most recent position for a proposal
+  private final boolean[][] cut;
+  private final RaftSafetyChecker promises;
+  private final List<PendingRead> reads;
+  private final RandomGenerator random;
+  private final Flaw flaw;
+  private final Members[] known; // each node's configuration; null if it has no replica
+  Members newest;
+  int proposals;
+  long readNumber;
+  long now;
+
+  /**
+   * Creates a cluster and starts the replicas of the first epoch.
+   *
+   * @param first number of owners in the first epoch
+   * @param owners total number of nodes, including those that may become owners later
+   */
+  RaftModel(int first, int owners, Flaw flaw, RandomGenerator random) {
+    this.flaw = flaw;
+    this.random = random;
+    logs = new RaftProtocol[owners];
+    disks = new StoredLog[owners];
+    writes = new Write[owners];
+    tables = new long[owners];
+    promised = new ArrayList<>(Collections.nCopies(owners, Map.of()));
+    copies = new StoredLog[owners];
+    packets = new ArrayList<>();
+    copying = new int[owners];
+    proposed = new Position[owners];
+    contents = new Text[owners];
+    unsent = new ArrayList<>();
+    turns = new Position[owners];
+    cut = new boolean[owners][owners];
+    promises = new RaftSafetyChecker();
+    reads = new ArrayList<>();
+    Arrays.fill(disks, StoredLog.EMPTY);
+    known = new Members[owners];
+    newest = new Members(1, names(first), List.of());
+    IntStream.range(0, first).forEach(this::learn);
+  }
+
+  RaftModel(RaftModel other) {
+    flaw = other.flaw;
+    random = other.random;
+    logs = Arrays.stream(other.logs).map(Clones::of).toArray(RaftProtocol[]::new);
+    disks = other.disks.clone();
+    writes = other.writes.clone();
+    tables = other.tables.clone();
+    promised = new ArrayList<>(other.promised);
+    copies = other.copies.clone();
+    starts = other.starts;
+    packets = new ArrayList<>(other.packets);
+    copying = other.copying.clone();
+    proposed = other.proposed.clone();
+    contents = other.contents.clone();
+    unsent = new ArrayList<>(other.unsent);
+    turns = other.turns.clone();
+    cut = Arrays.stream(other.cut).map(boolean[]::clone).toArray(boolean[][]::new);
+    promises = new RaftSafetyChecker(other.promises);
+    reads = new ArrayList<>(other.reads);
+    proposals = other.proposals;
+    readNumber = other.readNumber;
+    now = other.now;
+    known = other.known.clone();
+    newest = other.newest;
+  }
+
+  private static List<NodeId> names(int owners) {
+    return IntStream.range(0, owners).mapToObj(RaftModel::name).toList();
+  }
+
+  static NodeId name(int node) {
+    return new NodeId(String.valueOf((char) ('A' + node)));
+  }
+
+  private static int number(NodeId node) {
+    return node.value().charAt(0) - 'A';
+  }
+
+  /** Returns whether the node is running and has neither lost data nor a pending recovery. */
+  boolean isSound(int node) {
+    return logs[node] != null
+        && logs[node].canLead()
+        && !(logs[node].role instanceof Recovering)
+        && !disks[node].state().isLost()
+        && disks[node].state().table() == HardState.Table.WHOLE;
+  }
+
+  /** Returns whether the step is enabled in the current state. */
+  boolean allows(Step step) {
+    int node = step.node();
+    RaftProtocol log = logs[node];
+    return switch (step.kind()) {
+      case DELIVER, DUPLICATE, DROP -> step.other() < packets.size();
+      case WRITE, CRASH_AFTER_WRITE -> writes[node] != null;
+      case WAKE -> log != null && log.wakeAt != RaftProtocol.NEVER;
+      case PROPOSE -> log != null && log.nextProposalPosition().isPresent();
+      case PROPOSE_LATE -> log != null && turns[node] != null;
+      case READ -> log != null && log.role instanceof Leader;
+      case COPY -> log != null && copying[node] >= 0 && isSound(copying[node]);
+      case START -> log == null && known[node] != null;
+      case REPLACE ->
+          !newest.all().contains(name(node))
+              && newest.owners().contains(name(step.other()))
+              && newest.hasMajority(voters());
+      case LEARN -> known[node] != newest && newest.all().contains(name(node));
+      case LOSE_DISK -> logs.length > 1 && log != null && areOthersSound(node);
+      case RESTORE_DISK ->
+          logs.length > 1 && copies[node] != null && log != null && areOthersSound(node);
+      case FIND_BACK, CUT, HEAL -> log != null && step.other() != node;
+      case FIND_GONE -> log != null && step.other() != node && !(log.role instanceof Recovering);
+      case CRASH, FIND_SILENT, HAND_OVER, COPY_DISK -> log != null;
+    };
+  }
+
+  /** Returns whether the node is a former owner that has retired its replica. */
+  private boolean hasLeft(int node) {
+    return !newest.owners().contains(name(node))
+        && disks[node].state().epoch() == newest.epoch()
+        && disks[node].state().table() == HardState.Table.COPYING;
+  }
+
+  private boolean areOthersSound(int node) {
+    return newest.all().stream().mapToInt(RaftModel::number).allMatch(i -> i == node || isSound(i));
+  }
+
+  void play(Step step) {
+    int node = step.node();
+    switch (step.kind()) {
+      case DELIVER, DUPLICATE -> hear(step);
+      case DROP -> packets.remove(step.other());
+      case WRITE -> {
+        Write write = written(node);
+        tell(node, new Fact.Persisted(write.number()));
+      }
+      case WAKE -> {
+        now = Math.max(now, logs[node].wakeAt);
+        tell(node, Fact.Signal.TICK);
+      }
+      case PROPOSE -> propose(node, logs[node].nextProposalPosition().orElseThrow());
+      case PROPOSE_LATE -> propose(node, turns[node]);
+      case READ -> {
+        reads.add(new PendingRead(node, ++readNumber, promises.seen));
+        tell(node, new Fact.Read(readNumber));
+      }
+      case COPY -> {
+        Position at = logs[copying[node]].applied();
+        copying[node] = -1;
+        tell(node, new Fact.SnapshotInstalled(at));
+      }
+      case CRASH -> stop(node);
+      case CRASH_AFTER_WRITE -> {
+        written(node);
+        stop(node);
+      }
+      case START -> start(node);
+      case REPLACE -> {
+        List<NodeId> next = new ArrayList<>(newest.owners());
+        next.set(next.indexOf(name(step.other())), name(node));
+        newest = new Members(newest.epoch() + 1, next, newest.owners());
+      }
+      case LEARN -> learn(node);
+      case LOSE_DISK -> {
+        stop(node);
+        disks[node] = StoredLog.LOST;
+        start(node);
+      }
+      case COPY_DISK -> copies[node] = disks[node];
+      case RESTORE_DISK -> goBack(node);
+      case FIND_GONE -> tell(node, new Fact.PeerGone(name(step.other())));
+      case FIND_BACK -> tell(node, new Fact.PeerBack(name(step.other())));
+      case FIND_SILENT -> tell(node, Fact.Signal.LEADER_SILENT);
+      case HAND_OVER -> tell(node, Fact.Signal.HAND_OVER);
+      case CUT -> cut[node][step.other()] = true;
+      case HEAL -> cut[node][step.other()] = false;
+    }
+  }
+
+  /**
+   * Restarts a node from a backup of its disk. The disk is marked as stale, unless every peer can
+   * detect the loss from its recorded promises.
+   */
+  private void goBack(int node) {
+    stop(node);
+    HardState then = copies[node].state();
+    Position last = Position.newer(then.floor(), copies[node].last());
+    boolean isFoundOut =
+        IntStream.range(0, logs.length)
+            .filter(i -> i != node && logs[i] != null)
+            .mapToObj(i -> logs[i].promises().getOrDefault(name(node), Promise.NONE))
+            .allMatch(promise -> !promise.isKept(then.term(), then.vote() != null, last));
+    disks[node] = isFoundOut ? copies[node] : copies[node].lost();
+    packets.removeIf(packet -> packet.from() == node);
+    start(node);
+  }
+
+  private void hear(Step step) {
+    Packet packet = packets.get(step.other());
+    if (step.kind() == Step.Kind.DELIVER) {
+      packets.remove(step.other());
+    }
+    if (logs[packet.to()] != null) {
+      tell(packet.to(), new Fact.Received(name(packet.from()), packet.message()));
+    }
+  }
+
+  private void propose(int node, Position at) {
+    Text content = unsent.isEmpty() ? new Text("x" + ++proposals) : unsent.remove(0);
+    proposed[node] = at;
+    contents[node] = content;
+    tell(node, new Fact.Propose(at, content));
+  }
+
+  private Write written(int node) {
+    Write write = writes[node];
+    writes[node] = null;
+    disks[node] =
+        flaw.written(disks[node], disks[node].with(write, tables[node], promised.get(node)));
+    return write;
+  }
+
+  private void stop(int node) {
+    logs[node] = null;
+    writes[node] = null;
+    copying[node] = -1;
+    proposed[node] = null;
+    turns[node] = null;
+    reads.removeIf(read -> read.node() == node);
+  }
+
+  /** Returns the nodes that would currently vote for another change of owners. */
+  private List<NodeId> voters() {
+    return IntStream.range(0, logs.length)
+        .filter(i -> logs[i] != null && known[i] == newest && flaw.canReconfigure(logs[i]))
+        .mapToObj(RaftModel::name)
+        .toList();
+  }
+
+  private void learn(int node) {
+    boolean isNew = known[node] == null;
+    known[node] = newest;
+    if (isNew) {
+      start(node);
+    } else if (logs[node] != null) {
+      tell(node, new Fact.Reconfigured(flaw.learnt(newest)));
+    }
+  }
+
+  /** Removes the replicas that are no longer voters in the newest epoch. */
+  void drop() {
+    for (int i = 0; i < logs.length; i++) {
+      if (!newest.all().contains(name(i))) {
+        stop(i);
+        known[i] = null;
+      }
+    }
+  }
+
+  private void start(int node) {
+    int number = ++starts;
+    RandomGenerator chance = () -> random.nextLong() ^ number; // each start draws different numbers
+    copying[node] = -1;
+    StoredLog disk = flaw.found(this, disks[node]);
+    logs[node] = new RaftProtocol(name(node), flaw.learnt(known[node]), disk.saved(), chance);
+    logs[node].keepAtMost(MOST_BYTES);
+    tell(node, Fact.Signal.TICK);
+  }
+
+  private void tell(int node, Fact fact) {
+    Effects effects = flaw.effects(this, node, fact, logs[node].on(fact, now));
+    if (effects.write() != null) {
+      if (writes[node] != null) {
+        throw new AssertionError("two writes at once: " + writes[node] + ", " + effects.write());
+      }
+      writes[node] = effects.write();
+      tables[node] = logs[node].applied().index();
+      promised.set(node, logs[node].promises());
+    }
+    for (Effects.OutgoingMessage sending : effects.messages()) {
+      int to = number(sending.to());
+      if (!cut[node][to]) {
+        packets.add(new Packet(node, to, sending.message()));
+      }
+    }
+    for (Entry entry : effects.committed()) {
+      promises.applied(entry, logs[node].state.term());
+      if (entry.at().equals(proposed[node])) {
+        proposed[node] = null;
+        promises.answered(entry.at().index());
+      }
+    }
+    effects.notifications().forEach(answer -> answered(node, answer));
+    logs[node].nextProposalPosition().ifPresent(turn -> turns[node] = turn);
+    promises.check(node, logs);
+  }
+
+  private void answered(int node, Effects.Notification answer) {
+    if (answer instanceof Effects.ReadConfirmed fresh) {
+      Position last = flaw.shown(logs[node]);
+      for (PendingRead read : List.copyOf(reads)) {
+        if (read.node() == node && read.number() <= fresh.number()) {
+          reads.remove(read);
+          promises.read(read, last);
+        }
+      }
+    } else if (answer instanceof Effects.ReadRejected not) {
+      reads.removeIf(read -> read.node() == node && read.number() <= not.number());
+    } else if (answer instanceof Effects.FetchSnapshot from) {
+      copying[node] = number(from.leader());
+    } else if (answer instanceof Effects.ProposalRejected not && not.at().equals(proposed[node])
+        || answer instanceof Effects.ProposalUncertain) {
+      if (flaw.isSentAgain(answer)) {
+        unsent.add(contents[node]);
+      }
+      proposed[node] = null;
+    }
+  }
+
+  /** Returns the highest index that any replica has applied. */
+  long length() {
+    return promises.chain.size();
+  }
+
+  /** Returns whether all current owners have applied every committed entry. */
+  boolean isEqual() {
+    return newest.owners().stream()
+        .allMatch(owner -> logs[number(owner)].applied().index() == length());
+  }
+
+  long fingerprint() {
+    Map<Packet, Integer> bag = new HashMap<>();
+    packets.forEach(packet -> bag.merge(packet, 1, Integer::sum));
+    int first = 0;
+    int second =
+        bag.hashCode() + 31 * promises.hashCode() + 961 * reads.hashCode() + unsent.hashCode();
+    for (int i = 0; i < logs.length; i++) {
+      first = 31 * first + Clones.hash(logs[i]);
+      second = 31 * second + disks[i].hashCode();
+      second = 31 * second + Objects.hashCode(copies[i]);
+      second = 31 * second + (writes[i] == null ? 0 : (int) tables[i] + 1);
+      second = 31 * second + copying[i];
+      second = 31 * second + (known[i] == null ? 0 : known[i].epoch());
+    }
+    return ((long) first << 32) ^ second;
+  }
+}

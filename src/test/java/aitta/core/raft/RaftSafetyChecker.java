@@ -1,0 +1,120 @@
+package aitta.core.raft;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Checks Raft's safety properties in a {@link RaftModel}, and records the history needed for those
+ * checks.
+ */
+final class RaftSafetyChecker {
+  final List<Entry> chain;
+  // for each committed entry, the term of its commit or a later term
+  private final List<Long> terms;
+  private final Map<Long, Integer> leaders;
+  private final Map<Long, Position> shown; // by index, the entries that reads have observed
+  long seen; // highest index that a response to a client has depended on
+
+  RaftSafetyChecker() {
+    chain = new ArrayList<>();
+    terms = new ArrayList<>();
+    leaders = new HashMap<>();
+    shown = new HashMap<>();
+  }
+
+  RaftSafetyChecker(RaftSafetyChecker other) {
+    chain = new ArrayList<>(other.chain);
+    terms = new ArrayList<>(other.terms);
+    leaders = new HashMap<>(other.leaders);
+    shown = new HashMap<>(other.shown);
+    seen = other.seen;
+  }
+
+  /** Thrown when a safety or liveness property is violated. */
+  static final class PropertyViolation extends AssertionError {
+    private static final long serialVersionUID = 1;
+
+    PropertyViolation(String what) {
+      super(what);
+    }
+  }
+
+  private static void expect(boolean holds, String otherwise, Object... values) {
+    if (!holds) {
+      throw new PropertyViolation(String.format(otherwise, values));
+    }
+  }
+
+  /**
+   * Checks State Machine Safety: all replicas apply the same entries in the same order, each
+   * exactly once.
+   */
+  void applied(Entry entry, long term) {
+    int index = (int) entry.at().index();
+    expect(index <= chain.size() + 1, "%s was applied before %s", entry, chain.size() + 1);
+    if (index <= chain.size()) {
+      expect(chain.get(index - 1).equals(entry), "%s after %s", entry, chain.get(index - 1));
+      return;
+    }
+    Position read = shown.getOrDefault(entry.at().index(), entry.at());
+    expect(read.equals(entry.at()), "%s after a read of %s", entry, read);
+    boolean isNew = chain.stream().noneMatch(e -> e.content().equals(entry.content()));
+    expect(isNew || entry.content() == Entry.Content.NONE, "%s was applied twice", entry);
+    chain.add(entry);
+    terms.add(term);
+  }
+
+  void answered(long index) {
+    seen = Math.max(seen, index);
+  }
+
+  void read(RaftModel.PendingRead read, Position last) {
+    expect(last.index() >= read.seen(), "stale read: %s was served at %s", read, last);
+    answered(last.index());
+    if (last.index() > chain.size()) {
+      shown.put(last.index(), last);
+    }
+  }
+
+  void check(int node, RaftProtocol[] logs) {
+    RaftProtocol log = logs[node];
+    if (log.role instanceof Leader) {
+      Integer other = leaders.putIfAbsent(log.state.term(), node);
+      expect(other == null || other == node, "two leaders in term %s", log.state.term());
+      if (other == null) {
+        for (int i = 0; i < chain.size(); i++) {
+          boolean isDue = terms.get(i) < log.state.term();
+          Position at = chain.get(i).at();
+          expect(!isDue || isIn(at, log.entries), "leader %s lacks committed entry %s", log, at);
+        }
+      }
+    }
+    for (RaftProtocol another : logs) {
+      if (another != null && another != log) {
+        checkMatch(log.entries, another.entries);
+      }
+    }
+  }
+
+  private static boolean isIn(Position at, Entries entries) {
+    return at.index() < entries.base().index() || entries.has(at);
+  }
+
+  /** Checks Log Matching: if two logs agree at one index, they agree at all earlier indexes. */
+  private static void checkMatch(Entries one, Entries other) {
+    boolean isSame = false;
+    long low = Math.max(one.base().index(), other.base().index());
+    for (long i = Math.min(one.lastIndex(), other.lastIndex()); i >= low; i--) {
+      boolean matches = one.at(i).equals(other.at(i));
+      expect(matches || !isSame, "%s and %s match after %s", one, other, i);
+      isSame |= matches;
+    }
+  }
+
+  @Override
+  public int hashCode() {
+    return 31 * (31 * chain.hashCode() + leaders.hashCode()) + (int) seen;
+  }
+}

@@ -1,0 +1,126 @@
+package aitta.server.eventual.hint;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import aitta.core.model.Key;
+import aitta.core.model.NodeId;
+import aitta.core.version.Siblings;
+import aitta.server.cluster.peer.message.PeerMessage;
+import aitta.server.eventual.replica.TestJournal;
+import aitta.server.eventual.replica.TestSystem;
+import aitta.server.eventual.replica.Writes;
+import aitta.server.persistence.state.CheckpointReader;
+import aitta.server.persistence.state.table.TableId;
+import java.nio.file.Path;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests that a damaged hint table is replaced and its readable hints are kept. */
+class HintTableReplacementTest {
+  private static final NodeId A = new NodeId("a");
+  private static final TableId NEXT = HintStore.TABLE.next();
+  private static final Key EARLY = Key.of("bucket", "early");
+  private static final Key LOST = Key.of("bucket", "lost");
+  private static final Key LATE = Key.of("bucket", "late");
+  @TempDir Path dir;
+  private final FakeTargets targets = new FakeTargets();
+  private final TestJournal journal = new TestJournal();
+
+  @Test
+  void hintsMoveToNewTableIfTableMetadataIsCorrupt() {
+    try (TestSystem system = TestSystem.with(journal, dir)) {
+      HintsUnderTest hints = HintsUnderTest.ready(system, targets);
+      store(hints, EARLY);
+      store(hints, LATE);
+      system.stop(hints.actor);
+      system.store().apply(HintStore.TABLE, 3, List.of(), new byte[] {99});
+    }
+    try (TestSystem system = TestSystem.with(journal, dir)) {
+      HintsUnderTest hints = HintsUnderTest.ready(system, targets);
+      assertThat(hints.fetch(EARLY, A)).isEqualTo(set(EARLY));
+      assertThat(hints.fetch(LATE, A)).isEqualTo(set(LATE));
+      store(hints, LOST);
+      await()
+          .atMost(HintsUnderTest.TIMEOUT)
+          .untilAsserted(() -> assertThat(HintsUnderTest.tables(system)).containsExactly(NEXT));
+      assertThat(inACheckpointOf(system)).containsExactlyInAnyOrder(EARLY, LATE, LOST);
+    }
+    expectDelivered(EARLY, LATE, LOST);
+  }
+
+  @Test
+  void hintsBeforeAGapInTheJournalMoveToAnotherTable() {
+    try (TestSystem system = TestSystem.with(journal, dir)) {
+      HintsUnderTest hints = HintsUnderTest.ready(system, targets);
+      store(hints, EARLY);
+      store(hints, LOST);
+      store(hints, LATE);
+    }
+    TestSystem.loseUnflushedRows(dir);
+    journal.lose(HintStore.TABLE.persistenceId(), 2);
+    try (TestSystem system = TestSystem.with(journal, dir)) {
+      HintsUnderTest hints = HintsUnderTest.ready(system, targets);
+      assertThat(hints.fetch(EARLY, A)).isEqualTo(set(EARLY));
+      assertThat(hints.held(EARLY, LOST)).containsExactly(0);
+    }
+    expectDelivered(EARLY);
+  }
+
+  /** Such a hint may already have been delivered, and its key may have been deleted since. */
+  @Test
+  void hintsOlderThanTombstoneGracePeriodAreNotSalvaged() {
+    long later;
+    try (TestSystem system = TestSystem.with(journal, dir)) {
+      HintsUnderTest hints = HintsUnderTest.ready(system, targets);
+      store(hints, EARLY);
+      long afterwards = hints.clock.millis() + 1;
+      await().atMost(HintsUnderTest.TIMEOUT).until(() -> hints.clock.millis() > afterwards);
+      later = afterwards;
+      store(hints, LATE);
+      system.stop(hints.actor);
+      system.store().apply(HintStore.TABLE, 3, List.of(), new byte[] {99});
+    }
+    try (TestSystem system = TestSystem.with(journal, dir)) {
+      HintsUnderTest hints = HintsUnderTest.rememberingSince(system, targets, later);
+      assertThat(hints.held(EARLY, LATE)).containsExactly(1);
+      assertThat(hints.fetch(LATE, A)).isEqualTo(set(LATE));
+    }
+    expectDelivered(LATE);
+    assertThat(targets.siblings(A, EARLY)).isEqualTo(Siblings.EMPTY);
+  }
+
+  private Set<Key> inACheckpointOf(TestSystem system) {
+    Path copy = dir.resolve("copy");
+    system.store().checkpoint(copy, () -> {});
+    Set<Key> found = new HashSet<>();
+    try (CheckpointReader saved = CheckpointReader.open(copy)) {
+      SavedHints.read(saved, (key, siblings) -> found.add(key));
+    }
+    return found;
+  }
+
+  private void expectDelivered(Key... keys) {
+    try (TestSystem system = TestSystem.with(journal, dir)) {
+      HintsUnderTest.ready(system, targets);
+      targets.reach(A);
+      for (Key key : keys) {
+        await()
+            .atMost(HintsUnderTest.TIMEOUT)
+            .until(() -> targets.siblings(A, key).equals(set(key)));
+      }
+    }
+  }
+
+  private static void store(HintsUnderTest hints, Key key) {
+    assertThat(HintsUnderTest.get(hints.store(key, set(key), A)))
+        .isInstanceOf(PeerMessage.HintStored.class);
+  }
+
+  private static Siblings set(Key key) {
+    return Writes.set(1L << 20, 1, key.toString());
+  }
+}

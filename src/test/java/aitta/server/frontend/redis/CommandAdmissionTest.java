@@ -1,0 +1,97 @@
+package aitta.server.frontend.redis;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import aitta.server.frontend.connection.AdmissionQueue;
+import aitta.server.frontend.connection.ConnectionServer;
+import aitta.server.frontend.http.TestHttpServer;
+import aitta.server.support.security.Protection;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import org.apache.pekko.stream.javadsl.Flow;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/**
+ * Tests commands that wait in a full admission queue, which advances only when the test lets it.
+ */
+class CommandAdmissionTest {
+  private static final Duration HOUR = Duration.ofHours(1);
+
+  @RegisterExtension static final RunningRedis REDIS = new RunningRedis(Protection.NONE);
+
+  private final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
+  private final AdmissionQueue queue =
+      new AdmissionQueue(tasks::add, System::nanoTime, HOUR.toNanos());
+  private final AdmissionQueue.Permit running = queue.enter();
+  private ConnectionServer server;
+
+  private RespClient connect(Duration timeout) throws IOException {
+    AdmissionQueue.Permit last = running;
+    while (last.isDone()) {
+      last = queue.enter();
+    }
+    last.leave();
+    CommandRunner runner =
+        new CommandRunner(
+            CommandTable.all(),
+            REDIS.backend,
+            () -> REDIS.channels.of(0),
+            queue,
+            timeout,
+            1000,
+            null,
+            null,
+            Runnable::run);
+    server =
+        ConnectionServer.bind(
+            new InetSocketAddress("127.0.0.1", 0),
+            new ConnectionServer.Limits(9, HOUR, HOUR),
+            (client, bytes) -> {
+              client.disableTimeouts();
+              Flow.fromGraph(
+                      new CommandStage(
+                          runner, new OpenCommands(), REDIS.traffic, client, Protection.NONE))
+                  .join(bytes)
+                  .run(TestHttpServer.SYSTEM);
+            });
+    return new RespClient("127.0.0.1", server.address().getPort());
+  }
+
+  @AfterEach
+  void close() {
+    server.close();
+  }
+
+  @Test
+  void commandThatIsNeverAdmittedIsRefusedWithTryAgain() throws IOException {
+    try (RespClient client = connect(Duration.ofMillis(10))) {
+      assertThat(client.ask("GET", "a")).startsWith("-TRYAGAIN ");
+    }
+  }
+
+  @Test
+  void blpopDoesNotBlockIfItsClientDisconnectsBeforeAdmission() throws IOException {
+    try (RespClient client = connect(HOUR)) {
+      assertThat(client.ask("PING")).isEqualTo("+PONG");
+      client.send("BLPOP", "jobs", "0");
+    }
+    // This usually lets the server see the close before the command is admitted.
+    await().pollDelay(Duration.ofMillis(200)).until(() -> true);
+    running.leave();
+    await()
+        .until(
+            () -> {
+              for (Runnable task = tasks.poll(); task != null; task = tasks.poll()) {
+                task.run();
+              }
+              return REDIS.traffic.sessions().isEmpty();
+            });
+    assertThat(REDIS.traffic.waiting()).isZero();
+  }
+}

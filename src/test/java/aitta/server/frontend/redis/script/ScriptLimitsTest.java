@@ -1,0 +1,189 @@
+package aitta.server.frontend.redis.script;
+
+import static java.nio.charset.StandardCharsets.US_ASCII;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import aitta.server.frontend.redis.RespClient;
+import aitta.server.frontend.redis.RunningRedis;
+import aitta.server.frontend.redis.protocol.RedisError;
+import aitta.server.support.security.Protection;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Tests the time, memory and stack limits and the sandbox of Lua scripts. */
+class ScriptLimitsTest {
+  @RegisterExtension static final RunningRedis REDIS = new RunningRedis(Protection.NONE);
+
+  private static final String CHANGE = "redis.call('SET', 'a', 'x') redis.call('DEL', 'b') ";
+
+  private static String runAndAssertRolledBack(String script) {
+    try (RespClient client = REDIS.connect()) {
+      client.ask("SET", "a", "1");
+      client.ask("SET", "b", "2");
+      String reply = client.ask("EVAL", CHANGE + script, "0");
+      assertThat(client.ask("MGET", "a", "b")).isEqualTo("[\"1\", \"2\"]");
+      return reply;
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "while true do end",
+        "while true do pcall(function() while true do end end) end",
+        "while true do pcall(error) end",
+        "local function f() return f() end f()",
+        "while true do redis.call('GET', 'a') end",
+        "return (('a'):rep(3000)):find(('a*'):rep(20) .. 'b')",
+        "return (('a'):rep(100000)):match('.-.-.-.-b')",
+        "return (('a'):rep(100000)):gsub('a*a*a*a*b', '')",
+        "local t = {} for i = 1, 1e5 do t[i] = i end"
+            + " table.sort(t, function() while true do end end)",
+        "local t = setmetatable({}, {__index = function(t, k) return t[k + 1] end})"
+            + " while true do pcall(function() return t[1] end) end",
+      })
+  void longRunningScriptIsAbortedAtTheTimeLimit(String script) {
+    assertThat(runAndAssertRolledBack(script))
+        .matches("-ERR the script has run for more than .* nothing was done");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "return string.rep('x', 1e9)",
+        "local s = ('x'):rep(1e7) local t = {} for i = 1, 20 do t[i] = s:gmatch('y') end",
+        "return ('xy'):rep(2^31 - 1)",
+        "local s = 'x' while true do s = s .. s end",
+        "local s = 'x' while true do pcall(function() s = s .. s end) end",
+        "local t = {} for i = 1, 1e9 do t[i] = i end",
+        "local t = {} local function f(i) t[i] = i end for i = 1, 1e9 do f(i) end",
+        "local t = {} while true do t = {t} end",
+        "local t = {} while true do table.insert(t, 'x') end",
+        "local t = {} while true do rawset(t, #t + 1, 'x') end",
+        "local s = ('x'):rep(1e6) return s:gsub('x', s)",
+        "local s = ('x'):rep(1e6) return table.concat({s,s,s,s,s,s,s,s,s,s,s,s,s,s,s,s}, s:rep(4))",
+        "local s = ('x'):rep(1e6) local t = {} for i = 1, 99 do t[i] = s end return"
+            + " cjson.encode(t)",
+        "local s = ('x'):rep(1e6) local t = {} for i = 1, 99 do t[i] = s end return"
+            + " cmsgpack.pack(t)",
+        "return cjson.decode('[' .. ('1,'):rep(2e6) .. '1]')",
+        "return cmsgpack.unpack(('x'):rep(2e6))",
+        "local f while true do local g = f f = function() return g end end",
+        "local t = {} while true do t[#t + 1] = redis.call('GET', 'large') end",
+      })
+  void scriptIsAbortedAtTheMemoryLimit(String script) {
+    byte[] reply = ("$1000000\r\n" + "x".repeat(1_000_000) + "\r\n").getBytes(US_ASCII);
+    assertThatThrownBy(
+            () ->
+                new LuaScripts()
+                    .run(
+                        script.getBytes(US_ASCII),
+                        List.of(),
+                        List.of(),
+                        (command, protocol) -> reply,
+                        () -> {}))
+        .isInstanceOf(RedisError.class)
+        .hasMessage("ERR the script needs more than 64 MiB; nothing was done");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "local function f() return 1 + f() end return f()",
+        "local t = {} for i = 1, 7000 do t[i] = pcall end return pcall(unpack(t))",
+        "local t = {} t[1] = t return t",
+        "local t = {} t[1] = t return cjson.encode(t)",
+        "return cjson.decode(('['):rep(5000))",
+        "return cmsgpack.unpack(('\\145'):rep(5000))",
+        "return loadstring(('('):rep(5000))()",
+        "return loadstring('\\27Lua')()",
+        "return unpack({}, 1, 1e8)",
+        "local s = ('x'):rep(9) return s:match(('(x)'):rep(40))",
+        "local t = {} for i = 1, 1e4 do t = setmetatable({}, {__call = t}) end return t()",
+        "local t = {} for i = 1, 1e4 do t = setmetatable({}, {__index = t}) end return t.x",
+      })
+  void deepRecursionAndMalformedInputCauseNoInternalError(String script) {
+    try (RespClient client = REDIS.connect()) {
+      assertThat(client.ask("EVAL", script, "0"))
+          .doesNotContain("internal error")
+          .isNotEqualTo("end");
+      assertThat(client.ask("PING")).isEqualTo("+PONG");
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "io",
+        "debug",
+        "package",
+        "require",
+        "luajava",
+        "dofile",
+        "loadfile",
+        "print",
+        "coroutine",
+        "module",
+        "setfenv",
+        "getfenv",
+        "newproxy",
+        "collect"
+      })
+  void globalsThatCouldEscapeTheSandboxAreUndefined(String name) {
+    try (RespClient client = REDIS.connect()) {
+      assertThat(client.ask("EVAL", "return " + name, "0"))
+          .contains("Script attempted to access nonexistent global variable '" + name + "'");
+    }
+  }
+
+  @Test
+  void osLibraryExposesOnlyClock() {
+    String names = "local names = {} for name in pairs(os) do table.insert(names, name) end ";
+    try (RespClient client = REDIS.connect()) {
+      assertThat(client.ask("EVAL", names + "return names", "0")).isEqualTo("[\"clock\"]");
+      assertThat(client.ask("EVAL", "return os.execute('true')", "0")).contains("attempt to call");
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "rawset(_G, 'x', 1)",
+        "os.clock = nil",
+        "rawset(string, 'x', 1)",
+        "table.insert(KEYS, 1) table.insert(table, 1)",
+        "table.sort(redis)",
+        "table.remove(redis)",
+        "setmetatable(string, {})",
+        "setmetatable(_G, {})",
+        "getmetatable('').__index = {}",
+        "rawset(getmetatable(''), '__index', {})",
+        "cjson.encode = nil",
+        "_G.redis = nil",
+        "function tostring() end",
+      })
+  void scriptCannotModifySharedLibraries(String script) {
+    try (RespClient client = REDIS.connect()) {
+      String reply = client.ask("EVAL", script, "0");
+      assertThat(reply.contains("Attempt to modify a readonly table") || reply.equals("nil"))
+          .as(reply)
+          .isTrue();
+      assertThat(client.ask("EVAL", "return tostring(#redis + #table) .. ('x'):upper()", "0"))
+          .isEqualTo("\"0X\"");
+    }
+  }
+
+  @Test
+  void writesThatExceedOneRaftEntryAreRolledBack() {
+    assertThat(
+            runAndAssertRolledBack(
+                "local s = ('x'):rep(1e6) for i = 1, 30 do"
+                    + " pcall(redis.call, 'SET', 'k' .. i, s) end"))
+        .startsWith(
+            "-ERR the changes are too large for one atomic write, split them up; nothing was done");
+  }
+}

@@ -1,0 +1,49 @@
+package aitta.server.persistence;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import aitta.server.persistence.state.table.DiskFullException;
+import aitta.server.persistence.state.table.DiskSpace;
+import aitta.server.persistence.state.table.StorageException;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+class DiskMonitorTest {
+  private final StorageException error = new DiskFullException("flushing", null);
+  private long free = 200;
+  private boolean fails = true;
+  private final DiskMonitor disk =
+      new DiskMonitor(
+          () -> new DiskSpace(free, 1000, 100),
+          () -> fails ? Optional.of(error) : Optional.empty(),
+          () -> {
+            if (fails) {
+              throw error;
+            }
+          });
+
+  private int checksUntilReopen() {
+    for (int looks = 1; looks <= 100; looks++) {
+      disk.checkFreeSpace();
+      if (disk.needsReopen()) {
+        return looks;
+      }
+    }
+    return 0;
+  }
+
+  @Test
+  void requestsReopenIfFlushesKeepFailingAfterSpaceIsFreed() {
+    free = 50;
+    assertThat(checksUntilReopen()).as("while the disk is full").isZero();
+    free = 200;
+    assertThat(checksUntilReopen()).isEqualTo(DiskMonitor.MAX_FAILURES);
+  }
+
+  @Test
+  void doesNotRequestReopenAfterStoreRecovers() {
+    disk.needsReopen();
+    fails = false;
+    assertThat(checksUntilReopen()).isZero();
+  }
+}

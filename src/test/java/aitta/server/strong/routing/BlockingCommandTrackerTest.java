@@ -1,0 +1,187 @@
+package aitta.server.strong.routing;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import aitta.core.model.Key;
+import aitta.core.model.NodeId;
+import aitta.core.quorum.Outcome;
+import aitta.core.quorum.Request;
+import aitta.core.ring.Route;
+import aitta.server.cluster.peer.Peers;
+import aitta.server.cluster.peer.message.PeerMessage;
+import aitta.server.cluster.request.Caller;
+import aitta.server.cluster.request.RequestActor;
+import aitta.server.cluster.request.RequestPool;
+import aitta.server.support.clock.NodeClock;
+import aitta.testing.DirectRef;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
+import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/**
+ * Tests how the node that a blocked client is connected to renews, retries and ends the client's
+ * command.
+ */
+class BlockingCommandTrackerTest {
+  private static final NodeId SELF = new NodeId("self");
+  private static final NodeId LEADER = new NodeId("leader");
+  private static final Key JOBS = Key.of("redis-0", "jobs");
+  private static final Outcome JOB = new Outcome.CommandsDone(new byte[] {1});
+  private static final Outcome NOTHING = new Outcome.Blocked(List.of(), new byte[] {9});
+
+  private final ActorTestKit kit = ActorTestKit.create();
+  private final NodeClock clock =
+      new NodeClock(System::currentTimeMillis, System::nanoTime, Duration.ofDays(1));
+  private final Peers peers =
+      new Peers(
+          SELF,
+          clock,
+          (from, peerRequest, deadline, reply) -> {},
+          (to, envelope) -> true,
+          DirectRef::of);
+  private final LeaderCache leaders = new LeaderCache(1);
+  private final TestProbe<RequestActor.Command> router = kit.createTestProbe();
+  private final BlockingQueue<Outcome> answers = new LinkedBlockingQueue<>();
+  private volatile Set<NodeId> reachable = Set.of(SELF, LEADER);
+  private final ActorRef<BlockingCommandTracker.Command> clients =
+      kit.spawn(BlockingCommandTracker.create(shared(), new RequestPool(List.of(router.ref()))));
+
+  private RoutingContext shared() {
+    Route.Routes routes =
+        new Route.Routes() {
+          @Override
+          public Route of(Key key) {
+            return new Route(0, List.of(LEADER, SELF), 1, reachable, List.of());
+          }
+
+          @Override
+          public Set<NodeId> reachable() {
+            return reachable;
+          }
+        };
+    leaders.learn(0, LEADER);
+    return new RoutingContext(peers, clock, routes, null, leaders);
+  }
+
+  @AfterEach
+  void stop() {
+    kit.shutdownTestKit();
+  }
+
+  private void begin(long maxMillis) {
+    begin(maxMillis, Duration.ofSeconds(60));
+  }
+
+  private void begin(long maxMillis, Duration timeout) {
+    Request.Waiter client = new Request.Waiter(5, 1, maxMillis);
+    Request.RunCommands request =
+        new Request.RunCommands(JOBS, new byte[] {8}, false, timeout, client);
+    clients.tell(
+        new BlockingCommandTracker.Submit(request, Caller.THIS_NODE, DirectRef.of(answers::add)));
+  }
+
+  /** Responds to the next attempt in place of the leader, and returns that attempt's request. */
+  private Request.RunCommands answer(Outcome outcome) throws InterruptedException {
+    RequestActor.Submit next =
+        router.expectMessageClass(RequestActor.Submit.class, Duration.ofSeconds(30));
+    next.replyTo().tell(outcome);
+    return (Request.RunCommands) next.request();
+  }
+
+  private Outcome nextOutcome() throws InterruptedException {
+    return answers.poll(30, TimeUnit.SECONDS);
+  }
+
+  @Test
+  void blockedClientReceivesTheResultThatTheLeaderPushes() throws InterruptedException {
+    begin(Request.Waiter.FOR_EVER);
+    long back = answer(NOTHING).waiter().replyId();
+    peers.tell(SELF, new PeerMessage.LeaderHint(back, List.of()));
+    // the resend uses the commands as the leader rewrote them
+    assertThat(answer(NOTHING).commands()).containsExactly(9);
+    peers.tell(SELF, new PeerMessage.Forwarded(back, JOB));
+    assertThat(nextOutcome()).isEqualTo(JOB);
+    assertThat(peers.openCount()).isZero();
+  }
+
+  /**
+   * The leader may have served the client with a response that was lost, so a local refusal cannot
+   * be final.
+   */
+  @Test
+  void finalAttemptIsRetriedAfterALocalOverloadRefusal() throws InterruptedException {
+    begin(1);
+    answer(NOTHING);
+    assertThat(answer(new Outcome.Overloaded("too many")).waiter().replyId()).isZero();
+    answer(JOB);
+    assertThat(nextOutcome()).isEqualTo(JOB);
+  }
+
+  /**
+   * The leader's response and its resend request take different paths to this actor, so they can
+   * arrive in either order.
+   */
+  @Test
+  void resendRequestIsHonouredIfItOvertakesTheResponse() throws InterruptedException {
+    begin(Request.Waiter.FOR_EVER);
+    RequestActor.Submit first =
+        router.expectMessageClass(RequestActor.Submit.class, Duration.ofSeconds(30));
+    long back = ((Request.RunCommands) first.request()).waiter().replyId();
+    peers.tell(SELF, new PeerMessage.LeaderHint(back, List.of()));
+    first.replyTo().tell(NOTHING);
+    answer(JOB);
+    assertThat(nextOutcome()).isEqualTo(JOB);
+  }
+
+  @Test
+  void commandIsResentWhenTheLeaderBecomesUnreachable() throws InterruptedException {
+    begin(Request.Waiter.FOR_EVER);
+    answer(NOTHING);
+    reachable = Set.of(SELF);
+    answer(new Outcome.QuorumNotMet(2, 1, "they have no leader yet"));
+    assertThat(answer(JOB).waiter().number()).isEqualTo(1);
+    assertThat(nextOutcome()).isEqualTo(JOB);
+  }
+
+  @Test
+  void commandIsResentAfterTheRequestTimeoutInCaseAResponseWasLost() throws InterruptedException {
+    begin(Request.Waiter.FOR_EVER, Duration.ofMillis(100));
+    answer(NOTHING);
+    assertThat(answer(JOB).waiter().mayWait()).isTrue();
+    assertThat(nextOutcome()).isEqualTo(JOB);
+  }
+
+  @Test
+  void retriesAfterAQuorumFailureShareAFiveSecondBudget() throws InterruptedException {
+    begin(Request.Waiter.FOR_EVER);
+    Outcome failure = new Outcome.QuorumNotMet(2, 1, "they have no leader yet");
+    assertThat(answer(failure).timeout()).hasSeconds(60);
+    assertThat(answer(JOB).timeout()).isLessThan(Duration.ofSeconds(5));
+    assertThat(nextOutcome()).isEqualTo(JOB);
+  }
+
+  @Test
+  void timeoutUnblockOrDisconnectEndsTheWait() throws InterruptedException {
+    begin(1);
+    answer(NOTHING);
+    assertThat(answer(JOB).waiter().mayWait()).isFalse();
+    assertThat(nextOutcome()).isEqualTo(JOB);
+    begin(Request.Waiter.FOR_EVER);
+    answer(NOTHING);
+    clients.tell(new BlockingCommandTracker.Release(5, false));
+    assertThat(answer(JOB).waiter().mayWait()).isFalse();
+    assertThat(nextOutcome()).isEqualTo(JOB);
+    begin(Request.Waiter.FOR_EVER);
+    answer(NOTHING);
+    clients.tell(new BlockingCommandTracker.Release(5, true));
+    assertThat(nextOutcome()).isInstanceOf(Outcome.NotReady.class);
+  }
+}

@@ -1,0 +1,138 @@
+package aitta.simulation;
+
+import aitta.core.model.Key;
+import aitta.core.model.NodeId;
+import aitta.core.ring.ReplicaSet;
+import aitta.core.version.Context;
+import aitta.core.version.Dot;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * Checks throughout a run that quorums intersect. Any quorum of owners that could serve a strict
+ * read, in any epoch, must have every version that a strict quorum acknowledged. This class also
+ * checks that such a version stays on a quorum of disks.
+ */
+final class QuorumIntersectionCheck {
+  private record KeyVersion(Key key, Dot dot) {}
+
+  private final SimulatedCluster cluster;
+  private final WriteLedger ledger;
+  private final Map<KeyVersion, Integer> least =
+      new HashMap<>(); // smallest quorum size since the write
+  private final Set<KeyVersion> acceptedLosses = new HashSet<>();
+
+  QuorumIntersectionCheck(SimulatedCluster cluster, WriteLedger ledger) {
+    this.cluster = cluster;
+    this.ledger = ledger;
+  }
+
+  /**
+   * Records which acknowledged versions a replica lacks at the moment when an operator accepts its
+   * data loss.
+   */
+  void acceptLoss(SimulatedNode node, int range) {
+    for (Key key : ledger.keys()) {
+      if (key.range(SimulatedCluster.RANGES) == range) {
+        Context held = node.process().state().held(key).context();
+        ledger.strictlyAcknowledged(key).stream()
+            .filter(dot -> !held.covers(dot))
+            .forEach(dot -> acceptedLosses.add(new KeyVersion(key, dot)));
+      }
+    }
+  }
+
+  void checkAll() {
+    if (cluster.changesMembership()) {
+      ledger.keys().forEach(this::check);
+    }
+  }
+
+  /** Checks quorum intersection for all keys of a range. */
+  void check(int range) {
+    for (Key key : ledger.keys()) {
+      if (key.range(SimulatedCluster.RANGES) == range) {
+        check(key);
+      }
+    }
+  }
+
+  void check(Key key) {
+    List<Dot> sure = ledger.strictlyAcknowledged(key);
+    if (sure.isEmpty()) {
+      return;
+    }
+    int range = key.range(SimulatedCluster.RANGES);
+    Map<NodeId, Context> known = new HashMap<>();
+    Map<ReplicaSet, List<NodeId>> caughtUp = new HashMap<>(); // by the replica set that they know
+    List<SimulatedDisk> closed = new ArrayList<>(); // disks of nodes that are down or recovering
+    for (SimulatedNode node : cluster.nodes()) {
+      NodeState state = node.isUp() && node.process().hasStarted() ? node.process().state() : null;
+      if (state != null && state.statistics().of(range).isPresent()) {
+        known.put(node.id, state.held(key).context());
+        ReplicaSet replicaSet = state.replicaSetOfReplica(range);
+        if (replicaSet.isOwner(node.id) && state.isCaughtUp(range) && !state.isSealed(range)) {
+          caughtUp.computeIfAbsent(replicaSet, l -> new ArrayList<>()).add(node.id);
+        }
+      } else if (!node.isAbsent() && (state == null || state.hasReplica(range))) {
+        closed.add(node.disk());
+      }
+    }
+    int now = cluster.decidedSets().newest(range).n() / 2 + 1;
+    for (Dot dot : sure) {
+      caughtUp.forEach(
+          (replicaSet, answering) -> requireOverlap(key, dot, replicaSet, answering, known));
+      // Use the smallest quorum since the write, as additional owners need time to catch up.
+      int quorum =
+          Math.min(
+              least.merge(new KeyVersion(key, dot), now, Math::min), ledger.quorumOf(key, dot));
+      long running = known.values().stream().filter(has -> has.covers(dot)).count();
+      long holders =
+          running >= quorum
+              ? running
+              : running + closed.stream().filter(disk -> disk.holds(key, dot, false)).count();
+      cluster
+          .audit()
+          .require(
+              Check.COPIES_KEPT,
+              holders >= quorum
+                  || isCollected(key, dot)
+                  || cluster
+                      .audit()
+                      .exempts(
+                          Exemption.LOST_COPY,
+                          holders + cluster.lostDisks().copiesOf(key, dot) >= quorum),
+              () ->
+                  "%s of %s was acknowledged by %d nodes, but only %d have it on disk"
+                      .formatted(dot, key, quorum, holders));
+    }
+  }
+
+  /**
+   * Checks that every majority of one replica set has the version. Only owners in the same epoch
+   * can form a quorum, so each replica set is checked separately.
+   */
+  private void requireOverlap(
+      Key key, Dot dot, ReplicaSet replicaSet, List<NodeId> answering, Map<NodeId, Context> known) {
+    List<NodeId> unaware = answering.stream().filter(node -> !known.get(node).covers(dot)).toList();
+    Audit audit = cluster.audit();
+    audit.require(
+        Check.QUORUM_OVERLAP,
+        unaware.size() <= replicaSet.n() / 2
+            || isCollected(key, dot)
+            || !ledger.wasStrictlyAcknowledged(key, dot, Long.MAX_VALUE)
+            || audit.exempts(
+                Exemption.ACCEPTED_LOSS, acceptedLosses.contains(new KeyVersion(key, dot))),
+        () ->
+            "%s of %s was acknowledged, but %s of %s could serve a strict read without it"
+                .formatted(dot, key, unaware, replicaSet));
+  }
+
+  private boolean isCollected(Key key, Dot dot) {
+    return cluster.audit().exempts(Exemption.COLLECTED_VERSION, ledger.isCollected(key, dot));
+  }
+}

@@ -1,0 +1,174 @@
+package aitta.simulation;
+
+import aitta.core.model.Key;
+import aitta.core.quorum.Outcome;
+import aitta.core.quorum.Request;
+import aitta.core.strong.Bucket;
+import aitta.core.strong.ObjectStore;
+import aitta.core.strong.request.ObjectRequestExecutor;
+import aitta.core.strong.request.RequestExecutor;
+import aitta.core.version.ClientView;
+import aitta.core.version.Siblings;
+import aitta.server.frontend.redis.execution.RedisCommandExecutor;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.function.BooleanSupplier;
+
+/**
+ * Executes requests at the leader with the production executors, and appends each write to a
+ * history object in the same transaction. Each response includes that history, so linearizability
+ * can be checked without searching for a valid order.
+ */
+final class RecordingExecutor implements RequestExecutor {
+  private final Key history;
+  private final List<StrongRequest> requests = new ArrayList<>();
+  private final RedisCommandExecutor commands;
+  private final List<String> answers = new ArrayList<>();
+  // responses to writes that grew a full disk
+  private final Set<String> withoutRoom = new HashSet<>();
+  private final Map<String, Set<JobClients.PopId>> taken = new HashMap<>();
+
+  RecordingExecutor(Key history, long seed) {
+    this.history = history;
+    this.commands =
+        new RedisCommandExecutor(
+            new SplittableRandom(seed),
+            (text, keys, arguments, host, check) -> {
+              throw new IllegalStateException("no client has a script");
+            },
+            MAX_RUN_TIME);
+  }
+
+  /**
+   * Returns, for each job, the blocking pops that took it, including pops whose Raft entry was
+   * never committed.
+   */
+  Map<String, Set<JobClients.PopId>> taken() {
+    return taken;
+  }
+
+  /**
+   * Registers a request, which must have the next free number, and returns the message that refers
+   * to it by that number.
+   */
+  Request register(StrongRequest request) {
+    requests.add(request);
+    byte[] number = String.valueOf(request.number()).getBytes(StandardCharsets.US_ASCII);
+    return new Request.RunCommands(
+        history, number, request.kind().isRead(), request.request().timeout());
+  }
+
+  int count() {
+    return requests.size();
+  }
+
+  StrongRequest request(int number) {
+    return requests.get(number - 1);
+  }
+
+  /**
+   * Returns the request that a message refers to, or null if the message was not created by {@link
+   * #register}.
+   */
+  StrongRequest requestIn(Request message) {
+    return message instanceof Request.RunCommands run && run.key().equals(history)
+        ? request(Integer.parseInt(new String(run.commands(), StandardCharsets.US_ASCII)))
+        : null;
+  }
+
+  @Override
+  public Outcome run(Request request, ObjectStore objects, int n) {
+    if (request instanceof Request.Read) { // only a probe for whether this node is the leader
+      return new ObjectRequestExecutor(objects, n).run(request);
+    }
+    StrongRequest asked = requestIn(request);
+    if (asked == null) {
+      return runJob((Request.RunCommands) request, objects);
+    }
+    Outcome outcome = new ObjectRequestExecutor(objects, n).run(asked.request());
+    String writes = historyIn(objects);
+    boolean isDone = outcome instanceof Outcome.WriteDone || outcome instanceof Outcome.BatchDone;
+    if (isDone && !asked.kind().isRead()) {
+      writes += new StrongHistory.Write(asked.number(), objects.millis());
+      objects.changeValue(history, writes.getBytes(StandardCharsets.US_ASCII));
+    }
+    String etag = ClientView.of(shown(outcome), true, objects.millis()).currentEtag();
+    String answer =
+        String.join("|", writes, "" + objects.millis(), StrongRequest.describe(outcome), "" + etag);
+    answers.add(answer); // return only its index, as leaders cache only short responses
+    byte[] place = String.valueOf(answers.size()).getBytes(StandardCharsets.US_ASCII);
+    return new Outcome.CommandsDone(place);
+  }
+
+  /**
+   * Wraps an executor to record the requests that increase the bucket's size while the disk is
+   * full.
+   */
+  RequestExecutor watch(RequestExecutor executor, BooleanSupplier isFull) {
+    return new RequestExecutor() {
+      @Override
+      public Outcome run(Request request, ObjectStore objects, int n) {
+        if (!isFull.getAsBoolean() || !request.key().equals(history)) {
+          return executor.run(request, objects, n);
+        }
+        Bucket bucket = objects.bucket(history.bucket());
+        long before = bucket.size().bytes();
+        Outcome outcome = executor.run(request, objects, n);
+        if (bucket.size().bytes() > before && outcome instanceof Outcome.CommandsDone done) {
+          withoutRoom.add(new String(done.reply(), StandardCharsets.US_ASCII));
+        }
+        return outcome;
+      }
+
+      @Override
+      public List<Request> split(Request request) {
+        return requestIn(request) == null ? RedisCommandExecutor.split(request) : List.of(request);
+      }
+    };
+  }
+
+  /**
+   * Whether this response belongs to a request that increased the bucket's size while the leader's
+   * disk was full.
+   */
+  boolean hadNoRoom(Outcome.CommandsDone done) {
+    return withoutRoom.contains(new String(done.reply(), StandardCharsets.US_ASCII));
+  }
+
+  /** Returns the full text of a response, in the form {@code writes|time|result|etag}. */
+  String textOf(Outcome.CommandsDone done) {
+    String place = new String(done.reply(), StandardCharsets.US_ASCII);
+    return answers.get(Integer.parseInt(place) - 1);
+  }
+
+  private Outcome runJob(Request.RunCommands request, ObjectStore objects) {
+    Outcome outcome = commands.run(request, objects);
+    if (request.waiter() != null && outcome instanceof Outcome.CommandsDone done) {
+      String job = JobClients.jobIn(done);
+      taken.computeIfAbsent(job, any -> new HashSet<>()).add(JobClients.PopId.of(request.waiter()));
+    }
+    return outcome;
+  }
+
+  String historyIn(ObjectStore objects) {
+    byte[] writes = objects.value(history);
+    return writes == null ? "" : new String(writes, StandardCharsets.US_ASCII);
+  }
+
+  private static Siblings shown(Outcome outcome) {
+    if (outcome instanceof Outcome.ReadDone read) {
+      return read.siblings();
+    } else if (outcome instanceof Outcome.WriteDone done) {
+      return done.siblings();
+    } else if (outcome instanceof Outcome.BatchDone all) {
+      return shown(all.outcomes().get(0));
+    }
+    return outcome instanceof Outcome.PreconditionFailed failed ? failed.current() : Siblings.EMPTY;
+  }
+}

@@ -1,0 +1,180 @@
+package aitta.simulation;
+
+import aitta.core.model.NodeId;
+import aitta.core.model.Spread;
+import aitta.core.quorum.ListOutcome;
+import aitta.core.quorum.ListRequest;
+import aitta.core.quorum.Outcome;
+import aitta.core.quorum.Request;
+import aitta.core.ring.Route;
+import aitta.server.cluster.membership.view.RouteTable;
+import aitta.server.cluster.peer.SharedContext;
+import aitta.server.cluster.peer.message.ListingMessage;
+import aitta.server.cluster.peer.message.NodeReport;
+import aitta.server.cluster.peer.message.PeerMessage;
+import aitta.server.cluster.request.Caller;
+import aitta.server.cluster.settings.BucketProperties;
+import aitta.server.eventual.antientropy.RepairScheduler;
+import aitta.server.eventual.replica.table.EventualListing;
+import aitta.server.persistence.state.table.RowStore;
+import aitta.server.persistence.state.table.TableId;
+import aitta.server.store.admin.NodeReports;
+import aitta.server.store.listing.Listings;
+import aitta.server.store.listing.RowLister;
+import aitta.server.store.sharding.DeletionDispatcher;
+import aitta.server.store.sharding.DeletionRunner;
+import aitta.server.strong.replica.RaftListing;
+import aitta.server.strong.table.RaftTables;
+import aitta.testing.DirectRef;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.javadsl.ActorContext;
+
+/**
+ * The production actors for listings and bulk deletions on one node. This class also sends the
+ * status reports from which nodes learn which owners are missing writes. It exists only in runs
+ * with listings.
+ */
+final class SimulatedListings {
+  private final SimulatedNode node;
+  private final SimulatedCluster cluster;
+  private final SimulatedWiring parts;
+  private final SharedContext shared;
+  private final RouteTable routes;
+  private final NodeReports reports;
+  private final ActorRef<RowLister.Command> lister;
+  private final ActorRef<Listings.Submit> listings;
+  private final ActorRef<DeletionDispatcher.Command> deletions;
+
+  SimulatedListings(
+      ActorContext<?> context,
+      SimulatedNode node,
+      SimulatedCluster cluster,
+      SimulatedWiring parts,
+      RowStore store) {
+    this.node = node;
+    this.cluster = cluster;
+    this.parts = parts;
+    this.shared = parts.shared(null);
+    this.routes = new RouteTable(node::view, parts.owners(), bucket -> Spread.APART);
+    this.reports = new NodeReports(node.clock::nanos);
+    lister =
+        context.spawnAnonymous(
+            RowLister.create(
+                node.clock,
+                new EventualListing(store, this::table, node.clock::millis),
+                new RaftListing(
+                    parts.logs(), new RaftTables(store, TableId::log), range -> false)));
+    listings =
+        context.spawnAnonymous(
+            Listings.create(
+                shared,
+                this::routes,
+                () -> cluster.bug().tracksStaleOwners() ? reports.staleness(node.view()) : Map.of(),
+                bucket -> Spread.APART,
+                range -> null,
+                this::submit));
+    DeletionRunner.Access access =
+        new DeletionRunner.Access(
+            request ->
+                SimulatedListings.<ListOutcome>outcome(done -> list(request, done))
+                    .thenApply(cluster.bug()::page),
+            this::submit,
+            bucket -> BucketProperties.DEFAULT,
+            node.clock::nanos);
+    // The simulation has no Cluster Sharding, so deletions run on the node that accepts them.
+    deletions = context.spawnAnonymous(DeletionDispatcher.create(id -> Optional.empty(), access));
+    reportLater();
+  }
+
+  private static <T> CompletionStage<T> outcome(Consumer<Consumer<T>> asks) {
+    CompletableFuture<T> outcome = new CompletableFuture<>();
+    asks.accept(outcome::complete);
+    return outcome;
+  }
+
+  private CompletionStage<Outcome> submit(Request request) {
+    return outcome(done -> parts.engines().tell(request, Caller.THIS_NODE, DirectRef.of(done)));
+  }
+
+  private boolean isUsed(int range) {
+    return IntStream.of(cluster.ranges()).anyMatch(used -> used == range);
+  }
+
+  /**
+   * Returns the table to list for a range. Ranges that the run does not use have no real owner, so
+   * they get an empty table.
+   */
+  private TableId table(int range) {
+    return isUsed(range) ? parts.statistics().tableOf(range, node.id) : TableId.inEpoch(range, 1);
+  }
+
+  private List<Route> routes() {
+    List<NodeId> self = List.of(node.id);
+    return IntStream.range(0, SimulatedCluster.RANGES)
+        .mapToObj(
+            range ->
+                isUsed(range)
+                    ? routes.of(range)
+                    : new Route(range, self, 1, Set.copyOf(self), List.of()))
+        .toList();
+  }
+
+  private void reportLater() {
+    cluster
+        .timeline()
+        .after(
+            NodeReports.INTERVAL.toNanos(),
+            () ->
+                node.run(
+                    () -> {
+                      if (node.isUp() && node.process().listings() == this) {
+                        report();
+                        reportLater();
+                      }
+                    }));
+  }
+
+  private void report() {
+    if (cluster.bug().tracksStaleOwners()) {
+      Set<NodeId> hinted = reports.hintCounts(node.view()).keySet();
+      parts.repairs().tell(new RepairScheduler.CompareReturned(hinted));
+    }
+    Map<NodeId, Long> toCompare =
+        parts.comparedEpochs().countDue(parts.owners(), parts.localReplicas().ranges());
+    NodeReport report =
+        new NodeReport(0, 0, 0, parts.hintCounts(), toCompare, 0, false, 0, List.of(), 0);
+    for (NodeId other : node.view().peers().keySet()) {
+      if (node.view().isReachable(other)) {
+        shared.peers().ask(other, report, 0);
+      }
+    }
+  }
+
+  void list(ListRequest request, Consumer<ListOutcome> done) {
+    listings.tell(new Listings.Submit(request, DirectRef.of(done)));
+  }
+
+  ActorRef<DeletionDispatcher.Command> deletions() {
+    return deletions;
+  }
+
+  void answer(
+      NodeId from,
+      PeerMessage.PeerRequest request,
+      long deadlineNanos,
+      ActorRef<PeerMessage.PeerResponse> reply) {
+    if (request instanceof NodeReport report) {
+      reports.put(from, report);
+    } else if (request instanceof ListingMessage.ListRows rows) {
+      lister.tell(new RowLister.ReadRows(rows, deadlineNanos, reply));
+    }
+  }
+}

@@ -1,0 +1,90 @@
+package aitta.simulation;
+
+import aitta.core.model.NodeId;
+import aitta.core.raft.Message;
+import aitta.server.cluster.peer.LocalHandlers;
+import aitta.server.cluster.peer.message.FeedMessage;
+import aitta.server.cluster.peer.message.PeerMessage;
+import aitta.server.store.PeerRequests;
+import aitta.server.strong.table.RaftMessages;
+import aitta.testing.DirectRef;
+import java.util.function.BooleanSupplier;
+import org.apache.pekko.actor.typed.ActorRef;
+
+/**
+ * Handles a node's incoming peer requests with the production handlers, after applying message loss
+ * and the run's {@link BugHooks}.
+ */
+final class SimulatedPeerHandlers implements LocalHandlers {
+  private final SimulatedNode node;
+  private final SimulatedCluster cluster;
+  private final BooleanSupplier dead;
+  private SimulatedListings listings; // null in runs without listings
+  private final PeerRequests all = new PeerRequests();
+
+  SimulatedPeerHandlers(SimulatedNode node, SimulatedCluster cluster, BooleanSupplier dead) {
+    this.node = node;
+    this.cluster = cluster;
+    this.dead = dead;
+  }
+
+  /** Sets the components that handle requests. Must be called exactly once. */
+  void by(PeerRequests.DataParts parts, SimulatedListings lists) {
+    listings = lists;
+    all.open(parts, this::answerOther);
+  }
+
+  private void answerOther(
+      NodeId from,
+      PeerMessage.PeerRequest request,
+      long deadlineNanos,
+      ActorRef<PeerMessage.PeerResponse> reply) {
+    if (request instanceof FeedMessage.Watch watch) {
+      node.process().watchers().answer(from, watch, reply);
+    } else if (listings != null) {
+      listings.answer(from, request, deadlineNanos, reply);
+    }
+  }
+
+  /**
+   * Whether this request is a replica write that the node must drop. The ledger still records the
+   * version as sent, since it may arrive later as a hint.
+   */
+  private boolean isLostVersion(PeerMessage.PeerRequest request) {
+    return request instanceof PeerMessage.Store
+        && cluster.timeline().now() < node.losesVersionsUntil;
+  }
+
+  private boolean isLost(PeerMessage.PeerRequest request) {
+    return cluster.timeline().now() < node.losesEntriesUntil
+        && request instanceof PeerMessage.RaftPayload ofLog
+        && RaftMessages.of(ofLog).body() instanceof Message.Append append
+        && !append.entries().isEmpty();
+  }
+
+  @Override
+  public void answer(
+      NodeId from,
+      PeerMessage.PeerRequest asked,
+      long deadlineNanos,
+      ActorRef<PeerMessage.PeerResponse> replied) {
+    if (dead.getAsBoolean() || isLost(asked)) {
+      return;
+    }
+    cluster.onRequest(node, asked);
+    PeerMessage.PeerRequest request = cluster.bug().rewriteRequest(node, from, asked, replied);
+    if (request != null && !isLostVersion(request)) {
+      all.answer(
+          from,
+          request,
+          deadlineNanos,
+          DirectRef.of(
+              answer -> {
+                if (!dead.getAsBoolean()) {
+                  cluster.onResponse(node, from, request, answer);
+                  replied.tell(cluster.bug().rewriteResponse(node, from, request, answer));
+                }
+              }));
+    }
+  }
+}
