@@ -132,7 +132,7 @@ class MassDeleteTest {
             return 0;
           }
         };
-    execute(objects -> objects.fields(key, ObjectType.SET).draw(beforeTheDeletedThenLowest));
+    execute(objects -> objects.fields(key, ObjectType.SET).randomField(beforeTheDeletedThenLowest));
     execute(objects -> assertThat(objects.fields(key, ObjectType.SET).all()).hasSize(600));
   }
 

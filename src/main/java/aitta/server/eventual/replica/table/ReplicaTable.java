@@ -101,7 +101,7 @@ public final class ReplicaTable {
       byte[] row = RowNames.of(key.key());
       int leaf = MerkleTree.leafOf(key.key().token(), ranges, MerkleTree.leavesFor(ranges));
       rows.stage(RowChange.put(row, new StoredSiblings(key.siblings(), 0).encode()));
-      rows.stage(RowChange.put(RowNames.listed(leaf, row), new byte[0]));
+      rows.stage(RowChange.put(RowNames.leafIndexRow(leaf, row), new byte[0]));
     }
     return RangeStatistics.NONE;
   }
