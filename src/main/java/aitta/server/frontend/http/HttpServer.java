@@ -2,6 +2,7 @@ package aitta.server.frontend.http;
 
 import aitta.server.frontend.connection.AdmissionQueue;
 import aitta.server.frontend.connection.ConnectionServer;
+import aitta.server.frontend.http.bucket.AbortedStreamLog;
 import aitta.server.frontend.http.bucket.OpenFeeds;
 import aitta.server.frontend.http.limit.InFlightRequests;
 import aitta.server.frontend.http.limit.StoreCall;
@@ -18,6 +19,7 @@ import com.typesafe.config.ConfigFactory;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicReference;
@@ -122,7 +124,10 @@ public final class HttpServer {
             admission,
             settings);
     BidiFlow<HttpResponse, ByteString, ByteString, HttpRequest, NotUsed> layers =
-        Http.get(system).serverLayer(serverSettings(system, settings)).atop(encryption(protection));
+        Http.get(system)
+            .serverLayer(
+                serverSettings(system, settings), Optional.empty(), new AbortedStreamLog(system))
+            .atop(encryption(protection));
     ConnectionServer.Handler serve =
         (client, bytes) ->
             Flow.of(HttpRequest.class)

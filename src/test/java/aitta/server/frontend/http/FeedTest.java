@@ -39,6 +39,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicReference;
 import org.apache.pekko.event.Logging;
+import org.apache.pekko.stream.BackpressureTimeoutException;
 import org.apache.pekko.testkit.javadsl.TestKit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -301,6 +302,26 @@ class FeedTest {
     try (RawConnection connection = edge.connect()) {
       connection.send(TestHttpServer.request("GET " + PATH, ""));
       assertThat(connection.readToEnd()).contains("\"k\"").doesNotEndWith("0\r\n\r\n");
+    }
+    await().until(() -> feed.isClosed);
+  }
+
+  @Test
+  void onlyAnUnexpectedFailureOfAFeedIsLoggedAsAnError() throws Exception {
+    TestKit errors = new TestKit(TestHttpServer.SYSTEM);
+    TestHttpServer.SYSTEM.getEventStream().subscribe(errors.getRef(), Logging.Error.class);
+    abortFeedWith(new Feed.CutException("no owner responds"));
+    abortFeedWith(new BackpressureTimeoutException("the client reads nothing"));
+    abortFeedWith(new IllegalStateException("a bug"));
+    assertThat(errors.expectMsgClass(Logging.Error.class).cause()).hasMessageContaining("a bug");
+    TestHttpServer.SYSTEM.stop(errors.getRef());
+  }
+
+  private static void abortFeedWith(Exception failure) throws Exception {
+    ScriptedFeed feed = serve(edge, CompletableFuture.failedFuture(failure), news(false, CURSOR));
+    try (RawConnection connection = edge.connect()) {
+      connection.send(TestHttpServer.request("GET " + PATH, ""));
+      assertThat(connection.readToEnd()).doesNotEndWith("0\r\n\r\n");
     }
     await().until(() -> feed.isClosed);
   }
