@@ -35,7 +35,8 @@ public final class AdmissionQueue {
    */
   public final class Permit extends CompletableFuture<Boolean> {
     private final long sinceNanos;
-    private long maxWaitNanos = Long.MAX_VALUE; // Both fields are guarded by the queue.
+    // This field and the next are guarded by the queue's monitor.
+    private long maxWaitNanos = Long.MAX_VALUE;
     private Counted counted = Counted.NOWHERE;
 
     private Permit(long sinceNanos) {
@@ -57,7 +58,7 @@ public final class AdmissionQueue {
       }
     }
 
-    /** Whether less than a third of the maximum wait is left. */
+    /** Returns whether the request has used more than two thirds of its maximum wait. */
     private boolean hasLittleTime() {
       return ageNanos() > maxWaitNanos / 3 * 2;
     }
@@ -91,25 +92,28 @@ public final class AdmissionQueue {
   static final int LEAST = 8;
 
   /**
-   * The concurrency limit shrinks below this value only on long dispatcher delays. This many
-   * requests are enough to batch messages and fsyncs.
+   * Moderate dispatcher delays do not reduce the concurrency limit below this value; only long
+   * delays do. This many concurrent requests are enough to batch messages and fsyncs efficiently.
    */
   static final int USUAL = 64;
 
-  /** The maximum number of concurrent immediate refusals, also capped at a quarter of the limit. */
+  /**
+   * The maximum number of requests that are being refused without queueing at the same time. A
+   * quarter of the concurrency limit applies instead if that is lower.
+   */
   static final int REFUSED = 16;
 
   /**
-   * Among the requests that are admitted immediately, one in this many probes the dispatcher delay.
-   * Every queued or refused request triggers a probe.
+   * The sampling interval for measuring the dispatcher delay: one in this many immediately admitted
+   * requests triggers a measurement. Every queued or refused request triggers a measurement too.
    */
   private static final int MEASURED = 16;
 
   private static final long SHORT_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
 
   /**
-   * The dispatcher delay that counts as long. A write consists of about twenty consecutive tasks,
-   * so it takes a second at this delay per task.
+   * A dispatcher delay of at least this length counts as long. A write consists of about twenty
+   * consecutive dispatcher tasks, so with this delay per task the write takes a second.
    */
   private static final long LONG_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
@@ -132,7 +136,8 @@ public final class AdmissionQueue {
    *
    * @param executor the dispatcher on which requests run
    * @param nanos a monotonic clock
-   * @param longestNanos the wait after which the head of the queue counts as late
+   * @param longestNanos once the oldest queued request has waited this long, new requests may be
+   *     refused immediately
    */
   public AdmissionQueue(Executor executor, LongSupplier nanos, long longestNanos) {
     this(
@@ -184,8 +189,9 @@ public final class AdmissionQueue {
   }
 
   /**
-   * Refuses the requests whose maximum wait has passed, and sends a probe, because the CPU may have
-   * caught up while no request entered or left. Repeats until the queue is empty.
+   * Refuses the queued requests whose maximum wait has passed. Also measures the dispatcher delay,
+   * because the CPU may have caught up while no request entered or left the queue. This method
+   * reschedules itself until the queue is empty.
    */
   private void sweep() {
     long now = nanos.getAsLong();
@@ -203,7 +209,7 @@ public final class AdmissionQueue {
     late.forEach(permit -> permit.complete(false));
   }
 
-  /** Returns whether the queue is longer than the usual concurrency limit. */
+  /** Returns whether more than {@link #USUAL} requests are queued. */
   synchronized boolean isCrowded() {
     return waiting.size() > USUAL;
   }

@@ -12,9 +12,9 @@ import java.util.function.IntConsumer;
 import org.apache.pekko.util.ByteString;
 
 /**
- * The socket of one HTTP or Redis client. It reads bytes as they arrive, up to a limit, and buffers
- * them for the protocol layer. An HTTP connection has one request at a time. This class is
- * thread-safe.
+ * The socket of one HTTP or Redis client. This class reads bytes as they arrive, up to a limit, and
+ * buffers them for the protocol layer, which is the stream that parses HTTP or RESP. An HTTP
+ * connection has one request in progress at a time. This class is thread-safe.
  */
 public final class ClientConnection {
   /** The maximum number of bytes buffered for the protocol layer. One read may exceed it. */
@@ -24,8 +24,9 @@ public final class ClientConnection {
   private static final IntConsumer NO_WATCHER = bytes -> {};
 
   /**
-   * A client that closes within this time after its last bytes has not timed out, because client
-   * timeouts are longer. It has only half-closed the connection or wants no response.
+   * If a client closes the connection within this time after sending its last bytes, it has not
+   * timed out, because client timeouts are longer. The client has either half-closed the connection
+   * or wants no response, so its request is still executed.
    */
   static final Duration AT_ONCE = Duration.ofMillis(100);
 
@@ -38,7 +39,8 @@ public final class ClientConnection {
   private final SelectionKey key;
   private final ConnectionAdmission admission = new ConnectionAdmission(this);
   private ByteString unread =
-      ByteString.emptyByteString(); // This and all fields below are guarded by this.
+      // This field and all fields below are guarded by this object's monitor.
+      ByteString.emptyByteString();
   private Runnable wake = NOTHING;
   private IntConsumer watcher = NO_WATCHER;
   private final Set<Runnable> endings = new HashSet<>();
@@ -51,8 +53,9 @@ public final class ClientConnection {
   private boolean isAnswering;
   private boolean isLasting;
   private boolean isUsed;
-  private boolean awaitsHead; // whether a request head has started but is incomplete
-  private long headNanos; // when the first byte of the request head was taken
+  // whether the request line and headers have begun to arrive but are incomplete
+  private boolean awaitsHead;
+  private long headNanos; // when the protocol layer received the first byte of the request
   private volatile long usedNanos = System.nanoTime();
   private volatile long sentNanos = usedNanos; // when the socket last accepted output
 
@@ -91,8 +94,9 @@ public final class ClientConnection {
 
   /**
    * Returns whether the client's request should still be executed. Unlike {@link #isWaiting}, this
-   * is also true if the client closed right after its last bytes: a client that gives up on a
-   * request has waited for some time first.
+   * method also returns true if the client closed the connection right after sending its last
+   * bytes. Such a client has not given up, because a client that times out waits for some time
+   * first.
    */
   public synchronized boolean hasNotGivenUp() {
     return isWaiting() || endedAtOnce;
@@ -117,9 +121,10 @@ public final class ClientConnection {
   }
 
   /**
-   * Records that a request has begun, which means that its head is complete.
+   * Records that the request line and headers of a new request have been parsed.
    *
-   * @return its completed permit, or null if it has not been queued
+   * @return the request's admission permit, or null if the request has not passed through the
+   *     admission queue
    */
   public synchronized AdmissionQueue.Permit begun() {
     isAnswering = true;
@@ -128,7 +133,10 @@ public final class ClientConnection {
     return admission.claim();
   }
 
-  /** Exempts the connection from the idle and request head timeouts, as Redis clients require. */
+  /**
+   * Exempts the connection from the idle timeout and from the timeout for request headers, as Redis
+   * clients require.
+   */
   public synchronized void disableTimeouts() {
     isLasting = true;
   }
@@ -146,8 +154,9 @@ public final class ClientConnection {
   }
 
   /**
-   * Closes the connection as soon as the client closes its side, until the next request begins.
-   * Streaming responses need this: if they send little, a failed write reveals the close too late.
+   * Makes the server close the connection as soon as the client closes its side. This applies until
+   * the next request begins. Streaming responses need it, because a stream that rarely writes would
+   * notice the disconnect only much later, when a write fails.
    */
   public synchronized void endWithClient() {
     whenClientEnds(this::close);
@@ -165,7 +174,10 @@ public final class ClientConnection {
     }
   }
 
-  /** Runs an action registered with {@link #atEnd} now and unregisters it, unless it has run. */
+  /**
+   * Runs an action that was registered with {@link #atEnd} now, and unregisters the action. Does
+   * nothing if the action has already run.
+   */
   public synchronized void runCloseActionNow(Runnable action) {
     if (endings.remove(action)) {
       action.run();
@@ -173,11 +185,11 @@ public final class ClientConnection {
   }
 
   /**
-   * Sets a callback that receives the number of bytes each time the HTTP layer takes input, until
-   * the request is answered. This reveals upload progress, which the HTTP layer hides until a whole
-   * chunk of the body has arrived.
+   * Sets a callback that reports upload progress until the current request has its response. The
+   * callback receives the byte count each time the HTTP layer takes input. It is needed because the
+   * HTTP layer reports nothing until a whole chunk of the body has arrived.
    *
-   * @param taken must not block
+   * @param taken the callback, which must not block
    */
   public synchronized void watch(IntConsumer taken) {
     watcher = taken;
@@ -272,9 +284,9 @@ public final class ClientConnection {
   }
 
   /**
-   * Enforces the timeouts. It closes the connection if the client has been idle, or has not read
-   * its response, for {@code idleTimeout}. It ends the input if a request head is still incomplete
-   * after {@code headTimeout}, which makes the HTTP layer respond with 400.
+   * Enforces the timeouts. If the client has been idle, or has not read its response, for {@code
+   * idleTimeout}, the connection is closed. If the request line and headers are still incomplete
+   * after {@code headTimeout}, the HTTP layer sees the end of its input and responds with 400.
    */
   synchronized void endIfOverdue(long nowNanos, Duration headTimeout, Duration idleTimeout) {
     admission.sweep();
@@ -286,7 +298,8 @@ public final class ClientConnection {
     boolean isIdle = nowNanos - usedNanos >= idleTimeout.toNanos();
     boolean isLate =
         awaitsHead
-            && starved // Otherwise this node, not the client, is causing the delay.
+            // If the protocol layer is not waiting for input, the delay is not the client's fault.
+            && starved
             && nowNanos - headNanos >= headTimeout.toNanos();
     if (isAnswering
         || admission.isPending()
@@ -315,8 +328,9 @@ public final class ClientConnection {
   /**
    * Attaches the protocol layer.
    *
-   * @param wakes called when input arrives after {@link #take} returned nothing, and when the
-   *     socket can accept the bytes that {@link #send} returned; must not block
+   * @param wakes a callback that must not block. It runs when input arrives after {@link #take} has
+   *     returned nothing, and when the socket becomes writable after {@link #send} could not write
+   *     everything
    */
   synchronized void open(Runnable wakes) {
     wake = wakes;
@@ -332,7 +346,7 @@ public final class ClientConnection {
       awaitsHead = true;
       headNanos = System.nanoTime();
       ended |=
-          // This cannot be HTTP, so end the input instead of waiting for more.
+          // A first line without a space cannot be HTTP, so stop waiting for more input.
           !isUsed && FirstBytes.isOneWord(bytes);
       isUsed = true;
     }
@@ -395,6 +409,6 @@ public final class ClientConnection {
     }
     ended = true;
     feed();
-    key.selector().wakeup(); // The socket is released only at the next selection.
+    key.selector().wakeup(); // Java releases the socket only during the selector's next select().
   }
 }

@@ -5,9 +5,10 @@ import java.time.Duration;
 import org.apache.pekko.util.ByteString;
 
 /**
- * Queues the requests of one connection for admission before Pekko HTTP parses them, so that a
- * request that is refused under overload costs almost no CPU time. Only requests under /v1/ whose
- * head arrives in one piece wait here. All methods must be called with the connection's lock held.
+ * Queues the requests of one connection for admission before Pekko HTTP parses them, so that
+ * refusing a request under overload costs almost no CPU time. A request waits here only if its path
+ * is under /v1/ and its request line and headers arrived in one read. All methods must be called
+ * with the connection's lock held.
  */
 public final class ConnectionAdmission {
   /** Inspects the head of a queued request: its request line and headers, in ISO 8859-1. */
@@ -15,7 +16,10 @@ public final class ConnectionAdmission {
     /** Returns how long the request may wait. */
     Duration maxWait(String head);
 
-    /** Returns the final response for a first request that waited too long to be parsed at all. */
+    /**
+     * Returns the error response for a connection's first request that has waited too long for
+     * admission. The request is never parsed, and the connection closes after the response.
+     */
     ByteString refusal(String head, Duration waited);
   }
 
@@ -35,9 +39,11 @@ public final class ConnectionAdmission {
   }
 
   /**
-   * Wakes the HTTP layer for the first bytes of a request, immediately or once it is admitted.
+   * Passes the first bytes of a request to the HTTP layer, either immediately or once the request
+   * is admitted.
    *
-   * @param isFirst whether the HTTP layer has yet to be materialized
+   * @param isFirst whether this is the connection's first request, so that the HTTP layer has not
+   *     been materialized yet
    */
   void admit(ByteString bytes, boolean isFirst) {
     int length = queue == null ? 0 : FirstBytes.headLengthOfData(bytes);
@@ -50,7 +56,8 @@ public final class ConnectionAdmission {
     }
     AdmissionQueue.Permit current = permit;
     String head = bytes.take(length).decodeString(StandardCharsets.ISO_8859_1);
-    // Under overload, a new connection has already spent an unknown time in the accept backlog.
+    // Under overload, the first request of a connection may wait only half as long, because it has
+    // already spent an unknown time in the operating system's accept queue.
     Duration whole = heads.maxWait(head);
     Duration maxWait = isFirst && queue.isCrowded() ? Duration.ofNanos(whole.toNanos() / 2) : whole;
     current.refuseAfter(maxWait);
@@ -74,7 +81,10 @@ public final class ConnectionAdmission {
     }
   }
 
-  /** Returns whether a request holds a permit, granted or not, and has not begun. */
+  /**
+   * Returns whether a request has entered the admission queue but has not been parsed yet. The
+   * request may already have been admitted.
+   */
   boolean isPending() {
     return permit != null;
   }
@@ -84,7 +94,10 @@ public final class ConnectionAdmission {
     return permit != null && !permit.isDone();
   }
 
-  /** Hands the permit over to the request. Returns null if there is none. */
+  /**
+   * Returns the admission permit, or null if there is none. From now on, the caller is responsible
+   * for releasing the permit.
+   */
   AdmissionQueue.Permit claim() {
     AdmissionQueue.Permit current = permit;
     permit = null;
@@ -92,9 +105,9 @@ public final class ConnectionAdmission {
   }
 
   /**
-   * Releases a granted permit that no request has claimed since the previous sweep. This happens
-   * when the input contains no valid request and the HTTP layer cannot report the error, because it
-   * is still streaming an earlier response.
+   * Releases a granted permit if no request has claimed it since the previous call of this method.
+   * A permit stays unclaimed when the input contains no valid request and the HTTP layer cannot
+   * report the error, because it is still streaming an earlier response.
    */
   void sweep() {
     if (permit == unclaimed) {

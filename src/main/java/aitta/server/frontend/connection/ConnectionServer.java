@@ -27,8 +27,9 @@ public final class ConnectionServer {
   private static final long SWEEP_MILLIS = 1000;
 
   /**
-   * The minimum idle time before a connection may be closed to admit a new one. Busy clients also
-   * pause briefly, and would only reconnect.
+   * The minimum idle time before a connection may be closed to admit a new connection. Active
+   * clients also pause briefly between requests, and closing their connections would only make them
+   * reconnect.
    */
   private static final Duration LEAST_IDLE = Duration.ofSeconds(1);
 
@@ -38,9 +39,10 @@ public final class ConnectionServer {
   /**
    * The connection limits of a server.
    *
-   * @param max the maximum number of open connections. A further connection replaces the one that
-   *     has been idle longest, or waits if none is idle
-   * @param head the timeout for receiving a request head, counted from its first byte
+   * @param max the maximum number of open connections. A further connection replaces the connection
+   *     that has been idle longest, or waits if none is idle
+   * @param head the timeout for receiving the request line and headers, counted from their first
+   *     byte
    * @param idle how long a connection may be without traffic between two requests
    */
   public record Limits(int max, Duration head, Duration idle) {}
@@ -55,9 +57,9 @@ public final class ConnectionServer {
   private final Handler opened;
   private final SelectionKey listening;
   private volatile boolean isClosing;
-  private boolean isFailing; // whether accept() has failed since the last sweep
-  private boolean isCrowded; // whether a new client is waiting for a connection slot
-  private boolean isBusy; // whether a search since the last sweep found no idle connection
+  private boolean isFailing; // whether accept() has failed since the last timeout check
+  private boolean isAtLimit; // whether a new client is waiting for a connection slot
+  private boolean isBusy; // whether a search since the last timeout check found no idle connection
   private long sweptNanos = System.nanoTime();
 
   private ConnectionServer(
@@ -98,7 +100,7 @@ public final class ConnectionServer {
   /** Stops accepting connections. Open connections keep working. */
   public void unbind() throws IOException {
     listener.close();
-    selector.wakeup(); // The socket is released only at the next selection.
+    selector.wakeup(); // Java releases the socket only during the selector's next select().
   }
 
   /** Makes the selector thread close all connections and exit. Does not wait for it. */
@@ -118,10 +120,10 @@ public final class ConnectionServer {
           isBusy = false;
           forAll(connection -> connection.endIfOverdue(now, limits.head(), limits.idle()));
         }
-        if (isCrowded && !hasRoom()) {
+        if (isAtLimit && !hasRoom()) {
           isBusy = isBusy || !endIdlest(now);
         } else if (listening.isValid() && !isFailing) {
-          isCrowded = false;
+          isAtLimit = false;
           listening.interestOps(SelectionKey.OP_ACCEPT);
         }
       } catch (IOException | RuntimeException e) {
@@ -157,7 +159,7 @@ public final class ConnectionServer {
     if (idlest[0] == null) {
       return false;
     }
-    idlest[0].close(); // Its slot becomes free at the next selection.
+    idlest[0].close(); // The connection counts against the limit until the next select().
     return true;
   }
 
@@ -178,7 +180,7 @@ public final class ConnectionServer {
   }
 
   private boolean hasRoom() {
-    // One of the keys belongs to the listening socket.
+    // The selector also has a key for the listening socket, hence <= rather than <.
     return selector.keys().size() <= limits.max();
   }
 
@@ -191,10 +193,10 @@ public final class ConnectionServer {
         }
         open(channel);
         if (!hasRoom()) {
-          return; // The next selection shows whether another client is waiting.
+          return; // The next select() shows whether another client is waiting.
         }
       }
-      isCrowded = true;
+      isAtLimit = true;
     } catch (IOException e) {
       LOG.warn(
           "Failed to accept a client connection, retrying in a second. Check the limit on"

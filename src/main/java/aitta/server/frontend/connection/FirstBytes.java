@@ -10,8 +10,8 @@ final class FirstBytes {
   private FirstBytes() {}
 
   /**
-   * Returns the length of the request line and headers if the bytes start with a complete request
-   * head for a path under /v1/. Otherwise returns 0.
+   * Returns the length of the request line and headers, if the bytes contain them in full and the
+   * path is under /v1/. Otherwise returns 0.
    */
   static int headLengthOfData(ByteString bytes) {
     int at = endOfWord(bytes);

@@ -4,8 +4,9 @@
  * <p>This package replaces Pekko's TCP binding because of the guarantee "no late writes": a write
  * whose client has given up must not replace data that was written afterwards, however long this
  * process was paused. Pekko reads a socket in an actor, so a request that was buffered during a
- * pause runs before the end of its connection is noticed. Here any thread can ask the socket itself
- * whether the client is still connected. The Dynamo paper has no counterpart.
+ * pause would run before the actor notices that the client has disconnected. Here any thread can
+ * read the socket directly to check whether the client is still connected. The Dynamo paper has no
+ * counterpart.
  *
  * <p>Invariants:
  *

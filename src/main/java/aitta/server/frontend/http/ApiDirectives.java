@@ -40,8 +40,9 @@ abstract class ApiDirectives extends AllDirectives {
   static final AttributeKey<ApiCall> CALL = AttributeKey.create("aitta-call", ApiCall.class);
 
   /**
-   * Matches one path segment and extracts it still percent-encoded. Unlike {@code segment()}, it
-   * matches an empty one, so that the handler can explain what a valid name is.
+   * Matches one path segment and extracts it without percent-decoding. Unlike Pekko's {@code
+   * segment()}, this matcher also accepts an empty segment, so that the handler can respond with an
+   * error that explains what a valid name is.
    */
   static final PathMatcher1<String> NAME =
       PathMatchers.segments(0, 1).map(segments -> segments.isEmpty() ? "" : segments.get(0));
@@ -54,8 +55,8 @@ abstract class ApiDirectives extends AllDirectives {
     /**
      * Handles one request.
      *
-     * @return the response; the stage fails with a {@link Refusal}, or with another exception on a
-     *     bug
+     * @return the response. The stage fails with a {@link Refusal} for an expected error; any other
+     *     exception indicates a bug
      * @throws Refusal if the request is refused immediately
      */
     CompletionStage<HttpResponse> handle(ApiCall call) throws Refusal;
@@ -75,9 +76,10 @@ abstract class ApiDirectives extends AllDirectives {
   }
 
   /**
-   * Matches {@code inner} against the path of {@code Raw-Request-URI}. Pekko's parsed URI has lost
-   * bytes that are not UTF-8 ({@code %FF}) and resolved dot segments ({@code %2E%2E}), and both are
-   * valid keys. The percent signs are escaped because Pekko decodes the new path once.
+   * Matches {@code inner} against the undecoded path from {@code Raw-Request-URI}. Pekko's parsed
+   * URI is unsuitable, because it drops bytes that are not UTF-8 ({@code %FF}) and resolves dot
+   * segments ({@code %2E%2E}), although both are valid keys. Percent signs are escaped here because
+   * Pekko decodes the new path once more.
    */
   final Route withRawPath(Route inner) {
     return mapRequestContext(

@@ -46,17 +46,18 @@ import org.apache.pekko.http.javadsl.server.PathMatcher1;
 import org.apache.pekko.http.javadsl.server.Route;
 
 /**
- * All endpoints of the HTTP API, as a tree of Pekko HTTP's Routing DSL. Each leaf states the access
- * that it requires, the kind under which metrics count it, and its handler. The custom directives
- * are in {@link ApiDirectives}, and openapi.json describes the same endpoints.
+ * All endpoints of the HTTP API, written in Pekko HTTP's Routing DSL. Each endpoint states the
+ * access that it requires, its label in the metrics, and its handler. The custom directives are in
+ * {@link ApiDirectives}, and openapi.json describes the same endpoints.
  *
  * <p>Names extracted from the path are still percent-encoded. They are decoded after the access
- * check, so that a client without a token learns nothing from a 400. The order of methods is that
- * of the Allow header.
+ * check, so that a client without a token learns nothing from a 400. The Allow header lists methods
+ * in the order in which they appear here.
  *
  * <p>Pekko builds the inner routes of a directive for each request, and a response passes through
- * every alternative of a {@code concat}. The route to a key therefore comes first at each level,
- * and its alternatives are grouped behind {@code pass}, which builds them only when needed.
+ * every alternative of a {@code concat}. For speed, the route to a single key therefore comes first
+ * at each level. The other routes are grouped inside {@code pass}, which builds them only when
+ * needed.
  */
 final class ApiRoutes extends ApiDirectives {
   private static final PathMatcher1<String> KEYS = segment("keys").slash(NAME);
@@ -99,7 +100,10 @@ final class ApiRoutes extends ApiDirectives {
     node = new NodeHandlers(store, telemetry);
   }
 
-  /** Returns the whole tree. It expects the attribute {@link #CALL} on each request. */
+  /**
+   * Returns the route that serves all endpoints. Each request must carry the attribute {@link
+   * #CALL}.
+   */
   Route route() {
     Route data = pathPrefix(segment("v1").slash("buckets").slash(NAME), this::bucket);
     Route others =
@@ -173,7 +177,7 @@ final class ApiRoutes extends ApiDirectives {
             field -> kind == PartKind.SET ? reject() : increment(key.field(kind, field))));
   }
 
-  /** Reads, writes and deletes an object or one of its fields. */
+  /** The routes that read, write and delete an object, or one field of a map, set or sorted set. */
   private Route value(EncodedKey key) {
     Handler read = call -> objects.read(call, key.decode());
     return concat(
@@ -204,7 +208,10 @@ final class ApiRoutes extends ApiDirectives {
     return getOrHead(() -> withRole(READER, key.bucket(), READ, page));
   }
 
-  /** Requests that span buckets. Their handlers check the token against each bucket. */
+  /**
+   * The routes whose requests may involve several buckets. Their handlers check the access token
+   * for each bucket.
+   */
   private Route allBuckets() {
     return concat(
         path("batch", () -> post(() -> withToken(BATCH, whenReady(batches::handle)))),

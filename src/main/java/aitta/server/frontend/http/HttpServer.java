@@ -50,8 +50,9 @@ import org.apache.pekko.util.ByteString;
  */
 public final class HttpServer {
   /**
-   * Pekko's parser accepts header values this many characters longer than the context token limit,
-   * so that the handler can refuse an oversized token with a message that states the limit.
+   * Pekko's limit on the length of a header value is set this many characters above the maximum
+   * length of a context token. A slightly oversized token then reaches the handler, which can state
+   * the limit in its error message.
    */
   private static final int HEADER_LENGTH_SLACK = 1024;
 
@@ -145,9 +146,9 @@ public final class HttpServer {
                     () -> system.dispatcher().execute(() -> serve.accept(client, bytes));
                 if (protection.tls() == null) {
                   client.queueIn(admission, layer, handler);
-                  // With TLS, the request head is encrypted at this point, so the request can be
-                  // admitted only after the HTTP layer has been built.
                 } else {
+                  // With TLS, the request is still encrypted here, so admission control can
+                  // inspect it only after the HTTP layer has been built.
                   layer.run();
                 }
               });

@@ -31,15 +31,15 @@ final class LargeResponses {
   }
 
   /**
-   * Reserves memory for a response until it has been sent or its connection has closed. If the
-   * memory limit is reached, the response to a read is replaced with a 429. The response to a write
-   * is always sent.
+   * Reserves memory for a response until the response has been sent or the connection has closed.
+   * If the memory limit is reached, the response to a read is replaced with a 429. The response to
+   * a write is always sent.
    */
-  HttpResponse counted(ApiCall call, HttpResponse answer) {
-    if (!(answer.entity() instanceof HttpEntity.Strict strict)
+  HttpResponse counted(ApiCall call, HttpResponse response) {
+    if (!(response.entity() instanceof HttpEntity.Strict strict)
         || strict.getData().size() <= CHUNK_BYTES
         || call.method().equals("HEAD")) {
-      return answer;
+      return response;
     }
     ByteString bytes = strict.getData();
     InFlightRequests.MemoryReservation room = inFlight.newReservation();
@@ -61,7 +61,7 @@ final class LargeResponses {
                   sent.whenComplete((done, failure) -> call.runCleanup(release));
                   return nothing;
                 });
-    return answer.withEntity(HttpEntities.create(strict.getContentType(), bytes.size(), parts));
+    return response.withEntity(HttpEntities.create(strict.getContentType(), bytes.size(), parts));
   }
 
   private static List<ByteString> parts(ByteString bytes) {

@@ -33,15 +33,15 @@ public final class ParserProblems extends ParsingErrorHandler {
   @Override
   public HttpResponse handle(
       StatusCode status, ErrorInfo error, LoggingAdapter log, ServerSettings settings) {
-    HttpResponse answer =
+    HttpResponse response =
         Problems.response(
             problem(status.intValue(), error.summary(), settings.parserSettings().maxUriLength()),
             List.of());
-    HttpEntity.Strict strict = (HttpEntity.Strict) answer.entity();
+    HttpEntity.Strict strict = (HttpEntity.Strict) response.entity();
     Source<ByteString, ?> late =
         Source.tick(LINGERING, LINGERING, ByteString.emptyByteString()).take(1);
     Source<ByteString, ?> bytes = Source.single(strict.getData()).concat(late);
-    return answer.withEntity(
+    return response.withEntity(
         HttpEntities.create(strict.getContentType(), strict.getData().size(), bytes));
   }
 

@@ -42,8 +42,8 @@ final class RequestHandler implements ConnectionAdmission.Heads {
   private static final String API = "/v1/";
 
   /**
-   * Time spent in the admission queue is deducted from the request's timeout only if it is at least
-   * this long.
+   * A wait in the admission queue that is shorter than this is not deducted from the request's
+   * timeout.
    */
   private static final Duration NEGLIGIBLE_WAIT = Duration.ofMillis(100);
 
@@ -161,7 +161,8 @@ final class RequestHandler implements ConnectionAdmission.Heads {
     CompletableFuture<HttpResponse> response = new CompletableFuture<>();
     try {
       checkHead(call);
-      // Pekko's stage is a Scala adapter that would run each dependent stage on the common pool.
+      // Copy the result into a plain CompletableFuture. Pekko returns an adapter of a Scala future,
+      // which would run each dependent stage on the common pool.
       routes
           .apply(call.request().addAttribute(ApiDirectives.CALL, call))
           .whenCompleteAsync(
@@ -188,8 +189,8 @@ final class RequestHandler implements ConnectionAdmission.Heads {
 
   private HttpResponse leave(ApiCall call, HttpResponse routed, long begunNanos) {
     HttpResponse counted = large.counted(call, routed);
-    // Logs and metrics record this status even if an event stream client receives a 200 that tells
-    // it to reconnect.
+    // Remember the original status for logs and metrics. For a client of server-sent events, the
+    // next statement replaces a 429 or 503 with a 200.
     int status = counted.status().intValue();
     HttpResponse answer =
         EventStreams.retryIfTemporary(call, counted).addHeader(call.id().header());

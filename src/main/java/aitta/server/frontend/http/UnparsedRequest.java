@@ -15,10 +15,10 @@ import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.util.ByteString;
 
 /**
- * The raw head of the first request on a connection, before Pekko's HTTP layer has been built for
- * that connection. It lets an overloaded node refuse the request cheaply. Building the layer takes
- * milliseconds on a cold JVM, so a burst of a thousand clients would otherwise wait for seconds
- * only to be refused.
+ * The request line and headers of the first request on a connection, before Pekko's HTTP stream has
+ * been materialized for that connection. This class lets an overloaded node refuse the request
+ * cheaply. Materializing the stream takes milliseconds on a cold JVM, so a burst of a thousand
+ * clients would otherwise wait for seconds only to be refused.
  *
  * @param head the request line and headers, decoded as ISO 8859-1
  */
@@ -39,7 +39,7 @@ record UnparsedRequest(String head) {
     return ApiCall.maxWait(query.lookingAt() ? query.group(1) : null, defaultTimeout);
   }
 
-  /** Whether the request asks for a feed as server-sent events. */
+  /** Returns whether the request asks for a change feed in the server-sent events format. */
   boolean isEventStream() {
     Matcher line = METHOD_AND_PATH.matcher(head);
     return line.lookingAt()
@@ -47,8 +47,8 @@ record UnparsedRequest(String head) {
   }
 
   /**
-   * A pre-rendered response, without the per-request headers. It is built at startup, because it is
-   * first needed under overload, when class loading would be too slow.
+   * A pre-rendered response, without the per-request headers. The response is built at startup.
+   * Otherwise its classes would be loaded during an overload, when loading is too slow.
    *
    * @param head the status line and headers, each terminated by CRLF
    */

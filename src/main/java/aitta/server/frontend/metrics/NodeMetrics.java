@@ -33,8 +33,8 @@ import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.function.Supplier;
 
 /**
- * Collects all metrics of a process. It outlives the process's actor systems, so counters are never
- * reset. This class is thread-safe.
+ * Collects all metrics of a process. This object survives restarts of the actor system, so counters
+ * are never reset while the process runs. This class is thread-safe.
  */
 public final class NodeMetrics implements Telemetry, RedisTraffic.Meter, AutoCloseable {
   private final PrometheusMeterRegistry registry =

@@ -26,7 +26,10 @@ final class BlockingState {
   private boolean hasClientEnded; // The client has closed its sending side.
   private boolean isClientGone;
 
-  /** Returns the descriptor that identifies the client's next blocking command to the leader. */
+  /**
+   * Returns a new {@link Waiter}, by which the range leader identifies the client's next blocking
+   * command.
+   */
   synchronized Waiter next(long maxMillis) {
     return new Waiter(id, ++number, maxMillis);
   }
@@ -46,7 +49,8 @@ final class BlockingState {
   }
 
   /**
-   * Returns why the last blocking command was unblocked. Meaningful only if it returned no data.
+   * Returns why the last blocking command was unblocked. The result is meaningful only if that
+   * command returned no data.
    */
   synchronized Reason reason() {
     return reason;
@@ -75,7 +79,8 @@ final class BlockingState {
    * Records that the client has closed its sending side. The current command is unblocked, and
    * later commands do not block.
    *
-   * @param isGone whether the client will not read a reply either, so nothing may be popped for it
+   * @param isGone true if the client will not read a reply either. The command must then not pop an
+   *     element, because the element would be lost
    */
   synchronized void clientEnded(boolean isGone) {
     hasClientEnded = true;

@@ -65,7 +65,7 @@ final class ChannelCommands {
     table.add(new Command(name, arity, access, keys, CommandFamily.CHANNEL, handler));
   }
 
-  /** Returns whether a RESP2 client may send this command while it has subscriptions. */
+  /** Returns whether a RESP2 client that has subscriptions may send this command. */
   static boolean isForListeners(Command command) {
     return command.name().endsWith("SUBSCRIBE")
         || List.of("PING", "QUIT", "RESET").contains(command.name());
@@ -93,32 +93,34 @@ final class ChannelCommands {
     }
     List<Topic> topics =
         names.stream().map(name -> channels.topic(session.bucket(), kind, name)).toList();
-    Subscriptions mine = session.subscriptions();
-    mine.reserve(topics);
+    Subscriptions subscriptions = session.subscriptions();
+    subscriptions.reserve(topics);
     return channels
         .expect(topics)
         .thenApply(
             done ->
                 out -> {
                   for (Topic topic : topics) {
-                    mine.add(channels, topic);
-                    confirm(call, mine, kind, topic.bytes(), out);
+                    subscriptions.add(channels, topic);
+                    confirm(call, subscriptions, kind, topic.bytes(), out);
                   }
                 });
   }
 
   private static CompletionStage<Reply> unsubscribe(Invocation call, Kind kind) {
-    Subscriptions mine = call.session().subscriptions();
+    Subscriptions subscriptions = call.session().subscriptions();
     List<byte[]> names =
-        call.size() > 1 ? call.from(1) : mine.of(Set.of(kind)).stream().map(Topic::bytes).toList();
+        call.size() > 1
+            ? call.from(1)
+            : subscriptions.of(Set.of(kind)).stream().map(Topic::bytes).toList();
     Reply confirmations =
         out -> {
           for (byte[] name : names) {
-            mine.remove(kind, name);
-            confirm(call, mine, kind, name, out);
+            subscriptions.remove(kind, name);
+            confirm(call, subscriptions, kind, name, out);
           }
           if (names.isEmpty()) {
-            confirm(call, mine, kind, null, out);
+            confirm(call, subscriptions, kind, null, out);
           }
         };
     return confirmations.now();
@@ -129,16 +131,17 @@ final class ChannelCommands {
    * subscriptions. Sharded channels are counted separately from channels and patterns.
    */
   private static void confirm(
-      Invocation call, Subscriptions mine, Kind kind, byte[] name, RespWriter out) {
+      Invocation call, Subscriptions subscriptions, Kind kind, byte[] name, RespWriter out) {
     out.push(3);
     out.bulk(call.word(0).toLowerCase(Locale.ROOT));
     out.bulk(name);
-    out.integer(mine.count(kind == Kind.SHARDED));
+    out.integer(subscriptions.count(kind == Kind.SHARDED));
   }
 
   /**
-   * Handles {@code PUBSUB}. On the cluster port the reply covers only this node, because cluster
-   * clients add up the replies of all nodes. On the plain port it covers all nodes.
+   * Handles {@code PUBSUB}. A Redis Cluster client gets only the subscriptions on this node,
+   * because such clients query every node and add up the replies. Other clients get the
+   * subscriptions on all nodes.
    */
   private static CompletionStage<Reply> describe(Invocation call) {
     String what =

@@ -96,7 +96,7 @@ final class ClientCommands {
   }
 
   /**
-   * Reads and validates the connection name in argument {@code at}. Its length is limited because
+   * Reads and validates the connection name in argument {@code at}. The length is limited because
    * the name stays in memory until the connection closes.
    */
   static String name(Invocation call, int at) {
@@ -205,8 +205,8 @@ final class ClientCommands {
   }
 
   /**
-   * Closes connections and returns their number. The caller's own connection is closed only after
-   * its reply has been written.
+   * Closes the given connections and returns how many there were. The calling client's own
+   * connection is closed only after the reply to this command has been written.
    */
   private static int end(Invocation call, Stream<Session> sessions) {
     List<Session> all = sessions.toList();

@@ -12,12 +12,13 @@ import java.util.TreeMap;
 /**
  * The cluster topology as presented to Redis Cluster clients.
  *
- * <p>Any node serves any key. Sending a command to the leader of the key's range only saves a
+ * <p>Any node serves any key. Sending a command to the Raft leader of the key's range only saves a
  * network hop.
  *
  * @param all all nodes, including unreachable ones
- * @param open the reachable nodes that have a cluster port, with the address of that port
- * @param leaders the likely leader of each range; empty until the ring exists
+ * @param open the reachable nodes that have a port for Redis Cluster clients, with the address of
+ *     that port
+ * @param leaders the node that is believed to lead each key range; empty until the ring exists
  */
 public record ClusterNodes(
     NodeId self, List<NodeId> all, Map<NodeId, HostPort> open, List<NodeId> leaders) {
@@ -32,11 +33,12 @@ public record ClusterNodes(
   }
 
   /**
-   * Assigns each hash slot to the leader of its range. The slots of an unreachable leader are
-   * spread evenly over the reachable nodes.
+   * Assigns each hash slot to the Raft leader of the key range that contains the slot. The slots of
+   * an unreachable leader are spread evenly over the reachable nodes.
    *
    * <p>A node that leads no range still gets one slot. Clients send commands such as {@code KEYS}
-   * only to nodes that have slots, and would otherwise miss that node's {@link #ownRanges}.
+   * only to nodes that have slots, and would otherwise miss the keys in that node's {@link
+   * #ownRanges}.
    */
   List<Slots> slots() {
     if (leaders.isEmpty()) {
@@ -65,9 +67,9 @@ public record ClusterNodes(
   }
 
   /**
-   * Returns the first slot of each range that this node covers in commands that clients send to all
-   * nodes, such as {@code KEYS}. The assignment ignores leadership, because nodes may disagree
-   * about the current leader of a range.
+   * Returns the key ranges that this node searches for commands such as {@code KEYS}, which clients
+   * send to every node. Each range is identified by its first hash slot. Ranges are assigned to
+   * nodes regardless of leadership, because nodes may disagree about the current leader of a range.
    */
   List<Integer> ownRanges() {
     List<Integer> own = new ArrayList<>();
@@ -88,7 +90,8 @@ public record ClusterNodes(
     for (int i = 0; i < count; i++) {
       int first = from + (to - from) * i / count;
       int end = from + (to - from) * (i + 1) / count;
-      // The offset spreads single slots over different nodes.
+      // Rotate the nodes by the start slot, so that leftover slots do not always go to the same
+      // node.
       NodeId node = among.get((i + from) % count);
       if (first == end) {
         continue;

@@ -46,15 +46,18 @@ record Command(
     }
   }
 
-  /** Executes a command. A handler may throw a {@link RedisError} or fail its stage with one. */
+  /**
+   * Executes a command. To reply with an error, a handler throws a {@link RedisError} or returns a
+   * stage that fails with that exception.
+   */
   interface Handler {
     CompletionStage<Reply> run(Invocation call);
   }
 
   /**
-   * A handler that only forwards its command to the range leader. Before it returns, it either
-   * fails or calls {@link Invocation#forward} exactly once, and it does not change the session.
-   * Only commands with such a handler can join a {@link Pipeline}.
+   * A handler that only forwards its command to the leader of the key's range. Such a handler must
+   * either fail or call {@link Invocation#forward} exactly once before it returns, and it must not
+   * change the session. Only commands with such a handler can be batched in a {@link Pipeline}.
    */
   interface Forwarding extends Handler {}
 

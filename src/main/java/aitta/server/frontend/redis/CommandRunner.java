@@ -31,9 +31,10 @@ import org.slf4j.LoggerFactory;
  * Runs the commands of all connections on one port. It checks arity and permissions, applies
  * admission control and retries, and converts every failure into an error reply.
  *
- * @param admissionQueue the admission queue in which data commands wait while the CPU is saturated
- * @param timeout the limit for each store request of a command, and for all its retries together
- * @param nodes the topology shown to Redis Cluster clients; null on the plain port
+ * @param admissionQueue the queue in which data commands wait while the CPU is saturated
+ * @param timeout the time limit for each store request of a command, and also for all retries of
+ *     the command together
+ * @param nodes the topology shown to Redis Cluster clients; null on the non-cluster port
  * @param executor runs the retries
  */
 record CommandRunner(
@@ -52,16 +53,20 @@ record CommandRunner(
   /** The backoff before the first retry. It doubles with each further retry. */
   private static final long INITIAL_BACKOFF_MILLIS = 25;
 
-  /** Error codes that promise that the command had no effect. Some clients retry on them. */
+  /**
+   * The error codes that guarantee that the command had no effect. Some clients retry automatically
+   * when they receive these codes.
+   */
   private static final Set<String> NOTHING_DONE =
       Set.of("TRYAGAIN", "CLUSTERDOWN", "LOADING", "BUSY");
 
-  /** The result of {@link #rangeOf} for a command that cannot join a pipeline. */
+  /** The result of {@link #rangeOf} for a command that cannot be batched in a {@link Pipeline}. */
   static final int NOT_PIPELINED = -1;
 
   /**
-   * Whether a command may run concurrently with other reads of its connection. Only the cluster
-   * port needs this, because consecutive keys rarely share a range there.
+   * Returns whether a command may run concurrently with other reads of its connection. Reads run
+   * concurrently only on the Redis Cluster port. There, consecutive commands usually address
+   * different key ranges and so cannot be batched.
    */
   boolean mayOverlap(Session session, List<byte[]> arguments) {
     Command command = session.isClusterPort() ? table.find(arguments.get(0)) : null;
@@ -69,9 +74,11 @@ record CommandRunner(
   }
 
   /**
-   * Finds the range whose pipeline a command can join.
+   * Returns the key range that a command addresses. Consecutive commands for the same range are
+   * batched in one {@link Pipeline}.
    *
-   * @return 0 on the plain port, where a database has one range; or {@link #NOT_PIPELINED}
+   * @return the index of the range, which is always 0 on the non-cluster port; or {@link
+   *     #NOT_PIPELINED} if the command cannot be batched
    */
   int rangeOf(Session session, List<byte[]> arguments) {
     Command command = table.find(arguments.get(0));
@@ -92,8 +99,8 @@ record CommandRunner(
   /**
    * Runs a command. The returned stage never fails; a failure becomes an error reply.
    *
-   * @param pipeline the pipeline that the command joins if it passes its checks; null to run the
-   *     command on its own
+   * @param pipeline the pipeline to which the command is added after validation; null to send the
+   *     command in a request of its own
    */
   CompletionStage<Reply> run(
       Session session, List<byte[]> arguments, HeldMemory.Loan loan, Pipeline pipeline) {
@@ -143,8 +150,8 @@ record CommandRunner(
   }
 
   /**
-   * Runs a command that is part of a transaction, without checking permissions again. The returned
-   * stage never fails.
+   * Runs a command that was queued in a transaction. Permissions were checked when the command was
+   * queued and are not checked again. The returned stage never fails.
    */
   CompletionStage<Reply> runWithin(Invocation call) {
     Command command = table.find(call.bytes(0));
@@ -160,7 +167,10 @@ record CommandRunner(
     }
   }
 
-  /** Runs work, and retries it with backoff while it fails without having changed anything. */
+  /**
+   * Runs {@code work}. If it fails with a transient error and has written nothing, it is retried
+   * with exponential backoff until {@code untilNanos}.
+   */
   private <T> CompletionStage<T> attempt(
       Invocation call, Supplier<CompletionStage<T>> work, long untilNanos, long pauseMillis) {
     return start(work)
@@ -211,7 +221,10 @@ record CommandRunner(
     return new Reply.Error("ERR internal error; see this node's log for details", true);
   }
 
-  /** Runs work once admission control allows it, with retries until the timeout. */
+  /**
+   * Waits until admission control admits the command, and then runs {@code work}. Transient
+   * failures are retried until the timeout.
+   */
   <T> CompletionStage<T> admit(Invocation call, Supplier<CompletionStage<T>> work) {
     long untilNanos = System.nanoTime() + timeout.toNanos();
     AdmissionQueue.Permit permit = admissionQueue.enter();

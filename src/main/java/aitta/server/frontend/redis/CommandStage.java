@@ -28,15 +28,22 @@ import org.apache.pekko.util.ByteString;
 /**
  * The stream stage that runs the commands of one connection and replies to them in order.
  *
- * <p>Consecutive commands for one range form a {@link Pipeline}. Any other command waits for all
- * earlier commands, and later commands wait for it; only reads on the cluster port run
- * concurrently. Replies that are ready at the same time are sent in one write.
+ * <p>Consecutive commands for the same key range are batched in a {@link Pipeline}. A command that
+ * cannot be batched waits for all earlier commands, and later commands wait for it. The exception
+ * is reads on the Redis Cluster port, which run concurrently. Replies that are ready at the same
+ * time are sent in one socket write.
  */
 final class CommandStage extends GraphStage<FlowShape<ByteString, ByteString>> {
-  /** No further concurrent read starts while this many commands are running. */
+  /**
+   * A read may start concurrently with earlier commands only while fewer than this many are
+   * running.
+   */
   private static final int MAX_RUNNING = 32;
 
-  /** Once this many reply bytes are unsent, no reply is encoded and no command starts. */
+  /**
+   * The backpressure threshold. While this many bytes of replies are unsent, the stage encodes no
+   * further reply and starts no further command.
+   */
   private static final int MAX_UNSENT = 64 << 10;
 
   /**
@@ -52,7 +59,7 @@ final class CommandStage extends GraphStage<FlowShape<ByteString, ByteString>> {
    */
   private static final Duration UNREAD_REPLY_TIMEOUT = Duration.ofSeconds(10);
 
-  /** The time that a client has to authenticate before it loses its connection slot. */
+  /** The time that a new client has to authenticate before its connection is closed. */
   private static final Duration AUTH_TIMEOUT = Duration.ofSeconds(10);
 
   private final CommandRunner runner;
@@ -109,7 +116,8 @@ final class CommandStage extends GraphStage<FlowShape<ByteString, ByteString>> {
     private final IncomingCommands incoming = new IncomingCommands();
     private final RespWriter writer = new RespWriter();
     private final Deque<Running> running = new ArrayDeque<>();
-    private final Deque<Pipeline> pipelines = new ArrayDeque<>(); // several only for reads
+    // holds several pipelines only while reads run concurrently
+    private final Deque<Pipeline> pipelines = new ArrayDeque<>();
     private Pipeline joinable; // the pipeline of the last started command, or null
     private final AtomicBoolean isWoken = new AtomicBoolean();
     private boolean isWorking; // A command is running, or the client has subscriptions.
@@ -117,12 +125,12 @@ final class CommandStage extends GraphStage<FlowShape<ByteString, ByteString>> {
     private boolean needsMore; // All received bytes have been parsed.
     private boolean readsAhead; // Input is buffered although the client reads no replies.
     private boolean isExclusive; // The last started command may write.
-    private boolean overlaps; // The joinable pipeline started while other commands were running.
+    private boolean overlaps; // The newest pipeline was created while other commands were running.
     private boolean isClosing; // The connection is closing, so no further command starts.
     private boolean lacksMemory; // The command being skipped was rejected for lack of memory.
     private long sending; // the number of bytes pushed downstream but not yet sent
     private long sentNanos = System.nanoTime(); // when the socket last accepted replies
-    private long held; // bytes counted in the connection's share, excluding its loans
+    private long held; // the bytes of buffers and messages that are charged to this connection
 
     Logic() {
       super(shape);
@@ -229,7 +237,7 @@ final class CommandStage extends GraphStage<FlowShape<ByteString, ByteString>> {
                 .reduce(ByteString.emptyByteString(), ByteString::concat));
       }
       if (!count() && !refuse()) {
-        closeForLackOfMemory(); // Only replies use the memory, and the client may never read them.
+        closeForLackOfMemory(); // The memory is held by replies, which the client may never read.
         return;
       }
       boolean isIdle =
@@ -253,8 +261,8 @@ final class CommandStage extends GraphStage<FlowShape<ByteString, ByteString>> {
     }
 
     /**
-     * Requests more input once all received commands have started, or if the client seems to be
-     * blocked writing a long pipeline and so cannot read its replies.
+     * Reads more input in two cases: when all received commands have started, and when the client
+     * seems to be blocked in writing a long pipeline, so that it cannot read its replies.
      */
     private void requestInput() {
       boolean isStuck = readsAhead && !isAvailable(out);
@@ -279,7 +287,8 @@ final class CommandStage extends GraphStage<FlowShape<ByteString, ByteString>> {
     }
 
     /**
-     * Updates the memory counted for this connection, and returns whether it is within the limit.
+     * Updates the memory usage that is recorded for this connection. Returns false if the memory
+     * limit is exceeded.
      */
     private boolean count() {
       long messages = session.subscriptions().waitingBytes();
@@ -290,9 +299,10 @@ final class CommandStage extends GraphStage<FlowShape<ByteString, ByteString>> {
     }
 
     /**
-     * Frees memory by rejecting the large command that is queued or being parsed.
+     * Frees memory by rejecting a large command that is waiting to start or is still being parsed.
      *
-     * @return false if there is no such command and no unparsed input, so the connection must close
+     * @return false if no memory can be freed and no unparsed input remains, in which case the
+     *     connection must close
      */
     private boolean refuse() {
       if (incoming.dropLarge()) {
@@ -325,7 +335,8 @@ final class CommandStage extends GraphStage<FlowShape<ByteString, ByteString>> {
       pipelines.removeIf(Pipeline::removeAnswered);
       write();
       for (Pipeline pipeline : pipelines) {
-        // Only the oldest pipeline continues, because the replies of the others cannot be sent yet.
+        // Only the oldest pipeline may send a follow-up request, because the replies of later
+        // pipelines cannot be written to the client yet.
         if (mayProduceReplies() && (pipeline == pipelines.peek() || !pipeline.hasBegun())) {
           pipeline.sendNext();
         }
@@ -361,7 +372,8 @@ final class CommandStage extends GraphStage<FlowShape<ByteString, ByteString>> {
       }
       List<byte[]> command = incoming.take();
       if (held > HeldMemory.SMALL) {
-        count(); // The command's bytes move from the connection's count to its loan.
+        // Stop counting the command's bytes as buffered input; the command reserves them itself.
+        count();
       }
       HeldMemory.Loan loan = memory.new Loan(share);
       CompletableFuture<Reply> reply =
@@ -429,7 +441,8 @@ final class CommandStage extends GraphStage<FlowShape<ByteString, ByteString>> {
         }
       }
       if (incoming.isHttp()) {
-        isClosing = true; // Otherwise a web page could make a browser send commands to this port.
+        // Drop HTTP requests, because a web page could use them to send commands to this port.
+        isClosing = true;
         forget();
         return false;
       }

@@ -18,7 +18,7 @@ import java.util.concurrent.CompletionStage;
  * commonly read.
  *
  * <p>Only {@code notify-keyspace-events} can be set, and the change applies to all nodes. With
- * access control enabled, each database has its own value.
+ * access control enabled, each database has its own value of that setting.
  */
 final class ConfigCommand {
   private static final String KEY_EVENTS = "notify-keyspace-events";

@@ -58,15 +58,16 @@ final class ConnectionCommands {
   /**
    * Reads and validates the database index in argument {@code at}.
    *
-   * @param notTheFirst the error for a nonzero index on the cluster port, which has only database 0
+   * @param clusterModeError the error message if a Redis Cluster client, which has only database 0,
+   *     gives another index
    */
-  static int database(Session session, Arguments call, int at, String notTheFirst) {
+  static int database(Session session, Arguments call, int at, String clusterModeError) {
     long number = call.integer(at);
     if (number < 0 || number >= DATABASES) {
       throw new RedisError("ERR DB index is out of range");
     }
     if (number > 0 && session.isClusterPort()) {
-      throw new RedisError(notTheFirst);
+      throw new RedisError(clusterModeError);
     }
     return (int) number;
   }
@@ -81,14 +82,14 @@ final class ConnectionCommands {
   }
 
   private static void authenticate(Invocation call, String user, String token) {
-    boolean asks = call.session().requiresToken();
-    if (!asks && call.size() == 2) {
+    boolean requiresToken = call.session().requiresToken();
+    if (!requiresToken && call.size() == 2) {
       throw new RedisError(
           "ERR AUTH <password> called without any password configured for the default user. Are you"
               + " sure your configuration is correct?");
     }
     // Without access control, any password is valid for the user "default".
-    if (asks ? !call.session().authenticate(user, token) : !user.equals("default")) {
+    if (requiresToken ? !call.session().authenticate(user, token) : !user.equals("default")) {
       throw new RedisError("WRONGPASS invalid username-password pair or user is disabled.");
     }
   }

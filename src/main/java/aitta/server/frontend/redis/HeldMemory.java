@@ -12,10 +12,10 @@ import java.util.concurrent.atomic.AtomicLong;
 /**
  * Limits the heap memory that the commands and replies of all Redis connections use together.
  *
- * <p>It counts the estimated heap size, not the size on the wire: a command with a million short
- * arguments needs far more memory than its bytes. When the limit is reached, connections that are
- * waiting for their clients are closed, because those clients may never read their replies or
- * finish their commands.
+ * <p>This class counts the estimated heap size, not the size on the wire, because a command with a
+ * million short arguments needs far more heap than network bytes. When the limit is reached,
+ * connections that are waiting for their clients are closed, because those clients may never read
+ * their replies or finish their commands.
  *
  * <p>This class is thread-safe.
  */
@@ -23,7 +23,10 @@ final class HeldMemory {
   /** The bytes that each connection may hold even when the total limit is exhausted. */
   static final int SMALL = 16 << 10;
 
-  /** The estimated extra bytes per argument of a running command, for its hashed key and result. */
+  /**
+   * The estimated overhead in bytes for each argument of a running command. It covers the key
+   * object that is built from the argument, and the result for that key.
+   */
   private static final int RUNNING_ARGUMENT_OVERHEAD = 128;
 
   /** The estimated fixed overhead of a command, in bytes. */
@@ -50,7 +53,8 @@ final class HeldMemory {
   }
 
   /**
-   * Returns whether there is spare memory to buffer commands that could also wait in the socket.
+   * Returns whether less than half of the memory limit is in use. Only then are further commands
+   * added to a pipeline.
    */
   boolean isLessThanHalfFull() {
     return bytes.get() < maxBytes / 2;
@@ -71,8 +75,9 @@ final class HeldMemory {
   }
 
   /**
-   * Closes connections that are waiting for their clients, largest first, until the total is below
-   * the limit. Returns whether it is.
+   * Closes connections that are waiting for their clients, starting with the connection that holds
+   * the most memory. Returns true once the total is below the limit, or false if no such connection
+   * is left.
    */
   private boolean makeRoom() {
     synchronized (waiting) {
@@ -85,7 +90,7 @@ final class HeldMemory {
     return hasRoom();
   }
 
-  /** The memory that one connection holds. */
+  /** Tracks the memory that one connection holds. */
   final class Share {
     private final Runnable end;
     private long held; // guarded by this
@@ -93,7 +98,7 @@ final class HeldMemory {
     private boolean isWaiting; // accessed only by the connection's thread
 
     /**
-     * Creates an empty share.
+     * Creates the tracker for a new connection.
      *
      * @param end called when the connection must close to free its memory; must not block
      */
@@ -102,7 +107,8 @@ final class HeldMemory {
     }
 
     /**
-     * Adds bytes to this share. They are counted even if they exceed the limit.
+     * Adds bytes to the connection's memory usage. The bytes are counted even if they exceed the
+     * limit.
      *
      * @param more the number of bytes; negative to release memory
      * @return whether the bytes fit within the limit
@@ -144,7 +150,8 @@ final class HeldMemory {
     /**
      * Marks the connection as active again.
      *
-     * @return false if its memory was reclaimed while it waited, in which case it must close
+     * @return false if the connection was chosen to be closed for lack of memory while it was
+     *     waiting for its client
      */
     boolean markActive() {
       if (isWaiting) {
@@ -156,7 +163,7 @@ final class HeldMemory {
       return !isLost;
     }
 
-    /** Releases all memory of the share when its connection closes. */
+    /** Releases all memory of the connection. Called when the connection closes. */
     void end() {
       markActive();
       synchronized (this) {
@@ -168,8 +175,8 @@ final class HeldMemory {
   }
 
   /**
-   * A reservation within a connection's share that is released as a whole, such as the memory of
-   * one command until its reply is written.
+   * A memory reservation that counts towards one connection's usage and is released all at once.
+   * For example, each command has a reservation until its reply is written.
    */
   final class Loan {
     private final Share share;

@@ -7,7 +7,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
-/** Runs the per-range or per-database steps of a command with bounded parallelism. */
+/**
+ * Runs the steps of a command that spans several key ranges or databases, with bounded parallelism.
+ */
 final class InParallel {
   private static final int AT_ONCE = 64;
 

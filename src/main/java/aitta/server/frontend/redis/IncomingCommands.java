@@ -88,7 +88,10 @@ final class IncomingCommands {
     return isLarge;
   }
 
-  /** Skips the partially received command if it is large, and returns whether it is skipped. */
+  /**
+   * Discards the partially received command if it is large. Returns whether the command was
+   * discarded.
+   */
   boolean skipLarge() {
     return reader.bytes() > HeldMemory.SMALL && reader.skipCommand();
   }

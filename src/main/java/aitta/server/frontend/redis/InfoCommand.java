@@ -154,7 +154,9 @@ final class InfoCommand {
         "instantaneous_ops_per_sec:" + traffic.commandsPerSecond(),
         "total_net_input_bytes:" + traffic.receivedBytes(),
         "total_net_output_bytes:" + traffic.sentBytes(),
-        "rejected_connections:0", // New connections replace idle ones instead.
+        // This is always 0, because at the connection limit a new connection replaces an idle
+        // connection.
+        "rejected_connections:0",
         "evicted_keys:0",
         "pubsub_channels:" + (channels == null ? 0 : channels.count(Kind.CHANNEL)),
         "pubsub_patterns:" + (channels == null ? 0 : channels.count(Kind.PATTERN)),

@@ -38,7 +38,7 @@ final class Invocation extends Arguments {
       new AtomicReference<>(); // null unless admitted
   private volatile boolean hasWaited;
   private volatile Duration timeout;
-  private Pipeline pipeline; // null unless the command has joined one
+  private Pipeline pipeline; // null unless the command is batched in a pipeline
 
   /**
    * Creates an invocation.
@@ -147,9 +147,9 @@ final class Invocation extends Arguments {
   }
 
   /**
-   * Returns the key by which a command on the given keys is routed to its range.
+   * Returns the key that determines the key range to which a command on the given keys is sent.
    *
-   * @throws RedisError on the cluster port, if the keys hash to different slots
+   * @throws RedisError if a Redis Cluster client names keys in different hash slots
    */
   byte[] routingKeyOf(List<byte[]> keys) {
     if (session.isClusterPort()) {
@@ -182,8 +182,9 @@ final class Invocation extends Arguments {
   }
 
   /**
-   * Counts a reply against the memory limit until it is sent. The reply of a write is never
-   * refused, because the write has happened and its reply may be the only copy of a popped job.
+   * Counts a reply against the memory limit until it is sent. The reply to a write is never
+   * refused, because the write has already happened. For example, the reply to {@code LPOP} holds
+   * the only copy of the popped element.
    */
   private byte[] hold(byte[] reply, boolean isRead) {
     if (isRead) {
@@ -195,8 +196,8 @@ final class Invocation extends Arguments {
   }
 
   /**
-   * Runs a command whose reply this node parses itself, so the reply is always in RESP2. An error
-   * reply fails the stage with a {@link RedisError}.
+   * Runs a command whose reply is parsed on this node rather than passed to the client. The reply
+   * is always in RESP2. An error reply fails the returned stage with a {@link RedisError}.
    */
   CompletionStage<EncodedReply> ask(
       String bucket, byte[] routingKey, boolean isRead, List<byte[]> command) {

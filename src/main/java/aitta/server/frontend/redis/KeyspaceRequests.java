@@ -23,11 +23,13 @@ import java.util.concurrent.CompletionStage;
 import java.util.stream.IntStream;
 
 /**
- * The commands that cover a whole database, such as {@code KEYS}, {@code SCAN} and {@code FLUSHDB}.
+ * The commands that apply to a whole database, such as {@code KEYS}, {@code SCAN} and {@code
+ * FLUSHDB}.
  *
- * <p>On the plain port, a database is stored in one range. On the cluster port it spans many
- * ranges, and each node covers only its share of them, because cluster clients combine the replies
- * of all nodes.
+ * <p>On the non-cluster port, a database is stored in one key range. On the Redis Cluster port, the
+ * database spans many ranges. Each node then processes only the ranges in {@link
+ * ClusterNodes#ownRanges}, because cluster clients send the command to every node and combine the
+ * replies.
  */
 final class KeyspaceRequests {
   private static final int MAX_LISTED = 1_000;
@@ -52,7 +54,10 @@ final class KeyspaceRequests {
     table.add(table.find(ascii(name)).with(handler));
   }
 
-  /** Returns one routing key for each range that this node covers in whole-database commands. */
+  /**
+   * Returns one routing key for each key range that this node processes in commands on a whole
+   * database, such as {@code DBSIZE}.
+   */
   static List<byte[]> routingKeys(Session session) {
     return session.isClusterPort()
         ? session.nodes().ownRanges().stream().map(SlotNames::of).toList()
@@ -60,10 +65,12 @@ final class KeyspaceRequests {
   }
 
   /**
-   * Returns the first slot of each range that must be searched for a pattern.
+   * Returns the key ranges that must be searched for a pattern. Each range is identified by a hash
+   * slot within it.
    *
-   * <p>If the pattern starts with a hash tag, clients ask only the node that they believe owns the
-   * tag's slot. Every node therefore searches that slot, whether or not it owns it.
+   * <p>If the pattern starts with a hash tag, a client sends the command only to the node that it
+   * believes owns the tag's slot. The receiving node therefore searches that slot even if the slot
+   * belongs to another node.
    */
   private static List<Integer> searched(Invocation call, byte[] pattern) {
     if (!call.session().isClusterPort()) {
@@ -88,7 +95,7 @@ final class KeyspaceRequests {
     return pattern;
   }
 
-  /** Counts the keys of a database in the ranges that this node covers. */
+  /** Counts the keys of a database in the key ranges that {@link #routingKeys} selects. */
   private static CompletionStage<Long> size(Invocation call, String bucket) {
     return InParallel.each(
             routingKeys(call.session()),
@@ -133,34 +140,36 @@ final class KeyspaceRequests {
 
   /** Handles {@code RANDOMKEY} by trying the ranges in random order until one returns a key. */
   private static CompletionStage<Reply> any(Invocation call) {
-    List<byte[]> places = new ArrayList<>(routingKeys(call.session()));
-    Collections.shuffle(places);
-    return any(call, places);
+    List<byte[]> candidates = new ArrayList<>(routingKeys(call.session()));
+    Collections.shuffle(candidates);
+    return any(call, candidates);
   }
 
-  private static CompletionStage<Reply> any(Invocation call, List<byte[]> places) {
-    if (places.isEmpty()) {
+  private static CompletionStage<Reply> any(Invocation call, List<byte[]> candidates) {
+    if (candidates.isEmpty()) {
       return Reply.NIL.now();
     }
-    return call.ask(call.session().bucket(), places.get(0), true, call.arguments())
+    return call.ask(call.session().bucket(), candidates.get(0), true, call.arguments())
         .thenCompose(
             reply -> {
               byte[] name = reply.bulk();
               return name == null
-                  ? any(call, places.subList(1, places.size()))
+                  ? any(call, candidates.subList(1, candidates.size()))
                   : Reply.of(name).now();
             });
   }
 
   /**
-   * Handles {@code SCAN}. On the cluster port, the high bits of the cursor hold the first slot of
-   * the range being scanned, and the low bits hold the position within that range.
+   * Handles {@code SCAN}. For Redis Cluster clients, the high bits of the cursor identify the key
+   * range being scanned by its first hash slot. The low bits identify the next key within that
+   * range.
    */
   private static CompletionStage<Reply> scan(Invocation call) {
     Session session = call.session();
     List<Integer> ranges = searched(call, patternOf(call));
     long cursor = call.cursor(1);
-    // If the cursor's range has moved to another node, skip it; that node now covers it.
+    // If the cursor's key range has been reassigned to another node, continue with this node's next
+    // range.
     int next = (int) Math.min(Integer.MAX_VALUE, cursor >>> ScanCursors.BITS);
     int range = ranges.stream().filter(one -> one >= next).findFirst().orElse(-1);
     if (range < 0) {
@@ -199,8 +208,9 @@ final class KeyspaceRequests {
   }
 
   /**
-   * Returns the buckets of the databases that contain keys, or did so very recently. This avoids
-   * sending requests to empty databases, which would make their owners start a Raft group.
+   * Returns the bucket names of the databases that contain keys, or did so very recently. Callers
+   * use the result to skip empty databases, because a request to an empty database would start a
+   * Raft group for that database.
    */
   static CompletionStage<List<String>> used(Invocation call) {
     List<String> all = databases(call.session());

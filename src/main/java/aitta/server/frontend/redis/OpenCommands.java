@@ -9,7 +9,7 @@ final class OpenCommands {
   private final AtomicInteger running = new AtomicInteger();
   private volatile boolean isClosing;
 
-  /** Counts a command, or a request of a pipeline, until it completes. */
+  /** Counts a command, or a pipeline's request to the leader, as in flight until it completes. */
   <T> CompletableFuture<T> count(CompletionStage<T> command) {
     running.incrementAndGet();
     return command

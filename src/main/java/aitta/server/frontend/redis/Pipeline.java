@@ -12,20 +12,21 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Consecutive commands of one connection for one range. They travel to the leader in one request
- * and are committed in one Raft entry, but they are not a transaction: each has its own reply.
+ * Batches consecutive commands of one connection that address the same key range. The commands
+ * travel to the range's leader in one request and are committed in one Raft entry. They are not a
+ * transaction: each command has its own reply.
  *
- * <p>One request is in flight at a time, which keeps the order. The leader runs a prefix of its
- * commands and stores their replies in the same entry, so the next leader recognizes the request if
- * it is repeated. The remaining commands, and those that have arrived meanwhile, form the next
- * request. For example, if the leader returns two replies for A B C, and D has arrived, the next
- * request is C D.
+ * <p>Only one request is in flight at a time, which keeps the commands in order. The leader may run
+ * only the first few commands of a request. It stores their replies in the same Raft entry, so that
+ * a new leader recognizes a repeated request. The remaining commands, and those that have arrived
+ * meanwhile, form the next request. For example, if the leader returns two replies for A B C, and D
+ * has arrived, the next request is C D.
  *
  * <p>A command is sent again only if it has certainly not run. If a request is refused, its first
- * command gets the error and the others continue. If its effect is unknown, all its commands get
- * the error.
+ * command gets the error and the other commands are sent again. If the effect of a request is
+ * unknown, all its commands get the error.
  *
- * <p>Only the connection's stage may call the methods of this class.
+ * <p>Only the connection's {@link CommandStage} may call the methods of this class.
  */
 final class Pipeline {
   /** The maximum number of commands that may be waiting for a reply. */
@@ -95,9 +96,9 @@ final class Pipeline {
   }
 
   /**
-   * Removes the commands that the last request has answered, if it has completed.
+   * If the last request has completed, removes the commands that have received their replies.
    *
-   * @return whether all commands have their replies
+   * @return whether the pipeline is now empty
    */
   boolean removeAnswered() {
     if (request != null && request.isDone()) {
@@ -175,9 +176,9 @@ final class Pipeline {
   }
 
   /**
-   * Returns whether a failed request fails only its first command, so that the others are sent
-   * again. Reads that found no leader all fail together, because each would otherwise wait for its
-   * own timeout.
+   * Returns whether only the first command of a failed request gets the error, while the other
+   * commands are sent again. If a request of reads finds no leader, all its commands fail together,
+   * because each read would otherwise wait for a full timeout of its own.
    */
   private static boolean concernsOnlyFirst(Outcome outcome, boolean isRead) {
     return outcome instanceof Outcome.Overloaded

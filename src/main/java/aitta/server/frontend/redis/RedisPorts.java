@@ -29,9 +29,9 @@ import org.apache.pekko.cluster.Member;
 import org.apache.pekko.cluster.typed.Cluster;
 
 /**
- * Binds the two optional Redis ports of a node: the plain port, which also serves Sentinel clients,
- * and the port for cluster clients. Each node advertises its ports in the roles of its Pekko
- * member.
+ * Binds the two optional Redis ports of a node. The plain port serves standalone and Sentinel
+ * clients, and the cluster port serves Redis Cluster clients. Each node advertises its ports to the
+ * other nodes as Pekko Cluster roles.
  */
 public final class RedisPorts {
   private static final String PLAIN_ROLE = "redis=";
@@ -48,7 +48,10 @@ public final class RedisPorts {
     return traffic;
   }
 
-  /** Returns the roles that advertise this node's Redis ports. */
+  /**
+   * Returns the Pekko Cluster roles that advertise this node's Redis ports, such as {@code
+   * redis=host:6379}.
+   */
   public static Stream<String> roles(Settings settings) {
     return Map.of(PLAIN_ROLE, settings.redis().port(), CLUSTER_ROLE, settings.redis().clusterPort())
         .entrySet()
@@ -64,7 +67,7 @@ public final class RedisPorts {
   /**
    * Binds the Redis ports that the settings enable.
    *
-   * @param leaders the likely leader of each range; empty until the ring exists
+   * @param leaders the node that is believed to lead each key range; empty until the ring exists
    */
   public static RedisPorts bind(
       ActorSystem<?> system,
@@ -129,7 +132,10 @@ public final class RedisPorts {
         view.peers().size());
   }
 
-  /** Returns the addresses that the reachable members advertise in a role, oldest member first. */
+  /**
+   * Returns the address that each reachable member advertises in its Pekko Cluster role with the
+   * given prefix. The oldest member comes first.
+   */
   private static Map<NodeId, HostPort> endpoints(ClusterView view, Cluster cluster, String prefix) {
     List<Member> members = new ArrayList<>();
     cluster.state().getMembers().forEach(members::add);
@@ -139,7 +145,8 @@ public final class RedisPorts {
       MemberRoles roles = MemberRoles.of(member.getRoles()).orElse(null);
       Peer peer = roles == null ? null : view.peers().get(roles.node());
       if (peer == null || !view.isReachable(peer.id()) || peer.start() != roles.start()) {
-        continue; // A restarted node's earlier incarnation stays a member for a while.
+        // After a node restarts, Pekko keeps listing its previous process as a member for a while.
+        continue;
       }
       member.getRoles().stream()
           .filter(role -> role.startsWith(prefix))

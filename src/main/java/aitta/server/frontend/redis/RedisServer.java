@@ -64,7 +64,7 @@ public final class RedisServer {
    * Binds the port and starts serving. A node may bind before it is ready; until then, data
    * commands fail with {@code LOADING}.
    *
-   * @param nodes the topology shown to Redis Cluster clients; null for the plain port
+   * @param nodes the topology shown to Redis Cluster clients; null for the non-cluster port
    * @param traffic the connections and counters shared by all Redis ports of the node
    * @throws IOException if the address cannot be bound
    */
@@ -102,9 +102,8 @@ public final class RedisServer {
                 settings.http().idleTimeout(),
                 settings.http().idleTimeout()),
             (client, bytes) -> {
-              client
-                  .disableTimeouts(); // Redis connection pools expect idle connections to stay
-                                      // open.
+              client.disableTimeouts(); // Redis connection pools expect idle connections to stay
+              // open.
               system
                   .dispatcher()
                   .execute(

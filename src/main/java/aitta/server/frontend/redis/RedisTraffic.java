@@ -32,8 +32,6 @@ public final class RedisTraffic {
 
   /** Records each completed command. Implementations must be cheap and must not block. */
   public interface Meter {
-    ;
-
     void ended(CommandFamily family, Result result, long nanos);
   }
 
@@ -45,7 +43,8 @@ public final class RedisTraffic {
   private final int maxConnections;
   private final Meter meter;
   private final Map<Long, Session> sessions = new ConcurrentSkipListMap<>();
-  private final AtomicInteger held = new AtomicInteger(); // subscribed or blocked clients
+  // the number of subscribed or blocked clients
+  private final AtomicInteger held = new AtomicInteger();
   private final LongAdder opened = new LongAdder();
   private final LongAdder ended = new LongAdder();
   private final LongAdder commands = new LongAdder();
@@ -53,7 +52,8 @@ public final class RedisTraffic {
   private final LongAdder received = new LongAdder();
   private final LongAdder sent = new LongAdder();
   private final AtomicLong loggedNanos = new AtomicLong(System.nanoTime() - LOG_NANOS);
-  private long sampledNanos = System.nanoTime(); // This and all fields below are guarded by this.
+  // This field and all fields below are guarded by this object's monitor.
+  private long sampledNanos = System.nanoTime();
   private long sampledCommands;
   private long commandsPerSecond;
   private long memoryPeak;
@@ -118,10 +118,10 @@ public final class RedisTraffic {
   }
 
   /**
-   * Reserves a slot for a subscribed or blocked client. Such clients are never closed as idle, so
-   * they may use at most half of all connections.
+   * Counts one more client that is subscribed or blocked. Such clients are never closed as idle, so
+   * they may use at most half of the connection limit.
    *
-   * @throws RedisError if no slot is free
+   * @throws RedisError if they already use half of the limit
    */
   void reserveWaiterSlot() {
     if (held.incrementAndGet() > maxConnections / 2) {

@@ -20,8 +20,9 @@ import java.util.Locale;
 import java.util.concurrent.CompletionStage;
 
 /**
- * The commands {@code EVAL}, {@code EVALSHA} and {@code SCRIPT}. A script is always sent to the
- * leader of its keys with its whole text, so the leader needs no cache of texts.
+ * The commands {@code EVAL}, {@code EVALSHA} and {@code SCRIPT}. The full source of a script is
+ * always sent to the leader of the keys' range, so the leader does not need to look scripts up by
+ * hash.
  */
 final class ScriptRequests {
 
@@ -29,11 +30,11 @@ final class ScriptRequests {
       List.of(
           "SCRIPT <subcommand> [<arg> ...]. Subcommands are:",
           "EXISTS <sha1> [<sha1> ...]",
-          "    Whether this node knows the scripts with these hashes.",
+          "    Return whether each script is in this node's script cache.",
           "FLUSH [ASYNC|SYNC]",
-          "    Forget all scripts.",
+          "    Remove all scripts from the cache.",
           "LOAD <script>",
-          "    Keep a script for EVALSHA.",
+          "    Add a script to the cache, for use with EVALSHA.",
           "KILL",
           "    Stop the script that runs in this database, if it has written nothing yet.",
           "HELP",
@@ -58,8 +59,9 @@ final class ScriptRequests {
   }
 
   /**
-   * Rewrites a script command for the leader. It replaces a script's hash with its text, and uses
-   * {@code EVAL_RO} if the client may not write. Other commands are returned unchanged.
+   * Rewrites a script command before it is sent to the leader: a script hash is replaced with the
+   * script's source, and {@code EVAL} becomes {@code EVAL_RO} if the client may not write. Other
+   * commands are returned unchanged.
    */
   static List<byte[]> prepared(Invocation call) {
     Session session = call.session();
@@ -118,7 +120,7 @@ final class ScriptRequests {
     CommandRequest kill = call.request(List.of(call.arguments()));
     return InParallel.each(
             KeyspaceRequests.routingKeys(call.session()),
-            place -> call.ask(call.session().bucket(), place, true, kill))
+            routingKey -> call.ask(call.session().bucket(), routingKey, true, kill))
         .thenApply(
             replies ->
                 replies.stream()

@@ -50,7 +50,8 @@ final class SentinelCommands {
                   .map(other -> Reply.map(fields(other.node().value(), other, "sentinel")))
                   .toList());
       case "MYID" -> Reply.of(view.self().value());
-      default -> Reply.array(); // Without replicas, clients send their reads to the master.
+      // REPLICAS and SLAVES list no replicas, so clients send their reads to the master.
+      default -> Reply.array();
     };
   }
 

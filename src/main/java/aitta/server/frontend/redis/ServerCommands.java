@@ -50,7 +50,8 @@ final class ServerCommands {
 
   /**
    * Handles {@code WAIT} without waiting, because every write is already replicated when it is
-   * acknowledged. The reply is the number of other nodes that are certain to have it on disk.
+   * acknowledged. The reply is the number of other nodes that are guaranteed to have each
+   * acknowledged write on disk.
    */
   private static CompletionStage<Reply> await(Invocation call) {
     call.integer(1);
@@ -99,7 +100,8 @@ final class ServerCommands {
 
   private static CompletionStage<Reply> commands(Invocation call, CommandTable table) {
     Collection<Command> all = table.commands();
-    // COMMAND DOCS is unsupported, as in Redis 6. redis-cli then shows its own, better hints.
+    // COMMAND DOCS is unsupported, as in Redis 6. This makes redis-cli fall back to its built-in
+    // command hints.
     String what = call.size() == 1 ? "" : call.subcommand("COUNT:2 LIST:2 INFO:-2 GETKEYS:-3");
     return switch (what) {
       case "" -> Reply.all(all.stream().map(ServerCommands::described).toList()).now();

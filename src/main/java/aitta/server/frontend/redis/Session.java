@@ -24,7 +24,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 
-/** The state that a client connection keeps between commands. One command uses it at a time. */
+/**
+ * The state that a client connection keeps between commands. Only one command at a time may use the
+ * session.
+ */
 final class Session {
   private static final AtomicLong LAST_ID = new AtomicLong();
 
@@ -40,7 +43,8 @@ final class Session {
   private final Supplier<HeldMemory.Loan> loans;
   private String token; // null until the client has authenticated
   private TokenTable knownTo; // the token table from which the principal was looked up
-  // Other connections read the volatile fields for CLIENT LIST.
+
+  // These fields are volatile because CLIENT LIST reads them from other connections.
   private volatile Principal principal;
   private volatile String name;
   private volatile String library = "";
@@ -51,7 +55,7 @@ final class Session {
   private volatile long lastNanos = openedNanos;
   private volatile boolean isKilled;
   private final Subscriptions subscriptions;
-  private final Map<ByteBuffer, Watched> watched = new LinkedHashMap<>(); // by key
+  private final Map<ByteBuffer, Watched> watched = new LinkedHashMap<>(); // indexed by Redis key
   private HeldMemory.Loan watchedLoan; // null while no key is watched
   private String watchedBucket; // the bucket of all watched keys
   private volatile Transactions.QueuedCommands queuedCommands; // null outside of a transaction
@@ -61,10 +65,10 @@ final class Session {
   /**
    * Creates the session of a new connection.
    *
-   * @param nodes the topology shown to Redis Cluster clients; null on the plain port
+   * @param nodes the topology shown to Redis Cluster clients; null on the non-cluster port
    * @param loans creates memory reservations for state that outlives a command
-   * @param wake makes the connection's stage check its state, including {@link #isKilled}; must not
-   *     block
+   * @param wake makes the connection's {@link CommandStage} check this session again, for example
+   *     after {@link #kill}; must not block
    */
   Session(
       ClientConnection client,
@@ -146,12 +150,12 @@ final class Session {
     lastNanos = nowNanos;
   }
 
-  void library(String told) {
-    library = told;
+  void library(String value) {
+    library = value;
   }
 
-  void libraryVersion(String told) {
-    libraryVersion = told;
+  void libraryVersion(String value) {
+    libraryVersion = value;
   }
 
   /** Closes the connection as soon as possible. May be called from any thread. */
@@ -173,7 +177,9 @@ final class Session {
     return subscriptions;
   }
 
-  /** Returns whether the client has subscriptions but has lost the permission to read them. */
+  /**
+   * Returns whether the client has subscriptions although its token no longer grants read access.
+   */
   boolean isUnauthorizedSubscriber() {
     if (subscriptions.isEmpty()) {
       return false;

@@ -19,13 +19,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /**
- * The Pub/Sub subscriptions of one connection, and the messages queued for it. Messages may arrive
- * on any thread; only the connection's stage may change the subscriptions.
+ * The Pub/Sub subscriptions of one connection, and the messages that are queued for that
+ * connection. Messages may arrive on any thread, but only the connection's {@link CommandStage} may
+ * change the subscriptions.
  */
 final class Subscriptions implements Listener {
   /**
-   * The hard limit on the bytes of queued messages. The soft limit below may be exceeded for up to
-   * a minute. A client that violates either limit is disconnected.
+   * A client is disconnected as soon as its queued messages exceed this many bytes. It is also
+   * disconnected if they exceed {@link #SOFT_LIMIT_BYTES} for more than a minute.
    */
   static final long HARD_LIMIT_BYTES = 32 << 20;
 
@@ -33,7 +34,8 @@ final class Subscriptions implements Listener {
   private static final long SOFT_LIMIT_SECONDS = 60;
 
   /**
-   * The limits in the format of Redis's {@code client-output-buffer-limit}; they are its defaults.
+   * The limits in the format of Redis's {@code client-output-buffer-limit} setting. The values
+   * equal Redis's defaults.
    */
   static final String LIMITS =
       "pubsub " + HARD_LIMIT_BYTES + " " + SOFT_LIMIT_BYTES + " " + SOFT_LIMIT_SECONDS;
@@ -56,7 +58,8 @@ final class Subscriptions implements Listener {
   private final Map<Topic, Channels> topics = new ConcurrentHashMap<>();
   private int sharded; // the number of sharded channels among the topics
   private HeldMemory.Loan loan; // null while there are no subscriptions
-  // This and all fields below are guarded by this.
+
+  // The following fields are guarded by this object's monitor.
   private final Deque<PendingMessage> waiting = new ArrayDeque<>();
   private long waitingBytes;
   private long overSoftLimitSinceNanos; // when the soft limit was exceeded; 0 while below it
@@ -82,7 +85,10 @@ final class Subscriptions implements Listener {
     return topics.keySet().stream().filter(topic -> kinds.contains(topic.kind())).toList();
   }
 
-  /** Returns the number of sharded channels if the argument is true, else of the other topics. */
+  /**
+   * Returns the number of subscribed sharded channels if {@code isSharded} is true. Otherwise
+   * returns the number of ordinary channels and patterns.
+   */
   int count(boolean isSharded) {
     return isSharded ? sharded : topics.size() - sharded;
   }
@@ -93,9 +99,10 @@ final class Subscriptions implements Listener {
   }
 
   /**
-   * Reserves memory for new subscriptions and, for the first one, a subscriber slot.
+   * Reserves memory for new subscriptions. With its first subscription, the client also starts to
+   * count against the node's limit on subscribed and blocked clients.
    *
-   * @throws RedisError if there is not enough memory or no free slot
+   * @throws RedisError if there is not enough memory, or if that limit is reached
    */
   void reserve(Collection<Topic> more) {
     Set<Topic> added = new HashSet<>(more);
@@ -133,7 +140,10 @@ final class Subscriptions implements Listener {
     }
   }
 
-  /** Releases the subscriber slot and the memory once the last subscription is gone. */
+  /**
+   * If the last subscription is gone, releases the reserved memory and stops counting the client as
+   * a subscriber.
+   */
   private void release() {
     if (topics.isEmpty() && loan != null) {
       loan.release();

@@ -25,7 +25,10 @@ import java.util.concurrent.CompletionStage;
 final class Transactions {
   private static final Reply QUEUED = Reply.simple("QUEUED");
 
-  /** The non-data commands allowed in a transaction. They run after its data commands commit. */
+  /**
+   * The commands that are allowed in a transaction although they access no stored data. They run on
+   * this node after the transaction's data commands have committed.
+   */
   private static final Set<String> OF_CONNECTION =
       Set.of(
           ("PING ECHO SELECT TIME CLIENT CONFIG COMMAND INFO ROLE WAIT WAITAOF CLUSTER ASKING"
@@ -104,7 +107,7 @@ final class Transactions {
       } else if (!OF_CONNECTION.contains(name)) {
         throw new RedisError("ERR " + name + " is not possible in a transaction");
       } else if (name.equals("SELECT")) {
-        // This applies to the commands queued next.
+        // Switch the database now, because SELECT applies to the commands that are queued after it.
         ConnectionCommands.select(session, new Arguments(command));
       }
       waiting.loan.takeCommand(command);
@@ -184,7 +187,7 @@ final class Transactions {
   private static CompletionStage<Reply> run(Invocation call, QueuedCommands waiting) {
     String bucket = waiting.bucket == null ? call.session().bucket() : waiting.bucket;
     List<List<byte[]>> onData = waiting.commands.stream().filter(Transactions::isOnData).toList();
-    // Starting from a stage ensures that the memory is released even if run throws.
+    // Call run inside thenCompose, so that the memory is released even if run throws.
     return CompletableFuture.completedStage(onData)
         .thenCompose(commands -> run(call, bucket, commands, waiting.watched))
         .thenCompose(
@@ -217,8 +220,9 @@ final class Transactions {
   }
 
   /**
-   * Runs a committed transaction's non-data commands serially, and merges their replies with those
-   * of its data commands in the original order.
+   * Completes a transaction whose data commands have committed. Runs the remaining commands, such
+   * as {@code PING}, serially, and returns all replies in the order in which the commands were
+   * queued.
    */
   private static CompletionStage<Reply> withOthers(
       Invocation call, List<List<byte[]>> commands, EncodedReply onData) {

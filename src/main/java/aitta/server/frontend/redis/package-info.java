@@ -2,9 +2,10 @@
  * The Redis front end: connections, and the commands that concern the connection, the server or the
  * cluster. The Dynamo paper has no counterpart.
  *
- * <p>It serves the same objects as the HTTP API. Database n is the strong bucket {@code redis-n},
- * which is stored in a single range. Redis Cluster clients share the bucket {@code redis-cluster},
- * whose hash slots are spread over many ranges.
+ * <p>This front end serves the same objects as the HTTP API, on two ports. On the plain
+ * (non-cluster) port, database n is the strong bucket {@code redis-n}, which is stored in a single
+ * key range. On the Redis Cluster port, all clients use the bucket {@code redis-cluster}, whose
+ * hash slots are spread over many ranges.
  *
  * <p>A data command is validated here and executed by the leader of its keys' range; see {@link
  * aitta.server.frontend.redis.command}. The leader's reply goes to the client unchanged.

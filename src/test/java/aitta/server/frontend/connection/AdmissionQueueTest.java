@@ -29,7 +29,10 @@ class AdmissionQueueTest {
     }
   }
 
-  /** Admits requests up to the initial limit and returns their permits. The next one is queued. */
+  /**
+   * Admits as many requests as the initial concurrency limit allows, and returns their permits. Any
+   * further request has to wait in the queue.
+   */
   private Deque<AdmissionQueue.Permit> fill() {
     Deque<AdmissionQueue.Permit> running = new ArrayDeque<>();
     for (int i = 0; i < AdmissionQueue.LEAST; i++) {
@@ -60,7 +63,7 @@ class AdmissionQueueTest {
   }
 
   @Test
-  void queuesNothingWhileCpuKeepsUp() {
+  void admitsEveryRequestImmediatelyWhileTheCpuHasCapacity() {
     assertThat(manyThatNeedNotWait()).allMatch(AdmissionQueueTest::runs);
   }
 
@@ -74,13 +77,14 @@ class AdmissionQueueTest {
   }
 
   @Test
-  void lowersLimitWhenCpuFallsBehind() {
+  void lowersTheConcurrencyLimitWhenTheCpuIsSaturated() {
     Deque<AdmissionQueue.Permit> running = manyThatNeedNotWait();
     for (int i = 0; i < 1000; i++) {
       running.poll().leave();
       AdmissionQueue.Permit next = queue.enter();
       work(50);
-      // The request was queued, so the limit has dropped. Abandon the request.
+      // If the request is still queued, the concurrency limit has dropped. Abandon the request and
+      // stop.
       if (next.complete(false)) {
         break;
       }
@@ -93,7 +97,7 @@ class AdmissionQueueTest {
   }
 
   @Test
-  void shortDelaysLowerLimitToUsualAndLongDelaysToMinimum() {
+  void longerDispatcherDelayLowersTheConcurrencyLimitFurther() {
     Deque<AdmissionQueue.Permit> running = manyThatNeedNotWait();
     for (int i = 0; i < 2000; i++) {
       running.add(queue.enter());
@@ -115,34 +119,34 @@ class AdmissionQueueTest {
   }
 
   @Test
-  void admitsBurstGradually() {
+  void admitsABurstOfRequestsGradually() {
     fill();
-    List<AdmissionQueue.Permit> crowd = Stream.generate(queue::enter).limit(100).toList();
-    crowd.forEach(permit -> permit.thenRun(() -> now += TimeUnit.MILLISECONDS.toNanos(60)));
+    List<AdmissionQueue.Permit> burst = Stream.generate(queue::enter).limit(100).toList();
+    burst.forEach(permit -> permit.thenRun(() -> now += TimeUnit.MILLISECONDS.toNanos(60)));
     work(0);
-    assertThat(crowd).filteredOn(AdmissionQueueTest::runs).hasSize(1);
+    assertThat(burst).filteredOn(AdmissionQueueTest::runs).hasSize(1);
   }
 
   @Test
-  void longQueueSwitchesToLifoWhenHeadIsAboutToExpire() {
+  void longQueueSwitchesToLifoWhenTheOldestRequestIsAboutToTimeOut() {
     Deque<AdmissionQueue.Permit> running = fill();
-    List<AdmissionQueue.Permit> crowd = waitFor(AdmissionQueue.USUAL + 3, Duration.ofMillis(900));
+    List<AdmissionQueue.Permit> burst = waitFor(AdmissionQueue.USUAL + 3, Duration.ofMillis(900));
     running.poll().leave();
     work(500);
-    assertThat(runs(crowd.get(0)))
+    assertThat(runs(burst.get(0)))
         .as("the oldest request runs first while it has time left")
         .isTrue();
     work(101);
-    crowd.get(crowd.size() - 1).leave();
+    burst.get(burst.size() - 1).leave();
     running.poll().leave();
     work(50);
-    assertThat(crowd)
+    assertThat(burst)
         .filteredOn(AdmissionQueueTest::runs)
-        .containsExactly(crowd.get(0), crowd.get(crowd.size() - 2));
+        .containsExactly(burst.get(0), burst.get(burst.size() - 2));
   }
 
   @Test
-  void shortQueueStaysFifoEvenWhenLate() {
+  void shortQueueStaysFifoWhenTheOldestRequestIsAboutToTimeOut() {
     Deque<AdmissionQueue.Permit> running = fill();
     List<AdmissionQueue.Permit> few = waitFor(AdmissionQueue.USUAL, Duration.ofMillis(900));
     work(800);
@@ -173,7 +177,8 @@ class AdmissionQueueTest {
     running.poll().leave();
     running.poll().leave();
     work(50);
-    assertThat(queue.enter().isDone()).isFalse(); // The head of the queue is no longer late.
+    // The oldest queued request has now waited only briefly.
+    assertThat(queue.enter().isDone()).isFalse();
   }
 
   @Test
@@ -203,23 +208,23 @@ class AdmissionQueueTest {
   @Test
   void refusesQueuedRequestAfterItsMaximumWait() {
     fill();
-    AdmissionQueue.Permit patient = queue.enter();
-    patient.refuseAfter(Duration.ofSeconds(45));
-    AdmissionQueue.Permit hasty = queue.enter();
-    hasty.refuseAfter(Duration.ofMillis(100));
+    AdmissionQueue.Permit longWait = queue.enter();
+    longWait.refuseAfter(Duration.ofSeconds(45));
+    AdmissionQueue.Permit shortWait = queue.enter();
+    shortWait.refuseAfter(Duration.ofMillis(100));
     work(100);
     sweeps.remove().run();
-    assertThat(hasty).isNotDone();
+    assertThat(shortWait).isNotDone();
     work(50);
     sweeps.remove().run();
-    assertThat(hasty).isCompletedWithValue(false);
-    hasty.leave();
+    assertThat(shortWait).isCompletedWithValue(false);
+    shortWait.leave();
     work(50);
-    assertThat(patient).as("a refusal frees no slot for queued requests").isNotDone();
+    assertThat(longWait).as("a refusal frees no slot for queued requests").isNotDone();
   }
 
   @Test
-  void refusedRequestsDetectThatCpuHasRecovered() {
+  void refusingARequestTriggersAMeasurementThatDetectsCpuRecovery() {
     fill();
     AdmissionQueue.Permit first = queue.enter();
     work(1001);

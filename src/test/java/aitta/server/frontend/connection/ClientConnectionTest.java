@@ -23,10 +23,13 @@ import org.junit.jupiter.api.Test;
 
 class ClientConnectionTest {
   private static final Duration SECOND = Duration.ofSeconds(1);
-  private static final Echo PATIENT = new Echo(Duration.ofHours(1));
-  private static final Echo HASTY = new Echo(Duration.ZERO);
+  private static final Echo WAITS_AN_HOUR = new Echo(Duration.ofHours(1));
+  private static final Echo NEVER_WAITS = new Echo(Duration.ZERO);
 
-  /** A stub with a fixed maximum wait, whose refusal echoes the request head. */
+  /**
+   * A stub that gives every request the same maximum wait. Its rejection response is a copy of the
+   * request line and headers.
+   */
   private record Echo(Duration maxWait) implements ConnectionAdmission.Heads {
     @Override
     public Duration maxWait(String head) {
@@ -70,7 +73,8 @@ class ClientConnectionTest {
   }
 
   /**
-   * Checks the timeouts as if the process had paused for an hour; returns whether the input ended.
+   * Checks the connection's timeouts as if an hour had passed. Returns whether the server has
+   * stopped reading from the client.
    */
   private boolean isEndedAfterAnHour() {
     long later = System.nanoTime() + Duration.ofHours(1).toNanos();
@@ -79,7 +83,7 @@ class ClientConnectionTest {
   }
 
   @Test
-  void clientThatClosesLongAfterItsLastBytesHasGivenUp() throws IOException {
+  void closeLongAfterTheRequestCountsAsAClientTimeout() throws IOException {
     send("SET a 1");
     assertThat(connection.hasNotGivenUp()).isTrue();
     Awaitility.await().pollDelay(ClientConnection.AT_ONCE).until(() -> true);
@@ -89,7 +93,7 @@ class ClientConnectionTest {
   }
 
   @Test
-  void headTimeoutAppliesOnlyWhileTheServerWaitsForInput() throws IOException {
+  void headerTimeoutAppliesOnlyWhileTheServerWaitsForInput() throws IOException {
     assertThat(connection.take().isEmpty()).isTrue();
     assertThat(isEndedAfterAnHour()).isFalse(); // The client has not started a request.
     send("GET ");
@@ -112,7 +116,7 @@ class ClientConnectionTest {
     List<AdmissionQueue.Permit> running =
         Stream.generate(queue::enter).limit(AdmissionQueue.LEAST).toList();
     AtomicInteger woken = new AtomicInteger();
-    connection.queueIn(queue, () -> {}, PATIENT);
+    connection.queueIn(queue, () -> {}, WAITS_AN_HOUR);
     connection.open(woken::incrementAndGet);
     connection.take();
     send("GET /metrics HTTP/1.1\r\n\r\n");
@@ -135,11 +139,11 @@ class ClientConnectionTest {
   }
 
   @Test
-  void incompleteRequestHeadDoesNotEnterTheAdmissionQueue() throws IOException {
+  void requestWithIncompleteHeadersDoesNotEnterTheAdmissionQueue() throws IOException {
     AdmissionQueue queue =
         new AdmissionQueue(Runnable::run, sweeps::add, System::nanoTime, SECOND.toNanos());
     AtomicInteger woken = new AtomicInteger();
-    connection.queueIn(queue, () -> {}, PATIENT);
+    connection.queueIn(queue, () -> {}, WAITS_AN_HOUR);
     connection.open(woken::incrementAndGet);
     connection.take();
     send("GET /v1/buckets HTTP/1.1\r\nHost: a\r\n");
@@ -173,7 +177,7 @@ class ClientConnectionTest {
         new AdmissionQueue(Runnable::run, sweeps::add, this::slowNanos, Long.MAX_VALUE);
     List<AdmissionQueue.Permit> running =
         Stream.generate(queue::enter).limit(AdmissionQueue.LEAST).toList();
-    connection.queueIn(queue, made::incrementAndGet, PATIENT);
+    connection.queueIn(queue, made::incrementAndGet, WAITS_AN_HOUR);
     send("GET /v1/buckets HTTP/1.1\r\n\r\n");
     connection.ready();
     assertThat(made).hasValue(0);
@@ -184,14 +188,14 @@ class ClientConnectionTest {
   }
 
   @Test
-  void firstRequestAdmittedTooLateIsRefusedWithoutTheHttpLayer() throws IOException {
+  void firstRequestThatWaitedTooLongIsRefusedWithoutBeingParsed() throws IOException {
     AtomicInteger made = new AtomicInteger();
     AtomicInteger ended = new AtomicInteger();
     AdmissionQueue queue =
         new AdmissionQueue(Runnable::run, sweeps::add, this::slowNanos, Long.MAX_VALUE);
     List<AdmissionQueue.Permit> running =
         Stream.generate(queue::enter).limit(AdmissionQueue.LEAST).toList();
-    connection.queueIn(queue, made::incrementAndGet, HASTY);
+    connection.queueIn(queue, made::incrementAndGet, NEVER_WAITS);
     connection.atEnd(ended::incrementAndGet);
     String head = "PUT /v1/a HTTP/1.1\r\nContent-Length: 8\r\n\r\n";
     send(head + "half");
@@ -216,7 +220,7 @@ class ClientConnectionTest {
         new AdmissionQueue(Runnable::run, sweeps::add, this::slowNanos, Long.MAX_VALUE);
     List<AdmissionQueue.Permit> running =
         Stream.generate(queue::enter).limit(AdmissionQueue.LEAST).toList();
-    connection.queueIn(queue, () -> {}, HASTY);
+    connection.queueIn(queue, () -> {}, NEVER_WAITS);
     send("GET /v1/buckets HTTP/1.1\r\n\r\n");
     connection.ready();
     sweeps.remove(0).run();
@@ -229,11 +233,11 @@ class ClientConnectionTest {
   }
 
   @Test
-  void firstRequestWaitsHalfAsLongUnderOverload() throws IOException {
+  void overloadHalvesTheAdmissionTimeoutOfAConnectionsFirstRequest() throws IOException {
     AdmissionQueue queue =
         new AdmissionQueue(task -> {}, sweeps::add, () -> nowNanos, Long.MAX_VALUE);
     Stream.generate(queue::enter).limit(AdmissionQueue.LEAST + AdmissionQueue.USUAL).toList();
-    connection.queueIn(queue, () -> {}, PATIENT);
+    connection.queueIn(queue, () -> {}, WAITS_AN_HOUR);
     send("GET /v1/buckets HTTP/1.1\r\n\r\n");
     connection.ready();
     nowNanos += Duration.ofMinutes(29).toNanos();
@@ -248,12 +252,12 @@ class ClientConnectionTest {
   }
 
   @Test
-  void laterRequestThatIsNeverAdmittedReachesTheHttpLayerAsRefused() throws IOException {
+  void admissionTimeoutOnAReusedConnectionIsPassedToTheHttpLayer() throws IOException {
     AdmissionQueue queue =
         new AdmissionQueue(Runnable::run, sweeps::add, this::slowNanos, Long.MAX_VALUE);
     Stream.generate(queue::enter).limit(AdmissionQueue.LEAST).toList();
     AtomicInteger woken = new AtomicInteger();
-    connection.queueIn(queue, () -> {}, HASTY);
+    connection.queueIn(queue, () -> {}, NEVER_WAITS);
     connection.open(woken::incrementAndGet);
     send("GET /metrics HTTP/1.1\r\n\r\n");
     connection.ready();
@@ -273,7 +277,7 @@ class ClientConnectionTest {
   void disconnectedClientLeavesTheAdmissionQueue() throws IOException {
     AdmissionQueue queue = new AdmissionQueue(task -> {}, sweeps::add, this::slowNanos, 0);
     Stream.generate(queue::enter).limit(AdmissionQueue.LEAST).toList();
-    connection.queueIn(queue, () -> {}, PATIENT);
+    connection.queueIn(queue, () -> {}, WAITS_AN_HOUR);
     send("GET /v1/buckets HTTP/1.1\r\n\r\n");
     connection.ready();
     Awaitility.await().pollDelay(ClientConnection.AT_ONCE).until(() -> true);
@@ -285,11 +289,11 @@ class ClientConnectionTest {
   }
 
   @Test
-  void unclaimedPermitIsReleased() throws IOException {
+  void admissionPermitOfAnUnparsableRequestIsReleased() throws IOException {
     AdmissionQueue queue =
         new AdmissionQueue(task -> {}, sweeps::add, this::slowNanos, Long.MAX_VALUE);
     Stream.generate(queue::enter).limit(AdmissionQueue.LEAST - 1).toList();
-    connection.queueIn(queue, () -> {}, PATIENT);
+    connection.queueIn(queue, () -> {}, WAITS_AN_HOUR);
     send("GET /v1/x HTTP/9.9\r\n\r\n");
     connection.ready();
     connection.take();

@@ -51,8 +51,8 @@ class ConnectionServerTest {
         Socket idle = connect()) {
       next().begun();
       next()
-          .disableTimeouts(); // Exemption from the idle timeout does not protect it from
-                              // replacement.
+          // A connection without an idle timeout can still be closed to admit a new connection.
+          .disableTimeouts();
       try (Socket newcomer = connect()) {
         assertThat(next().address()).isEqualTo(newcomer.getLocalSocketAddress());
         assertThat(idle.getInputStream().read()).isEqualTo(-1);

@@ -20,23 +20,23 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /** Tests batches with {@code atomic=true}, which apply either all operations or none. */
 class AtomicBatchTest {
   @RegisterExtension
-  static final TestHttpServer edge =
+  static final TestHttpServer http =
       TestHttpServer.start(TestHttpServer.settings(64, 40_000_000, Duration.ofSeconds(30)));
 
   @BeforeEach
   void createStrongBuckets() {
-    edge.backend.makeStrong("b");
-    edge.backend.makeStrong("other");
-    edge.backend.properties.put(
+    http.backend.makeStrong("b");
+    http.backend.makeStrong("other");
+    http.backend.properties.put(
         "near", BucketProperties.of(Map.of("consistency", "strong", "together", "true")));
   }
 
   private static JsonNode post(int status, String... operations) throws Exception {
     String body = "{\"operations\":[" + String.join(",", operations).replace('\'', '"') + "]}";
-    RawConnection.Response answer =
-        edge.sendWithBody("POST /v1/batch?atomic=true", body, "Content-Type: application/json");
-    assertThat(answer.status()).as(answer.toString()).isEqualTo(status);
-    return Json.MAPPER.readTree(answer.body());
+    RawConnection.Response response =
+        http.sendWithBody("POST /v1/batch?atomic=true", body, "Content-Type: application/json");
+    assertThat(response.status()).as(response.toString()).isEqualTo(status);
+    return Json.MAPPER.readTree(response.body());
   }
 
   private static String operation(String op, String bucket, String key, String more) {
@@ -68,7 +68,7 @@ class AtomicBatchTest {
   }
 
   @Test
-  void failedPreconditionAbortsTheBatchAndIdentifiesTheOperation() throws Exception {
+  void failedPreconditionAbortsTheWholeBatch() throws Exception {
     JsonNode problem = post(412, put("{t}a", ""), put("{t}b", ",'ifMatch':'*'"));
     assertThat(problem.path("operation").asInt()).isEqualTo(1);
     assertThat(problem.path("detail").asText()).startsWith("operations[1]: the key has no live");
@@ -95,15 +95,15 @@ class AtomicBatchTest {
 
   @Test
   void invalidOperationRejectsTheBatchBeforeItReachesTheStore() throws Exception {
-    edge.backend.requests.clear();
+    http.backend.requests.clear();
     assertThat(post(400, put("{t}a", ""), put("{t}b", ",'ttl':'soon'")).path("operation").asInt())
         .isEqualTo(1);
-    assertThat(edge.backend.requests).isEmpty();
+    assertThat(http.backend.requests).isEmpty();
   }
 
   @Test
-  void quorumFailureIsNotAttributedToAnOperation() throws Exception {
-    edge.backend.script =
+  void quorumErrorDoesNotNameAnIndividualOperation() throws Exception {
+    http.backend.script =
         request ->
             CompletableFuture.completedFuture(
                 new Outcome.QuorumNotMet(2, 1, "the owners are away"));
@@ -116,18 +116,18 @@ class AtomicBatchTest {
     String body = ("{'operations':[" + add + "," + add + "]}").replace('\'', '"');
     List<String> tags = new ArrayList<>();
     for (int i = 0; i < 2; i++) {
-      edge.sendWithBody(
+      http.sendWithBody(
           "POST /v1/batch?atomic=true",
           body,
           "Content-Type: application/json",
           "Idempotency-Key: one");
       tags.add(
-          edge.send("POST /v1/buckets/b/keys/sold/touch?ttl=1h", "Idempotency-Key: two")
+          http.send("POST /v1/buckets/b/keys/sold/touch?ttl=1h", "Idempotency-Key: two")
               .header("etag"));
     }
-    assertThat(edge.send("GET /v1/buckets/b/keys/sold").text()).isEqualTo("2");
+    assertThat(http.send("GET /v1/buckets/b/keys/sold").text()).isEqualTo("2");
     assertThat(tags.get(1)).isNotNull().isEqualTo(tags.get(0));
-    assertThat(edge.send("DELETE /v1/buckets/b/keys?all=true", "Idempotency-Key: three").status())
+    assertThat(http.send("DELETE /v1/buckets/b/keys?all=true", "Idempotency-Key: three").status())
         .isEqualTo(400);
   }
 
@@ -135,9 +135,9 @@ class AtomicBatchTest {
   void readOfAMapReportsItsExpiryAndHonorsPreconditions() throws Exception {
     post(200, put("cart", ",'map':'rye','ttl':'1h'"));
     String get = "GET /v1/buckets/b/keys/cart";
-    assertThat(edge.send(get, "If-Match: *").header("aitta-expires")).endsWith(" GMT");
-    assertThat(edge.send(get, "If-Match: \"x\"").status()).isEqualTo(412);
-    assertThat(edge.send(get, "If-None-Match: *").status()).isEqualTo(304);
+    assertThat(http.send(get, "If-Match: *").header("aitta-expires")).endsWith(" GMT");
+    assertThat(http.send(get, "If-Match: \"x\"").status()).isEqualTo(412);
+    assertThat(http.send(get, "If-None-Match: *").status()).isEqualTo(304);
   }
 
   @Test

@@ -30,7 +30,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Tests non-atomic batches ({@code POST /v1/batch}). */
 class BatchTest {
   @RegisterExtension
-  static final TestHttpServer edge =
+  static final TestHttpServer http =
       TestHttpServer.start(TestHttpServer.settings(64, 40_000_000, Duration.ofSeconds(30)));
 
   private static String put(String key, String value, String... more) {
@@ -57,14 +57,14 @@ class BatchTest {
   }
 
   private static RawConnection.Response post(String query, String body) throws Exception {
-    return edge.sendWithBody("POST /v1/batch" + query, body, "Content-Type: application/json");
+    return http.sendWithBody("POST /v1/batch" + query, body, "Content-Type: application/json");
   }
 
   private static JsonNode batch(String... operations) throws Exception {
-    RawConnection.Response answer =
+    RawConnection.Response response =
         post("?timeout=60s", "{\"operations\":[" + String.join(",", operations) + "]}");
-    assertThat(answer.status()).as(answer.toString()).isEqualTo(200);
-    JsonNode results = Json.MAPPER.readTree(answer.body()).get("results");
+    assertThat(response.status()).as(response.toString()).isEqualTo(200);
+    JsonNode results = Json.MAPPER.readTree(response.body()).get("results");
     assertThat(results).hasSize(operations.length);
     return results;
   }
@@ -81,10 +81,10 @@ class BatchTest {
 
   @Test
   void returnsResultsInOperationOrder() throws Exception {
-    edge.sendWithBody("PUT /v1/buckets/b/keys/gone", "x");
-    edge.send("DELETE /v1/buckets/b/keys/gone");
-    edge.sendWithBody("PUT /v1/buckets/b/keys/two", "1", "Aitta-Context: none");
-    edge.sendWithBody("PUT /v1/buckets/b/keys/two", "2", "Aitta-Context: none");
+    http.sendWithBody("PUT /v1/buckets/b/keys/gone", "x");
+    http.send("DELETE /v1/buckets/b/keys/gone");
+    http.sendWithBody("PUT /v1/buckets/b/keys/two", "1", "Aitta-Context: none");
+    http.sendWithBody("PUT /v1/buckets/b/keys/two", "2", "Aitta-Context: none");
     JsonNode results =
         batch(
             put("k", "v", "contentType", "a/b", "contentEncoding", "br", "ttl", "1h"),
@@ -117,7 +117,10 @@ class BatchTest {
     assertThat(results.get(5).get("context").asText()).isNotEmpty();
   }
 
-  /** On a cold JVM, 1000 operations take longer than the default timeout of a single request. */
+  /**
+   * A large batch needs a longer default timeout, because on a cold JVM 1000 operations take longer
+   * than the default timeout of a single request.
+   */
   @Test
   void defaultTimeoutScalesWithBatchSize() throws Exception {
     String many =
@@ -128,18 +131,17 @@ class BatchTest {
   }
 
   private static Duration timeoutOf(String query, String operations) throws Exception {
-    edge.backend.requests.clear();
+    http.backend.requests.clear();
     post(query, "{\"operations\":[" + operations + "]}");
-    return ((Request.Write) edge.backend.requests.peek()).timeout();
+    return ((Request.Write) http.backend.requests.peek()).timeout();
   }
 
   @Test
-  void operationsOnAStrongBucketAreSubmittedRangeByRangeSoThatTheyShareRaftEntries()
-      throws Exception {
-    edge.backend.makeStrong("b");
+  void operationsOnAStrongBucketAreSubmittedInKeyRangeOrder() throws Exception {
+    http.backend.makeStrong("b");
     batch(IntStream.range(0, 100).mapToObj(i -> put("k" + i, "")).toArray(String[]::new));
     assertThat(
-            edge.backend.requests.stream()
+            http.backend.requests.stream()
                 .map(one -> Spread.BY_TAG.rangeOf(one.key(), 128))
                 .toList())
         .hasSize(100)
@@ -150,7 +152,7 @@ class BatchTest {
   void acceptsPercentEncodedAndUnencodedKeys() throws Exception {
     batch(put("%00%ff/\u00c3\u00a4 +%2F", "v"), put("..", "w"));
     byte[] name = {0, (byte) 0xff, '/', (byte) 0xc3, (byte) 0xa4, ' ', '+', '/'};
-    assertThat(edge.backend.state).containsOnlyKeys(new Key("b", name), Key.of("b", ".."));
+    assertThat(http.backend.state).containsOnlyKeys(new Key("b", name), Key.of("b", ".."));
     JsonNode results = batch(get("%"), get("%4"), get("%zz"), get(""), get("\\ud800"), get("%25"));
     assertThat(statuses(results)).containsExactly("400", "400", "400", "400", "400", "404");
   }
@@ -169,7 +171,7 @@ class BatchTest {
 
   @Test
   void preconditionsBehaveAsInSingleRequests() throws Exception {
-    edge.backend.makeStrong("b");
+    http.backend.makeStrong("b");
     String etag = batch(put("k", "5")).get(0).get("etag").asText();
     JsonNode failed = batch(put("k", "6", "ifNoneMatch", "*")).get(0);
     assertThat(failed.get("status").asInt()).isEqualTo(412);
@@ -207,7 +209,7 @@ class BatchTest {
         .isEqualTo("/problems/invalid-request");
     assertThat(results.get(9).get("problem").get("limit").asInt())
         .isEqualTo(TestHttpServer.MAX_VALUE);
-    assertThat(edge.backend.state).containsOnlyKeys(Key.of("b", "k"), Key.of("b", "k3"));
+    assertThat(http.backend.state).containsOnlyKeys(Key.of("b", "k"), Key.of("b", "k3"));
   }
 
   @ParameterizedTest
@@ -238,14 +240,14 @@ class BatchTest {
     String good = "[" + put("k", "v") + ",{";
     // The batch is refused even if it also contains a valid operation.
     String sent = body.replace("[{", good);
-    RawConnection.Response answer = post("", sent.isEmpty() ? " " : sent);
-    assertThat(answer.status()).as(answer.toString()).isEqualTo(400);
-    assertThat(edge.backend.requests).isEmpty();
+    RawConnection.Response response = post("", sent.isEmpty() ? " " : sent);
+    assertThat(response.status()).as(response.toString()).isEqualTo(400);
+    assertThat(http.backend.requests).isEmpty();
   }
 
   @Test
   void operationsCanTargetElementsOfMapsSetsAndSortedSets() throws Exception {
-    edge.backend.makeStrong("b");
+    http.backend.makeStrong("b");
     JsonNode results =
         batch(
             put("cart", "2", "map", "app%00les"),
@@ -263,7 +265,7 @@ class BatchTest {
     assertThat(results.get(6).get("value").binaryValue()).containsExactly('2');
     Key cart = Key.of("b", "cart");
     Key scores = Key.of("b", "scores");
-    assertThat(edge.backend.requests)
+    assertThat(http.backend.requests)
         .extracting(Request::key)
         .containsOnly(
             cart.inMap("app\0les"),
@@ -272,16 +274,19 @@ class BatchTest {
             scores.inRanking("ann"),
             scores.inRanking("bob"),
             Key.of("b", "visits"));
-    assertThat(edge.backend.requests)
+    assertThat(http.backend.requests)
         .filteredOn(request -> request instanceof Request.Write write && write.isIncrement())
         .extracting(Request::key)
         .containsExactlyInAnyOrder(Key.of("b", "visits"), scores.inRanking("bob"));
   }
 
-  /** An import must accept every score that an export can contain. */
+  /**
+   * Increments can produce scores with more digits than a client may normally send. An export
+   * contains such scores, so the batches of an import must accept them.
+   */
   @Test
-  void sortedSetAcceptsScoresAsLongAsIncrementsCanProduce() throws Exception {
-    edge.backend.makeStrong("b");
+  void acceptsTheLongestScoreThatIncrementsCanProduce() throws Exception {
+    http.backend.makeStrong("b");
     String sum = "1" + "0".repeat(40) + "." + "1".repeat(38);
     JsonNode results =
         batch(put("scores", sum, "ranking", "ann"), put("scores", sum + "1", "ranking", "bob"));
@@ -290,7 +295,7 @@ class BatchTest {
 
   @Test
   void invalidFieldValueFailsOnlyItsOwnOperation() throws Exception {
-    edge.backend.makeStrong("b");
+    http.backend.makeStrong("b");
     JsonNode results =
         batch(
             put("tags", "x", "set", "red"),
@@ -305,19 +310,19 @@ class BatchTest {
         .containsExactly("400", "400", "400", "400", "400", "400", "400", "204");
     assertThat(results.get(1).get("problem").get("detail").asText())
         .startsWith("the score of a sorted set (ranking) member must be a decimal number");
-    assertThat(edge.backend.requests)
+    assertThat(http.backend.requests)
         .extracting(Request::key)
         .containsExactly(Key.of("b", "cart").inMap("pears"));
   }
 
   @Test
   void everyOperationGetsAResultDespiteAnUnexpectedException() throws Exception {
-    edge.backend.script =
+    http.backend.script =
         request -> {
-          edge.backend.propertiesFail = new IllegalStateException("on purpose");
+          http.backend.propertiesFail = new IllegalStateException("on purpose");
           return new CompletableFuture<Outcome>()
               .completeOnTimeout(
-                  edge.backend.execute(request), 5, java.util.concurrent.TimeUnit.MILLISECONDS);
+                  http.backend.execute(request), 5, java.util.concurrent.TimeUnit.MILLISECONDS);
         };
     assertThat(statuses(batch(put("k", "1"), put("k", "2")))).containsExactly("500", "500");
   }
@@ -326,7 +331,7 @@ class BatchTest {
   void acceptsALargeBatchInOneHttpChunk() throws Exception {
     String body =
         "{\"operations\":[" + put("k", "v") + "]}" + " ".repeat(5 * TestHttpServer.MAX_VALUE);
-    try (RawConnection connection = edge.connect()) {
+    try (RawConnection connection = http.connect()) {
       connection.send(
           TestHttpServer.request(
               "POST /v1/batch",
@@ -339,15 +344,15 @@ class BatchTest {
   }
 
   @Test
-  void anObjectAndItsFieldsAreChangedInOrder() throws Exception {
-    edge.backend.makeStrong("b");
+  void operationsOnAMapAndOnItsFieldsRunInBatchOrder() throws Exception {
+    http.backend.makeStrong("b");
     Queue<Key> order = new ConcurrentLinkedQueue<>();
-    edge.backend.script =
+    http.backend.script =
         request -> {
           order.add(request.key());
           return new CompletableFuture<Outcome>()
               .completeOnTimeout(
-                  edge.backend.execute(request), 5, java.util.concurrent.TimeUnit.MILLISECONDS)
+                  http.backend.execute(request), 5, java.util.concurrent.TimeUnit.MILLISECONDS)
               .whenComplete((done, failure) -> order.add(request.key()));
         };
     batch(
@@ -374,7 +379,7 @@ class BatchTest {
     assertThat(tooMany.text()).contains("1000");
     assertThat(batch()).isEmpty();
     RawConnection.Response tooLong =
-        edge.send(
+        http.send(
             "POST /v1/batch",
             "Content-Type: application/json",
             "Content-Length: " + (BatchHandlers.MAX_BYTES + 1));
@@ -385,25 +390,25 @@ class BatchTest {
   @Test
   void valueBeyondTheResponseSizeLimitIsReplacedWith413() throws Exception {
     byte[] large = new byte[5_000_000];
-    edge.backend.script =
+    http.backend.script =
         request ->
             CompletableFuture.completedFuture(
                 request instanceof Request.Read
                     ? FakeStore.valueOf(large)
-                    : edge.backend.execute(request));
+                    : http.backend.execute(request));
     JsonNode results = batch(get("a"), get("b"), get("c"), put("d", "v"));
     assertThat(statuses(results)).containsExactlyInAnyOrder("200", "200", "413", "204");
     assertThat(results.get(3).get("status").asInt()).isEqualTo(204);
-    assertThat(edge.server.bodyBytes()).isZero();
+    assertThat(http.server.bodyBytes()).isZero();
   }
 
   @Test
-  void runsDifferentKeysConcurrentlyAndTheSameKeyInOrder() throws Exception {
+  void onlyOperationsOnDifferentKeysRunConcurrently() throws Exception {
     AtomicInteger now = new AtomicInteger();
     AtomicInteger most = new AtomicInteger();
     Queue<CompletableFuture<Outcome>> held = new ConcurrentLinkedQueue<>();
     Queue<Request> order = new ConcurrentLinkedQueue<>();
-    edge.backend.script =
+    http.backend.script =
         request -> {
           most.accumulateAndGet(now.incrementAndGet(), Math::max);
           order.add(request);
@@ -411,7 +416,7 @@ class BatchTest {
           held.add(outcome);
           return outcome
               .completeOnTimeout(
-                  edge.backend.execute(request), 5, java.util.concurrent.TimeUnit.MILLISECONDS)
+                  http.backend.execute(request), 5, java.util.concurrent.TimeUnit.MILLISECONDS)
               .whenComplete((done, failure) -> now.decrementAndGet());
         };
     List<String> operations = new ArrayList<>();
@@ -434,7 +439,7 @@ class BatchTest {
 
   @Test
   void returnsCompletedResultsWhenTheBatchTimesOut() throws Exception {
-    edge.backend.script =
+    http.backend.script =
         request -> {
           Duration left = request.timeout();
           assertThat(left).isLessThanOrEqualTo(Duration.ofMillis(300));
@@ -444,12 +449,12 @@ class BatchTest {
                       new Outcome.QuorumNotMet(2, 1, "slow"),
                       left.toMillis(),
                       java.util.concurrent.TimeUnit.MILLISECONDS)
-              : CompletableFuture.completedFuture(edge.backend.execute(request));
+              : CompletableFuture.completedFuture(http.backend.execute(request));
         };
     String body =
         "{\"operations\":[" + put("k", "v") + "," + get("slow") + "," + get("slow") + "]}";
-    RawConnection.Response answer = post("?timeout=300ms", body);
-    JsonNode results = Json.MAPPER.readTree(answer.body()).get("results");
+    RawConnection.Response response = post("?timeout=300ms", body);
+    JsonNode results = Json.MAPPER.readTree(response.body()).get("results");
     assertThat(results.get(0).get("status").asInt()).isEqualTo(204);
     for (int i = 1; i < 3; i++) {
       assertThat(results.get(i).get("status").asInt()).isEqualTo(503);
@@ -460,13 +465,13 @@ class BatchTest {
 
   @Test
   void queryParametersOverrideBucketDefaultsForAllOperations() throws Exception {
-    edge.backend.properties.put(
+    http.backend.properties.put(
         "b",
         BucketSamples.of(
             ConsistencyLevel.ONE, ConsistencyLevel.ALL, true, true, Duration.ofHours(1)));
     batch(put("k", "v"), get("k"));
-    Request.Write write = (Request.Write) edge.backend.requests.poll();
-    Request.Read read = (Request.Read) edge.backend.requests.poll();
+    Request.Write write = (Request.Write) http.backend.requests.poll();
+    Request.Read read = (Request.Read) http.backend.requests.poll();
     assertThat(List.of(write.w(), read.r()))
         .containsExactly(ConsistencyLevel.ALL, ConsistencyLevel.ONE);
     assertThat(write.strict() && read.strict() && write.latest()).isTrue();
@@ -474,8 +479,8 @@ class BatchTest {
     assertThat(write.content().ttlMillis()).isPositive();
     String body = "{\"operations\":[" + put("k", "v") + "," + get("k") + "]}";
     assertThat(post("?r=2&w=one&strict=false", body).status()).isEqualTo(200);
-    write = (Request.Write) edge.backend.requests.poll();
-    read = (Request.Read) edge.backend.requests.poll();
+    write = (Request.Write) http.backend.requests.poll();
+    read = (Request.Read) http.backend.requests.poll();
     assertThat(List.of(write.w(), read.r()))
         .containsExactly(ConsistencyLevel.ONE, new ConsistencyLevel(2));
     assertThat(write.strict() || read.strict()).isFalse();
@@ -486,9 +491,9 @@ class BatchTest {
 
   @Test
   void bodyMustBeSentAsJson() throws Exception {
-    assertThat(edge.sendWithBody("POST /v1/batch", "{\"operations\":[]}").status()).isEqualTo(415);
-    assertThat(edge.send("GET /v1/batch").status()).isEqualTo(405);
-    edge.backend.notReady = "starting";
+    assertThat(http.sendWithBody("POST /v1/batch", "{\"operations\":[]}").status()).isEqualTo(415);
+    assertThat(http.send("GET /v1/batch").status()).isEqualTo(405);
+    http.backend.notReady = "starting";
     assertThat(post("", "{\"operations\":[]}").status()).isEqualTo(503);
   }
 }

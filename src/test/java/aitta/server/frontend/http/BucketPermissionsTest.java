@@ -30,7 +30,7 @@ class BucketPermissionsTest {
   private static final TokenTable TOKENS = tokens();
 
   @RegisterExtension
-  static final TestHttpServer edge =
+  static final TestHttpServer http =
       TestHttpServer.start(new Protection(() -> TOKENS, null, audit::add));
 
   private static TokenTable tokens() {
@@ -54,20 +54,20 @@ class BucketPermissionsTest {
     for (String bucket : List.of("a", "b", "c", "ca", "d", "shop-1", "shop-2", "shop", "x", "z")) {
       ask(OPS, "PUT /v1/buckets/" + bucket + "/keys/k", "v");
     }
-    edge.backend.lists.clear();
-    edge.backend.requests.clear();
+    http.backend.lists.clear();
+    http.backend.requests.clear();
     audit.clear();
   }
 
   private static RawConnection.Response ask(String token, String head, String body)
       throws Exception {
-    return edge.sendWithBody(
+    return http.sendWithBody(
         head, body, "Authorization: Bearer " + token, "Content-Type: application/json");
   }
 
-  private static JsonNode json(RawConnection.Response answer) throws Exception {
-    assertThat(answer.status()).isEqualTo(200);
-    return Json.MAPPER.readTree(answer.body());
+  private static JsonNode json(RawConnection.Response response) throws Exception {
+    assertThat(response.status()).isEqualTo(200);
+    return Json.MAPPER.readTree(response.body());
   }
 
   private static List<String> names(JsonNode page) {
@@ -91,7 +91,7 @@ class BucketPermissionsTest {
   @Test
   void conflictAndSizeListingsShowOnlyPermittedBuckets() throws Exception {
     for (String bucket : List.of("a", "ca", "x", "z")) {
-      edge.sendWithBody(
+      http.sendWithBody(
           "PUT /v1/buckets/" + bucket + "/keys/k",
           "beside",
           "Authorization: Bearer " + OPS,
@@ -126,7 +126,7 @@ class BucketPermissionsTest {
       }
       assertThat(seen).containsExactly("c", "ca", "shop-1", "shop-2", "x");
     }
-    assertThat(edge.backend.lists)
+    assertThat(http.backend.lists)
         .allSatisfy(asked -> assertThat(asked.from()).matches("(c|shop-|x).*"));
   }
 
@@ -146,7 +146,7 @@ class BucketPermissionsTest {
     results.forEach(result -> statuses.add(result.get("status").asInt()));
     assertThat(statuses).containsExactly(200, 403, 204, 204, 403, 403, 403);
     assertThat(results.get(4)).isEqualTo(results.get(5));
-    assertThat(edge.backend.requests).hasSize(3);
+    assertThat(http.backend.requests).hasSize(3);
     assertThat(audit).hasSize(1);
     assertThat(audit.element().status()).isEqualTo(403);
     assertThat(audit.element().buckets()).containsExactly("a", "c", "shop");

@@ -18,46 +18,46 @@ class ConditionsTest {
   private static final String FAR_AHEAD = "Sat, 06 Nov 2094 08:49:37 GMT";
   private String etag;
 
-  @RegisterExtension static final TestHttpServer edge = TestHttpServer.start();
+  @RegisterExtension static final TestHttpServer http = TestHttpServer.start();
 
   @BeforeEach
   void write() throws Exception {
     etag = put().header("etag");
-    edge.backend.requests.clear();
+    http.backend.requests.clear();
   }
 
-  /** Replaces the eventual bucket with a strong one that has the same key. */
+  /** Makes the bucket strong and writes the test key again. */
   private void useStrongBucket() throws Exception {
-    edge.backend.makeStrong("b");
+    http.backend.makeStrong("b");
     write();
   }
 
   private static RawConnection.Response put(String... headers) throws Exception {
-    return edge.sendWithBody("PUT " + KEY, "x", headers);
+    return http.sendWithBody("PUT " + KEY, "x", headers);
   }
 
   private static int statusOfGet(String... headers) throws Exception {
-    return edge.send("GET " + KEY, headers).status();
+    return http.send("GET " + KEY, headers).status();
   }
 
   private static Precondition precondition() {
-    return ((Request.Write) edge.backend.requests.poll()).precondition();
+    return ((Request.Write) http.backend.requests.poll()).precondition();
   }
 
   @Test
   void readWithMatchingIfNoneMatchReturns304() throws Exception {
-    RawConnection.Response answer = edge.send("GET " + KEY, "If-None-Match: \"x\", " + etag);
-    assertThat(answer.status()).isEqualTo(304);
-    assertThat(answer.header("etag")).isEqualTo(etag);
-    assertThat(answer.header("aitta-context")).isNotEmpty();
-    assertThat(answer.header("aitta-quorum")).isEqualTo("2/3");
-    assertThat(answer.header("vary")).isEqualTo("Accept");
-    assertThat(answer.header("cache-control")).isEqualTo("no-cache");
+    RawConnection.Response response = http.send("GET " + KEY, "If-None-Match: \"x\", " + etag);
+    assertThat(response.status()).isEqualTo(304);
+    assertThat(response.header("etag")).isEqualTo(etag);
+    assertThat(response.header("aitta-context")).isNotEmpty();
+    assertThat(response.header("aitta-quorum")).isEqualTo("2/3");
+    assertThat(response.header("vary")).isEqualTo("Accept");
+    assertThat(response.header("cache-control")).isEqualTo("no-cache");
     assertThat(statusOfGet("If-None-Match: *")).isEqualTo(304);
     assertThat(statusOfGet("If-None-Match: W/" + etag)).isEqualTo(304);
     assertThat(statusOfGet("If-None-Match: \"x\"", "If-None-Match: " + etag)).isEqualTo(304);
     assertThat(statusOfGet("If-None-Match: \"x\"")).isEqualTo(200);
-    assertThat(edge.send("HEAD " + KEY, "If-None-Match: " + etag).status()).isEqualTo(304);
+    assertThat(http.send("HEAD " + KEY, "If-None-Match: " + etag).status()).isEqualTo(304);
   }
 
   @Test
@@ -67,7 +67,7 @@ class ConditionsTest {
     assertThat(statusOfGet("If-Modified-Since: soon")).isEqualTo(200);
     assertThat(statusOfGet("If-Modified-Since: " + FAR_AHEAD, "If-None-Match: \"x\""))
         .isEqualTo(200);
-    String lastModified = edge.send("GET " + KEY).header("last-modified");
+    String lastModified = http.send("GET " + KEY).header("last-modified");
     assertThat(statusOfGet("If-Modified-Since: " + lastModified)).isEqualTo(304);
     assertThat(statusOfGet("If-Unmodified-Since: " + lastModified)).isEqualTo(200);
     assertThat(statusOfGet("If-Unmodified-Since: " + LONG_AGO)).isEqualTo(412);
@@ -79,14 +79,14 @@ class ConditionsTest {
     assertThat(statusOfGet("If-Match: " + etag)).isEqualTo(200);
     assertThat(statusOfGet("If-Match: *")).isEqualTo(200);
     assertThat(statusOfGet("If-Match: W/" + etag)).isEqualTo(412);
-    RawConnection.Response failed = edge.send("GET " + KEY, "If-Match: \"x\"");
+    RawConnection.Response failed = http.send("GET " + KEY, "If-Match: \"x\"");
     assertThat(failed.status()).isEqualTo(412);
     assertThat(failed.header("etag")).isEqualTo(etag);
   }
 
   @Test
   void conditionsOfReadsAreIgnoredForMissingKeys() throws Exception {
-    edge.send("DELETE " + KEY);
+    http.send("DELETE " + KEY);
     assertThat(statusOfGet("If-None-Match: *")).isEqualTo(404);
     assertThat(statusOfGet("If-Match: *")).isEqualTo(404);
   }
@@ -94,18 +94,18 @@ class ConditionsTest {
   @ParameterizedTest
   @ValueSource(strings = {"PUT " + KEY, "DELETE " + KEY})
   void idempotencyKeyRequiresAStrongBucket(String request) throws Exception {
-    RawConnection.Response refused = edge.send(request, "Idempotency-Key: a");
+    RawConnection.Response refused = http.send(request, "Idempotency-Key: a");
     assertThat(refused.status()).isEqualTo(400);
     assertThat(refused.text()).contains("\\\"consistency\\\":\\\"strong\\\"");
-    edge.backend.makeStrong("b");
-    assertThat(edge.send(request, "Idempotency-Key: " + "a".repeat(129)).status()).isEqualTo(400);
-    assertThat(edge.backend.requests).isEmpty();
-    edge.send(request, "Idempotency-Key: " + "a".repeat(128));
-    assertThat(((Request.Write) edge.backend.requests.poll()).id()).isEqualTo("a".repeat(128));
+    http.backend.makeStrong("b");
+    assertThat(http.send(request, "Idempotency-Key: " + "a".repeat(129)).status()).isEqualTo(400);
+    assertThat(http.backend.requests).isEmpty();
+    http.send(request, "Idempotency-Key: " + "a".repeat(128));
+    assertThat(((Request.Write) http.backend.requests.poll()).id()).isEqualTo("a".repeat(128));
   }
 
   @Test
-  void headersOfAWriteBecomeItsPrecondition() throws Exception {
+  void conditionalHeadersArePassedToTheStoreAsAPrecondition() throws Exception {
     useStrongBucket();
     put("If-None-Match: *");
     assertThat(precondition()).isEqualTo(Precondition.NothingLive.INSTANCE);
@@ -117,7 +117,7 @@ class ConditionsTest {
     assertThat(precondition()).isEqualTo(new Precondition.Matches(Set.of()));
     put("If-None-Match: \"a\", W/\"b\"");
     assertThat(precondition()).isEqualTo(new Precondition.MatchesNone(Set.of("a", "b")));
-    edge.send("DELETE " + KEY, "If-Match: \"a\"");
+    http.send("DELETE " + KEY, "If-Match: \"a\"");
     assertThat(precondition()).isEqualTo(new Precondition.Matches(Set.of("a")));
     put("If-Modified-Since: " + LONG_AGO);
     assertThat(precondition()).isNull();
@@ -131,10 +131,10 @@ class ConditionsTest {
     assertThat(failed.text()).contains("/problems/precondition-failed");
     assertThat(failed.header("etag")).isEqualTo(etag);
     assertThat(failed.header("aitta-context"))
-        .isEqualTo(edge.send("GET " + KEY).header("aitta-context"));
+        .isEqualTo(http.send("GET " + KEY).header("aitta-context"));
     assertThat(put("If-Match: " + etag).status()).isEqualTo(204);
     assertThat(put("If-Match: " + etag).status()).isEqualTo(412);
-    edge.send("DELETE " + KEY);
+    http.send("DELETE " + KEY);
     RawConnection.Response gone = put("If-Match: *");
     assertThat(gone.status()).isEqualTo(412);
     assertThat(gone.header("etag")).isNull();
@@ -144,8 +144,8 @@ class ConditionsTest {
   @Test
   void contradictingConditionsAreRefused() throws Exception {
     useStrongBucket();
-    String context = edge.send("GET " + KEY).header("aitta-context");
-    edge.backend.requests.clear();
+    String context = http.send("GET " + KEY).header("aitta-context");
+    http.backend.requests.clear();
     String[][] together = {
       {"If-Match: " + etag, "Aitta-Context: " + context},
       {"If-None-Match: *", "Aitta-Context: none"},
@@ -157,9 +157,9 @@ class ConditionsTest {
     for (String[] headers : together) {
       assertThat(put(headers).status()).as(String.join(", ", headers)).isEqualTo(400);
     }
-    assertThat(edge.send("DELETE " + KEY, "If-Unmodified-Since: " + LONG_AGO).status())
+    assertThat(http.send("DELETE " + KEY, "If-Unmodified-Since: " + LONG_AGO).status())
         .isEqualTo(400);
-    assertThat(edge.backend.requests).isEmpty();
+    assertThat(http.backend.requests).isEmpty();
   }
 
   @ParameterizedTest
@@ -167,6 +167,6 @@ class ConditionsTest {
   void rejectsMalformedEtags(String header) throws Exception {
     assertThat(put(header).status()).isEqualTo(400);
     assertThat(statusOfGet(header)).isEqualTo(400);
-    assertThat(edge.backend.requests).isEmpty();
+    assertThat(http.backend.requests).isEmpty();
   }
 }

@@ -19,41 +19,42 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Tests the detection of client disconnects, the timeout for request heads, and the connection
- * limit.
+ * Tests the detection of client disconnects, the timeout for receiving request headers, and the
+ * connection limit.
  */
 class ConnectionTest {
   private static final String PUT = TestHttpServer.request("PUT /v1/buckets/b/keys/k", "v");
   private static final String GET = TestHttpServer.request("GET /v1/buckets/b/keys/k", "");
   private static final String LIVE = TestHttpServer.request("GET /health/live", "");
 
-  @RegisterExtension static final TestHttpServer edge = TestHttpServer.start();
+  @RegisterExtension static final TestHttpServer http = TestHttpServer.start();
 
   @Test
   void detectsClientDisconnectImmediately() throws Exception {
-    edge.backend.script = request -> new CompletableFuture<Outcome>();
-    try (RawConnection client = edge.connect()) {
+    http.backend.script = request -> new CompletableFuture<Outcome>();
+    try (RawConnection client = http.connect()) {
       client.send(PUT);
-      Awaitility.await().until(() -> edge.backend.requests.size() == 1);
-      assertThat(edge.backend.caller.isWaiting().getAsBoolean()).isTrue();
-      // A pipelined request must neither count as a disconnect nor hide a later one.
+      Awaitility.await().until(() -> http.backend.requests.size() == 1);
+      assertThat(http.backend.caller.isWaiting().getAsBoolean()).isTrue();
+      // The server must not mistake a pipelined request for a disconnect. It must also notice a
+      // disconnect that follows the pipelined request.
       client.send(GET);
-      assertThat(edge.backend.caller.isWaiting().getAsBoolean()).isTrue();
+      assertThat(http.backend.caller.isWaiting().getAsBoolean()).isTrue();
     }
-    assertThat(edge.backend.caller.isWaiting().getAsBoolean()).isFalse();
+    assertThat(http.backend.caller.isWaiting().getAsBoolean()).isFalse();
   }
 
   @Test
   void respondsToBufferedPipelinedRequestsInOrder() throws Exception {
     CompletableFuture<Outcome> late = new CompletableFuture<>();
-    edge.backend.script = request -> late;
-    try (RawConnection client = edge.connect()) {
+    http.backend.script = request -> late;
+    try (RawConnection client = http.connect()) {
       client.send(PUT);
-      Awaitility.await().until(() -> edge.backend.requests.size() == 1);
+      Awaitility.await().until(() -> http.backend.requests.size() == 1);
       String health = "GET /health/live HTTP/1.1\r\nHost: ";
       for (String part : new String[] {health, "edge\r\n\r\n", health + "edge\r\n", "\r\n"}) {
         client.send(part);
-        assertThat(edge.backend.caller.isWaiting().getAsBoolean()).isTrue();
+        assertThat(http.backend.caller.isWaiting().getAsBoolean()).isTrue();
       }
       late.complete(new Outcome.Overloaded("busy"));
       assertThat(client.read().status()).isEqualTo(429);
@@ -63,10 +64,10 @@ class ConnectionTest {
   }
 
   @Test
-  void incompleteHeadersTimeOutButIdleConnectionsStayOpen() throws Exception {
-    try (RawConnection idle = edge.connect();
-        RawConnection silent = edge.connect();
-        RawConnection slow = edge.connect()) {
+  void headerTimeoutAppliesOnlyToPartiallyReceivedRequests() throws Exception {
+    try (RawConnection idle = http.connect();
+        RawConnection silent = http.connect();
+        RawConnection slow = http.connect()) {
       assertThat(idle.send(LIVE).read().status()).isEqualTo(200);
       assertThat(slow.send(LIVE).read().status()).isEqualTo(200);
       assertThat(slow.send("GET /health").read().status()).isEqualTo(400);

@@ -14,10 +14,10 @@ import org.junit.jupiter.params.provider.CsvSource;
 class CrossOriginTest {
   private static final String WRITE = "POST /v1/buckets/b/keys/k";
 
-  @RegisterExtension static final TestHttpServer edge = TestHttpServer.start();
+  @RegisterExtension static final TestHttpServer http = TestHttpServer.start();
 
   private static int status(String host, String origin) throws Exception {
-    try (RawConnection connection = edge.connect()) {
+    try (RawConnection connection = http.connect()) {
       String head = WRITE + " HTTP/1.1\r\nContent-Length: 1\r\nHost: " + host + "\r\n";
       String page = origin == null ? "" : "Origin: " + origin + "\r\n";
       return connection.send(head + page + "\r\nx").read().status();
@@ -41,11 +41,10 @@ class CrossOriginTest {
     "aitta-0.aitt, ",
     "aitta.example.org, ",
   })
-  void rejectsForeignHostOrOriginAndNamesTheSettingToChange(String host, String origin)
-      throws Exception {
+  void rejectsAnUnknownHostOrOriginHeader(String host, String origin) throws Exception {
     assertThat(status(host, origin)).isEqualTo(403);
-    assertThat(edge.backend.requests).isEmpty();
-    String text = edge.send("GET /v1/cluster", "Origin: http://evil.example").text();
+    assertThat(http.backend.requests).isEmpty();
+    String text = http.send("GET /v1/cluster", "Origin: http://evil.example").text();
     assertThat(text).contains("/problems/forbidden", "evil.example", "AITTA_SERVER_NAMES");
   }
 
@@ -71,7 +70,7 @@ class CrossOriginTest {
   }
 
   @Test
-  void cachedHostDoesNotBypassTheCheckForOtherHostsOrOrigins() throws Exception {
+  void acceptedRequestDoesNotDisableTheCheckForOtherHostsOrOrigins() throws Exception {
     assertThat(status("localhost:8080", null)).isEqualTo(204);
     assertThat(status("localhost:8080", "http://evil.example")).isEqualTo(403);
     assertThat(status("evil.example", null)).isEqualTo(403);
@@ -81,12 +80,12 @@ class CrossOriginTest {
   @Test
   void healthChecksAndConsoleAcceptAnyHost() throws Exception {
     for (String path : new String[] {"/health/live", "/health/ready", "/"}) {
-      try (RawConnection connection = edge.connect()) {
+      try (RawConnection connection = http.connect()) {
         String request = "GET " + path + " HTTP/1.1\r\nHost: some.service\r\n\r\n";
         assertThat(connection.send(request).read().status()).as(path).isEqualTo(200);
       }
     }
-    try (RawConnection connection = edge.connect()) {
+    try (RawConnection connection = http.connect()) {
       assertThat(connection.send("GET /v1/cluster HTTP/1.0\r\n\r\n").read().status())
           .isEqualTo(200);
     }

@@ -52,7 +52,7 @@ class EveryEndpointIsGuardedTest {
   private static final String ADMIN_ELSEWHERE = token("elsewhere", new Grant(Role.ADMIN, "other-"));
 
   @RegisterExtension
-  static final TestHttpServer edge =
+  static final TestHttpServer http =
       TestHttpServer.start(new Protection(EveryEndpointIsGuardedTest::tokens, null, audit::add));
 
   private static final List<Endpoint> endpoints = new ArrayList<>();
@@ -109,9 +109,9 @@ class EveryEndpointIsGuardedTest {
 
   @BeforeAll
   static void readTheDocument() throws Exception {
-    RawConnection.Response answer = edge.send("GET /v1/openapi.json", bearer(READER));
+    RawConnection.Response response = http.send("GET /v1/openapi.json", bearer(READER));
     for (Map.Entry<String, JsonNode> path :
-        Json.MAPPER.readTree(answer.body()).get("paths").properties()) {
+        Json.MAPPER.readTree(response.body()).get("paths").properties()) {
       path.getValue()
           .fieldNames()
           .forEachRemaining(
@@ -123,9 +123,9 @@ class EveryEndpointIsGuardedTest {
 
   @BeforeEach
   void writeSecretValue() throws Exception {
-    edge.sendWithBody("PUT /v1/buckets/b/keys/k", "secret", bearer(WRITER));
-    edge.backend.requests.clear();
-    edge.storeCalls.clear();
+    http.sendWithBody("PUT /v1/buckets/b/keys/k", "secret", bearer(WRITER));
+    http.backend.requests.clear();
+    http.storeCalls.clear();
     audit.clear();
   }
 
@@ -141,16 +141,16 @@ class EveryEndpointIsGuardedTest {
     if (takesBody) {
       all.add("Content-Type: application/json");
     }
-    return edge.sendWithBody(endpoint.request(), body, all.toArray(String[]::new));
+    return http.sendWithBody(endpoint.request(), body, all.toArray(String[]::new));
   }
 
-  private static void changesAndRevealsNothing(Endpoint endpoint, RawConnection.Response answer) {
-    assertThat(edge.storeCalls).as(endpoint.toString()).isEmpty();
-    assertThat(new String(answer.body(), StandardCharsets.UTF_8))
+  private static void changesAndRevealsNothing(Endpoint endpoint, RawConnection.Response response) {
+    assertThat(http.storeCalls).as(endpoint.toString()).isEmpty();
+    assertThat(new String(response.body(), StandardCharsets.UTF_8))
         .as(endpoint.toString())
         .doesNotContain("secret");
     Set<String> names =
-        answer.headers().stream()
+        response.headers().stream()
             .map(header -> header.getKey().toLowerCase(Locale.ROOT))
             .collect(Collectors.toCollection(TreeSet::new));
     assertThat(HEADERS_OF_A_REFUSAL).as(endpoint.toString()).containsAll(names);
@@ -170,17 +170,17 @@ class EveryEndpointIsGuardedTest {
     for (String[] sent : credentials) {
       Set<String> bodies = new HashSet<>();
       for (Endpoint endpoint : endpoints) {
-        RawConnection.Response answer = ask(endpoint, sent);
+        RawConnection.Response response = ask(endpoint, sent);
         if (endpoint.isOpen()) {
-          assertThat(answer.status()).as(endpoint.toString()).isNotIn(401, 403);
-          edge.storeCalls.clear();
+          assertThat(response.status()).as(endpoint.toString()).isNotIn(401, 403);
+          http.storeCalls.clear();
           continue;
         }
-        assertThat(answer.status()).as(endpoint.toString()).isEqualTo(401);
-        assertThat(answer.header("www-authenticate")).startsWith("Bearer realm=\"aitta\"");
-        changesAndRevealsNothing(endpoint, answer);
+        assertThat(response.status()).as(endpoint.toString()).isEqualTo(401);
+        assertThat(response.header("www-authenticate")).startsWith("Bearer realm=\"aitta\"");
+        changesAndRevealsNothing(endpoint, response);
         if (!endpoint.method.equals("HEAD")) {
-          bodies.add(new String(answer.body(), StandardCharsets.UTF_8));
+          bodies.add(new String(response.body(), StandardCharsets.UTF_8));
         }
       }
       assertThat(bodies).hasSize(1);
@@ -215,10 +215,10 @@ class EveryEndpointIsGuardedTest {
       }
       for (String token : tooSmall) {
         audit.clear();
-        RawConnection.Response answer = ask(endpoint, bearer(token));
+        RawConnection.Response response = ask(endpoint, bearer(token));
         String id = token.substring(0, token.indexOf('.'));
-        assertThat(answer.status()).as(endpoint + " " + id).isEqualTo(403);
-        changesAndRevealsNothing(endpoint, answer);
+        assertThat(response.status()).as(endpoint + " " + id).isEqualTo(403);
+        changesAndRevealsNothing(endpoint, response);
         assertThat(audit).hasSize(1);
         assertThat(audit.element().principal()).isEqualTo(id);
         assertThat(audit.element().method()).isEqualTo(endpoint.method);
@@ -247,7 +247,7 @@ class EveryEndpointIsGuardedTest {
   }
 
   @Test
-  void authenticationPrecedes404And405() throws Exception {
+  void unauthenticatedRequestGets401InsteadOf404Or405() throws Exception {
     for (String head :
         List.of(
             "GET /v1/nothing",
@@ -267,13 +267,13 @@ class EveryEndpointIsGuardedTest {
             "GET /health/../v1/buckets/b/keys/k",
             "GET /health/live/",
             "GET /health/%6cive")) {
-      RawConnection.Response answer = edge.send(head);
-      assertThat(answer.status()).as(head).isEqualTo(401);
-      assertThat(edge.storeCalls).as(head).isEmpty();
+      RawConnection.Response response = http.send(head);
+      assertThat(response.status()).as(head).isEqualTo(401);
+      assertThat(http.storeCalls).as(head).isEmpty();
     }
-    assertThat(edge.send("GET /v1/nothing", bearer(READER)).status()).isEqualTo(404);
-    assertThat(edge.send("PUT /v1/batch", bearer(READER)).status()).isEqualTo(405);
-    assertThat(edge.send("OPTIONS /v1/buckets", bearer(READER)).status()).isEqualTo(204);
+    assertThat(http.send("GET /v1/nothing", bearer(READER)).status()).isEqualTo(404);
+    assertThat(http.send("PUT /v1/batch", bearer(READER)).status()).isEqualTo(405);
+    assertThat(http.send("OPTIONS /v1/buckets", bearer(READER)).status()).isEqualTo(204);
   }
 
   @Test
@@ -281,39 +281,39 @@ class EveryEndpointIsGuardedTest {
     String token = ADMIN_ELSEWHERE;
     for (String bucket :
         List.of("%62", "b%00other-", "other", "OTHER-", "other-/../b", "other-%2F..%2Fb")) {
-      int status = edge.send("GET /v1/buckets/" + bucket + "/keys/k", bearer(token)).status();
+      int status = http.send("GET /v1/buckets/" + bucket + "/keys/k", bearer(token)).status();
       assertThat(status).as(bucket).isIn(400, 403, 404);
-      assertThat(edge.storeCalls).as(bucket).isEmpty();
+      assertThat(http.storeCalls).as(bucket).isEmpty();
     }
-    assertThat(edge.send("GET /v1/buckets/%6Fther-x/keys/k", bearer(token)).status())
+    assertThat(http.send("GET /v1/buckets/%6Fther-x/keys/k", bearer(token)).status())
         .isEqualTo(404);
-    assertThat(edge.storeCalls).contains("submit");
+    assertThat(http.storeCalls).contains("submit");
   }
 
   @Test
   void authenticationPrecedesTheReadinessCheck() throws Exception {
-    edge.backend.notReady = "waiting for n2";
-    assertThat(edge.send("GET /v1/buckets/b/keys/k").status()).isEqualTo(401);
-    assertThat(edge.send("GET /v1/buckets/b/keys/k", bearer(READER)).status()).isEqualTo(503);
-    assertThat(edge.send("GET /health/ready").status()).isEqualTo(503);
+    http.backend.notReady = "waiting for n2";
+    assertThat(http.send("GET /v1/buckets/b/keys/k").status()).isEqualTo(401);
+    assertThat(http.send("GET /v1/buckets/b/keys/k", bearer(READER)).status()).isEqualTo(503);
+    assertThat(http.send("GET /health/ready").status()).isEqualTo(503);
   }
 
   @Test
   void unauthenticatedRequestGets401InsteadOf100Continue() throws Exception {
-    try (RawConnection connection = edge.connect()) {
+    try (RawConnection connection = http.connect()) {
       connection.send(
           "PUT /v1/buckets/b/keys/k HTTP/1.1\r\nHost: edge\r\nContent-Length: 90000\r\n"
               + "Expect: 100-continue\r\n\r\n");
       assertThat(connection.read().status()).isEqualTo(401);
     }
-    assertThat(edge.storeCalls).isEmpty();
+    assertThat(http.storeCalls).isEmpty();
   }
 
   @Test
   void bearerSchemeIgnoresCaseAndSurroundingSpaces() throws Exception {
     for (String header :
         List.of("authorization: bearer " + READER, "AUTHORIZATION: BEARER   " + READER + " ")) {
-      assertThat(edge.send("GET /v1/buckets/b/keys/k", header).status()).isEqualTo(200);
+      assertThat(http.send("GET /v1/buckets/b/keys/k", header).status()).isEqualTo(200);
     }
   }
 }

@@ -14,14 +14,14 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ExplainTest {
   private static final String KEY = "/v1/buckets/b/keys/%2F%ff";
 
-  @RegisterExtension static final TestHttpServer edge = TestHttpServer.start();
+  @RegisterExtension static final TestHttpServer http = TestHttpServer.start();
 
   @Test
   void reportHasTheDocumentedJsonFields() throws Exception {
-    RawConnection.Response answer = edge.send("GET " + KEY + "?explain=true&timeout=3s");
-    assertThat(answer.status()).isEqualTo(200);
-    assertThat(answer.header("content-type")).isEqualTo("application/json");
-    JsonNode report = Json.MAPPER.readTree(answer.body());
+    RawConnection.Response response = http.send("GET " + KEY + "?explain=true&timeout=3s");
+    assertThat(response.status()).isEqualTo(200);
+    assertThat(response.header("content-type")).isEqualTo("application/json");
+    JsonNode report = Json.MAPPER.readTree(response.body());
     assertThat(names(report)).containsExactly("key", "range", "replicas");
     assertThat(report.get("key").asText()).isEqualTo("%2F%FF");
     JsonNode replica = report.get("replicas").get(0);
@@ -34,7 +34,7 @@ class ExplainTest {
     assertThat(replica.get("versions").get(0).get("size").asInt())
         // The fake store reports the request's timeout in milliseconds as the size.
         .isEqualTo(3000);
-    assertThat(Json.MAPPER.readValue(answer.body(), ExplainReport.class).replicas()).hasSize(2);
+    assertThat(Json.MAPPER.readValue(response.body(), ExplainReport.class).replicas()).hasSize(2);
   }
 
   private static Iterable<String> names(JsonNode object) {
@@ -45,12 +45,12 @@ class ExplainTest {
   @ValueSource(
       strings = {"explain=yes", "explain=true&r=1", "explain=true&sibling=1-1", "explain=true&x=1"})
   void contradictingParametersAreRefused(String query) throws Exception {
-    assertThat(edge.send("GET " + KEY + "?" + query).status()).isEqualTo(400);
+    assertThat(http.send("GET " + KEY + "?" + query).status()).isEqualTo(400);
   }
 
   @Test
   void explainFalseIsAnOrdinaryRead() throws Exception {
-    assertThat(edge.send("GET " + KEY + "?explain=false").status()).isEqualTo(404);
-    assertThat(edge.send("PUT " + KEY + "?explain=true").status()).isEqualTo(400);
+    assertThat(http.send("GET " + KEY + "?explain=false").status()).isEqualTo(404);
+    assertThat(http.send("PUT " + KEY + "?explain=true").status()).isEqualTo(400);
   }
 }

@@ -44,8 +44,9 @@ import java.util.function.Function;
 import java.util.function.LongConsumer;
 
 /**
- * An in-memory store whose responses and failures tests can script. Eventual buckets have one
- * replica with real versioning, and strong buckets use the real {@link ObjectRequestExecutor}.
+ * An in-memory store for tests, which can override its responses and inject failures. Eventual
+ * buckets have one replica with real versioning, and strong buckets use the real {@link
+ * ObjectRequestExecutor}.
  */
 public final class FakeStore implements Store {
   static final long WRITER = Dot.FIRST_RANDOM + 7;
@@ -160,7 +161,10 @@ public final class FakeStore implements Store {
     return new FeedCursors(SECRET);
   }
 
-  /** Executes a listing without recording it or consulting the script. */
+  /**
+   * Executes a listing directly. The request is not added to {@link #lists}, and {@link
+   * #listScript} is ignored.
+   */
   ListOutcome listed(ListRequest request) {
     TreeMap<String, ListEntry> found = new TreeMap<>();
     boolean hashed = request.show() == ListRequest.Show.HASHED;
@@ -215,7 +219,7 @@ public final class FakeStore implements Store {
     properties.put(bucket, BucketProperties.of(Map.of("consistency", "strong")));
   }
 
-  /** Executes a request without recording it. */
+  /** Executes a request directly, without adding it to {@link #requests}. */
   public synchronized Outcome execute(Request request) {
     String bucket = request.key().bucket();
     if (properties.getOrDefault(bucket, BucketProperties.DEFAULT).strong()) {

@@ -52,13 +52,16 @@ class FeedTest {
 
   private static final AtomicReference<TokenTable> tokens = new AtomicReference<>();
 
-  @RegisterExtension static final TestHttpServer edge = TestHttpServer.start();
+  @RegisterExtension static final TestHttpServer http = TestHttpServer.start();
 
   @RegisterExtension
   static final TestHttpServer guarded =
       TestHttpServer.start(new Protection(tokens::get, null, e -> {}));
 
-  /** A feed that returns the given batches of changes, and then the future {@code end}. */
+  /**
+   * A fake feed that first returns the given batches of changes. After those, {@code next} returns
+   * the future {@code end}.
+   */
   private static final class ScriptedFeed implements Feed {
     private final List<Batch> news;
     private final CompletableFuture<Batch> end;
@@ -115,7 +118,7 @@ class FeedTest {
   private static HttpResponse<String> get(String query, String... headers) throws Exception {
     HttpRequest.Builder request =
         HttpRequest.newBuilder(
-            URI.create("http://127.0.0.1:" + edge.server.address().getPort() + PATH + query));
+            URI.create("http://127.0.0.1:" + http.server.address().getPort() + PATH + query));
     if (headers.length > 0) {
       request.headers(headers);
     }
@@ -124,13 +127,13 @@ class FeedTest {
 
   @Test
   void changesArrivingDuringDisconnectDoNotLeakReservedMemory() throws Exception {
-    CompletableFuture<Void> asked = new CompletableFuture<>();
+    CompletableFuture<Void> requests = new CompletableFuture<>();
     CompletableFuture<Feed.Batch> last = new CompletableFuture<>();
     Feed feed =
         new Feed() {
           @Override
           public CompletionStage<Batch> next() {
-            return asked.complete(null) ? last : new CompletableFuture<>();
+            return requests.complete(null) ? last : new CompletableFuture<>();
           }
 
           @Override
@@ -138,19 +141,19 @@ class FeedTest {
             last.complete(news(false, null, value("k", 90_000)));
           }
         };
-    edge.backend.feeds = request -> new FeedOutcome.Opened(feed);
-    try (RawConnection client = edge.connect()) {
+    http.backend.feeds = request -> new FeedOutcome.Opened(feed);
+    try (RawConnection client = http.connect()) {
       client.send(TestHttpServer.request("GET " + PATH + "?values=true", ""));
       assertThat(client.read().status()).isEqualTo(200);
-      await().until(asked::isDone);
+      await().until(requests::isDone);
     }
     await().until(last::isDone);
-    await().during(Duration.ofMillis(500)).until(() -> edge.server.bodyBytes() == 0);
+    await().during(Duration.ofMillis(500)).until(() -> http.server.bodyBytes() == 0);
   }
 
   @Test
   void streamsChangesAsJsonLinesFollowedByACursor() throws Exception {
-    serve(edge, news(false, null, value("k/1", 3)), news(true, CURSOR, deleted(Key.of("b", "k2"))));
+    serve(http, news(false, null, value("k/1", 3)), news(true, CURSOR, deleted(Key.of("b", "k2"))));
     HttpResponse<String> answer = get("");
     assertThat(answer.headers().firstValue("content-type")).hasValue("application/x-ndjson");
     List<String> lines = answer.body().lines().toList();
@@ -160,12 +163,12 @@ class FeedTest {
     assertThat(lines.get(0)).startsWith("{\"key\":\"k%2F1\"");
     assertThat(lines.get(1)).isEqualTo("{\"key\":\"k2\",\"deleted\":true}");
     String cursor = Json.MAPPER.readTree(lines.get(2)).get("cursor").asText();
-    assertThat(edge.backend.feedCursors().decode("b", cursor)).isEqualTo(CURSOR);
+    assertThat(http.backend.feedCursors().decode("b", cursor)).isEqualTo(CURSOR);
   }
 
   @Test
   void includesValuesAndContentTypesWhenRequested() throws Exception {
-    serve(edge, news(true, CURSOR, value("k", 3)));
+    serve(http, news(true, CURSOR, value("k", 3)));
     JsonNode line = Json.MAPPER.readTree(get("?values=true").body().lines().findFirst().get());
     assertThat(line.get("value").asText()).isEqualTo("AAAA");
     assertThat(line.get("contentType").asText()).isEqualTo("a/b");
@@ -173,28 +176,28 @@ class FeedTest {
 
   @Test
   void serverSentEventsResumeFromLastEventId() throws Exception {
-    List<FeedRequest> asked = new ArrayList<>();
+    List<FeedRequest> requests = new ArrayList<>();
     ScriptedFeed feed = new ScriptedFeed(null, news(true, CURSOR, deleted(Key.of("b", "k"))));
-    edge.backend.feeds =
+    http.backend.feeds =
         request -> {
-          asked.add(request);
+          requests.add(request);
           return new FeedOutcome.Opened(feed);
         };
-    String cursor = edge.backend.feedCursors().encode("b", CURSOR);
+    String cursor = http.backend.feedCursors().encode("b", CURSOR);
     HttpResponse<String> answer =
         get("?since=0&wait=1h", "Accept", "text/event-stream", "Last-Event-ID", cursor);
     assertThat(answer.headers().firstValue("content-type").get()).startsWith("text/event-stream");
     assertThat(answer.body())
         .isEqualTo("data: {\"key\":\"k\",\"deleted\":true}\n\nid: " + cursor + "\n\n");
-    assertThat(asked.get(0).places()).isEqualTo(CURSOR.positions());
-    assertThat(asked.get(0).quiet()).hasHours(1);
+    assertThat(requests.get(0).places()).isEqualTo(CURSOR.positions());
+    assertThat(requests.get(0).quiet()).hasHours(1);
   }
 
   @Test
   void rejectsInvalidFeedRequests() throws Exception {
-    String ofC = edge.backend.feedCursors().encode("c", CURSOR);
+    String ofC = http.backend.feedCursors().encode("c", CURSOR);
     String ofPart =
-        edge.backend
+        http.backend
             .feedCursors()
             .encode("b", new FeedCursor(false, new FeedPart(1, 2), CURSOR.positions()));
     for (String wrong :
@@ -216,52 +219,52 @@ class FeedTest {
     }
     assertThat(get("?since=" + ofPart).body()).contains("part=1/2");
     assertThat(get("", "Accept", "application/json").statusCode()).isEqualTo(406);
-    assertThat(edge.send("POST " + PATH).status()).isEqualTo(405);
-    try (RawConnection old = edge.connect()) {
+    assertThat(http.send("POST " + PATH).status()).isEqualTo(405);
+    try (RawConnection old = http.connect()) {
       old.send("GET " + PATH + " HTTP/1.0\r\nHost: edge\r\n\r\n");
       assertThat(old.read().status()).isEqualTo(426);
     }
   }
 
   @Test
-  void feedOfABucketWithManyRangesRequiresThePartParameter() throws Exception {
-    edge.backend.ranges = 8192;
+  void feedOverManyKeyRangesMustBeSplitWithThePartParameter() throws Exception {
+    http.backend.ranges = 8192;
     assertThat(get("").body()).contains("'part' is missing", "32 to 8192 parts", "part=1/32");
     assertThat(get("?part=1/31").statusCode()).isEqualTo(400);
-    List<FeedRequest> asked = new ArrayList<>();
-    edge.backend.feeds =
+    List<FeedRequest> requests = new ArrayList<>();
+    http.backend.feeds =
         request -> {
-          asked.add(request);
+          requests.add(request);
           return FeedOutcome.Expired.INSTANCE;
         };
     get("?part=3/32");
-    assertThat(asked.get(0).ranges()).hasSize(256).startsWith(512).endsWith(767);
-    edge.backend.properties.put(
+    assertThat(requests.get(0).ranges()).hasSize(256).startsWith(512).endsWith(767);
+    http.backend.properties.put(
         "b", BucketProperties.of(Map.of("consistency", "strong", "together", "true")));
     get("");
-    assertThat(asked.get(1).ranges()).hasSize(1);
+    assertThat(requests.get(1).ranges()).hasSize(1);
   }
 
   @Test
   void failureToOpenAFeedReturnsTheMatchingErrorStatus() throws Exception {
-    edge.backend.feeds = request -> FeedOutcome.Expired.INSTANCE;
+    http.backend.feeds = request -> FeedOutcome.Expired.INSTANCE;
     assertThat(get("?since=0").statusCode()).isEqualTo(410);
     assertThat(get("").body()).contains("/problems/cursor-expired", "since=0");
-    edge.backend.feeds = request -> new FeedOutcome.Incomplete("no owner of range 17");
+    http.backend.feeds = request -> new FeedOutcome.Incomplete("no owner of range 17");
     assertThat(get("").statusCode()).isEqualTo(503);
-    edge.backend.feeds = request -> new FeedOutcome.Overloaded("too many");
+    http.backend.feeds = request -> new FeedOutcome.Overloaded("too many");
     assertThat(get("").statusCode()).isEqualTo(429);
   }
 
   @Test
   void browserIsAskedToReconnectAfterATemporaryFailure() throws Exception {
-    edge.backend.feeds = request -> new FeedOutcome.Incomplete("no owner of range 17");
+    http.backend.feeds = request -> new FeedOutcome.Incomplete("no owner of range 17");
     assertAsksBrowserToReconnect();
-    edge.backend.feeds = request -> new FeedOutcome.Overloaded("too many");
+    http.backend.feeds = request -> new FeedOutcome.Overloaded("too many");
     assertAsksBrowserToReconnect();
-    serve(edge, CompletableFuture.failedFuture(new Feed.CutException("this node is stopping")));
+    serve(http, CompletableFuture.failedFuture(new Feed.CutException("this node is stopping")));
     assertAsksBrowserToReconnect();
-    edge.backend.notReady = "this node is starting";
+    http.backend.notReady = "this node is starting";
     assertAsksBrowserToReconnect();
   }
 
@@ -273,14 +276,14 @@ class FeedTest {
   }
 
   @Test
-  void browserGetsTheStatusOfAPermanentFailure() throws Exception {
-    edge.backend.feeds = request -> FeedOutcome.Expired.INSTANCE;
+  void browserReceivesAnErrorStatusForAPermanentFailure() throws Exception {
+    http.backend.feeds = request -> FeedOutcome.Expired.INSTANCE;
     assertThat(get("?since=0", "Accept", "text/event-stream").statusCode()).isEqualTo(410);
     assertThat(get("?since=1", "Accept", "text/event-stream").statusCode()).isEqualTo(400);
   }
 
   @Test
-  void cursorFromBeforeARestoreIntoThisClusterIsExpired() throws Exception {
+  void cursorIssuedByAnotherClusterIsReportedAsExpired() throws Exception {
     byte[] otherSecret = new byte[32];
     new Random(1).nextBytes(otherSecret);
     String cursor = new FeedCursors(otherSecret).encode("b", CURSOR);
@@ -289,17 +292,17 @@ class FeedTest {
 
   @Test
   void cursorFromBeforeTheBucketBecameStrongIsExpired() throws Exception {
-    edge.backend.properties.put("b", BucketProperties.of(Map.of("consistency", "strong")));
-    String cursor = edge.backend.feedCursors().encode("b", CURSOR);
+    http.backend.properties.put("b", BucketProperties.of(Map.of("consistency", "strong")));
+    String cursor = http.backend.feedCursors().encode("b", CURSOR);
     assertThat(get("?since=" + cursor).statusCode()).isEqualTo(410);
   }
 
   @Test
   void failedFeedAbortsTheConnection() throws Exception {
     CompletableFuture<Feed.Batch> end = new CompletableFuture<>();
-    ScriptedFeed feed = serve(edge, end, news(false, null, value("k", 1)));
+    ScriptedFeed feed = serve(http, end, news(false, null, value("k", 1)));
     end.completeExceptionally(new Feed.CutException("for a test"));
-    try (RawConnection connection = edge.connect()) {
+    try (RawConnection connection = http.connect()) {
       connection.send(TestHttpServer.request("GET " + PATH, ""));
       assertThat(connection.readToEnd()).contains("\"k\"").doesNotEndWith("0\r\n\r\n");
     }
@@ -328,8 +331,8 @@ class FeedTest {
 
   @Test
   void closesTheFeedWhenTheClientDisconnects() throws Exception {
-    ScriptedFeed feed = serve(edge, news(false, CURSOR));
-    try (RawConnection connection = edge.connect()) {
+    ScriptedFeed feed = serve(http, news(false, CURSOR));
+    try (RawConnection connection = http.connect()) {
       connection.send(TestHttpServer.request("GET " + PATH + "?wait=1h", ""));
       assertThat(connection.read().status()).isEqualTo(200);
       assertThat(feed.isClosed).isFalse();
@@ -354,10 +357,10 @@ class FeedTest {
             pending.completeExceptionally(new Feed.CutException("closed on disconnect"));
           }
         };
-    edge.backend.feeds = request -> new FeedOutcome.Opened(feed);
+    http.backend.feeds = request -> new FeedOutcome.Opened(feed);
     TestKit errors = new TestKit(TestHttpServer.SYSTEM);
     TestHttpServer.SYSTEM.getEventStream().subscribe(errors.getRef(), Logging.Error.class);
-    try (RawConnection connection = edge.connect()) {
+    try (RawConnection connection = http.connect()) {
       connection.send(TestHttpServer.request("GET " + PATH + "?wait=1h", ""));
       assertThat(connection.read().status()).isEqualTo(200);
       await().until(requested::isDone);

@@ -27,19 +27,19 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ListTest {
   private static final String KEYS = "/v1/buckets/b/keys";
 
-  @RegisterExtension static final TestHttpServer edge = TestHttpServer.start();
+  @RegisterExtension static final TestHttpServer http = TestHttpServer.start();
 
   private static void put(String... keys) throws Exception {
     for (String key : keys) {
-      edge.sendWithBody("PUT " + KEYS + "/" + key, "v", "Content-Type: a/b");
+      http.sendWithBody("PUT " + KEYS + "/" + key, "v", "Content-Type: a/b");
     }
   }
 
   private static JsonNode list(String query) throws Exception {
-    RawConnection.Response answer = edge.send("GET " + KEYS + query);
-    assertThat(answer.status()).as(answer.toString()).isEqualTo(200);
-    assertThat(answer.header("content-type")).isEqualTo("application/json");
-    return Json.MAPPER.readTree(answer.body());
+    RawConnection.Response response = http.send("GET " + KEYS + query);
+    assertThat(response.status()).as(response.toString()).isEqualTo(200);
+    assertThat(response.header("content-type")).isEqualTo("application/json");
+    return Json.MAPPER.readTree(response.body());
   }
 
   private static List<String> keys(JsonNode page) {
@@ -50,13 +50,13 @@ class ListTest {
   }
 
   @Test
-  void keysComeInByteOrderAsPercentEncodedText() throws Exception {
+  void listsPercentEncodedKeysInByteOrder() throws Exception {
     put("b", "a", "%ff", "%00", "a%2Fb", "..", "A", "a+b", "%C3%A4");
     JsonNode page = list("");
     assertThat(keys(page))
         .containsExactly("%00", "..", "A", "a", "a%2Bb", "a%2Fb", "b", "%C3%A4", "%FF");
     assertThat(page.has("next")).isFalse();
-    edge.send("DELETE " + KEYS + "/a");
+    http.send("DELETE " + KEYS + "/a");
     assertThat(keys(list(""))).doesNotContain("a").hasSize(8);
   }
 
@@ -93,10 +93,10 @@ class ListTest {
 
   @Test
   void includesMetadataAndValuesOnRequest() throws Exception {
-    edge.sendWithBody(
+    http.sendWithBody(
         "PUT " + KEYS + "/one?ttl=1h", "value", "Content-Type: a/b", "Content-Encoding: br");
-    edge.sendWithBody("PUT " + KEYS + "/two", "1", "Aitta-Context: none");
-    edge.sendWithBody("PUT " + KEYS + "/two", "22", "Aitta-Context: none");
+    http.sendWithBody("PUT " + KEYS + "/two", "1", "Aitta-Context: none");
+    http.sendWithBody("PUT " + KEYS + "/two", "22", "Aitta-Context: none");
     JsonNode meta = list("?include=meta").get("keys");
     assertThat(meta.get(0).properties().stream().map(Map.Entry::getKey))
         .containsExactly(
@@ -109,7 +109,7 @@ class ListTest {
     JsonNode values = list("?include=value").get("keys");
     assertThat(values.get(0).get("value").asText()).isEqualTo("dmFsdWU=");
     assertThat(values.get(1).get("siblings").get(1).get("value").asText()).isEqualTo("MjI=");
-    edge.backend.properties.put(
+    http.backend.properties.put(
         "b", BucketSamples.of(ConsistencyLevel.QUORUM, ConsistencyLevel.QUORUM, false, true, null));
     JsonNode latest = list("?include=value").get("keys");
     assertThat(latest.get(1).get("value").asText()).isEqualTo("MjI=");
@@ -121,7 +121,7 @@ class ListTest {
     list("");
     list("?strict=true");
     stream("?strict=true");
-    assertThat(edge.backend.lists)
+    assertThat(http.backend.lists)
         .extracting(ListRequest::r)
         .containsExactly(ConsistencyLevel.ONE, ConsistencyLevel.QUORUM, ConsistencyLevel.QUORUM);
   }
@@ -129,7 +129,7 @@ class ListTest {
   @Test
   void bucketsAreListed() throws Exception {
     for (String bucket : List.of("b", "a", "b.c", "B")) {
-      edge.sendWithBody("PUT /v1/buckets/" + bucket + "/keys/k", "v");
+      http.sendWithBody("PUT /v1/buckets/" + bucket + "/keys/k", "v");
     }
     JsonNode page = buckets("?limit=3");
     assertThat(page.get("buckets").toString()).isEqualTo("[\"B\",\"a\",\"b\"]");
@@ -137,14 +137,14 @@ class ListTest {
     assertThat(rest.toString()).isEqualTo("{\"buckets\":[\"b.c\"]}");
     assertThat(buckets("?prefix=b").get("buckets")).hasSize(2);
     assertThat(buckets("?after=b").get("buckets").toString()).isEqualTo("[\"b.c\"]");
-    assertThat(edge.send("GET /v1/buckets", "Accept: application/x-ndjson").status())
+    assertThat(http.send("GET /v1/buckets", "Accept: application/x-ndjson").status())
         .isEqualTo(406);
   }
 
   @Test
   void includesBucketSizesOnRequest() throws Exception {
     for (String key : List.of("b/keys/1", "b/keys/2", "a/keys/1", "c/keys/1")) {
-      edge.sendWithBody("PUT /v1/buckets/" + key, "four");
+      http.sendWithBody("PUT /v1/buckets/" + key, "four");
     }
     JsonNode page = buckets("?include=size&limit=2");
     assertThat(page.get("buckets").toString())
@@ -153,17 +153,17 @@ class ListTest {
     JsonNode rest = buckets("?include=size&cursor=" + page.get("next").asText());
     assertThat(rest.get("buckets")).hasSize(1);
     assertThat(buckets("?include=size&after=a&prefix=b").get("buckets")).hasSize(1);
-    assertThat(edge.send("GET /v1/buckets?include=meta").status()).isEqualTo(400);
+    assertThat(http.send("GET /v1/buckets?include=meta").status()).isEqualTo(400);
   }
 
   @Test
   void keysWithSeveralVersionsAreListedAcrossBuckets() throws Exception {
     for (String key : List.of("b/keys/1", "b/keys/%FF", "a/keys/1", "newest/keys/1")) {
-      edge.sendWithBody("PUT /v1/buckets/" + key, "1", "Aitta-Context: none");
-      edge.sendWithBody("PUT /v1/buckets/" + key, "2", "Aitta-Context: none");
+      http.sendWithBody("PUT /v1/buckets/" + key, "1", "Aitta-Context: none");
+      http.sendWithBody("PUT /v1/buckets/" + key, "2", "Aitta-Context: none");
     }
     put("one");
-    edge.backend.properties.put(
+    http.backend.properties.put(
         "newest",
         BucketSamples.of(ConsistencyLevel.QUORUM, ConsistencyLevel.QUORUM, false, true, null));
     JsonNode page = conflicts("?limit=2");
@@ -179,21 +179,21 @@ class ListTest {
     assertThat(streamOf("/v1/conflicts?bucket=a").body())
         .isEqualTo("{\"bucket\":\"a\",\"key\":\"1\",\"siblings\":2}\n");
     for (String wrong : List.of("bucket=", "bucket=.b", "limit=0", "cursor=x", "prefix=b")) {
-      assertThat(edge.send("GET /v1/conflicts?" + wrong).status()).as(wrong).isEqualTo(400);
+      assertThat(http.send("GET /v1/conflicts?" + wrong).status()).as(wrong).isEqualTo(400);
     }
-    assertThat(edge.send("GET /v1/conflicts", "Accept: text/html").status()).isEqualTo(406);
+    assertThat(http.send("GET /v1/conflicts", "Accept: text/html").status()).isEqualTo(406);
   }
 
   private static JsonNode conflicts(String query) throws Exception {
-    RawConnection.Response answer = edge.send("GET /v1/conflicts" + query);
-    assertThat(answer.status()).as(answer.toString()).isEqualTo(200);
-    return Json.MAPPER.readTree(answer.body());
+    RawConnection.Response response = http.send("GET /v1/conflicts" + query);
+    assertThat(response.status()).as(response.toString()).isEqualTo(200);
+    return Json.MAPPER.readTree(response.body());
   }
 
   private static JsonNode buckets(String query) throws Exception {
-    RawConnection.Response answer = edge.send("GET /v1/buckets" + query);
-    assertThat(answer.status()).as(answer.toString()).isEqualTo(200);
-    return Json.MAPPER.readTree(answer.body());
+    RawConnection.Response response = http.send("GET /v1/buckets" + query);
+    assertThat(response.status()).as(response.toString()).isEqualTo(200);
+    return Json.MAPPER.readTree(response.body());
   }
 
   @ParameterizedTest
@@ -213,38 +213,38 @@ class ListTest {
         "r=1"
       })
   void invalidRequestsAreRefused(String query) throws Exception {
-    assertThat(edge.send("GET " + KEYS + "?" + query).status()).isEqualTo(400);
-    assertThat(edge.backend.lists).isEmpty();
+    assertThat(http.send("GET " + KEYS + "?" + query).status()).isEqualTo(400);
+    assertThat(http.backend.lists).isEmpty();
   }
 
   @Test
   void cursorOfAnotherListingIsRefused() throws Exception {
     put("p1", "p2", "q1", "q2");
     String cursor = list("?prefix=p&limit=1").get("next").asText();
-    assertThat(edge.send("GET " + KEYS + "?prefix=q&cursor=" + cursor).status()).isEqualTo(400);
-    assertThat(edge.send("GET /v1/buckets/c/keys?cursor=" + cursor).status()).isEqualTo(400);
+    assertThat(http.send("GET " + KEYS + "?prefix=q&cursor=" + cursor).status()).isEqualTo(400);
+    assertThat(http.send("GET /v1/buckets/c/keys?cursor=" + cursor).status()).isEqualTo(400);
     String cut = cursor.substring(0, cursor.length() - 1);
-    assertThat(edge.send("GET " + KEYS + "?prefix=p&cursor=" + cut).status()).isEqualTo(400);
-    assertThat(edge.send("GET " + KEYS + "?prefix=" + "p".repeat(1025)).status()).isEqualTo(400);
-    assertThat(edge.send("GET /v1/buckets?prefix=%00").status()).isEqualTo(400);
-    assertThat(edge.send("GET /v1/buckets/.b/keys").status()).isEqualTo(400);
+    assertThat(http.send("GET " + KEYS + "?prefix=p&cursor=" + cut).status()).isEqualTo(400);
+    assertThat(http.send("GET " + KEYS + "?prefix=" + "p".repeat(1025)).status()).isEqualTo(400);
+    assertThat(http.send("GET /v1/buckets?prefix=%00").status()).isEqualTo(400);
+    assertThat(http.send("GET /v1/buckets/.b/keys").status()).isEqualTo(400);
   }
 
   @Test
-  void incompletePageReturns503() throws Exception {
-    edge.backend.listScript =
+  void listingReturns503IfAKeyRangeIsUnavailable() throws Exception {
+    http.backend.listScript =
         request -> CompletableFuture.completedFuture(new ListOutcome.Incomplete("no owner"));
     for (String target : List.of(KEYS, "/v1/buckets")) {
-      RawConnection.Response answer = edge.send("GET " + target);
-      assertThat(answer.status()).isEqualTo(503);
-      assertThat(answer.text()).contains("/problems/quorum-not-met", "\"required\":1");
+      RawConnection.Response response = http.send("GET " + target);
+      assertThat(response.status()).isEqualTo(503);
+      assertThat(response.text()).contains("/problems/quorum-not-met", "\"required\":1");
     }
-    RawConnection.Response stream = edge.send("GET " + KEYS, "Accept: application/x-ndjson");
+    RawConnection.Response stream = http.send("GET " + KEYS, "Accept: application/x-ndjson");
     assertThat(stream.status()).isEqualTo(503);
-    edge.backend.listScript =
+    http.backend.listScript =
         request -> CompletableFuture.completedFuture(new ListOutcome.Overloaded("many"));
-    assertThat(edge.send("GET " + KEYS).status()).isEqualTo(429);
-    assertThat(edge.send("GET " + KEYS, "Accept: text/html").status()).isEqualTo(406);
+    assertThat(http.send("GET " + KEYS).status()).isEqualTo(429);
+    assertThat(http.send("GET " + KEYS, "Accept: text/html").status()).isEqualTo(406);
   }
 
   private static HttpResponse<String> stream(String query) throws Exception {
@@ -252,20 +252,20 @@ class ListTest {
   }
 
   private static HttpResponse<String> streamOf(String target) throws Exception {
-    URI uri = URI.create("http://127.0.0.1:" + edge.server.address().getPort() + target);
+    URI uri = URI.create("http://127.0.0.1:" + http.server.address().getPort() + target);
     HttpRequest request =
         HttpRequest.newBuilder(uri).header("Accept", "application/x-ndjson").build();
     return HttpClient.newHttpClient().send(request, HttpResponse.BodyHandlers.ofString());
   }
 
   @Test
-  void streamHasEveryKeyOnALineOfItsOwn() throws Exception {
+  void streamedListingHasOneLinePerKey() throws Exception {
     put("a", "b%0A", "c");
-    HttpResponse<String> answer = stream("");
-    assertThat(answer.statusCode()).isEqualTo(200);
-    assertThat(answer.headers().firstValue("content-type")).contains("application/x-ndjson");
-    assertThat(answer.headers().firstValue("cache-control")).contains("no-cache");
-    assertThat(answer.body()).isEqualTo("{\"key\":\"a\"}\n{\"key\":\"b%0A\"}\n{\"key\":\"c\"}\n");
+    HttpResponse<String> response = stream("");
+    assertThat(response.statusCode()).isEqualTo(200);
+    assertThat(response.headers().firstValue("content-type")).contains("application/x-ndjson");
+    assertThat(response.headers().firstValue("cache-control")).contains("no-cache");
+    assertThat(response.body()).isEqualTo("{\"key\":\"a\"}\n{\"key\":\"b%0A\"}\n{\"key\":\"c\"}\n");
     assertThat(stream("?after=a&prefix=b&include=value").body())
         .startsWith("{\"key\":\"b%0A\",\"etag\":")
         .contains("\"value\":\"dg==\"")
@@ -279,34 +279,34 @@ class ListTest {
   void rejectsStreamingOverHttp10() throws Exception {
     put("a");
     String request = "GET " + KEYS + " HTTP/1.0\r\nAccept: %s\r\n\r\n";
-    try (RawConnection connection = edge.connect()) {
+    try (RawConnection connection = http.connect()) {
       connection.send(request.formatted("application/x-ndjson"));
-      RawConnection.Response answer = connection.read();
-      assertThat(answer.status()).isEqualTo(426);
-      assertThat(answer.header("upgrade")).isEqualTo("HTTP/1.1");
-      assertThat(answer.text()).contains("/problems/upgrade-required", "proxy_http_version 1.1");
+      RawConnection.Response response = connection.read();
+      assertThat(response.status()).isEqualTo(426);
+      assertThat(response.header("upgrade")).isEqualTo("HTTP/1.1");
+      assertThat(response.text()).contains("/problems/upgrade-required", "proxy_http_version 1.1");
     }
-    try (RawConnection connection = edge.connect()) {
+    try (RawConnection connection = http.connect()) {
       assertThat(connection.send(request.formatted("*/*")).read().status()).isEqualTo(200);
     }
   }
 
   @Test
-  void streamRetriesFailedPagesAndReturnsAllKeys() throws Exception {
+  void streamedListingRetriesFailedPages() throws Exception {
     put("a", "b", "c", "d");
-    AtomicInteger asked = new AtomicInteger();
-    edge.backend.listScript =
+    AtomicInteger calls = new AtomicInteger();
+    http.backend.listScript =
         request -> {
           assertThat(request.limit()).isLessThanOrEqualTo(1000);
           ListRequest one =
               new ListRequest(
                   request.show(), request.from(), request.to(), 1, 9, false, request.timeout());
-          int time = asked.incrementAndGet();
+          int time = calls.incrementAndGet();
           if (time == 4) {
             return CompletableFuture.failedFuture(InFlightRequests.overloaded("others are faster"));
           }
           return CompletableFuture.completedFuture(
-              time == 3 ? new ListOutcome.Incomplete("for a moment") : edge.backend.listed(one));
+              time == 3 ? new ListOutcome.Incomplete("for a moment") : http.backend.listed(one));
         };
     assertThat(stream("").body()).hasLineCount(4).contains("\"d\"");
   }
@@ -314,13 +314,13 @@ class ListTest {
   @Test
   void incompleteStreamAbortsTheConnection() throws Exception {
     put("a", "b");
-    AtomicInteger asked = new AtomicInteger();
-    edge.backend.listScript =
+    AtomicInteger calls = new AtomicInteger();
+    http.backend.listScript =
         request ->
-            asked.incrementAndGet() > 1
+            calls.incrementAndGet() > 1
                 ? CompletableFuture.failedFuture(new IllegalStateException("a defect, for a test"))
                 : CompletableFuture.completedFuture(
-                    edge.backend.listed(
+                    http.backend.listed(
                         new ListRequest(
                             request.show(),
                             request.from(),
@@ -329,7 +329,7 @@ class ListTest {
                             9,
                             false,
                             request.timeout())));
-    try (RawConnection connection = edge.connect()) {
+    try (RawConnection connection = http.connect()) {
       connection.send(TestHttpServer.request("GET " + KEYS, "", "Accept: application/x-ndjson"));
       // Only a complete chunked response ends with this terminator.
       assertThat(connection.readToEnd()).doesNotEndWith("0\r\n\r\n");

@@ -25,16 +25,16 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 class OpenApiTest {
   private static final List<String> METHODS = List.of("get", "head", "put", "post", "delete");
 
-  @RegisterExtension static final TestHttpServer edge = TestHttpServer.start();
+  @RegisterExtension static final TestHttpServer http = TestHttpServer.start();
 
   private static JsonNode document;
 
   @BeforeAll
   static void read() throws Exception {
-    RawConnection.Response answer = edge.send("GET /v1/openapi.json");
-    assertThat(answer.status()).isEqualTo(200);
-    assertThat(answer.header("content-type")).isEqualTo("application/json");
-    document = Json.MAPPER.readTree(answer.body());
+    RawConnection.Response response = http.send("GET /v1/openapi.json");
+    assertThat(response.status()).isEqualTo(200);
+    assertThat(response.header("content-type")).isEqualTo("application/json");
+    document = Json.MAPPER.readTree(response.body());
     assertThat(document.get("openapi").asText()).startsWith("3.1");
   }
 
@@ -73,7 +73,7 @@ class OpenApiTest {
         segments.forEach(segment -> paths.add(prefix + "/" + segment));
       }
     }
-    try (RawConnection connection = edge.connect()) {
+    try (RawConnection connection = http.connect()) {
       for (String path : paths) {
         String concrete = path.replaceAll("\\{\\w+}", "x");
         connection.send(TestHttpServer.request("OPTIONS " + concrete, ""));
@@ -103,8 +103,8 @@ class OpenApiTest {
   }
 
   /**
-   * Sends an unknown parameter to each endpoint, because the error message lists the supported
-   * ones.
+   * Finds out which query parameters each endpoint supports by sending an unknown parameter. The
+   * error message lists the supported parameters.
    */
   @Test
   void documentedQueryParametersMatchTheRoutes() throws Exception {
@@ -118,17 +118,17 @@ class OpenApiTest {
           continue;
         }
         String request = method + " " + concrete(path.getKey());
-        RawConnection.Response answer = edge.send(request + "?nobody-knows=1");
-        assertThat(known(answer)).as(request).isEqualTo(parameters(operation.getValue()));
+        RawConnection.Response response = http.send(request + "?nobody-knows=1");
+        assertThat(known(response)).as(request).isEqualTo(parameters(operation.getValue()));
       }
     }
   }
 
-  private static TreeSet<String> known(RawConnection.Response answer) throws Exception {
-    if (answer.status() != 400) {
+  private static TreeSet<String> known(RawConnection.Response response) throws Exception {
+    if (response.status() != 400) {
       return new TreeSet<>(); // The endpoint ignores query parameters.
     }
-    String detail = Json.MAPPER.readTree(answer.body()).get("detail").asText();
+    String detail = Json.MAPPER.readTree(response.body()).get("detail").asText();
     int list = detail.indexOf("supported parameters: ");
     assertThat(list >= 0 || detail.endsWith("takes no parameters")).as(detail).isTrue();
     return list < 0
@@ -172,7 +172,7 @@ class OpenApiTest {
   }
 
   @Test
-  void referencesResolveAndOperationIdsAreUnique() {
+  void documentIsInternallyConsistent() {
     document
         .findValues("$ref")
         .forEach(
@@ -188,10 +188,10 @@ class OpenApiTest {
                     .properties()
                     .forEach(
                         operation -> {
-                          JsonNode told = operation.getValue();
-                          assertThat(told.path("summary").asText()).isNotBlank();
-                          assertThat(told.get("responses").size()).isGreaterThan(1);
-                          for (JsonNode parameter : resolved(told)) {
+                          JsonNode description = operation.getValue();
+                          assertThat(description.path("summary").asText()).isNotBlank();
+                          assertThat(description.get("responses").size()).isGreaterThan(1);
+                          for (JsonNode parameter : resolved(description)) {
                             boolean inPath = parameter.get("in").asText().equals("path");
                             String name = "{" + parameter.get("name").asText() + "}";
                             assertThat(path.getKey().contains(name)).isEqualTo(inPath);
@@ -201,7 +201,7 @@ class OpenApiTest {
 
   @Test
   void serverAcceptsTheDocumentedParameterExamples() throws Exception {
-    edge.sendWithBody("PUT /v1/buckets/b/keys/k", "v");
+    http.sendWithBody("PUT /v1/buckets/b/keys/k", "v");
     for (Map.Entry<String, JsonNode> path : document.get("paths").properties()) {
       JsonNode get = path.getValue().get("get");
       if (get == null) {
@@ -212,7 +212,7 @@ class OpenApiTest {
         String request = "GET " + concrete(path.getKey());
         if (example != null && parameter.path("required").isMissingNode()) {
           String name = parameter.get("name").asText();
-          int status = edge.send(request + "?" + name + "=" + example.asText()).status();
+          int status = http.send(request + "?" + name + "=" + example.asText()).status();
           assertThat(status).as(request + " " + name).isNotIn(400, 405);
         }
       }

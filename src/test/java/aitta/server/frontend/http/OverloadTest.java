@@ -22,14 +22,14 @@ class OverloadTest {
   private final Queue<Runnable> held = new ConcurrentLinkedQueue<>();
 
   @RegisterExtension
-  final TestHttpServer edge =
+  final TestHttpServer http =
       TestHttpServer.start(TestHttpServer.settings(REQUESTS, 2L * TestHttpServer.MAX_VALUE, STALL))
           .forOneTest();
 
   private CompletableFuture<Outcome> hold(Request request) {
-    CompletableFuture<Outcome> answer = new CompletableFuture<>();
-    held.add(() -> answer.complete(edge.backend.execute(request)));
-    return answer;
+    CompletableFuture<Outcome> response = new CompletableFuture<>();
+    held.add(() -> response.complete(http.backend.execute(request)));
+    return response;
   }
 
   private void release() {
@@ -37,37 +37,37 @@ class OverloadTest {
     held.clear();
   }
 
-  private static void isOverloaded(RawConnection.Response answer) {
-    assertThat(answer.status()).isEqualTo(429);
-    assertThat(answer.header("retry-after")).isEqualTo("1");
-    assertThat(answer.text()).contains("/problems/overloaded", "nothing was done");
+  private static void isOverloaded(RawConnection.Response response) {
+    assertThat(response.status()).isEqualTo(429);
+    assertThat(response.header("retry-after")).isEqualTo("1");
+    assertThat(response.text()).contains("/problems/overloaded", "nothing was done");
   }
 
   @Test
   void requestsBeyondTheLimitGet429WhileHealthChecksSucceed() throws Exception {
-    edge.backend.script = this::hold;
+    http.backend.script = this::hold;
     List<RawConnection> waiting = new ArrayList<>();
     for (int i = 0; i < REQUESTS; i++) {
-      waiting.add(edge.connect().send(GET));
+      waiting.add(http.connect().send(GET));
     }
     Awaitility.await().until(() -> held.size() == REQUESTS);
-    isOverloaded(edge.send("GET /v1/buckets/b/keys/k"));
-    isOverloaded(edge.sendWithBody("PUT /v1/buckets/b/keys/k", "x"));
-    try (RawConnection connection = edge.connect()) {
+    isOverloaded(http.send("GET /v1/buckets/b/keys/k"));
+    isOverloaded(http.sendWithBody("PUT /v1/buckets/b/keys/k", "x"));
+    try (RawConnection connection = http.connect()) {
       connection.send(
           TestHttpServer.request("PUT /v1/buckets/b/keys/k", "", "Content-Length: 90000"));
       isOverloaded(connection.read()); // The 429 arrives although no body was sent.
     }
-    assertThat(edge.send("GET /health/live").status()).isEqualTo(200);
-    assertThat(edge.send("GET /health/ready").status()).isEqualTo(200);
+    assertThat(http.send("GET /health/live").status()).isEqualTo(200);
+    assertThat(http.send("GET /health/ready").status()).isEqualTo(200);
     release();
     for (RawConnection connection : waiting) {
       assertThat(connection.read().status()).isEqualTo(404);
       connection.close();
     }
-    edge.backend.script = null;
-    assertThat(edge.send("GET /v1/buckets/b/keys/k").status()).isEqualTo(404);
-    assertThat(edge.server.requests()).isZero();
+    http.backend.script = null;
+    assertThat(http.send("GET /v1/buckets/b/keys/k").status()).isEqualTo(404);
+    assertThat(http.server.requests()).isZero();
   }
 
   @Test
@@ -75,22 +75,22 @@ class OverloadTest {
     String head =
         TestHttpServer.request(
             "PUT /v1/buckets/b/keys/k", "", "Content-Length: " + TestHttpServer.MAX_VALUE);
-    try (RawConnection one = edge.connect();
-        RawConnection two = edge.connect();
-        RawConnection three = edge.connect();
-        RawConnection four = edge.connect()) {
+    try (RawConnection one = http.connect();
+        RawConnection two = http.connect();
+        RawConnection three = http.connect();
+        RawConnection four = http.connect()) {
       one.send(head).send(new byte[TestHttpServer.MAX_VALUE - 1]);
       two.send(head).send(new byte[TestHttpServer.MAX_VALUE - 1]);
-      Awaitility.await().until(() -> edge.server.bodyBytes() == 2L * TestHttpServer.MAX_VALUE);
+      Awaitility.await().until(() -> http.server.bodyBytes() == 2L * TestHttpServer.MAX_VALUE);
       isOverloaded(three.send(head).read());
       four.send(
           TestHttpServer.request("PUT /v1/buckets/b/keys/k", "", "Transfer-Encoding: chunked"));
       isOverloaded(four.send("5\r\nhello\r\n").read());
       assertThat(one.send(new byte[1]).read().status()).isEqualTo(204);
-      Awaitility.await().until(() -> edge.server.bodyBytes() == TestHttpServer.MAX_VALUE);
-      assertThat(edge.sendWithBody("PUT /v1/buckets/b/keys/k", "x").status()).isEqualTo(204);
+      Awaitility.await().until(() -> http.server.bodyBytes() == TestHttpServer.MAX_VALUE);
+      assertThat(http.sendWithBody("PUT /v1/buckets/b/keys/k", "x").status()).isEqualTo(204);
     }
-    Awaitility.await().until(() -> edge.server.bodyBytes() == 0);
+    Awaitility.await().until(() -> http.server.bodyBytes() == 0);
   }
 
   @Test
@@ -99,10 +99,10 @@ class OverloadTest {
     String head = TestHttpServer.request(path, "", "Content-Length: " + TestHttpServer.MAX_VALUE);
     List<RawConnection> announced = new ArrayList<>();
     for (int i = 0; i < 100; i++) { // more than the limit on concurrent requests
-      announced.add(edge.connect().send(head));
+      announced.add(http.connect().send(head));
     }
     byte[] value = new byte[TestHttpServer.MAX_VALUE];
-    try (RawConnection other = edge.connect()) {
+    try (RawConnection other = http.connect()) {
       assertThat(other.send(head).send(value).read().status()).isEqualTo(204);
     }
     for (RawConnection connection : announced) {
@@ -139,9 +139,9 @@ class OverloadTest {
       Awaitility.await().until(() -> large.server.bodyBytes() == size);
       isOverloaded(large.send("GET /v1/buckets/b/keys/k"));
       assertThat(large.send("HEAD /v1/buckets/b/keys/k").status()).isEqualTo(200);
-      RawConnection.Response answer = slow.read();
-      assertThat(answer.status()).isEqualTo(200);
-      assertThat(answer.body()).hasSize(size);
+      RawConnection.Response response = slow.read();
+      assertThat(response.status()).isEqualTo(200);
+      assertThat(response.body()).hasSize(size);
       Awaitility.await().until(() -> large.server.bodyBytes() == 0);
       slow.send(GET);
       Awaitility.await().until(() -> large.server.bodyBytes() == size);

@@ -14,25 +14,25 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ParserProblemsTest {
   private static final String PATH = "/v1/buckets/b/keys/";
 
-  @RegisterExtension static final TestHttpServer edge = TestHttpServer.start();
+  @RegisterExtension static final TestHttpServer http = TestHttpServer.start();
 
-  private static void isProblem(RawConnection.Response answer, int status, String name)
+  private static void isProblem(RawConnection.Response response, int status, String name)
       throws Exception {
-    assertThat(answer.status()).as(answer.toString()).isEqualTo(status);
-    assertThat(answer.header("content-type")).isEqualTo("application/problem+json");
-    assertThat(answer.header("vary")).isEqualTo("Accept");
-    assertThat(answer.header("cache-control")).isEqualTo("no-cache");
-    Problem problem = Json.MAPPER.readValue(answer.body(), Problem.class);
+    assertThat(response.status()).as(response.toString()).isEqualTo(status);
+    assertThat(response.header("content-type")).isEqualTo("application/problem+json");
+    assertThat(response.header("vary")).isEqualTo("Accept");
+    assertThat(response.header("cache-control")).isEqualTo("no-cache");
+    Problem problem = Json.MAPPER.readValue(response.body(), Problem.class);
     assertThat(problem.type()).isEqualTo("/problems/" + name);
     assertThat(problem.status()).isEqualTo(status);
     assertThat(problem.detail()).isNotEmpty();
   }
 
   private static RawConnection.Response sent(String text) throws Exception {
-    try (RawConnection connection = edge.connect()) {
-      RawConnection.Response answer = connection.send(text).read();
+    try (RawConnection connection = http.connect()) {
+      RawConnection.Response response = connection.send(text).read();
       assertThat(connection.isAtEnd()).isTrue();
-      return answer;
+      return response;
     }
   }
 
@@ -40,58 +40,58 @@ class ParserProblemsTest {
   void uriLongerThanEightKibReturns414() throws Exception {
     String path = PATH + "k".repeat(8192 - PATH.length());
     // The URI is accepted, but the key is too long.
-    assertThat(edge.send("GET " + path).status()).isEqualTo(400);
-    isProblem(edge.send("GET " + path + "k"), 414, "uri-too-long");
-    isProblem(edge.send("GET " + PATH + "k?" + "x".repeat(100_000)), 414, "uri-too-long");
+    assertThat(http.send("GET " + path).status()).isEqualTo(400);
+    isProblem(http.send("GET " + path + "k"), 414, "uri-too-long");
+    isProblem(http.send("GET " + PATH + "k?" + "x".repeat(100_000)), 414, "uri-too-long");
   }
 
   @Test
-  void tooLargeHeadersAre431() throws Exception {
-    isProblem(edge.send("GET " + PATH + "k", "X: " + "x".repeat(10_000)), 431, "headers-too-large");
-    isProblem(edge.send("GET " + PATH + "k", "X".repeat(100) + ": x"), 431, "headers-too-large");
+  void oversizedOrTooManyHeadersReturn431() throws Exception {
+    isProblem(http.send("GET " + PATH + "k", "X: " + "x".repeat(10_000)), 431, "headers-too-large");
+    isProblem(http.send("GET " + PATH + "k", "X".repeat(100) + ": x"), 431, "headers-too-large");
     String[] many = new String[70];
     java.util.Arrays.fill(many, "X: y");
-    isProblem(edge.send("GET " + PATH + "k", many), 431, "headers-too-large");
+    isProblem(http.send("GET " + PATH + "k", many), 431, "headers-too-large");
   }
 
   @Test
-  void headersThatAreTooLargeTogetherAre431() throws Exception {
+  void excessiveTotalHeaderSizeReturns431() throws Exception {
     String[] long8 = new String[8];
     java.util.Arrays.fill(long8, "X: " + "x".repeat(8_000));
-    assertThat(edge.send("GET /health/live", long8).status()).isEqualTo(200);
+    assertThat(http.send("GET /health/live", long8).status()).isEqualTo(200);
     java.util.Arrays.fill(long8, "X: " + "x".repeat(9_000));
-    isProblem(edge.send("GET /health/live", long8), 431, "headers-too-large");
+    isProblem(http.send("GET /health/live", long8), 431, "headers-too-large");
   }
 
   @Test
   void parserAcceptsAContextHeaderOfMaximumLength() throws Exception {
-    RawConnection.Response answer =
-        edge.sendWithBody("PUT " + PATH + "k", "x", "Aitta-Context: " + "A".repeat(8192));
-    isProblem(answer, 400, "invalid-request");
-    assertThat(answer.text()).contains("Aitta-Context");
+    RawConnection.Response response =
+        http.sendWithBody("PUT " + PATH + "k", "x", "Aitta-Context: " + "A".repeat(8192));
+    isProblem(response, 400, "invalid-request");
+    assertThat(response.text()).contains("Aitta-Context");
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"FOO", "get", "PURGE", "PROPFIND", "ABCDEFGHIJKLMNOPQRSTUVWXYZ"})
-  void unknownMethodIs501(String method) throws Exception {
-    isProblem(edge.send(method + " " + PATH + "k"), 501, "not-implemented");
+  void unknownMethodReturns501(String method) throws Exception {
+    isProblem(http.send(method + " " + PATH + "k"), 501, "not-implemented");
   }
 
   @Test
   void connectAndUnsupportedTransferCodingsReturn501() throws Exception {
-    isProblem(edge.send("CONNECT edge:80"), 501, "not-implemented");
-    isProblem(edge.send("PUT " + PATH + "k", "Transfer-Encoding: gzip"), 501, "not-implemented");
+    isProblem(http.send("CONNECT edge:80"), 501, "not-implemented");
+    isProblem(http.send("PUT " + PATH + "k", "Transfer-Encoding: gzip"), 501, "not-implemented");
   }
 
   @Test
-  void otherVersionsOfHttpAre505() throws Exception {
+  void unsupportedHttpVersionReturns505() throws Exception {
     isProblem(sent("GET / HTTP/3.0\r\nHost: edge\r\n\r\n"), 505, "version-not-supported");
   }
 
   @ParameterizedTest
   @CsvSource({"%zz", "%", "%1", "a#b", "a\u00e4b", "a\u00ff"})
-  void malformedTargetIs400(String name) throws Exception {
-    isProblem(edge.send("GET " + PATH + name), 400, "invalid-request");
+  void malformedRequestTargetReturns400(String name) throws Exception {
+    isProblem(http.send("GET " + PATH + name), 400, "invalid-request");
   }
 
   @ParameterizedTest
@@ -108,11 +108,11 @@ class ParserProblemsTest {
         "\r\n\r\n GET /health/live HTTP/1.1\r\n\r\n",
         "hello there\r\n\r\n"
       })
-  void malformedRequestGetsAProblemDocumentAndClosesTheConnection(String text) throws Exception {
-    RawConnection.Response answer = sent(text);
-    assertThat(answer.header("content-type")).isEqualTo("application/problem+json");
-    assertThat(answer.status()).isIn(400, 501);
-    assertThat(answer.header("connection")).isEqualTo("close");
+  void malformedRequestGetsAProblemDocumentBeforeTheConnectionCloses(String text) throws Exception {
+    RawConnection.Response response = sent(text);
+    assertThat(response.header("content-type")).isEqualTo("application/problem+json");
+    assertThat(response.status()).isIn(400, 501);
+    assertThat(response.header("connection")).isEqualTo("close");
   }
 
   @ParameterizedTest
@@ -124,22 +124,22 @@ class ParserProblemsTest {
   @ParameterizedTest
   @ValueSource(strings = {"hello\r\n", "GET\n"})
   void nonHttpRequestLineReturns400Immediately(String line) throws Exception {
-    TestHttpServer patient = TestHttpServer.start(TestHttpServer.withoutLimitOnHeads());
-    try (RawConnection connection = patient.connect()) {
+    TestHttpServer noHeaderTimeout = TestHttpServer.start(TestHttpServer.withoutLimitOnHeads());
+    try (RawConnection connection = noHeaderTimeout.connect()) {
       isProblem(connection.send(line).read(), 400, "invalid-request");
     } finally {
-      patient.afterAll(null);
+      noHeaderTimeout.afterAll(null);
     }
   }
 
   @Test
   void garbageOnOneConnectionDoesNotAffectOthers() throws Exception {
     java.util.Random random = new java.util.Random(8);
-    try (RawConnection other = edge.connect()) {
+    try (RawConnection other = http.connect()) {
       for (int i = 0; i < 50; i++) {
         byte[] noise = new byte[random.nextInt(1, 2_000)];
         random.nextBytes(noise);
-        try (RawConnection connection = edge.connect()) {
+        try (RawConnection connection = http.connect()) {
           connection.send(noise).send("\r\n\r\n");
         }
         other.send(TestHttpServer.request("GET /health/live", ""));

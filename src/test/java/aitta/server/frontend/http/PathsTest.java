@@ -14,26 +14,26 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Tests how raw request paths are decoded and routed. */
 class PathsTest {
 
-  @RegisterExtension static final TestHttpServer edge = TestHttpServer.start();
+  @RegisterExtension static final TestHttpServer http = TestHttpServer.start();
 
   private static Key keyOf(String path) throws Exception {
-    RawConnection.Response answer = edge.send("GET " + path);
-    Request request = edge.backend.requests.poll();
-    assertThat(request).as(path + " " + answer).isNotNull();
+    RawConnection.Response response = http.send("GET " + path);
+    Request request = http.backend.requests.poll();
+    assertThat(request).as(path + " " + response).isNotNull();
     return request.key();
   }
 
   @Test
   void keysMayContainArbitraryBytes() throws Exception {
     Random random = new Random(4);
-    try (RawConnection connection = edge.connect()) {
+    try (RawConnection connection = http.connect()) {
       for (int i = 0; i < 300; i++) {
         byte[] name = new byte[random.nextInt(1, 60)];
         random.nextBytes(name);
         Key key = new Key("b", name);
         connection.send(TestHttpServer.request("GET /v1/buckets/b/keys/" + key.encodedName(), ""));
         assertThat(connection.read().status()).isEqualTo(404);
-        assertThat(edge.backend.requests.poll().key()).isEqualTo(key);
+        assertThat(http.backend.requests.poll().key()).isEqualTo(key);
       }
     }
   }
@@ -68,38 +68,38 @@ class PathsTest {
   @Test
   void keyLengthIsLimitedTo1024Bytes() throws Exception {
     assertThat(keyOf("/v1/buckets/b/keys/" + "%FF".repeat(1024)).name()).hasSize(1024);
-    RawConnection.Response answer = edge.send("GET /v1/buckets/b/keys/" + "k".repeat(1025));
-    assertThat(answer.status()).isEqualTo(400);
-    assertThat(answer.text()).contains("1 to 1024 bytes, not 1025");
+    RawConnection.Response response = http.send("GET /v1/buckets/b/keys/" + "k".repeat(1025));
+    assertThat(response.status()).isEqualTo(400);
+    assertThat(response.text()).contains("1 to 1024 bytes, not 1025");
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"b", "A-z_0.9", "_x", "-x", "%62"})
   void acceptsValidBucketNames(String bucket) throws Exception {
     keyOf("/v1/buckets/" + bucket + "/keys/k");
-    assertThat(edge.send("GET /v1/buckets/" + bucket).status()).isEqualTo(200);
+    assertThat(http.send("GET /v1/buckets/" + bucket).status()).isEqualTo(200);
   }
 
   @Test
   void bucketNameIsLimitedTo128Characters() throws Exception {
     keyOf("/v1/buckets/" + "b".repeat(128) + "/keys/k");
-    assertThat(edge.send("GET /v1/buckets/" + "b".repeat(129) + "/keys/k").status()).isEqualTo(400);
+    assertThat(http.send("GET /v1/buckets/" + "b".repeat(129) + "/keys/k").status()).isEqualTo(400);
   }
 
   @ParameterizedTest
   @ValueSource(strings = {".b", "..", ".", "", "a%2Fb", "a+b", "%C3%A4", "a%00", "a~"})
   void rejectsInvalidBucketNames(String bucket) throws Exception {
-    RawConnection.Response key = edge.send("GET /v1/buckets/" + bucket + "/keys/k");
+    RawConnection.Response key = http.send("GET /v1/buckets/" + bucket + "/keys/k");
     assertThat(key.status()).isEqualTo(400);
     assertThat(key.text()).contains("bucket '", "128 characters");
-    assertThat(edge.send("PUT /v1/buckets/" + bucket).status()).isEqualTo(400);
-    assertThat(edge.backend.requests).isEmpty();
+    assertThat(http.send("PUT /v1/buckets/" + bucket).status()).isEqualTo(400);
+    assertThat(http.backend.requests).isEmpty();
   }
 
   @Test
   void emptyKeyIsRefused() throws Exception {
-    assertThat(edge.send("GET /v1/buckets/b/keys/").text()).contains("1 to 1024 bytes, not 0");
-    assertThat(edge.send("PUT /v1/buckets/b/keys/?w=1").status()).isEqualTo(400);
+    assertThat(http.send("GET /v1/buckets/b/keys/").text()).contains("1 to 1024 bytes, not 0");
+    assertThat(http.send("PUT /v1/buckets/b/keys/?w=1").status()).isEqualTo(400);
   }
 
   @ParameterizedTest
@@ -121,26 +121,26 @@ class PathsTest {
       })
   void unknownPathIsNotFound(String path) throws Exception {
     for (String method : new String[] {"GET ", "PUT ", "DELETE "}) {
-      RawConnection.Response answer = edge.send(method + path);
-      assertThat(answer.status()).as(method + path).isEqualTo(404);
-      assertThat(answer.text()).contains("/problems/not-found").endsWith("}\n");
-      assertThat(answer.header("vary")).isEqualTo("Accept");
-      assertThat(answer.header("cache-control")).isEqualTo("no-cache");
+      RawConnection.Response response = http.send(method + path);
+      assertThat(response.status()).as(method + path).isEqualTo(404);
+      assertThat(response.text()).contains("/problems/not-found").endsWith("}\n");
+      assertThat(response.header("vary")).isEqualTo("Accept");
+      assertThat(response.header("cache-control")).isEqualTo("no-cache");
     }
-    assertThat(edge.backend.requests).isEmpty();
+    assertThat(http.backend.requests).isEmpty();
   }
 
   @Test
   void errorForASlashInAKeySuggestsPercentEncoding() throws Exception {
-    assertThat(edge.send("GET /v1/buckets/b/keys/a/b").text()).contains("%2F");
+    assertThat(http.send("GET /v1/buckets/b/keys/a/b").text()).contains("%2F");
   }
 
   @Test
   void errorForAMissingKeysSegmentSuggestsTheCorrectPath() throws Exception {
-    RawConnection.Response answer = edge.sendWithBody("PUT /v1/buckets/barn/rye", "twelve");
-    assertThat(answer.status()).isEqualTo(404);
-    assertThat(answer.text()).contains("to address a key, use /v1/buckets/barn/keys/rye");
-    assertThat(edge.send("GET /v1/buckets/barn/").text()).doesNotContain("to address a key, use");
+    RawConnection.Response response = http.sendWithBody("PUT /v1/buckets/barn/rye", "twelve");
+    assertThat(response.status()).isEqualTo(404);
+    assertThat(response.text()).contains("to address a key, use /v1/buckets/barn/keys/rye");
+    assertThat(http.send("GET /v1/buckets/barn/").text()).doesNotContain("to address a key, use");
   }
 
   @ParameterizedTest
@@ -158,25 +158,25 @@ class PathsTest {
       })
   void unsupportedMethodReturns405WithAllowHeader(String method, String path, String allowed)
       throws Exception {
-    RawConnection.Response wrong = edge.send(method + " " + path);
+    RawConnection.Response wrong = http.send(method + " " + path);
     assertThat(wrong.status()).isEqualTo(405);
     assertThat(wrong.header("allow")).isEqualTo(allowed);
     assertThat(wrong.text()).contains("/problems/method-not-allowed");
     assertThat(wrong.header("vary")).isEqualTo("Accept");
-    RawConnection.Response options = edge.send("OPTIONS " + path);
+    RawConnection.Response options = http.send("OPTIONS " + path);
     assertThat(options.status()).isEqualTo(204);
     assertThat(options.header("allow")).isEqualTo(allowed);
   }
 
   @Test
   void asteriskTargetIsValidOnlyForOptions() throws Exception {
-    assertThat(edge.send("OPTIONS *").status()).isEqualTo(204);
-    assertThat(edge.send("GET *").status()).isEqualTo(404);
+    assertThat(http.send("OPTIONS *").status()).isEqualTo(204);
+    assertThat(http.send("GET *").status()).isEqualTo(404);
   }
 
   @Test
   void errorMessagesPercentEncodeKeys() throws Exception {
-    String text = edge.send("GET /v1/buckets/b/keys/a%20%FF%22").text();
+    String text = http.send("GET /v1/buckets/b/keys/a%20%FF%22").text();
     assertThat(text).contains("key a%20%FF%22 has no live version");
   }
 }

@@ -20,17 +20,17 @@ class PipeliningTest {
   private static final Executor LATER =
       CompletableFuture.delayedExecutor(10, TimeUnit.MILLISECONDS);
 
-  @RegisterExtension static final TestHttpServer edge = TestHttpServer.start();
+  @RegisterExtension static final TestHttpServer http = TestHttpServer.start();
 
   @Test
-  void responsesKeepRequestOrderAndReadsSeeEarlierWrites() throws Exception {
-    edge.backend.script = this::writesTakeAWhile;
+  void pipelinedRequestsAreExecutedInOrder() throws Exception {
+    http.backend.script = this::writesTakeAWhile;
     StringBuilder all = new StringBuilder();
     for (int i = 0; i < ROUNDS; i++) {
       all.append(TestHttpServer.request("PUT /v1/buckets/b/keys/k", "value " + i));
       all.append(TestHttpServer.request("GET /v1/buckets/b/keys/k", ""));
     }
-    try (RawConnection connection = edge.connect()) {
+    try (RawConnection connection = http.connect()) {
       connection.send(all.toString());
       for (int i = 0; i < ROUNDS; i++) {
         assertThat(connection.read().status()).isEqualTo(204);
@@ -41,14 +41,14 @@ class PipeliningTest {
 
   private CompletionStage<Outcome> writesTakeAWhile(Request request) {
     return request instanceof Request.Read
-        ? CompletableFuture.completedFuture(edge.backend.execute(request))
-        : CompletableFuture.supplyAsync(() -> edge.backend.execute(request), LATER);
+        ? CompletableFuture.completedFuture(http.backend.execute(request))
+        : CompletableFuture.supplyAsync(() -> http.backend.execute(request), LATER);
   }
 
   @Test
   void errorForAMalformedRequestFollowsTheEarlierResponses() throws Exception {
-    edge.backend.script = this::writesTakeAWhile;
-    try (RawConnection connection = edge.connect()) {
+    http.backend.script = this::writesTakeAWhile;
+    try (RawConnection connection = http.connect()) {
       connection.send(
           TestHttpServer.request("PUT /v1/buckets/b/keys/k", "x")
               + TestHttpServer.request("DELETE /v1/buckets/b/keys/k", "")

@@ -25,7 +25,8 @@ public final class RawConnection implements AutoCloseable {
     public String header(String name) {
       List<String> values = all(name);
       if (values.size() > 1) {
-        throw new AssertionError(name + " came " + values.size() + " times: " + values);
+        throw new AssertionError(
+            "header " + name + " was sent " + values.size() + " times: " + values);
       }
       return values.isEmpty() ? null : values.get(0);
     }
@@ -52,7 +53,8 @@ public final class RawConnection implements AutoCloseable {
 
   RawConnection(InetSocketAddress address) throws IOException {
     socket = new Socket();
-    // Without a fixed buffer size, the TCP window would grow until it holds a large response.
+    // Fix the size of the receive buffer. Otherwise the TCP window would grow until the operating
+    // system buffered a whole large response, and tests could not simulate a slow client.
     socket.setReceiveBufferSize(64 * 1024);
     socket.connect(address, 5_000);
     socket.setSoTimeout(60_000);

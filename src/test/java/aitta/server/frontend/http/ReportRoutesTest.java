@@ -13,48 +13,48 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /** Tests of health and cluster reports. */
 class ReportRoutesTest {
 
-  @RegisterExtension static final TestHttpServer edge = TestHttpServer.start();
+  @RegisterExtension static final TestHttpServer http = TestHttpServer.start();
 
   @Test
   void servesClusterAndRingReportsAsJson() throws Exception {
-    RawConnection.Response cluster = edge.send("GET /v1/cluster");
+    RawConnection.Response cluster = http.send("GET /v1/cluster");
     assertThat(cluster.status()).isEqualTo(200);
     assertThat(cluster.header("content-type")).isEqualTo("application/json");
     assertThat(cluster.header("cache-control")).isEqualTo("no-cache");
     assertThat(Json.MAPPER.readValue(cluster.body(), ClusterReport.class).nodes()).hasSize(1);
-    RawConnection.Response ring = edge.send("GET /v1/cluster/ring");
+    RawConnection.Response ring = http.send("GET /v1/cluster/ring");
     assertThat(Json.MAPPER.readValue(ring.body(), RingReport.class).version()).isEqualTo(7);
-    assertThat(edge.send("GET /v1/cluster?x=1").status()).isEqualTo(400);
+    assertThat(http.send("GET /v1/cluster?x=1").status()).isEqualTo(400);
   }
 
   @Test
   void locateDecodesTheKeyParameterAsFormData() throws Exception {
     Key key = new Key("b", new byte[] {'a', ' ', '+', (byte) 0xff, '/'});
-    RawConnection.Response answer = edge.send("GET /v1/cluster/locate?key=a+%2B%FF/&bucket=b");
-    LocateReport report = Json.MAPPER.readValue(answer.body(), LocateReport.class);
+    RawConnection.Response response = http.send("GET /v1/cluster/locate?key=a+%2B%FF/&bucket=b");
+    LocateReport report = Json.MAPPER.readValue(response.body(), LocateReport.class);
     assertThat(report.hash()).isEqualTo(key.token().toString());
     assertThat(report.range()).isEqualTo(key.range(128));
   }
 
   @Test
   void locateRequiresBucketAndKey() throws Exception {
-    assertThat(edge.send("GET /v1/cluster/locate?bucket=b").text()).contains("'key' is missing");
-    assertThat(edge.send("GET /v1/cluster/locate?key=b").text()).contains("'bucket' is missing");
-    assertThat(edge.send("GET /v1/cluster/locate?key=&bucket=b").status()).isEqualTo(400);
-    assertThat(edge.send("GET /v1/cluster/locate?key=k&bucket=.b").status()).isEqualTo(400);
-    assertThat(edge.send("GET /v1/cluster/locate?key=k&bucket=b&r=1").status()).isEqualTo(400);
+    assertThat(http.send("GET /v1/cluster/locate?bucket=b").text()).contains("'key' is missing");
+    assertThat(http.send("GET /v1/cluster/locate?key=b").text()).contains("'bucket' is missing");
+    assertThat(http.send("GET /v1/cluster/locate?key=&bucket=b").status()).isEqualTo(400);
+    assertThat(http.send("GET /v1/cluster/locate?key=k&bucket=.b").status()).isEqualTo(400);
+    assertThat(http.send("GET /v1/cluster/locate?key=k&bucket=b&r=1").status()).isEqualTo(400);
   }
 
   @Test
   void unreadyNodePassesLivenessButFailsReadiness() throws Exception {
-    assertThat(edge.send("GET /health/live").status()).isEqualTo(200);
-    assertThat(edge.send("HEAD /health/ready").status()).isEqualTo(200);
-    edge.backend.notReady = "this node waits for 2 more members";
-    assertThat(edge.send("GET /health/live").status()).isEqualTo(200);
-    RawConnection.Response ready = edge.send("GET /health/ready");
+    assertThat(http.send("GET /health/live").status()).isEqualTo(200);
+    assertThat(http.send("HEAD /health/ready").status()).isEqualTo(200);
+    http.backend.notReady = "this node waits for 2 more members";
+    assertThat(http.send("GET /health/live").status()).isEqualTo(200);
+    RawConnection.Response ready = http.send("GET /health/ready");
     assertThat(ready.status()).isEqualTo(503);
     assertThat(ready.text()).contains("waits for 2 more members");
-    assertThat(edge.send("GET /v1/cluster/ring").status()).isEqualTo(503);
-    assertThat(edge.send("GET /v1/cluster").status()).isEqualTo(200);
+    assertThat(http.send("GET /v1/cluster/ring").status()).isEqualTo(503);
+    assertThat(http.send("GET /v1/cluster").status()).isEqualTo(200);
   }
 }

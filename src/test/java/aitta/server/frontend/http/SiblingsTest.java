@@ -15,35 +15,35 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 class SiblingsTest {
   private static final String KEY = "/v1/buckets/b/keys/k";
 
-  @RegisterExtension static final TestHttpServer edge = TestHttpServer.start();
+  @RegisterExtension static final TestHttpServer http = TestHttpServer.start();
 
   @BeforeEach
   void writeTwice() throws Exception {
     writeSibling("one\u00ff", "Content-Type: a/b", "Content-Encoding: gzip");
-    edge.sendWithBody("PUT " + KEY + "?ttl=1h", "two", "Aitta-Context: none");
+    http.sendWithBody("PUT " + KEY + "?ttl=1h", "two", "Aitta-Context: none");
   }
 
   private static RawConnection.Response writeSibling(String body, String... headers)
       throws Exception {
     String[] all = java.util.Arrays.copyOf(headers, headers.length + 1);
     all[headers.length] = "Aitta-Context: none";
-    return edge.sendWithBody("PUT " + KEY, body, all);
+    return http.sendWithBody("PUT " + KEY, body, all);
   }
 
   private static RawConnection.Response get(String... headers) throws Exception {
-    return edge.send("GET " + KEY, headers);
+    return http.send("GET " + KEY, headers);
   }
 
   @Test
-  void allVersionsAreListed() throws Exception {
-    edge.send("DELETE " + KEY, "Aitta-Context: none");
-    RawConnection.Response answer = get();
-    assertThat(answer.status()).isEqualTo(300);
-    assertThat(answer.header("content-type")).isEqualTo("application/json");
-    assertThat(answer.header("etag")).matches("\"s-[0-9a-f]{32}\"");
-    assertThat(answer.header("aitta-context")).isNotEmpty();
-    assertThat(answer.header("aitta-quorum")).isEqualTo("2/3");
-    JsonNode siblings = Json.MAPPER.readTree(answer.body()).get("siblings");
+  void jsonResponseListsAllSiblingsIncludingTombstones() throws Exception {
+    http.send("DELETE " + KEY, "Aitta-Context: none");
+    RawConnection.Response response = get();
+    assertThat(response.status()).isEqualTo(300);
+    assertThat(response.header("content-type")).isEqualTo("application/json");
+    assertThat(response.header("etag")).matches("\"s-[0-9a-f]{32}\"");
+    assertThat(response.header("aitta-context")).isNotEmpty();
+    assertThat(response.header("aitta-quorum")).isEqualTo("2/3");
+    JsonNode siblings = Json.MAPPER.readTree(response.body()).get("siblings");
     assertThat(siblings).hasSize(3);
     JsonNode one = siblings.get(0);
     assertThat(one.properties().stream().map(java.util.Map.Entry::getKey))
@@ -68,24 +68,24 @@ class SiblingsTest {
     assertThat(get("Accept: text/html, application/json;q=0").status()).isEqualTo(406);
     assertThat(get("Accept: text/html, */*;q=0.1").status()).isEqualTo(300);
     assertThat(get("Accept: text/html", "Accept: application/json").status()).isEqualTo(300);
-    edge.sendWithBody("PUT " + KEY, "alone");
+    http.sendWithBody("PUT " + KEY, "alone");
     assertThat(get("Accept: text/html").text()).isEqualTo("alone");
-    edge.send("DELETE " + KEY);
+    http.send("DELETE " + KEY);
     assertThat(get("Accept: text/html").status()).isEqualTo(404);
   }
 
   @Test
-  void multipartHasEachVersionAsItWasStored() throws Exception {
-    edge.send("DELETE " + KEY, "Aitta-Context: none");
+  void multipartResponseContainsEachSiblingUnchanged() throws Exception {
+    http.send("DELETE " + KEY, "Aitta-Context: none");
     RawConnection.Response json = get();
-    RawConnection.Response answer = get("Accept: multipart/mixed, */*;q=0.5");
-    assertThat(answer.status()).isEqualTo(300);
-    assertThat(answer.header("etag")).isEqualTo(json.header("etag"));
-    assertThat(answer.header("aitta-context")).isEqualTo(json.header("aitta-context"));
-    String type = answer.header("content-type");
+    RawConnection.Response response = get("Accept: multipart/mixed, */*;q=0.5");
+    assertThat(response.status()).isEqualTo(300);
+    assertThat(response.header("etag")).isEqualTo(json.header("etag"));
+    assertThat(response.header("aitta-context")).isEqualTo(json.header("aitta-context"));
+    String type = response.header("content-type");
     assertThat(type).startsWith("multipart/mixed; boundary=");
     String boundary = "--" + type.substring(type.indexOf('=') + 1);
-    String text = new String(answer.body(), java.nio.charset.StandardCharsets.ISO_8859_1);
+    String text = new String(response.body(), java.nio.charset.StandardCharsets.ISO_8859_1);
     String[] parts = text.split(boundary);
     assertThat(parts).hasSize(5); // three parts, an empty preamble and the closing "--"
     assertThat(parts[0]).isEmpty();
@@ -115,27 +115,27 @@ class SiblingsTest {
   }
 
   private static RawConnection.Response write(String accept) throws Exception {
-    return edge.sendWithBody("PUT " + KEY + "?return=body", "more", "Aitta-Context: none", accept);
+    return http.sendWithBody("PUT " + KEY + "?return=body", "more", "Aitta-Context: none", accept);
   }
 
   @Test
-  void singleSiblingHasItsOwnContext() throws Exception {
+  void contextTokenOfASingleSiblingSupersedesOnlyThatSibling() throws Exception {
     JsonNode siblings = Json.MAPPER.readTree(get().body()).get("siblings");
     String etag = siblings.get(0).get("etag").asText();
-    RawConnection.Response one = edge.send("GET " + KEY + "?sibling=" + etag);
+    RawConnection.Response one = http.send("GET " + KEY + "?sibling=" + etag);
     assertThat(one.status()).isEqualTo(200);
     assertThat(one.body()).containsExactly('o', 'n', 'e', 0xff);
     assertThat(one.header("content-type")).isEqualTo("a/b");
     assertThat(one.header("content-encoding")).isEqualTo("gzip");
     assertThat(one.header("etag")).isEqualTo('"' + etag + '"');
     assertThat(one.header("aitta-quorum")).isEqualTo("2/3");
-    assertThat(edge.send("GET " + KEY + "?sibling=%22" + etag + "%22").status()).isEqualTo(200);
-    assertThat(edge.send("GET " + KEY + "?sibling=" + etag, "Accept: text/html").status())
+    assertThat(http.send("GET " + KEY + "?sibling=%22" + etag + "%22").status()).isEqualTo(200);
+    assertThat(http.send("GET " + KEY + "?sibling=" + etag, "Accept: text/html").status())
         .isEqualTo(200);
     assertThat(
-            edge.send("GET " + KEY + "?sibling=" + etag, "If-None-Match: \"" + etag + '"').status())
+            http.send("GET " + KEY + "?sibling=" + etag, "If-None-Match: \"" + etag + '"').status())
         .isEqualTo(304);
-    edge.sendWithBody("PUT " + KEY, "three", "Aitta-Context: " + one.header("aitta-context"));
+    http.sendWithBody("PUT " + KEY, "three", "Aitta-Context: " + one.header("aitta-context"));
     JsonNode left = Json.MAPPER.readTree(get().body()).get("siblings");
     assertThat(left.findValuesAsText("etag"))
         .hasSize(2)
@@ -145,29 +145,30 @@ class SiblingsTest {
 
   @Test
   void unknownSiblingIsNotFound() throws Exception {
-    RawConnection.Response absent = edge.send("GET " + KEY + "?sibling=1-2");
+    RawConnection.Response absent = http.send("GET " + KEY + "?sibling=1-2");
     assertThat(absent.status()).isEqualTo(404);
-    edge.sendWithBody("PUT " + KEY, "three", "Aitta-Context: " + absent.header("aitta-context"));
+    http.sendWithBody("PUT " + KEY, "three", "Aitta-Context: " + absent.header("aitta-context"));
     JsonNode all = Json.MAPPER.readTree(get().body()).get("siblings");
-    // The context of the 404 covered no version, so the write added a third sibling.
+    // The context token of the 404 response named no version, so the write replaced nothing and
+    // added a third sibling.
     assertThat(all).hasSize(3);
-    edge.send("DELETE " + KEY, "Aitta-Context: none");
+    http.send("DELETE " + KEY, "Aitta-Context: none");
     String tombstone =
         Json.MAPPER.readTree(get().body()).get("siblings").get(3).get("etag").asText();
-    RawConnection.Response deleted = edge.send("GET " + KEY + "?sibling=" + tombstone);
+    RawConnection.Response deleted = http.send("GET " + KEY + "?sibling=" + tombstone);
     assertThat(deleted.status()).isEqualTo(404);
-    edge.sendWithBody("PUT " + KEY, "four", "Aitta-Context: " + deleted.header("aitta-context"));
+    http.sendWithBody("PUT " + KEY, "four", "Aitta-Context: " + deleted.header("aitta-context"));
     assertThat(get().text()).doesNotContain("\"deleted\"");
-    assertThat(edge.send("GET " + KEY + "?sibling=").status()).isEqualTo(400);
-    edge.send("DELETE " + KEY);
-    assertThat(edge.send("GET " + KEY + "?sibling=1-2").status()).isEqualTo(404);
+    assertThat(http.send("GET " + KEY + "?sibling=").status()).isEqualTo(400);
+    http.send("DELETE " + KEY);
+    assertThat(http.send("GET " + KEY + "?sibling=1-2").status()).isEqualTo(404);
   }
 
   @Test
   void writeWithTheContextOfAReadSupersedesAllSiblingsItReturned() throws Exception {
     String context = get().header("aitta-context");
     writeSibling("three");
-    edge.sendWithBody("PUT " + KEY, "merged", "Aitta-Context: " + context);
+    http.sendWithBody("PUT " + KEY, "merged", "Aitta-Context: " + context);
     JsonNode siblings = Json.MAPPER.readTree(get().body()).get("siblings");
     assertThat(siblings).hasSize(2);
   }
@@ -184,7 +185,7 @@ class SiblingsTest {
   @Test
   void headReturnsTheSameStatusAndHeadersAsGet() throws Exception {
     RawConnection.Response get = get();
-    RawConnection.Response head = edge.send("HEAD " + KEY);
+    RawConnection.Response head = http.send("HEAD " + KEY);
     assertThat(head.status()).isEqualTo(300);
     assertThat(head.header("content-length")).isEqualTo(String.valueOf(get.body().length));
     assertThat(head.header("etag")).isEqualTo(get.header("etag"));
@@ -193,17 +194,17 @@ class SiblingsTest {
   @Test
   void keyWithOnlyTombstonesReturns404() throws Exception {
     String context = get().header("aitta-context");
-    edge.send("DELETE " + KEY, "Aitta-Context: " + context);
-    edge.send("DELETE " + KEY, "Aitta-Context: none");
+    http.send("DELETE " + KEY, "Aitta-Context: " + context);
+    http.send("DELETE " + KEY, "Aitta-Context: none");
     assertThat(get().status()).isEqualTo(404);
   }
 
   @Test
   void lastWriteWinsBucketNeverReturnsSiblings() throws Exception {
-    edge.backend.properties.put(
+    http.backend.properties.put(
         "b", BucketSamples.of(ConsistencyLevel.QUORUM, ConsistencyLevel.QUORUM, false, true, null));
-    RawConnection.Response answer = get();
-    assertThat(answer.status()).isEqualTo(200);
-    assertThat(answer.text()).isEqualTo("two");
+    RawConnection.Response response = get();
+    assertThat(response.status()).isEqualTo(200);
+    assertThat(response.text()).isEqualTo("two");
   }
 }

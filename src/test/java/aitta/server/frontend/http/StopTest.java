@@ -17,29 +17,29 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 class StopTest {
   private static final String GET = TestHttpServer.request("GET /v1/buckets/b/keys/k", "");
 
-  @RegisterExtension final TestHttpServer edge = TestHttpServer.start().forOneTest();
+  @RegisterExtension final TestHttpServer http = TestHttpServer.start().forOneTest();
 
   @Test
   void shutdownCompletesPendingRequestsBeforeClosingConnections() throws Exception {
     CompletableFuture<Outcome> late = new CompletableFuture<>();
-    edge.backend.script = request -> late;
-    try (RawConnection busy = edge.connect();
-        RawConnection idle = edge.connect()) {
+    http.backend.script = request -> late;
+    try (RawConnection busy = http.connect();
+        RawConnection idle = http.connect()) {
       idle.send(TestHttpServer.request("GET /health/live", ""));
       assertThat(idle.read().header("connection")).isNull();
       busy.send(GET);
-      Awaitility.await().until(() -> edge.server.open() == 1);
-      CompletionStage<Done> stopped = edge.server.stop(Duration.ofSeconds(5));
-      Awaitility.await().untilAsserted(() -> assertThatThrownBy(edge::connect).isNotNull());
+      Awaitility.await().until(() -> http.server.open() == 1);
+      CompletionStage<Done> stopped = http.server.stop(Duration.ofSeconds(5));
+      Awaitility.await().untilAsserted(() -> assertThatThrownBy(http::connect).isNotNull());
       idle.send(TestHttpServer.request("GET /health/live", ""));
       RawConnection.Response last = idle.read();
       assertThat(last.status()).isEqualTo(200);
       assertThat(last.header("connection")).isEqualTo("close");
       assertThat(stopped.toCompletableFuture()).isNotDone();
       late.complete(new Outcome.QuorumNotMet(2, 1, "late"));
-      RawConnection.Response answer = busy.read();
-      assertThat(answer.status()).isEqualTo(503);
-      assertThat(answer.header("connection")).isEqualTo("close");
+      RawConnection.Response response = busy.read();
+      assertThat(response.status()).isEqualTo(503);
+      assertThat(response.header("connection")).isEqualTo("close");
       assertThat(busy.isAtEnd()).isTrue();
       stopped.toCompletableFuture().get(5, TimeUnit.SECONDS);
     }
@@ -47,13 +47,13 @@ class StopTest {
 
   @Test
   void shutdownFailsRequestsThatAreStillPendingAtTheDeadline() throws Exception {
-    edge.backend.script = request -> new CompletableFuture<>();
-    try (RawConnection read = edge.connect();
-        RawConnection write = edge.connect()) {
+    http.backend.script = request -> new CompletableFuture<>();
+    try (RawConnection read = http.connect();
+        RawConnection write = http.connect()) {
       read.send(GET);
       write.send(TestHttpServer.request("PUT /v1/buckets/b/keys/k", "x"));
-      Awaitility.await().until(() -> edge.server.open() == 2);
-      edge.server.stop(Duration.ofMillis(300)).toCompletableFuture().get(5, TimeUnit.SECONDS);
+      Awaitility.await().until(() -> http.server.open() == 2);
+      http.server.stop(Duration.ofMillis(300)).toCompletableFuture().get(5, TimeUnit.SECONDS);
       assertThat(read.read().text()).contains("/problems/not-ready");
       assertThat(write.read().text()).contains("/problems/quorum-not-met", "may still take effect");
     }
@@ -62,7 +62,7 @@ class StopTest {
   @Test
   void bindingFailsOnAPortInUse() {
     Duration second = Duration.ofSeconds(1);
-    int port = edge.server.address().getPort();
+    int port = http.server.address().getPort();
     HttpServerSettings same = TestHttpServer.settings(port, 9, 9, 9, second);
     assertThatThrownBy(() -> TestHttpServer.start(same)).hasMessageContaining("Bind failed");
   }

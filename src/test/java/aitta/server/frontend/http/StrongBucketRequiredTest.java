@@ -15,23 +15,26 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Operations that need a strong bucket are refused in an eventual one, and never submitted. */
+/**
+ * Tests that operations that need a strong bucket are refused in an eventual bucket and never reach
+ * the store.
+ */
 class StrongBucketRequiredTest {
   private static final String KEY = "/v1/buckets/shop/keys/k";
   private static final String PUT = "{'op':'put','bucket':'shop','key':'plain','value':'MQ=='}";
 
-  @RegisterExtension static final TestHttpServer edge = TestHttpServer.start();
+  @RegisterExtension static final TestHttpServer http = TestHttpServer.start();
 
   private static RawConnection.Response batch(String query, String operations, String... headers)
       throws Exception {
     String body = ("{'operations':[" + operations + "]}").replace('\'', '"');
     String[] all = Arrays.copyOf(headers, headers.length + 1);
     all[headers.length] = "Content-Type: application/json";
-    return edge.sendWithBody("POST /v1/batch" + query, body, all);
+    return http.sendWithBody("POST /v1/batch" + query, body, all);
   }
 
-  private static JsonNode json(RawConnection.Response answer) throws Exception {
-    return Json.MAPPER.readTree(answer.body());
+  private static JsonNode json(RawConnection.Response response) throws Exception {
+    return Json.MAPPER.readTree(response.body());
   }
 
   private static void assertRefusal(JsonNode problem) {
@@ -43,7 +46,7 @@ class StrongBucketRequiredTest {
         .contains("Only an empty bucket can be changed");
   }
 
-  /** The last column is the status in an empty strong bucket. */
+  /** The last column is the HTTP status that the request gets once the bucket is strong. */
   @ParameterizedTest
   @CsvSource(
       delimiter = '|',
@@ -77,16 +80,16 @@ class StrongBucketRequiredTest {
       throws Exception {
     String head = method + " " + KEY + (suffix == null ? "" : suffix);
     String[] headers = header == null ? new String[0] : new String[] {header};
-    RawConnection.Response refused = edge.sendWithBody(head, body, headers);
+    RawConnection.Response refused = http.sendWithBody(head, body, headers);
     assertThat(refused.status()).isEqualTo(409);
     assertRefusal(json(refused));
-    assertThat(edge.storeCalls).doesNotContain("submit", "explain");
+    assertThat(http.storeCalls).doesNotContain("submit", "explain");
 
-    edge.backend.makeStrong("shop");
-    assertThat(edge.sendWithBody(head, body, headers).status()).isEqualTo(statusIfStrong);
+    http.backend.makeStrong("shop");
+    assertThat(http.sendWithBody(head, body, headers).status()).isEqualTo(statusIfStrong);
   }
 
-  /** The last column is the status in an empty strong bucket. */
+  /** The last column is the HTTP status that the operation gets once the bucket is strong. */
   @ParameterizedTest
   @CsvSource(
       delimiter = '|',
@@ -111,11 +114,11 @@ class StrongBucketRequiredTest {
     assertThat(results.get(0).path("status").asInt()).isEqualTo(409);
     assertRefusal(results.get(0).path("problem"));
     assertThat(results.get(1).path("status").asInt()).isEqualTo(204);
-    assertThat(edge.backend.requests)
+    assertThat(http.backend.requests)
         .extracting(Request::key)
         .containsExactly(Key.of("shop", "plain"));
 
-    edge.backend.makeStrong("shop");
+    http.backend.makeStrong("shop");
     assertThat(json(batch("", operations)).at("/results/0/status").asInt())
         .isEqualTo(statusIfStrong);
   }
@@ -123,9 +126,9 @@ class StrongBucketRequiredTest {
   @Test
   void atomicBatchIsRefusedAsAWhole() throws Exception {
     assertRefusal(json(batch("?atomic=true", PUT)));
-    assertThat(edge.backend.requests).isEmpty();
+    assertThat(http.backend.requests).isEmpty();
 
-    edge.backend.makeStrong("shop");
+    http.backend.makeStrong("shop");
     assertThat(batch("?atomic=true", PUT).status()).isEqualTo(200);
   }
 
@@ -133,18 +136,18 @@ class StrongBucketRequiredTest {
   @ValueSource(strings = {"If-Match: *", "If-None-Match: *"})
   void preconditionOnAWriteOfManyKeysIsRefusedRatherThanIgnored(String header) throws Exception {
     assertThat(batch("", PUT, header).status()).isEqualTo(400);
-    assertThat(edge.send("DELETE /v1/buckets/shop/keys?all=true", header).status()).isEqualTo(400);
-    assertThat(edge.storeCalls).doesNotContain("submit", "startDeletion");
+    assertThat(http.send("DELETE /v1/buckets/shop/keys?all=true", header).status()).isEqualTo(400);
+    assertThat(http.storeCalls).doesNotContain("submit", "startDeletion");
   }
 
   @Test
-  void bucketThatBecameEventualAfterTheCheckGetsTheSameRefusal() throws Exception {
-    edge.backend.makeStrong("shop");
-    edge.backend.script =
+  void requestIsRefusedIfTheBucketBecomesEventualWhileItIsInFlight() throws Exception {
+    http.backend.makeStrong("shop");
+    http.backend.script =
         request -> CompletableFuture.completedFuture(new Outcome.StrongBucketRequired("shop"));
-    assertRefusal(json(edge.sendWithBody("PUT " + KEY, "1", "If-None-Match: *")));
-    assertRefusal(json(edge.send("POST " + KEY + "/touch?ttl=1h")));
-    assertRefusal(json(edge.send("GET " + KEY + "/map")));
+    assertRefusal(json(http.sendWithBody("PUT " + KEY, "1", "If-None-Match: *")));
+    assertRefusal(json(http.send("POST " + KEY + "/touch?ttl=1h")));
+    assertRefusal(json(http.send("GET " + KEY + "/map")));
     assertRefusal(json(batch("?atomic=true", PUT)));
   }
 }

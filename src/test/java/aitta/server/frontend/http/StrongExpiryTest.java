@@ -23,7 +23,7 @@ class StrongExpiryTest {
   private static final String DOOR = "/v1/buckets/b/keys/door";
 
   @RegisterExtension
-  static final TestHttpServer edge =
+  static final TestHttpServer http =
       TestHttpServer.start(TestHttpServer.settings(64, 40_000_000, Duration.ofSeconds(30)));
 
   private final DecidedRows rows = new DecidedRows();
@@ -31,23 +31,23 @@ class StrongExpiryTest {
 
   @BeforeEach
   void leadAStrongBucket() {
-    edge.backend.properties.put("b", BucketProperties.of(Map.of("consistency", "strong")));
+    http.backend.properties.put("b", BucketProperties.of(Map.of("consistency", "strong")));
     rows.passTo(logMillis);
-    edge.backend.script =
+    http.backend.script =
         request ->
             CompletableFuture.completedFuture(
                 rows.decide(objects -> new ObjectRequestExecutor(objects, 3).run(request)));
   }
 
   private static RawConnection.Response lock() throws Exception {
-    return edge.sendWithBody("PUT " + DOOR + "?ttl=30s&return=body", "mine", "If-None-Match: *");
+    return http.sendWithBody("PUT " + DOOR + "?ttl=30s&return=body", "mine", "If-None-Match: *");
   }
 
   private static JsonNode batchGet(String query) throws Exception {
     String body = "{\"operations\":[{\"op\":\"get\",\"bucket\":\"b\",\"key\":\"door\"}]}";
-    RawConnection.Response answer =
-        edge.sendWithBody("POST /v1/batch" + query, body, "Content-Type: application/json");
-    return Json.MAPPER.readTree(answer.body()).path("results").get(0);
+    RawConnection.Response response =
+        http.sendWithBody("POST /v1/batch" + query, body, "Content-Type: application/json");
+    return Json.MAPPER.readTree(response.body()).path("results").get(0);
   }
 
   @Test
@@ -57,19 +57,19 @@ class StrongExpiryTest {
     RawConnection.Response refused = lock();
     assertThat(refused.status()).isEqualTo(412);
     assertThat(refused.header("ETag")).isEqualTo(taken.header("ETag"));
-    assertThat(edge.send("GET " + DOOR).status()).isEqualTo(200);
+    assertThat(http.send("GET " + DOOR).status()).isEqualTo(200);
     assertThat(batchGet("").path("value").asText()).isEqualTo("bWluZQ==");
     assertThat(batchGet("?atomic=true").path("value").asText()).isEqualTo("bWluZQ==");
 
     rows.passTo(logMillis + 30_000);
-    assertThat(edge.send("GET " + DOOR).status()).isEqualTo(404);
+    assertThat(http.send("GET " + DOOR).status()).isEqualTo(404);
   }
 
   @Test
   void mapFieldsStayVisibleWhenOnlyTheLocalClockIsPastTheirExpiry() throws Exception {
-    assertThat(edge.send("POST " + DOOR + "/map/rye/add?number=7&ttl=30s").status()).isEqualTo(200);
+    assertThat(http.send("POST " + DOOR + "/map/rye/add?number=7&ttl=30s").status()).isEqualTo(200);
     for (String path : List.of(DOOR, DOOR + "/map")) {
-      JsonNode page = Json.MAPPER.readTree(edge.send("GET " + path).body());
+      JsonNode page = Json.MAPPER.readTree(http.send("GET " + path).body());
       assertThat(page.path("fields")).as(path).hasSize(1);
     }
     assertThat(batchGet("").path("status").asInt()).isEqualTo(200);

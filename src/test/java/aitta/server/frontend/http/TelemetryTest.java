@@ -58,11 +58,11 @@ class TelemetryTest {
   void servesPrometheusMetricsWhileTheNodeIsNotReady() throws IOException {
     start();
     running.backend.notReady = "starting";
-    RawConnection.Response answer = running.send("GET /metrics");
-    assertThat(answer.status()).isEqualTo(200);
-    assertThat(new String(answer.body(), StandardCharsets.UTF_8)).isEqualTo("all figures\n");
-    assertThat(answer.header("content-type")).startsWith("text/plain; version=0.0.4");
-    assertThat(answer.header("cache-control")).isEqualTo("no-cache");
+    RawConnection.Response response = running.send("GET /metrics");
+    assertThat(response.status()).isEqualTo(200);
+    assertThat(new String(response.body(), StandardCharsets.UTF_8)).isEqualTo("all figures\n");
+    assertThat(response.header("content-type")).startsWith("text/plain; version=0.0.4");
+    assertThat(response.header("cache-control")).isEqualTo("no-cache");
     assertThat(running.send("HEAD /metrics").status()).isEqualTo(200);
     assertThat(running.send("POST /metrics").status()).isEqualTo(405);
   }
@@ -112,7 +112,7 @@ class TelemetryTest {
   }
 
   @Test
-  void tracesAreBounded() {
+  void requestTraceKeepsALimitedNumberOfSteps() {
     RequestTrace trace = RequestTrace.begin();
     for (int i = 0; i < 60; i++) {
       trace.add("asked", null);

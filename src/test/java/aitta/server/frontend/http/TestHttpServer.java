@@ -25,9 +25,9 @@ import org.junit.jupiter.api.extension.BeforeEachCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
 /**
- * A JUnit extension that runs a real {@link HttpServer} on a {@link FakeStore}, which is reset
- * before each test. In a static field, one server serves the whole test class. In an instance
- * field, use {@link #forOneTest} to stop it after each test.
+ * A JUnit extension that runs a real {@link HttpServer} on a {@link FakeStore}. The store is reset
+ * before each test. If the extension is in a static field, one server serves the whole test class.
+ * If it is in an instance field, call {@link #forOneTest} so that the server stops after each test.
  */
 public final class TestHttpServer
     implements BeforeEachCallback, AfterEachCallback, AfterAllCallback {
@@ -130,7 +130,9 @@ public final class TestHttpServer
         0, MAX_VALUE, 9, 10L * MAX_VALUE, Duration.ofHours(1), Duration.ofSeconds(30), 9);
   }
 
-  /** Returns settings with the default connection limit and head timeout. */
+  /**
+   * Returns settings with the default connection limit and the default timeout for request headers.
+   */
   static HttpServerSettings settings(
       int port, int maxValueBytes, int maxRequests, long maxBodyBytes, Duration bodyStall) {
     return settings(

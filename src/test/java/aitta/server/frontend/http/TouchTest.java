@@ -21,73 +21,73 @@ class TouchTest {
   private static final String KEY = "/v1/buckets/b/keys/k";
   private static final String TOUCH = "POST " + KEY + "/touch";
 
-  @RegisterExtension static final TestHttpServer edge = TestHttpServer.start();
+  @RegisterExtension static final TestHttpServer http = TestHttpServer.start();
 
   @BeforeEach
   void createStrongBucket() {
-    edge.backend.makeStrong("b");
+    http.backend.makeStrong("b");
   }
 
   private static Instant expiry() throws Exception {
-    String text = edge.send("GET " + KEY).header("aitta-expires");
+    String text = http.send("GET " + KEY).header("aitta-expires");
     return ZonedDateTime.parse(text, DateTimeFormatter.RFC_1123_DATE_TIME).toInstant();
   }
 
   @Test
-  void keepsTheValueAndItsTypeAndMovesTheExpiry() throws Exception {
-    edge.sendWithBody("PUT " + KEY + "?ttl=5s", "v", "Content-Type: a/b", "Content-Encoding: br");
-    RawConnection.Response touched = edge.send(TOUCH + "?ttl=1h&timeout=5s");
+  void touchChangesOnlyTheExpiryTime() throws Exception {
+    http.sendWithBody("PUT " + KEY + "?ttl=5s", "v", "Content-Type: a/b", "Content-Encoding: br");
+    RawConnection.Response touched = http.send(TOUCH + "?ttl=1h&timeout=5s");
     assertThat(touched.status()).isEqualTo(204);
     assertThat(touched.header("aitta-context")).isNotEmpty();
-    RawConnection.Response now = edge.send("GET " + KEY);
+    RawConnection.Response now = http.send("GET " + KEY);
     assertThat(now.text()).isEqualTo("v");
     assertThat(now.header("content-type")).isEqualTo("a/b");
     assertThat(now.header("content-encoding")).isEqualTo("br");
     assertThat(now.header("etag")).isEqualTo(touched.header("etag"));
     assertThat(expiry()).isAfter(Instant.now().plus(Duration.ofMinutes(59)));
-    edge.send(TOUCH + "?ttl=1m");
+    http.send(TOUCH + "?ttl=1m");
     assertThat(expiry()).isBefore(Instant.now().plus(Duration.ofMinutes(2)));
   }
 
   @Test
   void missingKeyIsNotFound() throws Exception {
-    RawConnection.Response nothing = edge.send(TOUCH + "?ttl=1h");
+    RawConnection.Response nothing = http.send(TOUCH + "?ttl=1h");
     assertThat(nothing.status()).isEqualTo(404);
     assertThat(nothing.header("aitta-context")).isNotEmpty();
-    edge.sendWithBody("PUT " + KEY, "one");
-    edge.send("DELETE " + KEY);
-    assertThat(edge.send(TOUCH + "?ttl=1h").status()).isEqualTo(404);
+    http.sendWithBody("PUT " + KEY, "one");
+    http.send("DELETE " + KEY);
+    assertThat(http.send(TOUCH + "?ttl=1h").status()).isEqualTo(404);
   }
 
   @Test
   void usesTheBucketsTimeToLiveByDefault() throws Exception {
-    edge.sendWithBody("PUT " + KEY, "v");
-    assertThat(edge.send(TOUCH).text()).contains("'ttl' is missing");
-    edge.backend.properties.put(
+    http.sendWithBody("PUT " + KEY, "v");
+    assertThat(http.send(TOUCH).text()).contains("'ttl' is missing");
+    http.backend.properties.put(
         "b", BucketProperties.of(Map.of("consistency", "strong", "ttl", "2h")));
-    assertThat(edge.send(TOUCH).status()).isEqualTo(204);
+    assertThat(http.send(TOUCH).status()).isEqualTo(204);
     assertThat(expiry()).isAfter(Instant.now().plus(Duration.ofMinutes(119)));
   }
 
   @Test
   void refusesInvalidParametersAndConditions() throws Exception {
-    edge.sendWithBody("PUT " + KEY, "v");
+    http.sendWithBody("PUT " + KEY, "v");
     for (String query : new String[] {"?ttl=0s", "?ttl=x", "?ttl=1h&w=1", "?ttl=1h&timeout=2m"}) {
-      assertThat(edge.send(TOUCH + query).status()).as(query).isEqualTo(400);
+      assertThat(http.send(TOUCH + query).status()).as(query).isEqualTo(400);
     }
-    assertThat(edge.send(TOUCH + "?ttl=1h", "If-Match: *").status()).isEqualTo(400);
-    assertThat(edge.send("GET " + KEY + "/touch").status()).isEqualTo(405);
-    assertThat(edge.send("POST /v1/buckets/b/keys//touch?ttl=1h").status()).isEqualTo(400);
-    edge.backend.script =
+    assertThat(http.send(TOUCH + "?ttl=1h", "If-Match: *").status()).isEqualTo(400);
+    assertThat(http.send("GET " + KEY + "/touch").status()).isEqualTo(405);
+    assertThat(http.send("POST /v1/buckets/b/keys//touch?ttl=1h").status()).isEqualTo(400);
+    http.backend.script =
         request -> CompletableFuture.completedFuture(new Outcome.QuorumNotMet(2, 1, "few"));
-    assertThat(edge.send(TOUCH + "?ttl=1h").status()).isEqualTo(503);
+    assertThat(http.send(TOUCH + "?ttl=1h").status()).isEqualTo(503);
   }
 
   @Test
   void keyNamedTouchIsAnOrdinaryKey() throws Exception {
-    assertThat(edge.sendWithBody("POST /v1/buckets/b/keys/touch", "v").status()).isEqualTo(204);
-    assertThat(edge.sendWithBody("PUT /v1/buckets/b/keys/k%2Ftouch", "w").status()).isEqualTo(204);
-    assertThat(edge.backend.requests)
+    assertThat(http.sendWithBody("POST /v1/buckets/b/keys/touch", "v").status()).isEqualTo(204);
+    assertThat(http.sendWithBody("PUT /v1/buckets/b/keys/k%2Ftouch", "w").status()).isEqualTo(204);
+    assertThat(http.backend.requests)
         .extracting(Request::key)
         .containsExactly(Key.of("b", "touch"), Key.of("b", "k/touch"));
   }

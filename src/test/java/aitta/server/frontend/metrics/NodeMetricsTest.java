@@ -38,7 +38,7 @@ class NodeMetricsTest {
   }
 
   @Test
-  void coordinatorRoundsAreCountedByOutcome() {
+  void coordinatedRequestsAreCountedByOutcome() {
     Request.Read read =
         new Request.Read(
             Key.of("bucket", "key"), ConsistencyLevel.QUORUM, false, Duration.ofSeconds(1));
@@ -48,7 +48,7 @@ class NodeMetricsTest {
   }
 
   @Test
-  void unknownStatusesAreClampedToTheValidRange() {
+  void invalidHttpStatusCodesAreClampedToTheValidRange() {
     for (int status : new int[] {-5, 0, 99, 600, 1_000_000}) {
       metrics.answered(RequestKind.OTHER, status, 1);
     }

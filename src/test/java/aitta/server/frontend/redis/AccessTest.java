@@ -143,7 +143,7 @@ class AccessTest {
   }
 
   @Test
-  void eachDatabaseHasChannelsAndSettingsOfItsOwn() {
+  void withAccessControlEachDatabaseHasSeparateChannelsAndNotificationSettings() {
     String[] news = {"PUBLISH", "news", "1"};
     try (RespClient reader = REDIS.connect();
         RespClient writer = REDIS.connect()) {

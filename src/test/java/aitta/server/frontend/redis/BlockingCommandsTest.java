@@ -63,7 +63,7 @@ class BlockingCommandsTest {
   }
 
   @Test
-  void writeOfAnotherTypeDoesNotUnblockAClient() {
+  void clientStaysBlockedWhenItsKeyIsSetToAnotherType() {
     try (RespClient client = REDIS.connect();
         RespClient other = REDIS.connect()) {
       other.ask("SET", "jobs", "x");
@@ -80,7 +80,7 @@ class BlockingCommandsTest {
   }
 
   @Test
-  void clientUnblockUnblocksAnotherClient() {
+  void unblockSubcommandWakesABlockedClient() {
     try (RespClient client = REDIS.connect();
         RespClient other = REDIS.connect()) {
       String id = client.ask("CLIENT", "ID");
@@ -130,9 +130,12 @@ class BlockingCommandsTest {
     assertThat(REDIS.store.has("redis-0", "after")).isFalse();
   }
 
-  /** The store responds {@code NotReady} here, as a real node does when a blocked client closes. */
+  /**
+   * The fake store completes the blocked command with {@code NotReady}, as a real node does when a
+   * blocked client disconnects. The client must not receive that error.
+   */
   @Test
-  void blockedClientThatClosesItsSendingSideLaterGetsNoError() {
+  void clientThatHalfClosesWhileBlockedReceivesNoErrorReply() {
     CompletableFuture<Outcome> outcome = new CompletableFuture<>();
     REDIS.backend.script = request -> outcome;
     REDIS.backend.releases = id -> outcome.complete(new Outcome.NotReady("the client has gone"));
@@ -144,7 +147,7 @@ class BlockingCommandsTest {
   }
 
   @Test
-  void xreadBlocksUntilANewEntryIsAdded() {
+  void xreadBlocksUntilAnEntryIsAppended() {
     try (RespClient first = REDIS.connect();
         RespClient second = REDIS.connect();
         RespClient other = REDIS.connect()) {
@@ -184,7 +187,7 @@ class BlockingCommandsTest {
   }
 
   @Test
-  void pipelinedBlockingReadsBlockSerially() {
+  void pipelinedBlockingReadStartsOnlyAfterThePreviousReadCompletes() {
     try (RespClient client = REDIS.connect();
         RespClient other = REDIS.connect()) {
       wait(client, "XREAD", "BLOCK", "0", "STREAMS", "a", "$");

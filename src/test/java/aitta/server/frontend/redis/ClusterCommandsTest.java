@@ -12,7 +12,10 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Tests the Redis Cluster port. The client is connected to n1, and n3 is unreachable. */
+/**
+ * Tests the port for Redis Cluster clients in a cluster of three nodes. The client is connected to
+ * n1, and n3 is unreachable.
+ */
 class ClusterCommandsTest {
   private static final NodeId N1 = new NodeId("n1");
   private static final NodeId N2 = new NodeId("n2");
@@ -56,7 +59,7 @@ class ClusterCommandsTest {
   }
 
   @Test
-  void nodeThatIsNotReadyRepliesLoading() {
+  void unreadyNodeRepliesWithALoadingError() {
     REDIS.backend.notReady = "no ring yet";
     try (RespClient client = REDIS.connect()) {
       assertThat(client.ask("CLUSTER", "SLOTS")).isEqualTo("-LOADING no ring yet");
@@ -85,7 +88,7 @@ class ClusterCommandsTest {
   }
 
   @Test
-  void nodeServesAnyKeyButListsOnlyKeysOfItsOwnSlots() {
+  void wholeDatabaseCommandsApplyOnlyToTheNodesOwnHashSlots() {
     try (RespClient client = REDIS.connect()) {
       assertThat(client.ask("SET", "foo", "a")).isEqualTo("+OK"); // slot 12182, owned by n1
       assertThat(client.ask("SET", "bar", "b")).isEqualTo("+OK"); // slot 5061, owned by n1

@@ -41,9 +41,9 @@ class ClusterNodesTest {
   @Test
   void slotsAreSpreadEvenlyOverNodes() {
     for (int count = 1; count <= 100; count++) {
-      List<Integer> shares = shares(ownersOf(nodes(count), nodes(count)));
-      assertThat(shares).hasSize(count);
-      assertThat(Collections.max(shares) - Collections.min(shares)).isLessThanOrEqualTo(1);
+      List<Integer> slotCounts = slotCounts(ownersOf(nodes(count), nodes(count)));
+      assertThat(slotCounts).hasSize(count);
+      assertThat(Collections.max(slotCounts) - Collections.min(slotCounts)).isLessThanOrEqualTo(1);
     }
   }
 
@@ -65,8 +65,8 @@ class ClusterNodesTest {
             .as("-Daitta.seed=%d", seed)
             .allMatch(
                 slot -> earlier.get(slot).equals(gone) || after.get(slot) == earlier.get(slot));
-        List<Integer> shares = shares(after);
-        assertThat(Collections.max(shares))
+        List<Integer> slotCounts = slotCounts(after);
+        assertThat(Collections.max(slotCounts))
             .as("-Daitta.seed=%d, %d of %d nodes", seed, open.size(), all.size())
             .isLessThanOrEqualTo(ClusterNodes.SLOTS / open.size() * 3 / 2 + 1);
         before = after;
@@ -100,10 +100,10 @@ class ClusterNodesTest {
             new ClusterNodes.Slots(0, 0, idle), new ClusterNodes.Slots(1, 16_383, leader));
   }
 
-  private static List<Integer> shares(List<NodeId> owners) {
-    Map<NodeId, Integer> shares = new HashMap<>();
-    owners.forEach(node -> shares.merge(node, 1, Integer::sum));
-    return List.copyOf(shares.values());
+  private static List<Integer> slotCounts(List<NodeId> owners) {
+    Map<NodeId, Integer> slotCounts = new HashMap<>();
+    owners.forEach(node -> slotCounts.merge(node, 1, Integer::sum));
+    return List.copyOf(slotCounts.values());
   }
 
   private static List<NodeId> nodes(int count) {

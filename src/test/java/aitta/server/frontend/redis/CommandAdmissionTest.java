@@ -18,7 +18,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
- * Tests commands that wait in a full admission queue, which advances only when the test lets it.
+ * Tests Redis commands that wait in the admission queue of an overloaded node. The test decides
+ * when a queued command is admitted.
  */
 class CommandAdmissionTest {
   private static final Duration HOUR = Duration.ofHours(1);

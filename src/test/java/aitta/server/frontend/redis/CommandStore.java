@@ -26,9 +26,12 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
-/** An in-memory store for tests that executes Redis commands as if it led every range. */
+/**
+ * An in-memory store for tests. It executes Redis commands as if this node were the Raft leader of
+ * every key range.
+ */
 public final class CommandStore {
-  /** The number of ranges over which the keys of the cluster port are spread. */
+  /** The number of key ranges over which the keys of Redis Cluster clients are spread. */
   static final int RANGES = 16;
 
   /** A short time limit for scripts, so that tests of that limit finish quickly. */
@@ -41,7 +44,9 @@ public final class CommandStore {
   private final Map<Integer, DecidedRows> ranges = new HashMap<>();
   private final List<PendingRequest> waiting = new ArrayList<>();
 
-  /** A submitted request that has no outcome yet, because it may be a blocking command. */
+  /**
+   * A submitted request whose outcome is not known yet, such as a {@code BLPOP} on an empty list.
+   */
   private record PendingRequest(Request.RunCommands request, CompletableFuture<Outcome> outcome) {}
 
   /** Receives the Pub/Sub messages and key changes of each committed request. */
@@ -52,8 +57,8 @@ public final class CommandStore {
   }
 
   /**
-   * Advances the Raft log's clock for the plain port. The clock then stays at that time until the
-   * wall clock catches up.
+   * Advances the clock of the Raft log that stores the non-cluster databases. That clock then stays
+   * at the given time until the wall clock catches up.
    */
   synchronized void advanceLogTo(long millis) {
     ranges.computeIfAbsent(-1, one -> new DecidedRows()).passTo(millis);
@@ -66,12 +71,12 @@ public final class CommandStore {
   /** Runs a request, and then retries all blocked requests in their order of arrival. */
   synchronized CompletionStage<Outcome> submit(Request request) {
     Request.RunCommands run = (Request.RunCommands) request;
-    PendingRequest asked = new PendingRequest(run, new CompletableFuture<>());
+    PendingRequest pending = new PendingRequest(run, new CompletableFuture<>());
     List<PendingRequest> before = List.copyOf(waiting);
-    waiting.add(asked);
-    answer(asked, false);
+    waiting.add(pending);
+    answer(pending, false);
     before.forEach(one -> answer(one, true));
-    return asked.outcome();
+    return pending.outcome();
   }
 
   private void answer(PendingRequest one, boolean hasWaited) {
@@ -107,7 +112,10 @@ public final class CommandStore {
     return decide(range, objects -> leader.run((Request.RunCommands) request, objects));
   }
 
-  /** Runs a request on a fresh executor, like a new leader that knows no scan cursors. */
+  /**
+   * Runs a request on a fresh executor, to simulate a new leader whose cache of scan cursors is
+   * empty.
+   */
   synchronized Outcome doneByAnother(Request request) {
     return done(request, new RedisCommandExecutor(new Random(8), SCRIPTS, LONGEST));
   }
@@ -116,7 +124,7 @@ public final class CommandStore {
     return decide(-1, work);
   }
 
-  /** Lists the contents of the plain port's range. */
+  /** Executes a listing on the key range that stores the non-cluster databases. */
   ListOutcome list(ListRequest request) {
     return decide(objects -> RangePages.page(objects, request));
   }

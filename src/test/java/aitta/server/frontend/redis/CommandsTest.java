@@ -98,7 +98,7 @@ class CommandsTest {
   }
 
   @Test
-  void keysAreListedPageByPageFromAnyConnection() {
+  void scanCursorCanBeContinuedOnAnotherConnection() {
     Set<String> found = new HashSet<>();
     try (RespClient one = REDIS.connect();
         RespClient other = REDIS.connect()) {
@@ -126,10 +126,13 @@ class CommandsTest {
     }
   }
 
-  /** The scan alternates between two nodes, so each node must continue from the other's cursor. */
+  /**
+   * The client sends the steps of one scan alternately to two nodes, so each node must continue
+   * from a cursor that the other node issued.
+   */
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  void scanReturnsEveryElementThatExistsThroughout(boolean isOfFields) {
+  void scanMissesNoElementWhileElementsAreDeletedConcurrently(boolean isOfFields) {
     RunningRedis other = new RunningRedis(Protection.NONE);
     other.backend.script =
         request -> CompletableFuture.completedFuture(REDIS.store.doneByAnother(request));
@@ -280,7 +283,7 @@ class CommandsTest {
   }
 
   @Test
-  void keyThatIsTooLongReadsAsAbsentAndCannotBeWritten() {
+  void keyAboveTheLengthLimitCanNeverExist() {
     String key = "k".repeat(5_000);
     try (RespClient client = REDIS.connect()) {
       assertThat(client.ask("SET", key, "x")).isEqualTo("-ERR a key has 1 to 1024 bytes, not 5000");

@@ -18,7 +18,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ConnectionTest {
   @RegisterExtension static final RunningRedis REDIS = new RunningRedis(Protection.NONE);
 
-  /** Some clients do this, and would deadlock if the server stopped reading their commands. */
+  /**
+   * Some clients send a whole pipeline before they read any reply. They would deadlock if the
+   * server stopped reading commands while its replies were unread.
+   */
   @Test
   void clientMayWriteItsWholePipelineBeforeItReads() {
     String large = "x".repeat(600_000);
@@ -52,7 +55,7 @@ class ConnectionTest {
   }
 
   @Test
-  void veryLongPipelineIsAnsweredInOrder() {
+  void repliesToAVeryLongPipelineArriveInOrder() {
     try (RespClient client = REDIS.connect()) {
       client.ask("SET", "large", "x".repeat(10_000));
       Thread sender =
@@ -95,7 +98,10 @@ class ConnectionTest {
     }
   }
 
-  /** The test retries, because a pause between the command and the close looks like giving up. */
+  /**
+   * The test is repeated until it succeeds. If the test thread pauses between sending the command
+   * and closing the socket, the server assumes that the client has timed out.
+   */
   @Test
   void commandsRunIfTheClientHalfClosesRightAfterSending() {
     Awaitility.await()
@@ -111,7 +117,8 @@ class ConnectionTest {
 
   @Test
   void commandsRunEvenIfTheClientDoesNotReadTheReplies() {
-    // Use a separate server, because it may still run commands after the test.
+    // Use a separate server, because the server may still be running these commands when the next
+    // test starts.
     RunningRedis own = new RunningRedis(Protection.NONE);
     own.backend.script =
         request ->
@@ -133,7 +140,7 @@ class ConnectionTest {
   }
 
   @Test
-  void commandsInFlightAreAnsweredBeforeTheServerStops() {
+  void shutdownWaitsForRepliesToCommandsInFlight() {
     RunningRedis own = new RunningRedis(Protection.NONE);
     CompletableFuture<Outcome> late = new CompletableFuture<>();
     own.backend.script = request -> late;

@@ -8,7 +8,10 @@ import java.util.HexFormat;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Tests what the consumer group transcripts cannot cover: idle times, dumps and limits. */
+/**
+ * Tests the aspects of consumer groups that a recorded {@link Transcript} cannot cover: idle times,
+ * DUMP and RESTORE, and size limits.
+ */
 class ConsumerGroupCommandsTest {
   @RegisterExtension static final RunningRedis REDIS = new RunningRedis(Protection.NONE);
 
@@ -44,7 +47,8 @@ class ConsumerGroupCommandsTest {
       String dump = new String(HexFormat.of().parseHex(DUMP), StandardCharsets.ISO_8859_1);
       assertThat(client.ask("RESTORE", "s", "0", dump)).isEqualTo("+OK");
       assertThat(ask(client, "XINFO STREAM s FULL")).isEqualTo(INFO);
-      assertThat(ask(client, "COPY s s DB 1")).isEqualTo("1"); // This uses DUMP and RESTORE.
+      // A copy between databases uses DUMP and RESTORE.
+      assertThat(ask(client, "COPY s s DB 1")).isEqualTo("1");
       ask(client, "SELECT 1");
       assertThat(ask(client, "XINFO STREAM s FULL")).isEqualTo(INFO);
     }
@@ -91,7 +95,7 @@ class ConsumerGroupCommandsTest {
   }
 
   @Test
-  void namesLongerThanTheLimitAreRefused() {
+  void groupAndConsumerNamesAboveTheLengthLimitAreRejected() {
     String longest = "n".repeat(500);
     try (RespClient client = REDIS.connect()) {
       assertThat(ask(client, "XGROUP CREATE s " + longest + " 0 MKSTREAM")).isEqualTo("+OK");

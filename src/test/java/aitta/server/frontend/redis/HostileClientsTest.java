@@ -100,7 +100,7 @@ class HostileClientsTest {
   }
 
   /** Makes requests for the key "late" wait until the test completes the returned future. */
-  private static CompletableFuture<Outcome> answerLate() {
+  private static CompletableFuture<Outcome> delayRequestsForLateKey() {
     CompletableFuture<Outcome> late = new CompletableFuture<>();
     REDIS.backend.script =
         request ->
@@ -112,7 +112,7 @@ class HostileClientsTest {
 
   @Test
   void largeCommandsQueuedBehindSlowOnesAreRejectedAtTheMemoryLimit() {
-    CompletableFuture<Outcome> late = answerLate();
+    CompletableFuture<Outcome> late = delayRequestsForLateKey();
     for (int i = 0; i < 20; i++) { // These commands do not all fit within the memory limit.
       hostile().send("GET", "late").send("SET", "a", LARGE).send("PING");
     }
@@ -126,7 +126,7 @@ class HostileClientsTest {
   }
 
   @Test
-  void shortArgumentsCountWithTheirHeapOverhead() {
+  void heapOverheadOfManyShortArgumentsCountsTowardsTheMemoryLimit() {
     String[] command = new String[40_000]; // 280 kB on the wire, about 6 MB on the heap
     Arrays.fill(command, "a");
     command[0] = "MGET";
@@ -204,7 +204,7 @@ class HostileClientsTest {
 
   @Test
   void unreadPipelineRepliesDoNotStarveOthers() {
-    CompletableFuture<Outcome> late = answerLate();
+    CompletableFuture<Outcome> late = delayRequestsForLateKey();
     hostile().pipeline(Collections.nCopies(12, "GET late"));
     Awaitility.await().until(() -> REDIS.backend.requests.size() > 1);
     late.complete(REDIS.store.run("GET", "large"));
@@ -213,7 +213,7 @@ class HostileClientsTest {
   }
 
   @Test
-  void hugeRangeBoundsGetNormalReplies() {
+  void megabyteSizedSortedSetBoundsCauseNoInternalError() {
     String digits = "1".repeat(1 << 20);
     assertThat(hostile().ask("ZCOUNT", "a", digits, "5"))
         .isEqualTo("-ERR min or max is not a float");
@@ -280,7 +280,7 @@ class HostileClientsTest {
   }
 
   @Test
-  void hashOfLargeValuesIsReadInBatches() {
+  void fieldNamesOfAHashLargerThanTheMemoryLimitCanBeListed() {
     for (int i = 0; i < 20; i++) {
       good.ask("HSET", "sacks", "f" + (10 + i), LARGE);
     }

@@ -43,7 +43,7 @@ class MonitoringTest {
     return Long.parseLong(fields.get(name));
   }
 
-  /** A request to an empty database would needlessly start a Raft group for it. */
+  /** Sending a request to an empty database would needlessly start that database's Raft group. */
   @Test
   void infoSendsNoRequestsToEmptyDatabases() {
     try (RespClient client = REDIS.connect()) {

@@ -80,7 +80,9 @@ class PipelineTest {
     return next;
   }
 
-  /** Expects a request after which the connection sends nothing until it has the response. */
+  /**
+   * Asserts that the next request holds these commands, and that no further request has been sent.
+   */
   private Sent expectOnly(String... commands) throws InterruptedException {
     Sent next = expect(commands);
     assertThat(sent).isEmpty();
@@ -88,7 +90,7 @@ class PipelineTest {
   }
 
   @Test
-  void commandsWithoutAReplyAreSentAgainWithThoseThatArrivedMeanwhile() throws Exception {
+  void commandsThatTheLeaderDidNotRunAreResentInTheNextBatch() throws Exception {
     try (RespClient client = REDIS.connect()) {
       client.pipeline(List.of("GET a", "INCR b", "EVAL x 0"));
       Sent first = expectOnly("GET a", "INCR b", "EVAL x 0");
@@ -114,7 +116,7 @@ class PipelineTest {
   }
 
   @Test
-  void selectTransactionsAndBlockingCommandsEndAPipeline() throws Exception {
+  void batchEndsAtSelectMultiOrABlockingCommand() throws Exception {
     try (RespClient client = REDIS.connect()) {
       client.pipeline(
           List.of(
@@ -143,7 +145,7 @@ class PipelineTest {
   }
 
   @Test
-  void requestWithAnUnknownEffectFailsAllItsCommandsAndIsNotSentAgain() throws Exception {
+  void batchWithAnUnknownOutcomeIsNotRetried() throws Exception {
     try (RespClient client = REDIS.connect()) {
       client.pipeline(List.of("GET a", "INCR a", "INCR b", "PING"));
       expectOnly("GET a", "INCR a", "INCR b")
@@ -156,7 +158,7 @@ class PipelineTest {
   }
 
   @Test
-  void refusalFailsOnlyTheFirstCommand() throws Exception {
+  void rejectedBatchFailsOnlyItsFirstCommand() throws Exception {
     try (RespClient client = REDIS.connect()) {
       client.pipeline(List.of("INCR a", "DEL b"));
       expectOnly("INCR a", "DEL b")
@@ -168,7 +170,7 @@ class PipelineTest {
   }
 
   @Test
-  void onTheClusterPortReadsOfDifferentRangesOverlapAndWritesDoNot() throws Exception {
+  void onlyReadsRunConcurrentlyAcrossKeyRanges() throws Exception {
     try (RespClient client = CLUSTER.connect()) {
       client.pipeline(List.of("GET a", "GET b", "INCR b", "INCR {b}2", "INCR a"));
       Sent first = expect("GET a");
@@ -192,7 +194,8 @@ class PipelineTest {
       client.pipeline(Collections.nCopies(500, "INCR a"));
       assertThat(client.read(500))
           .isEqualTo(IntStream.rangeClosed(1, 500).mapToObj(String::valueOf).toList());
-      // One entry is enough, unless the machine is so slow that the leader runs out of time.
+      // Normally one Raft entry holds all 500 writes. On a slow machine, the leader reaches its
+      // time limit per entry and needs several entries.
       assertThat(leader.statistics.committedCount() - before).isBetween(1L, 50L);
     }
   }

@@ -111,7 +111,7 @@ class PubSubTest {
   @Test
   void slowSubscriberIsDisconnectedWhileOthersReceiveEveryMessage() {
     String large = "x".repeat(1 << 20);
-    List<String> heard = new ArrayList<>();
+    List<String> received = new ArrayList<>();
     try (RespClient slow = REDIS.connect();
         RespClient client = REDIS.connect();
         RespClient other = REDIS.connect()) {
@@ -119,12 +119,12 @@ class PubSubTest {
       client.ask("SUBSCRIBE", "a");
       int count = 0;
       while (!other.ask("PUBLISH", "a", count + large.substring(1000)).equals("1")) {
-        heard.add(client.read().substring(0, 24));
+        received.add(client.read().substring(0, 24));
         count++;
         assertThat(count).isLessThan(200);
       }
       assertThat(count).isGreaterThan(20);
-      assertThat(heard).doesNotHaveDuplicates().hasSize(count);
+      assertThat(received).doesNotHaveDuplicates().hasSize(count);
       assertThat(other.ask("CLIENT", "LIST", "TYPE", "PUBSUB")).containsOnlyOnce(" sub=1 ");
     }
   }

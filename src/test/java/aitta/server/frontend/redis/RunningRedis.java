@@ -40,7 +40,7 @@ public final class RunningRedis implements BeforeEachCallback, AfterAllCallback 
   /**
    * Starts a server with the default settings.
    *
-   * @param nodes the topology shown to Redis Cluster clients; null for a plain port
+   * @param nodes the topology shown to Redis Cluster clients; null to serve non-cluster clients
    */
   RunningRedis(Protection protection, Supplier<ClusterNodes> nodes) {
     this(protection, nodes, Settings.load(Optional.empty(), Map.of()));

@@ -13,7 +13,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
- * Discovery through Sentinel commands, at node B of the cluster A, B, C, in which A is the oldest.
+ * Tests how clients discover the master through Sentinel commands. The cluster has the nodes A, B
+ * and C. A is the oldest member, and the client is connected to B.
  */
 class SentinelTest {
   private static final Endpoint A = new Endpoint(new NodeId("a"), new HostPort("10.0.0.1", 6379));
@@ -38,7 +39,7 @@ class SentinelTest {
   }
 
   @Test
-  void namesTheOldestReachableNodeAsTheMaster() {
+  void reportsTheOldestReachableNodeAsTheMaster() {
     assertThat(ask("SENTINEL", "get-master-addr-by-name", "mymaster"))
         .isEqualTo("[\"10.0.0.1\", \"6379\"]");
     assertThat(ask("SENTINEL", "MASTERS"))
@@ -63,7 +64,7 @@ class SentinelTest {
   }
 
   @Test
-  void namesNoMasterWithoutAMajority() {
+  void reportsNoMasterWhenAMajorityIsUnreachable() {
     reach(B);
     assertThat(ask("SENTINEL", "GET-MASTER-ADDR-BY-NAME", "mymaster")).isEqualTo("no array");
     assertThat(ask("SENTINEL", "MASTERS")).isEqualTo("[]");
@@ -77,7 +78,7 @@ class SentinelTest {
   }
 
   @Test
-  void clientsCannotForgeAnAnnouncement() {
+  void clientsCannotPublishOnTheSwitchMasterChannel() {
     assertThat(ask("PUBLISH", "+switch-master", "x")).startsWith("-NOPERM");
     assertThat(ask("EVAL", "return redis.call('PUBLISH', '+switch-master', 'x')", "0"))
         .startsWith("-NOPERM");

@@ -160,7 +160,8 @@ class TransactionsTest {
         client.ask("WATCH", "lock");
         other.ask("SET", "lock", "1");
         other.ask("DEL", "lock");
-        client.ask("WATCH", "lock"); // The first WATCH of the key still applies.
+        // A second WATCH must not hide the changes since the first WATCH.
+        client.ask("WATCH", "lock");
         client.ask("MULTI");
         client.ask("SET", "lock", "2");
         assertThat(client.ask("EXEC")).isEqualTo("no array");

@@ -11,8 +11,9 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * Replays a file of commands and the replies that Redis gives to them, from {@code
- * src/test/resources/aitta/server/frontend/redis}. Transcripts avoid replies in random order.
+ * Replays a transcript: a file in {@code src/test/resources/aitta/server/frontend/redis} that lists
+ * commands with the replies that Redis gives. Transcripts avoid commands whose replies have no
+ * defined order.
  */
 public final class Transcript {
   public static final List<String> ALL =
@@ -39,7 +40,7 @@ public final class Transcript {
   /**
    * Sends the commands of a transcript and asserts that the replies match.
    *
-   * @param fresh a prefix for all keys, which keeps them apart from the keys of earlier runs
+   * @param fresh a prefix for all keys, so that this run does not see the keys of earlier runs
    */
   public static void check(String name, RespClient client, String fresh) {
     for (String line : lines(name)) {
@@ -63,7 +64,10 @@ public final class Transcript {
     }
   }
 
-  /** Compares a reply. An expected value such as {@code ~100} is a TTL that may have decreased. */
+  /**
+   * Asserts that a reply has the expected value. An expected value such as {@code ~100} stands for
+   * a TTL of 100 seconds, of which up to half may have elapsed.
+   */
   private static void check(String what, String reply, String expected) {
     if (expected.startsWith("~")) {
       long seconds = Long.parseLong(expected.substring(1));

@@ -70,13 +70,13 @@ public record BucketHandlers(
       ApiCall call,
       String bucket,
       BucketUpdate change,
-      Function<BucketProperties, HttpResponse> answer)
+      Function<BucketProperties, HttpResponse> response)
       throws Refusal {
     call.requireConnected();
     return storeCall.run(
         TIMEOUT,
         () -> store.changeProperties(bucket, change),
-        reply -> Responses.of(reply, answer));
+        reply -> Responses.of(reply, response));
   }
 
   private static HttpResponse shown(BucketProperties properties) {

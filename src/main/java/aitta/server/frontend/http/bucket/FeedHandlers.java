@@ -36,8 +36,8 @@ import org.apache.pekko.util.ByteStringBuilder;
 /**
  * Handles {@code /v1/buckets/{bucket}/changes}, which streams the changes of a bucket as they
  * happen. The stream applies backpressure: it fetches more changes only after the client has
- * consumed the previous ones. If a feed cannot continue, its connection is aborted; a stream of
- * server-sent events ends with a request to reconnect instead.
+ * consumed the previous changes. If a feed cannot continue, its connection is aborted. A stream of
+ * server-sent events instead ends normally and asks the browser to reconnect.
  *
  * @param clock the wall clock, in milliseconds since the epoch
  */
@@ -117,7 +117,7 @@ public record FeedHandlers(
                 () -> CompletableFuture.completedFuture(new FeedReader(feed, call.caller())),
                 FeedReader::next,
                 reader -> CompletableFuture.completedFuture(Done.getInstance()))
-            .map(news -> KeyStream.reserve(text(news, form, request, cursors), room));
+            .map(batch -> KeyStream.reserve(text(batch, form, request, cursors), room));
     if (form == FeedFormat.EVENTS) {
       text =
           text.recover(
@@ -136,8 +136,9 @@ public record FeedHandlers(
               sent.whenComplete(
                   (done, failure) -> {
                     call.runCleanup(cleanup);
-                    // Release the memory here rather than when the connection closes, because a
-                    // batch of changes may still be encoded after that.
+                    // Release the memory when the stream terminates, not when the connection
+                    // closes. A batch of changes may still be encoded, and reserve memory, after
+                    // the connection has closed.
                     room.release();
                   });
               return nothing;
@@ -160,9 +161,9 @@ public record FeedHandlers(
           ? CompletableFuture.completedFuture(Optional.empty())
           : feed.next()
               .thenApply(
-                  news -> {
-                    isOver = news.isLast();
-                    return Optional.of(news);
+                  batch -> {
+                    isOver = batch.isLast();
+                    return Optional.of(batch);
                   })
               .exceptionallyCompose(this::endIfDisconnected);
     }
@@ -179,13 +180,13 @@ public record FeedHandlers(
   }
 
   private ByteString text(
-      Feed.Batch news, FeedFormat form, FeedRequest request, FeedCursors cursors) {
+      Feed.Batch batch, FeedFormat form, FeedRequest request, FeedCursors cursors) {
     ByteStringBuilder text = new ByteStringBuilder();
     long now = clock.getAsLong();
-    for (Feed.Line line : news.lines()) {
+    for (Feed.Line line : batch.lines()) {
       text.append(
-          line instanceof Feed.Checkpoint mark
-              ? form.cursor(cursors.encode(request.bucket(), mark.cursor()))
+          line instanceof Feed.Checkpoint checkpoint
+              ? form.cursor(cursors.encode(request.bucket(), checkpoint.cursor()))
               : form.change(
                   FeedFormat.line(((Feed.Change) line).changed(), request.values(), now)));
     }

@@ -56,7 +56,7 @@ record FeedQuery(
         part,
         mine,
         resumes
-            ? places("header Last-Event-ID", lastEventId, part, mine.size())
+            ? positionsOf("header Last-Event-ID", lastEventId, part, mine.size())
             : since(query.text("since"), part, mine.size()),
         query.flag("values", false),
         query.duration("wait", Duration.ZERO, LONGEST_WAIT, Duration.ZERO),
@@ -71,7 +71,7 @@ record FeedQuery(
     if (number > 0 && number <= of && of >= least && of <= usable) {
       return new FeedPart(number, of);
     }
-    String right =
+    String expected =
         usable == 1
             ? "all keys of this bucket are in one range, so only part=1/1 is valid"
             : String.format(
@@ -79,8 +79,8 @@ record FeedQuery(
                 least, usable, Math.max(2, least));
     throw Refusal.invalid(
         text == null
-            ? "parameter 'part' is missing: " + right
-            : "parameter 'part' is invalid: " + right);
+            ? "parameter 'part' is missing: " + expected
+            : "parameter 'part' is invalid: " + expected);
   }
 
   private List<FeedPosition> since(String text, FeedPart part, int count) throws Refusal {
@@ -89,10 +89,10 @@ record FeedQuery(
     }
     return text.equals(ALL)
         ? Collections.nCopies(count, FeedPosition.BEGINNING)
-        : places("parameter 'since'", text, part, count);
+        : positionsOf("parameter 'since'", text, part, count);
   }
 
-  private List<FeedPosition> places(String what, String text, FeedPart part, int count)
+  private List<FeedPosition> positionsOf(String what, String text, FeedPart part, int count)
       throws Refusal {
     FeedCursor cursor;
     try {

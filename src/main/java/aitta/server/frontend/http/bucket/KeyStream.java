@@ -157,8 +157,8 @@ final class KeyStream {
   }
 
   /**
-   * Reserves memory for the next chunk of a stream, and releases that of the previous chunk, which
-   * the client has consumed. Aborts the stream if the memory limit is reached.
+   * Reserves memory for the next chunk of a stream. The memory of the previous chunk is released,
+   * because the client has consumed that chunk. Aborts the stream if the memory limit is reached.
    */
   static ByteString reserve(ByteString lines, InFlightRequests.MemoryReservation room) {
     room.release();
@@ -173,16 +173,16 @@ final class KeyStream {
   }
 
   /**
-   * Returns the row at which the next page starts, or an empty string after the last page. No row
-   * has an empty name.
+   * Returns the name of the row at which the next page starts, or an empty string after the last
+   * page. The empty string is unambiguous, because no row has an empty name.
    */
   private static String next(ListOutcome.Page page) {
     return page.next() == null ? "" : page.next();
   }
 
   /**
-   * Converts a refusal by this node into an {@code Overloaded} outcome, so that the page is
-   * retried.
+   * Converts a {@link Refusal}, which means that this node has reached a load limit, into an {@code
+   * Overloaded} outcome, so that the page is retried.
    */
   private static ListOutcome asOverloaded(Throwable failure) {
     Throwable cause = Stages.cause(failure);

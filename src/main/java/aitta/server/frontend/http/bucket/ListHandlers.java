@@ -69,8 +69,8 @@ public record ListHandlers(
   }
 
   /**
-   * Fetches a page of conflicts and omits last-write-wins buckets, whose conflicts are resolved on
-   * read.
+   * Fetches a page of keys that have siblings. Keys in last-write-wins buckets are omitted, because
+   * their conflicts are resolved on read.
    */
   private CompletionStage<ListOutcome> unresolved(ListRequest request) {
     return store

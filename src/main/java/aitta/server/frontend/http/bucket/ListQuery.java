@@ -51,7 +51,8 @@ record ListQuery(String from, String to, int limit, Duration timeout) {
   static ListQuery ofBuckets(Query query, HttpServerSettings settings) throws Refusal {
     String prefix = bucket("prefix", query.text("prefix"));
     String after = query.text("after");
-    // The byte 1 sorts after all keys of that bucket, whose separator is the byte 0.
+    // Row names have the form bucket + '\0' + key, so bucket + '\1' sorts after all keys of that
+    // bucket.
     String from = after == null ? prefix : bucket("after", after) + '\u0001';
     return of(prefix, from, query, settings);
   }

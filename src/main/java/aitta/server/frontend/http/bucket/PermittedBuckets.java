@@ -12,9 +12,9 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
 /**
- * Restricts a listing to the buckets that an access token may read. It queries each permitted
- * bucket prefix in order and never reads other rows, so not even a cursor can reveal the name of
- * another bucket.
+ * Restricts a listing to the buckets that an access token may read. This class lists each permitted
+ * bucket name prefix separately, in order, and never reads other buckets. Therefore not even a
+ * pagination cursor can reveal the name of a forbidden bucket.
  */
 final class PermittedBuckets {
   private final Function<ListRequest, CompletionStage<ListOutcome>> pages;
@@ -44,11 +44,11 @@ final class PermittedBuckets {
   }
 
   private static ListRequest within(String prefix, ListRequest request) {
-    String behind = ListRequest.prefixEnd(prefix);
+    String prefixEnd = ListRequest.prefixEnd(prefix);
     String from = request.from().compareTo(prefix) > 0 ? request.from() : prefix;
     boolean isShorter =
-        !behind.isEmpty() && (request.to().isEmpty() || behind.compareTo(request.to()) < 0);
-    String to = isShorter ? behind : request.to();
+        !prefixEnd.isEmpty() && (request.to().isEmpty() || prefixEnd.compareTo(request.to()) < 0);
+    String to = isShorter ? prefixEnd : request.to();
     return with(request, from, to, request.limit(), request.timeout());
   }
 

@@ -58,7 +58,8 @@ public record BackupHandlers(Administration admin, BodyReader bodies, StoreCall 
   /**
    * The parsed body of {@code POST /v1/cluster/backup}.
    *
-   * @param schedule the schedule of a continuous backup; null to stop it, and for a one-time backup
+   * @param schedule the schedule of a continuous backup; null if the request stops a continuous
+   *     backup or starts a one-time backup
    */
   private record BackupRequest(String name, boolean isContinuous, BackupSchedule schedule) {}
 

@@ -26,8 +26,8 @@ public record MemberHandlers(Administration admin, StoreCall storeCall) {
   private static final List<String> PARAMETERS = List.of("force", "dry-run");
 
   /**
-   * The timeout of a membership request. It allows for notifying the other nodes before responding,
-   * including a short wait for unreachable ones.
+   * The timeout of a membership request. It is long enough for this node to notify the other nodes
+   * before it responds, which includes a short wait for unreachable nodes.
    */
   private static final Duration TIMEOUT = Duration.ofSeconds(8);
 

@@ -163,7 +163,8 @@ public final class BodySink extends GraphStage<SinkShape<ByteString>> {
     }
 
     private void take(ByteString bytes) {
-      // Otherwise, arrived() has already counted these bytes.
+      // Skip this for a chunked body that is still being collected, because arrived() has counted
+      // its bytes.
       if (arrivals == null || result.isDone()) {
         arrival.arrived(bytes.size(), nanos.getAsLong());
       }
@@ -246,8 +247,8 @@ public final class BodySink extends GraphStage<SinkShape<ByteString>> {
       Duration quiet = arrival.quiet(now);
       if (result.isDone()) {
         if (quiet.compareTo(UnreadBody.IDLE_TIMEOUT) >= 0 && !key.equals(STILL_SILENT)) {
-          // The silence may be due to a pause of this process, with bytes waiting in the socket.
-          // Check again shortly.
+          // The client may only seem idle because this process was paused while bytes waited in the
+          // socket. Check again shortly.
           scheduleOnce(STILL_SILENT, RECHECK_DELAY);
         } else if (!rest.wantsAfter(quiet)) {
           cancelTimer(STALLED);

@@ -23,8 +23,8 @@ public record StoreCall(InFlightRequests inFlight, Duration grace) {
    * @param timeout the time within which the store is expected to respond
    * @param operation starts the call; may throw
    * @param toResponse translates the store's response
-   * @return the translated response; the stage fails with a {@link Refusal} if no request slot is
-   *     free or the call times out, and with another exception on a bug
+   * @return the translated response. The stage fails with a {@link Refusal} if too many calls are
+   *     in flight or the call times out; any other exception indicates a bug
    */
   public <T, A> CompletionStage<A> run(
       Duration timeout, Supplier<CompletionStage<T>> operation, Function<T, A> toResponse) {

@@ -40,8 +40,8 @@ public final class UnreadBody {
   }
 
   /**
-   * Returns a future that is true if the body ended within the time {@link #IDLE_TIMEOUT} and the
-   * size {@link #SHORT_BODY_BYTES}.
+   * Returns a future that completes with true if the body ends within {@link #IDLE_TIMEOUT} and has
+   * at most {@link #SHORT_BODY_BYTES} bytes. Otherwise the future completes with false.
    */
   public CompletableFuture<Boolean> endedShortly() {
     return shortly;
@@ -63,8 +63,8 @@ public final class UnreadBody {
     if (read > SHORT_BODY_BYTES) {
       shortly.complete(false);
     }
-    // Stop at the last byte of a long body. A pipelined request may follow it and must not be
-    // executed, because the current response closes the connection.
+    // Stop at the last byte of a long body. A pipelined request may follow the body. That request
+    // must not be executed, because the current response closes the connection.
     boolean all = announced > SHORT_BODY_BYTES && read >= announced;
     if (all || read >= MAX_DRAIN_BYTES) {
       finished.complete(null);

@@ -32,8 +32,8 @@ public record BatchHandlers(
   public static final int MAX_BYTES = 16 * 1024 * 1024;
 
   /**
-   * A batch without an explicit timeout gets one additional default timeout per this many
-   * operations. On a cold JVM, each operation takes several milliseconds of CPU time.
+   * If a batch has no explicit timeout, its timeout grows by the default request timeout for every
+   * this many operations. On a cold JVM, each operation takes several milliseconds of CPU time.
    */
   private static final int OPERATIONS_PER_TIMEOUT = 100;
 

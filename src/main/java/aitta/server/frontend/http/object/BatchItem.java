@@ -10,8 +10,8 @@ import java.util.Map;
 /**
  * One parsed operation of a batch, whose values have not been validated yet.
  *
- * @param part the kind of collection whose element the operation targets, or null if it targets the
- *     whole object
+ * @param part the type of container (map, set, list and so on) if the operation targets a single
+ *     element; null if it targets the whole object
  * @param fields the operation's JSON fields; see {@link aitta.api.BatchRequest.Operation}
  */
 record BatchItem(Kind kind, PartKind part, Map<String, String> fields) {

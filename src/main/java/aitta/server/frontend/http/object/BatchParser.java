@@ -15,13 +15,13 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Parses a batch request with Jackson's streaming API, to avoid building a tree from up to 16 MiB
- * of JSON. A malformed batch is refused as a whole. The values of each operation are validated
+ * Parses a batch request with Jackson's streaming API, to avoid building a JSON tree from up to 16
+ * MiB of input. A malformed batch is refused as a whole. The values of each operation are validated
  * later.
  *
- * <p>The parser does not bind to {@link aitta.api.BatchRequest}, because binding reads all
- * operations before they can be counted, and 16 MiB can hold millions of empty ones. Binding would
- * also reject the whole batch if one value is not valid base64.
+ * <p>The parser does not use data binding to {@link aitta.api.BatchRequest}. Binding reads all
+ * operations before they can be counted, and 16 MiB can hold millions of empty operations. Binding
+ * would also reject the whole batch if one value is not valid base64.
  */
 final class BatchParser {
   private static final int MAX_FIELDS = 32;
@@ -127,8 +127,8 @@ final class BatchParser {
   }
 
   /**
-   * Returns the kind of collection (map, set and so on) whose element the operation targets, or
-   * null if it targets the whole object.
+   * Returns the type of container (map, set, list and so on) if the operation targets a single
+   * element. Returns null if the operation targets the whole object.
    */
   private static PartKind part(String at, Map<String, String> fields) throws Refusal {
     PartKind found = null;

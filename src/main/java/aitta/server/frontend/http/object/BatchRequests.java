@@ -109,7 +109,10 @@ record BatchRequests(
         store.tokens());
   }
 
-  /** Quotes an entity tag that was sent without quotes, which is how JSON responses present it. */
+  /**
+   * Adds quotes to an entity tag that has none. Clients may copy entity tags from JSON responses,
+   * which omit the quotes.
+   */
   private static String tags(String sent) {
     boolean bare = sent != null && !sent.equals("*") && sent.indexOf('"') < 0;
     return bare ? '"' + sent + '"' : sent;

@@ -35,10 +35,10 @@ import java.util.function.Function;
 import java.util.stream.IntStream;
 
 /**
- * Runs a non-atomic batch. Operations run concurrently and are started in ring order, so that those
- * of one range share messages and disk writes. Operations on the same key run in batch order.
- * Different fields of an object run concurrently, unless the batch also has an operation on the
- * whole object.
+ * Runs a non-atomic batch. Operations run concurrently. They are started in the order of their keys
+ * on the hash ring, so that operations on the same key range can be sent and written to disk
+ * together. Operations on the same key run in batch order. Operations on different fields of an
+ * object run concurrently, unless the batch also has an operation on that whole object.
  */
 final class BatchRun {
   /** The minimum number of operations that a batch runs concurrently, even on a busy node. */
@@ -62,8 +62,8 @@ final class BatchRun {
   /**
    * An authorized operation that is waiting to be submitted to the store.
    *
-   * @param orderingKey the ordering key: operations that share it run serially
-   * @param token the key's position on the ring, which depends on the bucket's properties
+   * @param orderingKey operations with the same ordering key run serially
+   * @param token the key's position on the hash ring, which depends on the bucket's properties
    */
   private record Step(int index, BatchItem operation, Key key, Key orderingKey, Token token) {}
 
@@ -79,7 +79,7 @@ final class BatchRun {
   // The following fields are guarded by this object's monitor.
   private final LinkedList<Step> ready = new LinkedList<>();
   private final Map<Key, Deque<Step>> waiting = new HashMap<>();
-  private final CompletableFuture<BatchResponse> answer = new CompletableFuture<>();
+  private final CompletableFuture<BatchResponse> response = new CompletableFuture<>();
   private long responseBytes;
   private int left;
 
@@ -131,16 +131,17 @@ final class BatchRun {
 
   CompletableFuture<BatchResponse> start() {
     if (results.length == 0) {
-      answer.complete(new BatchResponse(List.of()));
+      response.complete(new BatchResponse(List.of()));
     }
     int concurrency = Math.max(MIN_CONCURRENCY, storeCall.inFlight().free() / FREE_SLOTS_DIVISOR);
     ready.sort(Comparator.comparing(Step::token));
     IntStream.range(0, concurrency).forEach(i -> runReady());
-    return answer;
+    return response;
   }
 
   /**
-   * Runs ready operations until one does not complete immediately, and resumes when that operation
+   * Runs ready operations in a loop for as long as they complete synchronously. At the first
+   * asynchronous operation, this method returns, and the loop resumes when that operation
    * completes.
    */
   private void runReady() {
@@ -233,7 +234,7 @@ final class BatchRun {
     responseBytes += size;
     results[index] = kept;
     if (--left == 0) {
-      answer.complete(new BatchResponse(Arrays.asList(results)));
+      response.complete(new BatchResponse(Arrays.asList(results)));
     }
   }
 
@@ -250,7 +251,10 @@ final class BatchRun {
             + " bytes; read it in a separate request");
   }
 
-  /** Estimates the JSON size of a result in bytes. Large results are never underestimated. */
+  /**
+   * Estimates the JSON size of a result in bytes. For a large result, the estimate is an upper
+   * bound.
+   */
   static long size(BatchResponse.Result result) {
     long size = RESULT_OVERHEAD_BYTES + base64(result.value()) + length(result.context());
     size += length(result.contentType()) + length(result.contentEncoding());

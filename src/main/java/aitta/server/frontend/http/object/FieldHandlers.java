@@ -28,8 +28,9 @@ import java.util.function.DoubleFunction;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 
 /**
- * Handles {@code /v1/buckets/{bucket}/keys/{key}/map} and the corresponding paths of the other
- * collection types, which return pages of an object's fields in a strong bucket.
+ * Handles {@code /v1/buckets/{bucket}/keys/{key}/map} and the corresponding paths for sets, sorted
+ * sets, lists and streams. These paths return the elements of an object in a strong bucket, one
+ * page at a time.
  */
 public record FieldHandlers(Store store, HttpServerSettings settings, StoreCall storeCall) {
   private static final List<String> PARAMETERS =
@@ -111,9 +112,9 @@ public record FieldHandlers(Store store, HttpServerSettings settings, StoreCall 
   }
 
   /**
-   * Reads the value of a key or, if the object is a collection, the first page of its fields. That
-   * page is never empty: if the object is deleted or replaced between the two store requests, the
-   * read is retried.
+   * Reads the value of a key. If the key holds a map, set, sorted set, list or stream, a second
+   * store request reads the first page of its elements. The returned page is never empty: if the
+   * object is deleted or replaced between the two requests, the read starts over.
    */
   CompletionStage<Outcome> readObject(Request.Read read, Caller caller) {
     long deadlineNanos = System.nanoTime() + read.timeout().toNanos();

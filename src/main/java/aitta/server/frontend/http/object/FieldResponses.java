@@ -25,13 +25,13 @@ final class FieldResponses {
   private FieldResponses() {}
 
   /**
-   * Builds the response to a read of a whole collection object.
+   * Builds the response to a read of a whole map, set, sorted set, list or stream.
    *
-   * @param read the first page of fields, which is not empty
+   * @param read the first page of elements, which is not empty
    * @param context the context token of the object's last change
    */
   static HttpResponse ofObject(Outcome.PartsRead read, String context, ReadConditions conditions) {
-    HttpResponse answer =
+    HttpResponse response =
         switch (conditions.evaluateForCollection()) {
           case SEND -> page(read, kindOf(read.page()));
           case NOT_MODIFIED -> Responses.empty(304);
@@ -40,7 +40,7 @@ final class FieldResponses {
                   ProblemType.PRECONDITION_FAILED,
                   "the object is a collection and has no ETag; only If-Match: * can match it");
         };
-    return answer.addHeader(RawHeader.create("Aitta-Context", context));
+    return response.addHeader(RawHeader.create("Aitta-Context", context));
   }
 
   /** Builds the batch result that corresponds to {@link #ofObject}. */
@@ -76,14 +76,17 @@ final class FieldResponses {
   }
 
   /**
-   * Returns the object's expiry time, which every field carries, or 0 if the object does not expire
-   * or the page is empty.
+   * Returns the object's expiry time, which is stored with each of its fields. Returns 0 if the
+   * object does not expire or the page is empty.
    */
   private static long expiresAtMillis(PartPage page) {
     return page.parts().isEmpty() ? 0 : versionOf(page.parts().get(0)).expiresAtMillis();
   }
 
-  /** A field always has exactly one version. */
+  /**
+   * Returns the only version of a field. Fields exist only in strong buckets, so they never have
+   * siblings.
+   */
   private static Version versionOf(PartPage.Part part) {
     return part.siblings().versions().get(0);
   }

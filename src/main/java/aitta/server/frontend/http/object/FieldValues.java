@@ -8,7 +8,7 @@ import aitta.server.frontend.http.response.Refusal;
 import java.nio.charset.StandardCharsets;
 import java.util.regex.Pattern;
 
-/** Validates the values of collection fields and the amounts of increments. */
+/** Validates the values of set and sorted set members, and the amounts of increments. */
 final class FieldValues {
   /** Matches the infinite and exponent-notation scores that a Redis sorted set can hold. */
   private static final Pattern EXTREME = Pattern.compile("-?(inf|\\d\\.\\d{1,17}E-?\\d{1,3})");
@@ -21,7 +21,11 @@ final class FieldValues {
 
   private FieldValues() {}
 
-  /** Whether a value is a score that an export can contain, and that an import must accept. */
+  /**
+   * Returns whether the value is a sorted set score that an export can contain. A batch must accept
+   * every such score, even in a form that clients may not otherwise send, so that the export can be
+   * imported.
+   */
   static boolean isExportedScore(Key key, byte[] value) {
     if (key.kind() != PartKind.RANKING) {
       return false;
@@ -31,7 +35,7 @@ final class FieldValues {
   }
 
   /**
-   * Refuses a value that the collection type does not allow: a set member has no value, and a
+   * Refuses a value that does not suit the type of the object: a set member has no value, and a
    * sorted set member needs a numeric score.
    */
   static void check(Key key, byte[] value) throws Refusal {

@@ -13,8 +13,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The text form of the parts that hold a stream's consumer groups. Pages show them after the
- * entries and batches accept them, which is how export and import carry the groups.
+ * Converts the stored records of a stream's consumer groups to and from text. A page of a stream
+ * lists these records after the entries, and a batch can write them. Export and import use this to
+ * copy consumer groups.
  *
  * <pre>
  * name                    value
@@ -23,7 +24,8 @@ import java.util.regex.Pattern;
  * pending:7-0:mail        consumer=anna&amp;time=1700000000000&amp;deliveries=1
  * </pre>
  *
- * <p>The number in a consumer's name is the length of the group's name, which may contain colons.
+ * <p>The 4 in the consumer's record is the length of the group name. The length is needed because a
+ * group name may contain colons.
  */
 final class GroupText {
   private static final String NUMBER = "(-?[0-9]{1,19})";
@@ -34,7 +36,10 @@ final class GroupText {
 
   private GroupText() {}
 
-  /** Returns the name that clients see for a part, before percent-encoding. */
+  /**
+   * Converts the stored name of a consumer group record to the name that clients see, such as
+   * {@code group:mail}. The result is not percent-encoded yet.
+   */
   static byte[] name(byte[] partName) {
     GroupRecord row = GroupRecord.named(partName);
     String group = text(row.group());
@@ -45,7 +50,10 @@ final class GroupText {
         row instanceof Pending entry ? "pending:" + entry.id() + ":" + group : "group:" + group);
   }
 
-  /** Reverses {@link #name}. Each character of the name stands for one byte. */
+  /**
+   * Converts a name such as {@code group:mail} to the stored name of the record; the inverse of
+   * {@link #name}. Each character of {@code name} stands for one byte.
+   */
   static byte[] partName(String name) throws Refusal {
     if (name.startsWith("group:")) {
       return new Group(checked(name.substring("group:".length())), StreamId.ZERO, 0).partName();
@@ -75,7 +83,7 @@ final class GroupText {
     return "seen=" + ((Consumer) row).seenMillis();
   }
 
-  /** Reverses {@link #form}. */
+  /** Parses the text value of a consumer group record; the inverse of {@link #form}. */
   static GroupRecord parse(byte[] partName, String form) throws Refusal {
     GroupRecord row = GroupRecord.named(partName);
     if (row instanceof Consumer consumer) {

@@ -36,10 +36,10 @@ final class IdempotencyKey {
   }
 
   /**
-   * Derives an idempotency key for each batch operation that lacks its own, from the header value
-   * and the operation's index.
+   * Gives each batch operation that has no idempotency key a key derived from the header value and
+   * the operation's index.
    *
-   * @param sent the header value, or null if it is absent
+   * @param sent the value of the Idempotency-Key header, or null if it is absent
    */
   static List<BatchItem> forEach(String sent, List<BatchItem> operations) throws Refusal {
     if (sent == null) {

@@ -42,14 +42,14 @@ public record ObjectHandlers(
       List.of("r", "timeout", "strict", "sibling", "explain");
   private static final List<String> OF_EXPLAIN = List.of("explain", "timeout");
   private static final List<String> OF_WRITE = List.of("w", "timeout", "strict", "return", "ttl");
-  private static final List<String> OF_ADDITION =
+  private static final List<String> OF_INCREMENT =
       List.of("number", "w", "timeout", "strict", "ttl");
   private static final List<String> OF_TOUCH = List.of("ttl", "timeout");
   private static final List<String> OF_DELETE = List.of("w", "timeout", "strict");
 
   /**
-   * Returns the key of a field that is named in a URL. URLs accept only short field names; longer
-   * ones require a batch.
+   * Returns the key of a field that is named in a URL. A URL may contain only a short field name;
+   * clients must use a batch for a longer name.
    */
   public static Key fieldInUrl(Key object, PartKind kind, byte[] name) throws Refusal {
     if (FieldNames.isLong(name)) {
@@ -74,7 +74,7 @@ public record ObjectHandlers(
 
   /** Increments a counter or a numeric field. */
   public CompletionStage<HttpResponse> add(ApiCall call, Key key) throws Refusal {
-    Query query = call.query(OF_ADDITION);
+    Query query = call.query(OF_INCREMENT);
     BucketProperties bucket = store.properties(key.bucket());
     byte[] number = PercentText.bytes(query.required("number"));
     if (call.context() != null || call.ifMatch() != null || call.ifNoneMatch() != null) {
@@ -95,11 +95,11 @@ public record ObjectHandlers(
                 FieldValues.increment("parameter 'number'", number).withTtl(ttl, clock.getAsLong()),
                 call.idempotencyKey(),
                 timeout);
-    ObjectResponses answers = new ObjectResponses(key, bucket, store.tokens(), clock);
+    ObjectResponses responses = new ObjectResponses(key, bucket, store.tokens(), clock);
     return storeCall.run(
         timeout,
         () -> store.submit(write, call.beginTrace()),
-        outcome -> answers.toWrite(outcome, true, call.accept()));
+        outcome -> responses.toWrite(outcome, true, call.accept()));
   }
 
   /** Sets a new time to live on an existing object, without changing its contents. */
@@ -123,8 +123,8 @@ public record ObjectHandlers(
     Request.Write write =
         RequestOptions.of(query, settings.replicas())
             .write(key, bucket, WriteConditions.TOUCH, content, call.idempotencyKey(), timeout);
-    ObjectResponses answers = new ObjectResponses(key, bucket, store.tokens(), clock);
-    return storeCall.run(timeout, () -> store.submit(write, call.beginTrace()), answers::toTouch);
+    ObjectResponses responses = new ObjectResponses(key, bucket, store.tokens(), clock);
+    return storeCall.run(timeout, () -> store.submit(write, call.beginTrace()), responses::toTouch);
   }
 
   public CompletionStage<HttpResponse> read(ApiCall call, Key key) throws Refusal {
@@ -137,15 +137,15 @@ public record ObjectHandlers(
         RequestOptions.of(query, settings.replicas())
             .read(key, bucket, query.timeout(settings.defaultTimeout()));
     ReadConditions conditions = ReadConditions.of(call);
-    ObjectResponses answers = new ObjectResponses(key, bucket, store.tokens(), clock);
+    ObjectResponses responses = new ObjectResponses(key, bucket, store.tokens(), clock);
     String sibling = query.etag("sibling");
     return storeCall.run(
         read.timeout(),
         () -> fields.readObject(read, call.beginTrace()),
         outcome ->
             outcome instanceof Outcome.PartsRead fields
-                ? FieldResponses.ofObject(fields, answers.token(fields.object()), conditions)
-                : answers.toRead(outcome, sibling, conditions, call.accept()));
+                ? FieldResponses.ofObject(fields, responses.token(fields.object()), conditions)
+                : responses.toRead(outcome, sibling, conditions, call.accept()));
   }
 
   private CompletionStage<HttpResponse> explain(ApiCall call, Key key) throws Refusal {
@@ -165,8 +165,9 @@ public record ObjectHandlers(
     Request.Write write =
         RequestOptions.of(query, settings.replicas())
             .write(key, bucket, conditions, null, call.idempotencyKey(), timeout);
-    ObjectResponses answers = new ObjectResponses(key, bucket, store.tokens(), clock);
-    return storeCall.run(timeout, () -> store.submit(write, call.beginTrace()), answers::toDelete);
+    ObjectResponses responses = new ObjectResponses(key, bucket, store.tokens(), clock);
+    return storeCall.run(
+        timeout, () -> store.submit(write, call.beginTrace()), responses::toDelete);
   }
 
   public CompletionStage<HttpResponse> write(ApiCall call, Key key) throws Refusal {
@@ -185,7 +186,7 @@ public record ObjectHandlers(
     WriteConditions conditions = WriteConditions.of(call, key, store.tokens());
     RequestOptions options = RequestOptions.of(query, settings.replicas());
     Duration timeout = query.timeout(settings.defaultTimeout());
-    ObjectResponses answers = new ObjectResponses(key, bucket, store.tokens(), clock);
+    ObjectResponses responses = new ObjectResponses(key, bucket, store.tokens(), clock);
     storeCall.inFlight().checkCapacity();
     return bodies.readThen(
         call,
@@ -199,7 +200,7 @@ public record ObjectHandlers(
           return storeCall.run(
               timeout,
               () -> store.submit(write, call.beginTrace()),
-              outcome -> answers.toWrite(outcome, wantsBody, call.accept()));
+              outcome -> responses.toWrite(outcome, wantsBody, call.accept()));
         });
   }
 }

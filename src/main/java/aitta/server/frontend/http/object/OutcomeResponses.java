@@ -63,6 +63,6 @@ final class OutcomeResponses {
     if (outcome instanceof Outcome.NotReady notReady) {
       return Problems.notReady(notReady.detail());
     }
-    throw new IllegalArgumentException("not a failure outcome: " + outcome);
+    throw new IllegalArgumentException("expected a failure outcome, but got " + outcome);
   }
 }

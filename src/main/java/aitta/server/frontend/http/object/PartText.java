@@ -16,13 +16,13 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /**
- * Converts the elements (parts) of lists and streams between their stored form and their text form
- * in the API.
+ * Converts the elements of lists and streams between their stored form and their text form in the
+ * API. The store calls each such element a part of its object.
  *
  * <p>A list element is named by its zero-based index, and a stream entry by its id. The fields of
- * an entry are form-encoded: {@code sacks=12&kind=rye}. A stream's metadata is a part with an empty
- * name and the fields {@code last}, {@code deleted} and {@code added}. {@link GroupText} describes
- * the parts of consumer groups.
+ * an entry are form-encoded: {@code sacks=12&kind=rye}. A stream's metadata appears as an extra
+ * element with an empty name and the fields {@code last}, {@code deleted} and {@code added}. {@link
+ * GroupText} describes how consumer groups appear.
  */
 final class PartText {
   private static final String FORM = "application/x-www-form-urlencoded";
@@ -37,7 +37,10 @@ final class PartText {
     return isOfStream(part) && GroupRecord.isNamedBy(part.part());
   }
 
-  /** Returns the percent-encoded name under which clients see a collection element. */
+  /**
+   * Returns the percent-encoded name under which clients see a map field, set member, list element
+   * or stream entry.
+   */
   static String name(Key part) {
     if (part.kind() == PartKind.LIST) {
       return Long.toString(ByteBuffer.wrap(part.part()).getLong());
@@ -50,7 +53,10 @@ final class PartText {
         : part.encodedPart();
   }
 
-  /** Returns the key of the collection element that a client refers to by {@code name}. */
+  /**
+   * Returns the key of the map field, set member, list element or stream entry that a client calls
+   * {@code name}.
+   */
   static Key part(Key object, PartKind kind, byte[] name) throws Refusal {
     boolean isNamed = kind == PartKind.LIST || kind == PartKind.STREAM && name.length > 0;
     return ObjectHandlers.field(object, kind, isNamed ? binary(kind, name) : name);
@@ -92,8 +98,8 @@ final class PartText {
   }
 
   /**
-   * Converts the stored value of a stream element to its form-encoded text. Values of other
-   * collection types are returned unchanged.
+   * Converts the stored value of a stream element to its form-encoded text. The elements of other
+   * object types are returned unchanged.
    */
   static Version shown(Key part, Version stored) {
     if (!isOfStream(part)) {

@@ -48,8 +48,8 @@ record ReadConditions(
   }
 
   /**
-   * Evaluates the preconditions for a collection object, which has neither an ETag nor a
-   * modification time.
+   * Evaluates the preconditions for a map, set, sorted set, list or stream. Such an object has
+   * neither an ETag nor a modification time.
    */
   Verdict evaluateForCollection() {
     return evaluate("", -1);

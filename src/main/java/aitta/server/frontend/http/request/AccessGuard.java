@@ -33,7 +33,7 @@ public final class AccessGuard {
   private final Supplier<TokenTable> tokens; // null while access control is off
   private final AuditSink audit;
   private final ServerNames names;
-  // The last Host header that passed the check. Nearly all requests repeat it.
+  // The last Host header that passed the check. Caching it lets nearly all requests skip the check.
   private volatile String knownHost;
 
   public AccessGuard(Protection protection, ServerNames names) {

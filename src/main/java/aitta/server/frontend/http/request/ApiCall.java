@@ -100,7 +100,7 @@ public final class ApiCall {
     return id;
   }
 
-  /** Sets the kind under which metrics count this request. */
+  /** Sets the category with which this request is labeled in the metrics. */
   public void countAs(RequestKind kind) {
     this.kind = kind;
   }

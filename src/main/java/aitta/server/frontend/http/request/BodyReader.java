@@ -19,7 +19,7 @@ import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
 
 /**
- * Reads request bodies, and discards those that no handler reads.
+ * Reads request bodies, and discards a body that the request's handler has not read.
  *
  * @param pace the limits on how slowly a body may arrive
  */
@@ -92,8 +92,8 @@ public record BodyReader(
   }
 
   /**
-   * For endpoints that take no body: refuses a request that declares a long one. A short body is
-   * ignored.
+   * Checks a request to an endpoint that takes no body. A short body is ignored, and a long
+   * Content-Length is refused with 413.
    */
   public static void expectNone(ApiCall call) throws Refusal {
     if (announced(call.request().entity()) > UnreadBody.SHORT_BODY_BYTES) {
@@ -103,8 +103,8 @@ public record BodyReader(
 
   /**
    * Ensures that the client can read the response even if it is still sending the request body. A
-   * short unread body is drained first, which keeps the connection usable. After a longer one, the
-   * connection closes once the client has had time to finish sending.
+   * short unread body is drained first, which keeps the connection usable. If the unread body is
+   * long, the connection closes once the client has had time to finish sending.
    */
   public CompletionStage<HttpResponse> drainUnread(ApiCall call, HttpResponse answer) {
     BodySink sink = call.bodySink();

@@ -14,8 +14,8 @@ public final class ContentTypeText {
   private static final String QUOTED = "\"(?:[ -!#-\\[\\]-~]++|\\\\[ -~])*+\"";
 
   /**
-   * All quantifiers are possessive, so no input can cause catastrophic backtracking. RFC 9110
-   * allows empty parameters.
+   * Matches a media type with its parameters, which RFC 9110 allows to be empty. All quantifiers
+   * are possessive, so no input can cause catastrophic backtracking.
    */
   private static final Pattern MEDIA_TYPE =
       Pattern.compile(

@@ -27,9 +27,9 @@ public final class EventStreams {
   private EventStreams() {}
 
   /**
-   * Whether a request asks for a feed as server-sent events.
+   * Returns whether a request asks for a change feed in the server-sent events format.
    *
-   * @param accept null if the request has no such header
+   * @param accept the Accept header, or null if it is absent
    */
   public static boolean isRequested(String method, String path, String accept) {
     return method.equals("GET") && FEED.matcher(path).matches() && isPreferred(accept);

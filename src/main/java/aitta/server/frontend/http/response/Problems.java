@@ -39,9 +39,9 @@ public final class Problems {
    * Logs an unexpected exception with its stack trace under a random id, and returns a 500 error
    * that reveals only this id to the client.
    */
-  public static Refusal internal(String what, Throwable defect) {
+  public static Refusal internal(String what, Throwable cause) {
     String id = String.format("%012x", ThreadLocalRandom.current().nextLong() >>> 16);
-    LOG.error("request {} failed with an internal error (error id {})", what, id, defect);
+    LOG.error("request {} failed with an internal error (error id {})", what, id, cause);
     return new Refusal(
         Problem.internalError(
             id, "internal error; for the cause, search this node's log for error id " + id));

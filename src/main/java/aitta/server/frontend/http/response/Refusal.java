@@ -34,7 +34,10 @@ public final class Refusal extends Exception {
     return new Refusal(ProblemType.INVALID_REQUEST, detail);
   }
 
-  /** Returns a copy of this error that names the operation of an atomic batch that caused it. */
+  /**
+   * Returns a copy of this error that includes the index of the failed operation in an atomic
+   * batch.
+   */
   public Refusal ofOperation(int index) {
     return new Refusal(problem.ofOperation(index), headers.toArray(HttpHeader[]::new));
   }

@@ -108,8 +108,8 @@ public final class Responses {
   }
 
   /**
-   * Adds Last-Modified together with a Date header that is not earlier. The Date that Pekko would
-   * add is cached and may lag by a second.
+   * Adds the Last-Modified and Date headers. Last-Modified must not be later than Date, and the
+   * Date header that Pekko would add is cached and may lag by a second.
    */
   private static void addLastModified(Version version, List<HttpHeader> headers, long nowMillis) {
     headers.add(Date.create(DateTime.create(nowMillis)));
@@ -132,11 +132,11 @@ public final class Responses {
     return ByteString.fromArrayUnsafe(Json.bytes(document)).concat(LINE_END);
   }
 
-  public static <T> HttpResponse of(NodeReply<T> reply, Function<T, HttpResponse> answer) {
+  public static <T> HttpResponse of(NodeReply<T> reply, Function<T, HttpResponse> response) {
     if (reply instanceof NodeReply.NotReady<T> notReady) {
       return Problems.response(Problems.notReady(notReady.detail()));
     }
-    return answer.apply(((NodeReply.Given<T>) reply).value());
+    return response.apply(((NodeReply.Given<T>) reply).value());
   }
 
   public static HttpResponse empty(int status) {
@@ -205,8 +205,8 @@ public final class Responses {
   }
 
   /**
-   * A Content-Type header that is sent exactly as it was stored. Pekko normalizes the headers that
-   * it models; only custom headers pass through unchanged.
+   * A Content-Type header that is sent exactly as it was stored. It has to be a custom header,
+   * because Pekko normalizes the values of its built-in header types.
    */
   private static final class StoredType extends CustomHeader {
     private final String type;

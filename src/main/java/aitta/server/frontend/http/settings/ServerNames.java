@@ -10,11 +10,11 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The host names that a node accepts while access control is off. They protect the node from
- * requests that a malicious web page sends through a user's browser: a cross-site request is
+ * The host names that a node accepts while access control is off. Checking them protects the node
+ * from requests that a malicious web page sends through a user's browser: a cross-site request is
  * detected by its {@code Origin} header, and DNS rebinding by its {@code Host} header.
  *
- * @param own this node's host names. Their leading labels are accepted too ({@code a} for {@code
+ * @param own this node's host names. Short forms are accepted too ({@code a} for {@code
  *     a.example}), because resolvers append search domains.
  * @param added the names in {@code aitta.http.server-names}. Pages from these origins are accepted
  *     even if a proxy rewrites the {@code Host} header.

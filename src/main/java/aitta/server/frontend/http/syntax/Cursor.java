@@ -13,7 +13,8 @@ import java.util.Base64;
  */
 public final class Cursor {
   private static final int FORMAT = 1;
-  private static final int HEAD = 5; // one format byte and a four-byte CRC32C
+  // A cursor starts with a format version (1 byte) and a CRC32C of the row name (4 bytes).
+  private static final int HEAD = 5;
 
   private Cursor() {}
 

@@ -29,7 +29,10 @@ public final class Channels {
   /** The timeout for another node to report its subscribers. */
   private static final int COUNT_TIMEOUT_MILLIS = 1_000;
 
-  /** How long the reply to a transaction or script waits for its messages to reach other nodes. */
+  /**
+   * How long the reply to a transaction or script is delayed, at most, while the messages that it
+   * published travel to the other nodes.
+   */
   private static final int PUBLISH_TIMEOUT_MILLIS = 200;
 
   private final Peers peers;
@@ -44,9 +47,10 @@ public final class Channels {
   /**
    * Creates the Pub/Sub service of a node.
    *
-   * @param start this node's incarnation, which increases with each start of its actor system
-   * @param others the other reachable nodes and their incarnations
-   * @param sharing maps each database to the database whose channels it shares
+   * @param start a number that increases each time this node's actor system starts, so that other
+   *     nodes can detect a restart
+   * @param others the other reachable nodes, each with its own {@code start} number
+   * @param sharing maps each database to the database whose channel namespace it uses
    * @param events maps each database to its {@code notify-keyspace-events} flags
    */
   public Channels(
@@ -63,12 +67,18 @@ public final class Channels {
     this.scripts = new ScriptCache(peers, () -> others.get().keySet());
   }
 
-  /** Returns the script cache, whose changes travel between the nodes as published messages do. */
+  /**
+   * Returns the cache of Lua scripts. It is part of this service because changes to the cache are
+   * broadcast to the other nodes like Pub/Sub messages.
+   */
   public ScriptCache scripts() {
     return scripts;
   }
 
-  /** Notifies the Sentinel clients of this node, which subscribe without selecting a database. */
+  /**
+   * Publishes a {@code +switch-master} message to the Sentinel clients of this node. The message
+   * goes to database 0, because these clients subscribe without selecting a database.
+   */
   public void announceMaster(String message) {
     listeners.deliver(
         new Notice.Published(
@@ -94,7 +104,9 @@ public final class Channels {
   /** Subscribes a listener to all future messages on a topic. Call {@link #expect} first. */
   public void listen(Topic topic, Listener listener) {
     listeners.add(topic, listener);
-    interests.want(List.of(topic)); // The interest may have lapsed since the call to expect.
+    // Announce the topic again, because the announcement from expect() may have been withdrawn
+    // since.
+    interests.want(List.of(topic));
   }
 
   public void leave(Topic topic, Listener listener) {
@@ -128,8 +140,9 @@ public final class Channels {
   /**
    * Publishes the messages and keyspace notifications of a request that a leader has committed.
    *
-   * @param then called once the subscribers' nodes have the client's messages or have timed out, so
-   *     that the client's next message does not overtake them
+   * @param then sends the reply to the publishing client. It is called once the subscribers' nodes
+   *     have acknowledged the messages or timed out, so that the client's next message cannot
+   *     overtake these messages
    */
   public void tell(List<Notice> notices, Runnable then) {
     CompletableFuture<?> sent = null;
@@ -208,11 +221,13 @@ public final class Channels {
     } else {
       ChannelMessage.CountSubscribers ask = (ChannelMessage.CountSubscribers) request;
       byte[] pattern = ask.pattern().getBytes(StandardCharsets.ISO_8859_1);
-      List<ChannelMessage.SubscriberCount> heard = new ArrayList<>();
+      List<ChannelMessage.SubscriberCount> subscriberCounts = new ArrayList<>();
       listeners
           .find(ask.bucket(), Kind.values()[ask.kind()], ask.names(), new Glob(pattern))
-          .forEach((name, count) -> heard.add(new ChannelMessage.SubscriberCount(name, count)));
-      replyTo.tell(new ChannelMessage.SubscriberCounts(ask.id(), heard));
+          .forEach(
+              (name, count) ->
+                  subscriberCounts.add(new ChannelMessage.SubscriberCount(name, count)));
+      replyTo.tell(new ChannelMessage.SubscriberCounts(ask.id(), subscriberCounts));
     }
   }
 

@@ -8,7 +8,8 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /**
- * Converts key changes into Redis keyspace notifications, as {@code notify-keyspace-events} asks.
+ * Converts key changes into the Redis keyspace notifications that {@code notify-keyspace-events}
+ * enables.
  */
 public final class KeyEvents {
   private static final String KINDS = "g$lshzxetdn";

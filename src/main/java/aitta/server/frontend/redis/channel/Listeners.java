@@ -72,7 +72,10 @@ final class Listeners {
     return count;
   }
 
-  /** Returns the hash slots in which at least one topic has a subscriber. */
+  /**
+   * Returns the slots ({@link Topic#slot}) in which at least one topic has a subscriber on this
+   * node.
+   */
   BitSet slots() {
     BitSet slots = new BitSet(Topic.SLOTS);
     for (int i = 0; i < Topic.SLOTS; i++) {

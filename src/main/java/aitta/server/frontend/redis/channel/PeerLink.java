@@ -13,9 +13,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Forwards published messages to one other node. Only one batch is in flight at a time, which keeps
- * messages in order whatever their size; messages that arrive meanwhile form the next batch. This
- * class is thread-safe.
+ * Forwards published messages to one other node, in batches. Only one batch is in flight at a time,
+ * so a small message cannot overtake a large message. Messages that are published meanwhile form
+ * the next batch. This class is thread-safe.
  */
 final class PeerLink {
   /** The maximum size of a batch in bytes. A larger message is sent as a batch of its own. */
@@ -27,12 +27,12 @@ final class PeerLink {
   private static final int OVERHEAD = 200;
 
   /**
-   * The timeout of a batch. After a timeout, publishers stop waiting for the node until it responds
-   * again.
+   * How long to wait for the other node to acknowledge a batch. After a timeout, publishers stop
+   * waiting for that node until it responds again.
    */
   private static final int TIMEOUT_MILLIS = 500;
 
-  /** The receiving node drops a batch that arrives later than this. */
+  /** The receiving node drops a batch that was delayed in transit for longer than this. */
   private static final int MAX_DELAY_MILLIS = 10_000;
 
   private record OutgoingMessage(Notice.Published message, CompletableFuture<Long> listeners) {
@@ -43,7 +43,7 @@ final class PeerLink {
 
   private final Peers peers;
   private final NodeId node;
-  // This and all fields below are guarded by this.
+  // This field and all fields below are guarded by this object's monitor.
   private final Deque<OutgoingMessage> waiting = new ArrayDeque<>();
   private long bytes;
   private boolean isSending;
@@ -55,8 +55,8 @@ final class PeerLink {
   }
 
   /**
-   * Queues a message. The future completes with the number of subscribers that received it on the
-   * other node, or with 0 if that is unknown.
+   * Queues a message. The future completes with the number of subscribers on the other node that
+   * received the message, or with 0 if that number is unknown.
    */
   CompletableFuture<Long> send(Notice.Published message) {
     OutgoingMessage next = new OutgoingMessage(message, new CompletableFuture<>());
@@ -93,9 +93,9 @@ final class PeerLink {
     if (batch.isEmpty()) {
       return;
     }
-    CompletableFuture<PeerMessage.PeerResponse> answer = new CompletableFuture<>();
-    long id = peers.open((from, reply) -> answer.complete(reply));
-    answer
+    CompletableFuture<PeerMessage.PeerResponse> response = new CompletableFuture<>();
+    long id = peers.open((from, reply) -> response.complete(reply));
+    response
         .completeOnTimeout(null, TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)
         .thenAccept(
             reply -> {

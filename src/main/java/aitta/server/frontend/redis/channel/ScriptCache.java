@@ -40,7 +40,7 @@ public final class ScriptCache {
     this.otherNodes = otherNodes;
   }
 
-  /** Returns the text with the given hash, which is in lower case. */
+  /** Returns the source of the script with the given SHA-1 hash. The hash must be in lower case. */
   public Optional<byte[]> find(String hash) {
     return Optional.ofNullable(texts.getIfPresent(hash));
   }
@@ -65,7 +65,7 @@ public final class ScriptCache {
     return broadcast(ChannelMessage.FlushScripts::new);
   }
 
-  /** Applies the broadcast of another node. */
+  /** Applies a script load or cache flush that another node has broadcast. */
   void apply(ChannelMessage.ScriptCacheRequest change) {
     if (change instanceof ChannelMessage.LoadScript load) {
       texts.put(ScriptHash.of(load.text()), load.text());

@@ -16,9 +16,10 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 
 /**
- * Tracks which nodes have subscribers in which hash slots of channel names, so that a message is
- * forwarded only to interested nodes. This node announces a new interest immediately and withdraws
- * an interest lazily. This class is thread-safe.
+ * Tracks which nodes may have subscribers for a channel, so that messages are forwarded only to
+ * those nodes. Channel names are hashed into {@link Topic#SLOTS} slots, and each node announces the
+ * slots in which it has subscribers. A new slot is announced immediately, and an unused slot is
+ * withdrawn at a later {@link #refresh}. This class is thread-safe.
  */
 final class SubscriptionInterests {
   /**
@@ -28,10 +29,10 @@ final class SubscriptionInterests {
   private static final int TIMEOUT_MILLIS = 500;
 
   /**
-   * The slots in which a node has announced interest.
+   * The slots in which a node has announced that it has subscribers.
    *
-   * @param start the incarnation of the node's actor system
-   * @param version orders the announcements within one incarnation
+   * @param start a number that increases each time that node restarts
+   * @param version orders the announcements that the node has made since its last restart
    */
   private record Announcement(long start, long version, BitSet slots) {
     Announcement newest(Announcement other) {
@@ -45,11 +46,14 @@ final class SubscriptionInterests {
   private final Supplier<Map<NodeId, Long>> others;
   private final Supplier<BitSet> own;
   private final Map<NodeId, Announcement> byNode = new ConcurrentHashMap<>();
-  private final Map<NodeId, List<Long>> noted =
-      new HashMap<>(); // the incarnation of each node and the version that it has acknowledged
-  private BitSet announced =
-      new BitSet(); // the announced slots; all mutable state is guarded by this
-  // slots requested since the last refresh, possibly without a subscriber yet
+
+  // For each node, its start number and the last announcement version that it has acknowledged.
+  private final Map<NodeId, List<Long>> noted = new HashMap<>();
+
+  // The slots that this node currently announces. This object's monitor guards all mutable state.
+  private BitSet announced = new BitSet();
+
+  // The slots requested since the last refresh, which may not have a subscriber yet.
   private BitSet recent = new BitSet();
   private long version = 1;
   private CompletableFuture<Void> announcing = CompletableFuture.completedFuture(null);
@@ -57,8 +61,8 @@ final class SubscriptionInterests {
   /**
    * Creates the tracker of a node.
    *
-   * @param start the incarnation of this node's actor system
-   * @param others the other reachable nodes and their incarnations
+   * @param start a number that increases each time this node's actor system starts
+   * @param others the other reachable nodes, each with its own {@code start} number
    * @param own the slots in which this node has subscribers
    */
   SubscriptionInterests(
@@ -69,7 +73,10 @@ final class SubscriptionInterests {
     this.own = own;
   }
 
-  /** Records another node's announcement, unless a newer one is already known. */
+  /**
+   * Records another node's announcement, unless a newer announcement from that node is already
+   * known.
+   */
   void note(NodeId node, ChannelMessage.AnnounceSubscriptions want) {
     Announcement announcement =
         new Announcement(want.start(), want.version(), BitSet.valueOf(want.slots()));
@@ -88,8 +95,8 @@ final class SubscriptionInterests {
   }
 
   /**
-   * Announces interest in topics. The stage completes once the other nodes have acknowledged the
-   * announcement or timed out.
+   * Announces to the other nodes that this node has subscribers for these topics. The stage
+   * completes once the other nodes have acknowledged the announcement or timed out.
    */
   synchronized CompletionStage<Void> want(Collection<Topic> topics) {
     topics.forEach(topic -> recent.set(topic.slot()));
@@ -104,8 +111,8 @@ final class SubscriptionInterests {
   }
 
   /**
-   * Withdraws interest in slots without subscribers, and sends the current announcement to nodes
-   * that have not acknowledged it. Call it once per second.
+   * Removes the slots that no longer have subscribers from this node's announcement. Then sends the
+   * announcement to every node that has not acknowledged it. Call this method once per second.
    */
   synchronized void refresh() {
     BitSet now = own.get();

@@ -23,7 +23,8 @@ public record Topic(String bucket, Kind kind, String name) {
   static final String SWITCH_MASTER = "+switch-master";
 
   /**
-   * The number of slots into which channel names are hashed when nodes exchange their interests.
+   * The number of slots into which channel names are hashed. Nodes announce their subscriptions to
+   * each other as one bit per slot. These slots are unrelated to Redis Cluster's hash slots.
    */
   static final int SLOTS = 1024;
 
@@ -35,8 +36,8 @@ public record Topic(String bucket, Kind kind, String name) {
   }
 
   /**
-   * Refuses the channel that is reserved for the nodes. A client that could publish there could
-   * redirect other clients, with their tokens, to any address.
+   * Rejects a client's message on {@code +switch-master}, where only nodes may publish. A client
+   * that could publish there could redirect other clients to any address and so steal their tokens.
    */
   public static void checkPublishable(byte[] channel) {
     if (SWITCH_MASTER.equals(new String(channel, StandardCharsets.ISO_8859_1))) {

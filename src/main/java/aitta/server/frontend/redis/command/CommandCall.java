@@ -22,11 +22,11 @@ import java.util.Locale;
 import java.util.random.RandomGenerator;
 
 /**
- * One execution of a data command on the leader of its key range. Gives the command its arguments
- * and access to the stored objects.
+ * One execution of a data command on the leader of its key range. This class gives the command its
+ * arguments and access to the stored objects.
  *
- * <p>The data that the command reads counts against a memory limit, because it is likely to end up
- * in the reply. Not thread-safe.
+ * <p>The data that the command reads counts against a memory limit, because that data is likely to
+ * end up in the reply. Not thread-safe.
  */
 public final class CommandCall extends Arguments {
   public static final byte[] EMPTY = {};
@@ -75,8 +75,8 @@ public final class CommandCall extends Arguments {
   }
 
   /**
-   * Returns the context for a command that this command's script invokes. The nested command cannot
-   * block.
+   * Returns the execution context for a command that a Lua script invokes, for example with {@code
+   * redis.call}. Such a command never blocks.
    */
   public CommandCall nested(List<byte[]> other) {
     return new CommandCall(
@@ -182,8 +182,9 @@ public final class CommandCall extends Arguments {
   }
 
   /**
-   * Counts one scanned key or member, and fails the command above {@link #MAX_ELEMENTS}. The limit
-   * exists because all other commands on the range wait for this one.
+   * Counts one scanned key or member, and fails the command once the count exceeds {@link
+   * #MAX_ELEMENTS}. The limit exists because all other commands on the key range wait while this
+   * command runs.
    */
   public void countScanned() {
     if (++scanned > MAX_ELEMENTS) {
@@ -204,8 +205,8 @@ public final class CommandCall extends Arguments {
   }
 
   /**
-   * Returns the key with this name in the command's bucket. A key that is empty or too long reads
-   * as absent and cannot be written.
+   * Returns the key with this name in the command's bucket. If the name is empty or too long, reads
+   * treat the key as missing and writes fail.
    */
   public Key key(byte[] name) {
     return Key.ofAnyLength(bucket, name);

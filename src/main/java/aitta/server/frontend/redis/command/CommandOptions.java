@@ -20,16 +20,16 @@ public record CommandOptions(Map<String, Integer> indexes) {
    *     values
    */
   public static CommandOptions of(Arguments call, int from, String known) {
-    Map<String, Integer> places = new HashMap<>();
+    Map<String, Integer> positions = new HashMap<>();
     for (int i = from; i < call.size(); i++) {
       String word = call.word(i);
       int values = values(word, known);
-      if (i + values >= call.size() || places.put(word, i + 1) != null) {
+      if (i + values >= call.size() || positions.put(word, i + 1) != null) {
         throw new RedisError(RedisError.SYNTAX);
       }
       i += values;
     }
-    return new CommandOptions(places);
+    return new CommandOptions(positions);
   }
 
   private static int values(String word, String known) {

@@ -10,11 +10,11 @@ import java.util.List;
  * settings that the leader needs to execute them.
  *
  * @param protocol the RESP version in which to encode the replies
- * @param ttlMillis the default TTL for values written without one; 0 means no expiry
+ * @param ttlMillis the default TTL for values that are written without a TTL; 0 means no expiry
  * @param maxValueBytes the maximum size of a value
  * @param maxBytes the memory budget for the replies
- * @param isTransaction whether the commands run atomically, with an array for all their replies.
- *     Otherwise they are a pipeline, of which the leader runs a prefix
+ * @param isTransaction true if the commands run atomically and their replies form one array. False
+ *     if they are a pipeline, in which case the leader may run only the first few
  * @param watched the keys under WATCH; if any has changed, no command is executed
  * @param emitsMissAndNewEvents whether the keyspace events {@code keymiss} and {@code new} are
  *     enabled
@@ -33,8 +33,8 @@ public record CommandRequest(
   /**
    * A key under WATCH.
    *
-   * @param change the number of the key's last change at the time of WATCH; 0 if the key did not
-   *     exist
+   * @param change the sequence number of the key's last change at the time of WATCH; 0 if the key
+   *     did not exist
    */
   public record Watched(byte[] key, long change) {}
 

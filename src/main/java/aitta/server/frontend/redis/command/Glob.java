@@ -18,12 +18,15 @@ public final class Glob {
   static final Glob ALL = new Glob(new byte[] {'*'});
 
   /**
-   * The maximum number of pattern elements in the bit-parallel matcher. A longer pattern cannot
-   * match a key, only a long field name, and is matched by backtracking.
+   * The maximum number of pattern elements that the bit-parallel matcher supports. A longer pattern
+   * is matched by backtracking. It is longer than any key, so it can match only a long field name.
    */
   private static final int MAX_ELEMENTS = Key.MAX_NAME_BYTES + 1;
 
-  /** The step limit for backtracking, per byte of the name and the pattern. */
+  /**
+   * Backtracking gives up after this many steps per byte of input, where the input is the name plus
+   * the pattern.
+   */
   private static final int MAX_STEPS_PER_BYTE = 32;
 
   private final byte[] pattern;
@@ -123,7 +126,10 @@ public final class Glob {
     return (used[size / Long.SIZE] >>> size & 1) != 0;
   }
 
-  /** After a mismatch, lets the most recent star take one more byte and continues from there. */
+  /**
+   * Matches by backtracking. After a mismatch, the most recent {@code *} consumes one more byte of
+   * the name, and matching resumes after that star.
+   */
   private boolean matchesByBacktracking(byte[] name) {
     long stepsLeft = (long) MAX_STEPS_PER_BYTE * (name.length + pattern.length);
     BitSet taken = new BitSet(256);

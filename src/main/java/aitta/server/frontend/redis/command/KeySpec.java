@@ -5,13 +5,14 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Describes which arguments of a command are keys, like the first key, last key and step that
+ * Describes which arguments of a command are keys. It extends the first key, last key and step that
  * Redis's {@code COMMAND} reports.
  *
  * @param first the index of the first key; 0 if no key has a fixed position
  * @param last the index of the last key; a negative index counts from the end
- * @param counted the index of a {@code numkeys} argument that further keys follow, or 0 if there is
- *     none; -n means that argument n is a key that {@code COMMAND} does not report
+ * @param counted if positive, the index of a {@code numkeys} argument, which is followed by that
+ *     many keys. If it is -n, argument n is a key that {@code COMMAND} does not report. 0 if
+ *     neither applies
  * @param option an option whose value is a key, such as SORT's {@code STORE}; empty if there is
  *     none
  * @param isHalf whether the first half of the arguments after {@code option} are keys, as in XREAD
@@ -29,8 +30,8 @@ public record KeySpec(int first, int last, int step, int counted, String option,
   }
 
   /**
-   * Returns a copy that also covers the keys after the {@code numkeys} argument at index {@code
-   * at}. A negative value -n adds the single key at index n instead.
+   * Returns a copy with additional keys. If {@code at} is positive, the argument at that index is a
+   * {@code numkeys} count, and that many keys follow it. If {@code at} is -n, argument n is a key.
    */
   public KeySpec andCounted(int at) {
     return new KeySpec(first, last, step, at, option, isHalf);
@@ -55,8 +56,8 @@ public record KeySpec(int first, int last, int step, int counted, String option,
   }
 
   /**
-   * Extracts the keys from a command. Missing arguments are skipped here; the command reports them
-   * when it runs.
+   * Extracts the keys from a command's arguments. If the command has too few arguments, the missing
+   * keys are omitted; the error is reported later, when the command runs.
    */
   public List<byte[]> of(List<byte[]> arguments) {
     List<byte[]> keys = new ArrayList<>();
@@ -71,7 +72,7 @@ public record KeySpec(int first, int last, int step, int counted, String option,
           break;
         }
       } else if (isHalf && Arguments.word(arguments.get(i - 1)).equals("GROUP")) {
-        i += 2; // the group or consumer of XREADGROUP may have the same name as the option
+        i += 2; // Skip XREADGROUP's group and consumer names, because either could be "STREAMS".
       }
     }
     if (counted < 0 && -counted < arguments.size()) {

@@ -10,27 +10,28 @@ import java.util.Map;
 import java.util.function.Function;
 
 /**
- * Maps the numeric cursors of SCAN, HSCAN, SSCAN and ZSCAN to positions.
+ * Maps the numeric cursors of SCAN, HSCAN, SSCAN and ZSCAN to the key or field name at which the
+ * scan resumes.
  *
- * <p>A cursor is a hash of the next name to return, so any leader can find the position by
- * searching for that name. This node caches recent cursors to avoid the search. If the cursor is
- * not cached and the search fails, for example because the name was deleted, the scan restarts from
- * the beginning and so misses nothing. This class is thread-safe.
+ * <p>A cursor is a hash of that name, so any leader can resume the scan by searching for a name
+ * with that hash. This node caches recent cursors to avoid the search. If the cursor is not cached
+ * and the search fails, for example because the name was deleted, the scan restarts from the
+ * beginning and so misses nothing. This class is thread-safe.
  */
 public final class ScanCursors {
   /** The maximum number of cached cursors, which take about 5 MB with the longest names. */
   private static final int MAX_CACHED = 4096;
 
   /**
-   * The width of a cursor. Some clients handle only 53-bit integers, and cluster mode needs the
-   * remaining bits for the key range.
+   * The number of bits in a cursor. Some clients handle only 53-bit integers, and Redis Cluster
+   * mode needs 14 of those bits to identify the key range.
    */
   public static final int BITS = 39;
 
   private final Map<Long, byte[]> names = BoundedMap.ofLastAdded(MAX_CACHED);
 
   /**
-   * Returns a cursor that resumes the scan at the given name, and caches it.
+   * Returns a cursor that resumes the scan at the given name, and caches the cursor.
    *
    * @param owner the object whose fields are scanned; null when scanning the keys of a bucket
    */

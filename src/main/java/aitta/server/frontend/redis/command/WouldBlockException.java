@@ -17,14 +17,14 @@ public final class WouldBlockException extends RuntimeException {
    * Creates the exception without a stack trace, because it is used for control flow.
    *
    * @param keys the keys whose change triggers a retry
-   * @param nothing the reply if the command may not block or times out
-   * @param again the command to retry
+   * @param timeoutReply the reply if the command may not block or times out
+   * @param retryCommand the command to retry
    */
-  WouldBlockException(List<Key> keys, Reply nothing, List<byte[]> again) {
+  WouldBlockException(List<Key> keys, Reply timeoutReply, List<byte[]> retryCommand) {
     super("the command must block until one of its keys changes", null, false, false);
     this.keys = keys;
-    this.timeoutReply = nothing;
-    this.retryCommand = again;
+    this.timeoutReply = timeoutReply;
+    this.retryCommand = retryCommand;
   }
 
   public List<Key> keys() {

@@ -73,8 +73,9 @@ final class BitCommands {
     /**
      * Parses the optional arguments {@code start end [BYTE|BIT]} at index {@code at}.
      *
-     * @param clampsEnd whether a negative end before a negative start is still clamped to the first
-     *     byte or bit, as in BITPOS, instead of giving an empty range, as in BITCOUNT
+     * @param clampsEnd decides the result if both indexes are negative and {@code end < start}. If
+     *     true, the end is clamped to the string, as in BITPOS. If false, the range is empty, as in
+     *     BITCOUNT
      */
     static BitRange of(CommandCall call, int at, boolean clampsEnd, byte[] value) {
       String unit = call.size() > at + 2 ? call.word(at + 2) : "BYTE";

@@ -86,11 +86,12 @@ public final class DataCommands {
    */
   public static Reply run(CommandCall call) {
     DataCommand command = find(call.word(0));
-    // a running script would have intercepted SCRIPT KILL
+    // No script is running, because a running script would have intercepted SCRIPT KILL.
     if (RunningScripts.isKill(call.arguments())) {
       return Reply.error(RunningScripts.NOT_BUSY);
     }
-    if (command == null) { // forwarded by a node that runs a newer version
+    // The command was forwarded by a node that runs a newer version of Aitta.
+    if (command == null) {
       return Reply.error(
           "ERR unknown command '"
               + call.word(0)

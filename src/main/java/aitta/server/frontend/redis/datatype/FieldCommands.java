@@ -30,8 +30,8 @@ final class FieldCommands {
   private static final long MAX_PAGE_BYTES = 4 << 20;
 
   /**
-   * The largest collection whose names are all loaded for random sampling, which is cheaper than
-   * many separate random lookups.
+   * If a hash, set or sorted set has at most this many elements, random sampling may load all their
+   * names at once. That is cheaper than many separate random lookups.
    */
   private static final long MAX_NAMES = 50_000;
 

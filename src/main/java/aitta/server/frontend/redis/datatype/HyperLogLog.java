@@ -118,7 +118,10 @@ final class HyperLogLog {
     }
   }
 
-  /** Encodes the sketch sparsely while that is small. A dense sketch stays dense. */
+  /**
+   * Encodes the sketch. The sparse encoding is used if its result is small enough and the sketch
+   * has never been dense.
+   */
   byte[] encode() {
     ByteArrayOutputStream out = header(SPARSE);
     return !isDense && writeSparse(out) ? out.toByteArray() : encodeDense();
@@ -127,13 +130,16 @@ final class HyperLogLog {
   private static ByteArrayOutputStream header(byte encoding) {
     byte[] header = Arrays.copyOf(MAGIC, HEADER_BYTES);
     header[MAGIC.length] = encoding;
-    header[HEADER_BYTES - 1] = (byte) 0x80; // the cached estimate is stale
+    header[HEADER_BYTES - 1] = (byte) 0x80; // The top bit marks the cached estimate as stale.
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     out.writeBytes(header);
     return out;
   }
 
-  /** Returns false if the registers do not fit the sparse encoding. */
+  /**
+   * Writes the registers in the sparse encoding. Returns false if a value or the total size is too
+   * large for that encoding.
+   */
   private boolean writeSparse(ByteArrayOutputStream out) {
     for (int at = 0; at < REGISTERS; ) {
       int rank = registers[at];
@@ -200,7 +206,7 @@ final class HyperLogLog {
     ByteBuffer in = ByteBuffer.wrap(element).order(ByteOrder.LITTLE_ENDIAN);
     long hash = HASH_SEED ^ element.length * HASH_MULTIPLIER;
     while (in.remaining() >= Long.BYTES) {
-      long word = fold(in.getLong() * HASH_MULTIPLIER) * HASH_MULTIPLIER;
+      long word = xorShift(in.getLong() * HASH_MULTIPLIER) * HASH_MULTIPLIER;
       hash = (hash ^ word) * HASH_MULTIPLIER;
     }
     if (in.hasRemaining()) {
@@ -209,10 +215,10 @@ final class HyperLogLog {
       }
       hash *= HASH_MULTIPLIER;
     }
-    return fold(fold(hash) * HASH_MULTIPLIER);
+    return xorShift(xorShift(hash) * HASH_MULTIPLIER);
   }
 
-  private static long fold(long bits) {
+  private static long xorShift(long bits) {
     return bits ^ bits >>> HASH_SHIFT;
   }
 
@@ -245,7 +251,10 @@ final class HyperLogLog {
     return sum;
   }
 
-  /** Ertl's correction for saturated registers; {@code x} is the fraction of the others. */
+  /**
+   * Ertl's correction for registers that have reached the maximum value. {@code x} is the fraction
+   * of registers below the maximum.
+   */
   private static double tau(double x) {
     if (x == 0 || x == 1) {
       return 0;

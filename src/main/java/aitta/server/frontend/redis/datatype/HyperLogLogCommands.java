@@ -36,7 +36,7 @@ final class HyperLogLogCommands {
 
   private static void store(CommandCall call, HyperLogLog sketch) {
     call.change(call.key(), sketch.encode());
-    call.emitEvent(call.key(), '$', "pfadd"); // Redis also reports PFMERGE under this name
+    call.emitEvent(call.key(), '$', "pfadd"); // Redis also emits "pfadd" for PFMERGE.
   }
 
   /** Merges the sketches under all keys of the command. A missing key counts as empty. */

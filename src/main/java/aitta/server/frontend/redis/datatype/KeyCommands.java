@@ -87,7 +87,10 @@ final class KeyCommands {
     };
   }
 
-  /** Estimates the size of an object from the totals in its own row, without reading members. */
+  /**
+   * Executes MEMORY USAGE. The estimate comes from the totals in the object's metadata, so no
+   * member has to be read.
+   */
   private static Reply memory(CommandCall call) {
     if (call.subcommand("USAGE:-3 HELP:2").equals("HELP")) {
       return Reply.all(MEMORY_HELP.stream().map(Reply::simple).toList());

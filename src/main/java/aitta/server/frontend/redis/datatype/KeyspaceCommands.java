@@ -39,8 +39,9 @@ final class KeyspaceCommands {
   }
 
   /**
-   * Returns the number of keys. {@code INFO} adds an argument, which a client cannot do, to get the
-   * number of keys with a time to live as well.
+   * Executes DBSIZE. If the command has an extra argument, the reply also includes the number of
+   * keys that have a TTL. Only the implementation of {@code INFO} sends that argument; clients
+   * cannot.
    */
   private static Reply size(CommandCall call) {
     BucketSize size = bucket(call).size();
@@ -73,8 +74,8 @@ final class KeyspaceCommands {
   }
 
   /**
-   * Visits, in order and starting at {@code from}, the keys that have the pattern's literal prefix,
-   * until {@code step} returns false.
+   * Calls {@code step} for each key that starts with the pattern's literal prefix. Keys are visited
+   * in order, beginning at {@code from}, until {@code step} returns false.
    */
   private static void each(
       CommandCall call, Glob pattern, byte[] from, Predicate<StoredObject> step) {
@@ -128,8 +129,8 @@ final class KeyspaceCommands {
   }
 
   /**
-   * Executes WATCH: returns the number of each key's last change, which EXEC later compares to
-   * detect concurrent writes.
+   * Executes WATCH: returns the sequence number of each key's last change. EXEC later compares
+   * these numbers to detect concurrent writes.
    */
   private static Reply changes(CommandCall call) {
     return Reply.all(

@@ -118,7 +118,8 @@ final class ListEndCommands {
     }
     StoredList to = call.objects().list(call.key(2));
     byte[] moved = from.get(fromLeft ? 0 : from.count() - 1);
-    // Push first: if both lists are the same, popping its only element would delete it and its TTL.
+    // Push before popping. If source and destination are the same list, popping its only element
+    // first would delete the list and lose its TTL.
     add(to, moved, toLeft);
     call.emitEvent(call.key(2), 'l', toLeft ? "lpush" : "rpush");
     return Reply.of(takeOne(call, from, fromLeft));

@@ -56,9 +56,9 @@ final class StringCommands {
   }
 
   /**
-   * Adjusts the inclusive end index of a range as GETRANGE does. An end before the start of the
-   * string is clamped to its first byte, unless a negative start lies after the end, which gives an
-   * empty range.
+   * Adjusts the inclusive end index of a substring as GETRANGE does. If both indexes are negative
+   * and the end precedes the start, the result selects nothing. Otherwise, an end that lies before
+   * the beginning of the string is clamped to the first byte.
    */
   static long last(long start, long last, int length) {
     return start < 0 && last < start

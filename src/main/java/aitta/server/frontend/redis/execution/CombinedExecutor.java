@@ -13,9 +13,9 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * The state machine of strong buckets on a node that speaks Redis. It executes Redis commands
- * itself, leaves other requests to {@link ObjectRequestExecutor}, and publishes the notices of
- * both.
+ * The Raft state machine of strong buckets, with support for Redis commands. It passes Redis
+ * commands to {@link RedisCommandExecutor} and all other requests to {@link ObjectRequestExecutor}.
+ * It also publishes the Pub/Sub messages and keyspace notifications that either executor produces.
  */
 public record CombinedExecutor(RedisCommandExecutor commands, Channels channels)
     implements RequestExecutor {

@@ -42,7 +42,10 @@ public final class RedisCommandExecutor {
       "ERR internal error; see the log of the key's leader node for details";
   private static final Logger LOG = LoggerFactory.getLogger(RedisCommandExecutor.class);
 
-  /** How long a script may run on the Raft replica's own thread. Most scripts need far less. */
+  /**
+   * How long a script may run on the Raft replica's own thread before it is restarted on a worker
+   * thread. Most scripts need far less time.
+   */
   private static final Duration BRIEF = Duration.ofMillis(20);
 
   /** The number of threads for long-running scripts. Each script may use up to 64 MiB. */
@@ -74,7 +77,8 @@ public final class RedisCommandExecutor {
             MAX_THREADS,
             10,
             TimeUnit.SECONDS,
-            // Bounded in effect: each range submits at most one request.
+            // This queue needs no bound, because each key range submits at most one request at a
+            // time.
             new LinkedBlockingQueue<>(),
             Daemons.named("aitta-script"));
     threads.allowCoreThreadTimeOut(true);
@@ -131,7 +135,7 @@ public final class RedisCommandExecutor {
   }
 
   private Outcome run(Request.RunCommands request, ObjectStore objects, RunningScripts running) {
-    boolean isAlone = objects.isUnchanged();
+    boolean isFirstInEntry = objects.isUnchanged();
     try {
       return objects.atomically(() -> runAll(request, objects, running));
     } catch (WouldBlockException e) {
@@ -140,7 +144,7 @@ public final class RedisCommandExecutor {
               e.keys(), CommandRequest.decode(request.commands()).with(e.retryCommand()).encode())
           : done(request, e.timeoutReply());
     } catch (EntryFullException e) {
-      if (isAlone) {
+      if (isFirstInEntry) {
         return failed(
             "ERR the changes are too large for one atomic write, split them up; nothing was done");
       }
@@ -149,8 +153,9 @@ public final class RedisCommandExecutor {
       return failed(e.getMessage() + "; nothing was done");
     } catch (SlowRequestException | CorruptionException e) {
       throw e;
-    } catch (RuntimeException e) { // An uncaught exception would crash the range leader.
-      // The run was cancelled, so the data that it read may have changed.
+    } catch (RuntimeException e) {
+      // Catch everything, because an uncaught exception would crash the range leader. After a
+      // cancellation, an exception is not a bug: the data may have changed while the script ran.
       if (running.isCancelled()) {
         throw new SlowRequestException();
       }

@@ -1,6 +1,7 @@
 /**
- * The leader's side of the Redis port: it decodes a request, runs its commands within a Raft entry,
- * and encodes the replies. The Dynamo paper has no counterpart.
+ * Executes forwarded Redis commands on the Raft leader of their key range: it decodes a request,
+ * runs the commands as part of one Raft entry, and encodes the replies. The Dynamo paper has no
+ * counterpart.
  *
  * <p>The commands of a request run in order. A long-running script moves to another thread so that
  * it does not block Raft.

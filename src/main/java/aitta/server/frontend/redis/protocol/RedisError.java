@@ -21,9 +21,9 @@ public final class RedisError extends RuntimeException {
   /**
    * Creates an error.
    *
-   * @param text the reply, which starts with an error code such as {@code ERR}. Use {@code
-   *     TRYAGAIN} and {@code CLUSTERDOWN} only if the command had no effect, because some clients
-   *     retry on them
+   * @param text the reply, which starts with an error code such as {@code ERR}. Use the codes
+   *     {@code TRYAGAIN} and {@code CLUSTERDOWN} only if the command had no effect, because some
+   *     clients then retry automatically
    */
   public RedisError(String text) {
     this(text, text.matches("(TRYAGAIN|CLUSTERDOWN|LOADING) .*"));

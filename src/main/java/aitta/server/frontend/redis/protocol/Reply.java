@@ -7,7 +7,10 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** The reply to a command. It is encoded only after all earlier replies have been written. */
+/**
+ * The reply to a command. A reply is encoded only after all earlier replies on its connection have
+ * been written.
+ */
 @FunctionalInterface
 public interface Reply {
   Reply OK = out -> out.simple("OK");

@@ -24,7 +24,7 @@ public final class RespReader {
   public static final class TooLongException extends Exception {
 
     private TooLongException() {
-      super("too long", null, false, false);
+      super("the command exceeds the size limit and was skipped", null, false, false);
     }
   }
 
@@ -35,8 +35,8 @@ public final class RespReader {
   static final int MAX_LINE = 64 << 10;
 
   /**
-   * The size of the largest command that is skipped rather than treated as a protocol violation. It
-   * equals the maximum value size of Redis.
+   * An oversized command of up to this many bytes is skipped, and a larger command is a protocol
+   * violation. The value equals Redis's maximum value size.
    */
   private static final int MAX_SKIPPED = 512 << 20;
 
@@ -70,7 +70,8 @@ public final class RespReader {
   /**
    * Sets the size limit for the next command.
    *
-   * @param reads true to skip a larger command, false to treat it as malformed
+   * @param reads what happens to a command above the limit: true to skip it, false to treat it as a
+   *     protocol violation
    */
   public void limit(int bytes, boolean reads) {
     maxBytes = bytes;

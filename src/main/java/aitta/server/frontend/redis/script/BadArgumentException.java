@@ -13,7 +13,7 @@ final class BadArgumentException extends RuntimeException {
     this.at = at;
   }
 
-  /** Returns the error message in Lua's wording. */
+  /** Returns the error message in the format that Lua 5.1 uses. */
   String of(String function) {
     return "bad argument #" + at + " to '" + function + "' (" + getMessage() + ")";
   }

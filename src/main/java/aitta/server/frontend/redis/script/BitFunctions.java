@@ -14,9 +14,9 @@ final class BitFunctions {
           .add("tobit", all -> LuaValue.valueOf(bits(all, 1)))
           .add("bnot", all -> LuaValue.valueOf(~bits(all, 1)))
           .add("bswap", all -> LuaValue.valueOf(Integer.reverseBytes(bits(all, 1))))
-          .add("band", all -> fold(all, (a, b) -> a & b))
-          .add("bor", all -> fold(all, (a, b) -> a | b))
-          .add("bxor", all -> fold(all, (a, b) -> a ^ b))
+          .add("band", all -> reduce(all, (a, b) -> a & b))
+          .add("bor", all -> reduce(all, (a, b) -> a | b))
+          .add("bxor", all -> reduce(all, (a, b) -> a ^ b))
           .add("lshift", all -> two(all, (a, b) -> a << b))
           .add("rshift", all -> two(all, (a, b) -> a >>> b))
           .add("arshift", all -> two(all, (a, b) -> a >> b))
@@ -35,7 +35,7 @@ final class BitFunctions {
     return LuaValue.valueOf(work.applyAsInt(bits(all, 1), bits(all, 2)));
   }
 
-  private static LuaValue fold(Varargs all, IntBinaryOperator work) {
+  private static LuaValue reduce(Varargs all, IntBinaryOperator work) {
     int result = bits(all, 1);
     for (int i = 2; i <= all.narg(); i++) {
       result = work.applyAsInt(result, bits(all, i));

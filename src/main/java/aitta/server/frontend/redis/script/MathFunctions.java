@@ -37,8 +37,8 @@ final class MathFunctions {
     two("ldexp", (a, b) -> a * Math.pow(2, b));
     ALL.add("huge", LuaValue.valueOf(Double.POSITIVE_INFINITY));
     ALL.add("pi", LuaValue.valueOf(Math.PI));
-    ALL.add("max", all -> fold(all, (best, next) -> next > best ? next : best));
-    ALL.add("min", all -> fold(all, (best, next) -> next < best ? next : best));
+    ALL.add("max", all -> reduce(all, (best, next) -> next > best ? next : best));
+    ALL.add("min", all -> reduce(all, (best, next) -> next < best ? next : best));
     ALL.add("modf", MathFunctions::parts);
     ALL.add("frexp", MathFunctions::exponent);
     ALL.add("random", MathFunctions::random);
@@ -61,7 +61,7 @@ final class MathFunctions {
     ALL.add(name, all -> LuaValue.valueOf(work.applyAsDouble(number(all, 1), number(all, 2))));
   }
 
-  private static LuaValue fold(Varargs all, DoubleBinaryOperator work) {
+  private static LuaValue reduce(Varargs all, DoubleBinaryOperator work) {
     double result = number(all, 1);
     for (int i = 2; i <= all.narg(); i++) {
       result = work.applyAsDouble(result, number(all, i));

@@ -132,8 +132,8 @@ final class MessagePackFunctions {
     }
 
     /**
-     * Decodes up to {@code limit} values. If requested, the result starts with the offset of the
-     * next value, or with -1 if the input is exhausted.
+     * Decodes up to {@code limit} values. If {@code includeOffset} is true, the result starts with
+     * the offset of the next unread value, or with -1 if the input is exhausted.
      */
     Varargs read(int limit, boolean includeOffset) {
       List<LuaValue> values = new ArrayList<>();

@@ -30,7 +30,10 @@ final class NumberText {
 
   private NumberText() {}
 
-  /** Parses an integer as {@code strtoul} does; returns nil if the text is not one. */
+  /**
+   * Parses an integer in the given base as C's {@code strtoul} does. Returns nil if the text is not
+   * an integer.
+   */
   static LuaValue parse(LuaString text, int base) {
     if (base < Character.MIN_RADIX || base > Character.MAX_RADIX) {
       throw new BadArgumentException(2, "base out of range");

@@ -9,10 +9,11 @@ import org.luaj.vm2.Prototype;
 /**
  * A compiled function whose comparisons and table constructors behave as in Lua 5.1.
  *
- * <p>LuaJ compares the bytes of strings as signed numbers, and chooses another length for tables
- * with holes. Its interpreter offers no way to replace either, but it calls a hook before each
- * instruction. The affected instructions are therefore rewritten to take their operands from two
- * extra registers, which the hook fills through {@link #prepare}.
+ * <p>LuaJ differs from Lua 5.1 in two ways: it compares the bytes of strings as signed numbers, and
+ * it computes a different length for tables that contain nil. Its interpreter offers no way to
+ * replace either behaviour, but it calls a hook before each instruction. The affected instructions
+ * are therefore rewritten to take their operands from two extra registers, which the hook fills
+ * through {@link #prepare}.
  */
 final class PatchedPrototype extends Prototype {
   private final int[] original;
@@ -22,7 +23,8 @@ final class PatchedPrototype extends Prototype {
   /** Copies and patches a compiled function and all functions nested in it. */
   PatchedPrototype(Prototype compiled) {
     original = compiled.code;
-    left = compiled.maxstacksize; // at most 250, so both fit the 8 bits of a register number
+    // A function uses at most 250 registers, so the two extra register numbers still fit in 8 bits.
+    left = compiled.maxstacksize;
     right = left + 1;
     maxstacksize = right + 1;
     k = compiled.k;
@@ -54,10 +56,11 @@ final class PatchedPrototype extends Prototype {
   }
 
   /**
-   * Prepares the instruction that is about to run.
+   * Fills the two extra registers for the instruction that is about to run.
    *
-   * @param top index after the last value of a call that returned a variable number of them
-   * @return the instruction as it was compiled
+   * @param top the stack index after the last result of a call that returned a variable number of
+   *     results
+   * @return the original, unpatched instruction
    */
   int prepare(int pc, LuaValue[] stack, int top) {
     int instruction = original[pc];

@@ -8,7 +8,8 @@ import org.luaj.vm2.Varargs;
 import org.luaj.vm2.lib.VarArgFunction;
 
 /**
- * A table of Lua library functions. All scripts share it, so it rejects changes once it is sealed.
+ * A table of Lua library functions. All scripts use the same table, so it rejects changes after
+ * {@link #seal} has been called.
  */
 final class ReadOnlyTable extends LuaTable {
   private boolean isSealed;
@@ -21,7 +22,9 @@ final class ReadOnlyTable extends LuaTable {
           @Override
           public Varargs invoke(Varargs arguments) {
             ScriptExecution.current()
-                .check(); // one library call can cost as much as many instructions
+                // Check on every call, because one library call can take as long as many Lua
+                // instructions.
+                .check();
             try {
               return work.apply(arguments);
             } catch (BadArgumentException e) {

@@ -14,8 +14,9 @@ import org.luaj.vm2.Varargs;
 import org.luaj.vm2.lib.DebugLib;
 
 /**
- * The state of one running script, which enforces its time, memory and call depth limits. LuaJ
- * calls this debug hook before each instruction. Not thread-safe.
+ * The state of one running script. This class enforces the script's limits on time, memory and call
+ * depth. It is a LuaJ debug hook, which the interpreter calls before each instruction. Not
+ * thread-safe.
  */
 final class ScriptExecution extends DebugLib {
   /** The limit on a script's total allocations. Memory that has become garbage still counts. */
@@ -190,9 +191,9 @@ final class ScriptExecution extends DebugLib {
   }
 
   /**
-   * Returns the current source line of a stack frame, where level 1 is the innermost, or 0 if it is
-   * unknown. If the stack is empty, as after a tail call from the top level, the frame that was
-   * popped last is used.
+   * Returns the current source line of a stack frame, or 0 if the line is unknown. Level 1 is the
+   * innermost frame. If the stack is empty, as after a tail call from the top level, the frame that
+   * was popped last is used.
    */
   private int line(int level) {
     int at = Math.max(depth - level, level == 1 && depth == 0 ? 0 : -1);

@@ -5,16 +5,20 @@ import org.luaj.vm2.LuaTable;
 import org.luaj.vm2.LuaValue;
 
 /**
- * A table whose length is found as in Lua 5.1.
+ * A Lua table that computes its length as Lua 5.1 does.
  *
- * <p>If a table has holes, the language allows any border as its length (Lua 5.1 reference manual,
- * section 2.5.5). Scripts nevertheless rely on the choice that the reference interpreter makes:
- * {@code unpack({1, nil, 3})} returns three values there, and one in LuaJ.
+ * <p>If an array contains nil, the language allows any index that is followed by nil to count as
+ * the length (Lua 5.1 reference manual, section 2.5.5). Scripts nevertheless rely on the choice
+ * that the reference interpreter makes: {@code unpack({1, nil, 3})} returns three values in that
+ * interpreter, but only one value in LuaJ.
  */
 final class ScriptTable extends LuaTable {
   private int constructedLength;
 
-  /** Records how many positional values, nil included, the table's constructor listed. */
+  /**
+   * Records the number of array elements in the table constructor, including nil elements. For
+   * {@code {1, nil, 3}}, the number is 3.
+   */
   void constructedWith(int length) {
     constructedLength = length;
   }

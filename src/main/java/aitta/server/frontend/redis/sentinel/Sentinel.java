@@ -8,16 +8,17 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * Chooses the node that Sentinel clients use as their master, and announces when it changes.
+ * Chooses the node that Sentinel clients use as their master, and announces every change of master.
  *
- * <p>The master is the oldest reachable member that has a Redis port. A restarted node is the
- * youngest member, so a crash moves the clients once and they do not move back. A node that reaches
- * no majority of the cluster names no master, which makes clients ask the next node.
+ * <p>The master is the oldest reachable member that has a Redis port. A restarted node becomes the
+ * youngest member, so after the master crashes, clients switch once and do not switch back. A node
+ * that cannot reach a majority of the cluster reports no master, which makes clients ask another
+ * node.
  *
  * <p>This class is thread-safe.
  */
 public final class Sentinel {
-  /** A node and the address of its plain Redis port. */
+  /** A node and the address of its non-cluster Redis port. */
   public record Endpoint(NodeId node, HostPort address) {}
 
   /**
@@ -70,7 +71,10 @@ public final class Sentinel {
     return masterName;
   }
 
-  /** Returns the current view, and announces a switch if it has another master than the last. */
+  /**
+   * Returns the current view of the cluster. If the master has changed since the previous call,
+   * announces the new master to subscribers.
+   */
   public synchronized View refresh() {
     View view = views.get();
     Optional<HostPort> master = view.master().map(Endpoint::address);

@@ -20,47 +20,47 @@ class BucketRoutesTest {
   private static final String BUCKET = "/v1/buckets/b";
   private static final String DEFAULTS = Json.text(BucketProperties.DEFAULT.json()) + "\n";
 
-  @RegisterExtension static final TestHttpServer edge = TestHttpServer.start();
+  @RegisterExtension static final TestHttpServer http = TestHttpServer.start();
 
   private static RawConnection.Response put(String json) throws Exception {
-    return edge.sendWithBody("PUT " + BUCKET, json, "Content-Type: application/json");
+    return http.sendWithBody("PUT " + BUCKET, json, "Content-Type: application/json");
   }
 
   @Test
-  void bucketThatWasNeverUsedHasTheDefaults() throws Exception {
-    RawConnection.Response answer = edge.send("GET " + BUCKET);
-    assertThat(answer.status()).isEqualTo(200);
-    assertThat(answer.header("content-type")).isEqualTo("application/json");
-    assertThat(answer.header("vary")).isEqualTo("Accept");
-    assertThat(answer.text()).isEqualTo(DEFAULTS);
-    assertThat(edge.send("HEAD " + BUCKET).header("content-length"))
+  void unusedBucketHasTheDefaultProperties() throws Exception {
+    RawConnection.Response response = http.send("GET " + BUCKET);
+    assertThat(response.status()).isEqualTo(200);
+    assertThat(response.header("content-type")).isEqualTo("application/json");
+    assertThat(response.header("vary")).isEqualTo("Accept");
+    assertThat(response.text()).isEqualTo(DEFAULTS);
+    assertThat(http.send("HEAD " + BUCKET).header("content-length"))
         .isEqualTo(String.valueOf(DEFAULTS.length()));
   }
 
   @Test
   void partialUpdateReturnsAllProperties() throws Exception {
-    RawConnection.Response answer = put("{\"r\":\"one\",\"w\":3,\"ttl\":\"48h\"}");
-    assertThat(answer.status()).isEqualTo(200);
-    assertThat(answer.text())
+    RawConnection.Response response = put("{\"r\":\"one\",\"w\":3,\"ttl\":\"48h\"}");
+    assertThat(response.status()).isEqualTo(200);
+    assertThat(response.text())
         .startsWith(
             "{\"r\":\"one\",\"w\":3,\"strict\":false,\"conflicts\":\"siblings\",\"ttl\":\"2d\"")
         .endsWith("}\n");
     put("{\"strict\":true,\"conflicts\":\"latest\",\"r\":\"2\"}");
-    assertThat(edge.backend.properties("b"))
+    assertThat(http.backend.properties("b"))
         .isEqualTo(
             BucketSamples.of(
                 new ConsistencyLevel(2), new ConsistencyLevel(3), true, true, Duration.ofDays(2)));
     put("{\"ttl\":null}");
-    assertThat(edge.backend.properties("b").ttl()).isNull();
+    assertThat(http.backend.properties("b").ttl()).isNull();
     assertThat(put("{}").status()).isEqualTo(200);
-    assertThat(edge.backend.properties("b").strict()).isTrue();
+    assertThat(http.backend.properties("b").strict()).isTrue();
   }
 
   @Test
   void deleteRestoresDefaultProperties() throws Exception {
     put("{\"r\":1}");
-    assertThat(edge.send("DELETE " + BUCKET).status()).isEqualTo(204);
-    assertThat(edge.send("GET " + BUCKET).text()).isEqualTo(DEFAULTS);
+    assertThat(http.send("DELETE " + BUCKET).status()).isEqualTo(204);
+    assertThat(http.send("GET " + BUCKET).text()).isEqualTo(DEFAULTS);
   }
 
   @ParameterizedTest
@@ -87,17 +87,17 @@ class BucketRoutesTest {
         "null;must be an object"
       })
   void invalidUpdateIsRejectedWithAnExplanation(String json, String explanation) throws Exception {
-    RawConnection.Response answer = put(json);
-    assertThat(answer.status()).isEqualTo(400);
-    assertThat(answer.text().replace("\\\"", "'")).contains(explanation);
-    assertThat(edge.backend.properties).isEmpty();
+    RawConnection.Response response = put(json);
+    assertThat(response.status()).isEqualTo(400);
+    assertThat(response.text().replace("\\\"", "'")).contains(explanation);
+    assertThat(http.backend.properties).isEmpty();
   }
 
   @Test
   void rejectsInvalidUtf8AndDeeplyNestedJson() throws Exception {
     assertThat(put("{\"r\u00ff\":1}").status()).isEqualTo(400);
     assertThat(put("[".repeat(5_000)).status()).isEqualTo(400);
-    assertThat(edge.sendWithBody("PUT " + BUCKET, "", "Content-Type: application/json").status())
+    assertThat(http.sendWithBody("PUT " + BUCKET, "", "Content-Type: application/json").status())
         .isEqualTo(400);
   }
 
@@ -111,19 +111,19 @@ class BucketRoutesTest {
         "Content-Type: application/jsonx"
       })
   void nonJsonContentTypeReturns415(String header) throws Exception {
-    RawConnection.Response answer = edge.sendWithBody("PUT " + BUCKET, "{\"r\":1}", header);
-    assertThat(answer.status()).isEqualTo(415);
-    assertThat(answer.text()).contains("/problems/unsupported-media-type");
-    assertThat(edge.backend.properties).isEmpty();
+    RawConnection.Response response = http.sendWithBody("PUT " + BUCKET, "{\"r\":1}", header);
+    assertThat(response.status()).isEqualTo(415);
+    assertThat(response.text()).contains("/problems/unsupported-media-type");
+    assertThat(http.backend.properties).isEmpty();
   }
 
   @Test
   void compressedJsonReturns415() throws Exception {
-    RawConnection.Response answer =
-        edge.sendWithBody(
+    RawConnection.Response response =
+        http.sendWithBody(
             "PUT " + BUCKET, "\u001f", "Content-Type: application/json", "Content-Encoding: gzip");
-    assertThat(answer.status()).isEqualTo(415);
-    assertThat(answer.text()).contains("Content-Encoding gzip");
+    assertThat(response.status()).isEqualTo(415);
+    assertThat(response.text()).contains("Content-Encoding gzip");
   }
 
   @ParameterizedTest
@@ -134,29 +134,29 @@ class BucketRoutesTest {
         "application/json;"
       })
   void acceptsJsonWithAUtf8CharsetParameter(String type) throws Exception {
-    assertThat(edge.sendWithBody("PUT " + BUCKET, "{\"r\":1}", "Content-Type: " + type).status())
+    assertThat(http.sendWithBody("PUT " + BUCKET, "{\"r\":1}", "Content-Type: " + type).status())
         .isEqualTo(200);
   }
 
   @Test
   void parametersAndLargeBodiesAreRefused() throws Exception {
-    assertThat(edge.send("GET " + BUCKET + "?r=1").text()).contains("parameter 'r' is unknown");
-    assertThat(edge.send("DELETE " + BUCKET + "?force=true").status()).isEqualTo(400);
+    assertThat(http.send("GET " + BUCKET + "?r=1").text()).contains("parameter 'r' is unknown");
+    assertThat(http.send("DELETE " + BUCKET + "?force=true").status()).isEqualTo(400);
     assertThat(put("{\"r\":1" + " ".repeat(70_000) + "}").status()).isEqualTo(413);
   }
 
   @Test
   void errorForTooManyBucketsStatesTheLimit() throws Exception {
-    edge.backend.changesFail = TooManySettingsException.ofBuckets(77);
-    RawConnection.Response answer = put("{\"r\":1}");
-    assertThat(answer.status()).isEqualTo(400);
-    assertThat(answer.text()).contains("/problems/invalid-request", "77 buckets");
+    http.backend.changesFail = TooManySettingsException.ofBuckets(77);
+    RawConnection.Response response = put("{\"r\":1}");
+    assertThat(response.status()).isEqualTo(400);
+    assertThat(response.text()).contains("/problems/invalid-request", "77 buckets");
   }
 
   @Test
   void unreadyNodeReturns503() throws Exception {
-    edge.backend.notReady = "starting";
-    assertThat(edge.send("GET " + BUCKET).status()).isEqualTo(503);
+    http.backend.notReady = "starting";
+    assertThat(http.send("GET " + BUCKET).status()).isEqualTo(503);
     assertThat(put("{}").text()).contains("/problems/not-ready");
   }
 }

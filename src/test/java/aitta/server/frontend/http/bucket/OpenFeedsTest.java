@@ -57,8 +57,8 @@ class OpenFeedsTest {
   }
 
   private static void assertAborted(CompletionStage<Done> feed) {
-    // Check the cause, because a feed that stays open also fails this assertion's future, with a
-    // TimeoutException.
+    // Check the cause of the failure, because failsWithin also passes if the feed stays open until
+    // the timeout.
     assertThat(feed)
         .failsWithin(TIMEOUT)
         .withThrowableOfType(ExecutionException.class)

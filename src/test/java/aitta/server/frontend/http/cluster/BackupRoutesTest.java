@@ -17,41 +17,41 @@ import org.junit.jupiter.params.provider.ValueSource;
 class BackupRoutesTest {
   private static final String JSON = "Content-Type: application/json";
 
-  @RegisterExtension static final TestHttpServer edge = TestHttpServer.start();
+  @RegisterExtension static final TestHttpServer http = TestHttpServer.start();
 
   @BeforeEach
   void forget() {
-    edge.backend.administration.backups.clear();
-    edge.backend.administration.restored.clear();
-    edge.backend.administration.restore = new RestoreIntake.Outcome.Done(0);
+    http.backend.administration.backups.clear();
+    http.backend.administration.restored.clear();
+    http.backend.administration.restore = new RestoreIntake.Outcome.Done(0);
   }
 
   private static RawConnection.Response begin(String body) throws Exception {
-    return edge.sendWithBody("POST /v1/cluster/backup", body, JSON);
+    return http.sendWithBody("POST /v1/cluster/backup", body, JSON);
   }
 
   @Test
-  void backupStartsAndReportsItsProgress() throws Exception {
+  void startedBackupHasAProgressReport() throws Exception {
     RawConnection.Response begun = begin("{\"name\":\"monday\"}");
     assertThat(begun.status()).isEqualTo(202);
     assertThat(begun.header("location")).isEqualTo("/v1/cluster/backup/monday");
-    String report = edge.send("GET /v1/cluster/backup/monday").text();
+    String report = http.send("GET /v1/cluster/backup/monday").text();
     assertThat(report)
         .contains("\"name\":\"monday\"", "\"state\":\"done\"", "\"bytes\":7", "/b/monday/n1");
     assertThat(begun.text()).contains("\"state\":\"done\"");
-    assertThat(edge.send("GET /v1/cluster/backup/tuesday").status()).isEqualTo(404);
+    assertThat(http.send("GET /v1/cluster/backup/tuesday").status()).isEqualTo(404);
   }
 
   @Test
   void continuousBackupScheduleIsStoredAsAClusterSetting() throws Exception {
     assertThat(begin("{\"name\":\"shop\",\"every\":\"1m\"}").status()).isEqualTo(202);
-    assertThat(edge.backend.administration.settings)
+    assertThat(http.backend.administration.settings)
         .containsEntry("backup.schedule", "shop every 1m keep 7d");
     begin("{\"name\":\"shop\",\"every\":\"5m\",\"keep\":\"30d\"}");
-    assertThat(edge.backend.administration.settings)
+    assertThat(http.backend.administration.settings)
         .containsEntry("backup.schedule", "shop every 5m keep 30d");
     assertThat(begin("{\"name\":\"shop\",\"stop\":true}").status()).isEqualTo(202);
-    assertThat(edge.backend.administration.settings).containsEntry("backup.schedule", "");
+    assertThat(http.backend.administration.settings).containsEntry("backup.schedule", "");
   }
 
   @Test
@@ -82,21 +82,21 @@ class BackupRoutesTest {
         "{\"name\":\"a\",\"stop\":false}",
         "{\"name\":\"a\"} more"
       })
-  void invalidRequestsStartNothing(String body) throws Exception {
-    RawConnection.Response answer = begin(body);
-    assertThat(answer.status()).isEqualTo(400);
-    assertThat(answer.text()).contains("/problems/invalid-request");
-    assertThat(edge.backend.administration.backups).isEmpty();
+  void invalidRequestStartsNoBackup(String body) throws Exception {
+    RawConnection.Response response = begin(body);
+    assertThat(response.status()).isEqualTo(400);
+    assertThat(response.text()).contains("/problems/invalid-request");
+    assertThat(http.backend.administration.backups).isEmpty();
   }
 
   @Test
   void rejectsInvalidContentTypesNamesAndMethods() throws Exception {
-    assertThat(edge.sendWithBody("POST /v1/cluster/backup", "{\"name\":\"a\"}").status())
+    assertThat(http.sendWithBody("POST /v1/cluster/backup", "{\"name\":\"a\"}").status())
         .isEqualTo(415);
-    assertThat(edge.send("GET /v1/cluster/backup/a%2Fb").status()).isEqualTo(400);
-    assertThat(edge.send("GET /v1/cluster/backup").status()).isEqualTo(405);
-    assertThat(edge.send("GET /v1/cluster/restore").status()).isEqualTo(405);
-    assertThat(edge.send("DELETE /v1/cluster/backup/a").header("allow"))
+    assertThat(http.send("GET /v1/cluster/backup/a%2Fb").status()).isEqualTo(400);
+    assertThat(http.send("GET /v1/cluster/backup").status()).isEqualTo(405);
+    assertThat(http.send("GET /v1/cluster/restore").status()).isEqualTo(405);
+    assertThat(http.send("DELETE /v1/cluster/backup/a").header("allow"))
         .isEqualTo("GET, HEAD, OPTIONS");
   }
 
@@ -105,9 +105,9 @@ class BackupRoutesTest {
     byte[] secret = "sixteen bytes !!".getBytes(StandardCharsets.US_ASCII);
     String piece =
         new String(new RestoreBatch(List.of(secret), List.of()).encode(), StandardCharsets.UTF_8);
-    assertThat(edge.sendWithBody("POST /v1/cluster/restore", "nonsense").status()).isEqualTo(400);
-    assertThat(edge.sendWithBody("POST /v1/cluster/restore", piece.substring(1)).status())
+    assertThat(http.sendWithBody("POST /v1/cluster/restore", "nonsense").status()).isEqualTo(400);
+    assertThat(http.sendWithBody("POST /v1/cluster/restore", piece.substring(1)).status())
         .isEqualTo(400);
-    assertThat(edge.backend.administration.restored).isEmpty();
+    assertThat(http.backend.administration.restored).isEmpty();
   }
 }

@@ -20,11 +20,11 @@ class ConsoleRoutesTest {
   private static final Pattern NAMED =
       Pattern.compile("(?:from '\\./|import\\('\\./|=\"/console/)([a-z-]+\\.[a-z]+)['\"]");
 
-  @RegisterExtension static final TestHttpServer edge = TestHttpServer.start();
+  @RegisterExtension static final TestHttpServer http = TestHttpServer.start();
 
   @Test
   void contentSecurityPolicyAllowsOnlySameOriginScriptsAndConnections() throws IOException {
-    RawConnection.Response page = edge.send("GET /");
+    RawConnection.Response page = http.send("GET /");
     assertThat(page.status()).isEqualTo(200);
     assertThat(page.header("content-type")).isEqualToIgnoringCase("text/html; charset=utf-8");
     assertThat(page.header("x-content-type-options")).isEqualTo("nosniff");
@@ -47,14 +47,14 @@ class ConsoleRoutesTest {
       assertThat(ConsoleHandlers.FILES).containsExactlyInAnyOrderElementsOf(served);
     }
     for (String name : ConsoleHandlers.FILES) {
-      RawConnection.Response answer = edge.send("GET /console/" + name);
-      assertThat(answer.status()).as(name).isEqualTo(200);
-      assertThat(answer.body()).isEqualTo(Files.readAllBytes(FOLDER.resolve(name)));
+      RawConnection.Response response = http.send("GET /console/" + name);
+      assertThat(response.status()).as(name).isEqualTo(200);
+      assertThat(response.body()).isEqualTo(Files.readAllBytes(FOLDER.resolve(name)));
       String type =
           name.endsWith(".js") ? "text/javascript" : name.endsWith(".css") ? "text/css" : "image/";
-      assertThat(answer.header("content-type")).startsWith(type);
-      assertThat(answer.header("content-security-policy")).isNotBlank();
-      assertThat(answer.header("x-content-type-options")).isEqualTo("nosniff");
+      assertThat(response.header("content-type")).startsWith(type);
+      assertThat(response.header("content-security-policy")).isNotBlank();
+      assertThat(response.header("x-content-type-options")).isEqualTo("nosniff");
     }
   }
 
@@ -73,33 +73,33 @@ class ConsoleRoutesTest {
   @Test
   void unchangedFileIsNotSentAgain() throws IOException {
     for (String path : List.of("/", "/console/main.js")) {
-      RawConnection.Response first = edge.send("GET " + path);
+      RawConnection.Response first = http.send("GET " + path);
       String etag = first.header("etag");
       assertThat(etag).matches("\"[0-9a-f]{24}\"");
       assertThat(first.header("cache-control")).isEqualTo("no-cache");
-      RawConnection.Response again = edge.send("GET " + path, "If-None-Match: W/" + etag);
+      RawConnection.Response again = http.send("GET " + path, "If-None-Match: W/" + etag);
       assertThat(again.status()).isEqualTo(304);
       assertThat(again.header("etag")).isEqualTo(etag);
       assertThat(again.body()).isEmpty();
-      assertThat(edge.send("GET " + path, "If-None-Match: \"other\"").status()).isEqualTo(200);
-      RawConnection.Response head = edge.send("HEAD " + path);
+      assertThat(http.send("GET " + path, "If-None-Match: \"other\"").status()).isEqualTo(200);
+      RawConnection.Response head = http.send("HEAD " + path);
       assertThat(head.header("etag")).isEqualTo(etag);
     }
   }
 
   @Test
   void redirectsDocsPathWithoutTrailingSlash() throws IOException {
-    RawConnection.Response answer = edge.send("GET /docs");
-    assertThat(answer.status()).isEqualTo(308);
-    assertThat(answer.header("location")).isEqualTo("/docs/");
+    RawConnection.Response response = http.send("GET /docs");
+    assertThat(response.status()).isEqualTo(308);
+    assertThat(response.header("location")).isEqualTo("/docs/");
   }
 
   @Test
   void servesTheConsoleBeforeTheNodeIsReady() throws IOException {
-    edge.backend.notReady = "this node waits for 2 more members";
-    assertThat(edge.send("GET /").status()).isEqualTo(200);
-    assertThat(edge.send("GET /console/main.js").status()).isEqualTo(200);
-    assertThat(edge.backend.requests).isEmpty();
+    http.backend.notReady = "this node waits for 2 more members";
+    assertThat(http.send("GET /").status()).isEqualTo(200);
+    assertThat(http.send("GET /console/main.js").status()).isEqualTo(200);
+    assertThat(http.backend.requests).isEmpty();
   }
 
   @Test
@@ -115,11 +115,11 @@ class ConsoleRoutesTest {
             "/console/../console/main.js",
             "/console/main%2Ejs",
             "/index.html")) {
-      RawConnection.Response answer = edge.send("GET " + path);
-      assertThat(answer.status()).as(path).isEqualTo(404);
-      assertThat(answer.text()).contains("/problems/not-found");
+      RawConnection.Response response = http.send("GET " + path);
+      assertThat(response.status()).as(path).isEqualTo(404);
+      assertThat(response.text()).contains("/problems/not-found");
     }
-    assertThat(edge.send("POST /").status()).isEqualTo(405);
-    assertThat(edge.send("DELETE /console/main.js").status()).isEqualTo(405);
+    assertThat(http.send("POST /").status()).isEqualTo(405);
+    assertThat(http.send("DELETE /console/main.js").status()).isEqualTo(405);
   }
 }

@@ -16,37 +16,37 @@ class SettingsRoutesTest {
   private static final Map<String, String> BEFORE =
       Map.of("repair.rate", "16MiB", "repair.concurrency", "2");
 
-  @RegisterExtension static final TestHttpServer edge = TestHttpServer.start();
+  @RegisterExtension static final TestHttpServer http = TestHttpServer.start();
 
   @BeforeEach
   void reset() {
-    edge.backend.administration.settings.clear();
-    edge.backend.administration.settings.putAll(BEFORE);
+    http.backend.administration.settings.clear();
+    http.backend.administration.settings.putAll(BEFORE);
   }
 
   private static RawConnection.Response put(String body) throws Exception {
-    return edge.sendWithBody("PUT /v1/cluster/settings", body, "Content-Type: application/json");
+    return http.sendWithBody("PUT /v1/cluster/settings", body, "Content-Type: application/json");
   }
 
   @Test
   void returnsAllEffectiveSettings() throws Exception {
-    RawConnection.Response answer = edge.send("GET /v1/cluster/settings");
-    assertThat(answer.status()).isEqualTo(200);
-    assertThat(answer.text()).isEqualTo("{\"repair.concurrency\":2,\"repair.rate\":\"16MiB\"}\n");
+    RawConnection.Response response = http.send("GET /v1/cluster/settings");
+    assertThat(response.status()).isEqualTo(200);
+    assertThat(response.text()).isEqualTo("{\"repair.concurrency\":2,\"repair.rate\":\"16MiB\"}\n");
   }
 
   @Test
   void partialUpdateReturnsAllSettings() throws Exception {
-    RawConnection.Response answer =
+    RawConnection.Response response =
         put(
             "{\"repair.concurrency\":4,\"log.level\":\"debug\",\"log.level.aitta.hint\":\"trace\"}");
-    assertThat(answer.status()).isEqualTo(200);
-    assertThat(answer.text())
+    assertThat(response.status()).isEqualTo(200);
+    assertThat(response.text())
         .isEqualTo(
             "{\"log.level\":\"debug\",\"log.level.aitta.hint\":\"trace\","
                 + "\"repair.concurrency\":4,\"repair.rate\":\"16MiB\"}\n");
     put("{\"log.level.aitta.hint\":null}");
-    assertThat(edge.backend.administration.settings).containsEntry("log.level.aitta.hint", "");
+    assertThat(http.backend.administration.settings).containsEntry("log.level.aitta.hint", "");
     assertThat(put("{}").status()).isEqualTo(200);
   }
 
@@ -74,19 +74,19 @@ class SettingsRoutesTest {
         "{\"repair.concurrency\":3,\"repair.speed\":1}",
         "{\"repair.concurrency\":3,\"repair.concurrency\":4}"
       })
-  void invalidValuesChangeNothing(String body) throws Exception {
-    RawConnection.Response answer = put(body);
-    assertThat(answer.status()).isEqualTo(400);
-    assertThat(answer.text()).contains("/problems/invalid-request");
-    assertThat(edge.backend.administration.settings).isEqualTo(BEFORE);
+  void invalidUpdateLeavesAllSettingsUnchanged(String body) throws Exception {
+    RawConnection.Response response = put(body);
+    assertThat(response.status()).isEqualTo(400);
+    assertThat(response.text()).contains("/problems/invalid-request");
+    assertThat(http.backend.administration.settings).isEqualTo(BEFORE);
   }
 
   @Test
   void errorForTooManySettingsStatesTheLimit() throws Exception {
-    edge.backend.administration.changesFail = TooManySettingsException.ofNodes(77);
-    RawConnection.Response answer = put("{\"log.level.aitta.hint\":\"trace\"}");
-    assertThat(answer.status()).isEqualTo(400);
-    assertThat(answer.text()).contains("/problems/invalid-request", "77 runtime settings");
+    http.backend.administration.changesFail = TooManySettingsException.ofNodes(77);
+    RawConnection.Response response = put("{\"log.level.aitta.hint\":\"trace\"}");
+    assertThat(response.status()).isEqualTo(400);
+    assertThat(response.text()).contains("/problems/invalid-request", "77 runtime settings");
   }
 
   @Test
@@ -94,7 +94,7 @@ class SettingsRoutesTest {
     assertThat(put("{\"repair.speed\":1}").text())
         .contains("repair.speed", "hint.batch-count, hint.rate", "log.level.<logger>");
     assertThat(put("{\"repair.rate\":\"1KiB\"}").text()).contains("64KiB to 10GiB");
-    assertThat(edge.sendWithBody("PUT /v1/cluster/settings", "{}").status()).isEqualTo(415);
-    assertThat(edge.send("POST /v1/cluster/settings").status()).isEqualTo(405);
+    assertThat(http.sendWithBody("PUT /v1/cluster/settings", "{}").status()).isEqualTo(415);
+    assertThat(http.send("POST /v1/cluster/settings").status()).isEqualTo(405);
   }
 }

@@ -47,8 +47,9 @@ class BodySinkTest {
   }
 
   /**
-   * The fake clock advances only when bytes arrive. With {@code inOneChunk}, the sink receives no
-   * data until the end, because Pekko delivers only complete chunks.
+   * The fake clock advances only when bytes arrive. If {@code inOneChunk} is true, the whole body
+   * is one HTTP chunk. Pekko delivers only complete chunks, so the sink then receives no data until
+   * the upload is complete.
    */
   @ParameterizedTest
   @ValueSource(booleans = {false, true})

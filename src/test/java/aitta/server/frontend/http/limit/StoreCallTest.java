@@ -30,11 +30,11 @@ class StoreCallTest {
   @Test
   void holdsARequestSlotUntilTheResponseIsBuilt() {
     CompletableFuture<Integer> operation = new CompletableFuture<>();
-    CompletableFuture<HttpResponse> answer = run(() -> operation);
+    CompletableFuture<HttpResponse> response = run(() -> operation);
     assertThat(inFlight.requests()).isEqualTo(1);
     assertThat(run(() -> operation)).isCompletedExceptionally();
     operation.complete(200);
-    assertThat(answer.join().status().intValue()).isEqualTo(200);
+    assertThat(response.join().status().intValue()).isEqualTo(200);
     assertThat(inFlight.requests()).isZero();
   }
 

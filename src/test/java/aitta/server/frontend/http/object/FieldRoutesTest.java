@@ -17,17 +17,17 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Tests of reading a whole object that has fields, in a strong bucket. */
+/** Tests reading a whole map from a strong bucket while other clients change the map. */
 class FieldRoutesTest {
   private static final String PATH = "/v1/buckets/b/keys/k";
   private static final Key KEY = Key.of("b", "k");
 
-  @RegisterExtension static final TestHttpServer edge = TestHttpServer.start();
+  @RegisterExtension static final TestHttpServer http = TestHttpServer.start();
 
   @BeforeEach
   void writeAField() throws Exception {
-    edge.backend.makeStrong("b");
-    edge.sendWithBody("PUT " + PATH + "/map/rye", "12");
+    http.backend.makeStrong("b");
+    http.sendWithBody("PUT " + PATH + "/map/rye", "12");
   }
 
   /** Builds an unconditional write; a null value deletes. */
@@ -48,20 +48,20 @@ class FieldRoutesTest {
   }
 
   /**
-   * Reads the object, and applies one concurrent write after each store request that the read
-   * makes.
+   * Reads the object over HTTP, which takes several store requests. After each of these requests,
+   * the next of the given writes is applied.
    */
   private static RawConnection.Response readDuring(Request.Write... writes) throws Exception {
     Queue<Request.Write> pending = new ArrayDeque<>(List.of(writes));
-    edge.backend.script =
+    http.backend.script =
         request -> {
-          var outcome = CompletableFuture.completedFuture(edge.backend.execute(request));
+          var outcome = CompletableFuture.completedFuture(http.backend.execute(request));
           if (!pending.isEmpty()) {
-            edge.backend.execute(pending.remove());
+            http.backend.execute(pending.remove());
           }
           return outcome;
         };
-    return edge.send("GET " + PATH);
+    return http.send("GET " + PATH);
   }
 
   @Test
@@ -71,8 +71,8 @@ class FieldRoutesTest {
 
   @Test
   void returnsTheFieldsOfAnObjectThatWasRecreatedDuringTheRead() throws Exception {
-    RawConnection.Response answer = readDuring(write(KEY, null), write(KEY.inMap("oats"), "9"));
-    assertThat(answer.status()).isEqualTo(200);
-    assertThat(answer.text()).contains("oats").doesNotContain("rye");
+    RawConnection.Response response = readDuring(write(KEY, null), write(KEY.inMap("oats"), "9"));
+    assertThat(response.status()).isEqualTo(200);
+    assertThat(response.text()).contains("oats").doesNotContain("rye");
   }
 }

@@ -23,14 +23,14 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ObjectRoutesTest {
   private static final String KEY = "/v1/buckets/b/keys/k";
 
-  @RegisterExtension static final TestHttpServer edge = TestHttpServer.start();
+  @RegisterExtension static final TestHttpServer http = TestHttpServer.start();
 
   private static RawConnection.Response put(String body, String... headers) throws Exception {
-    return edge.sendWithBody("PUT " + KEY, body, headers);
+    return http.sendWithBody("PUT " + KEY, body, headers);
   }
 
   private static RawConnection.Response get(String... headers) throws Exception {
-    return edge.send("GET " + KEY, headers);
+    return http.send("GET " + KEY, headers);
   }
 
   @Test
@@ -57,17 +57,17 @@ class ObjectRoutesTest {
   }
 
   @Test
-  void headIsGetWithoutTheBody() throws Exception {
+  void headReturnsTheHeadersOfGetWithoutTheBody() throws Exception {
     put("hello", "Content-Type: a/b", "Content-Encoding: gzip");
-    RawConnection.Response get = edge.send("GET " + KEY, "X-Request-Id: same");
-    RawConnection.Response head = edge.send("HEAD " + KEY, "X-Request-Id: same");
+    RawConnection.Response get = http.send("GET " + KEY, "X-Request-Id: same");
+    RawConnection.Response head = http.send("HEAD " + KEY, "X-Request-Id: same");
     assertThat(head.status()).isEqualTo(200);
     assertThat(head.body()).isEmpty();
     assertThat(head.headers())
         .filteredOn(header -> !header.getKey().equals("date"))
         .containsExactlyElementsOf(
             get.headers().stream().filter(h -> !h.getKey().equals("date")).toList());
-    assertThat(edge.send("HEAD /v1/buckets/b/keys/none").header("content-length")).isNotNull();
+    assertThat(http.send("HEAD /v1/buckets/b/keys/none").header("content-length")).isNotNull();
   }
 
   @ParameterizedTest
@@ -88,17 +88,17 @@ class ObjectRoutesTest {
 
   @Test
   void rejectsPartialWriteWithContentRange() throws Exception {
-    RawConnection.Response answer = put("x", "Content-Range: bytes 0-0/5");
-    assertThat(answer.status()).isEqualTo(400);
-    assertThat(answer.text()).contains("Content-Range");
-    assertThat(edge.backend.requests).isEmpty();
+    RawConnection.Response response = put("x", "Content-Range: bytes 0-0/5");
+    assertThat(response.status()).isEqualTo(400);
+    assertThat(response.text()).contains("Content-Range");
+    assertThat(http.backend.requests).isEmpty();
   }
 
   @Test
   void contentTypeDefaultsToOctetStream() throws Exception {
     put("x");
     assertThat(get().header("content-type")).isEqualTo("application/octet-stream");
-    edge.send("PUT " + KEY);
+    http.send("PUT " + KEY);
     assertThat(get().header("content-type")).isEqualTo("application/octet-stream");
     assertThat(get().header("content-length")).isEqualTo("0");
   }
@@ -113,10 +113,10 @@ class ObjectRoutesTest {
         "Content-Encoding: gzip,,br"
       })
   void rejectsMalformedContentTypeOrEncoding(String header) throws Exception {
-    RawConnection.Response answer = put("x", header);
-    assertThat(answer.status()).isEqualTo(400);
-    assertThat(answer.text()).contains("header Content-");
-    assertThat(edge.backend.requests).isEmpty();
+    RawConnection.Response response = put("x", header);
+    assertThat(response.status()).isEqualTo(400);
+    assertThat(response.text()).contains("header Content-");
+    assertThat(http.backend.requests).isEmpty();
   }
 
   @Test
@@ -127,50 +127,50 @@ class ObjectRoutesTest {
 
   @Test
   void postWritesAValueLikePut() throws Exception {
-    RawConnection.Response answer = edge.sendWithBody("POST " + KEY, "x");
-    assertThat(answer.status()).isEqualTo(204);
-    assertThat(answer.header("etag")).isNotNull();
+    RawConnection.Response response = http.sendWithBody("POST " + KEY, "x");
+    assertThat(response.status()).isEqualTo(204);
+    assertThat(response.header("etag")).isNotNull();
     assertThat(get().text()).isEqualTo("x");
   }
 
   @Test
   void missingKeyReturns404WithContextAndQuorumHeaders() throws Exception {
-    RawConnection.Response answer = get();
-    assertThat(answer.status()).isEqualTo(404);
-    assertThat(answer.header("content-type")).isEqualTo("application/problem+json");
-    assertThat(answer.text()).contains("\"type\":\"/problems/not-found\"", "\"status\":404");
-    assertThat(answer.header("aitta-context")).isNotEmpty();
-    assertThat(answer.header("aitta-quorum")).isEqualTo("2/3");
-    assertThat(answer.header("vary")).isEqualTo("Accept");
+    RawConnection.Response response = get();
+    assertThat(response.status()).isEqualTo(404);
+    assertThat(response.header("content-type")).isEqualTo("application/problem+json");
+    assertThat(response.text()).contains("\"type\":\"/problems/not-found\"", "\"status\":404");
+    assertThat(response.header("aitta-context")).isNotEmpty();
+    assertThat(response.header("aitta-quorum")).isEqualTo("2/3");
+    assertThat(response.header("vary")).isEqualTo("Accept");
   }
 
   @Test
   void deleteReturnsAContextButNoEtag() throws Exception {
     put("x");
-    RawConnection.Response answer = edge.send("DELETE " + KEY);
-    assertThat(answer.status()).isEqualTo(204);
-    assertThat(answer.header("aitta-context")).isNotEmpty();
-    assertThat(answer.header("aitta-quorum")).isEqualTo("2/3");
-    assertThat(answer.header("etag")).isNull();
+    RawConnection.Response response = http.send("DELETE " + KEY);
+    assertThat(response.status()).isEqualTo(204);
+    assertThat(response.header("aitta-context")).isNotEmpty();
+    assertThat(response.header("aitta-quorum")).isEqualTo("2/3");
+    assertThat(response.header("etag")).isNull();
     assertThat(get().status()).isEqualTo(404);
-    assertThat(edge.send("DELETE " + KEY).status()).isEqualTo(204);
+    assertThat(http.send("DELETE " + KEY).status()).isEqualTo(204);
   }
 
   @Test
-  void contextDecidesWhatAWriteSupersedes() throws Exception {
+  void contextHeaderDeterminesWhichVersionsAWriteSupersedes() throws Exception {
     String context = put("1").header("aitta-context");
     put("2", "Aitta-Context: " + context);
     put("3", "Aitta-Context: none");
     put("4", "Aitta-Context:");
     put("5");
-    assertThat(edge.backend.requests.stream().map(r -> ((Request.Write) r).supersedes()))
+    assertThat(http.backend.requests.stream().map(r -> ((Request.Write) r).supersedes()))
         .satisfiesExactly(
             first -> assertThat(first).isEqualTo(Request.Supersedes.AllKnown.INSTANCE),
             second ->
                 assertThat(second)
                     .isEqualTo(
                         new Request.Supersedes.Exactly(
-                            edge.backend.tokens().decode(Key.of("b", "k"), context))),
+                            http.backend.tokens().decode(Key.of("b", "k"), context))),
             third -> assertThat(third).isEqualTo(Request.Supersedes.Nothing.INSTANCE),
             fourth -> assertThat(fourth).isEqualTo(Request.Supersedes.Nothing.INSTANCE),
             fifth -> assertThat(fifth).isEqualTo(Request.Supersedes.AllKnown.INSTANCE));
@@ -179,30 +179,30 @@ class ObjectRoutesTest {
   @Test
   void rejectsForeignCorruptedOrOversizedContextTokens() throws Exception {
     String context = put("1").header("aitta-context");
-    String other = edge.send("GET /v1/buckets/b/keys/other").header("aitta-context");
-    edge.backend.requests.clear();
+    String other = http.send("GET /v1/buckets/b/keys/other").header("aitta-context");
+    http.backend.requests.clear();
     String[] wrong = {
       other, context.substring(1), context + "AAAA", "None", "ä", "x".repeat(8200), context + " x"
     };
     for (String token : wrong) {
-      RawConnection.Response answer = put("2", "Aitta-Context: " + token);
-      assertThat(answer.status()).as(token).isEqualTo(400);
-      assertThat(answer.text()).contains("Aitta-Context");
+      RawConnection.Response response = put("2", "Aitta-Context: " + token);
+      assertThat(response.status()).as(token).isEqualTo(400);
+      assertThat(response.text()).contains("Aitta-Context");
     }
     RawConnection.Response twice =
         put("2", "Aitta-Context: " + context, "Aitta-Context: " + context);
     assertThat(twice.text()).contains("Aitta-Context is given twice");
-    assertThat(edge.backend.requests).isEmpty();
+    assertThat(http.backend.requests).isEmpty();
   }
 
   @Test
   void passesQueryParametersToTheStore() throws Exception {
-    edge.send("GET " + KEY + "?r=2&strict=true&timeout=1500ms");
-    edge.send("DELETE " + KEY + "?w=all&strict=false&timeout=1ms");
-    edge.send("GET " + KEY);
+    http.send("GET " + KEY + "?r=2&strict=true&timeout=1500ms");
+    http.send("DELETE " + KEY + "?w=all&strict=false&timeout=1ms");
+    http.send("GET " + KEY);
     Key key = Key.of("b", "k");
     Duration timeout = Duration.ofMillis(1500);
-    assertThat(edge.backend.requests)
+    assertThat(http.backend.requests)
         .satisfiesExactly(
             read ->
                 assertThat(read)
@@ -223,13 +223,13 @@ class ObjectRoutesTest {
   @Test
   void bucketPropertiesSupplyDefaultsForOmittedParameters() throws Exception {
     Duration hour = Duration.ofHours(1);
-    edge.backend.properties.put(
+    http.backend.properties.put(
         "b", BucketSamples.of(ConsistencyLevel.ALL, ConsistencyLevel.ONE, true, true, hour));
     put("x");
     get();
-    edge.sendWithBody("PUT " + KEY + "?w=2&strict=false&ttl=1d", "x");
+    http.sendWithBody("PUT " + KEY + "?w=2&strict=false&ttl=1d", "x");
     long now = System.currentTimeMillis();
-    assertThat(edge.backend.requests)
+    assertThat(http.backend.requests)
         .satisfiesExactly(
             request -> {
               Request.Write write = (Request.Write) request;
@@ -270,27 +270,27 @@ class ObjectRoutesTest {
     "DELETE,ttl=1s,ttl",
     "DELETE,return=body,return"
   })
-  void invalidParameterIsRejectedByNameWithoutCallingTheStore(
-      String method, String query, String name) throws Exception {
-    RawConnection.Response answer = edge.send(method + " " + KEY + "?" + query);
-    assertThat(answer.status()).isEqualTo(400);
+  void errorForAnInvalidParameterNamesTheParameter(String method, String query, String name)
+      throws Exception {
+    RawConnection.Response response = http.send(method + " " + KEY + "?" + query);
+    assertThat(response.status()).isEqualTo(400);
     if (!method.equals("HEAD")) {
-      assertThat(answer.text())
+      assertThat(response.text())
           .contains("/problems/invalid-request")
           .contains("parameter '" + name + "'");
     }
-    assertThat(edge.backend.requests).isEmpty();
+    assertThat(http.backend.requests).isEmpty();
   }
 
   @Test
   void writeWithReturnBodyRespondsLikeARead() throws Exception {
     RawConnection.Response single =
-        edge.sendWithBody("PUT " + KEY + "?return=body", "one", "Content-Type: a/b");
+        http.sendWithBody("PUT " + KEY + "?return=body", "one", "Content-Type: a/b");
     assertThat(single.status()).isEqualTo(200);
     assertThat(single.text()).isEqualTo("one");
     assertThat(single.header("content-type")).isEqualTo("a/b");
     RawConnection.Response withSibling =
-        edge.sendWithBody(
+        http.sendWithBody(
             "PUT " + KEY + "?return=body", "two", "Aitta-Context: none", "Accept: text/html");
     assertThat(withSibling.status()).isEqualTo(300);
     assertThat(withSibling.header("aitta-context")).isEqualTo(get().header("aitta-context"));
@@ -298,7 +298,7 @@ class ObjectRoutesTest {
 
   @Test
   void readReportsTheExpiryTime() throws Exception {
-    edge.sendWithBody("PUT " + KEY + "?ttl=1h", "x");
+    http.sendWithBody("PUT " + KEY + "?ttl=1h", "x");
     long expires = HttpDates.parse(get().header("aitta-expires"));
     long hour = Duration.ofHours(1).toMillis();
     assertThat(expires - System.currentTimeMillis()).isBetween(hour - 60_000, hour);
@@ -308,20 +308,20 @@ class ObjectRoutesTest {
   void lastModifiedIsNeverLaterThanDate() throws Exception {
     for (int i = 0; i < 20; i++) {
       put("x");
-      RawConnection.Response answer = get();
-      assertThat(HttpDates.parse(answer.header("last-modified")))
-          .isLessThanOrEqualTo(HttpDates.parse(answer.header("date")));
+      RawConnection.Response response = get();
+      assertThat(HttpDates.parse(response.header("last-modified")))
+          .isLessThanOrEqualTo(HttpDates.parse(response.header("date")));
     }
-    edge.backend.writeFromTheFuture(Key.of("b", "k"));
-    RawConnection.Response answer = get();
-    assertThat(HttpDates.parse(answer.header("last-modified")))
-        .isLessThanOrEqualTo(HttpDates.parse(answer.header("date")));
+    http.backend.writeFromTheFuture(Key.of("b", "k"));
+    RawConnection.Response response = get();
+    assertThat(HttpDates.parse(response.header("last-modified")))
+        .isLessThanOrEqualTo(HttpDates.parse(response.header("date")));
   }
 
   @ParameterizedTest
   @CsvSource({"503,quorum-not-met", "503,not-ready", "429,overloaded", "409,too-many-siblings"})
   void storeFailuresBecomeProblemDocuments(int status, String name) throws Exception {
-    edge.backend.script =
+    http.backend.script =
         request ->
             CompletableFuture.completedFuture(
                 switch (name) {
@@ -330,31 +330,31 @@ class ObjectRoutesTest {
                   case "overloaded" -> new Outcome.Overloaded("busy");
                   default -> new Outcome.TooManySiblings(101, 7);
                 });
-    RawConnection.Response answer = put("x");
-    assertThat(answer.status()).isEqualTo(status);
-    assertThat(answer.text()).contains("/problems/" + name);
-    boolean tellsWhen = status == 429 || name.equals("not-ready");
-    assertThat(answer.header("retry-after")).isEqualTo(tellsWhen ? "1" : null);
+    RawConnection.Response response = put("x");
+    assertThat(response.status()).isEqualTo(status);
+    assertThat(response.text()).contains("/problems/" + name);
+    boolean hasRetryAfter = status == 429 || name.equals("not-ready");
+    assertThat(response.header("retry-after")).isEqualTo(hasRetryAfter ? "1" : null);
     if (name.equals("quorum-not-met")) {
-      assertThat(answer.text()).contains("\"required\":2,\"received\":1");
+      assertThat(response.text()).contains("\"required\":2,\"received\":1");
     }
   }
 
   @Test
-  void storeExceptionReturns500WithAnErrorIdAndKeepsTheConnectionOpen() throws Exception {
-    try (RawConnection connection = edge.connect()) {
-      edge.backend.script = request -> CompletableFuture.failedFuture(new RuntimeException("boom"));
+  void storeExceptionReturns500WithoutClosingTheConnection() throws Exception {
+    try (RawConnection connection = http.connect()) {
+      http.backend.script = request -> CompletableFuture.failedFuture(new RuntimeException("boom"));
       connection.send(TestHttpServer.request("GET " + KEY, ""));
       RawConnection.Response failed = connection.read();
       assertThat(failed.status()).isEqualTo(500);
       assertThat(failed.text()).containsPattern("\"id\":\"[0-9a-f]{12}\"").doesNotContain("boom");
-      edge.backend.script =
+      http.backend.script =
           request -> {
             throw new IllegalStateException("bang");
           };
       connection.send(TestHttpServer.request("GET " + KEY, ""));
       assertThat(connection.read().status()).isEqualTo(500);
-      edge.backend.script = null;
+      http.backend.script = null;
       connection.send(TestHttpServer.request("GET " + KEY, ""));
       assertThat(connection.read().status()).isEqualTo(404);
     }
@@ -362,24 +362,24 @@ class ObjectRoutesTest {
 
   @Test
   void unreadyNodeReturns503WithoutCallingTheStore() throws Exception {
-    edge.backend.notReady = "this node waits for its ring";
-    RawConnection.Response answer = put("x");
-    assertThat(answer.status()).isEqualTo(503);
-    assertThat(answer.text()).contains("/problems/not-ready", "waits for its ring");
-    assertThat(answer.header("retry-after")).isNotNull();
-    assertThat(edge.backend.requests).isEmpty();
+    http.backend.notReady = "this node waits for its ring";
+    RawConnection.Response response = put("x");
+    assertThat(response.status()).isEqualTo(503);
+    assertThat(response.text()).contains("/problems/not-ready", "waits for its ring");
+    assertThat(response.header("retry-after")).isNotNull();
+    assertThat(http.backend.requests).isEmpty();
   }
 
   @Test
   void immediatelySupersededWriteStillReportsSuccess() throws Exception {
-    edge.backend.script =
+    http.backend.script =
         request -> {
-          Outcome.WriteDone done = (Outcome.WriteDone) edge.backend.execute(request);
+          Outcome.WriteDone done = (Outcome.WriteDone) http.backend.execute(request);
           return CompletableFuture.completedFuture(
               new Outcome.WriteDone(Siblings.EMPTY, done.dot(), done.seen(), 2, 3));
         };
-    RawConnection.Response answer = edge.sendWithBody("PUT " + KEY + "?return=body", "x");
-    assertThat(answer.status()).isEqualTo(204);
-    assertThat(answer.header("etag")).isNotNull();
+    RawConnection.Response response = http.sendWithBody("PUT " + KEY + "?return=body", "x");
+    assertThat(response.status()).isEqualTo(204);
+    assertThat(response.header("etag")).isNotNull();
   }
 }

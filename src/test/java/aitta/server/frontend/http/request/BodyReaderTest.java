@@ -27,7 +27,7 @@ class BodyReaderTest {
   private static final String PUT = "PUT /v1/buckets/b/keys/k";
   private static final int MAX = TestHttpServer.MAX_VALUE;
 
-  @RegisterExtension static final TestHttpServer edge = TestHttpServer.start();
+  @RegisterExtension static final TestHttpServer http = TestHttpServer.start();
 
   @RegisterExtension
   static final TestHttpServer shortStallServer =
@@ -38,15 +38,15 @@ class BodyReaderTest {
   }
 
   private static byte[] stored() {
-    return edge.backend.state.get(Key.of("b", "k")).versions().get(0).value();
+    return http.backend.state.get(Key.of("b", "k")).versions().get(0).value();
   }
 
-  private static void isTooLarge(RawConnection.Response answer) throws Exception {
-    assertThat(answer.status()).isEqualTo(413);
-    Problem problem = Json.MAPPER.readValue(answer.body(), Problem.class);
+  private static void isTooLarge(RawConnection.Response response) throws Exception {
+    assertThat(response.status()).isEqualTo(413);
+    Problem problem = Json.MAPPER.readValue(response.body(), Problem.class);
     assertThat(problem.type()).isEqualTo("/problems/value-too-large");
     assertThat(problem.limit()).isEqualTo(MAX);
-    assertThat(edge.backend.requests).isEmpty();
+    assertThat(http.backend.requests).isEmpty();
   }
 
   private static byte[] random(int size) {
@@ -66,8 +66,8 @@ class BodyReaderTest {
   void acceptsTheLargestValueRegardlessOfSocketWriteSizes() throws Exception {
     byte[] value = random(MAX);
     for (int cut : new int[] {MAX, 70_000, 1_000, 777}) {
-      edge.backend.reset();
-      try (RawConnection connection = edge.connect()) {
+      http.backend.reset();
+      try (RawConnection connection = http.connect()) {
         connection.send(head("Content-Length: " + MAX));
         for (int at = 0; at < MAX; at += cut) {
           connection.send(java.util.Arrays.copyOfRange(value, at, Math.min(MAX, at + cut)));
@@ -81,7 +81,7 @@ class BodyReaderTest {
   @Test
   void reassemblesAChunkedBody() throws Exception {
     byte[] value = random(MAX);
-    try (RawConnection connection = edge.connect()) {
+    try (RawConnection connection = http.connect()) {
       connection.send(head("Transfer-Encoding: chunked"));
       for (int at = 0; at < MAX; at += 10_000) {
         connection.send(chunk(java.util.Arrays.copyOfRange(value, at, at + 10_000)));
@@ -91,16 +91,16 @@ class BodyReaderTest {
       assertThat(stored()).isEqualTo(value);
       connection.send(head("Transfer-Encoding: chunked")).send(chunk(value)).send("0\r\n\r\n");
       assertThat(connection.read().status()).isEqualTo(204);
-      assertThat(edge.server.bodyBytes()).isZero();
+      assertThat(http.server.bodyBytes()).isZero();
     }
   }
 
   @Test
   void rejectsOversizedContentLengthBeforeTheBodyArrives() throws Exception {
-    try (RawConnection connection = edge.connect()) {
+    try (RawConnection connection = http.connect()) {
       isTooLarge(connection.send(head("Content-Length: " + (MAX + 1))).read());
     }
-    try (RawConnection connection = edge.connect()) {
+    try (RawConnection connection = http.connect()) {
       isTooLarge(connection.send(head("Content-Length: 999999999999999")).read());
     }
   }
@@ -109,7 +109,7 @@ class BodyReaderTest {
   void clientThatSendsAnOversizedBodyBeforeReadingStillGets413() throws Exception {
     byte[] part = new byte[100_000];
     int parts = 300; // enough to overflow the socket buffers on both sides
-    try (RawConnection connection = edge.connect()) {
+    try (RawConnection connection = http.connect()) {
       connection.send(head("Content-Length: " + parts * part.length));
       for (int i = 0; i < parts; i++) {
         connection.send(part);
@@ -117,8 +117,8 @@ class BodyReaderTest {
       isTooLarge(connection.read());
       assertThat(connection.isAtEnd()).isTrue();
     }
-    edge.backend.reset();
-    try (RawConnection connection = edge.connect()) {
+    http.backend.reset();
+    try (RawConnection connection = http.connect()) {
       connection.send(head("Transfer-Encoding: chunked"));
       for (int i = 0; i < parts; i++) {
         connection.send(chunk(part));
@@ -129,25 +129,25 @@ class BodyReaderTest {
 
   @Test
   void rejectsAChunkedBodyOnceItExceedsTheLimit() throws Exception {
-    try (RawConnection connection = edge.connect()) {
+    try (RawConnection connection = http.connect()) {
       connection.send(head("Transfer-Encoding: chunked"));
       connection.send(chunk(new byte[MAX])).send(chunk(new byte[1]));
       isTooLarge(connection.read());
     }
-    try (RawConnection connection = edge.connect()) {
+    try (RawConnection connection = http.connect()) {
       connection.send(head("Transfer-Encoding: chunked"));
       isTooLarge(connection.send(chunk(new byte[MAX + 1])).read());
     }
-    try (RawConnection connection = edge.connect()) {
+    try (RawConnection connection = http.connect()) {
       connection.send(head("Transfer-Encoding: chunked"));
       isTooLarge(connection.send(Integer.toHexString(BatchHandlers.MAX_BYTES + 1) + "\r\n").read());
     }
-    assertThat(edge.server.bodyBytes()).isZero();
+    assertThat(http.server.bodyBytes()).isZero();
   }
 
   @Test
   void sends100ContinueOnlyForAcceptableRequests() throws Exception {
-    try (RawConnection connection = edge.connect()) {
+    try (RawConnection connection = http.connect()) {
       connection.send(head("Content-Length: 5", "Expect: 100-continue"));
       assertThat(connection.read().status()).isEqualTo(100);
       assertThat(connection.send("hello").read().status()).isEqualTo(204);
@@ -155,12 +155,12 @@ class BodyReaderTest {
       assertThat(connection.read().status()).isEqualTo(100);
       assertThat(connection.send("again").read().status()).isEqualTo(204);
     }
-    edge.backend.requests.clear();
-    try (RawConnection connection = edge.connect()) {
+    http.backend.requests.clear();
+    try (RawConnection connection = http.connect()) {
       connection.send(head("Content-Length: " + (MAX + 1), "Expect: 100-continue"));
       isTooLarge(connection.read());
     }
-    try (RawConnection connection = edge.connect()) {
+    try (RawConnection connection = http.connect()) {
       connection.send(
           TestHttpServer.request(PUT + "?bad=1", "", "Content-Length: 5", "Expect: 100-continue"));
       assertThat(connection.read().status()).isEqualTo(400);
@@ -172,10 +172,10 @@ class BodyReaderTest {
   void bodyThatStopsArrivingIsTimedOut(String framing) throws Exception {
     try (RawConnection connection = shortStallServer.connect()) {
       connection.send(head(framing) + (framing.startsWith("T") ? chunk(new byte[5]) : "hello"));
-      RawConnection.Response answer = connection.read();
-      assertThat(answer.status()).isEqualTo(408);
-      assertThat(answer.text()).contains("/problems/request-timeout", "after 5 bytes");
-      assertThat(answer.header("connection")).isEqualTo("close");
+      RawConnection.Response response = connection.read();
+      assertThat(response.status()).isEqualTo(408);
+      assertThat(response.text()).contains("/problems/request-timeout", "after 5 bytes");
+      assertThat(response.header("connection")).isEqualTo("close");
       assertThat(connection.isAtEnd()).isTrue();
     }
     assertThat(shortStallServer.backend.requests).isEmpty();
@@ -185,37 +185,37 @@ class BodyReaderTest {
   @Test
   void disconnectDuringUploadReleasesAllResources() throws Exception {
     for (int i = 0; i < 20; i++) {
-      RawConnection connection = edge.connect();
+      RawConnection connection = http.connect();
       connection.send(head("Content-Length: 50000")).send(new byte[1_000]);
       connection.close();
     }
-    Awaitility.await().until(() -> edge.server.bodyBytes() == 0);
-    Awaitility.await().until(() -> edge.server.open() == 0);
-    assertThat(edge.backend.requests).isEmpty();
+    Awaitility.await().until(() -> http.server.bodyBytes() == 0);
+    Awaitility.await().until(() -> http.server.open() == 0);
+    assertThat(http.backend.requests).isEmpty();
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"zz\r\n", "5\r\nhelloXX", "5;" + "x", "-1\r\n"})
   void malformedChunksAreRefused(String chunks) throws Exception {
-    try (RawConnection connection = edge.connect()) {
+    try (RawConnection connection = http.connect()) {
       connection.send(head("Transfer-Encoding: chunked")).send(chunks);
       connection.send(chunks.endsWith("x") ? "x".repeat(300) : "");
-      RawConnection.Response answer = connection.read();
-      assertThat(answer.status()).isEqualTo(400);
-      assertThat(answer.text()).contains("/problems/invalid-request");
+      RawConnection.Response response = connection.read();
+      assertThat(response.status()).isEqualTo(400);
+      assertThat(response.text()).contains("/problems/invalid-request");
     }
-    assertThat(edge.backend.requests).isEmpty();
+    assertThat(http.backend.requests).isEmpty();
   }
 
   @Test
   void rejectedRequestWithASmallBodyKeepsTheConnectionOpen() throws Exception {
-    try (RawConnection connection = edge.connect()) {
+    try (RawConnection connection = http.connect()) {
       for (String framing : new String[] {"Content-Length: 5", "Transfer-Encoding: chunked"}) {
         connection.send(TestHttpServer.request(PUT + "?bad=1", "", framing));
         connection.send(framing.startsWith("T") ? "5\r\nhello\r\n0\r\n\r\n" : "hello");
-        RawConnection.Response answer = connection.read();
-        assertThat(answer.status()).isEqualTo(400);
-        assertThat(answer.header("connection")).isNull();
+        RawConnection.Response response = connection.read();
+        assertThat(response.status()).isEqualTo(400);
+        assertThat(response.header("connection")).isNull();
       }
       connection.send(TestHttpServer.request("GET /health/live", ""));
       assertThat(connection.read().status()).isEqualTo(200);
@@ -224,7 +224,7 @@ class BodyReaderTest {
 
   @Test
   void errorResponseIsSentEvenIfTheBodyNeverArrives() throws Exception {
-    try (RawConnection connection = edge.connect()) {
+    try (RawConnection connection = http.connect()) {
       connection.send(TestHttpServer.request(PUT + "?bad=1", "", "Content-Length: 5"));
       assertThat(connection.read().status()).isEqualTo(400);
       assertThat(connection.isAtEnd()).isTrue();
@@ -233,7 +233,7 @@ class BodyReaderTest {
 
   @Test
   void ignoresAShortBodyOnGetAndDelete() throws Exception {
-    try (RawConnection connection = edge.connect()) {
+    try (RawConnection connection = http.connect()) {
       for (String method : new String[] {"GET", "DELETE"}) {
         connection.send(
             TestHttpServer.request(method + " /v1/buckets/b/keys/k", "", "Content-Length: 5"));
@@ -244,18 +244,18 @@ class BodyReaderTest {
 
   @Test
   void rejectsALongBodyOnDelete() throws Exception {
-    RawConnection.Response answer =
-        edge.send("DELETE /v1/buckets/b/keys/k", "Content-Length: 70000");
-    assertThat(answer.status()).isEqualTo(413);
-    assertThat(answer.text()).contains("\"limit\":65536");
-    assertThat(edge.backend.requests).isEmpty();
+    RawConnection.Response response =
+        http.send("DELETE /v1/buckets/b/keys/k", "Content-Length: 70000");
+    assertThat(response.status()).isEqualTo(413);
+    assertThat(response.text()).contains("\"limit\":65536");
+    assertThat(http.backend.requests).isEmpty();
   }
 
   @Test
-  void jdkHttpClientHandlesUploadsContinueAnd413() throws Exception {
+  void uploadsWorkWithTheJdkHttpClient() throws Exception {
     HttpClient client = HttpClient.newHttpClient();
     URI uri =
-        URI.create("http://127.0.0.1:" + edge.server.address().getPort() + "/v1/buckets/b/keys/k");
+        URI.create("http://127.0.0.1:" + http.server.address().getPort() + "/v1/buckets/b/keys/k");
     var request = java.net.http.HttpRequest.newBuilder(uri).timeout(Duration.ofSeconds(10));
     byte[] value = random(50_000);
     HttpResponse<Void> put =
@@ -277,6 +277,6 @@ class BodyReaderTest {
       assertThat(refused.statusCode()).isEqualTo(413);
       assertThat(refused.body()).contains("\"limit\":" + MAX);
     }
-    assertThat(edge.backend.requests).hasSize(3).allMatch(r -> r instanceof Request);
+    assertThat(http.backend.requests).hasSize(3).allMatch(r -> r instanceof Request);
   }
 }

@@ -62,7 +62,7 @@ class PercentTextTest {
   }
 
   @Test
-  void plusIsAPlusInPathsAndASpaceInForms() throws Exception {
+  void plusSignIsDecodedAsASpaceOnlyInQueries() throws Exception {
     assertThat(PercentText.decodePath("a+b")).isEqualTo("a+b".getBytes(StandardCharsets.US_ASCII));
     assertThat(PercentText.decodeForm("a+b")).isEqualTo("a b");
     assertThat(PercentText.decodeForm("a%2Bb")).isEqualTo("a+b");
@@ -70,7 +70,7 @@ class PercentTextTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"%", "a%2", "%zz", "%1g", "%-1", "%%41"})
-  void rejectsMalformedEscapeAndExplainsHowToEncodePercent(String text) {
+  void errorForAMalformedEscapeExplainsHowToEncodePercent(String text) {
     assertThatThrownBy(() -> PercentText.decodePath(text))
         .isInstanceOf(Refusal.class)
         .hasMessageContaining("%25");

@@ -74,7 +74,7 @@ class QueryTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"", "yes", "TRUE", "1"})
-  void flagIsTrueOrFalse(String text) {
+  void booleanParameterAcceptsOnlyTrueOrFalse(String text) {
     assertThatThrownBy(() -> parse("strict=" + text).flag("strict", false))
         .hasMessageContaining("true or false");
   }

@@ -43,11 +43,11 @@ class ChannelsTest {
   }
 
   private RecordingSubscriber listen(int node, Kind kind, String name) {
-    RecordingSubscriber heard = new RecordingSubscriber();
+    RecordingSubscriber subscriber = new RecordingSubscriber();
     Topic topic = nodes.of(node).topic(BUCKET, kind, ascii(name));
     join(nodes.of(node).expect(List.of(topic)));
-    nodes.of(node).listen(topic, heard);
-    return heard;
+    nodes.of(node).listen(topic, subscriber);
+    return subscriber;
   }
 
   private long publish(int node, String channel, String message) {
@@ -91,22 +91,23 @@ class ChannelsTest {
       assertThat(publish(i % 3, "news", message)).isEqualTo(6);
       expected.add(message);
     }
-    assertThat(all).allSatisfy(heard -> assertThat(heard.all).containsExactlyElementsOf(expected));
+    assertThat(all)
+        .allSatisfy(subscriber -> assertThat(subscriber.all).containsExactlyElementsOf(expected));
   }
 
   @Test
   void messagesAreForwardedOnlyToNodesWithSubscribers() {
-    RecordingSubscriber heard = listen(1, Kind.CHANNEL, "news");
+    RecordingSubscriber subscriber = listen(1, Kind.CHANNEL, "news");
     assertThat(publish(0, "news", "1")).isEqualTo(1);
     assertThat(publish(0, "weather", "2")).isZero();
     assertThat(nodes.sent).hasValue(1);
-    assertThat(heard.all).containsExactly("1");
+    assertThat(subscriber.all).containsExactly("1");
   }
 
   @Test
   void forwardingStopsAfterTheLastSubscriberLeaves() {
-    RecordingSubscriber heard = listen(1, Kind.CHANNEL, "news");
-    nodes.of(1).leave(nodes.of(1).topic(BUCKET, Kind.CHANNEL, ascii("news")), heard);
+    RecordingSubscriber subscriber = listen(1, Kind.CHANNEL, "news");
+    nodes.of(1).leave(nodes.of(1).topic(BUCKET, Kind.CHANNEL, ascii("news")), subscriber);
     await()
         .untilAsserted(
             () -> {
@@ -115,18 +116,18 @@ class ChannelsTest {
               publish(0, "news", "1");
               assertThat(nodes.sent).hasValue(before);
             });
-    assertThat(heard.all).isEmpty();
+    assertThat(subscriber.all).isEmpty();
   }
 
   @Test
-  void unresponsiveNodeDoesNotStallPublishersAndReceivesAgainAfterRecovery() {
+  void publishersSkipAnUnresponsiveNodeUntilItRecovers() {
     RecordingSubscriber cut = listen(1, Kind.CHANNEL, "news");
-    RecordingSubscriber well = listen(2, Kind.CHANNEL, "news");
+    RecordingSubscriber healthy = listen(2, Kind.CHANNEL, "news");
     nodes.cut(1);
     for (int i = 0; i < 100; i++) { // This would take 50 s if each message waited for the timeout.
       publish(0, "news", "" + i);
     }
-    assertThat(well.all).hasSize(100);
+    assertThat(healthy.all).hasSize(100);
     assertThat(cut.all).isEmpty();
     nodes.heal();
     await()
@@ -140,7 +141,7 @@ class ChannelsTest {
   @Test
   void subscriptionMadeDuringAPartitionIsAnnouncedAfterItHeals() {
     nodes.cut(1);
-    RecordingSubscriber heard = listen(1, Kind.CHANNEL, "news");
+    RecordingSubscriber subscriber = listen(1, Kind.CHANNEL, "news");
     publish(0, "news", "lost");
     nodes.heal();
     await()
@@ -148,9 +149,9 @@ class ChannelsTest {
             () -> {
               nodes.of(1).refreshInterests();
               publish(0, "news", "heard");
-              assertThat(heard.all).contains("heard");
+              assertThat(subscriber.all).contains("heard");
             });
-    assertThat(heard.all).doesNotContain("lost");
+    assertThat(subscriber.all).doesNotContain("lost");
   }
 
   @Test
@@ -169,7 +170,7 @@ class ChannelsTest {
 
   @Test
   void keyspaceNotificationsFollowTheConfiguredFlags() {
-    RecordingSubscriber heard = listen(1, Kind.PATTERN, "__key*");
+    RecordingSubscriber subscriber = listen(1, Kind.PATTERN, "__key*");
     AtomicInteger answered = new AtomicInteger();
     List<Notice> change = List.of(new Notice.Changed(Key.of(BUCKET, "a"), '$', "set"));
     for (String letters : List.of("", "KE", "K$", "EA", "gKE")) {
@@ -183,6 +184,6 @@ class ChannelsTest {
             List.of(new Notice.Published(BUCKET, false, ascii("__key"), ascii("end"))),
             answered::incrementAndGet);
     await().untilAsserted(() -> assertThat(answered).hasValue(6));
-    assertThat(heard.all).containsExactly("set", "a", "end");
+    assertThat(subscriber.all).containsExactly("set", "a", "end");
   }
 }

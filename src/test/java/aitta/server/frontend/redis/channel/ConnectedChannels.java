@@ -25,7 +25,7 @@ public final class ConnectedChannels implements AutoCloseable {
 
   private final List<NodeId> ids = new ArrayList<>();
   private final Map<NodeId, Node> nodes = new ConcurrentHashMap<>();
-  private final Set<NodeId> deaf = ConcurrentHashMap.newKeySet();
+  private final Set<NodeId> partitioned = ConcurrentHashMap.newKeySet();
 
   /** The number of published messages that were forwarded to another node. */
   final AtomicLong sent = new AtomicLong();
@@ -66,7 +66,7 @@ public final class ConnectedChannels implements AutoCloseable {
   }
 
   private boolean pass(NodeId from, NodeId to, Envelope envelope) {
-    if (deaf.contains(to) || deaf.contains(from)) {
+    if (partitioned.contains(to) || partitioned.contains(from)) {
       return true;
     }
     if (envelope.message() instanceof ChannelMessage.Deliver deliver) {
@@ -78,13 +78,13 @@ public final class ConnectedChannels implements AutoCloseable {
     return true;
   }
 
-  /** Drops all messages to and from a node, while the others still consider it reachable. */
+  /** Drops all messages to and from a node. The other nodes still consider that node reachable. */
   void cut(int node) {
-    deaf.add(ids.get(node));
+    partitioned.add(ids.get(node));
   }
 
   void heal() {
-    deaf.clear();
+    partitioned.clear();
   }
 
   public Channels of(int node) {

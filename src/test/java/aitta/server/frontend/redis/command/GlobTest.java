@@ -67,7 +67,7 @@ class GlobTest {
   }
 
   @Test
-  void matchesPatternsLongerThanTheKeyLimitInFull() {
+  void veryLongPatternsAreMatchedWithoutTruncation() {
     String common = "c".repeat(2_000);
     Random random = new Random(1);
     for (int i = 0; i < 500; i++) {
@@ -82,7 +82,7 @@ class GlobTest {
   }
 
   @Test
-  void prefixIsCutToTheMaximumKeyLength() {
+  void literalPrefixIsTruncatedToTheMaximumKeyLength() {
     assertThat(glob("a".repeat(5000)).prefix()).hasSize(1024);
   }
 

@@ -30,9 +30,9 @@ class SameAsRedisTest {
   @RegisterExtension static final RunningRedis REDIS = new RunningRedis(Protection.NONE);
 
   /**
-   * This binary from the redis-tools package acts as the server when it is invoked as {@code
-   * redis-server}. Using it avoids the server package, which starts a service on Aitta's default
-   * Redis port.
+   * The binary that serves as the reference Redis. It comes from the redis-tools package and acts
+   * as a server when it is invoked as {@code redis-server}. The redis-server package is avoided
+   * because installing it starts a service on port 6379, which Aitta also uses.
    */
   private static final Path SERVER = Path.of("/usr/bin/redis-check-rdb");
 
@@ -110,7 +110,10 @@ class SameAsRedisTest {
   private static final List<String> UNORDERED =
       List.of("HGETALL", "HKEYS", "HVALS", "SMEMBERS", "SUNION", "SINTER", "SDIFF", "KEYS");
 
-  /** The default seed also covers a floating-point sum that Redis rounds differently. */
+  /**
+   * The seed of the random commands. The default value generates, among others, a floating-point
+   * sum that Aitta and Redis round differently.
+   */
   private final long seed = Long.getLong("aitta.seed", -2669640320358965330L);
 
   private final Random random = new Random(seed);

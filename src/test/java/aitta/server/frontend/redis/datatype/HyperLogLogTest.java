@@ -17,7 +17,10 @@ import org.junit.jupiter.params.provider.CsvSource;
 class HyperLogLogTest {
   private static final int HEADER_BYTES = 16;
 
-  /** Returns an element whose length varies, to cover each tail of the hash function. */
+  /**
+   * Returns a distinct element for each {@code i}. The lengths vary, because the hash function
+   * reads 8 bytes at a time and treats the remaining bytes separately.
+   */
   private static byte[] element(int i) {
     return ("visitor-" + i + "x".repeat(i % 9)).getBytes(StandardCharsets.US_ASCII);
   }

@@ -114,32 +114,32 @@ class RespReaderTest {
 
   @Test
   void skipsAnOversizedCommandWithoutBufferingIt() throws Exception {
-    RespReader patient = new RespReader(MAX);
+    RespReader skipping = new RespReader(MAX);
     byte[] long1 = RespClient.command("SET", "a", "b".repeat(200_000), "c", "");
     byte[] many =
         ("*1100000\r\n" + "$0\r\n\r\n".repeat(1_100_000)).getBytes(StandardCharsets.UTF_8);
     for (byte[] command : List.of(long1, many)) {
-      patient.limit(MAX, true);
+      skipping.limit(MAX, true);
       for (int from = 0; from < command.length; from += 999) {
         int length = Math.min(999, command.length - from);
-        patient.add(ByteBuffer.wrap(command, from, length));
+        skipping.add(ByteBuffer.wrap(command, from, length));
         if (from + length < command.length) {
-          assertThat(patient.next()).isNull();
-          assertThat(patient.bytes()).isLessThan(10_000);
+          assertThat(skipping.next()).isNull();
+          assertThat(skipping.bytes()).isLessThan(10_000);
         }
       }
-      patient.add(ByteBuffer.wrap(RespClient.command("PING")));
-      assertThatThrownBy(patient::next).isInstanceOf(RespReader.TooLongException.class);
-      assertThat(patient.next()).hasSize(1);
+      skipping.add(ByteBuffer.wrap(RespClient.command("PING")));
+      assertThatThrownBy(skipping::next).isInstanceOf(RespReader.TooLongException.class);
+      assertThat(skipping.next()).hasSize(1);
     }
   }
 
   @Test
   void argumentAboveTheRedisMaximumIsAProtocolError() {
-    RespReader patient = new RespReader(MAX);
-    patient.limit(MAX, true);
-    patient.add(ByteBuffer.wrap("*1\r\n$536870913\r\n".getBytes(StandardCharsets.UTF_8)));
-    assertThatThrownBy(patient::next).hasMessage("invalid bulk length");
+    RespReader skipping = new RespReader(MAX);
+    skipping.limit(MAX, true);
+    skipping.add(ByteBuffer.wrap("*1\r\n$536870913\r\n".getBytes(StandardCharsets.UTF_8)));
+    assertThatThrownBy(skipping::next).hasMessage("invalid bulk length");
   }
 
   @Test

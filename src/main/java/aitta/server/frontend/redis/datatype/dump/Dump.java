@@ -55,7 +55,10 @@ public record Dump(ObjectType kind, Map<byte[], byte[]> fields, StreamDump strea
     return new Dump(ObjectType.STREAM, Map.of(), stream);
   }
 
-  /** Returns true for an empty collection, which cannot exist in Redis and is therefore invalid. */
+  /**
+   * Returns true for a list, hash, set or sorted set without elements. Such an object cannot exist
+   * in Redis, so its payload is invalid.
+   */
   boolean isEmpty() {
     return fields.isEmpty() && stream == null;
   }

@@ -40,7 +40,7 @@ final class DumpReader {
   private static final int OLD_STREAM = 15;
   private static final int NEW_STREAM = 21;
 
-  /** Marks a quicklist node that holds one large element instead of a listpack. */
+  /** The type code of a quicklist node that holds one large element instead of a listpack. */
   private static final int PLAIN = 1;
 
   private final ByteBuffer in;

@@ -17,9 +17,14 @@ import java.util.Map;
 /**
  * A stream in the DUMP payload format.
  *
- * <p>Redis stores the entries in nodes, each with a base id and a listpack. The listpack holds the
- * counts of live and deleted entries, the field names that most entries share, a zero, and then the
- * entries, whose ids are relative to the base id.
+ * <p>Redis stores the entries of a stream in nodes. Each node has a base id and a listpack, which
+ * holds, in this order:
+ *
+ * <ol>
+ *   <li>the number of live entries and the number of deleted entries
+ *   <li>the field names that most entries have in common, followed by a zero
+ *   <li>the entries, whose ids are stored as differences from the base id
+ * </ol>
  */
 public record StreamDump(List<Entry> entries, StreamHead head, List<StreamDump.SavedGroup> groups) {
   /** The number of entries written per listpack node. */
@@ -50,7 +55,10 @@ public record StreamDump(List<Entry> entries, StreamHead head, List<StreamDump.S
     groups.forEach(group -> writeGroup(out, group));
   }
 
-  /** Writes a group, its pending entries, and then each consumer with the ids that it owns. */
+  /**
+   * Writes a consumer group: its state, its pending entries, and then each consumer with the ids of
+   * that consumer's pending entries.
+   */
   private static void writeGroup(ByteArrayOutputStream out, SavedGroup group) {
     Dump.write(out, group.state().group());
     writeId(out, group.state().lastDelivered());

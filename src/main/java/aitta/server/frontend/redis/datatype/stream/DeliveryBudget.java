@@ -5,14 +5,15 @@ import aitta.core.strong.row.Transaction;
 import aitta.server.frontend.redis.command.CommandCall;
 
 /**
- * Limits how much one command delivers to a consumer. Without it, a consumer that reads a long
- * backlog without {@code COUNT} would exceed the size of a Raft entry on every attempt and never
- * make progress.
+ * Limits how much data one command delivers to a consumer. Without this limit, a consumer that
+ * reads a long backlog without {@code COUNT} would exceed the maximum size of a Raft entry on every
+ * attempt and never make progress.
  */
 final class DeliveryBudget {
   /**
-   * The limit on the bytes of stream entries read plus rows changed. It leaves room because the
-   * reply may be stored in the same Raft entry.
+   * The limit on the size of the stream entries that a command reads plus the rows that it changes.
+   * The limit is a quarter of the maximum for one Raft entry, because the reply may be stored in
+   * the same entry.
    */
   private static final long MAX_BYTES = Transaction.MAX_BYTES / 4;
 

@@ -20,7 +20,7 @@ import java.util.List;
 public final class PendingCommands {
   private static final int DEFAULT_AUTOCLAIM_COUNT = 100;
 
-  /** Pending entries that {@code XAUTOCLAIM} examines for each one that it may claim. */
+  /** {@code XAUTOCLAIM} examines at most {@code COUNT} times this many pending entries. */
   private static final int ATTEMPTS_PER_CLAIM = 10;
 
   /** Highest {@code COUNT} that Redis accepts for {@code XAUTOCLAIM}. */
@@ -177,7 +177,8 @@ public final class PendingCommands {
       Entry entry = group.stream().entry(id);
       Pending pending = group.pending(id);
       if (entry == null) {
-        group.acknowledge(id); // a deleted entry can never be delivered again
+        // The entry was deleted from the stream, so remove it from the pending entries.
+        group.acknowledge(id);
       } else if (pending == null ? isForced : pending.idleMillis(call.now()) >= minIdle) {
         claimed.add(claim.apply(call, group, entry, pending == null ? 1 : pending.deliveries()));
       }

@@ -28,7 +28,10 @@ public final class StreamInfo {
 
   private static final int DEFAULT_COUNT = 10;
 
-  /** Approximate size of the field names in the description of a group or consumer. */
+  /**
+   * The approximate size in bytes of the fixed labels, such as {@code name} and {@code pending}, in
+   * the description of one group or consumer.
+   */
   private static final int DESCRIPTION_BYTES = 128;
 
   private static final List<String> HELP =

@@ -70,7 +70,7 @@ class DumpTest {
             + "6e6705e04678e03c00154883322e3504dff902846272616e05f30094357705ff0a00d2cfb23fb4f75cb3"
             + " | BIG"
       })
-  void restoresRedisPayloadsAndRoundTripsThem(String command, String dump, String shown) {
+  void payloadsFromRedisSurviveRestoreAndDump(String command, String dump, String shown) {
     String[] words =
         command.startsWith("Z")
             ? new String[] {command, "k", "-inf", "+inf", "WITHSCORES"}
@@ -126,7 +126,8 @@ class DumpTest {
     for (int i = 0; i < 1 << 18; i++) {
       StringBuilder name = new StringBuilder();
       for (int bit = 0; bit < 18; bit++) {
-        name.append((i >> bit & 1) == 0 ? "aA" : "BB"); // the same ByteBuffer hash code
+        // "aA" and "BB" have the same ByteBuffer hash code.
+        name.append((i >> bit & 1) == 0 ? "aA" : "BB");
       }
       names.add(name.toString().getBytes(StandardCharsets.US_ASCII));
     }
@@ -134,7 +135,7 @@ class DumpTest {
   }
 
   @Test
-  void infiniteScoresStayInfinite() {
+  void infiniteScoresSurviveDumpAndRestore() {
     try (RespClient client = REDIS.connect()) {
       client.ask("ZADD", "k", "inf", "a", "-inf", "b");
       String dump = client.ask("DUMP", "k");
