@@ -74,7 +74,7 @@ class BackupIT {
   void restoredClusterContainsEveryWriteAcknowledgedBeforeTheBackup(Faults faults)
       throws IOException {
     writeAndBackUp(faults.cluster());
-    // With one replica per range, a cluster-wide listing is complete only while all nodes are up.
+    // With one replica per range, a listing of keys is complete only while all nodes are up.
     TestCluster other =
         TestCluster.of("restored", 2).with("AITTA_REPLICAS", "1").with("AITTA_RANGES", "32");
     try (TestCluster restored = other.start()) {
@@ -316,8 +316,8 @@ class BackupIT {
   }
 
   /**
-   * Writes to the restored cluster, with and without a context read before the backup. Each write
-   * must supersede exactly the versions that its context covers.
+   * Writes to the restored cluster, both with and without a causal context that was read before the
+   * backup. Each write must supersede exactly the versions that its context covers.
    */
   private void checkNewWrites(AittaClient client) {
     Key two = Key.of("odd", "two");

@@ -16,7 +16,7 @@ class BulkDeletionIT {
 
   @Test
   @FaultyCluster(nodes = 3)
-  void deletionsRunAsEntitiesAndStillFinishWhileANodeIsDead(Faults faults) {
+  void deletionsFinishEvenWhileTheShardCoordinatorIsDead(Faults faults) {
     TestCluster cluster = faults.cluster();
     for (TestNode origin : cluster.nodes()) {
       await("a sharded deletion from " + origin.id())

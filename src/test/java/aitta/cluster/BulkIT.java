@@ -58,8 +58,8 @@ class BulkIT {
   }
 
   /**
-   * Writes or reads one worker's share of the records, using a sliding window of pipelined
-   * requests.
+   * Writes or reads the records that are assigned to one worker, using a sliding window of
+   * pipelined requests.
    */
   private static int exchange(TestNode node, int worker, int stride, boolean write)
       throws IOException {

@@ -46,7 +46,7 @@ class CartIT {
 
   @Test
   @FaultyCluster(nodes = 3)
-  void cartsKeepAllAcknowledgedItemsAndGainNoOthersWhileNodesRestart(Faults faults) {
+  void cartsLoseNoAcknowledgedItemWhileNodesRestart(Faults faults) {
     cluster = faults.cluster();
     Random random = faults.random();
     long[] seeds = random.longs(CLIENTS).toArray();
@@ -132,8 +132,9 @@ class CartIT {
   }
 
   /**
-   * Performs one read-merge-write cycle. Returns false if a node was down, had no quorum, or shed
-   * the request, as a newly started node may do on a busy machine.
+   * Performs one read-merge-write cycle. Returns false if a node was down, had no quorum, or
+   * rejected the request because of overload. A newly started node may be overloaded on a busy
+   * machine.
    */
   private boolean tryAddItem(String cart, String item, Random random) {
     try {

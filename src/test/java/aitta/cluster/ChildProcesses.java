@@ -67,7 +67,8 @@ final class ChildProcesses {
       return printed;
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      throw new IOException("interrupted in " + String.join(" ", command), e);
+      throw new IOException(
+          "the test was interrupted while it ran " + String.join(" ", command), e);
     } finally {
       Files.delete(output);
     }

@@ -82,7 +82,7 @@ class ClientAdminIT {
   }
 
   @Test
-  void scansPagesAndBulkDeletesKeys() {
+  void listsKeysInPagesAndDeletesThemByPrefix() {
     fill(1000);
     ListOptions some =
         ListOptions.DEFAULT
@@ -155,7 +155,7 @@ class ClientAdminIT {
   }
 
   @Test
-  void rejectsOversizedResponseAndQueuesCallsBeyondTheInFlightLimit() {
+  void enforcesTheLimitsOnResponseSizeAndCallsInFlight() {
     Key key = Key.of(bucket, "large");
     client.put(key, Value.of(new byte[200_000]));
     try (AittaClient small =

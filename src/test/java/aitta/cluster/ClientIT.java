@@ -107,9 +107,9 @@ class ClientIT {
             .filter(version -> version.etag().equals(first.etag()))
             .findFirst()
             .orElseThrow();
-    ReadResult alone = client.getSibling(key, one.etag(), ReadOptions.DEFAULT);
-    assertThat(alone.single()).contains(Value.text("one"));
-    client.delete(key, PLAIN.after(alone));
+    ReadResult oneSibling = client.getSibling(key, one.etag(), ReadOptions.DEFAULT);
+    assertThat(oneSibling.single()).contains(Value.text("one"));
+    client.delete(key, PLAIN.after(oneSibling));
     assertThat(client.get(key).values()).containsExactly(Value.text("two"));
     ReadResult now = client.putAndGet(key, Value.text("three"), PLAIN.beside());
     assertThat(now.values()).contains(Value.text("three"));
@@ -160,7 +160,7 @@ class ClientIT {
   }
 
   @Test
-  void ttlIsReportedExtendedByTouchAndExpires() {
+  void keyExpiresAfterTheTtlSetByItsLastWriteOrTouch() {
     client.buckets().createStrong(bucket);
     Key key = key("brief");
     client.put(key, Value.text("x"), PLAIN.ttl(Duration.ofMinutes(1)));
@@ -215,16 +215,16 @@ class ClientIT {
   }
 
   @Test
-  void fieldsCanBeReadByPageOrAsOneStream() {
+  void sortedSetMembersCanBeReadByPageOrAsOneStream() {
     client.buckets().createStrong(bucket);
     Key scores = key("scores");
-    List<BatchOperation> additions = new ArrayList<>();
+    List<BatchOperation> increments = new ArrayList<>();
     for (int i = 0; i < 1100; i++) {
-      additions.add(BatchOperation.add(scores.inRanking("player " + i), i));
+      increments.add(BatchOperation.add(scores.inRanking("player " + i), i));
     }
-    assertThat(client.batch(additions.subList(0, 1000)))
+    assertThat(client.batch(increments.subList(0, 1000)))
         .noneMatch(BatchResult.Failed.class::isInstance);
-    assertThat(client.batch(additions.subList(1000, 1100)))
+    assertThat(client.batch(increments.subList(1000, 1100)))
         .noneMatch(BatchResult.Failed.class::isInstance);
     assertThat(client.fields(scores).map(Field::number)).hasSize(1100).doesNotHaveDuplicates();
 

@@ -96,8 +96,8 @@ final class ConsoleBrowser implements AutoCloseable {
   /** Opens a new page in a new browser context, without cookies or local storage. */
   Page open(String base, Viewport look) {
     if (context != null) {
-      // Remove the routes first: a mocked response sent while the page closes would fail the next
-      // call.
+      // Remove the mocked routes first. A mocked response that is sent while the page closes would
+      // fail the next Playwright call.
       context.pages().forEach(Page::unrouteAll);
       context.close();
       context = null;

@@ -154,7 +154,7 @@ class ConsoleDataIT {
   }
 
   @Test
-  void strongBucketIsCreatedAndOffersFieldsIncrementsAndTouch() {
+  void newStrongBucketOffersDataTypesIncrementsAndTtlChanges() {
     open("#/data");
     page.getByLabel("Create a strong bucket").fill(bucket);
     page.keyboard().press("Enter");
@@ -222,7 +222,7 @@ class ConsoleDataIT {
   }
 
   @Test
-  void siblingsAreKeptMergedOrDeleted() {
+  void siblingsCanBeResolvedByKeepingOneMergingOrDeleting() {
     String path = Paths.key(bucket, "oats");
     client.put(path, "ten", "Aitta-Context", "none", "Content-Type", "text/plain").expect(204);
     client.put(path, "nine", "Aitta-Context", "none", "Content-Type", "text/x-odd").expect(204);
@@ -306,7 +306,7 @@ class ConsoleDataIT {
     assertThat(page.locator(".replicas tbody tr:has-text('owner')")).hasCount(3);
     page.navigate(base + "/" + hash("svg"));
     assertThat(page.locator("img.picture")).isVisible();
-    // The element appears before its src is loaded, so the assertion waits.
+    // The image element appears before its src attribute is set, so the assertion waits.
     assertThat(page.locator("img.picture"))
         .hasAttribute("src", Pattern.compile("^data:image/svg\\+xml.*"));
     page.navigate(base + "/" + hash("lie2"));
@@ -394,7 +394,7 @@ class ConsoleDataIT {
   }
 
   @Test
-  void opensBinaryKeysAndDotSegmentKeysThatBrowsersNormalize() {
+  void opensBinaryKeysAndKeysThatConsistOfDots() {
     client.put(Paths.key(bucket, new byte[] {0, (byte) 0xff, '/', '%'}), "bytes").expect(204);
     client
         .put("/v1/buckets/" + bucket + "/keys/%2E%2E", "up", "Content-Type", "text/plain")

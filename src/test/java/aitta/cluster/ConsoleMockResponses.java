@@ -10,8 +10,8 @@ import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 /**
- * Mocks API responses in the browser, to show the console cluster states that are too large or too
- * short-lived to set up with real nodes.
+ * Mocks API responses in the browser. The tests use them to display cluster states in the console
+ * that are too large or too short-lived to set up with real nodes.
  */
 final class ConsoleMockResponses {
   private static final List<String> POSTED = new CopyOnWriteArrayList<>();
@@ -27,8 +27,8 @@ final class ConsoleMockResponses {
   }
 
   /**
-   * Mocks a cluster that node n4 is joining in a new zone, after having been removed once. Eight
-   * ranges are pending for n4, and one transfer is in progress.
+   * Mocks a cluster that node n4 is joining in a new zone. The node still has orphaned data from an
+   * earlier removal. Eight ranges are waiting to move to n4, and one transfer is in progress.
    */
   static void transfers(Page page) {
     POSTED.clear();

@@ -13,8 +13,9 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.regex.Pattern;
 
 /**
- * Producers that add entries to a stream, and consumers of one group that read and acknowledge
- * them. Every node, including the one that will be killed, has a blocking and a polling consumer.
+ * A workload of producers that add entries to a Redis stream, and consumers of one group that read
+ * and acknowledge the entries. Every node, including the one that will be killed, has a blocking
+ * and a polling consumer.
  */
 final class ConsumerGroupWorkload {
   private static final Pattern ID = Pattern.compile("\"([0-9]+-[0-9]+)\"");
@@ -100,8 +101,8 @@ final class ConsumerGroupWorkload {
   }
 
   /**
-   * Stops the clients and claims what is still pending. Every added entry must then have reached a
-   * consumer, and no acknowledged entry may have been claimed.
+   * Stops the clients and claims all pending entries with XAUTOCLAIM. Every added entry must then
+   * have reached a consumer, and no acknowledged entry may have been claimed.
    */
   void finish(Workers.Running<Integer> running) {
     stopped.set(true);

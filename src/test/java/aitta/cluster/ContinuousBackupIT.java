@@ -106,8 +106,8 @@ class ContinuousBackupIT {
     assertThat(aitta.run("backup grows --every 2s --progress none")).as(aitta.err()).isZero();
     bucketSuffix = "-2";
     try (AittaClient client = AittaClient.of(cluster.node(0).url())) {
-      // The writes are strict because the joining node is a fallback node at first, and its hints
-      // are backed up only after they reach an owner.
+      // The writes use strict quorums, so that they do not end up as hints on the joining node. A
+      // hint is backed up only after it has reached an owner.
       Runnable stop = beginWriting(client, WriteOptions.DEFAULT.strictly());
       awaitIncrementalBackups(aitta, 1);
       Instant before = Instant.now();
@@ -165,7 +165,7 @@ class ContinuousBackupIT {
                 aitta.run("backup -o json");
                 for (JsonNode node : Json.MAPPER.readTree(aitta.out()).path("nodes")) {
                   boolean isUnreachable = node.path("state").asText().equals("unreachable");
-                  // The field is empty just after the node starts.
+                  // The time of the last backup is empty just after the node starts.
                   String saved = node.path("saved").asText();
                   if (!isUnreachable && (saved.isEmpty() || !Instant.parse(saved).isAfter(now))) {
                     return false;
@@ -207,7 +207,8 @@ class ContinuousBackupIT {
       throws IOException {
     String command = "restore " + saved + " -o json --progress none --at " + at;
     int code = aitta.run(command + part);
-    // The restore is empty, which the write history must then allow.
+    // There was nothing to restore. The later check against the write history verifies that this is
+    // correct.
     if (aitta.err().contains("has no live keys")) {
       code =
           aitta.run(command + " --verify-only" + (part.contains("--partial") ? " --partial" : ""));
@@ -230,8 +231,8 @@ class ContinuousBackupIT {
    *     strong one
    */
   private void check(AittaClient client, int first, String restored, Instant at) {
-    // A strong bucket gets a margin: after a leader dies, its successor commits the last entries
-    // again, at a later time.
+    // Allow 10 s of slack for the strong bucket. After a Raft leader dies, its successor commits
+    // the last entries again, with a later time.
     Instant until = first % 2 == 1 ? completeUntil.minusSeconds(10) : completeUntil;
     for (int i = first % 2; i < KEYS; i += 2) {
       List<String> found =
@@ -244,8 +245,9 @@ class ContinuousBackupIT {
   }
 
   /**
-   * Returns the values that a restore may yield for a key, with null for absent. This excludes
-   * values overwritten before {@code until} and values written after {@code at}.
+   * Returns the values that a restore may yield for a key; null means that the key is absent. The
+   * result excludes values that were overwritten before {@code until} and values that were written
+   * after {@code at}.
    */
   private List<String> possible(int key, Instant until, Instant at) {
     List<String> possible = new ArrayList<>();

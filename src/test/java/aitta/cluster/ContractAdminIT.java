@@ -59,7 +59,7 @@ class ContractAdminIT {
   }
 
   @Test
-  void backupReportsItsStatusAndDuplicateNameAndMalformedRestoreAreRejected() {
+  void backupAndRestoreEndpointsReportSuccessAndErrors() {
     String name = Paths.fresh("by-hand");
     String body = "{\"name\":\"" + name + "\"}";
     Reply begun = client.post("/v1/cluster/backup", body, JSON).expect(202);

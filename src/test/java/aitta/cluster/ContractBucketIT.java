@@ -33,12 +33,12 @@ class ContractBucketIT {
   }
 
   @Test
-  void bucketNeverUsedHasTheDefaults() throws Exception {
+  void unusedBucketHasTheDefaultProperties() throws Exception {
     assertThat(client.get(path).expect(200).json()).isEqualTo(Reply.JSON.readTree(DEFAULTS));
   }
 
   @Test
-  void anySubsetOfPropertiesChangesAndReachesEveryNode() throws Exception {
+  void changeOfSomePropertiesReachesEveryNode() throws Exception {
     JsonNode all =
         client
             .putJson(path, "{\"r\":\"one\",\"ttl\":\"12h\",\"consistency\":\"eventual\"}")

@@ -103,7 +103,7 @@ class ContractClusterIT {
   }
 
   @Test
-  void firstOwnersAreSpreadOverTheNodes() {
+  void everyNodeIsFirstInThePreferenceListOfSomeRange() {
     Set<String> firsts = new HashSet<>();
     for (JsonNode range : client.get("/v1/cluster/ring").expect(200).json().path("ranges")) {
       firsts.add(range.path("owners").get(0).asText());
@@ -144,7 +144,7 @@ class ContractClusterIT {
   }
 
   @Test
-  void locatingNeedsABucketAndAKey() {
+  void locateRequiresAValidBucketAndKey() {
     client.get("/v1/cluster/locate?bucket=b").expectProblem(400, "invalid-request");
     client.get("/v1/cluster/locate?key=k").expectProblem(400, "invalid-request");
     client.get("/v1/cluster/locate?bucket=.b&key=k").expectProblem(400, "invalid-request");

@@ -61,8 +61,8 @@ class ContractExplainIT {
   }
 
   /**
-   * Returns the owners in the report. Fallback nodes are omitted, because a node may briefly hold
-   * hints for an owner that it found slow.
+   * Returns the owners in the report. Fallback nodes are omitted, because one may appear at any
+   * time: a fallback node briefly holds hints whenever an owner responds slowly.
    */
   private static List<JsonNode> owners(JsonNode report) {
     List<JsonNode> owners = new ArrayList<>();
@@ -95,7 +95,7 @@ class ContractExplainIT {
   }
 
   @Test
-  void badInputIsRefused() {
+  void invalidQueryParametersAreRejected() {
     client.get(path + "?explain=1").expectProblem(400, "invalid-request");
     client.get(path + "?explain=true&w=1").expectProblem(400, "invalid-request");
     client.get(path + "?explain=true&timeout=61s").expectProblem(400, "invalid-request");

@@ -83,14 +83,14 @@ class ContractFeedIT {
   }
 
   @Test
-  void reportsValueAndFieldChangesOfAStrongBucket() {
+  void reportsChangesOfValuesAndMapFieldsInAStrongBucket() {
     change("{\"consistency\":\"strong\"}");
     reportsChangesOfValues();
     reportsAFieldChangeAsAChangeOfItsObject();
   }
 
   @Test
-  void reportsValueAndFieldChangesOfASingleRangeBucket() {
+  void reportsChangesOfValuesAndMapFieldsInASingleRangeBucket() {
     change("{\"consistency\":\"strong\",\"together\":true}");
     reportsChangesOfValues();
     reportsAFieldChangeAsAChangeOfItsObject();
@@ -125,7 +125,7 @@ class ContractFeedIT {
   }
 
   @Test
-  void cursorIsValidOnlyForItsBucketPartitionAndConsistency() throws Exception {
+  void cursorIsRejectedForAnotherBucketFeedPartitionOrConsistencyModel() throws Exception {
     changes(0, "");
     client
         .get(Paths.bucket(Paths.fresh("feed")) + "/changes?since=" + cursor)

@@ -108,7 +108,7 @@ class ContractFieldIT {
   }
 
   @Test
-  void theContextOfAFieldGuardsOnlyThatField() {
+  void contextOfAMapFieldIsAPreconditionOnlyForThatField() {
     String context = client.put(field("map", "a"), "1").expect(204).context();
     client.put(field("map", "b"), "2").expect(204);
     client.put(field("map", "b"), "3", "Aitta-Context", context).expect(400);
@@ -119,7 +119,7 @@ class ContractFieldIT {
   }
 
   @Test
-  void theContextOfAnObjectIsStaleOnceAnyFieldHasChanged() {
+  void contextOfAMapIsStaleOnceAnyOfItsFieldsHasChanged() {
     client.put(field("map", "a"), "seen").expect(204);
     client.put(field("map", "b"), "seen").expect(204);
     Reply before = client.get(path).expect(200);
@@ -185,7 +185,7 @@ class ContractFieldIT {
   }
 
   @Test
-  void badValuesAreRefused() {
+  void invalidSetValuesScoresAndIncrementsAreRejected() {
     client.put(field("set", "a"), "x").expectProblem(400, "invalid-request");
     client.put(field("ranking", "a"), "many").expectProblem(400, "invalid-request");
     client.put(field("ranking", "a"), "").expectProblem(400, "invalid-request");
@@ -249,7 +249,7 @@ class ContractFieldIT {
   }
 
   @Test
-  void concurrentFieldWritesSetATtlThatALaterWriteDoesNotShorten() {
+  void fieldWriteDoesNotShortenTheTtlThatEarlierWritesSet() {
     List<Integer> statuses =
         Workers.inParallel(
             24,

@@ -87,7 +87,8 @@ class ContractHeadersIT {
     String text = cluster.client(1).get(path).expect(200).requireHeader("Last-Modified");
     Instant lastModified =
         ZonedDateTime.parse(text, DateTimeFormatter.RFC_1123_DATE_TIME).toInstant();
-    // HTTP dates are truncated to seconds, and the logical clock may be slightly ahead.
+    // HTTP dates are truncated to seconds, and the node's hybrid logical clock may be slightly
+    // ahead.
     assertThat(lastModified)
         .isBetween(before.minus(Duration.ofSeconds(2)), Instant.now().plus(Duration.ofSeconds(5)));
   }
@@ -167,7 +168,7 @@ class ContractHeadersIT {
   }
 
   @Test
-  void etagIsStrongAndIdentifiesTheVersion() {
+  void eachVersionHasItsOwnStrongEtag() {
     String first = client.put(path, "x").expect(204).etag();
     assertThat(first).matches("\"[^\"]+\"");
     assertThat(cluster.client(1).get(path).expect(200).etag()).isEqualTo(first);

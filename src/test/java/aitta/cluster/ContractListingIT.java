@@ -92,7 +92,7 @@ class ContractListingIT {
   }
 
   @Test
-  void metadataAndValuesAreIncluded() {
+  void listingIncludesMetadataOrValuesOnRequest() {
     client.put(keys + "/a?ttl=1h&w=all", "one", "Content-Type", "text/plain").expect(204);
     client.put(keys + "/b?w=all", "1", "Aitta-Context", "none").expect(204);
     client.put(keys + "/b?w=all", "22", "Aitta-Context", "none").expect(204);
@@ -114,7 +114,7 @@ class ContractListingIT {
   }
 
   @Test
-  void keysWithSiblingsAndSizesOfBucketsAreListed() {
+  void conflictAndBucketSizeListingsReflectSiblings() {
     for (String key : List.of("/a?w=all", "/b?w=all")) {
       client.put(keys + key, "1", "Aitta-Context", "none").expect(204);
       client.put(keys + key, "22", "Aitta-Context", "none").expect(204);
@@ -178,7 +178,7 @@ class ContractListingIT {
   }
 
   @Test
-  void badInputIsRefused() {
+  void invalidListingAndDeletionRequestsAreRejected() {
     for (String query :
         List.of("limit=0", "limit=10001", "include=x", "cursor=x", "after=a&cursor=x", "x=1")) {
       client.get(keys + "?" + query).expectProblem(400, "invalid-request");

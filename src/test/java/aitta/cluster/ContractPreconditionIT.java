@@ -78,7 +78,7 @@ class ContractPreconditionIT {
   }
 
   @Test
-  void weakTagsNeverMatch() {
+  void weakEtagsNeverSatisfyIfMatch() {
     String etag = client.put(path, "x").expect(204).etag();
     client.put(path, "y", "If-Match", "W/" + etag).expectProblem(412, "precondition-failed");
     assertThat(client.get(path).expect(200).text()).isEqualTo("x");
@@ -102,7 +102,7 @@ class ContractPreconditionIT {
 
   @ParameterizedTest
   @ValueSource(strings = {"If-Match", "If-None-Match"})
-  void conditionTogetherWithAContextIsRefused(String condition) {
+  void preconditionHeaderCombinedWithACausalContextIsRejected(String condition) {
     String context = client.put(path, "x").expect(204).context();
     for (String given : List.of(context, "none")) {
       client

@@ -68,8 +68,8 @@ class ContractQuorumIT {
     awaitQuorumNotMet(() -> client.get(path), 2, 1);
     awaitQuorumNotMet(() -> client.put(path, "seventh"), 2, 1);
     client.put(path + "?w=one", "eighth").expect(204);
-    Reply alone = client.get(path + "?r=one");
-    assertThat(alone.status()).as("%s", alone).isIn(200, 300);
+    Reply singleReplicaRead = client.get(path + "?r=one");
+    assertThat(singleReplicaRead.status()).as("%s", singleReplicaRead).isIn(200, 300);
 
     cluster.node(1).startAndAwaitReady();
     cluster.node(2).startAndAwaitReady();
@@ -87,10 +87,13 @@ class ContractQuorumIT {
     }
   }
 
-  /** Kills one of three nodes, which was the preferred leader for about a third of the keys. */
+  /**
+   * Kills one of three nodes. That node was the preferred Raft leader for about a third of the
+   * keys.
+   */
   @Test
   @FaultyCluster(nodes = 3)
-  void conditionalWritesAndTouchNeedOnlyAMajorityOfOwners(Faults faults) {
+  void conditionalWritesAndTtlChangesNeedOnlyAMajorityOfOwners(Faults faults) {
     TestCluster cluster = faults.cluster();
     String bucket = cluster.client(0).createStrongBucket("locks");
     String timeout = "?timeout=30s"; // a request may have to wait for an election
@@ -159,7 +162,8 @@ class ContractQuorumIT {
     TestClient client = cluster.client(0);
     for (String timeout : new String[] {"1ms", "250ms", "1s"}) {
       client.get(path + "?timeout=" + timeout).expectProblem(503, "quorum-not-met");
-      // A node that has just stalled rejects writes without attempting them, so the test retries.
+      // A node that has just been stalled itself rejects writes without attempting them, so the
+      // test retries.
       await()
           .untilAsserted(
               () ->

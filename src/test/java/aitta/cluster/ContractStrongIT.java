@@ -67,13 +67,13 @@ class ContractStrongIT {
   @Test
   void concurrentIncrementsEachReturnADistinctValue() {
     Set<String> sums = ConcurrentHashMap.newKeySet();
-    int additions = 120;
-    IntStream.range(0, additions)
+    int increments = 120;
+    IntStream.range(0, increments)
         .parallel()
         .forEach(
             i ->
                 sums.add(cluster.client(i % 3).post(key + "/add?number=1", "").expect(200).text()));
-    assertThat(sums).hasSize(additions).contains("1", "" + additions);
+    assertThat(sums).hasSize(increments).contains("1", "" + increments);
   }
 
   @Test
@@ -111,7 +111,7 @@ class ContractStrongIT {
   }
 
   @Test
-  void mapExpiresAsAWholeAndIsReplacedOnlyWithACurrentContext() {
+  void ttlAndCausalContextApplyToTheWholeMap() {
     client.put(key + "/map/rye?ttl=1h", "12").expect(204);
     Reply shown = other.get(key).expect(200);
     assertThat(shown.json().path("expires").asText()).isNotEmpty();
@@ -197,7 +197,7 @@ class ContractStrongIT {
   }
 
   @Test
-  void twoGuestsNeverGetTheSameSeat() {
+  void seatBookingExampleNeverSellsASeatTwice() {
     Examples examples = new Examples();
     Key sold = Key.of(bucket, "{hall}sold");
     AtomicInteger booked = new AtomicInteger();

@@ -78,7 +78,7 @@ class ContractTimeToLiveIT {
   }
 
   @Test
-  void siblingReportsItsOwnExpiryAndExpiresWithoutAffectingOthers() {
+  void siblingExpiresWithoutAffectingOtherSiblings() {
     client.put(path, "stays", "Aitta-Context", "none").expect(204);
     cluster.client(1).put(path + "?ttl=4s", "goes", "Aitta-Context", "none").expect(204);
     Reply both = client.get(path).expect(300);

@@ -83,7 +83,7 @@ class ContractTouchIT {
   }
 
   @Test
-  void badInputIsRefused() {
+  void invalidTtlsAndParametersAreRejected() {
     client.put(path, "x").expect(204);
     for (String query : List.of("", "?ttl=", "?ttl=1", "?ttl=999ms", "?ttl=3651d", "?ttl=1h&r=1")) {
       client.post(path + "/touch" + query, "").expectProblem(400, "invalid-request");

@@ -20,8 +20,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Corrupts, truncates or deletes files of a stopped node. The node must then either start, serve no
- * wrong data and repair itself, or exit with an error that names the damaged file.
+ * Corrupts, truncates or deletes files of a stopped node. Two outcomes are allowed: the node
+ * starts, serves no wrong data and repairs itself; or the node exits with an error that names the
+ * damaged file.
  *
  * <p>{@code DataDirectoryTest}, {@code StateDamageTest} and {@code RandomDamageTest} cover more
  * file types and many more offsets.
@@ -46,7 +47,7 @@ class CorruptionIT {
   @ParameterizedTest
   @ValueSource(strings = {"FLIPPED state/.*\\.sst", "CUT journal/.*\\.segment"})
   @FaultyCluster(nodes = 3)
-  void nodeRepairsADamagedSstOrJournalFileOrExitsNamingIt(String damageAndKind, Faults faults) {
+  void damagedSstOrJournalFileIsRepairedOrReportedAtStartup(String damageAndKind, Faults faults) {
     damageAndRestart(damageAndKind, faults);
   }
 
@@ -63,7 +64,7 @@ class CorruptionIT {
       })
   @Tag("endurance")
   @FaultyCluster(nodes = 3)
-  void nodeRepairsOtherDamagedFilesOrExitsNamingThem(String damageAndKind, Faults faults) {
+  void otherDamagedFilesAreRepairedOrReportedAtStartup(String damageAndKind, Faults faults) {
     damageAndRestart(damageAndKind, faults);
   }
 

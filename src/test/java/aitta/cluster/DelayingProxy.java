@@ -155,7 +155,10 @@ final class DelayingProxy implements AutoCloseable {
     Set.copyOf(open).forEach(this::close);
   }
 
-  /** Bytes that are waiting for their delay to elapse. Null bytes mark the end of the stream. */
+  /**
+   * A chunk of bytes that is waiting for its delay to elapse. A chunk whose byte array is null
+   * marks the end of the stream.
+   */
   private static final class Chunk implements Delayed {
     private final byte[] bytes;
     private final long dueNanos;

@@ -28,9 +28,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Runs the examples of the documentation under faults. All of them continue while a node is killed,
- * and each increment counts exactly once. The cart also continues on both sides of a partition, and
- * loses no article.
+ * Runs the documentation's examples under faults. All examples keep working while a node is killed,
+ * and each increment counts exactly once. The shopping cart also keeps working on both sides of a
+ * partition, and loses no article.
  */
 @AcceptanceTest
 class ExamplesIT {

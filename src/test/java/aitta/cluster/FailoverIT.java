@@ -133,7 +133,7 @@ class FailoverIT {
       Faults faults, OrderedUpdateWorkload work, Duration usual, Consumer<TestNode> fault) {
     TestNode leader = leaderOfRedisDatabaseZero(faults.cluster());
     try (Workers.Running<Integer> running = work.start()) {
-      await("additions").until(() -> running.isDone() || work.answered() > 2_000);
+      await("updates to be acknowledged").until(() -> running.isDone() || work.answered() > 2_000);
       work.markFaultStart();
       fault.accept(leader);
       Faults.sleep(usual);

@@ -18,8 +18,8 @@ final class FaultInjection implements ParameterResolver, AfterEachCallback {
   private static final Namespace NAMESPACE = Namespace.create(FaultInjection.class);
 
   /**
-   * Settings for fast tombstone collection and a small hint store. Once the hint store is full,
-   * anti-entropy must repair the remaining writes that a node missed.
+   * Settings for fast tombstone garbage collection and a small hint store. Once the hint store is
+   * full, anti-entropy must repair the remaining writes that a node missed.
    */
   private static final List<String> BASE_CONFIG =
       List.of("aitta.tombstone.settle-time = 1s", "aitta.hint.max-size = 1MiB");
@@ -44,8 +44,8 @@ final class FaultInjection implements ParameterResolver, AfterEachCallback {
   private static Faults start(FaultyCluster wanted) {
     TestCluster cluster =
         TestCluster.of(Paths.fresh("faulty-" + FreeTestPorts.FORK), wanted.nodes());
-    // Anti-entropy and tombstone collection run within seconds, unless the test overrides these
-    // settings.
+    // Anti-entropy and tombstone garbage collection run within seconds, unless the test overrides
+    // these settings.
     cluster.with("AITTA_REPAIR_INTERVAL", "2s").with("AITTA_TOMBSTONE_GRACE", "1s");
     for (String setting : wanted.settings()) {
       String[] parts = setting.split("=", 2);

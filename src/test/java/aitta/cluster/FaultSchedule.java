@@ -29,7 +29,10 @@ record FaultSchedule(List<Step> steps) {
   /** The node's process is suspended, and its sockets stay open. */
   record Paused(int node) implements Fault {}
 
-  /** A network partition between two groups of nodes. A group of one is an isolated node. */
+  /**
+   * A network partition between two groups of nodes. A group may consist of a single, isolated
+   * node.
+   */
   record Partition(Set<Integer> left, Set<Integer> right) implements Fault {
     Partition {
       left = Set.copyOf(left);
@@ -49,15 +52,15 @@ record FaultSchedule(List<Step> steps) {
   record Step(long atMillis, Fault fault, boolean begins) {}
 
   /**
-   * Determines how often faults occur and how long they last.
+   * Determines how often faults occur and how long they last. Some faults are too short to be
+   * detected, and others last long enough for all nodes to react.
    *
-   * @param detectionTime the failure detection time; faults last from a fraction of it, so that
-   *     some go undetected, to a multiple of it, so that all nodes react
+   * @param detectionTime the time that the failure detector needs to notice a fault
    */
   record Pace(Duration detectionTime) {
     /**
-     * The pace for the default failure detector: a heartbeat every 0.5 s, an acceptable pause of
-     * 2.5 s, and time for the periodic checks.
+     * The pace for the default failure detector. Its 4 s consist of the heartbeat interval (0.5 s),
+     * the acceptable heartbeat pause (2.5 s), and time for the detector's periodic checks.
      */
     static final Pace DEFAULT = new Pace(Duration.ofSeconds(4));
 

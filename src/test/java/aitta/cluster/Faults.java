@@ -52,9 +52,13 @@ final class Faults {
     return cluster.node(index);
   }
 
-  /** Returns the disk of the last node of a cluster with {@link FaultyCluster#separate()}. */
+  /**
+   * Returns the last node's dedicated disk. Only a cluster with {@link FaultyCluster#separate()}
+   * has such a disk.
+   */
   StallableDisk disk() {
-    return Objects.requireNonNull(disk, "the cluster needs separate = true");
+    return Objects.requireNonNull(
+        disk, "the cluster has no dedicated disk; use @FaultyCluster(separate = true)");
   }
 
   /**

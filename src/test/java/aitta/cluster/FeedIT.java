@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Reads the change feed of a bucket while nodes are killed and paused. At the end, the state that
- * each reader built from the feed must equal a listing of the bucket.
+ * each client built from the feed must equal a listing of the bucket.
  */
 @AcceptanceTest
 class FeedIT {

@@ -49,7 +49,7 @@ public final class FreeTestPorts {
         return first;
       }
     }
-    throw new IllegalStateException("no " + count + " free ports in a row");
+    throw new IllegalStateException("cannot find " + count + " consecutive free ports");
   }
 
   private static boolean take(int port) {

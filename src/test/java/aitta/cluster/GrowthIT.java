@@ -31,7 +31,7 @@ class GrowthIT {
       discardAfterTest = true,
       settings = "AITTA_RANGES=" + RANGES,
       config = {"aitta.handoff.rate = 64KiB", "aitta.handoff.concurrency = 1"})
-  void growsToTwoNodesDespiteHandoffRateChangesAndACrashOfBoth(Faults faults) {
+  void clusterGrowsToTwoNodesAlthoughBothCrashDuringHandoff(Faults faults) {
     TestCluster cluster = faults.cluster();
     for (int i = 0; i < KEYS; i++) {
       cluster.client(0).put(path(i), value(i)).expect(204);
@@ -143,7 +143,10 @@ class GrowthIT {
     return count;
   }
 
-  /** Waits until the node has logged, since its start, that this many ranges have two owners. */
+  /**
+   * Waits until the node's log, since the node last started, reports two owners for at least {@code
+   * ranges} ranges.
+   */
   private static void awaitDecided(TestNode first, int ranges) {
     await(ranges + " ranges with two owners, as " + first.id() + " has decided")
         .atMost(LIMIT)

@@ -24,7 +24,7 @@ class HealingIT {
   /** Hints are limited to 1 MiB here, so anti-entropy has to repair most of the missed writes. */
   @Test
   @FaultyCluster(nodes = 3)
-  void antiEntropyRepairsMissedWritesThatHaveNoHintsAndThenGoesIdle(Faults faults) {
+  void antiEntropyRepairsMissedWritesThatHaveNoHints(Faults faults) {
     TestCluster cluster = faults.cluster();
     writeAll(cluster, 0, 50, "w=all");
     cluster.node(2).kill();
@@ -65,8 +65,8 @@ class HealingIT {
     assertThat(TestCluster.self(wiped).path("catchingUp").asInt()).isEqualTo(16);
     observer.client().get(path(1) + "?strict=true").expectProblem(503, "quorum-not-met");
 
-    // No data is lost, because one owner has all of it. Raft groups of earlier tests may have lost
-    // their majority, so the report is not checked.
+    // No data is lost, because one owner has all of it. The dry run's report is not checked,
+    // because it may list Raft groups of earlier tests that have lost their majority.
     observer.client().post("/v1/cluster/repair?accept-loss=true&dry-run=true", "").expect(200);
     int range = observer.client().get(locate(1)).expect(200).json().path("range").asInt();
     observer
@@ -156,8 +156,9 @@ class HealingIT {
 
   /**
    * Waits until every range is in sync and one more anti-entropy round has found nothing to repair.
-   * An exchange updates the counters when it finishes, so one that was still running may count keys
-   * that another exchange has already repaired.
+   * The extra round is needed because an anti-entropy exchange updates the counters only when it
+   * finishes. An exchange that was still running may count keys that another exchange has already
+   * repaired.
    */
   private static void awaitSteady(TestCluster cluster) {
     TestNode observer = cluster.node(0);

@@ -12,7 +12,10 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** A fallback node is killed while it holds hints, and still delivers them. */
+/**
+ * Tests that a fallback node that is killed while it holds hints still delivers them after its
+ * restart.
+ */
 @AcceptanceTest
 class HintHolderIT {
   private static final int KEYS = 48;
@@ -36,7 +39,8 @@ class HintHolderIT {
     for (TestNode observer : List.of(coordinator, faults.node(1), holder)) {
       TestCluster.awaitUnreachable(observer, List.of(absent));
     }
-    // Two owners are left, so the third acknowledgement is for the hint.
+    // Only two owners are reachable, so the third acknowledgement comes from the node that stores
+    // the hint.
     paths.forEach(path -> coordinator.client().put(path + "?w=all", "hinted").expect(204));
 
     holder.kill();
@@ -114,7 +118,10 @@ class HintHolderIT {
     }
   }
 
-  /** Waits until the holder has delivered some, but not all, of its hints for one target. */
+  /**
+   * Waits until the node {@code holder} has delivered some, but not all, of its hints for one of
+   * the target nodes.
+   */
   private static void awaitMiddleOfADelivery(TestNode holder, List<TestNode> targets) {
     await("the middle of a delivery")
         .atMost(TestCluster.HEAL_LIMIT)

@@ -84,7 +84,7 @@ class HostileInputIT {
 
   @Test
   void oversizedValueWithContentLengthGetsA413Response() throws IOException {
-    // The rejection races with the rest of the upload, so try several times.
+    // The 413 response races with the rest of the upload, so try several times.
     for (int tries = 0; tries < 10; tries++) {
       try (RawHttpConnection connection = node.connect()) {
         byte[] body = new byte[3 * MEBIBYTE];

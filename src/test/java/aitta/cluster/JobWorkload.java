@@ -110,7 +110,7 @@ final class JobWorkload {
         client.ask("RPUSH", fresh, END);
       }
       running.join();
-      // Start with the jobs that no worker took.
+      // Collect all jobs, starting with those that no worker took from the queue.
       StringBuilder given = new StringBuilder(client.ask("LRANGE", fresh, "0", "-1"));
       for (int i = 0; i < workers; i++) {
         given.append(client.ask("LRANGE", own(i), "0", "-1"));

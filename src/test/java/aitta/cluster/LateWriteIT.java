@@ -10,7 +10,10 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** A paused node resumes with requests in its sockets whose clients have given up meanwhile. */
+/**
+ * Tests that a paused node, when it resumes, does not let requests whose clients have given up
+ * meanwhile overwrite newer data.
+ */
 @AcceptanceTest
 class LateWriteIT {
   private static final int KEYS = 12;
@@ -30,7 +33,7 @@ class LateWriteIT {
       }
       paused.pause();
       for (int i = 0; i < KEYS; i++) {
-        // Without a context, this write replaces whatever it finds.
+        // Without a causal context, this write would replace all existing versions.
         abandoned.get(i).send(RawHttpConnection.request("PUT", path(i), bytes("late")));
         abandoned.get(i).finishSending();
       }

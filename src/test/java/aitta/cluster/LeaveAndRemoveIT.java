@@ -121,7 +121,7 @@ class LeaveAndRemoveIT {
 
   @Order(2)
   @Test
-  void clientPreviewsALeaveAndCannotRemoveALiveNodeWithoutForce() {
+  void clientCannotPlanToRemoveALiveNodeWithoutForce() {
     try (AittaClient client = client()) {
       assertThat(client.cluster().planLeave("n2", true).moves())
           .isNotNull()

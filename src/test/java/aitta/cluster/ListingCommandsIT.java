@@ -39,7 +39,10 @@ class ListingCommandsIT {
   private static final int KEYS = 2500;
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
-  /** A listing reads each range from any one owner, so the tests write to all owners. */
+  /**
+   * Write options with w=all. A listing reads each range from a single, arbitrary owner, so the
+   * tests write to all owners.
+   */
   private static final WriteOptions TO_ALL = WriteOptions.DEFAULT.w("all").timeout(TIMEOUT);
 
   @TempDir Path folder;
@@ -80,7 +83,10 @@ class ListingCommandsIT {
     awaitListed(bucket, KEYS + 4);
   }
 
-  /** A listing may lag writes by a few seconds. */
+  /**
+   * Waits until a listing of the bucket has the given number of keys. A listing may lag behind
+   * writes by a few seconds.
+   */
   private void awaitListed(String where, long keys) {
     await()
         .atMost(Duration.ofSeconds(30))
@@ -88,7 +94,7 @@ class ListingCommandsIT {
   }
 
   @Test
-  void keysAreListedAndExplainedAndDeleted() {
+  void clientAndCommandLineListInspectAndDeleteKeys() {
     fill();
     assertThat(client.buckets().list(bucket)).containsExactly(bucket);
     assertThat(
@@ -195,7 +201,10 @@ class ListingCommandsIT {
     assertThat(folder).isDirectoryNotContaining(path -> Files.isDirectory(path));
   }
 
-  /** Only an empty bucket can become strong, so this is how a bucket with keys is converted. */
+  /**
+   * Only an empty bucket can become strong, so a bucket that has keys must be converted by export
+   * and import.
+   */
   @Test
   void eventualBucketIsMigratedToAStrongOneByExportAndImport() throws IOException {
     String strong = bucket + "-strong";
@@ -226,7 +235,7 @@ class ListingCommandsIT {
   }
 
   @Test
-  void fieldsAreImportedIntoAStrongBucketButStopAnImportIntoAnEventualOne() throws IOException {
+  void mapsCanBeImportedOnlyIntoAStrongBucket() throws IOException {
     client.buckets().createStrong(bucket);
     client.put(Key.of(bucket, "barley"), Value.text("two sacks"));
     client.add(Key.of(bucket, "order").inMap("apples"), 2);

@@ -129,7 +129,7 @@ final class ListingWorkload {
       retried.incrementAndGet();
       Faults.sleep(PAUSE);
     }
-    throw new AssertionError("no answer to " + query + ": " + refusals);
+    throw new AssertionError("every attempt of the request " + query + " failed: " + refusals);
   }
 
   private void export(int number) throws IOException {

@@ -103,8 +103,9 @@ final class LockedCounter {
   }
 
   /**
-   * Releases the lock. Redisson's lock is reentrant, counts the library's own retries as
-   * acquisitions, and stays held if an unlock fails, so it is unlocked until it is really free.
+   * Releases the lock. Redisson's lock is reentrant and counts the library's own retries as
+   * acquisitions. It also stays held if an unlock fails. This method therefore repeats the unlock
+   * until the lock is really free.
    */
   private static void release(Lock lock) {
     if (lock instanceof RLock counted) {

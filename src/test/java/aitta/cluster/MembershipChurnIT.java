@@ -112,9 +112,9 @@ class MembershipChurnIT {
   }
 
   /**
-   * Partitions the cluster while one node is leaving, and asks n3 and n4 to leave from opposite
-   * sides. If all three left, only two nodes would remain, so one must wait until another node
-   * joins.
+   * Partitions the cluster while one node is leaving, and asks n3 and n4, which are on opposite
+   * sides of the partition, to leave too. If all three left, only two nodes would remain, so one of
+   * the three must wait until another node joins.
    */
   private static void leaveOnBothSidesOfAPartitionDuringHandoff(
       TestCluster cluster, TestNode leaver) {

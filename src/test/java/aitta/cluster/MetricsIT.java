@@ -81,6 +81,7 @@ class MetricsIT {
         .results()
         .mapToDouble(found -> Double.parseDouble(found.group(1)))
         .findFirst()
-        .orElseThrow(() -> new AssertionError("no " + series + " in " + text));
+        .orElseThrow(
+            () -> new AssertionError("the metric " + series + " is missing from: " + text));
   }
 }

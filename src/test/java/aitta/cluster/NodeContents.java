@@ -46,12 +46,15 @@ final class NodeContents {
     return owners;
   }
 
-  /** Returns how many hints the holder has delivered to {@code target} since it started. */
+  /**
+   * Returns how many hints the node {@code holder} has delivered to {@code target} since {@code
+   * holder} started.
+   */
   static long hintsDelivered(TestNode holder, String target) {
     return hints(holder, "aitta_hint_delivered_total", target);
   }
 
-  /** Returns how many undelivered hints the holder stores for {@code target}. */
+  /** Returns how many undelivered hints the node {@code holder} stores for {@code target}. */
   static long hintsHeld(TestNode holder, String target) {
     return hints(holder, "aitta_hint_held", target);
   }
@@ -71,6 +74,6 @@ final class NodeContents {
         .results()
         .mapToLong(found -> (long) Double.parseDouble(found.group(1)))
         .findFirst()
-        .orElse(0); // A series is absent until its first event.
+        .orElse(0); // A metric is absent until its first event.
   }
 }

@@ -23,7 +23,7 @@ class OldReplicaIT {
 
   @Test
   @FaultyCluster(nodes = 3)
-  void writesThroughANodeWithARestoredDirectoryDoNotVanish(Faults faults) {
+  void nodeRestoredFromAnOldCopyLosesNoAcknowledgedWrite(Faults faults) {
     TestNode node = faults.node(0);
     TestNode other = faults.node(1);
     TestNode behind = faults.node(2);
@@ -48,7 +48,7 @@ class OldReplicaIT {
         .until(() -> node.logSinceStart().contains("has seen a later state"));
     other.kill();
     behind.resume();
-    // Every read gets a 503.
+    // Every read is expected to fail with 503.
     assertThat(readAll(node)).as("successful reads while no up-to-date owner is running").isZero();
     other.startAndAwaitReady();
     readAll(node); // Each read must be correct or get a 503.

@@ -16,11 +16,11 @@ import java.util.function.IntFunction;
  * <p>This class is thread-safe.
  */
 final class OrderedUpdateLedger {
-  private record Addition(String word, long begunNanos, long endedNanos) {}
+  private record Update(String word, long begunNanos, long endedNanos) {}
 
   private final String key;
-  // acknowledged updates by position
-  private final Map<Integer, Addition> answered = new TreeMap<>();
+  // The acknowledged updates, keyed by their position in the order of all updates.
+  private final Map<Integer, Update> answered = new TreeMap<>();
   private final Set<String> indeterminate = new HashSet<>(); // updates whose outcome is unknown
   private final List<String> duplicates = new ArrayList<>();
 
@@ -29,7 +29,7 @@ final class OrderedUpdateLedger {
   }
 
   synchronized void answered(String word, int position, long begunNanos, long endedNanos) {
-    Addition other = answered.put(position, new Addition(word, begunNanos, endedNanos));
+    Update other = answered.put(position, new Update(word, begunNanos, endedNanos));
     if (other != null) {
       duplicates.add(
           key
@@ -60,7 +60,7 @@ final class OrderedUpdateLedger {
     int unnamed = 0;
     for (int position = 1; position <= count; position++) {
       String word = words.apply(position);
-      Addition acknowledged = answered.get(position);
+      Update acknowledged = answered.get(position);
       boolean isRight =
           acknowledged != null
               ? word == null || word.equals(acknowledged.word())
@@ -69,23 +69,22 @@ final class OrderedUpdateLedger {
         all.add(key + " has " + word + " at position " + position + " instead of " + acknowledged);
       }
     }
-    Addition latest = null;
-    for (Map.Entry<Integer, Addition> one : answered.entrySet()) {
-      Addition addition = one.getValue();
+    Update latest = null;
+    for (Map.Entry<Integer, Update> one : answered.entrySet()) {
+      Update update = one.getValue();
       if (one.getKey() > count) {
-        all.add(key + " has lost " + addition);
+        all.add(key + " has lost " + update);
       }
-      if (latest != null && addition.endedNanos() - latest.begunNanos() < 0) {
+      if (latest != null && update.endedNanos() - latest.begunNanos() < 0) {
         all.add(
             key
                 + ": "
-                + addition
+                + update
                 + " was acknowledged before "
                 + latest
                 + " began, but is ordered after it");
       }
-      latest =
-          latest == null || addition.begunNanos() - latest.begunNanos() > 0 ? addition : latest;
+      latest = latest == null || update.begunNanos() - latest.begunNanos() > 0 ? update : latest;
     }
     return all;
   }

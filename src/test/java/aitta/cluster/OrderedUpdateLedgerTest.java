@@ -13,7 +13,7 @@ class OrderedUpdateLedgerTest {
   }
 
   @Test
-  void acknowledgedUpdatesKeepTheirPositionAndIndeterminateOnesAppearAtMostOnce() {
+  void reportsAFinalValueThatContradictsTheRecordedUpdates() {
     ledger.answered("a", 1, 0, 9);
     ledger.answered("b", 3, 5, 9);
     ledger.recordUnknownOutcome("c");
@@ -29,7 +29,7 @@ class OrderedUpdateLedgerTest {
   }
 
   @Test
-  void reportsTwoUpdatesAcknowledgedWithTheSamePosition() {
+  void reportsTwoUpdatesThatClaimTheSameSequenceNumber() {
     ledger.answered("a", 1, 0, 9);
     ledger.answered("b", 1, 0, 9);
     expect("b", 1);

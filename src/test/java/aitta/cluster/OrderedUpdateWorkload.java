@@ -46,13 +46,16 @@ final class OrderedUpdateWorkload {
   private static final int WORD_LENGTH = 6;
 
   /**
-   * Number of commands in every second Redis request. The pipeline is long enough that the leader
-   * stores its replies in a separate row.
+   * Every second Redis request is a pipeline of this many commands. That is enough for the Raft
+   * leader to store the pipeline's replies in a separate row.
    */
   private static final int PIPELINED = 20;
 
-  private static final int UNKNOWN = 0; // position of an update that may have been applied
-  private static final int REFUSED = -1; // position of an update that was rejected
+  // Reported instead of a position in the order of updates if the update may or may not have been
+  // applied.
+  private static final int UNKNOWN = 0;
+  // Reported instead of a position in the order of updates if the update was rejected.
+  private static final int REFUSED = -1;
 
   private final String fresh = Paths.fresh("additions");
   private final List<TestNode> nodes;
@@ -103,8 +106,8 @@ final class OrderedUpdateWorkload {
    * leader when the fault begins.
    */
   Workers.Running<Integer> start() {
-    record Share(TestNode node, Port port, int range, List<String> keys) {}
-    List<Share> shares = new ArrayList<>();
+    record Assignment(TestNode node, Port port, int range, List<String> keys) {}
+    List<Assignment> assignments = new ArrayList<>();
     ledgers.forEach(
         (port, its) -> {
           Map<Integer, List<String>> byRange = new TreeMap<>();
@@ -115,13 +118,14 @@ final class OrderedUpdateWorkload {
                           .computeIfAbsent(rangeOf(port, key), range -> new ArrayList<>())
                           .add(key));
           for (TestNode node : nodes) {
-            byRange.forEach((range, keys) -> shares.add(new Share(node, port, range, keys)));
+            byRange.forEach(
+                (range, keys) -> assignments.add(new Assignment(node, port, range, keys)));
           }
         });
     return Workers.start(
-        shares.size(),
+        assignments.size(),
         worker -> {
-          Share its = shares.get(worker);
+          Assignment its = assignments.get(worker);
           Predicate<Boolean> isTime = faulty -> its.range() % 2 == 0 || faulty;
           return write(its.node(), its.port(), its.keys(), isTime);
         });
@@ -148,19 +152,19 @@ final class OrderedUpdateWorkload {
         Stream.generate(() -> Integer.toString(words.getAndIncrement(), 36)).limit(length).toList();
     boolean isAfter = isFaulty;
     long begun = System.nanoTime();
-    List<Integer> places = writer.add(access.key(), added);
+    List<Integer> positions = writer.add(access.key(), added);
     long ended = System.nanoTime();
     for (int i = 0; i < length; i++) {
-      if (places.get(i) > 0) {
-        ledger.answered(added.get(i), places.get(i), begun, ended);
-      } else if (places.get(i) == UNKNOWN) {
+      if (positions.get(i) > 0) {
+        ledger.answered(added.get(i), positions.get(i), begun, ended);
+      } else if (positions.get(i) == UNKNOWN) {
         ledger.recordUnknownOutcome(added.get(i));
       }
     }
-    assertThat(places.stream().filter(place -> place > 0).toList())
+    assertThat(positions.stream().filter(position -> position > 0).toList())
         .as("positions of the pipelined additions %s to %s", added, access)
         .isSorted();
-    boolean isAnswered = places.get(length - 1) > 0;
+    boolean isAnswered = positions.get(length - 1) > 0;
     if (isAnswered) {
       answered.incrementAndGet();
     }
@@ -231,11 +235,11 @@ final class OrderedUpdateWorkload {
     Reply reply = nodes.get(0).client().get(Paths.key(bucketOf(port), key) + "?timeout=30s");
     String text = reply.status() == 404 ? "" : reply.expect(200).text();
     if (port == Port.HTTP) {
-      return ledger.violations(text.isEmpty() ? 0 : Integer.parseInt(text), place -> null);
+      return ledger.violations(text.isEmpty() ? 0 : Integer.parseInt(text), position -> null);
     }
     return ledger.violations(
         text.length() / WORD_LENGTH,
-        place -> text.substring((place - 1) * WORD_LENGTH, place * WORD_LENGTH));
+        position -> text.substring((position - 1) * WORD_LENGTH, position * WORD_LENGTH));
   }
 
   /** The connection of one writer to its node. */
@@ -243,7 +247,8 @@ final class OrderedUpdateWorkload {
     /**
      * Applies one update per word to the key.
      *
-     * @return for each word, the position of its update, {@link #UNKNOWN} or {@link #REFUSED}
+     * @return for each word, its 1-based position in the order of all updates of the key, or {@link
+     *     #UNKNOWN} or {@link #REFUSED}
      */
     List<Integer> add(String key, List<String> words) throws IOException;
 
@@ -265,11 +270,12 @@ final class OrderedUpdateWorkload {
     }
 
     private int placeIn(String reply) {
-      int place = reply.matches("[0-9]+") ? Integer.parseInt(reply) / WORD_LENGTH : refusal(reply);
-      if (place == UNKNOWN) {
+      int position =
+          reply.matches("[0-9]+") ? Integer.parseInt(reply) / WORD_LENGTH : refusal(reply);
+      if (position == UNKNOWN) {
         unclear.add(reply);
       }
-      return place;
+      return position;
     }
 
     @Override

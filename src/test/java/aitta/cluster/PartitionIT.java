@@ -42,7 +42,7 @@ class PartitionIT {
 
   @Test
   @FaultyCluster(nodes = 4, separate = true)
-  void bothSidesTakeWritesAndEveryNodeShowsBothVersionsAfterwards(Faults faults) {
+  void writesOnBothSidesOfAPartitionBecomeSiblings(Faults faults) {
     begin(faults);
     for (int i = 0; i < KEYS; i++) {
       cluster.client(i % 4).put(path("split-", i), "before").expect(204);
@@ -71,27 +71,28 @@ class PartitionIT {
   @FaultyCluster(nodes = 4, separate = true)
   void isolatedNodeKeepsServingAndRejoinsAfterThePartition(Faults faults) {
     begin(faults);
-    TestNode alone = cluster.node(3);
+    TestNode isolated = cluster.node(3);
     List<TestNode> others = cluster.nodes().subList(0, 3);
     cluster.network().cutOff(3);
-    TestCluster.awaitUnreachable(alone, others);
-    others.forEach(observer -> TestCluster.awaitUnreachable(observer, List.of(alone)));
+    TestCluster.awaitUnreachable(isolated, others);
+    others.forEach(observer -> TestCluster.awaitUnreachable(observer, List.of(isolated)));
     for (int i = 0; i < KEYS; i++) {
       String path = path("split-", i);
-      alone.client().put(path + "?w=one", "few").expect(204);
-      assertThat(alone.client().get(path + "?r=one").expect(200).text()).isEqualTo("few");
+      isolated.client().put(path + "?w=one", "few").expect(204);
+      assertThat(isolated.client().get(path + "?r=one").expect(200).text()).isEqualTo("few");
     }
-    Reply refused = alone.client().put(path("refused-", 0), "few");
+    Reply refused = isolated.client().put(path("refused-", 0), "few");
     refused.expectProblem(503, "quorum-not-met");
     assertThat(refused.json().path("required").asInt()).isEqualTo(2);
     // The node's own copy may not have reached the disk yet.
     assertThat(refused.json().path("received").asInt(-1)).isIn(0, 1);
-    alone.client().get(path("refused-", 0)).expectProblem(503, "quorum-not-met");
+    isolated.client().get(path("refused-", 0)).expectProblem(503, "quorum-not-met");
     writeAll(others, "split-", KEYS, "many");
 
-    // Because of TCP's retransmission backoff, the old connections would stay silent for about as
-    // long as the partition lasted.
-    await("new connections to be tried").atMost(ALONE_LIMIT).until(() -> isConnecting(alone));
+    // Wait until the node opens new connections. Because of TCP's retransmission backoff, the old
+    // connections would stay silent after the partition heals, for about as long as the partition
+    // lasted.
+    await("new connections to be tried").atMost(ALONE_LIMIT).until(() -> isConnecting(isolated));
     cluster.network().heal();
     expectHealedWithoutRestart();
     cluster.nodes().forEach(node -> awaitSiblings(node, "split-", KEYS));
@@ -256,7 +257,8 @@ class PartitionIT {
   private static void awaitSeesUp(TestNode node, List<TestNode> all) {
     await(node.id() + " to see " + all)
         .atMost(TestCluster.HEAL_LIMIT)
-        // A node that joins another cluster restarts its actor system and is briefly unavailable.
+        // A node that joins another Pekko cluster restarts its actor system and is briefly
+        // unavailable.
         .ignoreExceptionsInstanceOf(UncheckedIOException.class)
         .untilAsserted(
             () ->
@@ -313,7 +315,8 @@ class PartitionIT {
                             assertThat(
                                     node.client().get(path(prefix, i)).expect(300).siblingTexts())
                                 .as("%s%d at %s", prefix, i, node.id())
-                                // A write whose first owner was slow may have been stored twice.
+                                // A value may appear twice, because a write is sent to a second
+                                // owner if the first owner is slow.
                                 .containsOnly("few", "many")));
   }
 

@@ -12,12 +12,15 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /**
- * Runs commands as if a reader had pasted them into an interactive shell, and stops at the first
- * failure. Interactive shells parse text differently from scripts; for example, zsh on macOS does
- * not recognize comments.
+ * Runs commands from the documentation as if a user had pasted them into an interactive shell, and
+ * stops at the first failure. Interactive shells parse text differently from scripts; for example,
+ * zsh on macOS does not recognize comments.
  */
 final class PastedBlock {
-  /** The shells that readers use, started without the current user's startup files. */
+  /**
+   * The shells in which the documentation's commands must work. They are started without the
+   * current user's startup files.
+   */
   enum Shell {
     BASH("bash", "--norc", "--noprofile", "-i"),
     ZSH("zsh", "-f", "-i");

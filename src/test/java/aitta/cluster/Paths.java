@@ -27,7 +27,8 @@ final class Paths {
   }
 
   /**
-   * Percent-encodes everything but unreserved characters. Also encodes a key that has only dots.
+   * Percent-encodes all bytes except unreserved characters. A key that consists only of dots is
+   * encoded too, so that it is not treated as a dot segment.
    */
   static String encode(byte[] key) {
     boolean onlyDots = true;

@@ -64,8 +64,8 @@ class PublicApiCoverageTest {
           ProblemType.OVERLOADED); // requires too much load; see OverloadTest
 
   /**
-   * Subcommands whose arguments are assembled over several statements, each with the class whose
-   * whole source is searched.
+   * Subcommands whose arguments the tests assemble over several statements. Each is mapped to the
+   * test class whose whole source is searched for its options.
    */
   private static final Map<String, String> ASSEMBLED_SUBCOMMANDS =
       Map.of(
@@ -73,17 +73,17 @@ class PublicApiCoverageTest {
           "secret", "RealClusterIT",
           "load", "LoadIT",
           "node", "TestCluster",
-          "export", "ListVerbsIT",
-          "import", "ListVerbsIT");
+          "export", "ListingCommandsIT",
+          "import", "ListingCommandsIT");
 
   /** Options that every subcommand has. One use with any subcommand is enough. */
   private static final Set<String> COMMON_OPTIONS =
       Set.of("--url", "--token", "--ca", "--deadline", "--output");
 
   /**
-   * Client methods that need no direct call in a test. The client calls them itself, or they belong
-   * to records that tests compare as a whole. Only the {@code restore} subcommand can produce the
-   * input of the {@code restore} method.
+   * Client methods that need no direct call in a test. Most are called by the client itself, or
+   * belong to records that tests compare as a whole. The {@code restore} method is exempt because
+   * only the {@code restore} subcommand can produce its input.
    */
   private static final Set<String> EXEMPT_METHODS =
       Set.of(

@@ -131,7 +131,8 @@ final class RawHttpConnection implements AutoCloseable {
     String line = readLine();
     String[] words = line.split(" ", 3);
     if (words.length < 2 || !words[0].startsWith("HTTP/1.")) {
-      throw new IOException("not an HTTP answer to '" + lastSent + "': " + line);
+      throw new IOException(
+          "the response to '" + lastSent + "' has an invalid status line: " + line);
     }
     int status = Integer.parseInt(words[1]);
     Map<String, List<String>> headers = readHeaders();
@@ -145,7 +146,7 @@ final class RawHttpConnection implements AutoCloseable {
     for (String line = readLine(); !line.isEmpty(); line = readLine()) {
       int colon = line.indexOf(':');
       if (colon < 1) {
-        throw new IOException("not a header in the answer to '" + lastSent + "': " + line);
+        throw new IOException("the response to '" + lastSent + "' has an invalid header: " + line);
       }
       headers
           .computeIfAbsent(line.substring(0, colon), name -> new ArrayList<>())
@@ -180,7 +181,8 @@ final class RawHttpConnection implements AutoCloseable {
   private byte[] readExactly(int size) throws IOException {
     byte[] bytes = in.readNBytes(size);
     if (bytes.length < size) {
-      throw new EOFException("answer to '" + lastSent + "' ended after " + bytes.length + " bytes");
+      throw new EOFException(
+          "the response to '" + lastSent + "' ended after " + bytes.length + " bytes");
     }
     return bytes;
   }

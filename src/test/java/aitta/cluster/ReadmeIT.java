@@ -21,8 +21,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Follows README.md like a reader: pastes each code block, in order, into an interactive shell
- * while the cluster from the first block runs. The test fails if a command fails or prints
+ * Follows README.md as a new user would: pastes each code block, in order, into an interactive
+ * shell while the cluster from the first block runs. The test fails if a command fails or prints
  * something other than what the page shows.
  */
 @AcceptanceTest
@@ -33,7 +33,8 @@ class ReadmeIT {
   private static final int NODES = 3;
 
   /**
-   * The first of three reserved ports. Other tests could take the default Redis ports at any time.
+   * The first of three consecutive ports that replace the default Redis ports, which other tests
+   * could take at any time.
    */
   private static final int REDIS_PORT = FreeTestPorts.freeConsecutive(NODES);
 
@@ -95,7 +96,8 @@ class ReadmeIT {
       return;
     }
     if (shell == Shell.BASH && block.commands().contains("redis-cli")) {
-      // A human reader takes longer to get here than the failure detector needs, so wait for it.
+      // Wait until the killed node is marked unreachable. A person who follows the README is slow
+      // enough not to need this.
       TestClient first = new TestClient("127.0.0.1", http);
       await("the killed node to be marked unreachable")
           .atMost(Duration.ofSeconds(30))
@@ -146,8 +148,8 @@ class ReadmeIT {
   }
 
   /**
-   * Starts a dummy process for the zsh run to kill, because the bash run has already killed the
-   * node.
+   * Starts a dummy process that the README's kill command can kill in zsh, because the same command
+   * in bash has already killed the real node.
    */
   private void replaceKilledNode() throws IOException {
     Process another = ChildProcesses.start(new ProcessBuilder("sleep", "600"));

@@ -74,8 +74,7 @@ class RealDataIT {
   @Tag("endurance")
   @Tag("external")
   @FaultyCluster(nodes = 3)
-  void killedNodeFailsOnlyInFlightRequestsAndCatchesUpAfterRestart(Faults faults)
-      throws IOException {
+  void nodeKilledUnderLoadCatchesUpAfterItsRestart(Faults faults) throws IOException {
     begin(faults, 16);
     TestNode victim = cluster.node(2);
     Set<Integer> retried = loadWhileOneDies("kill-", victim);
@@ -100,8 +99,7 @@ class RealDataIT {
 
   @Test
   @FaultyCluster(nodes = 3)
-  void killingAllNodesLosesNoAcknowledgedWriteAndASingleRestartedNodeServes(Faults faults)
-      throws IOException {
+  void killingAllNodesLosesNoAcknowledgedWrite(Faults faults) throws IOException {
     cluster = faults.cluster();
     records = RealRecord.generated(1500);
     String there = Paths.key("crash", "there");
@@ -227,14 +225,14 @@ class RealDataIT {
       assertThat(reply.status() == 204 || killing.get()).as("%s", reply).isTrue();
       return reply.status() == 204;
     } catch (IOException e) {
-      assertThat(killing).as("nodes are being killed, thus %s", e).isTrue();
+      assertThat(killing).as("whether nodes are being killed, which would explain %s", e).isTrue();
       return false;
     }
   }
 
   /**
-   * Reads samples of keys until one sample is entirely up to date on the node. Each sample has only
-   * unread keys, so that read repair cannot help.
+   * Reads samples of keys until one sample is entirely up to date on the node. Each sample consists
+   * of keys that have not been read before, so that read repair cannot have updated them.
    */
   private void awaitFreshSampleAt(TestNode node, String prefix, long deadline) {
     List<Integer> unread = new ArrayList<>(range(records.size()));

@@ -12,7 +12,7 @@ class RedisExamplesTest {
   private static final Pattern SHOWN = Pattern.compile("(?s)```(?:java|js)\n(.*?)```");
 
   @Test
-  void pageShowsTheTestedCode() throws IOException {
+  void redisDocumentationQuotesTheTestedCode() throws IOException {
     Path tests = Path.of("src", "test", "java", "aitta", "cluster");
     String code =
         squeezed(

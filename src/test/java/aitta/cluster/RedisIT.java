@@ -51,7 +51,7 @@ class RedisIT {
 
   @Test
   @ExtendWith(SharedCluster.class)
-  void scriptsAreStoppedFromAnyNode(TestCluster cluster) {
+  void runningScriptCanBeKilledThroughAnotherNode(TestCluster cluster) {
     String path = Paths.key("redis-0", fresh);
     try (RespClient client = cluster.node(0).redis();
         RespClient other = cluster.node(1).redis()) {
@@ -208,8 +208,10 @@ class RedisIT {
 
   @Test
   @ExtendWith(SharedCluster.class)
-  void changesOfOneKeyByManyClientsAllSucceed(TestCluster cluster) {
-    int clients = 12; // The clients run serially, and all must finish within one request timeout.
+  void concurrentAppendsToOneKeyAllSucceed(TestCluster cluster) {
+    // The leader executes these writes serially, and all of them must finish within one request
+    // timeout.
+    int clients = 12;
     Workers.inParallel(
         clients,
         worker -> {

@@ -82,8 +82,8 @@ class RedisListenersIT {
   }
 
   /**
-   * Logs in, finds the session by user name, and checks that it expires after {@code seconds} of
-   * inactivity.
+   * Logs in, finds the Spring session by user name, and checks that the session expires after
+   * {@code seconds} of inactivity.
    */
   private void followASession(
       LettuceConnectionFactory redis,

@@ -112,7 +112,7 @@ final class RedisPrograms {
     }
   }
 
-  /** Uses Spring's Redis cache. */
+  /** An application that uses Spring's Redis cache. */
   static final class Caching implements RedisProgram {
     private final Cache cache;
     private final List<Integer> cached = new ArrayList<>();
@@ -141,7 +141,7 @@ final class RedisPrograms {
     }
   }
 
-  /** Uses Spring Session's Redis repository. */
+  /** An application that uses Spring Session's Redis repository. */
   static final class Sessions<S extends Session> implements RedisProgram {
     private final SessionRepository<S> sessions;
     private final String id;
@@ -174,7 +174,8 @@ final class RedisPrograms {
     @Override
     public void check() {
       S session = sessions.findById(id);
-      String changed = session.changeSessionId(); // Applications change the id at each login.
+      // Applications change the session id at each login.
+      String changed = session.changeSessionId();
       sessions.save(session);
       assertThat(sessions.findById(id)).isNull();
       S again = sessions.findById(changed);

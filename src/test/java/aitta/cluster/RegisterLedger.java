@@ -10,10 +10,10 @@ import java.util.Set;
  * Records one writer's sequential overwrites and deletes of one key, and checks reads against that
  * history. Each value is written only once. This class is thread-safe.
  *
- * <p>A read must return the last write that was acknowledged before the read began, or a later one.
- * An unacknowledged write may appear at any time, even as a sibling of a later write, whose writer
- * never saw it. With strict quorums, an acknowledged write never reappears once a later one is
- * acknowledged. With sloppy quorums, it may reappear as a sibling of the later one.
+ * <p>A read must return the last write that was acknowledged before the read began, or a later
+ * write. An unacknowledged write may appear at any time, even as a sibling of a later write. With
+ * strict quorums, an acknowledged write never reappears once a later write is acknowledged. With
+ * sloppy quorums, it may reappear as a sibling of the later write.
  */
 final class RegisterLedger {
   /** The value that represents a delete in the history. */
@@ -44,7 +44,8 @@ final class RegisterLedger {
   /** Records a write before it is sent, and returns its sequence number. */
   synchronized int write(String value) {
     if (value.isEmpty() || values.contains(value)) {
-      throw new IllegalArgumentException("not a new value: '" + value + "'");
+      throw new IllegalArgumentException(
+          "the value '" + value + "' is empty or was already written");
     }
     values.add(value);
     return values.size() - 1;

@@ -14,8 +14,9 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Writers overwrite, delete and re-create their own keys without a causal context, and read them
- * back through a random node. Readers read the keys of all writers.
+ * A workload in which writers overwrite, delete and re-create their own keys without a causal
+ * context, and read the keys back through a random node. Additional readers read the keys of all
+ * writers.
  *
  * <p>Reads are checked against the key's {@link RegisterLedger}. With strict quorums, every read is
  * checked. With sloppy quorums, only reads after the workload has finished are checked, because

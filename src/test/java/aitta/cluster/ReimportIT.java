@@ -22,9 +22,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * A node accepts writes while it is isolated, is removed from the cluster, crashes and then
- * rejoins. Its writes must be re-imported into the cluster. Keys that the cluster deleted meanwhile
- * must stay deleted, even though their tombstones have been collected.
+ * Tests a node that accepts writes while it is isolated, is removed from the cluster, crashes and
+ * then rejoins. The node's writes must be re-imported into the cluster. Keys that the cluster
+ * deleted meanwhile must stay deleted, even though their tombstones have been garbage-collected.
  */
 @AcceptanceTest
 class ReimportIT {
@@ -71,7 +71,7 @@ class ReimportIT {
     deleted.keySet().forEach(path -> observer.client().delete(path + "?timeout=10s").expect(204));
     deleted.forEach((path, untouched) -> awaitTombstoneCollected(observer, path, untouched));
 
-    alone.kill(); // The writes that it accepted exist only in its own journal.
+    alone.kill(); // The writes that the isolated node accepted exist only in its own journal.
     cluster.network().heal();
     alone.startAndAwaitReady();
     RingChecks.awaitAtTarget(observer, Set.of("n1", "n2", "n3", "n4"));
@@ -83,15 +83,16 @@ class ReimportIT {
     List<String> missing = new ArrayList<>();
     for (int i = 0; i < KEYS; i++) {
       Reply reply = RingChecks.getWhenAvailable(observer, path(i) + "?r=all&strict=true");
-      // For keys that n4 did not own, it never saw the earlier value, so both are kept as siblings.
+      // If n4 did not own a key, it never saw the key's earlier value, so the old and the new value
+      // are kept as siblings.
       boolean isBack = SetWorkload.elements(reply).contains("alone-" + i);
       if (!isBack && collectedRanges.add(range(observer, path(i)))) {
         missing.add(path(i) + ": " + reply);
       }
       assertThat(isBack || listed.contains("b/alone-" + i)).as("%s", reply).isTrue();
     }
-    // Tombstones of earlier tests may have been collected too, which blocks the re-import for some
-    // more ranges.
+    // A range is not re-imported if any of its tombstones were garbage-collected meanwhile.
+    // Tombstones left by earlier tests may cause this for a few more ranges.
     assertThat(missing).as("keys that were not re-imported, one per range").hasSizeLessThan(8);
     if (!collectedRanges.contains(range(observer, given))) {
       assertThat(RingChecks.getWhenAvailable(observer, given + "?r=all").status()).isEqualTo(404);
@@ -115,7 +116,8 @@ class ReimportIT {
   }
 
   /**
-   * Waits until the tombstone is collected: the 404 then has the context of a never-written key.
+   * Waits until the key's tombstone is garbage-collected. A read then returns 404 with the same
+   * causal context as before the key was first written.
    */
   private static void awaitTombstoneCollected(TestNode node, String path, String untouched) {
     await("the tombstone of " + path + " to be collected")
@@ -185,7 +187,9 @@ class ReimportIT {
   }
 
   private static JsonNode locate(TestNode node, String path) {
-    String[] parts = path.split("/"); // The parts are "", v1, buckets, <bucket>, keys, <key>.
+    // The path has the form /v1/buckets/<bucket>/keys/<key>, so parts[3] is the bucket and parts[5]
+    // is the key.
+    String[] parts = path.split("/");
     String query = "/v1/cluster/locate?bucket=" + parts[3] + "&key=" + parts[5];
     return node.client().get(query).expect(200).json();
   }

@@ -58,7 +58,7 @@ record Reply(String request, int status, Map<String, List<String>> headers, byte
     try {
       return JSON.readTree(body);
     } catch (IOException e) {
-      throw new UncheckedIOException("not JSON: " + this, e);
+      throw new UncheckedIOException("the response body is not JSON: " + this, e);
     }
   }
 

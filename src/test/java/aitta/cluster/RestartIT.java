@@ -24,7 +24,7 @@ class RestartIT {
    * Starts a node as a new user would. Only the ports are set, so that tests can run in parallel.
    */
   @Test
-  void singleNodeWithDefaultsLocksItsDataDirectoryAndKeepsDataAcrossRestarts() throws IOException {
+  void singleNodeWithDefaultSettingsKeepsItsDataAcrossRestarts() throws IOException {
     try (TestCluster cluster = TestCluster.of("single", 1).arguments().prepare()) {
       TestNode node = cluster.node(0);
       node.env().keySet().retainAll(Set.of("AITTA_PORT", "AITTA_HTTP_PORT"));

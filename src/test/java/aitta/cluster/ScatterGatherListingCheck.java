@@ -9,8 +9,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Checks listings on three nodes with one replica per range. Each page needs keys from all nodes,
- * so a listing must fail while any node is down.
+ * Checks listings on a cluster with one replica per range. Each page needs keys from all nodes, so
+ * a listing must fail while any node is down.
  */
 final class ScatterGatherListingCheck {
   private static final int KEYS = 300;

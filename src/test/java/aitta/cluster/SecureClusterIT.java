@@ -142,7 +142,7 @@ class SecureClusterIT {
 
   @Test
   @Order(2)
-  void clientsOfRedisUseTheSameTokensAndTls() throws Exception {
+  void redisClientsUseTheSameTokensAndTlsAsHttpClients() throws Exception {
     TestNode node = nodes.cluster.node(2);
     for (int port : new int[] {node.redisPort(), node.redisClusterPort()}) {
       try (RespClient redis = new RespClient(nodes.connect(node, port))) {
@@ -223,7 +223,7 @@ class SecureClusterIT {
       String next = token("first", "--replace", "--keep", "1h");
       awaitStatus(next, "200");
       valid.set(next);
-      awaitMore(working, done); // Afterwards, no request with the old token is in flight.
+      awaitMore(working, done); // After this wait, no request with the old token is in flight.
       String lines = Files.readString(nodes.tokens);
       String past = "\"until\":\"2026-01-01T00:00:00Z\"";
       Files.writeString(nodes.tokens, lines.replaceAll("\"until\":\"[^\"]*\"", past));

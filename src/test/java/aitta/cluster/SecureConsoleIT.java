@@ -69,7 +69,7 @@ class SecureConsoleIT {
 
   @Test
   @Order(1)
-  void consoleIsEncryptedAndShowsWhatTheTokenPermits() {
+  void consoleShowsOnlyWhatTheTokenPermits() {
     Page stranger = browser.open(base, Viewport.DESKTOP_LIGHT);
     // The browser does not know the cluster's certificate authority.
     assertThatThrownBy(() -> stranger.navigate(base + "/")).hasMessageContaining("ERR_CERT");

@@ -138,7 +138,7 @@ final class SecureNodes implements AutoCloseable {
       for (int port : new int[] {httpPort(node), peerPort(node)}) {
         await(node + " to show " + wanted.getSubjectX500Principal())
             .atMost(limit)
-            // The previous certificate may have expired.
+            // The TLS handshake fails while the node still presents an expired certificate.
             .ignoreExceptionsInstanceOf(IOException.class)
             .until(() -> shown(node, port).equals(wanted));
       }

@@ -16,7 +16,10 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Third-party clients that discover a node through Sentinel continue when that node is killed. */
+/**
+ * Tests that third-party Redis clients that discover a node through Sentinel keep working when that
+ * node is killed.
+ */
 @AcceptanceTest
 @Tag("external")
 class SentinelIT {
@@ -44,7 +47,7 @@ class SentinelIT {
       master.kill();
       awaitProgress(redis, ioredis, python);
       TestNode successor = agreedMaster(nodes.stream().filter(node -> node != master).toList());
-      await("the announcement")
+      await("Sentinel to announce the new master")
           .atMost(TIMEOUT)
           .until(
               () ->
@@ -70,7 +73,9 @@ class SentinelIT {
         Map.of(), List.of(language, SCRIPTS.resolve(script).toString(), sentinels, key));
   }
 
-  /** Waits until the given nodes all name the same one of them as the master. */
+  /**
+   * Waits until all given nodes report the same node as the Sentinel master, and returns that node.
+   */
   private static TestNode agreedMaster(List<TestNode> nodes) {
     return await("agreement on a master")
         .atMost(TIMEOUT)

@@ -32,7 +32,7 @@ class SetUnderFaultsIT {
   @Tag("endurance") // The simulation covers thousands of such schedules.
   @Tag("external")
   @FaultyCluster(nodes = NODES, separate = true)
-  void everyAcknowledgedElementIsThereAfterMinutesOfFaults(Faults faults) {
+  void noAcknowledgedElementIsLostDuringMinutesOfFaults(Faults faults) {
     Duration length = Duration.ofSeconds(Integer.getInteger("aitta.faults.seconds", 120));
     FaultSchedule schedule =
         FaultSchedule.random(faults.random(), NODES, length, Pace.DEFAULT, true);

@@ -25,7 +25,10 @@ final class SetWorkload {
    */
   private static final Duration CLIENT_TIMEOUT = Duration.ofSeconds(4);
 
-  /** After this many attempts a set is replaced by a new one, so values stay small in long runs. */
+  /**
+   * After this many attempts to add an element, a set is replaced by a new set, so that values stay
+   * small in long runs.
+   */
   private static final int ELEMENTS_PER_SET = 60;
 
   /** The number of sets that clients add to at any time. */

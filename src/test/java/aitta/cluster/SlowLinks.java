@@ -10,7 +10,7 @@ import java.util.List;
 /**
  * Adds latency, in both directions, to the links between one host and all others. The kernel may
  * lack {@code netem}, so peer connections are redirected through a {@link DelayingProxy} in the
- * test JVM. Existing connections are reset, because they would bypass the relay.
+ * test JVM. Existing connections are reset, because they would bypass the proxy.
  */
 final class SlowLinks implements AutoCloseable {
   private final TestNetwork network;
@@ -86,12 +86,12 @@ final class SlowLinks implements AutoCloseable {
         "tcp-reset");
   }
 
-  /** Returns the number of bytes that have passed through the relays. */
+  /** Returns the number of bytes that have passed through the proxies. */
   long passed() {
     return relays.stream().mapToLong(DelayingProxy::passed).sum();
   }
 
-  /** Restores the direct links and closes the connections that went through the relays. */
+  /** Restores the direct links and closes the connections that went through the proxies. */
   @Override
   public void close() {
     for (int host = 0; host < network.hosts(); host++) {

@@ -35,8 +35,8 @@ class SlowNotDeadIT {
   private static final Duration SLACK = Duration.ofSeconds(3);
 
   /**
-   * Each fault lasts for at least this many requests, and for at least {@link #WATCHED}, which
-   * gives the failure detector time to notice it.
+   * Each fault lasts for at least this many requests. It also lasts for at least {@link #WATCHED},
+   * which gives the failure detector time to notice the fault.
    */
   private static final int REQUESTS = 300;
 

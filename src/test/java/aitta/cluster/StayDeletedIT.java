@@ -14,14 +14,17 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Deletes keys while two nodes are down: an owner that has an old version, and a fallback node that
- * holds a newer version as a hint. Deleted keys must stay deleted and rewritten keys must keep
- * their new value, whichever node returns first, both before and after tombstone collection.
+ * holds a newer version as a hint. Deleted keys must stay deleted, and rewritten keys must keep
+ * their new value. This must hold whichever node returns first, and both before and after
+ * tombstones are garbage-collected.
  */
 @AcceptanceTest
 class StayDeletedIT {
-  private static final int KEYS = 6; // The number of keys in each group.
+  // The number of keys that each call of keys() marks for deletion, and also the number that it
+  // marks for rewriting.
+  private static final int KEYS = 6;
 
-  /** Long enough for tombstones to be collected, if collection were allowed. */
+  /** A time in which tombstones would be garbage-collected if all nodes were up. */
   private static final Duration SOME_ROUNDS = Duration.ofSeconds(4);
 
   // Maps each key's path to its causal context from before the first write.
@@ -50,7 +53,7 @@ class StayDeletedIT {
     second.kill();
     TestCluster.awaitUnreachable(observer, List.of(second));
     first.resume();
-    await("the first to be back")
+    await("the paused node to be up again")
         .atMost(TestCluster.HEAL_LIMIT)
         .until(() -> TestCluster.statuses(observer).get(first.id()).equals("up"));
     writeAll(observer, ofSecond, "newer");
@@ -120,8 +123,8 @@ class StayDeletedIT {
   }
 
   /**
-   * Returns whether the tombstone is collected: the 404 then has the context of a never-written
-   * key.
+   * Returns whether the key's tombstone is garbage-collected. A read then returns 404 with the same
+   * causal context as before the key was first written.
    */
   private boolean isTombstoneCollected(TestNode node, String path) {
     Reply reply = node.client().get(path + "?r=one");

@@ -32,12 +32,13 @@ final class SteadyWorkload {
   private final Map<String, String> acknowledged = new ConcurrentHashMap<>();
   private final Queue<String> failures = new ConcurrentLinkedQueue<>();
   private final Queue<String> violations = new ConcurrentLinkedQueue<>();
-  private final Set<String> writtenTwice =
-      ConcurrentHashMap.newKeySet(); // The paths of the keys whose latest write was retried.
+  // The paths of the keys whose latest write was retried.
+  private final Set<String> writtenTwice = ConcurrentHashMap.newKeySet();
   // The values of failed write attempts, by path.
   private final Map<String, Set<String>> unanswered = new ConcurrentHashMap<>();
   private final AtomicInteger retried = new AtomicInteger();
-  // The paths and values that were read as siblings although the write was not retried.
+  // The writes that were read back as siblings although their client did not retry them, each as
+  // path and value.
   private final Set<String> doubled = ConcurrentHashMap.newKeySet();
   private final AtomicInteger operations = new AtomicInteger();
   private final AtomicBoolean stopped = new AtomicBoolean();

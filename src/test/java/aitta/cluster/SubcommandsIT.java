@@ -82,7 +82,7 @@ class SubcommandsIT {
   }
 
   @Test
-  void conditionsAndTouchWorkInAStrongBucket() {
+  void conditionalWritesAndTtlChangesWorkInAStrongBucket() {
     assertThat(run("bucket create BUCKET --strong")).as(aitta.err()).isZero();
     assertThat(run("delete BUCKET k --if-absent")).isZero();
     assertThat(run("put BUCKET k three --if-absent")).isZero();
@@ -188,7 +188,7 @@ class SubcommandsIT {
   }
 
   @Test
-  void repairIsRunAndWatched() {
+  void repairSubcommandStartsARepairAndReportsItsProgress() {
     run("put BUCKET k v");
     assertThat(run("repair --range 3 --wait 60s --progress plain")).isZero();
     assertThat(aitta.err()).contains("repair: 1 ranges").contains("done");

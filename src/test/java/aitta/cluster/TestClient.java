@@ -81,7 +81,8 @@ final class TestClient {
 
   /**
    * Writes a value so that it is the only version on all owners. A write whose first owner is slow
-   * can be stored twice, as two siblings; it is then repeated, which replaces both.
+   * can be stored twice, as two siblings. In that case this method repeats the write, which
+   * replaces both siblings.
    */
   void putWithoutSiblings(String path, String value) {
     await("a single version of " + path)
@@ -103,7 +104,7 @@ final class TestClient {
     try {
       return trySend(method, path, body, headers);
     } catch (IOException e) {
-      throw new UncheckedIOException(method + " " + base + path + " had no answer: " + e, e);
+      throw new UncheckedIOException(method + " " + base + path + " received no response: " + e, e);
     }
   }
 

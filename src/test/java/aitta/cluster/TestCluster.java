@@ -28,8 +28,8 @@ import java.util.stream.Collectors;
  */
 final class TestCluster implements AutoCloseable {
   /**
-   * Settings that speed up tests. Files are small because a node preallocates them at each start,
-   * and hints are delivered promptly. The scheduler tick is coarse because idle nodes would
+   * Settings that speed up tests. Journal files are small because a node preallocates them at each
+   * start. Hints are delivered promptly. The scheduler tick is coarse because idle nodes would
    * otherwise spend a quarter of their time on timers.
    */
   private static final List<String> QUICK =
@@ -110,12 +110,13 @@ final class TestCluster implements AutoCloseable {
   /** Puts each node into a network namespace of its own; the network is closed with the cluster. */
   TestCluster in(TestNetwork separate) {
     network = separate;
-    // Outside loopback, nodes refuse to start without a secret unless this is set.
+    // Without this setting, a node that has no cluster secret refuses to listen on a non-loopback
+    // address.
     settings.put("AITTA_INSECURE", "true");
     return this;
   }
 
-  /** Starts all nodes at once and waits until each of them serves. */
+  /** Starts all nodes at once and waits until each node is ready to serve requests. */
   TestCluster start() {
     try {
       prepare();
@@ -231,7 +232,8 @@ final class TestCluster implements AutoCloseable {
       await("all nodes up, as " + observer.id() + " sees them")
           .atMost(HEAL_LIMIT)
           .pollInterval(Duration.ofMillis(200))
-          // A node that joins another cluster restarts its actor system and is briefly unavailable.
+          // A node that joins another Pekko cluster restarts its actor system and is briefly
+          // unavailable.
           .ignoreExceptionsInstanceOf(UncheckedIOException.class)
           .untilAsserted(
               () -> {

@@ -29,7 +29,7 @@ import java.util.regex.Pattern;
  * concurrent runs apart and identifies the leftovers of killed runs.
  */
 final class TestNetwork implements AutoCloseable {
-  private static final String NOBODY = "02:00:00:00:de:ad";
+  private static final String UNUSED_MAC_ADDRESS = "02:00:00:00:de:ad";
   private static final Random CHOICE = new Random();
 
   private static final Pattern NAME = Pattern.compile("aitta(\\d+)x\\d+(-\\d+)?");
@@ -130,8 +130,8 @@ final class TestNetwork implements AutoCloseable {
   }
 
   /**
-   * Drops all packets from host {@code from} to host {@code to}. The reverse direction stays open,
-   * which is not enough for a TCP connection.
+   * Drops all packets from host {@code from} to host {@code to}. Packets in the reverse direction
+   * still arrive, but TCP needs both directions and so stalls.
    */
   void cutOneWay(int from, int to) {
     run(
@@ -141,7 +141,7 @@ final class TestNetwork implements AutoCloseable {
         "replace",
         address(to),
         "lladdr",
-        NOBODY,
+        UNUSED_MAC_ADDRESS,
         "dev",
         "eth0",
         "nud",
@@ -169,18 +169,19 @@ final class TestNetwork implements AutoCloseable {
   /**
    * Drops random packets on every link between hosts, in both directions.
    *
-   * @param fraction the share of packets to drop; 0 turns packet loss off
+   * @param fraction the fraction of packets to drop; 0 turns packet loss off
    */
   void lose(double fraction) {
     for (int to = 0; to < hosts; to++) {
       filter(to, "-F", "INPUT");
       if (fraction > 0) {
-        String chance = Double.toString(fraction);
+        String probability = Double.toString(fraction);
         filter(
             to,
             List.of(
                 "-A", "INPUT", "-m", "iprange", "--src-range", address(0) + "-" + subnet + ".254"),
-            List.of("-m", "statistic", "--mode", "random", "--probability", chance, "-j", "DROP"));
+            List.of(
+                "-m", "statistic", "--mode", "random", "--probability", probability, "-j", "DROP"));
       }
     }
   }

@@ -25,7 +25,10 @@ final class TestNode {
   /** The startup timeout. It is generous because several JVMs may start at once on two cores. */
   static final Duration START_LIMIT = Duration.ofMinutes(3);
 
-  /** A node must shut down within 10 s of SIGTERM. The other 2 s allow for the JVM's exit. */
+  /**
+   * How long to wait for a node to exit after SIGTERM. A node must shut down within 10 s, and the
+   * other 2 s allow for the JVM's exit.
+   */
   private static final Duration TERM_LIMIT = Duration.ofSeconds(12);
 
   private final String id;
@@ -214,7 +217,8 @@ final class TestNode {
       return process.exitValue();
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      throw new IllegalStateException("interrupted while " + id + " ends", e);
+      throw new IllegalStateException(
+          "the test was interrupted while it waited for " + id + " to exit", e);
     }
   }
 
@@ -243,7 +247,9 @@ final class TestNode {
           Files.exists(status)
               && Files.readAllLines(status).stream()
                   .anyMatch(
-                      line -> line.matches("SigIgn:.*[13579bdf]")); // SIGHUP is the lowest bit.
+                      // SigIgn is a hexadecimal bit mask of ignored signals, and SIGHUP is its
+                      // lowest bit.
+                      line -> line.matches("SigIgn:.*[13579bdf]"));
       return ignored ? List.of("env", "--default-signal=HUP") : List.of();
     } catch (IOException e) {
       throw new UncheckedIOException(e);

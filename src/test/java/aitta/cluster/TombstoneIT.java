@@ -10,8 +10,9 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /**
- * Checks that tombstones are collected only when no owner, hint or late message could resurrect the
- * deleted value. The causal context of a 404 shows whether a replica still has the tombstone.
+ * Checks that tombstones are garbage-collected only when no owner, hint or late message could
+ * resurrect the deleted value. The causal context of a 404 shows whether a replica still has the
+ * tombstone.
  */
 @AcceptanceTest
 class TombstoneIT {
@@ -23,7 +24,7 @@ class TombstoneIT {
 
   @Test
   @FaultyCluster(nodes = 3)
-  void tombstonesAreCollectedOnlyWhenAllOwnersAreUpAndRewrittenKeysSurvive(Faults faults) {
+  void tombstonesAreGarbageCollectedOnlyWhenAllOwnersAreUp(Faults faults) {
     TestCluster cluster = faults.cluster();
     writeAll(cluster);
     TestNode away = cluster.node(2);
@@ -50,7 +51,7 @@ class TombstoneIT {
 
   @Test
   @FaultyCluster(nodes = 3)
-  void ownerRestoredFromBeforeATombstoneCollectionResurrectsNoKeys(Faults faults) {
+  void ownerRestoredFromAnOldCopyResurrectsNoDeletedKeys(Faults faults) {
     TestCluster cluster = faults.cluster();
     writeAll(cluster);
     TestNode old = cluster.node(2);
@@ -88,8 +89,8 @@ class TombstoneIT {
   }
 
   /**
-   * Returns whether the key's tombstone is still uncollected. A read that finds a value also
-   * counts, because it may come from an owner that has just restarted.
+   * Returns whether the key's tombstone has not been garbage-collected yet. Also returns true if
+   * the read finds a value, because that value may come from an owner that has just restarted.
    */
   private boolean hasTombstone(TestNode node, int i) {
     Reply reply = node.client().get(path(i) + "?r=one");

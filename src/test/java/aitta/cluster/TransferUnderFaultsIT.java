@@ -78,7 +78,8 @@ class TransferUnderFaultsIT {
   }
 
   /**
-   * Runs a subcommand to completion, killing first its process and then the victim node on the way.
+   * Runs a subcommand to completion despite two faults: first the subcommand's process is killed,
+   * and then the node {@code victim}.
    */
   private void runWithKills(Path file, TestNode victim, String... words) throws IOException {
     Path checkpoint = file.resolveSibling(file.getFileName() + ".checkpoint");

@@ -117,8 +117,8 @@ final class UnauthorizedAccessProbe {
   }
 
   /**
-   * Returns whether the request needs more than the reader role. A batch does not, because each of
-   * its operations is authorized separately.
+   * Returns whether the request needs more than the reader role. A batch request does not need
+   * more, because each of its operations is authorized separately.
    */
   private static boolean isRefusedToReaders(String head) {
     return head.matches(".* /v1/cluster/(settings|repair|backup/.*)")
@@ -168,7 +168,8 @@ final class UnauthorizedAccessProbe {
             "ring -o json",
             "status -o raw")) {
       String text = nodes.run(0, admin, line);
-      // For status, count only the lines, because its figures may lag.
+      // For `aitta status`, compare only the number of lines, because the figures in its output may
+      // still change.
       all.append(line.startsWith("status") ? text.lines().count() : text);
     }
     return all.toString();

@@ -189,7 +189,7 @@ class WatchIT {
   }
 
   @Test
-  void watchSubcommandPrintsChangesRunsACommandAndSavesItsCursor() throws IOException {
+  void watchSubcommandResumesFromItsSavedCursor() throws IOException {
     CommandLineRun aitta = new CommandLineRun(urls);
     Path cursorFile = folder.resolve("place");
     client.put(rye, Value.text("x"), TO_ALL);

@@ -111,7 +111,7 @@ class WebConsoleIT {
   @Order(1)
   @ParameterizedTest
   @EnumSource(names = {"DESKTOP_LIGHT", "PHONE_DARK"})
-  void everyPageRendersCorrectlyOnDesktopLightAndPhoneDark(Viewport look) {
+  void everyPageRendersOnALightDesktopAndADarkPhone(Viewport look) {
     expectFit(look);
   }
 
@@ -215,7 +215,7 @@ class WebConsoleIT {
 
   @Order(5)
   @Test
-  void showsPendingTransfersAndPreviewsALeaveBeforeExecutingIt() {
+  void previewsRangeTransfersBeforeLettingANodeLeave() {
     page = browser.open(base, Viewport.DESKTOP_LIGHT);
     ConsoleMockResponses.transfers(page);
     page.navigate(base + "/");
@@ -333,8 +333,8 @@ class WebConsoleIT {
   }
 
   /**
-   * Returns whether n3 owns the key. The response cannot name n3 as a fallback node, because it
-   * lists only reachable ones.
+   * Returns whether n3 owns the key. If the response mentions n3, then n3 is an owner, because only
+   * reachable nodes are listed as fallback nodes.
    */
   private boolean isOwnedByKilledNode(String key) {
     String where = "/v1/cluster/locate?bucket=" + BUCKET + "&key=" + key;

@@ -36,19 +36,19 @@ final class Workers {
    * @return each worker's result, in worker order
    * @throws AssertionError if a worker failed; the others are interrupted
    */
-  static <T> List<T> inParallel(int workers, Task<T> share) {
-    try (Running<T> running = start(workers, share)) {
+  static <T> List<T> inParallel(int workers, Task<T> work) {
+    try (Running<T> running = start(workers, work)) {
       return running.join();
     }
   }
 
   /** Like {@link #inParallel}, but returns immediately, so that the caller can inject faults. */
-  static <T> Running<T> start(int workers, Task<T> share) {
+  static <T> Running<T> start(int workers, Task<T> work) {
     ExecutorService threads = Executors.newFixedThreadPool(workers);
     List<Future<T>> futures = new ArrayList<>();
     for (int i = 0; i < workers; i++) {
       int worker = i;
-      Callable<T> task = () -> share.run(worker);
+      Callable<T> task = () -> work.run(worker);
       futures.add(threads.submit(task));
     }
     return new Running<>(threads, futures);
@@ -64,7 +64,7 @@ final class Workers {
           throw new AssertionError("a worker failed: " + e.getCause(), e.getCause());
         } catch (InterruptedException e) {
           Thread.currentThread().interrupt();
-          throw new AssertionError("interrupted while workers run", e);
+          throw new AssertionError("the test was interrupted while it waited for its workers", e);
         }
       }
       return results;

@@ -15,9 +15,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Three zones with a round trip of 40 ms between them. Each node listens on 127.0.0.1 and
- * advertises another loopback address, at which a {@link DelayingProxy} receives its peers'
- * traffic.
+ * Tests a cluster in three zones, with a round trip of 40 ms between nodes. Each node listens on
+ * 127.0.0.1 but advertises another loopback address. At that address, a {@link DelayingProxy}
+ * receives and delays the traffic from the node's peers.
  */
 @AcceptanceTest
 @Tag("external") // macOS has no second loopback address unless root adds one.
@@ -51,7 +51,8 @@ class ZonesIT {
     paths.parallelStream().forEach(path -> cluster.client(0).put(path, "before").expect(204));
     assertThat(relays).allMatch(relay -> relay.passed() > 0);
 
-    // The relays keep accepting connections, so only the missing heartbeats reveal the loss.
+    // The proxies keep accepting connections, so only the missing heartbeats reveal that the zone
+    // is lost.
     lost.forEach(TestNode::kill);
     left.forEach(observer -> TestCluster.awaitUnreachable(observer, lost));
 

@@ -132,7 +132,8 @@ final class AcknowledgementBugs {
         return false;
       }
 
-      // Stop early, because nodes that know the newest ring rarely send hints to a leaving node.
+      // The leaving node also stops early. Otherwise the bug would seldom show, because nodes that
+      // know the newest ring rarely send hints to a leaving node.
       @Override
       boolean leavesBeforeRingSpreads() {
         return true;
@@ -164,9 +165,10 @@ final class AcknowledgementBugs {
   static BugHooks earlyHintAcknowledgement() {
     return BugHooks.asked(
         (node, request, reply) -> {
-          if (request instanceof PeerMessage.StoreHint keep) {
-            reply.tell(new PeerMessage.HintStored(keep.id(), keep.targets()));
-            return new PeerMessage.StoreHint(0, keep.key(), keep.targets(), keep.siblings());
+          if (request instanceof PeerMessage.StoreHint storeHint) {
+            reply.tell(new PeerMessage.HintStored(storeHint.id(), storeHint.targets()));
+            return new PeerMessage.StoreHint(
+                0, storeHint.key(), storeHint.targets(), storeHint.siblings());
           }
           return request;
         });
@@ -221,8 +223,8 @@ final class AcknowledgementBugs {
             return request;
           }
           reply.tell(
-              request instanceof PeerMessage.StoreHint keep
-                  ? new PeerMessage.HintStored(keep.id(), keep.targets())
+              request instanceof PeerMessage.StoreHint storeHint
+                  ? new PeerMessage.HintStored(storeHint.id(), storeHint.targets())
                   : new PeerMessage.Stored(request.id(), 0));
           return null;
         });

@@ -8,8 +8,8 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * Collects the findings of one run, and counts how often each check was evaluated and each
- * exemption applied.
+ * Collects the failed checks (findings) of one simulation run. It also counts how often each {@link
+ * Check} was evaluated and how often each {@link Exemption} was applied.
  */
 final class Audit {
   private static final int MAX_FINDINGS = 20;
@@ -23,7 +23,10 @@ final class Audit {
     this.trace = trace;
   }
 
-  /** Counts one evaluation of the check, and records a finding if {@code holds} is false. */
+  /**
+   * Counts one evaluation of the check, and records a {@link Finding} (a failed check) if {@code
+   * holds} is false.
+   */
   void require(Check check, boolean holds, Supplier<String> message) {
     evaluations.merge(check, 1L, Long::sum);
     if (!holds && findings.size() < MAX_FINDINGS) {

@@ -42,12 +42,12 @@ final class Availability {
    * the request is required to succeed.
    */
   Consumer<Outcome> onRequest(SimulatedNode node, Request request) {
-    Requirement made = requirement;
-    if (made == null || !made.covers().test(node, request)) {
+    Requirement active = requirement;
+    if (active == null || !active.covers().test(node, request)) {
       return outcome -> {};
     }
     return outcome -> {
-      if (requirement == made) {
+      if (requirement == active) {
         boolean isServed =
             outcome instanceof Outcome.ReadDone
                 || outcome instanceof Outcome.WriteDone
@@ -55,7 +55,7 @@ final class Availability {
         cluster
             .audit()
             .require(
-                made.check(),
+                active.check(),
                 isServed,
                 () -> node.id + " failed a request for " + request.key() + ": " + outcome);
       }

@@ -8,8 +8,9 @@ import java.util.Set;
 import java.util.SplittableRandom;
 
 /**
- * Plans with partial partitions, and with owners that stay sealed because they cannot learn the
- * result of an ownership change. See {@link Availability}.
+ * Simulation plans with partial partitions, and with owners that have voted for an ownership change
+ * but cannot learn the result. Such an owner stays sealed: its replica serves no strict requests.
+ * See {@link Availability}.
  */
 final class AvailabilityScenarios {
   private AvailabilityScenarios() {}

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.SplittableRandom;
 
-/** Plans with a continuous backup. */
+/** Simulation plans in which every node saves a continuous backup. */
 final class BackupScenarios {
   private BackupScenarios() {}
 
@@ -18,8 +18,8 @@ final class BackupScenarios {
   }
 
   /**
-   * Plans repeated deletes of one key and waits for each tombstone to be collected, while the
-   * owners' backups sometimes fail.
+   * Plans repeated deletes of one key while the owners' backups sometimes fail. After each delete,
+   * the plan waits until the tombstone has been garbage-collected.
    */
   static Plan deletes(long seed, SplittableRandom random) {
     List<Key> keys = List.of(Key.of("beside", "k" + random.nextInt(24)));

@@ -32,9 +32,9 @@ final class BasicScenarios {
   }
 
   /**
-   * Plans another scenario and restarts all nodes from copies of their disks halfway through. No
-   * replica then counts as caught up, but none is known to have lost data, so the cluster must
-   * recover without an operator.
+   * Returns the plan of another scenario, with one addition: halfway through, all nodes restart
+   * from copies of their disks. No replica then counts as up to date, but none is known to have
+   * lost data, so the cluster must recover without an operator.
    */
   static Plan copiedDisks(long seed, SplittableRandom random) {
     return anyOf(EnumSet.range(Scenario.AMNESIA, Scenario.RANDOM_FAULTS), seed, random)
@@ -42,9 +42,9 @@ final class BasicScenarios {
   }
 
   /**
-   * Plans writes while one owner is down and another is paused. A long outage exceeds the maximum
-   * age of hints, so new writes are merged into old hints. In a short outage, both owners stop
-   * responding before the failure detector suspects either.
+   * Plans writes while one owner is down and another is paused. There are two variants. A long
+   * outage exceeds the maximum age of hints, so new writes are merged into old hints. In a short
+   * outage, both owners stop responding before the failure detector suspects either.
    */
   static Plan slowOwner(long seed, SplittableRandom random) {
     List<Key> keys = List.of(Key.of("plain", "k" + random.nextInt(24)));

@@ -100,7 +100,7 @@ class BugHooks {
     return page;
   }
 
-  /** Wraps the test for whether a client is still waiting for its response. */
+  /** Wraps the callback that tells the node whether a client is still waiting for its response. */
   BooleanSupplier connection(BooleanSupplier isWaiting) {
     return isWaiting;
   }
@@ -116,7 +116,10 @@ class BugHooks {
     return isFresh;
   }
 
-  /** Rewrites the node's record of which Raft logs may have lost data. */
+  /**
+   * Rewrites the node's record of which Raft logs may have lost data. By default, the record is
+   * returned unchanged.
+   */
   LostRaftLogs lostLogs(LostRaftLogs lost) {
     return lost;
   }
@@ -127,15 +130,16 @@ class BugHooks {
   }
 
   /**
-   * Whether an owner votes for the next epoch only after its Raft log has an entry of the current
-   * epoch.
+   * Whether an owner delays its vote for a range's next replica set until the range's Raft log has
+   * an entry that was written under the current replica set.
    */
   boolean waitsForLogs() {
     return true;
   }
 
   /**
-   * Whether a node records on disk that a Raft log is lost before it drops the log's damaged table.
+   * Whether a node that finds a damaged Raft log first records the loss on disk, and only then
+   * deletes the log's rows.
    */
   boolean recordsDamage() {
     return true;
@@ -155,7 +159,7 @@ class BugHooks {
     return true;
   }
 
-  /** Whether tombstones are collected only after the continuous backup has saved them. */
+  /** Whether tombstones are garbage-collected only after the continuous backup has saved them. */
   boolean savesDeletesFirst() {
     return true;
   }

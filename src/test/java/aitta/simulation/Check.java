@@ -30,7 +30,9 @@ enum Check {
    * value.
    */
   WRITTEN_VERSIONS(Guarantee.CONVERGENCE),
-  /** No two versions of a key have the same dot. */
+  /**
+   * No two versions of a key have the same dot (the writer id and counter that identify a version).
+   */
   DOT_USED_ONCE(Guarantee.UNIQUE_DOTS),
   /** A causal context that the cluster has issued is never rejected as invalid. */
   CONTEXT_ACCEPTED(Guarantee.UNIQUE_DOTS),
@@ -38,7 +40,7 @@ enum Check {
   NO_ACTOR_FAILURE(Guarantee.ALWAYS_WRITABLE),
   /**
    * A sloppy-quorum request succeeds with r or w reachable nodes, even if the only reachable owner
-   * is sealed for an ownership change.
+   * is sealed (has voted for an ownership change and awaits the result).
    */
   SLOPPY_DESPITE_SEAL(Guarantee.ALWAYS_WRITABLE),
   /**
@@ -62,15 +64,18 @@ enum Check {
    */
   LATEST_WINS(Guarantee.QUORUM_INTERSECTION),
   /**
-   * A client that is the only user of a key and uses strict quorums reads what an unreplicated
-   * store would return.
+   * A single client that has a key to itself and uses strict quorums reads the same values that an
+   * unreplicated store would return.
    */
   SINGLE_COPY(Guarantee.QUORUM_INTERSECTION, Guarantee.NO_RESURRECTION),
   /** A listing includes every key that was written before it began and never deleted. */
   LISTING(Guarantee.QUORUM_INTERSECTION),
   /** A deletion of all keys leaves no version that was acknowledged before it began. */
   DELETE_ALL(Guarantee.QUORUM_INTERSECTION),
-  /** A version does not reappear after an acknowledged write whose client had seen it. */
+  /**
+   * Once a write is acknowledged, the versions that its client had read and replaced never
+   * reappear.
+   */
   REPLACED_STAYS_GONE(Guarantee.NO_RESURRECTION),
   /** At the end of a run, every node can save its continuous backup, and the backup can be read. */
   BACKUP_SAVES(Guarantee.DURABILITY),
@@ -80,39 +85,53 @@ enum Check {
   BACKUP_RESTORES(Guarantee.DURABILITY, Guarantee.NO_RESURRECTION),
   /** A write takes no further effect after it was acknowledged or its client gave up. */
   NO_LATE_WRITE(Guarantee.NO_LATE_WRITES),
-  /** All responses of a strong bucket report one order of writes, which agrees with real time. */
+  /**
+   * The responses of a strong bucket all report the same order of writes, and that order agrees
+   * with real time.
+   */
   ONE_WRITE_ORDER(Guarantee.LINEARIZABILITY),
-  /** Each response of a strong bucket equals that of a sequential model. */
+  /**
+   * Each response of a strong bucket equals the response that a sequential model ({@link
+   * StrongModel}) gives.
+   */
   STRONG_RESPONSE(Guarantee.LINEARIZABILITY),
   /** A strong write is executed at most once, and never if it was refused. */
   EXECUTED_ONCE(Guarantee.LINEARIZABILITY),
-  /** The clock of a Raft log never moves back, so an expired object stays expired. */
+  /**
+   * The timestamps of the entries in a Raft log never decrease, so an expired object stays expired.
+   */
   LOG_TIME(Guarantee.LINEARIZABILITY),
   /** At the end of a run, a strong read through any node reaches a leader before it times out. */
   LEADER_AT_REST(Guarantee.LINEARIZABILITY),
-  /** An acknowledged job is either delivered to exactly one worker or still in its list. */
+  /**
+   * A job whose push to a list was acknowledged is either delivered to exactly one worker or still
+   * in the list.
+   */
   JOB_DELIVERY(Guarantee.LINEARIZABILITY),
   /** After all faults have healed, no worker stays blocked while its list has a job. */
   JOB_WAKEUP(Guarantee.LINEARIZABILITY),
   /** At most one replica set is decided for each epoch of a range. */
   ONE_REPLICA_SET(Guarantee.EXPLICIT_MEMBERSHIP),
   /**
-   * A feed reader that resumes from any cursor at any owner ends up with the same data as the
-   * owners.
+   * A change feed client that resumes from any cursor at any owner ends up with the same data as
+   * the owners.
    */
   FEED_COMPLETE(Guarantee.COMPLETE_FEEDS),
   /**
-   * An owner reports the end of a change feed only after it has the writes that were acknowledged
-   * before its process started.
+   * After an owner restarts, it tells a client that the change feed has no more changes only once
+   * it has all writes that were acknowledged before the restart.
    */
   FEED_CAUGHT_UP(Guarantee.COMPLETE_FEEDS),
-  /** After all faults have healed, a feed reader gets responses and reaches the end of its feed. */
+  /** After all faults have healed, a change feed client gets responses and receives all changes. */
   FEED_PROGRESS(Guarantee.COMPLETE_FEEDS),
-  /** While a strong range has a leader, connected feed readers catch up within seconds. */
+  /**
+   * While a range of a strong bucket has a leader, connected change feed clients catch up within
+   * seconds.
+   */
   FEED_KEEPS_UP(Guarantee.COMPLETE_FEEDS),
   /**
-   * The feed of a strong range rejects a cursor as rolled back only if an operator has accepted
-   * data loss.
+   * The change feed of a strong bucket reports that a cursor points to rolled-back data only if an
+   * operator has accepted data loss.
    */
   FEED_CURSOR_KEPT(Guarantee.COMPLETE_FEEDS),
   /** Each key has exactly one entry in the change feed's index. */
@@ -123,7 +142,10 @@ enum Check {
   CONTEXT_SIZE(Guarantee.BOUNDED_RESOURCES),
   /** A leader whose disk is full refuses writes that need more space. */
   FULL_DISK(Guarantee.BOUNDED_RESOURCES),
-  /** Every recovery permit of Pekko Persistence is released. */
+  /**
+   * No persistent actor leaks a recovery permit. Pekko Persistence uses these permits to limit
+   * concurrent journal replays.
+   */
   REPLAY_PERMITS(Guarantee.BOUNDED_RESOURCES);
 
   final List<Guarantee> guarantees;

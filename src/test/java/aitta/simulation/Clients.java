@@ -36,7 +36,7 @@ final class Clients {
   private final CartClients carts;
 
   private final LoneClient lone;
-  private final boolean isQuiet;
+  private final boolean isFaultFree;
   private final List<Key> keys;
   private final ClientMemory memory;
   private int written;
@@ -45,7 +45,7 @@ final class Clients {
 
   Clients(SimulatedCluster cluster, Plan plan) {
     this.cluster = cluster;
-    this.isQuiet = plan.isFaultFree();
+    this.isFaultFree = plan.isFaultFree();
 
     this.keys = plan.keys();
     this.carts = new CartClients(cluster);
@@ -67,7 +67,7 @@ final class Clients {
     }
     PendingRequest open = new PendingRequest(node, node.process(), cluster.timeline().now(), what);
     waiting.add(open);
-    Consumer<Outcome> promised = cluster.availability().onRequest(node, request);
+    Consumer<Outcome> availabilityCheck = cluster.availability().onRequest(node, request);
     cluster.log(() -> "client of " + node.id + ": " + what.get());
     node.run(
         () ->
@@ -87,7 +87,7 @@ final class Clients {
                               () -> what.get() + " got two responses");
                       cluster.log(() -> "  " + what.get() + ": " + describe(outcome));
                       requireQuorum(request, outcome);
-                      promised.accept(outcome);
+                      availabilityCheck.accept(outcome);
                       then.accept(outcome);
                     }));
     return open;
@@ -248,8 +248,8 @@ final class Clients {
             new Request.Write(
                 key, delete ? null : content(), supersedes, null, w, strict, latest, TIMEOUT));
     if (register && open != null) {
-      // A strong read starts the range's Raft log, so that it is exposed to this scenario's faults
-      // too.
+      // A strong read starts the range's Raft group, so that the group is exposed to this
+      // scenario's faults too.
       readFromLeader(open.node(), key, outcome -> {});
     }
   }
@@ -271,7 +271,7 @@ final class Clients {
   private void done(
       Request.Write write, long asked, List<SimulatedNode> ownersBefore, Outcome outcome) {
     if (outcome instanceof Outcome.WriteDone done) {
-      cluster.ledger().acknowledged(write, done, asked, isQuiet);
+      cluster.ledger().acknowledged(write, done, asked, isFaultFree);
       cluster.copies().check(write, done, asked, ownersBefore);
       cluster.watch().check(write.key());
       memory.written(write.key(), done);
@@ -312,7 +312,7 @@ final class Clients {
       submit(
           read,
           random,
-          // sloppy, as an owner may be catching up
+          // The read uses a sloppy quorum, because an owner may still be catching up.
           new Request.Read(key, ConsistencyLevel.ALL, false, TIMEOUT),
           () -> "read of the siblings of " + key,
           outcome -> {

@@ -25,11 +25,12 @@ import java.util.concurrent.CompletableFuture;
 final class ConnectedReaders {
   private static final long SECOND = 1_000_000_000;
 
-  /** Time within which a reader must receive the changes that the leader has. */
+  /** Time within which a change feed client must receive the changes that the Raft leader has. */
   private static final long CATCH_UP_NANOS = 8 * SECOND;
 
   /**
-   * A feed position, and the version of each key that the reader had received up to that position.
+   * A position in the change feed, and the version of each key that the client had received up to
+   * that position.
    */
   private record Cursor(FeedPosition place, Map<Key, String> known) {
     static final Cursor BEGINNING = new Cursor(FeedPosition.BEGINNING, Map.of());
@@ -40,8 +41,8 @@ final class ConnectedReaders {
   private final int range;
   private final SplittableRandom random;
   private final List<Client> clients = new ArrayList<>();
-  private Map<Key, String> served = Map.of(); // the leader's versions
-  private long servedSinceNanos; // since when the leader has served them unchanged
+  private Map<Key, String> served = Map.of(); // the version of each key at the leader
+  private long servedSinceNanos; // when the leader began to serve these versions
   private long lastServedNanos;
   private boolean isOver;
 
@@ -141,7 +142,7 @@ final class ConnectedReaders {
     private final boolean goesBack;
     private final List<Cursor> cursors = new ArrayList<>(List.of(Cursor.BEGINNING));
     private Map<Key, String> known = new TreeMap<>();
-    private SimulatedProcess process; // the process that it connects to; null if disconnected
+    private SimulatedProcess process; // the connected process; null if disconnected
     private Feed feed; // null until the feed is open
     private long startedNanos; // since when the client has been able to read
 
@@ -216,7 +217,8 @@ final class ConnectedReaders {
         return;
       }
       process = null;
-      // expected: tombstones are collected within seconds
+      // An expired cursor is expected, because simulated tombstones are garbage-collected within
+      // seconds.
       if (outcome == FeedOutcome.Expired.INSTANCE) {
         cursors.subList(1, cursors.size()).clear();
       }

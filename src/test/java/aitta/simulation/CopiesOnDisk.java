@@ -19,7 +19,7 @@ import java.util.stream.LongStream;
 
 /**
  * Verifies that an acknowledged write has w copies on disk. This class tracks where hints were
- * sent, so that it can tell whether a missing copy is legitimate.
+ * sent, so that it can tell whether an {@link Exemption} explains a missing copy.
  */
 final class CopiesOnDisk {
   private static final long SAMPLE_NANOS = 100_000_000;

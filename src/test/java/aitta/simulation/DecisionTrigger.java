@@ -67,8 +67,8 @@ final class DecisionTrigger {
   }
 
   /**
-   * Called when node {@code by} is the first to learn that {@code next} was decided as the
-   * successor of {@code before}.
+   * Called when node {@code by} is the first to learn that the owners have decided to replace the
+   * replica set {@code before} with {@code next}.
    */
   void decided(SimulatedNode by, ReplicaSet before, ReplicaSet next) {
     Action action = waiting.get(next.range());
@@ -109,15 +109,15 @@ final class DecisionTrigger {
   }
 
   private void later(
-      Kind kind, SplittableRandom random, Action of, SimulatedNode who, long millis) {
-    int node = Plan.nodeAt(cluster.nodes().indexOf(who));
+      Kind kind, SplittableRandom random, Action of, SimulatedNode target, long millis) {
+    int node = Plan.nodeAt(cluster.nodes().indexOf(target));
     Action action = new Action(0, kind, random.nextLong(), of.key(), node, of.lastsMillis());
     cluster.timeline().after(millis * MILLI, () -> act.accept(action));
   }
 
   /**
-   * Delays messages so that {@code voter}, which has voted for the next replica set, then receives
-   * writes from {@code late}, an owner that has not heard of the vote.
+   * Delays messages so that {@code voter} receives writes from {@code late} after it has voted for
+   * the next replica set. The node {@code late} is an owner that has not heard of the vote.
    */
   private void straggle(Action action, SimulatedNode late, SimulatedNode voter, NodeId rebalancer) {
     SplittableRandom random = new SplittableRandom(action.number());
@@ -147,8 +147,9 @@ final class DecisionTrigger {
   }
 
   /**
-   * Partitions the owner that knows the next replica set from the owners that do not, and sends
-   * requests to both sides. New owners are either on the first side or reachable from both.
+   * Cuts off the owner that knows the next replica set from the owners that do not know it, and
+   * sends requests to both sides of the partition. The range's new owners are either on the side of
+   * the informed owner or reachable from both sides.
    */
   private void split(Action action, int part, SimulatedNode by, List<SimulatedNode> others) {
     SplittableRandom random = new SplittableRandom(action.number());
@@ -180,8 +181,8 @@ final class DecisionTrigger {
   }
 
   /**
-   * Forcibly removes one of the two remaining owners, while the other one cannot reach the nodes
-   * that have the writes it missed.
+   * Forcibly removes one of the range's two remaining owners. Meanwhile the other remaining owner,
+   * which has missed writes, is cut off from the nodes that have those writes.
    */
   private void forcedReconfiguration(Action action, ReplicaSet before, ReplicaSet next) {
     SplittableRandom random = new SplittableRandom(action.number());

@@ -34,8 +34,8 @@ final class DelayedMessageScenarios {
 
   /**
    * Plans writes that reach an isolated owner long after the other owners have applied them. The
-   * sender has just restarted, so they are the first messages that the owner receives from the new
-   * process.
+   * sending node has just restarted, so these writes are the first messages that the owner receives
+   * from the sender's new process.
    */
   static Plan toAnOwner(long seed, SplittableRandom random) {
     String bucket = random.nextInt(4) == 0 ? "latest" : random.nextBoolean() ? "plain" : "beside";

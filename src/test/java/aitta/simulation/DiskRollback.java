@@ -8,9 +8,10 @@ import java.util.List;
 import java.util.stream.IntStream;
 
 /**
- * Decides whether restoring a node's disk from a backup is a fault that the guarantees cover. It is
- * covered if the node knows that its disk is a copy. Otherwise the peers must detect the rollback,
- * which they can do only if they have recorded on disk that the node's replicas were further ahead.
+ * Decides whether the simulation may restore a node's disk from a backup without exceeding what the
+ * store guarantees. It may do so if the node knows that its disk is a copy. Otherwise the peers
+ * must detect the rollback. They can detect it only if they have recorded on disk a higher sequence
+ * number for the node's replicas than the backup has.
  */
 final class DiskRollback {
   private DiskRollback() {}
@@ -65,9 +66,9 @@ final class DiskRollback {
   }
 
   /**
-   * Whether the node would consult another owner before serving requests after a restore from its
-   * backup. It would not if the backup has no ring, or has a range whose only owner is this node,
-   * since it cannot know of later owners.
+   * Whether the node, after a restore from its backup, would consult another owner before serving
+   * requests. The node would not do so if the backup has no ring, or has a range whose only owner
+   * is this node. In both cases the node cannot know about owners that were added later.
    */
   static boolean consultsOtherOwners(SimulatedCluster cluster, SimulatedNode node) {
     SimulatedDisk backup = node.backup();
@@ -81,8 +82,9 @@ final class DiskRollback {
   }
 
   /**
-   * Whether the node's backup is safe from clock skew: either it has no hints, whose age the
-   * restored node would have to compute, or the clocks agree.
+   * Whether clock skew cannot affect a restore of the node's backup. A restored node computes the
+   * age of its hints from its clock, so either the backup must have no hints or the clocks must
+   * agree.
    */
   static boolean isSafeFromClockSkew(SimulatedNode node) {
     return node.backup() == null || !node.backup().hasHints || node.clocksAgree();

@@ -15,7 +15,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.UnaryOperator;
 import org.apache.pekko.actor.typed.ActorRef;
 
-/** Planted bugs in the position at which a reader resumes a change feed. */
+/** Planted bugs that make a client resume a change feed at the wrong position. */
 final class FeedBugs {
   private FeedBugs() {}
 
@@ -91,7 +91,7 @@ final class FeedBugs {
   }
 
   private static final class AnyStart extends BugHooks {
-    // by node and range
+    // The id of the replica start that each node last reported in a feed position, by range.
     private final Map<SimulatedNode, Map<Integer, Long>> starts = new WeakHashMap<>();
 
     @Override

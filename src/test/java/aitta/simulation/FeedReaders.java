@@ -22,18 +22,24 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
- * Simulated readers of change feeds. Each reader resumes from a random earlier cursor at a random
- * owner. At the end of a run it must have the same data as the owners, restarting from the
- * beginning if its cursor is rejected.
+ * Simulated clients that read change feeds. Each client resumes from a random earlier cursor at a
+ * random owner, and restarts from the beginning if its cursor is rejected. At the end of a run,
+ * each client must have the same data as the owners.
  */
 final class FeedReaders {
   private static final int MAX_SAVED = 8;
   private static final int ALL = 1000;
 
-  /** Upper bound on the responses that a reader needs to reach the end of a range's feed. */
+  /**
+   * The maximum number of responses that a client may need to read a range's change feed to its
+   * end.
+   */
   private static final int MAX_RESPONSES = 20;
 
-  /** A reader's feed position, and the keys that it had received up to that position. */
+  /**
+   * A client's position in the change feed, and the keys that the client had received up to that
+   * position.
+   */
   private record Cursor(FeedPosition place, Map<Key, ListEntry> known) {
     static final Cursor BEGINNING = new Cursor(FeedPosition.BEGINNING, Map.of());
   }
@@ -63,7 +69,9 @@ final class FeedReaders {
   private final SplittableRandom random;
   private final List<Reader> readers = new ArrayList<>();
   private boolean isAtRest;
-  private int leader; // round-robin index into the owners; stops at the one that responds as leader
+  // Index of the owner to try next. It advances round-robin until an owner responds as the Raft
+  // leader.
+  private int leader;
 
   FeedReaders(SimulatedCluster cluster, Plan plan) {
     this.cluster = cluster;
@@ -185,8 +193,9 @@ final class FeedReaders {
   }
 
   /**
-   * Checks that a reader that has reached the end of the feed has every key that was written before
-   * the owner's process started. The owner must have synchronized with a peer since then.
+   * Checks a client that has read the change feed to its end: the client must have every key that
+   * was written before the owner's process started. This holds because a restarted owner
+   * synchronizes with a peer before it serves the feed.
    */
   private void checkCaughtUp(SimulatedNode owner, Reader reader, Cursor cursor) {
     for (Key key : keysOf(reader)) {
@@ -242,8 +251,8 @@ final class FeedReaders {
   // Checks
 
   /**
-   * Checks that a reader ends up with the same data, whichever saved cursor and owner it resumes
-   * from.
+   * Checks that a change feed client ends up with the same data, whichever saved cursor and owner
+   * it resumes from.
    */
   void checkAtRest() {
     isAtRest = true;
@@ -279,8 +288,8 @@ final class FeedReaders {
   }
 
   /**
-   * Whether every difference between the two results is explained by a version that the feed may
-   * have delivered before it was lost with a disk.
+   * Whether lost disks explain every difference between two reads of the change feed. A difference
+   * is explained if the feed may have delivered a version whose disk was lost afterwards.
    */
   private boolean differsByLostVersions(Map<Key, List<Dot>> known, Map<Key, List<Dot>> all) {
     return Stream.concat(known.keySet().stream(), all.keySet().stream())
@@ -288,7 +297,8 @@ final class FeedReaders {
         .filter(key -> !Objects.equals(known.get(key), all.get(key)))
         .allMatch(
             key -> {
-              // A reader does not keep the tombstones that it has received.
+              // A feed client does not keep the tombstones that it has received, so take them from
+              // the ledger.
               Stream<Dot> delivered =
                   Stream.concat(
                       known.getOrDefault(key, List.of()).stream(),
@@ -308,8 +318,9 @@ final class FeedReaders {
   }
 
   /**
-   * Reads from the leader of a strong range. Tries the owners one by one, then all at once, because
-   * leadership can be transferred even without faults and so evade the one-by-one attempts.
+   * Reads changes from the Raft leader of a strong range. Tries the owners one by one, and then all
+   * at once. The second step is needed because leadership can move between two attempts, even
+   * without faults.
    */
   private void askLeader(Reader reader) {
     List<SimulatedNode> owners = cluster.ownersOf(reader.range);
@@ -330,7 +341,7 @@ final class FeedReaders {
     Cursor[] answered = new Cursor[1];
     owners.forEach(owner -> ask(owner, reader, ALL, next -> answered[0] = next));
     cluster.timeline().drain();
-    // wait for the leader to confirm
+    // Wait until the Raft leader has confirmed its leadership and responded.
     for (int i = 0; reader.isStrong && answered[0] == null && i < 20; i++) {
       cluster.timeline().runUntil(cluster.timeline().now() + 50_000_000);
     }
@@ -377,8 +388,8 @@ final class FeedReaders {
   }
 
   /**
-   * Returns the latest wall-clock time among the owners, since that owner may already have reported
-   * a key as expired.
+   * Returns the highest wall-clock time among the range's owners. The owner whose clock is furthest
+   * ahead may already have reported a key as expired.
    */
   private long latestMillis(Reader reader) {
     return cluster.ownersOf(reader.range).stream()

@@ -6,7 +6,10 @@ enum Guarantee {
   DURABILITY,
   /** All replicas reach the same state, in whatever order they merge. */
   CONVERGENCE,
-  /** A dot is never issued twice, and a version is never replicated without its causal history. */
+  /**
+   * A dot (the writer id and counter that identify a version) is never issued twice, and a version
+   * is never replicated without its causal history.
+   */
   UNIQUE_DOTS,
   /** A sloppy request needs only r or w reachable nodes. */
   ALWAYS_WRITABLE,
@@ -14,7 +17,9 @@ enum Guarantee {
   QUORUM_INTERSECTION,
   /** A deleted, replaced or expired value never reappears by itself. */
   NO_RESURRECTION,
-  /** A hint that counted towards w is kept until an owner has the version. */
+  /**
+   * A hint that counted towards the write quorum w is kept until an owner has the hinted version.
+   */
   HINTS_ARE_KEPT,
   /** A request whose client or sender has given up never replaces later data. */
   NO_LATE_WRITES,

@@ -7,8 +7,8 @@ import aitta.core.strong.request.RequestExecutor;
 /** Planted bugs that affect workers blocked on a job list. */
 final class JobBugs {
   /**
-   * Length in ms of the planted race window between a worker finding the list empty and being
-   * registered as blocked.
+   * The duration of the planted race, in ms: the time between a worker finding the list empty and
+   * being registered as blocked.
    */
   private static final long LATE = 5;
 

@@ -41,7 +41,7 @@ final class JobClients {
     final long id;
     final SimulatedNode node;
     final SimulatedProcess process;
-    long turn;
+    long popNumber;
     boolean isWaiting;
     boolean isGone;
 
@@ -143,7 +143,7 @@ final class JobClients {
   private void await(Worker worker, long millis) {
     worker.isWaiting = true;
     long max = millis == 0 ? Request.Waiter.FOR_EVER : millis;
-    Request.Waiter waiter = new Request.Waiter(worker.id, ++worker.turn, max);
+    Request.Waiter waiter = new Request.Waiter(worker.id, ++worker.popNumber, max);
     cluster.log(() -> worker + " waits" + (millis == 0 ? "" : " for " + millis + " ms"));
     worker.node.run(
         () ->
@@ -152,20 +152,20 @@ final class JobClients {
                 outcome -> taken(worker, PopId.of(waiter), outcome)));
   }
 
-  private void taken(Worker worker, PopId turn, Outcome outcome) {
+  private void taken(Worker worker, PopId pop, Outcome outcome) {
     String job = outcome instanceof Outcome.CommandsDone done ? jobIn(done) : null;
     cluster.log(() -> "  " + worker + ": " + (job == null ? outcome : job));
     cluster
         .audit()
         .require(
             Check.ONE_RESPONSE,
-            worker.isWaiting && turn.number() == worker.turn,
+            worker.isWaiting && pop.number() == worker.popNumber,
             () -> worker + " received two responses");
     worker.isWaiting = false;
     if (job == null || worker.isGone) {
       return; // outcome unknown: a job may have been taken for this worker
     }
-    answered.add(turn);
+    answered.add(pop);
     if (!job.equals(NOTHING)) {
       Worker other = given.put(job, worker);
       cluster
@@ -205,8 +205,8 @@ final class JobClients {
   }
 
   /**
-   * Describes the outstanding work, or returns null if there is none. The first call that finds
-   * nothing outstanding starts a final round of jobs.
+   * Describes the outstanding work on the job list, or returns null if there is none. The first
+   * time that nothing is outstanding, this method starts a final round of jobs.
    */
   String whatIsUnsettled() {
     if (workers.isEmpty() && pushed == 0) {
@@ -241,8 +241,8 @@ final class JobClients {
     List<SimulatedNode> up = cluster.nodes().stream().filter(SimulatedNode::isUp).toList();
     for (int i = 0; i < LAST_REQUESTS; i++) {
       SimulatedNode node = up.get(random.nextInt(up.size()));
-      SplittableRandom chance = random.split();
-      cluster.timeline().after(random.nextLong(50_000_000), () -> act(node, chance));
+      SplittableRandom ownRandom = random.split();
+      cluster.timeline().after(random.nextLong(50_000_000), () -> act(node, ownRandom));
     }
   }
 
@@ -267,18 +267,18 @@ final class JobClients {
     Map<String, Set<PopId>> taken = cluster.strongExecutor().taken();
     for (String job : acknowledged) {
       boolean isGiven = given.containsKey(job);
-      Set<PopId> turns = taken.getOrDefault(job, Set.of());
-      boolean isOfNobody = turns.stream().allMatch(answered::contains);
+      Set<PopId> pops = taken.getOrDefault(job, Set.of());
+      boolean allPopsCompleted = pops.stream().allMatch(answered::contains);
       cluster
           .audit()
           .require(
               Check.JOB_DELIVERY,
-              isGiven != left.contains(job) || !isGiven && !isOfNobody,
+              isGiven != left.contains(job) || !isGiven && !allPopsCompleted,
               () ->
                   job
                       + (isGiven
                           ? " was delivered but is still in the list"
-                          : " is lost; it was popped by " + turns));
+                          : " is lost; it was popped by " + pops));
     }
   }
 }

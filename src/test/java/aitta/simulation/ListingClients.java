@@ -39,8 +39,8 @@ final class ListingClients {
 
   /**
    * Lists or deletes all keys of a bucket. A listing that reads one owner per range is delayed
-   * until the nodes have reported which owners are missing writes. It is skipped during a
-   * partition, in which each side would list only its own keys.
+   * until the nodes have reported which owners are missing writes. Such a listing is skipped during
+   * a partition, because each side would list only its own keys.
    */
   void act(Plan.Action action, SplittableRandom random, String bucket) {
     if (action.kind() == Plan.Kind.LIST) {
@@ -73,7 +73,8 @@ final class ListingClients {
         DirectRef.of(
             response -> {
               if (response
-                  instanceof DeletionDispatcher.Started) { // else too many deletions are running
+                  // A deletion is refused if too many are already running.
+                  instanceof DeletionDispatcher.Started) {
                 awaitEnd(node, process, job.id(), () -> checkDeleted(node, bucket, began));
               }
             });

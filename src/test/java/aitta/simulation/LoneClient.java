@@ -28,10 +28,13 @@ final class LoneClient {
   private static final long MILLI = 1_000_000;
   private static final long NEVER = Long.MAX_VALUE;
 
-  /** Upper bound of the difference between two clocks. */
+  /** The maximum difference between the wall clocks of two nodes, in ns. */
   private static final long SKEW = 101 * MILLI;
 
-  /** The client starts no ordinary request within this time before the value may expire. */
+  /**
+   * The client sends no request within this time before the value may expire, unless the run has
+   * {@link Option#WRITE_AT_EXPIRY}.
+   */
   private static final long MARGIN = 400 * MILLI;
 
   /**
@@ -48,7 +51,7 @@ final class LoneClient {
   private boolean latest;
   private boolean isBusy; // stays true once the client has stopped
   private int written;
-  private SimulatedNode node; // receives the current request
+  private SimulatedNode node; // the node that receives the current request
 
   LoneClient(SimulatedCluster cluster) {
     this.cluster = cluster;
@@ -124,7 +127,10 @@ final class LoneClient {
         .thenCompose(done -> read());
   }
 
-  /** Reads the key through every node, and again after the value has expired. */
+  /**
+   * Reads the key through every node. If the value has an expiry, waits until it has expired and
+   * then reads through every node again.
+   */
   void checkAtRest() {
     if (cluster.audit().exempts(Exemption.UNKNOWN_VALUE, isBusy)) {
       return;

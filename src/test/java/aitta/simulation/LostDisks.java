@@ -25,8 +25,8 @@ final class LostDisks {
   }
 
   /**
-   * Records that a node restarts from a backup. The node keeps the replicas in the backup, but may
-   * drop the hints in it.
+   * Records that a node restarts from a backup. The node keeps the backup's replicas, but may drop
+   * the backup's hints.
    */
   void replaced(SimulatedDisk disk, SimulatedDisk backup) {
     losses.add(new Loss(disk, backup));
@@ -36,7 +36,10 @@ final class LostDisks {
     return losses.stream().anyMatch(loss -> loss.disk() == disk);
   }
 
-  /** Counts the lost copies of a version. A later version that has replaced it counts as a copy. */
+  /**
+   * Counts the lost disks that held a version. A disk also counts if it held a later version that
+   * replaced the given one.
+   */
   int copiesOf(Key key, Dot dot) {
     return (int)
         losses.stream()

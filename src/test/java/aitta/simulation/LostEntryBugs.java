@@ -53,7 +53,7 @@ final class LostEntryBugs {
   private abstract static class RewritesAppendResponses extends BugHooks {
     private record Link(NodeId to, int range, long term) {}
 
-    /** The last entries sent on each link, by sending node. */
+    /** The Raft entries that each node last sent, by receiver, range and term. */
     private final Map<SimulatedNode, Map<Link, Message.Append>> sent = new WeakHashMap<>();
 
     abstract Message.Body instead(Message.Append append, Message response);
@@ -65,9 +65,9 @@ final class LostEntryBugs {
     @Override
     void sent(SimulatedNode node, NodeId to, PeerMessage message) {
       if (message instanceof PeerMessage.RaftPayload ofLog) {
-        Message told = RaftMessages.of(ofLog);
-        if (told.body() instanceof Message.Append append && !append.entries().isEmpty()) {
-          sentBy(node).put(new Link(to, ofLog.range(), told.term()), append);
+        Message raftMessage = RaftMessages.of(ofLog);
+        if (raftMessage.body() instanceof Message.Append append && !append.entries().isEmpty()) {
+          sentBy(node).put(new Link(to, ofLog.range(), raftMessage.term()), append);
         }
       }
     }
@@ -102,14 +102,14 @@ final class LostEntryBugs {
   }
 
   /**
-   * Makes a leader commit entries of earlier terms by counting replicas. The old entries are
-   * delivered without the leader's no-op entry, as if they filled a message, and their
-   * acknowledgement is rewritten to include the no-op entry.
+   * Makes a leader commit entries of earlier terms by counting replicas, which Raft forbids. The
+   * follower receives the old entries without the leader's no-op entry, as if the message had been
+   * full. The follower's acknowledgement is then rewritten to include the no-op entry.
    */
   private static final class CountsOldTerms extends RewritesAppendResponses {
     /**
-     * Returns the entries of earlier terms if exactly one entry of the current term, the no-op,
-     * follows them. Otherwise returns an empty list.
+     * Returns the message's entries of earlier terms, if they are followed by exactly one entry of
+     * the current term (the leader's no-op). Otherwise returns an empty list.
      */
     private static List<Entry> older(Message.Append append, long term) {
       List<Entry> all = append.entries();
@@ -148,8 +148,8 @@ final class LostEntryBugs {
   }
 
   /**
-   * Makes an owner that has moved to the next epoch still acknowledge entries from the leader of
-   * the previous epoch.
+   * Makes an owner that has switched to the range's next replica set still acknowledge entries from
+   * the leader of the previous replica set.
    */
   private static final class AcknowledgesSealed extends BugHooks {
     @Override

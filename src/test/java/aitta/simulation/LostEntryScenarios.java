@@ -26,7 +26,7 @@ final class LostEntryScenarios {
   /**
    * Returns a planner that surrounds a fault sequence with strong requests.
    *
-   * @param story adds its actions and returns the number of nodes that it needs
+   * @param story adds the faults to the plan, and returns the number of nodes that the plan needs
    */
   static Scenario.Planner of(ToIntFunction<LostEntryScenarios> story) {
     return (seed, random) -> {
@@ -91,9 +91,9 @@ final class LostEntryScenarios {
   }
 
   /**
-   * Reproduces figure 3.7 of Ongaro, 2014: only A has an entry, then only B has a different entry
-   * at the same index. A briefly leads again and serves reads before B is re-elected. Returns the
-   * number of nodes.
+   * Reproduces figure 3.7 of Ongaro, 2014. First only node A has an entry. Then only node B has a
+   * different entry at the same index. A briefly leads again and serves reads before B is
+   * re-elected. Returns the number of nodes.
    */
   int overwritten() {
     long withoutA = 3_200 + random.nextLong(500);

@@ -128,7 +128,7 @@ final class Machine {
     timeline.drain();
   }
 
-  /** Sets the disk and journal of a starting process. */
+  /** Sets the disk and journal of a process that is starting on this machine. */
   void open(OpenDisk disk, JournalWrites journal) {
     open = disk;
     writes = journal;
@@ -144,7 +144,8 @@ final class Machine {
   }
 
   /**
-   * Releases all recovery permits of Pekko Persistence, as a real process restart would.
+   * Releases all recovery permits, with which Pekko Persistence limits concurrent journal replays,
+   * as a real process restart would.
    *
    * @return the number of permits that were in use
    */

@@ -83,34 +83,34 @@ final class MembershipScenarios {
   }
 
   private void breakSomething(int key) {
-    int who = random.nextInt(4) == 0 ? Plan.NEWCOMER : random.nextInt(3);
+    int target = random.nextInt(4) == 0 ? Plan.NEWCOMER : random.nextInt(3);
     switch (variant) {
-      case 3, 4 -> script.add(Kind.CRASH, key, who, 30 + random.nextLong(2_500));
-      case 5 -> script.outage(key, who, 200 + random.nextLong(5_000));
+      case 3, 4 -> script.add(Kind.CRASH, key, target, 30 + random.nextLong(2_500));
+      case 5 -> script.outage(key, target, 200 + random.nextLong(5_000));
       case 6 -> script.add(random.nextBoolean() ? Kind.CUT : Kind.DISTURB, key, Plan.ANY, Plan.ANY);
-      case 7 -> slowly(key, who);
+      case 7 -> slowly(key, target);
       case 8 ->
           script.add(
               random.nextBoolean() ? Kind.LOSE_DISK : Kind.RESTORE,
               key,
-              who,
+              target,
               50 + random.nextLong(500));
-      case 9 -> script.add(Kind.FREEZE, key, who, 100 + random.nextLong(4_000));
+      case 9 -> script.add(Kind.FREEZE, key, target, 100 + random.nextLong(4_000));
       case 10 -> script.add(Kind.STRICT_DELETE, key, Plan.ANY, 0);
       default -> {
         Kind[] kinds = {
           Kind.CRASH, Kind.CUT, Kind.FLUSH, Kind.SUSPECT, Kind.REPAIR, Kind.LOSE_DISK
         };
-        script.add(kinds[random.nextInt(kinds.length)], key, who, Plan.ANY);
+        script.add(kinds[random.nextInt(kinds.length)], key, target, Plan.ANY);
       }
     }
   }
 
-  private void slowly(int key, int who) {
+  private void slowly(int key, int target) {
     if (random.nextBoolean()) {
       script.add(Kind.SLOW_DISKS, Plan.ANY, Plan.ANY, 0);
     } else {
-      script.add(Kind.DISK_FAILS, key, who, 0);
+      script.add(Kind.DISK_FAILS, key, target, 0);
     }
   }
 }

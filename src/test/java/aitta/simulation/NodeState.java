@@ -53,7 +53,9 @@ final class NodeState {
         .isPresent();
   }
 
-  /** Returns the number of replica tables that the disk has for a range. */
+  /**
+   * Returns how many replicas of a range this disk stores. Each replica has its own table of rows.
+   */
   long tables(int range) {
     return disk.tables().stream()
         .filter(table -> table.kind() == TableId.RANGE && table.range() == range)
@@ -136,7 +138,10 @@ final class NodeState {
     return from > 0 && Arrays.equals(row, from, row.length, end, 0, end.length);
   }
 
-  /** Decodes the siblings in a stored hint. They follow a format byte and a timestamp. */
+  /**
+   * Decodes the siblings in a stored hint. A stored hint consists of a format byte, a timestamp as
+   * a varint, and then the siblings.
+   */
   static Siblings hinted(byte[] hint) {
     Input in = new Input(hint);
     in.getByte();

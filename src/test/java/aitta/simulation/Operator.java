@@ -98,8 +98,8 @@ final class Operator {
   }
 
   /**
-   * Records the node's disk as lost and returns true, if the cluster can tolerate that. A run may
-   * lose only one disk, and only if other nodes have its data.
+   * Records the node's disk as lost and returns true, if the cluster can tolerate the loss. A run
+   * may lose only one disk, and only if other nodes have that disk's data.
    */
   private boolean mayBeLost(SimulatedNode node) {
     boolean may =
@@ -191,7 +191,7 @@ final class Operator {
 
   /** Describes an unfinished membership or ownership change, or returns null if there is none. */
   String describePendingChange() {
-    if (toRemove != null) { // even if the node has rejoined meanwhile
+    if (toRemove != null) { // The removal is still pending even if the node has rejoined meanwhile.
       return toRemove.id + " is still to be removed";
     }
     Ring ring = cluster.ring();

@@ -5,8 +5,8 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * A setting that applies to a whole run. The seed selects the first six options, and the scenario
- * sets the others.
+ * A setting that applies to a whole simulation run. The run's seed switches the first six options
+ * on or off, and the scenario sets the others.
  */
 enum Option {
   /**
@@ -21,7 +21,10 @@ enum Option {
   NARROW_LIMITS,
   /** In runs with hours of clock skew, the wall clocks also jump every few seconds. */
   CLOCK_JUMPS,
-  /** Every second read returns an abbreviated context, as a key with many writers would. */
+  /**
+   * Every second read returns an abbreviated (shortened) causal context, as a read of a key with
+   * many writers would.
+   */
   ABBREVIATED_CONTEXTS,
   /** No wall clock is off by more than 50 ms. */
   SMALL_SKEW,
@@ -41,12 +44,13 @@ enum Option {
    */
   STALE_OWNER,
   /**
-   * The {@link LoneClient} replaces its value while the clocks disagree on whether it has expired.
+   * The {@link LoneClient} overwrites its value just as the value expires, while the nodes' clocks
+   * disagree on whether it has expired.
    */
   WRITE_AT_EXPIRY,
   /** Clients write to a strong bucket. */
   STRONG_BUCKET,
-  /** Raft replicas have little memory, and restart when they read a damaged table. */
+  /** Raft replicas have little memory, and restart when they read a damaged block from disk. */
   RAFT_STORAGE_FAULTS,
   /** Strong writes carry a time to live instead of an absolute expiry. */
   STRONG_TTLS,

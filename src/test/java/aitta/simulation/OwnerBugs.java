@@ -16,11 +16,11 @@ import java.util.stream.IntStream;
 /**
  * Planted bugs in ownership changes.
  *
- * <p>Two changes that look like bugs are harmless and therefore not planted. A sealed replica (one
- * that has voted for the next replica set) may accept writes, because a new owner catches up from
- * enough sealed owners to get every quorum write; only reads from a sealed replica are wrong. A
- * replica set may also be decided before its new owner has the data, because that owner does not
- * count towards quorums until it has caught up.
+ * <p>Two deviations look like bugs but are harmless, and are therefore not planted. First, a sealed
+ * replica (one that has voted for the next replica set) may accept writes, because a new owner
+ * catches up from enough sealed replicas to get every quorum write. Only reads from a sealed
+ * replica are wrong. Second, a replica set may be decided before its new owner has the data,
+ * because that owner does not count towards quorums until it has caught up.
  */
 final class OwnerBugs {
   private OwnerBugs() {}
@@ -116,7 +116,10 @@ final class OwnerBugs {
     return ReplicaBugs.forgetting((byte) 0, (byte) 'o');
   }
 
-  /** Marks every replica that was created after the first epoch as caught up immediately. */
+  /**
+   * Marks every replica that was created by an ownership change as caught up immediately, before it
+   * has any data.
+   */
   private static LocalReplicas caughtUpWhenBegun(LocalReplicas replicas) {
     return caughtUpWhere(
         replicas, replica -> replica.table().taken() >= 2 * TableId.TABLES_PER_EPOCH);
@@ -161,8 +164,9 @@ final class OwnerBugs {
   }
 
   /**
-   * Returns a hook that makes replicas ignore the epoch of a write if {@code where} matches the
-   * replica and that epoch.
+   * Returns a hook that makes a replica accept a write without checking the write's epoch (the
+   * version of the replica set). The hook applies only if {@code where} matches the replica and
+   * that epoch.
    */
   private static BugHooks.RequestRewriter takingWrites(
       BiPredicate<ReplicaStatistics.ReplicaSummary, Integer> where) {

@@ -73,16 +73,16 @@ final class OwnerChangeScenarios {
     boolean second = false;
     for (int events = 4 + random.nextInt(8); events > 0; events--) {
       script.after(random.nextLong(80));
-      int who = random.nextInt(3);
+      int owner = random.nextInt(3);
       int dice = random.nextInt(6);
       if (dice == 0 && !second) {
         begin(key, founders);
         second = true;
       } else if (dice < 3) {
-        int whom = dice == 1 ? who : Plan.NEWCOMER;
-        script.add(Kind.ISOLATE, key, whom, 100 + random.nextLong(1_500));
+        int target = dice == 1 ? owner : Plan.NEWCOMER;
+        script.add(Kind.ISOLATE, key, target, 100 + random.nextLong(1_500));
       } else {
-        script.add(Kind.CRASH, key, who, 10 + random.nextLong(120));
+        script.add(Kind.CRASH, key, owner, 10 + random.nextLong(120));
       }
     }
     script.strictReads(key, 1);

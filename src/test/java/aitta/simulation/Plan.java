@@ -42,8 +42,8 @@ record Plan(
     CRASH(5),
     FREEZE(3),
     /**
-     * Cuts the link between an owner and the next owner. If the action names no owner, splits the
-     * cluster into two random parts.
+     * Cuts the network link between an owner and the next owner in the key's replica set. If the
+     * action names no owner, splits the cluster into two random groups.
      */
     CUT(5),
     /** Cuts one node off from all others. */
@@ -79,9 +79,9 @@ record Plan(
     STRONG(0),
     /** A client pushes a job to a list of a strong bucket, or waits for one. */
     JOB(0),
-    /** A block in the table of a Raft log becomes unreadable. */
+    /** A disk block that stores a Raft log becomes unreadable. */
     DAMAGE_LOG(0),
-    /** The disk of one node, or of all nodes, becomes full for its Raft replicas. */
+    /** The disk of one node, or of all nodes, becomes full. Only Raft replicas are affected. */
     FILL_DISK(0),
     /** A node loses incoming messages that carry Raft entries. All other messages arrive. */
     LOSE_ENTRIES(0),
@@ -115,8 +115,8 @@ record Plan(
      */
     ISOLATE_SEALED(0),
     /**
-     * After the next replica set is decided, the deciding node is removed and the other previous
-     * owners restart.
+     * After the next replica set is decided, the only node that knows the decision is removed, and
+     * the range's other previous owners restart.
      */
     START_AGAIN(0),
     /**
@@ -167,8 +167,8 @@ record Plan(
   static final int NEWCOMER = -2;
 
   /**
-   * The base of the {@link Action#owner} values that select a node by its index in the cluster; see
-   * {@link #nodeAt}.
+   * The base for encoding a node's index in the cluster as a negative {@link Action#owner} value;
+   * see {@link #nodeAt}.
    */
   static final int NODES = -10;
 
@@ -290,9 +290,9 @@ record Plan(
   }
 
   /**
-   * Whether an operator may have to accept data loss before a Raft log can continue. That is so if
-   * members are removed together with their data, or if all disks are replaced by copies, some of
-   * which may predate the log.
+   * Whether an operator may have to accept data loss before a Raft group can make progress. This
+   * can happen if members are removed together with their data. It can also happen if all disks are
+   * replaced by copies, because some copies may be older than the Raft log.
    */
   boolean mayNeedOperator() {
     Set<Kind> kinds =
@@ -329,8 +329,8 @@ record Plan(
   }
 
   /**
-   * Whether the run continues until all tombstones are collected. Runs with hours of clock skew
-   * never do.
+   * Whether the run continues until all tombstones are garbage-collected. Runs with hours of clock
+   * skew never wait for that.
    */
   boolean waitsForCollections() {
     return has(Option.SMALL_SKEW)

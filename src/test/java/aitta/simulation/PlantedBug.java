@@ -3,8 +3,8 @@ package aitta.simulation;
 import java.util.function.Supplier;
 
 /**
- * Bugs that the simulation must find. Each one names the check that catches it, and a schedule in
- * which it does.
+ * Deliberate bugs that the simulation must find, to prove that its checks work. Each constant names
+ * the {@link Check} that catches the bug, and a {@link Schedule} in which the check fails.
  */
 enum PlantedBug implements Supplier<BugHooks> {
   /** Request ids start at one after every restart. */
@@ -19,14 +19,17 @@ enum PlantedBug implements Supplier<BugHooks> {
       Check.NO_LATE_WRITE,
       "suspended-writer:1000000048"),
   /**
-   * When a write is forwarded to a second owner, that owner does not replace the version that the
-   * unresponsive first owner has prepared.
+   * A write is forwarded to a second owner because the first owner does not respond. The second
+   * owner fails to replace the version that the first owner has already created for that write.
    */
   FIRST_ATTEMPT_SURVIVES(
       AcknowledgementBugs::firstAttemptSurvives,
       Check.NO_LATE_WRITE,
       "suspended-writer:1000003100"),
-  /** A replica applies the size limit for clients to siblings from other replicas. */
+  /**
+   * A replica applies the size limit that is meant for client writes to siblings that it receives
+   * from other replicas.
+   */
   JOIN_REFUSED_AT_CLIENT_LIMIT(
       AcknowledgementBugs::joinRefusedAtClientLimit,
       Check.COMES_TO_REST,
@@ -42,7 +45,10 @@ enum PlantedBug implements Supplier<BugHooks> {
   /** An owner acknowledges a version before it is on disk. */
   EARLY_ACKNOWLEDGEMENT(
       AcknowledgementBugs::earlyAcknowledgement, Check.COPIES_ON_DISK, "lost-dots:1"),
-  /** An owner does not report a sibling that an overwrite has missed. */
+  /**
+   * An owner that stores an overwrite does not report that it also holds a concurrent version,
+   * which the overwrite did not replace.
+   */
   SIBLING_NOT_REPORTED(
       AcknowledgementBugs::siblingNotReported,
       Check.OVERWRITE,
@@ -70,7 +76,10 @@ enum PlantedBug implements Supplier<BugHooks> {
       AcknowledgementBugs::earlyHintAcknowledgement,
       Check.COPIES_ON_DISK,
       "random-faults:3278,-held-messages,-narrow-limits,-abbreviated-contexts"),
-  /** A hint counts towards w although its target has acknowledged the version too. */
+  /**
+   * A hint counts towards the write quorum w although the owner that it is meant for has already
+   * been counted.
+   */
   HINT_COUNTS_FOR_ANY_OWNER(
       AcknowledgementBugs::hintCountsForAnyOwner, Check.COPIES_KEPT, "slow-owner:399"),
   /** A quorum read waits for only one replica. */
@@ -99,15 +108,22 @@ enum PlantedBug implements Supplier<BugHooks> {
   /** An owner treats the position in another owner's feed cursor as a position in its own feed. */
   CURSOR_OF_ANOTHER_OWNER(FeedBugs::cursorOfAnotherOwner, Check.FEED_COMPLETE, "stale-replica:1"),
   /**
-   * When two owners record which of their feed positions correspond, they swap the two positions.
+   * Two owners swap their change feed positions when they record which position of one owner
+   * corresponds to which position of the other.
    */
   SWAPPED_FEED_POSITIONS(FeedBugs::swappedFeedPositions, Check.FEED_COMPLETE, "stale-replica:1"),
-  /** An owner that is catching up reports the end of the feed. */
+  /** An owner that is still catching up tells clients that its change feed has no more changes. */
   EMPTY_FEED_WHILE_CATCHING_UP(
       FeedBugs::emptyFeedWhileCatchingUp, Check.FEED_CAUGHT_UP, "amnesia:2383"),
-  /** A lagging feed reader resumes at another owner as if it had reached the end of the feed. */
+  /**
+   * A change feed client that is behind resumes at another owner as if it had already received all
+   * changes.
+   */
   LAGGING_CURSOR_MOVES(FeedBugs::laggingCursorMoves, Check.FEED_COMPLETE, "feed-pages:1987"),
-  /** A cursor stays valid although the tombstones after it were collected. */
+  /**
+   * A change feed cursor stays valid although tombstones that it has not yet passed were
+   * garbage-collected.
+   */
   EXPIRED_CURSOR_ACCEPTED(
       FeedBugs::expiredCursorAccepted, Check.FEED_COMPLETE, "membership:1000022346"),
   /** The change feed of a strong bucket ignores change notifications from a new leader. */
@@ -122,12 +138,15 @@ enum PlantedBug implements Supplier<BugHooks> {
       LostEntryBugs::oldTermCommitted,
       Check.ONE_WRITE_ORDER,
       "raft-overwritten-entry:5500000309,-abbreviated-contexts"),
-  /** An owner acknowledges entries of an epoch that it has left. */
+  /**
+   * An owner acknowledges Raft entries from the leader of a replica set that has already been
+   * replaced.
+   */
   SEALED_OWNER_APPENDS(
       LostEntryBugs::sealedOwnerAppends,
       Check.ONE_WRITE_ORDER,
       "raft-late-leader:5500000288,-abbreviated-contexts"),
-  /** The first leader of an epoch does not consult the previous owners. */
+  /** The first Raft leader after an ownership change does not consult the previous owners. */
   PREVIOUS_OWNERS_IGNORED(
       LostEntryBugs::previousOwnersIgnored, Check.ONE_WRITE_ORDER, "raft-owner-leaves:5500000006"),
   /** The owners of a range change twice without a Raft leader being elected in between. */
@@ -144,7 +163,8 @@ enum PlantedBug implements Supplier<BugHooks> {
       Check.COMES_TO_REST,
       "membership:1000033413,-abbreviated-contexts"),
   /**
-   * A new owner that is still catching up refuses to confirm that its peers' replicas are intact.
+   * A new owner that is still catching up refuses to confirm that its peers' replicas have lost no
+   * data.
    */
   NEW_OWNER_VERIFIES_NONEXISTENT_NODE(
       OwnerBugs::newOwnerVerifiesNobody,
@@ -158,27 +178,38 @@ enum PlantedBug implements Supplier<BugHooks> {
       OwnerBugs::forcedOwnerTrusted,
       Check.QUORUM_OVERLAP,
       "forced-reconfiguration:32737,-held-messages"),
-  /** A former owner drops its replica before any owner has all its data. */
+  /**
+   * A former owner drops its replica before any current owner has received all of the replica's
+   * data.
+   */
   REPLICA_DROPPED_EARLY(OwnerBugs::replicaDroppedEarly, Check.COMES_TO_REST, "owner-change:2383"),
   /** A former owner denies that it has a replica. */
   FORMER_OWNER_HIDES_REPLICA(
       OwnerBugs::formerOwnerHidesReplica,
       Check.COMES_TO_REST,
       "forced-reconfiguration:80648657,-stopped-clocks,-abbreviated-contexts"),
-  /** A sealed replica serves strict reads. */
+  /** A sealed replica (one that has voted for the range's next replica set) serves strict reads. */
   SEALED_REPLICA_READ(
       OwnerBugs::sealedReplicaRead,
       Check.STRICT_READ,
       "fault-at-decision:17,-stopped-clocks,-impatient-clients,-narrow-limits,-abbreviated-contexts"),
-  /** A replica accepts a write of an epoch whose successor was decided. */
+  /**
+   * A replica accepts a write that was sent for an old replica set, although the next replica set
+   * is already decided.
+   */
   OLD_EPOCH_WRITE(
       OwnerBugs::oldEpochWrite,
       Check.QUORUM_OVERLAP,
       "fault-at-decision:2525,-stopped-clocks,-abbreviated-contexts"),
-  /** An acceptor does not report the replica set that it has accepted. */
+  /**
+   * In the Paxos vote on a range's next replica set, an acceptor does not report the replica set
+   * that it has already accepted.
+   */
   ACCEPTED_SET_HIDDEN(
       OwnerBugs::acceptedSetHidden, Check.ONE_REPLICA_SET, "fault-at-decision:1192"),
-  /** An acceptor forgets its vote when it restarts. */
+  /**
+   * In the Paxos vote on a range's next replica set, an acceptor forgets its vote when it restarts.
+   */
   VOTE_LOST_IN_RESTART(
       OwnerBugs::voteLostInRestart,
       Check.ONE_REPLICA_SET,
@@ -201,7 +232,10 @@ enum PlantedBug implements Supplier<BugHooks> {
       ReplicaBugs::rollbackUnnoticed,
       Check.STRICT_READ,
       "amnesia:441,-impatient-clients,-abbreviated-contexts"),
-  /** A replica that its peers have not verified yet reports all its events as verified. */
+  /**
+   * A restarted replica claims that its peers have confirmed all its journal events, before they
+   * have checked it for a rollback.
+   */
   UNVERIFIED_EVENTS_CLAIMED(
       ReplicaBugs::unverifiedEventsClaimed,
       Check.QUORUM_OVERLAP,
@@ -211,10 +245,16 @@ enum PlantedBug implements Supplier<BugHooks> {
       ReplicaBugs::catchingUpRead,
       Check.STRICT_READ,
       "amnesia:26,-stopped-clocks,-impatient-clients,-narrow-limits,-abbreviated-contexts"),
-  /** An overwrite counts replicas that are catching up when it reads the context. */
+  /**
+   * When an overwrite reads the key's causal context, it counts replicas that are still catching up
+   * towards its quorum.
+   */
   CATCHING_UP_CONTEXT(
       ReplicaBugs::catchingUpContext, Check.OVERWRITE, "fault-at-decision:80362861/8"),
-  /** A write counts replicas that are catching up when it looks for newer timestamps. */
+  /**
+   * When a last-write-wins write looks for newer timestamps, it counts replicas that are still
+   * catching up towards its quorum.
+   */
   CATCHING_UP_TIMESTAMP(
       ReplicaBugs::catchingUpTimestamp,
       Check.LATEST_WINS,
@@ -227,27 +267,34 @@ enum PlantedBug implements Supplier<BugHooks> {
   /** A replica chooses the same writer id again after a crash. */
   REUSED_DOT(SiblingsBugs::reusedDot, Check.DOT_USED_ONCE, "lost-dots:9529"),
   /**
-   * An abbreviated context is completed from a digest with a version that the client has not seen.
+   * When the coordinator expands a client's abbreviated causal context, it includes a version that
+   * the client has not seen.
    */
   HISTORY_OF_UNSEEN_VERSION(
       SiblingsBugs::historyOfUnseenVersion, Check.NO_LOST_WRITE, "no-faults:1192"),
   /** A replica stores a version without its expiry. */
   EXPIRY_DROPPED(SiblingsBugs::expiryDropped, Check.SINGLE_COPY, "stale-owner:1589"),
-  /** A read shows only one sibling, with a context that covers all. */
+  /** A read returns only one sibling, but with a causal context that covers all siblings. */
   CART_SIBLING_HIDDEN(SiblingsBugs::cartSiblingHidden, Check.CART_ITEMS, "cart:1"),
-  /** A version is replicated without the context that it has replaced. */
+  /** A version is replicated without the causal context of the versions that it has replaced. */
   TRUNCATED_CONTEXT(
       SiblingsBugs::truncatedContext,
       Check.REPLACED_STAYS_GONE,
       "stale-replica:54,-impatient-clients,-narrow-limits,-abbreviated-contexts"),
   /** A version is replicated without its siblings. */
   SIBLING_SENT_ALONE(SiblingsBugs::siblingSentAlone, Check.NO_LOST_WRITE, "random-faults:3971"),
-  /** An owner does not report that it has a newer timestamp. */
+  /**
+   * An owner that stores a last-write-wins write does not report that it already has a version with
+   * a newer timestamp.
+   */
   NEWER_TIMESTAMP_IGNORED(
       SiblingsBugs::newerTimestampIgnored,
       Check.LATEST_WINS,
       "stale-replica:691,-impatient-clients,-clock-jumps"),
-  /** A replica responds to a read without the context. */
+  /**
+   * A replica responds to a read with its versions, but without the causal context of the versions
+   * that they replaced.
+   */
   READ_WITHOUT_CONTEXT(
       SiblingsBugs::readWithoutContext, Check.REPLACED_STAYS_GONE, "stale-replica:1000000022"),
   /** A merge keeps only one sibling. */
@@ -260,16 +307,19 @@ enum PlantedBug implements Supplier<BugHooks> {
       SiblingsBugs::overwriteWithoutContext,
       Check.OVERWRITE,
       "stale-replica:194,-held-messages,-stopped-clocks,-abbreviated-contexts"),
-  /** Read repair writes a context without its versions. */
+  /** Read repair writes a causal context without the versions that belong to it. */
   REPAIR_WITHOUT_VERSIONS(
       SiblingsBugs::repairWithoutVersions, Check.STRICT_READ, "stale-replica:1589"),
   /** A follower applies half of a transaction. */
   HALF_A_TRANSACTION(StrongBugs::halfATransaction, Check.COMES_TO_REST, "strong:5000000000"),
-  /** All increments in one entry start from the last committed value. */
+  /**
+   * All increments that are batched in one Raft entry start from the last committed value, instead
+   * of from each other's results.
+   */
   STALE_INCREMENT(StrongBugs::staleIncrement, Check.STRONG_RESPONSE, "strong:5000000003"),
   /** A leader serves reads without confirming that it still leads. */
   UNCONFIRMED_READ(StrongBugs::unconfirmedRead, Check.ONE_WRITE_ORDER, "strong:3177"),
-  /** A write is acknowledged before a majority has its entry. */
+  /** A write is acknowledged before a majority has stored its Raft entry. */
   RESPONSE_BEFORE_COMMIT(StrongBugs::responseBeforeCommit, Check.ONE_WRITE_ORDER, "strong:3971"),
   /** A follower applies entries before they are committed. */
   APPLY_BEFORE_COMMIT(StrongBugs::applyBeforeCommit, Check.NO_ACTOR_FAILURE, "strong:5000000331"),
@@ -277,12 +327,18 @@ enum PlantedBug implements Supplier<BugHooks> {
   WRITE_RETRIED(StrongBugs::writeRetried, Check.EXECUTED_ONCE, "strong:1986"),
   /** A leader does not recognize a write that arrives again. */
   DUPLICATE_NOT_DETECTED(StrongBugs::duplicateNotDetected, Check.EXECUTED_ONCE, "strong:7147"),
-  /** A refusal is sent before the writes that caused it are committed. */
+  /**
+   * A leader refuses a request because of earlier writes, and sends the refusal before those writes
+   * are committed.
+   */
   REFUSAL_BEFORE_COMMIT(
       StrongBugs::refusalBeforeCommit, Check.ONE_WRITE_ORDER, "strong:5000003210"),
-  /** Expiry follows the leader's wall clock. */
+  /** Objects expire by the leader's wall clock instead of by the timestamps in the Raft log. */
   EXPIRY_BY_LEADER_CLOCK(StrongBugs::expiryByLeaderClock, Check.LOG_TIME, "strong:795"),
-  /** A Raft replica trusts a damaged table that reappears after a crash. */
+  /**
+   * A Raft replica deletes its damaged data without recording the loss, and trusts that data when
+   * it reappears after a crash.
+   */
   DAMAGE_NOT_RECORDED(
       StrongBugs::damageNotRecorded,
       Check.NO_ACTOR_FAILURE,
@@ -290,7 +346,8 @@ enum PlantedBug implements Supplier<BugHooks> {
   /** A Raft replica that has lost its disk votes as if it were a new member. */
   LOST_LOG_VOTES(StrongBugs::lostLogVotes, Check.ONE_WRITE_ORDER, "strong-lost-disks:795"),
   /**
-   * A Raft replica that has lost its disk recovers its term, but not how far its log had reached.
+   * A Raft replica that has lost its disk recovers its term from its peers, but not the index of
+   * the last entry that it may have acknowledged.
    */
   LOST_LOG_RECOVERS_ONLY_TERM(
       StrongBugs::lostLogRecoversOnlyTerm, Check.ONE_WRITE_ORDER, "strong-lost-disks:795"),
@@ -299,17 +356,21 @@ enum PlantedBug implements Supplier<BugHooks> {
       TombstoneBugs::oldHintsDelivered,
       Check.REPLACED_STAYS_GONE,
       "deletes:1300,-stopped-clocks,-impatient-clients,-abbreviated-contexts"),
-  /** A tombstone is collected before the continuous backup has saved it. */
+  /** A tombstone is garbage-collected before the continuous backup has saved it. */
   COLLECTED_BEFORE_BACKUP(
       TombstoneBugs::collectedBeforeBackup, Check.BACKUP_RESTORES, "backup-of-deletes:6750"),
   /**
-   * Replicas exchange data without checking that they have applied the same tombstone collections.
+   * Replicas exchange data without checking that both have applied the same rounds of tombstone
+   * garbage collection.
    */
   COLLECTIONS_NOT_COMPARED(
       TombstoneBugs::collectionsNotCompared, Check.REPLACED_STAYS_GONE, "deletes:398"),
-  /** A tombstone is collected because of its age alone. */
+  /**
+   * A tombstone is garbage-collected only because it is old, without checking that every owner has
+   * it.
+   */
   COLLECTED_BY_AGE(TombstoneBugs::collectedByAge, Check.COPIES_KEPT, "deletes:1986"),
-  /** A tombstone is collected although a hint of its key exists. */
+  /** A tombstone is garbage-collected although a node still stores a hint for the same key. */
   COLLECTION_IGNORES_HINTS(
       TombstoneBugs::collectionIgnoresHints,
       Check.OVERWRITE,

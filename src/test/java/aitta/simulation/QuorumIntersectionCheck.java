@@ -14,8 +14,8 @@ import java.util.Set;
 
 /**
  * Checks throughout a run that quorums intersect. Any quorum of owners that could serve a strict
- * read, in any epoch, must have every version that a strict quorum acknowledged. This class also
- * checks that such a version stays on a quorum of disks.
+ * read, in an old or a current replica set, must have every version that a strict quorum
+ * acknowledged. This class also checks that each such version stays on a quorum of disks.
  */
 final class QuorumIntersectionCheck {
   private record KeyVersion(Key key, Dot dot) {}
@@ -32,8 +32,8 @@ final class QuorumIntersectionCheck {
   }
 
   /**
-   * Records which acknowledged versions a replica lacks at the moment when an operator accepts its
-   * data loss.
+   * Records which acknowledged versions a replica lacks at the moment when an operator accepts data
+   * loss for that replica.
    */
   void acceptLoss(SimulatedNode node, int range) {
     for (Key key : ledger.keys()) {
@@ -62,13 +62,14 @@ final class QuorumIntersectionCheck {
   }
 
   void check(Key key) {
-    List<Dot> sure = ledger.strictlyAcknowledged(key);
-    if (sure.isEmpty()) {
+    List<Dot> acknowledged = ledger.strictlyAcknowledged(key);
+    if (acknowledged.isEmpty()) {
       return;
     }
     int range = key.range(SimulatedCluster.RANGES);
     Map<NodeId, Context> known = new HashMap<>();
-    Map<ReplicaSet, List<NodeId>> caughtUp = new HashMap<>(); // by the replica set that they know
+    // The owners that have caught up, grouped by the replica set that each one knows.
+    Map<ReplicaSet, List<NodeId>> caughtUp = new HashMap<>();
     List<SimulatedDisk> closed = new ArrayList<>(); // disks of nodes that are down or recovering
     for (SimulatedNode node : cluster.nodes()) {
       NodeState state = node.isUp() && node.process().hasStarted() ? node.process().state() : null;
@@ -83,10 +84,11 @@ final class QuorumIntersectionCheck {
       }
     }
     int now = cluster.decidedSets().newest(range).n() / 2 + 1;
-    for (Dot dot : sure) {
+    for (Dot dot : acknowledged) {
       caughtUp.forEach(
           (replicaSet, answering) -> requireOverlap(key, dot, replicaSet, answering, known));
-      // Use the smallest quorum since the write, as additional owners need time to catch up.
+      // Use the smallest quorum size since the write, because newly added owners need time to catch
+      // up.
       int quorum =
           Math.min(
               least.merge(new KeyVersion(key, dot), now, Math::min), ledger.quorumOf(key, dot));
@@ -113,8 +115,8 @@ final class QuorumIntersectionCheck {
   }
 
   /**
-   * Checks that every majority of one replica set has the version. Only owners in the same epoch
-   * can form a quorum, so each replica set is checked separately.
+   * Checks that every majority of one replica set has the version. Only owners that know the same
+   * replica set can form a quorum, so each replica set is checked separately.
    */
   private void requireOverlap(
       Key key, Dot dot, ReplicaSet replicaSet, List<NodeId> answering, Map<NodeId, Context> known) {

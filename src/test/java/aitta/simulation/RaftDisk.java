@@ -53,8 +53,8 @@ final class RaftDisk implements RowStore {
   /**
    * Wraps a disk.
    *
-   * @param recordsDamage false only for a planted bug, in which the replacement of a damaged table
-   *     is not flushed
+   * @param recordsDamage whether the replacement of a damaged table is flushed to disk; false only
+   *     for a planted bug
    */
   RaftDisk(OpenDisk disk, boolean recordsDamage) {
     this.recordsDamage = recordsDamage;

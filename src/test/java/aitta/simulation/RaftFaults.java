@@ -13,8 +13,8 @@ final class RaftFaults {
   private static final long MILLI = 1_000_000;
 
   /**
-   * The row ranges that can be damaged: the whole table, the log entries, the Raft state, all
-   * objects, and two subsets of the objects' rows.
+   * The row ranges of a Raft replica's table that can be damaged, in this order: the whole table,
+   * the log entries, the Raft state, all objects, and two subsets of the objects' rows.
    */
   private static final List<RaftDisk.Block> BLOCKS =
       List.of(
@@ -26,8 +26,8 @@ final class RaftFaults {
           new RaftDisk.Block(new byte[] {0, 'S', 'o'}, new byte[] {0, 'S', 'p'}));
 
   /**
-   * Possible upper bounds, in ms, of the delay between a step of replacing a table and the crash
-   * that interrupts it.
+   * Upper bounds, in ms, of the delay before a crash that interrupts the replacement of a damaged
+   * table. One bound is chosen at random for each crash.
    */
   private static final int[] UNTIL_CRASH = {1, 1, 5, 30, 300, 1_500};
 
@@ -45,16 +45,18 @@ final class RaftFaults {
     this.crash = crash;
   }
 
-  /** Whether a damaged table has yet to be replaced and refilled. */
+  /**
+   * Whether a Raft replica has yet to replace its damaged table and fetch the data from its peers.
+   */
   boolean isRepairing() {
     return damagedRange >= 0 && !canTolerateLoss(damagedRange);
   }
 
   /**
-   * Damages a block in the table of a Raft log, and often crashes the node while it replaces that
-   * table.
+   * Damages a block in the table that stores a Raft log, and often crashes the node while the node
+   * replaces that table.
    *
-   * @param isScripted whether the plan schedules the crash itself; the damage then goes to a block
+   * @param isScripted whether the plan schedules the crash itself; if so, the damaged block is one
    *     that is not read at startup
    */
   void damage(SimulatedNode node, int range, boolean isScripted, SplittableRandom random) {
@@ -101,9 +103,9 @@ final class RaftFaults {
   }
 
   /**
-   * Whether the Raft group can tolerate losing a table: no node has a damaged table, and every
-   * owner has a complete one with all entries that it may have acknowledged. A majority cannot
-   * survive two such losses at once.
+   * Whether the Raft group can tolerate that one replica loses its data. That requires that no node
+   * has a damaged table, and that every owner has all entries that it may have acknowledged. Two
+   * such losses at once could lose a committed entry.
    */
   private boolean canTolerateLoss(int range) {
     for (SimulatedNode node : cluster.nodes()) {
@@ -147,9 +149,10 @@ final class RaftFaults {
   }
 
   /**
-   * Frees all disk space. Damage stays until a replica detects it, except in a range's only copy,
-   * because the checks allow no lost objects. That replica may still wait for an operator to accept
-   * the loss, and must then salvage all its data.
+   * Frees all disk space. Damaged blocks stay damaged until a replica detects them. The exception
+   * is a range's only replica, whose damage is undone, because the checks allow no lost objects. If
+   * that replica is waiting for an operator, this method accepts the loss, and the replica must
+   * then salvage all its data.
    */
   void heal() {
     for (SimulatedNode node : cluster.nodes()) {

@@ -39,7 +39,8 @@ final class RaftStorage {
     this.directory = disk.disk();
     this.dropped = dropped;
     this.hasFaults = cluster.has(Option.RAFT_STORAGE_FAULTS);
-    // Damage disappears with its table; a new table with the same name is intact.
+    // Damage disappears when the damaged table is deleted; a new table with the same name is
+    // intact.
     directory.logFaults.damaged.keySet().retainAll(directory.flushed.keySet());
   }
 
@@ -54,8 +55,8 @@ final class RaftStorage {
   }
 
   /**
-   * Returns the capacity limits of the Raft replicas. In runs with storage faults, they are usually
-   * too small for the entries that a follower misses during an outage.
+   * Returns the capacity limits of the Raft replicas. In runs with storage faults, the limits are
+   * usually too small to keep all entries that a follower misses during an outage.
    */
   RaftCapacity room() {
     return hasFaults
@@ -120,8 +121,9 @@ final class RaftStorage {
   }
 
   /**
-   * Returns the ranges whose Raft replicas must start with the process although they may have no
-   * table: lost logs, and logs that so far exist only in the journal.
+   * Returns the ranges whose Raft replicas must be started with the process although they may have
+   * no table on disk. These are the ranges whose Raft log was lost, or so far exists only in the
+   * event journal.
    */
   SortedSet<Integer> withoutTable() {
     SortedSet<Integer> ranges = new TreeSet<>(hasFaults ? directory.lostLogs : Set.of());

@@ -30,7 +30,7 @@ final class RecordingExecutor implements RequestExecutor {
   private final List<StrongRequest> requests = new ArrayList<>();
   private final RedisCommandExecutor commands;
   private final List<String> answers = new ArrayList<>();
-  // responses to writes that grew a full disk
+  // The ids of responses to writes that used more space although the disk was full.
   private final Set<String> withoutRoom = new HashSet<>();
   private final Map<String, Set<JobClients.PopId>> taken = new HashMap<>();
 
@@ -54,8 +54,8 @@ final class RecordingExecutor implements RequestExecutor {
   }
 
   /**
-   * Registers a request, which must have the next free number, and returns the message that refers
-   * to it by that number.
+   * Registers a request, and returns a message that refers to the request by its number. Requests
+   * must be numbered consecutively from 1.
    */
   Request register(StrongRequest request) {
     requests.add(request);
@@ -101,7 +101,8 @@ final class RecordingExecutor implements RequestExecutor {
     String etag = ClientView.of(shown(outcome), true, objects.millis()).currentEtag();
     String answer =
         String.join("|", writes, "" + objects.millis(), StrongRequest.describe(outcome), "" + etag);
-    answers.add(answer); // return only its index, as leaders cache only short responses
+    // Return only the index of the response text, because leaders cache only short responses.
+    answers.add(answer);
     byte[] place = String.valueOf(answers.size()).getBytes(StandardCharsets.US_ASCII);
     return new Outcome.CommandsDone(place);
   }
@@ -141,7 +142,10 @@ final class RecordingExecutor implements RequestExecutor {
     return withoutRoom.contains(new String(done.reply(), StandardCharsets.US_ASCII));
   }
 
-  /** Returns the full text of a response, in the form {@code writes|time|result|etag}. */
+  /**
+   * Returns the full text of a response. The text has four fields, separated by {@code |}: the
+   * order of all writes so far, the Raft log's time, the result, and the ETag.
+   */
   String textOf(Outcome.CommandsDone done) {
     String place = new String(done.reply(), StandardCharsets.US_ASCII);
     return answers.get(Integer.parseInt(place) - 1);

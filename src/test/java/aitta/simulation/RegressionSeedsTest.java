@@ -5,8 +5,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Repeats the runs that once found a bug. Any change of timing can alter what a seed runs, so only
- * a {@link PlantedBug} proves that the simulation would find that bug again.
+ * Repeats the simulation runs that once found a bug. Any change of timing can alter what a seed
+ * runs, so passing this test does not show that the simulation would find the bug again. Only a
+ * {@link PlantedBug} proves that.
  */
 class RegressionSeedsTest extends SimulationTestBase {
   static List<RegressionSeed> seeds() {

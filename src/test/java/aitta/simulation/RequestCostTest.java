@@ -41,7 +41,8 @@ class RequestCostTest extends SimulationTestBase {
 
   @Test
   void overwriteAtAnOwnerNeedsAtMostFourMessages() {
-    // Each of the three owners spends three wake-ups between its guardian and its persistent actor.
+    // Each of the three owners needs three of these wake-ups for messages between its
+    // ReplicaGuardian and its persistent actor.
     costOf(write()).isAtMost(4, 39);
   }
 

@@ -161,8 +161,8 @@ final class RingRegister {
   /**
    * Sends the ring to all reachable nodes.
    *
-   * @return whether at least one member received the ring, and so did every member that this node
-   *     believes to be reachable
+   * @return true if at least one other member received the ring, and every member that this node
+   *     believes to be reachable received it
    */
   boolean broadcastAndConfirm(Predicate<NodeId> believedReachable) {
     take();

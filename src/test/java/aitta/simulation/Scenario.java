@@ -4,8 +4,8 @@ import java.util.List;
 import java.util.SplittableRandom;
 
 /**
- * A family of plans that aims at one kind of bug. The seed selects the nodes, times and other
- * details.
+ * A family of simulation plans that is designed to expose one kind of bug. The seed selects the
+ * nodes, times and other details.
  */
 enum Scenario {
   /**
@@ -15,7 +15,10 @@ enum Scenario {
   AMNESIA(BasicScenarios.of(Script::amnesia)),
   /** An owner misses writes, returns, and serves requests while another owner is unreachable. */
   STALE_REPLICA(BasicScenarios.of(Script::staleReplica)),
-  /** An owner misses a delete, or is restored from a copy after the tombstone was collected. */
+  /**
+   * An owner misses a delete, or is restored from a backup after the tombstone was
+   * garbage-collected.
+   */
   DELETES(BasicScenarios.of(Script::deletes)),
   /** Most owners are unreachable, and the fallback nodes fail too. */
   FALLBACKS(BasicScenarios.of(Script::fallbacks)),
@@ -36,11 +39,11 @@ enum Scenario {
   /** Clients write with w=all while one owner is down and another is slow. */
   SLOW_OWNER(BasicScenarios::slowOwner),
   /**
-   * Readers page through the change feed of several keys, and an owner loses changes that no other
+   * Clients page through the change feed of several keys, and an owner loses changes that no other
    * owner has.
    */
   FEED_PAGES(BasicScenarios::feedPages),
-  /** Messages reach an isolated owner long after the others have applied them. */
+  /** Writes reach an isolated owner long after the other owners have applied them. */
   DELAYED_TO_OWNER(DelayedMessageScenarios::toAnOwner),
   /** A client writes through an isolated node, which is reconnected before the timeout. */
   DELAYED_WRITE(DelayedMessageScenarios::throughAnyNode),
@@ -60,11 +63,14 @@ enum Scenario {
   OWNER_CHANGE(OwnerChangeScenarios::plan),
   /** A fault strikes at the moment when the owners decide a new replica set. */
   FAULT_AT_DECISION(DecisionScenarios::plan),
-  /** A forced removal leaves only an owner that has missed writes. */
+  /** After a forced removal, the range's only remaining owner is one that has missed writes. */
   FORCED_RECONFIGURATION(ForcedReconfigurationScenarios::plan),
   /** Clients write through a leaving node until it stops. */
   DEPARTURE(DepartureScenarios::plan),
-  /** A key is deleted and collected repeatedly while nodes cannot always save their backup. */
+  /**
+   * A key is repeatedly deleted and its tombstone garbage-collected, while nodes cannot always save
+   * their backup.
+   */
   BACKUP_OF_DELETES(BackupScenarios::deletes),
   /** A continuous backup runs during another scenario. */
   BACKUP_UNDER_FAULTS(BackupScenarios::underFaults),
@@ -75,7 +81,9 @@ enum Scenario {
    * time.
    */
   LONE_CLIENT(LoneClientScenarios::faults),
-  /** An owner misses several writes of one client and then coordinates the next. */
+  /**
+   * An owner misses several writes of one client, and then coordinates that client's next write.
+   */
   STALE_OWNER(LoneClientScenarios::staleOwner),
   /** A single client overwrites its value just as the value expires, while one owner is stale. */
   WRITE_AT_EXPIRY(LoneClientScenarios::writeAtExpiry),
@@ -84,7 +92,7 @@ enum Scenario {
   /** Owners of a strong bucket also lose or roll back their disks. */
   STRONG_LOST_DISKS(StrongScenarios::lostDisks),
   /**
-   * Readers follow the change feed of a strong bucket, while the owners crash or lose their disks
+   * Clients follow the change feed of a strong bucket, while the owners crash or lose their disks
    * one at a time.
    */
   STRONG_FEEDS(StrongScenarios::feeds),
@@ -97,8 +105,8 @@ enum Scenario {
   /** Strong and eventual requests run under the same faults, including storage faults. */
   MIXED(StrongScenarios::mixed),
   /**
-   * Like {@link #MIXED}, but writes carry a time to live, which is measured by the Raft log's
-   * clock.
+   * Like {@link #MIXED}, but writes carry a time to live, which is measured by the timestamps in
+   * the Raft log.
    */
   STRONG_TTLS(StrongScenarios::timesToLive),
   /** A follower misses entries, and two leaders crash in succession. */
@@ -116,8 +124,8 @@ enum Scenario {
    */
   FAILED_LINKS(AvailabilityScenarios::failedLinks),
   /**
-   * A partition keeps an owner that has voted for a new replica set from learning the result, so it
-   * stays sealed.
+   * A partition keeps an owner that has voted for a new replica set from learning the result, so
+   * the owner's replica stays sealed (closed to strict requests).
    */
   LASTING_SEAL(AvailabilityScenarios::lastingSeal),
   /** Nodes relay messages around cut links during another scenario. */
@@ -130,7 +138,7 @@ enum Scenario {
 
   /**
    * The difference between consecutive seeds in a series. It is odd and large, so that even a few
-   * seeds cover both values of every {@link Option} that the seed selects.
+   * seeds switch each seed-dependent {@link Option} both on and off.
    */
   private static final long SEED_STEP = 397;
 

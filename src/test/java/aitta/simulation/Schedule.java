@@ -30,7 +30,10 @@ record Schedule(Scenario scenario, long seed, List<Long> variations, List<String
    */
   private static final long SAME_KIND = 1024 * 3 * 5 * 7;
 
-  /** A variation's seed stays within the same block of this many seeds as the original. */
+  /**
+   * Seeds are grouped in blocks of this size. A variation's seed stays in the same block as the
+   * original seed.
+   */
   private static final long BLOCK = 50_000_000;
 
   Schedule {
@@ -105,7 +108,8 @@ record Schedule(Scenario scenario, long seed, List<Long> variations, List<String
         actions.subList(index, actions.size()).replaceAll(all -> all.at(all.atMillis() + shift));
       }
       default -> {
-        // Repeat only requests: scenarios rely on their exact number of faults.
+        // Duplicate only client requests, because scenarios rely on having an exact number of
+        // faults.
         if (other.kind().isOfClient()) {
           Action again = random.nextBoolean() ? other : other.withSeed(random.nextLong());
           actions.add(index + 1, again.at(one.atMillis() + pause));

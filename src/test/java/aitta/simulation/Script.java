@@ -34,8 +34,8 @@ final class Script {
   }
 
   /**
-   * Adds a sequence in which an owner misses writes, and returns when the second owner has lost its
-   * disk and the third is unreachable.
+   * Adds a sequence in which one owner misses writes. That owner comes back when the second owner
+   * has lost its disk and the third is unreachable.
    */
   void amnesia() {
     for (int times = 1 + random.nextInt(2); times > 0; times--) {
@@ -94,7 +94,7 @@ final class Script {
 
   /**
    * Adds a sequence in which an owner misses a delete, or is restored from a backup after the
-   * tombstone was collected.
+   * tombstone was garbage-collected.
    */
   void deletes() {
     int key = key();
@@ -233,8 +233,8 @@ final class Script {
   }
 
   /**
-   * Adds a sequence in which an owner restarts so quickly that responses to its previous process's
-   * requests still arrive.
+   * Adds a sequence in which an owner restarts so quickly that it still receives responses to
+   * requests that it sent before the restart.
    */
   void lateReplies() {
     int key = key();
@@ -288,7 +288,8 @@ final class Script {
         return kind;
       }
     }
-    throw new IllegalStateException("no kind for " + dice);
+    throw new IllegalStateException(
+        "the draw " + dice + " exceeds the total weight of all actions");
   }
 
   int key() {

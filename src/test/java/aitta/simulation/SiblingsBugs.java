@@ -211,8 +211,8 @@ final class SiblingsBugs {
   }
 
   /**
-   * Removes the current versions from an owner's digest, so that the coordinator mistakes the
-   * owner's whole context for already replaced history.
+   * Removes the current versions from the digest that an owner returns. The coordinator then
+   * wrongly concludes that all versions in the owner's causal context have already been replaced.
    */
   private static final class HistoryOfUnseenVersion extends BugHooks {
     private boolean isNextFetchForHistory;
@@ -236,11 +236,12 @@ final class SiblingsBugs {
         isNextFetchForHistory = false;
         historyFetch = fetch.id();
       }
-      return reply instanceof PeerMessage.DigestReply told && told.id() == historyFetch
+      return reply instanceof PeerMessage.DigestReply digestReply
+              && digestReply.id() == historyFetch
           ? new PeerMessage.DigestReply(
-              told.id(),
-              new Digest(told.digest().context(), List.of(), told.digest().newest()),
-              told.caughtUp())
+              digestReply.id(),
+              new Digest(digestReply.digest().context(), List.of(), digestReply.digest().newest()),
+              digestReply.caughtUp())
           : reply;
     }
   }

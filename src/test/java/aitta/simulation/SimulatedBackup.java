@@ -45,8 +45,8 @@ final class SimulatedBackup implements AutoCloseable {
 
   /**
    * How long backups can still start failing after all other faults have healed. Most tombstones
-   * are collected in this period. It is limited because continual failures would keep the run from
-   * finishing.
+   * are garbage-collected in this period. The period is limited because continual failures would
+   * keep the run from finishing.
    */
   private static final long FAILURE_PERIOD_NANOS = 100 * SECOND;
 
@@ -63,9 +63,9 @@ final class SimulatedBackup implements AutoCloseable {
   private final SplittableRandom random;
   private final Path folder;
   private final long lastFailureNanos;
-  // for each node's latest process
+  // The continuous backup of each node's latest process.
   private final Map<SimulatedNode, Saving> savings = new HashMap<>();
-  // until when each node's backups fail
+  // The simulated time until which each node's backups fail, in ns.
   private final Map<SimulatedNode, Long> failingUntil = new HashMap<>();
   private final Set<Saved> saved = new HashSet<>();
   private boolean isAtRest;
@@ -149,7 +149,7 @@ final class SimulatedBackup implements AutoCloseable {
   }
 
   /**
-   * Whether the node refuses a tombstone collection because its backup has not saved the tombstones
+   * Whether the node refuses to garbage-collect tombstones because its backup has not saved them
    * yet.
    */
   boolean needs(SimulatedNode node, RangeMessage.ApproveCollection approve) {
@@ -172,7 +172,7 @@ final class SimulatedBackup implements AutoCloseable {
           failingUntil.remove(node);
           save(node);
           if (of(node).report(SCHEDULE.name()).detail()
-              != null) { // its clock may have been set back
+              != null) { // Retry a second later, because the node's clock may have been set back.
             cluster.timeline().runUntil(cluster.timeline().now() + SECOND);
             save(node);
           }
@@ -211,8 +211,9 @@ final class SimulatedBackup implements AutoCloseable {
   }
 
   /**
-   * Checks that a restore warns only about skipping the backups of former owners. A current owner's
-   * backup is usable however old it is, because tombstone collection waits for it.
+   * Checks a warning from a restore: only the backups of former owners may be skipped. A current
+   * owner's backup is usable however old it is, because tombstones are not garbage-collected until
+   * that backup has saved them.
    */
   private void checkIsOfFormerOwner(int range, String warning) {
     for (SimulatedNode owner : cluster.ownersOf(range)) {
@@ -243,8 +244,8 @@ final class SimulatedBackup implements AutoCloseable {
   }
 
   /**
-   * Whether a restore covers all versions of the owners, and each additional version was saved from
-   * a disk of no current owner.
+   * Whether the restored siblings include all versions that the owners have, and every extra
+   * version was saved from a disk that no current owner uses.
    */
   private boolean hasMoreFromFormerOwners(Key key, Siblings restored, Siblings held) {
     List<SimulatedDisk> current = cluster.ownersOf(key).stream().map(SimulatedNode::disk).toList();
@@ -267,8 +268,9 @@ final class SimulatedBackup implements AutoCloseable {
   }
 
   /**
-   * Returns the versions to compare. Collected tombstones are omitted, because owners keep such a
-   * tombstone if a concurrent write arrived before the collection.
+   * Returns the versions to compare between the backup and the owners. Tombstones that were
+   * approved for garbage collection are omitted, because an owner keeps such a tombstone if a
+   * concurrent write arrived first.
    */
   private List<Version> live(Key key, Siblings held) {
     return held.versions().stream()

@@ -96,7 +96,9 @@ final class SimulatedCluster {
             plan.asBytes(),
             plan.has(Option.HELD_MESSAGES),
             (to, envelope) -> {
-              SimulatedNode node = byId.get(to); // null for the owner of unused ranges
+              // The node is null if the message is for the nonexistent owner of the ranges that the
+              // run does not use.
+              SimulatedNode node = byId.get(to);
               if (node != null && node.isUp()) {
                 node.process().received(envelope);
               }
@@ -269,7 +271,7 @@ final class SimulatedCluster {
     return up.isEmpty() ? null : up.get(generator.nextInt(up.size())).register().ring();
   }
 
-  /** Returns the merge of the rings of all nodes that are part of the cluster. */
+  /** Returns the result of merging the rings of all nodes that are in the cluster. */
   Ring ring() {
     return nodes.stream()
         .filter(node -> !node.isAbsent() && node.disk().ring != null)
@@ -350,8 +352,8 @@ final class SimulatedCluster {
   }
 
   /**
-   * Returns the maximum age of hints. It is short in runs with listings, so that outages outlast
-   * it.
+   * Returns the maximum age of hints. The age is short in runs with listings, so that hints expire
+   * during an outage.
    */
   Duration hintMaxAge() {
     return Duration.ofSeconds(lists ? 4 : 40);

@@ -26,7 +26,10 @@ import org.apache.pekko.persistence.PersistentRepr;
  * properties of the data directory.
  */
 final class SimulatedDisk {
-  /** The rows of a table, and the mark that records the last journal event applied to them. */
+  /**
+   * The rows of a table, and a {@link TableMark} with the sequence number of the last journal event
+   * applied to them.
+   */
   record Table(TreeMap<byte[], byte[]> rows, TableMark mark) {
     static final Table EMPTY = new Table(new TreeMap<>(Arrays::compareUnsigned), null);
 
@@ -84,10 +87,10 @@ final class SimulatedDisk {
   }
 
   /**
-   * Whether a restart would find the version on this disk, or a later version that has replaced it.
-   * Works whether or not the node is running.
+   * Whether a node that restarted from this disk would find the given version, or a later version
+   * that has replaced it. This method works whether or not the node is running.
    *
-   * @param orAsHint whether a hint counts in addition to a replica
+   * @param orAsHint whether a copy in a hint also counts, not only a copy in a replica
    */
   boolean holds(Key key, Dot dot, boolean orAsHint) {
     String hints = HintStore.TABLE.persistenceId();
@@ -111,7 +114,7 @@ final class SimulatedDisk {
     return false;
   }
 
-  /** Applies the events of a range replica or a hint store to the rows of its keys or hints. */
+  /** Applies the journal events of a range replica or a hint store to {@code rows}. */
   private static void replay(Events events, Map<byte[], byte[]> rows) {
     for (PersistentRepr persisted : events.kept) {
       Object event = persisted.payload();

@@ -174,9 +174,9 @@ final class SimulatedFaults {
   }
 
   /**
-   * Cuts the links between two parts of the cluster, in one or both directions.
+   * Cuts the links between two groups of nodes, in one or both directions.
    *
-   * @param parts a bit mask of the nodes in the first part
+   * @param parts a bit mask of the nodes in the first group
    * @param lasts the duration in ns
    */
   void cut(int parts, long lasts, boolean oneWay) {

@@ -21,7 +21,10 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 record SimulatedFeeds(ActorRef<Feeds.Command> feeds, Watchers watchers) {
   private static final Duration LOOK = Duration.ofMillis(500);
 
-  /** Returns an actor that runs the periodic work of the watchers. */
+  /**
+   * Returns an actor that periodically expires the long polls with which other nodes wait for
+   * changes.
+   */
   static Behavior<Watchers> ticking(Watchers watchers) {
     return Behaviors.withTimers(
         timers -> {

@@ -109,8 +109,8 @@ final class SimulatedListings {
   }
 
   /**
-   * Returns the table to list for a range. Ranges that the run does not use have no real owner, so
-   * they get an empty table.
+   * Returns the table from which a listing reads a range's keys. A range that the run does not use
+   * has no real owner, so it gets an empty table.
    */
   private TableId table(int range) {
     return isUsed(range) ? parts.statistics().tableOf(range, node.id) : TableId.inEpoch(range, 1);

@@ -113,13 +113,13 @@ final class SimulatedNetwork {
     sent++;
     Link link = new Link(envelope.from(), to);
     SplittableRandom random = randomOf(link);
-    double fate = random.nextDouble();
+    double draw = random.nextDouble();
     long first = delay(random) + late.getOrDefault(link, 0L);
     if (cut.contains(link)) {
       hold(link, envelope);
-    } else if (fate >= loss) {
+    } else if (draw >= loss) {
       travel(link, envelope, first);
-      if (fate > 1 - twice && !isDoneTwice(envelope.message())) {
+      if (draw > 1 - twice && !isDoneTwice(envelope.message())) {
         travel(link, envelope, delay(random));
       }
     }

@@ -39,7 +39,7 @@ final class SimulatedNode {
   private final SplittableRandom random;
   private final LongUnaryOperator skewMillis;
   private final Set<NodeId> unreachable = new HashSet<>();
-  private RingRegister register; // belongs to the latest process
+  private RingRegister register; // the ring as known to the latest process
   private SimulatedDisk disk;
   private SimulatedDisk backup;
   private SimulatedProcess process; // null while the node is down
@@ -380,7 +380,7 @@ final class SimulatedNode {
     return process == null ? null : process.reachability();
   }
 
-  /** Discards the cached view after a change of the ring or of reachability. */
+  /** Discards the cached {@link ClusterView} after a change of the ring or of reachability. */
   void discardView() {
     view = null;
     run(this::tellReachable);

@@ -47,8 +47,8 @@ final class SimulatedPeerHandlers implements LocalHandlers {
   }
 
   /**
-   * Whether this request is a replica write that the node must drop. The ledger still records the
-   * version as sent, since it may arrive later as a hint.
+   * Whether this request is a replica write that the node must drop to simulate message loss. The
+   * {@link WriteLedger} still records the version as sent, since it may arrive later as a hint.
    */
   private boolean isLostVersion(PeerMessage.PeerRequest request) {
     return request instanceof PeerMessage.Store

@@ -196,10 +196,10 @@ final class SimulatedProcess {
 
   // Termination
 
-  void kill(SplittableRandom fate) {
+  void kill(SplittableRandom generator) {
     dead = true;
     register.close();
-    writes.kill(fate, cluster.bug().eventsLostAtCrash());
+    writes.kill(generator, cluster.bug().eventsLostAtCrash());
     disk.close();
   }
 

@@ -85,7 +85,7 @@ final class SimulatedWiring {
   private final TableDropper dropped;
   private final SplittableRandom random;
   private final ByteBudget budget = new ByteBudget(BUDGET);
-  private final RowCache rowCache = new RowCache(1 << 30); // large, since eviction is random
+  private final RowCache rowCache = new RowCache(1 << 30); // large enough to avoid random eviction
   private final HintStatistics hintStatistics = new HintStatistics();
   private final ComparedEpochs comparedEpochs = new ComparedEpochs();
   private final Owners owners;
@@ -224,8 +224,8 @@ final class SimulatedWiring {
     return Behaviors.same();
   }
 
-  SharedContext shared(RandomGenerator chance) {
-    return new SharedContext(node.clock, chance, peers, owners);
+  SharedContext shared(RandomGenerator generator) {
+    return new SharedContext(node.clock, generator, peers, owners);
   }
 
   private RandomGenerator random() {
@@ -247,7 +247,10 @@ final class SimulatedWiring {
         new LogStarts(node.id, random.nextLong()));
   }
 
-  /** Starts a replica for each range that this node owns or still has a table for. */
+  /**
+   * Starts a replica for each range that this node owns, or whose data is still on this node's
+   * disk.
+   */
   private void startReplicas(ActorContext<Nothing> context, ReplicaSetup shared) {
     SimulatedDisk directory = disk.disk();
     boolean isFresh = !directory.isNew && !directory.isCopied && !directory.hasMadeRanges;
@@ -460,12 +463,12 @@ final class SimulatedWiring {
 
   private void notifyRaftReplica(int range) {
     Members members = RaftSetup.membersOf(owners, range);
-    Members told = cluster.bug().members(members);
+    Members rewritten = cluster.bug().members(members);
 
-    if (!logs.running().containsKey(range) || told.equals(members)) {
+    if (!logs.running().containsKey(range) || rewritten.equals(members)) {
       logs.learn(owners, range);
     } else {
-      logs.tell(range, new RaftReplica.OwnersChanged(told));
+      logs.tell(range, new RaftReplica.OwnersChanged(rewritten));
     }
   }
 

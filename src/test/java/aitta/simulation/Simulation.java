@@ -19,7 +19,7 @@ final class Simulation {
    *
    * @param statistics a summary of counters, which is equal for two runs with the same events
    */
-  record Result(Plan plan, Audit audit, EventTrace told, String statistics) {
+  record Result(Plan plan, Audit audit, EventTrace events, String statistics) {
     List<Finding> findings() {
       return audit.findings();
     }
@@ -29,7 +29,7 @@ final class Simulation {
     }
 
     List<String> trace() {
-      return told.lines();
+      return events.lines();
     }
 
     /** Describes the findings, the plan and the trace. */
@@ -134,7 +134,8 @@ final class Simulation {
     cluster.log(() -> "everything heals");
     faults.heal();
     int steps = 0;
-    String unsettled = whatIsUnsettled(); // call only once per step: it may send new requests
+    // Call whatIsUnsettled() only once per step, because it may send new requests.
+    String unsettled = whatIsUnsettled();
     while (cluster.audit().isClean() && steps < MAX_REST_STEPS && unsettled != null) {
       world.timeline().runUntil(world.timeline().now() + REST_STEP);
       steps++;
@@ -170,10 +171,10 @@ final class Simulation {
   }
 
   /**
-   * Accepts data loss for the Raft logs of ranges with a single owner. An owner that drops its
-   * damaged table just as it becomes the only owner cannot know that it committed nothing on its
-   * own, so it waits for an operator. The former owner still has all entries, so the checks still
-   * allow no lost data.
+   * Accepts data loss, as an operator would, for the Raft logs of ranges with a single owner. An
+   * owner may delete its damaged Raft log just as it becomes the only owner. It then cannot rule
+   * out that it committed entries on its own, so it waits for an operator. The former owner still
+   * has all entries, so the checks still allow no lost data.
    */
   private void acceptLostLogsOfSingleOwners() {
     present().stream()
@@ -185,9 +186,10 @@ final class Simulation {
   }
 
   /**
-   * Whether too few owners of a range may be left to verify each other's replicas, so that an
-   * operator is needed. That happens if an owner has lost its disk during membership changes or
-   * with only two replicas, or if one of two owners is new.
+   * Whether a range may need an operator because too few owners are left to confirm that each
+   * other's replicas have lost no data. This can happen in two cases: an owner has lost its disk,
+   * in a run with membership changes or with only two replicas; or the range has two owners, and
+   * one of them is new.
    */
   private boolean hasTooFewVerifyingOwners(int range) {
     boolean hasLostDisk =
@@ -287,8 +289,9 @@ final class Simulation {
 
   /**
    * Whether the range's previous replica set had a single owner, and that owner lost its disk. For
-   * example, {A} becomes {A, B}, and A loses its disk before B has an entry of the new epoch. No
-   * node then knows whether A had committed more entries on its own.
+   * example, the owners change from {A} to {A, B}, and A loses its disk before B has received a
+   * Raft entry under the new replica set. No node then knows whether A had committed more entries
+   * on its own.
    */
   private boolean hasOnlyFormerOwnerLostDisk(int range) {
     List<NodeId> before = cluster.decidedSets().newest(range).before();

@@ -10,7 +10,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * Runs fixed seeds of every scenario and expects no finding. {@link LongRun} searches new seeds.
+ * Runs fixed seeds of every scenario and expects all checks to pass. {@link LongRun} searches new
+ * seeds.
  */
 class SimulationTest extends SimulationTestBase {
   private static final int FEW_SEEDS = 4;

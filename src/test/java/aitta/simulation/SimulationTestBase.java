@@ -20,7 +20,10 @@ abstract class SimulationTestBase {
     world.close();
   }
 
-  /** Runs a schedule, and fails with the shrunk trace if it has a finding. */
+  /**
+   * Runs a schedule. If a check fails, fails the test with the trace of the smallest plan that
+   * still fails that check.
+   */
   static void assertClean(Schedule schedule) {
     Simulation.Result result = Simulation.run(world, schedule.plan(), BugHooks.NONE);
     assertThat(result.findings())

@@ -50,8 +50,8 @@ final class StaleOwner {
   }
 
   /**
-   * Returns a node that is not an owner, if there is one. Such a node may forward a write to the
-   * stale owner without its reads having repaired that owner.
+   * Returns a node that is not an owner, if there is one. Such a node can forward a write to the
+   * stale owner before read repair has updated that owner.
    */
   private Optional<SimulatedNode> forwarder() {
     List<SimulatedNode> owners = cluster.ownersOf(LoneClient.KEY);

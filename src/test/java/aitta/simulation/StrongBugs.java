@@ -125,19 +125,19 @@ final class StrongBugs {
   static BugHooks lostLogRecoversOnlyTerm() {
     return new ForgottenPromises() {
       @Override
-      Position newest(Position told) {
+      Position newest(Position reported) {
         return Position.START;
       }
     };
   }
 
   /**
-   * Weakens the recovery of a lost Raft log: recovery responses no longer report that the
-   * recovering replica has lost a vote or an acknowledged entry.
+   * Weakens the recovery of a lost Raft log. Peers no longer tell the recovering replica that it
+   * has lost a vote or an acknowledged entry.
    */
   private static class ForgottenPromises extends BugHooks {
-    Position newest(Position told) {
-      return told;
+    Position newest(Position reported) {
+      return reported;
     }
 
     @Override
@@ -147,11 +147,15 @@ final class StrongBugs {
         PeerMessage.PeerRequest request,
         ActorRef<PeerMessage.PeerResponse> reply) {
       return request instanceof PeerMessage.RaftPayload ofLog
-              && RaftMessages.of(ofLog).body() instanceof Message.RecoveryResponse told
+              && RaftMessages.of(ofLog).body() instanceof Message.RecoveryResponse reported
           ? RaftMessages.with(
               ofLog,
               new Message.RecoveryResponse(
-                  told.id(), newest(told.newest()), newest(told.has()), false, told.isLost()))
+                  reported.id(),
+                  newest(reported.newest()),
+                  newest(reported.has()),
+                  false,
+                  reported.isLost()))
           : request;
     }
   }

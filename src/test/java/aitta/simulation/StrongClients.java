@@ -24,7 +24,10 @@ import java.util.function.Consumer;
 
 /** Simulated clients that read and write the objects of a strong bucket through any node. */
 final class StrongClients {
-  /** The write number and ETag of the last value that a client received for a key. */
+  /**
+   * The last value that a client received for a key, identified by the number of the request that
+   * wrote it and by its ETag.
+   */
   private record Seen(int write, String etag) {}
 
   /**
@@ -124,7 +127,7 @@ final class StrongClients {
     StrongHistory.Known known = history.known();
     SimulatedProcess process = node.process();
     waiting.put(request, process);
-    Consumer<Outcome> promised = cluster.availability().onRequest(node, sent);
+    Consumer<Outcome> availabilityCheck = cluster.availability().onRequest(node, sent);
     cluster.log(() -> "client of " + node.id + ": " + request);
     node.run(
         () ->
@@ -139,7 +142,7 @@ final class StrongClients {
                           waiting.remove(request) != null,
                           () -> "a request received two responses: " + request);
                   answered(node, request, known, outcome);
-                  promised.accept(outcome);
+                  availabilityCheck.accept(outcome);
                 }));
   }
 

@@ -29,7 +29,7 @@ final class StrongHistory {
    * What clients had observed when a request was sent.
    *
    * @param writes the number of writes that earlier responses reported
-   * @param ended the latest expiry time that an earlier response depended on, in epoch ms
+   * @param ended the latest expiry that an earlier response has shown to have passed, in epoch ms
    */
   record Known(int writes, long ended) {}
 
@@ -59,13 +59,13 @@ final class StrongHistory {
   /**
    * Checks a response against the sequential model and all earlier responses.
    *
-   * @param told the order of writes that the response reports, including the request itself if it
-   *     wrote
+   * @param reportedWrites the order of writes that the response reports, including the request
+   *     itself if it wrote
    * @return the model's state after the request
    */
   StrongModel checkResponse(
-      StrongRequest request, Known asked, String told, long millis, String answer) {
-    List<Write> writes = check(told);
+      StrongRequest request, Known asked, String reportedWrites, long millis, String answer) {
+    List<Write> writes = check(reportedWrites);
     audit.require(
         Check.ONE_WRITE_ORDER,
         writes.size() >= asked.writes(),
@@ -78,7 +78,8 @@ final class StrongHistory {
     int last = writes.isEmpty() ? 0 : writes.get(writes.size() - 1).number();
     boolean isWrite = last == request.number();
     if (!isWrite) {
-      refused.add(request.number()); // a delayed duplicate must not execute it either
+      // A delayed duplicate of the request must not be executed either.
+      refused.add(request.number());
       check(longest);
     }
     StrongModel model = after(isWrite ? writes.subList(0, writes.size() - 1) : writes);
@@ -93,7 +94,7 @@ final class StrongHistory {
                 + "' instead of '"
                 + expected
                 + "' after the writes "
-                + told);
+                + reportedWrites);
     audit.require(
         Check.LOG_TIME,
         millis >= asked.ended(),
@@ -118,36 +119,37 @@ final class StrongHistory {
    * Checks that this order of writes is consistent with all orders reported before, and returns the
    * parsed writes.
    */
-  List<Write> check(String told) {
+  List<Write> check(String reportedWrites) {
     audit.require(
         Check.ONE_WRITE_ORDER,
-        told.startsWith(longest) || longest.startsWith(told),
-        () -> "responses report conflicting orders of writes: " + longest + " and " + told);
-    longest = told.length() > longest.length() ? told : longest;
+        reportedWrites.startsWith(longest) || longest.startsWith(reportedWrites),
+        () ->
+            "responses report conflicting orders of writes: " + longest + " and " + reportedWrites);
+    longest = reportedWrites.length() > longest.length() ? reportedWrites : longest;
     List<Write> writes = new ArrayList<>();
     Set<Integer> numbers = new HashSet<>();
     long millis = 0;
-    for (String text : told.isEmpty() ? new String[0] : told.split(" ")) {
+    for (String text : reportedWrites.isEmpty() ? new String[0] : reportedWrites.split(" ")) {
       Write write = Write.parse(text);
       writes.add(write);
       audit.require(
           Check.EXECUTED_ONCE,
           numbers.add(write.number()),
-          () -> requests.apply(write.number()) + " was executed twice: " + told);
+          () -> requests.apply(write.number()) + " was executed twice: " + reportedWrites);
       audit.require(
           Check.EXECUTED_ONCE,
           !refused.contains(write.number()),
-          () -> requests.apply(write.number()) + " was refused but executed: " + told);
+          () -> requests.apply(write.number()) + " was refused but executed: " + reportedWrites);
       audit.require(
           Check.LOG_TIME,
           write.millis() >= millis,
-          () -> "log time moved back in the writes " + told);
+          () -> "log time moved back in the writes " + reportedWrites);
       millis = write.millis();
     }
     return writes;
   }
 
-  /** Whether any client has received a longer order of writes than this one. */
+  /** Whether any response has reported more writes than {@code writes} contains. */
   boolean hasMoreThan(String writes) {
     return longest.length() > writes.length();
   }

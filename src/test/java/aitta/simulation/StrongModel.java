@@ -17,7 +17,7 @@ final class StrongModel {
   private final Map<Key, Long> expiries = new TreeMap<>();
   private long ended;
 
-  /** Returns the latest expiry time that a request has observed, in epoch ms. */
+  /** Returns the latest expiry that a request has found to have passed, in epoch ms. */
   long ended() {
     return ended;
   }

@@ -25,8 +25,8 @@ record StrongRequest(int number, Kind kind, Key key, int seen, Request request) 
     READ,
     READ_ALL,
     /**
-     * Writes two objects atomically. Every second such request requires that the other object does
-     * not exist.
+     * Writes two objects atomically. Half of these requests also require that the second object
+     * does not exist.
      */
     PUT_BOTH,
     READ_BOTH;

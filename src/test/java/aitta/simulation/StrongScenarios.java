@@ -9,8 +9,8 @@ import java.util.List;
 import java.util.SplittableRandom;
 
 /**
- * Plans in which clients use a strong bucket. Its objects hash to the range of the plan's first
- * eventual key.
+ * Simulation plans in which clients use a strong bucket. The bucket's objects hash to the same
+ * range as the plan's first key, so that faults aimed at that key's owners also hit the Raft group.
  */
 final class StrongScenarios {
   private static final String BUCKET = "strong";
@@ -63,8 +63,8 @@ final class StrongScenarios {
   }
 
   /**
-   * Returns a plan with job queues. Clock skew is moderate, because the clocks determine how long a
-   * leader keeps its responses to workers.
+   * Returns a plan with job queues. Clock skew is moderate, because the wall clocks determine how
+   * long a leader remembers which job it gave to each worker.
    */
   static Plan jobs(long seed, SplittableRandom random) {
     return plan(seed, random, Extra.JOBS).with(Option.MODERATE_SKEW);
@@ -98,8 +98,8 @@ final class StrongScenarios {
   }
 
   /**
-   * Returns a plan with connected feed readers. One node is down at a time, often for so long that
-   * the readers must catch up without it.
+   * Returns a plan with clients that stay connected to a change feed. One node is down at a time,
+   * often for so long that the clients must catch up without that node.
    */
   static Plan feeds(long seed, SplittableRandom random) {
     List<Key> keys = Plan.keys(random);
@@ -178,7 +178,7 @@ final class StrongScenarios {
       script.after(random.nextInt(apart));
       if (i == faultAfter) {
         Kind fault = faults[random.nextInt(faults.length)];
-        // the first owner is usually the leader
+        // Prefer owner 0, which is usually the Raft leader.
         int owner = random.nextBoolean() ? 0 : random.nextInt(4) - 1;
         script.add(fault, 0, owner, 20 + random.nextLong(5_000));
       }
@@ -203,9 +203,9 @@ final class StrongScenarios {
   }
 
   /**
-   * Adds a sequence in which leader A replaces its damaged table, commits entries that C misses,
-   * and crashes before the new table is flushed. Then B, the only other owner with those entries,
-   * becomes unreachable.
+   * Adds a sequence for owners A, B and C. The leader A replaces its damaged table, commits entries
+   * that C misses, and crashes before the new table is flushed. Then B, the only other owner with
+   * those entries, becomes unreachable.
    */
   private static void replaced(Script script, SplittableRandom random) {
     script.add(Kind.DAMAGE_LOG, 0, 0, 0);

@@ -109,8 +109,9 @@ final class Timeline {
   }
 
   /**
-   * Calls {@code made} while a helper thread runs the ready tasks. This is needed to create an
-   * actor system, which blocks until its own actors have started. Must not be called during a run.
+   * Calls {@code made} while a helper thread runs the ready tasks. The helper thread is needed to
+   * create an actor system, because the creation blocks until the system's own actors have started.
+   * Do not call this during a simulation run.
    */
   <T> T whileDraining(Supplier<T> made) {
     AtomicBoolean done = new AtomicBoolean();

@@ -100,8 +100,8 @@ final class TombstoneBugs {
   }
 
   /**
-   * Removes a key whose tombstones are older than 500 ms from this node, without consulting the
-   * other replicas.
+   * Removes a key from this node if all its versions are tombstones older than 500 ms. The other
+   * replicas are not consulted.
    */
   private static void collect(SimulatedNode node, Key key) {
     Siblings held = node.process().state().held(key);

@@ -27,26 +27,29 @@ import java.util.stream.Collectors;
 
 /**
  * Records which versions each write replaced and which writes were acknowledged, and checks reads
- * against that record. It tracks individual dots, so that it does not depend on the causal contexts
- * that it verifies.
+ * against that record. The ledger tracks individual dots (version ids), so that it does not depend
+ * on the causal contexts that it verifies.
  */
 final class WriteLedger {
   /**
-   * Tolerance for message delay: a version assigned within this time after the acknowledgement does
-   * not count as late.
+   * A tolerance for message delay. If a write gets a second version within this time after its
+   * acknowledgement, that version does not count as a late write.
    */
   private static final long ASSIGNED_LATE_NANOS = 10_000_000;
 
   /** A version that a node has assigned to a write. */
   private static final class AssignedWrite {
     final Set<Dot> seen = new HashSet<>(); // versions that this one must replace
-    final Set<Dot> overwritten = new HashSet<>(); // the subset that its client never read
-    final Set<Dot> missingHistory = new HashSet<>(); // lost by abbreviating the context
+    // The subset of {@code seen} that this version's client never read.
+    final Set<Dot> overwritten = new HashSet<>();
+    // Versions that were not replaced because the client's causal context was abbreviated.
+    final Set<Dot> missingHistory = new HashSet<>();
     final int mayReplaceBelow; // this version may replace any version with a lower number
     final int number; // sequence number among the versions of the key
     final byte[] value;
     final Context replaces;
-    long clientGaveUpAt = Long.MAX_VALUE; // when the client gave up, if before the assignment
+    // When the client gave up, if it did so before this version was assigned.
+    long clientGaveUpAt = Long.MAX_VALUE;
 
     AssignedWrite(int mayReplaceBelow, int number, byte[] value, Context replaces) {
       this.mayReplaceBelow = mayReplaceBelow;
@@ -76,11 +79,15 @@ final class WriteLedger {
     final Map<Dot, AssignedWrite> assigned = new LinkedHashMap<>();
     final Map<Dot, Acknowledged> acknowledged = new LinkedHashMap<>();
     final Set<Dot> collected = new HashSet<>();
-    final Set<Dot> orphaned = new HashSet<>(); // acknowledged by a removed node
-    final Set<ClientMemory.Session> sessions = new HashSet<>(); // used by writes
+    // Versions that a node acknowledged after it was removed from the cluster.
+    final Set<Dot> orphaned = new HashSet<>();
+    // The causal contexts that clients have sent with writes.
+    final Set<ClientMemory.Session> sessions = new HashSet<>();
     final Set<Dot> prepared = new HashSet<>(); // assigned but not yet replicated
-    final Map<String, GivenUp> givenUp = new HashMap<>(); // by the value of the write
-    Context collectedHistory = Context.EMPTY; // merged context of the collected tombstones
+    // The writes that clients have given up on, keyed by the written value.
+    final Map<String, GivenUp> givenUp = new HashMap<>();
+    // The merged causal context of all garbage-collected tombstones.
+    Context collectedHistory = Context.EMPTY;
   }
 
   private final Map<Key, Account> accounts = new LinkedHashMap<>();
@@ -108,9 +115,9 @@ final class WriteLedger {
   }
 
   /**
-   * Marks the versions on a removed node that were acknowledged after its removal as orphaned.
-   * Their re-import is not simulated, so they may be lost. Earlier versions must still be on other
-   * nodes.
+   * Marks as orphaned the versions that a removed node holds and that were acknowledged after the
+   * node's removal. The simulation does not re-import such versions, so they may be lost. Versions
+   * acknowledged earlier must still be on other nodes.
    *
    * @param since the time of the removal, in simulated ns
    */
@@ -136,7 +143,7 @@ final class WriteLedger {
         .collect(Collectors.toSet());
   }
 
-  /** Records that a client writes with the context of a session. */
+  /** Records that a client sends the causal context of {@code session} with a write. */
   void writesWith(Key key, ClientMemory.Session session) {
     of(key).sessions.add(session);
   }
@@ -156,8 +163,8 @@ final class WriteLedger {
   }
 
   /**
-   * Records that siblings are sent to a replica. A version that was only prepared for a forwarded
-   * write counts as assigned from now on.
+   * Records that siblings are sent to a replica. A version that an owner had created for a
+   * forwarded write, but not yet replicated, counts as assigned from now on.
    */
   void sent(Key key, Siblings siblings) {
     Account account = of(key);
@@ -210,8 +217,8 @@ final class WriteLedger {
   }
 
   /**
-   * Whether the write was sent with this context. An abbreviated context has been expanded by now,
-   * so it is recognized by its timestamp.
+   * Whether the client sent this causal context with the write. The coordinator has already
+   * expanded an abbreviated context, so such a context is recognized by its timestamp.
    */
   private static boolean hasContext(Request.Write write, ClientContext sent) {
     ClientContext used = write.seen();
@@ -223,7 +230,7 @@ final class WriteLedger {
   /**
    * Checks that a write does not get a second version after its acknowledgement, since that version
    * could replace later writes. A second version is allowed while the client is still waiting, or
-   * if the acknowledged version replaces it.
+   * if the acknowledged version supersedes the second one.
    */
   private void assignedAgain(Account account, byte[] value, Key key, Dot dot) {
     boolean isLate =
@@ -246,10 +253,10 @@ final class WriteLedger {
   }
 
   /**
-   * Records an acknowledged write, and the earlier versions that it must have replaced.
+   * Records an acknowledged write, and the earlier versions that the write must have replaced.
    *
-   * @param isQuiet whether the run has no faults, in which case any overwrite must replace earlier
-   *     quorum writes, even if they or the overwrite are sloppy
+   * @param isQuiet whether the run has no faults; if so, an overwrite must replace all earlier
+   *     quorum writes, even with sloppy quorums
    */
   void acknowledged(Request.Write write, Outcome.WriteDone done, long sentNanos, boolean isQuiet) {
     Key key = write.key();
@@ -297,7 +304,7 @@ final class WriteLedger {
         .toList();
   }
 
-  /** Whether a version is a collected tombstone, or was replaced by one. */
+  /** Whether a version is a garbage-collected tombstone, or was replaced by such a tombstone. */
   boolean isCollected(Key key, Dot dot) {
     return of(key).collectedHistory.covers(dot);
   }
@@ -389,18 +396,19 @@ final class WriteLedger {
   }
 
   /**
-   * Whether as many copies of a version were lost as replicas had acknowledged it. If so, counts
-   * {@link Exemption#LOST_COPY}.
+   * Whether the number of lost copies of a version is at least the number of replicas that
+   * acknowledged the version. If so, counts {@link Exemption#LOST_COPY}.
    */
   private boolean isLost(Key key, Acknowledged one) {
     return audit.exempts(Exemption.LOST_COPY, lostDisks.copiesOf(key, one.dot()) >= one.replicas());
   }
 
   /**
-   * Whether {@link Exemption#MISSING_HISTORY} explains why {@code old} is still visible: this
-   * write, or one that it replaced, had an abbreviated context that no owner could expand to cover
-   * {@code old}. Repair must eventually remove {@code old}, so at the end of a run the exemption
-   * also requires that a version that replaced it has lost a copy.
+   * Whether {@link Exemption#MISSING_HISTORY} explains why the version {@code old} is still
+   * visible. The exemption applies if this write, or a write that it replaced, had an abbreviated
+   * causal context that no owner could expand to cover {@code old}. Repair must eventually remove
+   * {@code old}. At the end of a run, the exemption therefore also requires that a version that
+   * replaced {@code old} has lost a copy.
    */
   private boolean lacksHistory(Key key, AssignedWrite write, Dot old, boolean isAtRest) {
     Map<Dot, AssignedWrite> assigned = of(key).assigned;
@@ -421,8 +429,8 @@ final class WriteLedger {
   }
 
   /**
-   * Checks that the winning write in a last-write-wins bucket was not acknowledged or abandoned
-   * before the strict write {@code other} began.
+   * Checks the winning version in a last-write-wins bucket. Its write must not have been
+   * acknowledged or abandoned before the strict write {@code other} began.
    */
   private void checkLatest(
       Key key, Version winner, Acknowledged other, BooleanSupplier isExempt, String subject) {
@@ -458,8 +466,8 @@ final class WriteLedger {
   }
 
   /**
-   * Returns the dots of all versions that are visible, were collected, or may legitimately have
-   * been replaced by such a version.
+   * Returns the dots of all versions that are not lost. A version is not lost if it is visible, was
+   * garbage-collected, or may legitimately have been replaced by a visible or collected version.
    */
   private static Set<Dot> accounted(Account account, Siblings shown) {
     Set<Dot> roots = new HashSet<>(account.collected);
