@@ -150,7 +150,7 @@ public final class Engines {
     return request instanceof Request.RunCommands commands && commands.waiter() != null;
   }
 
-  /** Starts a write that another node has forwarded to this owner. */
+  /** Starts coordinating a write that another node has forwarded because this node owns the key. */
   public void accept(CoordinatorActor.Accept write) {
     coordinators.actorFor(write.forward().write().key()).tell(write);
   }

@@ -30,8 +30,9 @@ public final class PeerRequests implements LocalHandlers {
    * @param owners handles requests about replica sets; returns false for any other request
    * @param served throttles the data that other nodes fetch to fill their replicas
    * @param onRemoteRequest called for each request that another node sends to a local replica
-   * @param isNeededByBackup whether a backup still needs the tombstones of a range. If only some of
-   *     the backed-up replicas held a tombstone, a restore would resurrect deleted data
+   * @param isNeededByBackup whether a backup still needs the tombstones of a range. If they were
+   *     garbage-collected, the backup could hold a value without the tombstone that deleted it, and
+   *     a restore would resurrect that value
    */
   public record DataParts(
       int ranges,
@@ -49,9 +50,10 @@ public final class PeerRequests implements LocalHandlers {
   private volatile DataParts data;
 
   /**
-   * Starts routing requests; requests that arrived earlier were dropped. Call this method once.
+   * Starts routing requests. Any request that arrives before this call is dropped. Call this method
+   * only once.
    *
-   * @param services handles the requests that none of {@code parts} handles
+   * @param services handles every request that the components in {@code parts} do not handle
    */
   public void open(DataParts parts, LocalHandlers services) {
     others = services;
@@ -117,7 +119,8 @@ public final class PeerRequests implements LocalHandlers {
   }
 
   /**
-   * Charges range transfer responses against the transfer rate limit; see {@link #isRangeTransfer}.
+   * Counts the bytes of responses that transfer a range's data against the transfer rate limit; see
+   * {@link #isRangeTransfer}.
    */
   @Override
   public void responded(PeerMessage.PeerResponse response) {

@@ -51,7 +51,7 @@ public final class ClusterAdministration implements Administration {
    * Creates the administration interface.
    *
    * @param services called only while the node is ready
-   * @param ownMetrics returns the given number of this node's latest metric samples
+   * @param ownMetrics takes a count, and returns that many of this node's latest metric samples
    */
   public ClusterAdministration(
       ActorSystem<?> system,

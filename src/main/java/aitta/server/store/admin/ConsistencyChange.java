@@ -32,21 +32,22 @@ import java.util.function.Supplier;
 /**
  * Switches an empty bucket between eventual and strong consistency.
  *
- * <p>If node A wrote through the old engine after node B had switched to the new one, the write
- * that A acknowledged would be invisible. No node may therefore serve the bucket during the switch.
- * The node that runs the change (the driver) stores a marker with the bucket's properties, and
- * every node that has the marker keeps the bucket closed. Like the properties, the marker survives
- * a restart, and a node that misses its removal learns of the removal by gossip.
+ * <p>No node may serve the bucket during the switch. If node A wrote through the old engine after
+ * node B had switched to the new engine, the write that A acknowledged would be invisible. The node
+ * that runs the change (the <em>driver</em>) therefore stores a marker with the bucket's
+ * properties. Every node that has the marker keeps the bucket <em>closed</em>, which means that it
+ * starts no request to the bucket. The marker survives a restart. A node that misses the marker's
+ * removal learns of the removal by gossip.
  *
  * <p>The driver checks that the bucket is empty once all nodes have persisted the marker and
- * drained their in-flight requests. It removes the marker once all nodes have persisted the same
- * consistency, or if it has changed nothing. {@link #finishAbandoned} removes abandoned markers,
- * also only once all nodes agree on the consistency.
+ * drained their in-flight requests. The driver removes the marker once all nodes have persisted the
+ * same consistency, or if it has changed nothing. If the driver fails, {@link #finishAbandoned}
+ * removes the marker, also only once all nodes agree on the consistency.
  *
  * <p>An acknowledged write may exist on only one owner, or only in hints. The driver therefore
  * checks all nodes for hints first and all owners for keys afterwards, so that a hint delivered in
  * between is found on its owner. Hints are checked only after all nodes have closed the bucket,
- * because A may receive a hint from B until B has closed it.
+ * because A may receive a hint from B until B has closed the bucket.
  */
 public final class ConsistencyChange {
   /** The result of checking whether a bucket contains keys. */
@@ -71,7 +72,8 @@ public final class ConsistencyChange {
   private static final String DONE = "\"done\"";
   private static final String HINTED = "\"hinted\"";
   private static final String NOT_LISTED = "the bucket could not be listed completely";
-  private static final String ANOTHER = "another such change of this bucket is still in progress";
+  private static final String ANOTHER =
+      "another consistency change of this bucket is still in progress";
 
   private final NodeId self;
   private final BucketRegistry buckets;
@@ -111,8 +113,9 @@ public final class ConsistencyChange {
   }
 
   /**
-   * Returns whether a property update must go through this class because it needs all nodes: the
-   * update changes the bucket's consistency or key placement, or the bucket is closed.
+   * Returns whether a property update needs the agreement of all nodes, and must therefore go
+   * through this class. That is the case if the update changes the bucket's consistency or key
+   * placement, or if an earlier such change is still in progress.
    */
   public boolean isRequiredFor(String bucket, BucketUpdate change) {
     Map<String, String> after = new TreeMap<>();
@@ -147,8 +150,8 @@ public final class ConsistencyChange {
   }
 
   /**
-   * Checks that the bucket is empty before closing it. A bucket in use must not be closed, because
-   * its clients would be blocked if this node then crashed.
+   * Checks that the bucket is empty before closing it to requests. A bucket in use must not be
+   * closed, because its clients would stay blocked if this node then crashed.
    */
   private CompletionStage<NodeReply<BucketProperties>> unlessInUse(
       String bucket, BucketUpdate change) {
@@ -178,7 +181,8 @@ public final class ConsistencyChange {
   }
 
   /**
-   * Applies the change if the closed bucket is still empty, and otherwise reopens the bucket.
+   * Applies the change if the bucket is still empty now that it accepts no requests. Otherwise
+   * reopens the bucket unchanged.
    *
    * @param hinted the nodes that may hold hints with live versions of the bucket
    */
@@ -229,8 +233,9 @@ public final class ConsistencyChange {
   }
 
   /**
-   * Finishes abandoned changes: those that this node started but is no longer running, and those of
-   * removed nodes. The node calls this method periodically.
+   * Finishes the consistency changes that no node is running any more: those that this node started
+   * but could not complete, and those that a removed node started. The node calls this method
+   * periodically.
    */
   public CompletionStage<?> finishAbandoned() {
     List<CompletableFuture<List<NodeId>>> ending = new ArrayList<>();
@@ -252,8 +257,9 @@ public final class ConsistencyChange {
   }
 
   /**
-   * Returns whether this node may finish a change that {@code driver} started. A reachable node
-   * that is not in the local ring may have just joined, so it does not count as removed.
+   * Returns whether this node may finish a change that the node {@code driver} started. It may if
+   * it is that node, or if that node has been removed. A reachable node that is absent from the
+   * local ring may have just joined, so it does not count as removed.
    */
   private boolean mayFinishFor(NodeId driver) {
     return driver.equals(self)
@@ -274,8 +280,8 @@ public final class ConsistencyChange {
   }
 
   /**
-   * Removes the marker and notifies all nodes directly. Gossip would be too slow, because the
-   * client may use the bucket on any node immediately.
+   * Reopens the bucket to requests, and notifies all nodes directly. Gossip would be too slow,
+   * because the client may use the bucket on any node immediately.
    */
   private CompletionStage<?> open(String bucket, NodeId driver) {
     return buckets
@@ -284,9 +290,9 @@ public final class ConsistencyChange {
   }
 
   /**
-   * Sends this node's settings entries for a bucket to all nodes.
+   * Sends this node's stored settings for a bucket to all nodes.
    *
-   * @return the nodes that did not confirm persisting the entries, or that report a different
+   * @return the nodes that did not confirm persisting the settings, or that report a different
    *     consistency
    */
   private CompletionStage<List<NodeId>> share(String topic, String bucket) {
@@ -300,7 +306,10 @@ public final class ConsistencyChange {
                     spreadIn(own, bucket)));
   }
 
-  /** Merges the entries that {@link #share} sent, and responds with the resulting consistency. */
+  /**
+   * Merges the bucket settings that another node sent with {@link #share}, and responds with the
+   * bucket's resulting consistency.
+   */
   private CompletionStage<String> onShared(String document) {
     String[] lines = document.split("\n");
     return buckets
@@ -309,8 +318,8 @@ public final class ConsistencyChange {
   }
 
   /**
-   * Returns the bucket's spread as JSON. The spread encodes both whether the bucket is strong and
-   * whether all its keys hash to one range.
+   * Returns the bucket's key placement ({@code Spread}) as a JSON string. That value tells both
+   * whether the bucket is strong and whether all its keys hash to one range.
    */
   private static String spreadIn(SettingsTable table, String bucket) {
     return "\"" + BucketProperties.of(table.values(bucket)).spread() + "\"";
@@ -341,8 +350,9 @@ public final class ConsistencyChange {
   }
 
   /**
-   * Lists a page and retries once after a delay, because the slowest owner may still be storing a
-   * write that a quorum has acknowledged.
+   * Lists a page, and retries once after a delay if the page is incomplete. The listing needs all
+   * owners to agree, but the slowest owner may still be storing a write that a quorum has
+   * acknowledged.
    */
   private CompletionStage<ListOutcome> pageWithRetry(String bucket, String from) {
     return page(bucket, from)
@@ -355,8 +365,8 @@ public final class ConsistencyChange {
   }
 
   /**
-   * Lists a page from all owners. The page is incomplete if the owners disagree on a key, because
-   * that key cannot be read while the bucket is closed.
+   * Lists a page from all owners. If the owners disagree on a key, the page is incomplete:
+   * resolving the disagreement needs a read, and the bucket accepts no requests during the change.
    */
   private CompletionStage<ListOutcome> page(String bucket, String from) {
     return list.apply(

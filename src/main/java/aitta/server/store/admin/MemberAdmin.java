@@ -75,8 +75,8 @@ public record MemberAdmin(
   }
 
   /**
-   * Applies a departure to the ring, and reverts it if a concurrent departure would leave too few
-   * nodes.
+   * Records in the ring that a node is leaving or removed. The change is reverted if another node
+   * departs at the same time and too few nodes would remain.
    *
    * @param done tests whether a ring contains the change
    * @param otherwise supplies the outcome if a conflicting change was applied first

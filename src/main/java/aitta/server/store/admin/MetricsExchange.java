@@ -23,7 +23,7 @@ public final class MetricsExchange {
   /**
    * Starts serving this node's metrics to the other nodes.
    *
-   * @param own returns the given number of latest samples; runs on {@code blocking}
+   * @param own takes a count, and returns that many of the latest samples; runs on {@code blocking}
    */
   public MetricsExchange(ControlPlane control, IntFunction<MetricsReport> own, Executor blocking) {
     this.control = control;

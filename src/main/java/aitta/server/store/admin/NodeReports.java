@@ -46,9 +46,9 @@ public final class NodeReports {
   }
 
   /**
-   * Estimates how stale each node's replicas are. The score is the number of hints held for the
-   * node, plus the number of anti-entropy comparisons pending between it and other nodes since an
-   * outage. A node that was down must compare with all others, so it scores highest.
+   * Estimates how stale each node's replicas are. A node's score is the number of hints held for
+   * it, plus the number of its anti-entropy comparisons that are still pending after an outage. A
+   * node that was down must compare its replicas with all other nodes, so it scores highest.
    */
   public Map<NodeId, Long> staleness(ClusterView view) {
     Map<NodeId, Long> lacking = hintCounts(view);
@@ -66,8 +66,9 @@ public final class NodeReports {
 
   /**
    * Counts the hints held for each node, that is, the versions that the node is known to be
-   * missing. This node also counts as stale while a reachable node has not reported recently,
-   * because this node may have just been partitioned from it.
+   * missing. The local node's count is raised by one while a reachable peer has not reported
+   * recently. That peer may have been partitioned until just now, and may hold hints for the local
+   * node.
    */
   public Map<NodeId, Long> hintCounts(ClusterView view) {
     Map<NodeId, Long> lacking = new HashMap<>();
@@ -91,7 +92,7 @@ public final class NodeReports {
         .collect(Collectors.toSet());
   }
 
-  /** Returns whether any node has reported a Raft log. */
+  /** Returns whether any node has reported that it stores a Raft log. */
   public boolean anyNodeHasRaftLogs() {
     return newest.values().stream().anyMatch(received -> received.report().logs() > 0);
   }

@@ -35,9 +35,9 @@ public record RepairReports(Peers peers, Owners owners, Supplier<Set<NodeId>> la
   private static final int REPORT_MILLIS = 1_000;
 
   /**
-   * The recovery status that a node reports.
+   * A node's report of which of its replicas are up to date.
    *
-   * @param caughtUp the ranges whose replicas have caught up
+   * @param caughtUp the ranges whose eventual replicas have caught up with the other owners
    * @param recoveringLogs the ranges whose Raft logs may have lost entries and are waiting to
    *     recover them
    */
@@ -151,8 +151,10 @@ public record RepairReports(Peers peers, Owners owners, Supplier<Set<NodeId>> la
         owners.of(range).stream()
             .flatMap(owner -> statuses.getOrDefault(owner, Optional.empty()).stream())
             .toList();
-    long forgetful = responses.stream().filter(own -> own.recoveringLogs().contains(range)).count();
-    return forgetful > 0 && responses.size() - forgetful < owners.replicaSet(range).majority();
+    long recoveringCount =
+        responses.stream().filter(own -> own.recoveringLogs().contains(range)).count();
+    return recoveringCount > 0
+        && responses.size() - recoveringCount < owners.replicaSet(range).majority();
   }
 
   /**
@@ -205,9 +207,9 @@ public record RepairReports(Peers peers, Owners owners, Supplier<Set<NodeId>> la
   }
 
   /**
-   * Merges the repair results of several nodes. Counters are summed. A range is in sync if its
-   * latest comparison says so, or if it has only one owner, provided that no owner is unreachable
-   * or has hints waiting for it.
+   * Merges the repair results of several nodes, summing their counters. A range counts as in sync
+   * if its latest comparison found no difference, or if it has only one owner. It never counts as
+   * in sync while an owner is unreachable or has undelivered hints.
    */
   List<RepairReport.Range> merge(List<RangeRepair> statuses) {
     int ranges = owners.ranges();

@@ -16,12 +16,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Handles the peer requests about repair and recovery that no single replica can handle. They
- * concern both the replicas of eventual buckets and the Raft logs of strong buckets. This class is
- * thread-safe.
+ * Handles the peer requests about repair and recovery that concern the node as a whole rather than
+ * one replica. They cover both the replicas of eventual buckets and the Raft logs of strong
+ * buckets. This class is thread-safe.
  *
  * @param repairs runs this node's anti-entropy exchanges
- * @param positions the highest positions ever observed for the replicas of other nodes
+ * @param positions the highest event sequence numbers ever observed for the replicas of other nodes
  * @param logs this node's Raft replicas
  */
 public record RepairRequestHandler(

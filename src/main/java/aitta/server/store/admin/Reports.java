@@ -82,7 +82,10 @@ public final class Reports {
     return all;
   }
 
-  /** Converts the number of ranges that each node is blocking into report entries. */
+  /**
+   * Builds one report entry for each node that ranges are waiting for, with the number of those
+   * ranges and the reason.
+   */
   static List<HeldUpBy> named(Map<NodeId, Integer> waiting, Function<NodeId, HeldUpBy.Reason> why) {
     return waiting.entrySet().stream()
         .map(one -> new HeldUpBy(one.getKey().value(), why.apply(one.getKey()), one.getValue()))
@@ -170,8 +173,8 @@ public final class Reports {
   }
 
   /**
-   * Returns the status of a node. A node that is due to own ranges counts as joining until it owns
-   * the first one.
+   * Returns the status of a node. A node that has been assigned ranges counts as joining until it
+   * owns at least one of them.
    */
   private static ClusterReport.Status status(NodeId id, Peer peer, Ring ring, int owned) {
     if (ring.isRemoved(id)) {

@@ -73,9 +73,9 @@ public final class Backups {
   }
 
   /**
-   * Enables backups on this node. Call this method only after the journal has been replayed: after
-   * a crash, the state store lacks acknowledged writes and may even be older than the last
-   * incremental backup.
+   * Enables backups on this node. Call this method only after the journal has been replayed. After
+   * a crash and before the replay, the state store lacks acknowledged writes and may even be older
+   * than the last incremental backup.
    */
   public void start() {
     isStarted = true;
@@ -86,7 +86,8 @@ public final class Backups {
    * Stores another cluster's secrets, so that this node accepts the context tokens of restored
    * keys. Never blocks.
    *
-   * @return {@code {}} once the secrets are on disk, or otherwise the reason for the failure
+   * @return an empty JSON object once the secrets are on disk, or otherwise the reason for the
+   *     failure
    */
   public static CompletionStage<String> storeSecrets(
       ActorSystem<?> system, ActorRef<RingKeeper.Command> keeper, String document) {

@@ -13,22 +13,24 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The state of one client's feed: its position in each range, and the lines that are buffered for
- * it. Not thread-safe.
+ * The server-side state of one client's change feed: the client's position in the changes of each
+ * range, and the lines that are buffered for the client. The other classes of this package call it
+ * a <em>reader</em>. Not thread-safe.
  */
 final class BucketReader {
   /**
-   * The buffer limit per client. A reader that exceeds it leaves the shared fetchers, and resumes
-   * with its own once the client has drained the buffer.
+   * The buffer limit per client. A client that exceeds it stops sharing fetch requests with other
+   * clients. Its changes are fetched separately once it has drained the buffer.
    */
   static final long MAX_BYTES = 64 << 10;
 
-  /** The interval at which cursors are sent while the position advances. */
+  /** The interval at which a client receives a new cursor while its feed advances. */
   static final long CURSOR_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   /**
    * Maximum number of changes between two cursors. A backlog is sent much faster than a client may
-   * process it, so purely time-based cursors would give a slow client no point to resume from.
+   * process it. If cursors were sent only on a timer, a slow client might find no point in the
+   * backlog to resume from.
    */
   static final int CURSOR_CHANGES = 100;
 
@@ -39,21 +41,24 @@ final class BucketReader {
 
   private static final int MAX_IN_FLIGHT = 4;
 
-  /** Lower and upper bounds on the delay before the reader is checked again. */
+  /**
+   * Lower and upper bounds on the delay until the next check for a due cursor or an idle timeout.
+   */
   private static final long MIN_DELAY_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
   private static final long MAX_DELAY_NANOS = TimeUnit.MINUTES.toNanos(1);
 
-  /** The reason why a reader cannot continue, and the range that caused it. */
+  /** The reason why a client's feed cannot continue, and the range that caused the failure. */
   record Failure(RangeFetcher.StopReason trouble, int range) {}
 
   private final FeedRequest request;
   private final FeedMemoryBudget memory;
 
-  private final Map<Integer, RangeFetcher> own = new HashMap<>(); // its private fetchers, by range
-  private final Map<Integer, RangeFetcher> shared =
-      new HashMap<>(); // its shared fetchers, by range
-  // where it is ahead of a shared fetcher
+  // by range, the fetchers that serve only this client
+  private final Map<Integer, RangeFetcher> own = new HashMap<>();
+  // by range, the fetchers that this client shares with other clients
+  private final Map<Integer, RangeFetcher> shared = new HashMap<>();
+  // by range, how far this client has read if it is ahead of its shared fetcher
   private final Map<Integer, FeedPosition> ahead = new HashMap<>();
   private final Deque<RangeFetcher> queue =
       new ArrayDeque<>(); // fetchers waiting to send a request
@@ -63,7 +68,7 @@ final class BucketReader {
   private int unknown; // number of ranges for which no owner has responded yet
   private int finished; // number of fully read ranges, if the feed ends on catching up
   private Failure failure;
-  private boolean hasMoved; // whether the position has advanced since the last cursor
+  private boolean hasMoved; // whether the feed has advanced since the last cursor
   private boolean needsCursor = true; // whether a cursor must precede the next change
   private int changesSinceCursor;
   private long cursorNanos;
@@ -87,12 +92,15 @@ final class BucketReader {
     return own;
   }
 
-  /** Returns the private or shared fetcher of one of the reader's ranges. */
+  /**
+   * Returns the {@link RangeFetcher} that supplies this client with the changes of a range. The
+   * fetcher may be shared with other clients.
+   */
   RangeFetcher fetcher(int range) {
     return own.getOrDefault(range, shared.get(range));
   }
 
-  /** Returns the fetchers that this reader shares with other readers. */
+  /** Returns the fetchers that this client shares with other clients. */
   List<RangeFetcher> shared() {
     return List.copyOf(shared.values());
   }
@@ -103,7 +111,9 @@ final class BucketReader {
 
   // Fetching
 
-  /** Switches a range to a private fetcher. */
+  /**
+   * Makes this client receive the changes of a range from a fetcher that serves no other client.
+   */
   void read(RangeFetcher fetcher) {
     shared.remove(fetcher.range());
     ahead.remove(fetcher.range());
@@ -112,8 +122,8 @@ final class BucketReader {
   }
 
   /**
-   * Switches a range to a shared fetcher. The reader's private fetcher must not be behind the
-   * shared one.
+   * Makes this client receive the changes of a range from a fetcher that other clients share. The
+   * client must already have received every change that the shared fetcher has delivered.
    */
   void share(RangeFetcher fetcher) {
     RangeFetcher mine = own.remove(fetcher.range());
@@ -125,8 +135,8 @@ final class BucketReader {
   }
 
   /**
-   * Returns whether the reader has already received everything up to this position of its shared
-   * fetcher.
+   * Returns whether this client has already received all changes of a range up to {@code at}. That
+   * can happen if the client was ahead of a shared fetcher when it switched to that fetcher.
    */
   boolean hasReceivedUpTo(int range, FeedPosition at) {
     FeedPosition mine = ahead.get(range);
@@ -154,8 +164,8 @@ final class BucketReader {
           inFlight < (request.values() ? 1 : MAX_IN_FLIGHT) && !isFull() && !memory.isFull();
       return mayAsk ? queue.poll() : null;
     }
-    // The client reads nothing until the feed is open, so ranges that have responded wait for the
-    // others.
+    // The client reads nothing until an owner of every range has responded. Until then, send
+    // requests only for the ranges that have had no response.
     for (Iterator<RangeFetcher> all = queue.iterator();
         all.hasNext() && inFlight < MAX_IN_FLIGHT_WHILE_OPENING; ) {
       RangeFetcher fetcher = all.next();
@@ -209,7 +219,7 @@ final class BucketReader {
     failure = failure == null ? new Failure(trouble, range) : failure;
   }
 
-  /** Returns the reason why the reader cannot continue, or null if it has not failed. */
+  /** Returns the reason why this client's feed cannot continue, or null if it has not failed. */
   Failure failure() {
     return failure;
   }
@@ -229,15 +239,18 @@ final class BucketReader {
     hasMoved = true;
   }
 
-  /** Records that the position has advanced, even if no change matched the reader's prefix. */
+  /**
+   * Records that the feed has advanced and a new cursor will be due, even if no change matched the
+   * client's key prefix.
+   */
   void moved() {
     hasMoved = true;
   }
 
   /**
-   * Records that a range has switched to another owner, which may hold and deliver older versions
-   * of some keys. A new cursor must come first: a client that resumed from an earlier cursor would
-   * never receive the newer versions again.
+   * Makes a cursor precede the next change, because a range is now read from another owner. That
+   * owner may deliver older versions of some keys. If the client then resumed from a cursor of the
+   * previous owner, it would keep those older versions and never receive the newer ones again.
    */
   void onNumberingSwitched() {
     needsCursor = true;
@@ -297,7 +310,9 @@ final class BucketReader {
       places.add(fetcher(range).position());
     }
     if (places.contains(FeedPosition.NOW)) {
-      return; // a client that resumed from NOW would skip the changes in between
+      // NOW is not a fixed position. A client that resumed from it would miss the changes made
+      // while it was disconnected.
+      return;
     }
     lines.add(new Feed.Checkpoint(new FeedCursor(request.strong(), request.part(), places)));
     cursorNanos = nowNanos;

@@ -20,8 +20,8 @@ final class FeedMemoryBudget {
   }
 
   /**
-   * Returns whether the budget is used up. Only the first requests of an opening feed may be sent
-   * then.
+   * Returns whether the budget is used up. While it is, no changes may be fetched, except by the
+   * first requests of a feed that is opening.
    */
   boolean isFull() {
     hasRefused |= held >= max;

@@ -2,10 +2,13 @@ package aitta.server.store.feed;
 
 /** The result of a {@link FeedRequest}. */
 public sealed interface FeedOutcome {
-  /** The feed is open: every range can be read from the client's position. */
+  /** The feed is open: the changes of every range can be read from the client's cursor onwards. */
   record Opened(Feed feed) implements FeedOutcome {}
 
-  /** The cursor predates the oldest retained tombstones, or its history was rolled back. */
+  /**
+   * The feed cannot resume from the client's cursor. Either tombstones written after the cursor
+   * have been garbage-collected, or the data was rolled back to before the cursor.
+   */
   enum Expired implements FeedOutcome {
     INSTANCE
   }

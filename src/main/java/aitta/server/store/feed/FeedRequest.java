@@ -10,11 +10,12 @@ import java.util.List;
  *
  * @param strong whether the bucket is strong
  * @param prefix the key prefix to follow; empty for all keys
- * @param part the subset of ranges to follow
- * @param ranges the indexes of the ranges in {@code part}
- * @param places the start position in each of these ranges
+ * @param part the subset of the ring's ranges to follow
+ * @param ranges the indexes of the ranges in that subset
+ * @param places for each of these ranges, the position in its changes at which the feed starts
  * @param values whether to include values in the changes
- * @param quiet the idle time after which the feed ends; zero ends it as soon as it has caught up
+ * @param quiet the idle time after which the feed ends; if zero, the feed ends as soon as it has
+ *     caught up
  * @param timeout how long to wait for the first response for each range
  */
 public record FeedRequest(

@@ -38,7 +38,10 @@ public final class FeedService {
    */
   private static final Duration MAX_STALENESS = Duration.ofSeconds(30);
 
-  /** Changes buffered for clients may use the heap size divided by this number. */
+  /**
+   * The memory budget for changes that are buffered for clients is the heap size divided by this
+   * number.
+   */
   private static final int HEAP_DIVISOR = 16;
 
   private final SharedContext shared;
@@ -46,7 +49,8 @@ public final class FeedService {
   private final RouteTable routes;
   private final Supplier<Map<NodeId, Long>> lacking;
   private volatile Map<NodeId, Long> lacks = Map.of(); // refreshed periodically
-  private final Map<NodeId, Long> lackingNanos = new ConcurrentHashMap<>(); // stale since, per node
+  // by node, the time since which the node has been missing versions
+  private final Map<NodeId, Long> lackingNanos = new ConcurrentHashMap<>();
   private final Watchers watchers;
   private final FeedStatistics statistics = new FeedStatistics();
   private final ActorRef<Feeds.Command> feeds;
@@ -103,9 +107,9 @@ public final class FeedService {
   }
 
   /**
-   * Returns the owners from which to read eventual buckets, ordered by the number of versions they
-   * are missing, with ties going to this node. An owner that has been stale for a long time is
-   * omitted if there are others, because its readers would receive changes late.
+   * Returns the owners from which to read the changes of eventual buckets. The owner that is
+   * missing the fewest versions comes first, and this node wins a tie. An owner that has been stale
+   * for a long time is omitted if there are others, because it would deliver changes late.
    */
   private List<NodeId> eventualOwners(int range) {
     Map<NodeId, Long> lacking = lacks;

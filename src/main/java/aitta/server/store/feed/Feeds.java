@@ -59,8 +59,8 @@ public final class Feeds extends AbstractBehavior<Feeds.Command> {
   }
 
   /**
-   * The timeout for asking this actor. It only serves to free memory, because the actor enforces
-   * the feeds' timeouts itself.
+   * The timeout of Pekko asks to this actor. The actor enforces the feeds' timeouts itself, so this
+   * timeout only frees the memory of asks that never get a response.
    */
   static final Duration ASK_TIMEOUT = Duration.ofDays(1);
 
@@ -270,18 +270,18 @@ public final class Feeds extends AbstractBehavior<Feeds.Command> {
     if (client.taking == null) {
       return;
     }
-    Feed.Batch news = client.followed.bucket().take(client.reader, now());
-    if (news == null) {
+    Feed.Batch batch = client.followed.bucket().take(client.reader, now());
+    if (batch == null) {
       Duration quiet = Duration.ofNanos(client.reader.nanosUntilDue(now()));
       timers.startSingleTimer(client, new Due(client), quiet);
       return;
     }
     setup
         .statistics()
-        .delivered(news.lines().stream().filter(Feed.Change.class::isInstance).count());
-    client.taking.tell(StatusReply.success(news));
+        .delivered(batch.lines().stream().filter(Feed.Change.class::isInstance).count());
+    client.taking.tell(StatusReply.success(batch));
     client.taking = null;
-    if (news.isLast()) {
+    if (batch.isLast()) {
       close(client);
     }
   }
@@ -333,8 +333,8 @@ public final class Feeds extends AbstractBehavior<Feeds.Command> {
   }
 
   /**
-   * Executes the bucket's pending decisions: serves readers that have new lines, sends fetch
-   * requests and schedules a retry.
+   * Carries out what {@link FollowedBucket} has decided: delivers new lines to waiting clients,
+   * sends fetch requests, and schedules a retry if needed.
    */
   private Behavior<Command> applyEffects(Followed followed) {
     FollowedBucket bucket = followed.bucket();
@@ -369,9 +369,9 @@ public final class Feeds extends AbstractBehavior<Feeds.Command> {
     return this;
   }
 
-  private void each(Consumer<FollowedBucket> fact) {
+  private void each(Consumer<FollowedBucket> action) {
     for (Followed followed : List.copyOf(buckets.values())) {
-      fact.accept(followed.bucket());
+      action.accept(followed.bucket());
       applyEffects(followed);
     }
   }
@@ -379,8 +379,8 @@ public final class Feeds extends AbstractBehavior<Feeds.Command> {
   // Change notifications
 
   /**
-   * Starts a long poll to each node that has none, or whose poll does not cover all followed
-   * buckets.
+   * Starts a long poll to each node that is not being polled, or whose current poll does not cover
+   * all buckets that clients follow.
    */
   private void watch() {
     watched.toPoll(setup.nodes().get()).forEach(this::watch);

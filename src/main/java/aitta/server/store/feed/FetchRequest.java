@@ -16,8 +16,8 @@ final class FetchRequest {
   private static final int MAX_CHANGES = BucketReader.CURSOR_CHANGES;
 
   /**
-   * Maximum number of changes in a response while a feed is opening. It is low because the feed
-   * then queries all of its ranges.
+   * Maximum number of changes in a response while a feed is opening. The limit is low because an
+   * opening feed queries all of its ranges before the client reads anything.
    */
   private static final int FEW_CHANGES = 16;
 
@@ -33,9 +33,10 @@ final class FetchRequest {
   private final int max;
 
   /**
-   * Creates a request that continues from the fetcher's position.
+   * Creates a request for the changes after those that {@code fetcher} has already fetched.
    *
-   * @param isProbe whether to fetch no changes, only the position at which this owner would resume
+   * @param isProbe whether to fetch no changes and only learn the position from which this owner
+   *     would continue
    */
   FetchRequest(RangeFetcher fetcher, NodeId owner, boolean isProbe) {
     this.fetcher = fetcher;

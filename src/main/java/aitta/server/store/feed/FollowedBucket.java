@@ -15,14 +15,16 @@ import java.util.Set;
 import java.util.function.IntFunction;
 
 /**
- * Decides, for all readers of one bucket on this node, which owners to fetch changes from and which
- * readers receive them. It uses no actor and no clock. Not thread-safe.
+ * Decides, for all clients of this node that follow one bucket, which owners to fetch changes from
+ * and which clients receive them. Each client is represented by a {@link BucketReader}. This class
+ * uses no actor and no clock. Not thread-safe.
  *
- * <p>A reader starts with its own {@link RangeFetcher} for each range. When a fetcher reaches the
- * end of its range, the reader joins a shared fetcher on the same owner, so that each later change
- * is fetched once for all readers. A reader whose client is too slow returns to its own fetchers.
+ * <p>A reader starts with its own {@link RangeFetcher} for each range. When that fetcher has
+ * fetched the range's latest change, the reader switches to a shared fetcher for the same owner, so
+ * that each later change is fetched once for all readers. A reader whose client is too slow returns
+ * to its own fetchers.
  *
- * <p>In an eventual bucket each owner numbers changes independently, so a fetcher stays with its
+ * <p>In an eventual bucket each owner numbers changes independently, so a fetcher stays with one
  * owner and waits for that owner's notifications. In a strong bucket only the leader responds, and
  * the leader may change at any time. A fetcher therefore tries the owners in order, and reacts to
  * notifications from any node.
@@ -35,11 +37,14 @@ final class FollowedBucket {
     /** The owner cannot serve the range now. */
     UNAVAILABLE,
     /**
-     * The owner has collected tombstones that come after the position. Another owner may still have
-     * them.
+     * The owner has garbage-collected tombstones that the client has not received. Another owner
+     * may still have them.
      */
     FORGOTTEN,
-    /** The position is from a history that was rolled back. */
+    /**
+     * The client has received changes that no longer exist, because the owner's data was rolled
+     * back.
+     */
     ROLLED_BACK
   }
 
@@ -55,10 +60,10 @@ final class FollowedBucket {
   private Set<BucketReader> drainReadyReaders = new LinkedHashSet<>();
 
   /**
-   * Creates the state for a bucket that has no readers yet.
+   * Creates the state for a bucket that no client follows yet.
    *
    * @param owners returns the reachable owners of a range, in order of preference
-   * @param values whether the readers want values with their changes
+   * @param values whether the clients want values with their changes
    */
   FollowedBucket(IntFunction<List<NodeId>> owners, boolean strong, boolean values) {
     this.owners = owners;
@@ -74,11 +79,11 @@ final class FollowedBucket {
     reader.opened(nowNanos);
     for (int i = 0; i < reader.request().ranges().size(); i++) {
       int range = reader.request().ranges().get(i);
-      FeedPosition place = reader.request().places().get(i);
-      if (reader.waits() && place.equals(FeedPosition.NOW)) {
+      FeedPosition startPosition = reader.request().places().get(i);
+      if (reader.waits() && startPosition.equals(FeedPosition.NOW)) {
         joinAny(reader, range, nowNanos);
       } else {
-        reader.read(new RangeFetcher(range, reader, place));
+        reader.read(new RangeFetcher(range, reader, startPosition));
       }
       if (!reader.fetcher(range).isEstablished()) {
         reader.awaitsFirstAnswer();
@@ -131,8 +136,9 @@ final class FollowedBucket {
   }
 
   /**
-   * Returns whether a response uses a different numbering than the fetcher's position. Its owner
-   * may then hold older versions of some keys.
+   * Returns whether the change numbers in a response are unrelated to those that the fetcher has
+   * seen, because the owner has changed or restarted. The responding owner may then hold older
+   * versions of some keys.
    */
   private boolean switchesNumbering(RangeFetcher fetcher, Changes response) {
     return !strong && fetcher.switchesNumbering(response.at());
@@ -147,7 +153,8 @@ final class FollowedBucket {
       reader.onNumberingSwitched();
     }
     response.changes().forEach(change -> reader.deliver(change, nowNanos));
-    // At the end of the range, the initial scan is complete and the position no longer tracks it.
+    // Once the latest change of the range has been read, drop the fields of the position that only
+    // track an initial scan.
     FeedPosition at = response.at();
     fetcher.advanceTo(response.more() ? at : new FeedPosition(at.start(), at.number()));
     if (response.more()) {
@@ -172,7 +179,9 @@ final class FollowedBucket {
     } else if (all == null) {
       all = share(mine.copyFor(null));
       reader.share(all);
-      sendFetch(all, nowNanos); // notifications were ignored while no shared fetcher existed
+      // Fetch immediately, because change notifications were ignored while no shared fetcher
+      // existed.
+      sendFetch(all, nowNanos);
     } else if (all.position().number() <= mine.position().number()) {
       reader.share(all);
     } else {
@@ -247,7 +256,8 @@ final class FollowedBucket {
   }
 
   /**
-   * Moves a slow reader from the shared fetchers to its own, which start at the current positions.
+   * Gives a slow client its own fetchers, so that it no longer depends on the shared ones. Each new
+   * fetcher continues where the shared fetcher is now.
    */
   private void fallBehind(BucketReader reader) {
     for (RangeFetcher all : reader.shared()) {
@@ -273,7 +283,7 @@ final class FollowedBucket {
       return;
     }
     if (reader != null && failure == Failure.TIMEOUT) {
-      // Skip this node for the reader's other ranges too. The feed would not open in time if each
+      // Skip this node for the client's other ranges too. The feed would not open in time if each
       // range waited for the same timeout.
       reader.own().values().stream()
           .filter(other -> !other.isEstablished())
@@ -310,7 +320,8 @@ final class FollowedBucket {
   }
 
   /**
-   * Records that a node has stopped sending notifications. Its fetchers fail over to other owners.
+   * Records that a node has stopped sending change notifications. The ranges that were read from
+   * that node fail over to other owners.
    */
   void onNodeLost(NodeId node, long nowNanos) {
     for (RangeFetcher all : allShared()) {
@@ -324,8 +335,8 @@ final class FollowedBucket {
   }
 
   /**
-   * Fails over each shared fetcher whose node is unreachable or no longer an owner, because such a
-   * node sends no change notifications.
+   * Fails over each shared fetcher that reads from a node that is unreachable or no longer an
+   * owner, because such a node sends no change notifications.
    *
    * @param now returns the currently reachable owners of a range
    */
@@ -338,7 +349,7 @@ final class FollowedBucket {
     }
   }
 
-  /** Resumes fetching for readers that were waiting for memory. */
+  /** Resumes fetching for the clients that were paused because the memory budget was used up. */
   void resume(long nowNanos) {
     List.copyOf(readers).forEach(reader -> sendFetchesFor(reader, nowNanos));
   }
@@ -358,7 +369,9 @@ final class FollowedBucket {
     return !failing.isEmpty();
   }
 
-  /** Fails the readers of any range that has had no responding owner for {@code limitNanos}. */
+  /**
+   * Fails the feeds that follow a range for which no owner has responded for {@code limitNanos}.
+   */
   void failStalledReaders(long limitNanos, long nowNanos) {
     for (RangeFetcher fetcher : List.copyOf(failing)) {
       if (fetcher.failingNanos(nowNanos) >= limitNanos) {
@@ -376,7 +389,10 @@ final class FollowedBucket {
     return now;
   }
 
-  /** Returns and clears the set of readers that may have new lines, have opened or have failed. */
+  /**
+   * Returns and clears the set of clients that need attention, because their feeds may have new
+   * lines, have opened or have failed.
+   */
   Set<BucketReader> drainReadyReaders() {
     Set<BucketReader> now = drainReadyReaders;
     drainReadyReaders = new LinkedHashSet<>();
@@ -384,7 +400,7 @@ final class FollowedBucket {
   }
 
   /**
-   * Returns one of the reader's ranges for which no owner has responded yet, or -1 if there is
+   * Returns a range of the client's feed for which no owner has responded yet, or -1 if there is
    * none.
    */
   int unanswered(BucketReader reader) {
@@ -394,14 +410,14 @@ final class FollowedBucket {
         .orElse(-1);
   }
 
-  /** Removes and returns the lines buffered for a reader, or returns null if there are none. */
+  /** Removes and returns the lines buffered for a client, or returns null if there are none. */
   Feed.Batch take(BucketReader reader, long nowNanos) {
-    boolean isTroubled = failing.stream().anyMatch(reader::shares);
-    Feed.Batch news = reader.take(nowNanos, isTroubled);
-    if (news != null) {
+    boolean isFetchFailing = failing.stream().anyMatch(reader::shares);
+    Feed.Batch batch = reader.take(nowNanos, isFetchFailing);
+    if (batch != null) {
       sendFetchesFor(reader, nowNanos);
     }
-    return news;
+    return batch;
   }
 
   private void again(RangeFetcher all, long nowNanos) {
@@ -422,10 +438,10 @@ final class FollowedBucket {
     BucketReader reader = fetcher.reader();
     NodeId owner = fetcher.choose(owners.apply(fetcher.range()), !strong);
     if (owner == null) {
-      RangeFetcher.StopReason trouble = fetcher.failed(nowNanos);
+      RangeFetcher.StopReason stopReason = fetcher.failed(nowNanos);
       failing.add(fetcher);
-      if (trouble == RangeFetcher.StopReason.EXPIRED) {
-        end(fetcher, trouble);
+      if (stopReason == RangeFetcher.StopReason.EXPIRED) {
+        end(fetcher, stopReason);
       }
       return;
     }
@@ -439,10 +455,10 @@ final class FollowedBucket {
     }
   }
 
-  private void end(RangeFetcher fetcher, RangeFetcher.StopReason trouble) {
+  private void end(RangeFetcher fetcher, RangeFetcher.StopReason stopReason) {
     for (BucketReader reader : fetcher.isShared() ? readers : List.of(fetcher.reader())) {
       if (reader.fetcher(fetcher.range()) == fetcher) {
-        reader.fail(trouble, fetcher.range());
+        reader.fail(stopReason, fetcher.range());
         drainReadyReaders.add(reader);
       }
     }

@@ -9,8 +9,9 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /**
- * Indexes readers by the key prefix that they follow. Finding the readers of a key takes one lookup
- * per distinct prefix length, regardless of the number of readers. Not thread-safe.
+ * Indexes the clients of change feeds ({@link BucketReader}s) by the key prefix that they follow.
+ * Finding the clients that follow a key takes one lookup per distinct prefix length, regardless of
+ * the number of clients. Not thread-safe.
  */
 final class PrefixIndex {
   private final TreeMap<Integer, Map<ByteBuffer, Set<BucketReader>>> byLength = new TreeMap<>();
@@ -35,7 +36,7 @@ final class PrefixIndex {
     }
   }
 
-  /** Calls {@code action} for each reader whose prefix matches the key name. */
+  /** Calls {@code action} for each client whose key prefix matches {@code name}. */
   void each(byte[] name, Consumer<BucketReader> action) {
     byLength
         .headMap(name.length, true)

@@ -9,14 +9,15 @@ import java.util.Set;
 
 /**
  * Tracks how far the changes of one range have been fetched, and from which owner. A fetcher either
- * belongs to one reader or is shared by all readers that have caught up. Not thread-safe.
+ * serves one client ({@link BucketReader}), or is shared by all clients that have caught up. Not
+ * thread-safe.
  */
 final class RangeFetcher {
   /** The reason why a fetcher cannot continue. */
   enum StopReason {
     /** No owner responds. */
     SILENCE,
-    /** No owner can resume from the position without missing a change. */
+    /** No owner can continue from the client's cursor without missing a change. */
     EXPIRED
   }
 
@@ -27,7 +28,8 @@ final class RangeFetcher {
   private NodeId owner; // recipient of the last request; null before the first request
   private int sharers;
   private boolean isEstablished;
-  private boolean isPositionFromOwner; // whether that owner issued the current position
+  // whether the node in the owner field issued the current position
+  private boolean isPositionFromOwner;
   private boolean isExpired;
   private FetchRequest inFlight; // the request in flight, or null
   private boolean isPending; // whether to send another request after the response
@@ -35,9 +37,9 @@ final class RangeFetcher {
   private boolean isBackingOff; // whether it is backing off before it retries all owners
 
   /**
-   * Creates a fetcher that starts at the given position.
+   * Creates a fetcher for the changes of a range after position {@code at}.
    *
-   * @param reader the reader that owns the fetcher, or null for a shared fetcher
+   * @param reader the only client that the fetcher serves, or null for a fetcher that clients share
    */
   RangeFetcher(int range, BucketReader reader, FeedPosition at) {
     this.range = range;
@@ -46,9 +48,9 @@ final class RangeFetcher {
   }
 
   /**
-   * Returns a fetcher that continues from the same position on the same owner.
+   * Returns a fetcher that continues after the same change, and reads from the same owner.
    *
-   * @param next the reader that owns the copy, or null for a shared fetcher
+   * @param next the only client that the copy serves, or null for a fetcher that clients share
    */
   RangeFetcher copyFor(BucketReader next) {
     RangeFetcher copy = new RangeFetcher(range, next, position);
@@ -62,7 +64,7 @@ final class RangeFetcher {
     return range;
   }
 
-  /** Returns the reader that owns this fetcher, or null if the fetcher is shared. */
+  /** Returns the only client that this fetcher serves, or null if clients share the fetcher. */
   BucketReader reader() {
     return reader;
   }
@@ -79,7 +81,10 @@ final class RangeFetcher {
     return owner;
   }
 
-  /** Returns whether an owner has accepted the position. */
+  /**
+   * Returns whether an owner has responded successfully, which shows that the feed can continue
+   * from its starting position.
+   */
   boolean isEstablished() {
     return isEstablished;
   }
@@ -88,7 +93,10 @@ final class RangeFetcher {
     sharers++;
   }
 
-  /** Removes a reader from this shared fetcher, and returns whether it was the last reader. */
+  /**
+   * Records that a client has stopped using this shared fetcher, and returns whether it was the
+   * last client.
+   */
   boolean removeSharer() {
     return --sharers == 0;
   }
@@ -97,8 +105,8 @@ final class RangeFetcher {
    * Chooses the owner for the next request.
    *
    * @param candidates the reachable owners, in order of preference
-   * @param isSticky whether to prefer the owner that issued the position. In an eventual bucket,
-   *     any other owner would redeliver changes
+   * @param isSticky whether to prefer the owner from which the previous changes came. In an
+   *     eventual bucket, any other owner would deliver some changes again
    * @return null if all candidates have failed
    */
   NodeId choose(List<NodeId> candidates, boolean isSticky) {
@@ -119,9 +127,9 @@ final class RangeFetcher {
   }
 
   /**
-   * Returns whether this owner must translate the position into its own numbering before it is
-   * asked for changes. The reader then receives a cursor from the new owner before any of its
-   * changes.
+   * Returns whether {@code node} must first convert the feed position into its own change numbers,
+   * because each owner numbers changes independently. This extra request lets the client receive a
+   * cursor from the new owner before any of that owner's changes.
    */
   boolean needsTranslationBy(NodeId node) {
     return position.start() != 0 && !(isPositionFromOwner && node.equals(owner));
@@ -162,23 +170,26 @@ final class RangeFetcher {
   }
 
   /**
-   * Returns whether {@code next} uses a different numbering than the current position, because the
-   * owner has changed or restarted.
+   * Returns whether the change numbers of {@code next} are unrelated to those fetched so far,
+   * because the owner has changed or restarted.
    */
   boolean switchesNumbering(FeedPosition next) {
     return position.start() != 0 && position.start() != next.start();
   }
 
   /**
-   * Records that the owner has restarted, and must therefore translate the position before it sends
-   * changes.
+   * Records that the owner has restarted and numbers its changes differently. The owner must
+   * convert the feed position to its new numbers before it is asked for more changes.
    */
   void onNumberingSwitched() {
     inFlight = null;
     isPositionFromOwner = false;
   }
 
-  /** Advances to the position in a successful response, and clears the failure state. */
+  /**
+   * Advances to the feed position that a successful response contains, and forgets earlier
+   * failures.
+   */
   void advanceTo(FeedPosition next) {
     position = next;
     inFlight = null;
@@ -193,7 +204,8 @@ final class RangeFetcher {
   /**
    * Records that the last request has failed.
    *
-   * @param expired whether the owner has rejected the position
+   * @param expired whether the owner has garbage-collected tombstones that this fetcher has not
+   *     received
    */
   void refused(boolean expired) {
     inFlight = null;
@@ -211,9 +223,9 @@ final class RangeFetcher {
 
   /** Ends the backoff after a failure. Returns false if the fetcher was not backing off. */
   boolean endBackoff() {
-    boolean hasRested = isBackingOff;
+    boolean wasBackingOff = isBackingOff;
     isBackingOff = false;
-    return hasRested;
+    return wasBackingOff;
   }
 
   /** Returns how long all owners have been failing, or 0 if an owner responds. */

@@ -9,8 +9,9 @@ import java.util.Map;
  * The state of this node's long poll for change notifications from one node. It uses no actor and
  * no clock. Not thread-safe.
  *
- * <p>Buckets are hashed to slots. If notifications may have been missed, because the slot was not
- * yet watched or a response was lost, every range in that slot is treated as changed.
+ * <p>Bucket names are hashed to a fixed number of slots, and a poll subscribes to a set of slots.
+ * Notifications for a slot may have been missed if the slot is newly watched or a response was
+ * lost. All ranges are then treated as changed for the buckets in that slot.
  */
 final class WatchedNode {
   private BitSet confirmed = new BitSet(); // slots with no missed notifications so far
@@ -18,7 +19,10 @@ final class WatchedNode {
   private long heard;
   private long pollNumber; // sequence number of the latest poll
 
-  /** Starts a poll for the given slots, superseding the previous poll. */
+  /**
+   * Starts a poll for changes in the buckets that hash to {@code slots}. It supersedes the previous
+   * poll.
+   */
   void startPoll(BitSet slots) {
     asked = (BitSet) slots.clone();
     pollNumber++;
@@ -44,8 +48,8 @@ final class WatchedNode {
   /**
    * Processes the response to a poll.
    *
-   * @return the changed ranges by slot; a null value means that any range of that slot may have
-   *     changed
+   * @return the changed ranges, keyed by the hash slot of the bucket name. A null value means that
+   *     any range may have changed for the buckets in that slot
    */
   Map<Integer, BitSet> onResponse(FeedMessage.WatchResponse answer) {
     heard = answer.number();

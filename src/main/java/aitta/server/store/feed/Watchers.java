@@ -37,7 +37,8 @@ public final class Watchers implements ChangeSignals.Listener {
 
   private static final class Watcher {
     private volatile BitSet slots = new BitSet(); // replaced, never mutated
-    private Set<Long> changes = new HashSet<>(); // this and all later fields are guarded by this
+    // The watcher's monitor guards this field and all fields below.
+    private Set<Long> changes = new HashSet<>();
     private boolean lost = true; // a new watcher may have missed changes before its first poll
     private long number;
     private Set<Long> sent = Set.of(); // the changes in the last response
@@ -62,7 +63,9 @@ public final class Watchers implements ChangeSignals.Listener {
       id = watch.id();
       reply = to;
       if (lost || !changes.isEmpty() || !more.isEmpty()) {
-        answer(); // new slots get a response too, to confirm that they are now watched
+        // If the poll adds slots, respond even without changes, to confirm that those slots are now
+        // watched.
+        answer();
       }
     }
 
@@ -80,9 +83,10 @@ public final class Watchers implements ChangeSignals.Listener {
     }
 
     private void answer() {
-      long[] told = changes.stream().mapToLong(Long::longValue).toArray();
+      long[] encodedChanges = changes.stream().mapToLong(Long::longValue).toArray();
       ActorRef<PeerMessage.PeerResponse> to = reply;
-      FeedMessage.WatchResponse answer = new FeedMessage.WatchResponse(id, ++number, lost, told);
+      FeedMessage.WatchResponse answer =
+          new FeedMessage.WatchResponse(id, ++number, lost, encodedChanges);
       sent = changes;
       sentLost = lost;
       changes = new HashSet<>();

@@ -13,8 +13,9 @@ final class BoundedConcurrency {
   private BoundedConcurrency() {}
 
   /**
-   * Runs the steps in up to 16 sequential chains, each of which takes every 16th item. The stage
-   * completes when all chains have finished.
+   * Runs {@code step} for all items, at most 16 at a time. The items are divided into up to 16
+   * chains, and each chain runs its steps serially. The stage completes when all chains have
+   * finished.
    */
   static <T> CompletionStage<Void> forEach(List<T> items, Function<T, CompletionStage<Void>> step) {
     List<CompletableFuture<Void>> lanes = new ArrayList<>();

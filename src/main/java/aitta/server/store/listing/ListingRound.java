@@ -19,18 +19,22 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * The state of one listing page in progress: which nodes are asked for which ranges, and the merge
- * of their responses. It uses no actor and no clock. Not thread-safe.
+ * Tracks one attempt to build a page of a key listing: which nodes are asked for which ranges, and
+ * the merge of their responses. It uses no actor and no clock. Not thread-safe.
  *
- * <p>A portion is a group of ranges requested from one node. A range appears in one portion for
- * each owner that must respond. The page is a k-way merge of the portions, so it waits while any
- * portion has no buffered row but may have more rows.
+ * <p>A <em>portion</em> is a group of ranges that is requested from one node. If several owners of
+ * a range must respond, the range appears in one portion per owner. The page is a k-way merge of
+ * the portions' rows. The merge pauses while a portion has no buffered row but may still have rows
+ * to fetch.
  *
- * <p>Requests are hedged (Dean and Barroso, The Tail at Scale, 2013): if A is slow, B and C are
- * also asked for A's ranges, and the side that responds first is used.
+ * <p>Requests are hedged (Dean and Barroso, The Tail at Scale, 2013): if node A is slow, B and C
+ * are also asked for A's ranges, and the first response is used.
  */
 final class ListingRound {
-  /** A request for the rows of one portion, which the coordinator must send to {@code node}. */
+  /**
+   * A request that the coordinator must send to {@code node}, for the rows of one portion (a group
+   * of ranges that are requested from one node).
+   */
   record RowRequest(
       int portion, NodeId node, List<Integer> ranges, String from, int limit, int maxBytes) {}
 
@@ -60,7 +64,8 @@ final class ListingRound {
   /** The first row and the size limits of the page. */
   record Plan(String from, int limit, int maxBytes) {}
 
-  // per portion; limits the tables that a node opens at once
+  // Maximum number of ranges per request to a node. It limits the tables that the node opens at
+  // once.
   private static final int MAX_RANGES = 128;
   private static final int MAX_ASKED = 64;
   private static final int MIN_BYTES = 64 * 1024;
@@ -85,7 +90,10 @@ final class ListingRound {
       return replaced != null && (replaced == other || replaced.replaces(other));
     }
 
-    /** Returns whether the portion has no buffered rows but may have more to fetch. */
+    /**
+     * Returns whether the merge must wait for this group of ranges: no rows are buffered, but the
+     * node may have more.
+     */
     boolean isOpen() {
       return rows.isEmpty() && !complete;
     }
@@ -97,7 +105,8 @@ final class ListingRound {
   private final Map<Integer, Set<NodeId>> tried = new HashMap<>();
   private final Map<Integer, Set<NodeId>> withoutLog = new HashMap<>();
   private final Map<Integer, Portion> portions = new LinkedHashMap<>();
-  private final Map<Integer, Portion> hedged = new HashMap<>(); // replaced, but may still respond
+  // slow portions whose ranges were also requested elsewhere; a response may still arrive
+  private final Map<Integer, Portion> hedged = new HashMap<>();
   private final List<ListEntry> entries = new ArrayList<>();
   private final Set<String> disputed = new HashSet<>();
   private int agreeing; // number of owners that returned the page's last entry
@@ -127,14 +136,15 @@ final class ListingRound {
   }
 
   /**
-   * Groups the ranges into new portions, assigning each range to its first owner that has not been
-   * tried yet.
+   * Assigns each range to its first owner that has not been tried yet, and groups the ranges by
+   * node into new requests (portions).
    */
   private void assign(List<Integer> ranges, String from, Portion replaced) {
     Map<NodeId, List<Integer>> byNode = new LinkedHashMap<>();
     for (int range : ranges) {
       if (withoutLog.getOrDefault(range, Set.of()).size() > owners.get(range).n() / 2) {
-        // a majority has no Raft log, so nothing was ever committed and the range is empty
+        // No entry was ever committed if a majority of the owners has no Raft log, so the range is
+        // empty.
         continue;
       }
       Optional<NodeId> next = untried(range).findFirst();
@@ -160,8 +170,8 @@ final class ListingRound {
   }
 
   /**
-   * Returns whether a range failed although enough of its owners are reachable. The range may be
-   * moving to other owners, which a new round would find.
+   * Returns whether a range could not be listed although enough of its owners are reachable. The
+   * range may be moving to other owners, so a new attempt with the current ring may succeed.
    */
   boolean isMoving() {
     return lost >= 0 && owners.get(lost).reachable().size() >= owners.get(lost).needed();
@@ -225,7 +235,8 @@ final class ListingRound {
     }
     if (!answer.missing().isEmpty()) {
       portion.ranges.removeAll(answer.missing());
-      assign(answer.missing(), portion.from, portion.replaced); // a sibling, not a replacement
+      // The new request is for other ranges, so it does not replace this portion.
+      assign(answer.missing(), portion.from, portion.replaced);
     }
     portion.rows.addAll(answer.entries());
     portion.from = answer.reached();
@@ -233,9 +244,9 @@ final class ListingRound {
   }
 
   /**
-   * Restores a slow portion that has responded while the page is still waiting for one of its
-   * replacements. The page then has no row at or after the portion's position, so all replacements
-   * can be dropped.
+   * Cancels a hedge, because the slow node has responded before the nodes that were asked in its
+   * place. This is safe only while the page is waiting for a hedged request that starts at the same
+   * row: the page then contains none of the hedged requests' rows, and they can all be dropped.
    */
   private void reinstate(int number, Portion slow) {
     List<Portion> replacements =
@@ -322,8 +333,9 @@ final class ListingRound {
   }
 
   /**
-   * Returns the first row that a portion still has to deliver. In a listing of buckets, it skips
-   * the remaining rows of a bucket that is already on the page.
+   * Returns the first row that is still needed from a portion (the ranges requested from one node).
+   * In a listing of buckets, the remaining rows of a bucket are skipped once that bucket is on the
+   * page.
    */
   private String position(Portion portion) {
     if (entries.isEmpty()) {
@@ -360,8 +372,9 @@ final class ListingRound {
   }
 
   /**
-   * Returns the outcome at the deadline: a partial page up to the row that all portions have
-   * reached, or an error if there was no progress.
+   * Returns the outcome of a listing that has reached its deadline. This is a partial page that
+   * ends at the lowest row up to which all nodes have responded, or an error if there was no
+   * progress.
    */
   ListOutcome outcomeAtDeadline() {
     String reached = null;

@@ -34,8 +34,8 @@ public final class Listings extends AbstractBehavior<Listings.Submit> {
   private static final int MAX_RUNNING = 64;
 
   /**
-   * The weight of a page with values against {@link #MAX_RUNNING}. Such a page may take several
-   * MiB.
+   * How many ordinary pages a page with values counts as against {@link #MAX_RUNNING}, because such
+   * a page may take several MiB.
    */
   private static final int WITH_VALUES = 8;
 
@@ -73,8 +73,8 @@ public final class Listings extends AbstractBehavior<Listings.Submit> {
    * @param routes supplies the current routes of all ranges, in ring order
    * @param lacking supplies the number of acknowledged versions that each node is known to be
    *     missing; up-to-date nodes are absent from the map
-   * @param spreads returns the spread of a bucket; any value but {@link Spread#APART} means a
-   *     strong bucket
+   * @param spreads returns how a bucket's keys are distributed over the ranges; any value but
+   *     {@link Spread#APART} means a strong bucket
    * @param leaders returns the last known leader of a range, or null
    * @param submit executes the read of one key
    */
@@ -138,8 +138,9 @@ public final class Listings extends AbstractBehavior<Listings.Submit> {
   }
 
   /**
-   * Returns the owners of each range for a strong bucket, with the last known leader first. A range
-   * needs one response if the bucket can have keys in it, and none otherwise.
+   * Returns the owners of each range for a strong bucket, with the last known leader first. One
+   * response is required for each range that can hold keys of the bucket, and no response for any
+   * other range.
    */
   private List<ListingRound.RangeOwners> leadersFirst(String bucket, Spread spread) {
     List<Route> all = routes.get();

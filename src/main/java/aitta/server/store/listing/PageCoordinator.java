@@ -25,9 +25,9 @@ import org.apache.pekko.actor.typed.javadsl.Receive;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 
 /**
- * The actor that coordinates one listing page. It sends the requests that {@link ListingRound}
- * decides on, and responds by the deadline. It starts a new round if a range is moving to other
- * owners.
+ * The actor that coordinates one page of a key listing. It sends the requests that {@link
+ * ListingRound} decides on, and responds by the deadline. If a range is moving to other owners, the
+ * actor starts the page again with a new {@code ListingRound}.
  */
 final class PageCoordinator extends AbstractBehavior<PageCoordinator.Command> {
   sealed interface Command {}
@@ -50,12 +50,15 @@ final class PageCoordinator extends AbstractBehavior<PageCoordinator.Command> {
     INSTANCE
   }
 
-  /** Requests are hedged after the timeout divided by this number. */
+  /**
+   * A slow request is also sent to another owner (hedged) after the listing's timeout divided by
+   * this number.
+   */
   private static final int HEDGE_DIVISOR = 4;
 
   /**
-   * The delay before a new round, which is about the time that a change of owners takes to
-   * propagate.
+   * The delay before a page is attempted again. It is about the time that a change of owners takes
+   * to reach all nodes.
    */
   private static final Duration RESTART_DELAY = Duration.ofMillis(100);
 
@@ -152,8 +155,8 @@ final class PageCoordinator extends AbstractBehavior<PageCoordinator.Command> {
   }
 
   private Behavior<Command> onSlow() {
-    // Hedge only once. Followers refuse to list, so each hedge against a slow leader would restart
-    // the page.
+    // In a strong bucket, hedge only once. Only the leader can list a range, so a hedged request to
+    // a follower fails and restarts the page.
     if (ledOnly) {
       timers.cancel(Slow.INSTANCE);
     }
@@ -170,8 +173,8 @@ final class PageCoordinator extends AbstractBehavior<PageCoordinator.Command> {
   }
 
   /**
-   * Waits before starting a new round. If the deadline comes first, the current round determines
-   * the outcome.
+   * Waits before attempting the page again. If the deadline comes first, the client receives the
+   * result of the failed attempt.
    */
   private Behavior<Command> pause() {
     forget();

@@ -94,8 +94,8 @@ public final class RowLister extends AbstractBehavior<RowLister.Command> {
     if (!read.request().ledOnly()) {
       return onJob(new Job(read, ranges, List.of(), Map.of()));
     }
-    // Do not start a Raft log for unused ranges. Otherwise, listing a new bucket would wait for an
-    // election in every range.
+    // Skip the ranges that have never had a Raft log. Otherwise, listing a new bucket would start a
+    // log and wait for an election in every range.
     List<Integer> unused = ranges.stream().filter(strong::isUnused).toList();
     getContext()
         .pipeToSelf(

@@ -35,8 +35,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Re-imports one orphaned data directory into the current owners of its keys. It blocks and retries
- * for as long as the owners are unavailable.
+ * Re-imports one orphaned data directory (the data that a node had before it was removed from the
+ * cluster) into the current owners of its keys. It blocks and retries for as long as the owners are
+ * unavailable.
  */
 final class Reimport {
   private static final Logger LOG = LoggerFactory.getLogger(Reimport.class);
@@ -48,8 +49,8 @@ final class Reimport {
   /**
    * A response from an owner that has caught up.
    *
-   * @param collections the number of the owner's latest tombstone collection, fetched after the
-   *     response
+   * @param collections the number of the owner's latest round of tombstone garbage collection,
+   *     fetched after the response
    */
   private record OwnerResponse<R>(R reply, long collections) {}
 
@@ -58,7 +59,8 @@ final class Reimport {
   private final RateLimiter limiter;
   private final CheckpointReader state;
   private final Map<Integer, TableId> replicas = new HashMap<>(); // by range
-  private final Map<Integer, Long> collections = new HashMap<>(); // last applied, by range
+  // by range, the last round of tombstone garbage collection that the orphaned replica applied
+  private final Map<Integer, Long> collections = new HashMap<>();
   private final UnclaimedData unclaimed;
   private final int ranges;
   private final Map<Integer, Map<Key, Siblings>> waiting = new TreeMap<>();
@@ -69,7 +71,7 @@ final class Reimport {
   private String lastReason = "";
 
   /**
-   * Prepares the re-import of one orphaned state.
+   * Prepares the re-import of one orphaned data directory.
    *
    * @param unclaimed receives the keys that are not safe to re-import
    * @param ranges the number of ranges in the ring
@@ -108,7 +110,10 @@ final class Reimport {
     }
   }
 
-  /** Adds to the batch the keys of each Merkle tree leaf whose hash differs from an owner's. */
+  /**
+   * Compares an orphaned replica's Merkle tree with that of a current owner, and queues the keys of
+   * each differing leaf for re-import.
+   */
   private void addDifferences(TableId replica) throws InterruptedException {
     int range = replica.range();
     long[] ours = SavedReplicas.leaves(state, replica, ranges);
@@ -162,8 +167,8 @@ final class Reimport {
   }
 
   /**
-   * Processes as many of the keys as fit into one response from an owner, and removes them from
-   * {@code open}.
+   * Fetches an owner's siblings for the keys in {@code open}, and re-imports the keys that need it.
+   * The response may cover only some of the keys; those are removed from {@code open}.
    */
   private void flush(int range, Map<Key, Siblings> open) throws InterruptedException {
     List<Key> keys = List.copyOf(open.keySet());

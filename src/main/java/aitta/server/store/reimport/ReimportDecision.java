@@ -5,27 +5,31 @@ import aitta.core.version.Siblings;
 import aitta.core.version.Version;
 import java.util.List;
 
-/** The decision whether to re-import the orphaned siblings of one key. */
+/**
+ * The decision whether to re-import the siblings of one key from the old data directory of a
+ * removed node.
+ */
 enum ReimportDecision {
-  /** The owners already have or have superseded all the siblings. */
+  /** The owners already have each sibling, or a version that supersedes it. */
   KNOWN,
   /** The siblings are safe to merge into the owners' replicas. */
   WANTED,
   /**
-   * The siblings are not safe to re-import, because a tombstone that deleted them may have been
-   * collected.
+   * The siblings are not safe to re-import. A client may have deleted them, and the tombstone may
+   * have been garbage-collected since.
    */
   UNPROVEN;
 
   /**
    * Decides whether re-importing the siblings of a key is necessary and safe.
    *
-   * @param held the orphaned siblings
+   * @param held the siblings in the removed node's old data directory
    * @param known the siblings that a current owner has
-   * @param oldCollections the number of the last tombstone collection that the orphaned replica
-   *     applied; 0 if none
-   * @param collections the owner's collection number, which must be fetched after its siblings
-   * @param keptSinceMillis the time since which no new tombstone can have been collected
+   * @param oldCollections the number of the last round of tombstone garbage collection that the old
+   *     replica applied; 0 if none
+   * @param collections the same number for the current owner; it must be fetched after {@code
+   *     known}
+   * @param keptSinceMillis all tombstones written after this time still exist
    */
   static ReimportDecision of(
       Siblings held, Siblings known, long oldCollections, long collections, long keptSinceMillis) {

@@ -23,9 +23,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Re-imports the orphaned data of a data directory into the current owners. It runs on its own
- * thread, because it reads the disk and blocks on the owners. An interrupted run starts from
- * scratch when the node next starts.
+ * Re-imports orphaned data, which this node stored before it was removed from the cluster, into the
+ * current owners. It runs on its own thread, because it reads the disk and waits for the owners. An
+ * interrupted run starts from scratch when the node next starts.
  */
 public final class Reimporter {
   private static final Logger LOG = LoggerFactory.getLogger(Reimporter.class);
@@ -35,7 +35,7 @@ public final class Reimporter {
    * The dependencies and settings of a re-import.
    *
    * @param bytesPerSecond the rate limit for data sent to the owners
-   * @param keptSinceMillis supplies the time since which no new tombstone can have been collected
+   * @param keptSinceMillis supplies a time such that all tombstones written after it still exist
    */
   public record Setup(
       Path directory,
@@ -98,7 +98,8 @@ public final class Reimporter {
 
   private void offer(Path folder) throws InterruptedException {
     try {
-      // Reading the ring also rejects a folder in an unknown format before its state is opened.
+      // Read the ring first. This rejects a folder in an unknown format before its state store is
+      // opened.
       Optional<Ring> old = OrphanedFolders.ring(folder);
       if (old.isEmpty() || !old.get().isSameRing(shared.owners().ring())) {
         LOG.warn(
@@ -128,8 +129,8 @@ public final class Reimporter {
   }
 
   /**
-   * Opens the state of an orphaned directory, after replaying the journal events that the state
-   * does not contain yet.
+   * Opens the state store of an orphaned directory, after replaying the journal events that the
+   * store does not contain yet.
    */
   private CheckpointReader open(Path folder, int ranges) throws InterruptedException {
     Path path = folder.resolve("state");
@@ -148,7 +149,8 @@ public final class Reimporter {
   }
 
   private static void report(Path folder, String text, UnclaimedData unclaimed) throws IOException {
-    // first, because an operator who sees the log line may inspect the folder
+    // Mark the folder as done before logging, because an operator who sees the log line may inspect
+    // the folder.
     OrphanedFolders.close(folder, text);
     if (unclaimed.count() > 0) {
       LOG.error(

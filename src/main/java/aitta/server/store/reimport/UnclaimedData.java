@@ -22,9 +22,9 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * Writes the keys and values that are not safe to re-import to files, so that an operator can
- * decide about them. There is one file per bucket, in the format of {@code aitta export} and {@code
- * aitta import}.
+ * Exports the keys and values that are not safe to re-import, so that an operator can decide
+ * whether to restore them. It writes one file per bucket, in the format of {@code aitta export} and
+ * {@code aitta import}.
  */
 final class UnclaimedData {
   private static final int MAX_EXAMPLES = 5;

@@ -17,12 +17,12 @@ import org.apache.pekko.cluster.sharding.typed.javadsl.EntityTypeKey;
  * <p>A deletion must never run twice or start late, because it would delete keys that were written
  * after it had finished (the "No late writes" guarantee). Cluster Sharding may buffer a message for
  * hours, so {@link Offer} starts nothing. The entity responds with {@link Ready}, and starts only
- * if {@link DeletionDispatcher} then sends {@link Run} directly to this incarnation of the actor.
- * The dispatcher either does that or runs the job itself, never both.
+ * if {@link DeletionDispatcher} then sends {@link Run} directly to this actor instance. The
+ * dispatcher either sends {@code Run} or runs the job itself, never both.
  *
  * <p>For the same reason the entity is neither persistent nor restarted. If its node stops, the
- * next incarnation responds with {@link Unknown}, and the client is asked to start the deletion
- * again.
+ * next instance of the entity responds with {@link Unknown}, and the client is asked to start the
+ * deletion again.
  */
 public final class BulkDeletion {
   public static final EntityTypeKey<Command> TYPE_KEY =
@@ -36,7 +36,10 @@ public final class BulkDeletion {
 
   public sealed interface Command {}
 
-  /** Proposes a job. The sender receives {@link Ready}, and {@link Progress} while the job runs. */
+  /**
+   * Offers a deletion job to the entity without starting it. The sender receives {@link Ready}, and
+   * later {@link Progress} while the job runs.
+   */
   record Offer(DeletionJob job, ActorRef<Response> replyTo)
       implements Command, ShardingSerializer.Message {}
 

@@ -16,12 +16,12 @@ import org.apache.pekko.actor.typed.javadsl.Receive;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 
 /**
- * Decides where each deletion that this node accepts will run. It offers the job to a {@link
- * BulkDeletion} entity, and runs it on this node if the entity does not respond in time. Because
- * one actor makes this decision once, a job has at most one runner.
+ * Decides where each deletion by prefix that this node accepts will run. The dispatcher offers the
+ * job to a {@link BulkDeletion} entity, and runs the job on this node if the entity does not
+ * respond in time. Because one actor makes this decision once, a job has at most one runner.
  *
- * <p>The dispatcher also keeps the latest report of its jobs, in memory, for nodes that cannot
- * reach the entity.
+ * <p>The dispatcher also keeps the latest report of each job in memory, and serves it to nodes that
+ * cannot reach the entity.
  */
 public final class DeletionDispatcher extends AbstractBehavior<DeletionDispatcher.Command> {
   static final int MAX_RUNNING = 4;
@@ -46,8 +46,8 @@ public final class DeletionDispatcher extends AbstractBehavior<DeletionDispatche
   /**
    * Starts a deletion.
    *
-   * @param deadlineNanos the time on the monotonic clock after which it must not start, because the
-   *     client may have given up
+   * @param deadlineNanos the time on the monotonic clock after which the deletion must not start,
+   *     because the client may have given up
    */
   public record Start(DeletionJob job, long deadlineNanos, ActorRef<StartResponse> replyTo)
       implements Command {}
@@ -173,8 +173,9 @@ public final class DeletionDispatcher extends AbstractBehavior<DeletionDispatche
   }
 
   /**
-   * Removes and returns the pending request of a job, unless its deadline has passed. Only the
-   * first call for a job can return the request.
+   * Removes and returns the pending start request of a job. If its deadline has passed, the request
+   * is refused instead and the result is empty. Later calls for the same job return an empty
+   * result, so a job starts at most once.
    */
   private Optional<Start> takeOffer(String entityId) {
     Start start = offered.remove(entityId);

@@ -10,18 +10,18 @@ import java.util.Optional;
 /**
  * Describes the deletion of all keys of a bucket that have a prefix.
  *
- * @param id the id of the node that accepted the request, a dot and a random number; see {@link
- *     #sharded}
- * @param prefix one character per byte; empty for all keys
- * @param to the first row after the keys, see {@link aitta.core.quorum.ListRequest}
- * @param startedMillis when the request was accepted, in ms since 1970
+ * @param id consists of the id of the node that accepted the request, a dot, and a random number;
+ *     see {@link #sharded}
+ * @param prefix the key prefix, encoded as one character per byte; empty for all keys
+ * @param to exclusive upper bound of the rows to delete; see {@link aitta.core.quorum.ListRequest}
+ * @param startedMillis when the request was accepted, in milliseconds since 1970
  */
 public record DeletionJob(String id, String bucket, String prefix, String to, long startedMillis) {
   private static final String SHARDED = "-sharded";
 
   /**
-   * Returns the same job with a suffix on its id that marks it as running in an entity. Any node
-   * can thus see from the id where to ask for the progress.
+   * Returns the same job with the suffix {@code -sharded} on its id. The suffix shows every node
+   * that the job runs in a Cluster Sharding entity, which can be asked for the progress.
    */
   DeletionJob sharded() {
     return new DeletionJob(id + SHARDED, bucket, prefix, to, startedMillis);

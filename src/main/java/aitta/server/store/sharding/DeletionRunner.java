@@ -26,12 +26,13 @@ import org.apache.pekko.actor.typed.javadsl.Receive;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 
 /**
- * Executes one {@link DeletionJob}: lists its keys page by page and deletes each one. It sends
- * regular progress reports, then a final one, and stops.
+ * Executes one {@link DeletionJob}: lists its keys page by page and deletes each key. The actor
+ * sends regular progress reports, then a final report, and stops.
  *
- * <p>Both steps use a strict quorum whatever the bucket's defaults are, because a sloppy delete can
- * miss a version that its coordinator does not have. A successful run leaves nothing that was
- * acknowledged before it started. Keys written during the run may or may not be deleted.
+ * <p>Listing and deleting use a strict quorum regardless of the bucket's defaults, because a delete
+ * with a sloppy quorum can miss a version that its coordinator does not have. A successful run
+ * deletes every matching write that was acknowledged before the run started. Keys written during
+ * the run may or may not be deleted.
  */
 public final class DeletionRunner extends AbstractBehavior<DeletionRunner.Command> {
   /**
@@ -161,8 +162,8 @@ public final class DeletionRunner extends AbstractBehavior<DeletionRunner.Comman
   }
 
   /**
-   * Resets the stall timer. A success that arrives after the stall timeout does not revive the
-   * deletion.
+   * Resets the stall timer after a successful request. Once the stall timeout has expired, a late
+   * success no longer resets the timer, so the deletion still fails.
    */
   private void noteProgress() {
     if (!isStalled()) {

@@ -92,8 +92,8 @@ public final class Deletions {
   }
 
   /**
-   * Finds the progress of a deletion, by asking its entity first and then the node that accepted
-   * it.
+   * Finds the progress of a deletion. It asks the deletion's sharded entity first, and then the
+   * node that accepted the deletion.
    *
    * @return a reply whose value is null if the id is unknown
    */
@@ -123,7 +123,8 @@ public final class Deletions {
   }
 
   /**
-   * Derives the progress of a job whose entity has not reported it.
+   * Determines the progress of a job whose sharded entity has not reported any, using the reply of
+   * the node that accepted the job.
    *
    * @param entityIsEmpty true if the entity responded that it has no job, false if it did not
    *     respond

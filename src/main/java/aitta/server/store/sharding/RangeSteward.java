@@ -15,16 +15,16 @@ import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 import org.apache.pekko.cluster.sharding.typed.javadsl.EntityTypeKey;
 
 /**
- * The sharded entity that directs the background work of one key range. The entity id is the number
- * of the range.
+ * The sharded entity that schedules the background work of one key range. The entity id is the
+ * number of the range.
  *
  * <p>The steward decides when the work happens and which owner does it. For anti-entropy (Dynamo,
- * section 4.7) it asks the owners in rotation, so that each pair of them is compared once per
- * interval. It asks the first owner to collect tombstones. It keeps no durable state, so Cluster
- * Sharding may move or restart it at any time.
+ * section 4.7) it asks the owners in rotation, so that each pair of owners is compared once per
+ * interval. It asks the first owner to garbage-collect tombstones. It keeps no durable state, so
+ * Cluster Sharding may move or restart it at any time.
  *
- * <p>The owners do not depend on the steward. After three silent intervals, {@link
- * aitta.server.eventual.antientropy.RepairScheduler} and {@link
+ * <p>The owners do not depend on the steward. If they receive no request from it for three
+ * intervals, {@link aitta.server.eventual.antientropy.RepairScheduler} and {@link
  * aitta.server.eventual.antientropy.TombstoneCollector} start the same work by themselves.
  */
 public final class RangeSteward extends AbstractBehavior<RangeSteward.Command> {
@@ -44,10 +44,10 @@ public final class RangeSteward extends AbstractBehavior<RangeSteward.Command> {
   }
 
   /**
-   * How often the work of a range is done.
+   * How often the background work of a range is done.
    *
-   * @param comparison the interval within which each pair of owners is compared
-   * @param collection the interval between tombstone collections
+   * @param comparison the interval within which anti-entropy compares each pair of owners
+   * @param collection the interval between rounds of tombstone garbage collection
    */
   public record Intervals(Duration comparison, Duration collection) {}
 
@@ -101,7 +101,7 @@ public final class RangeSteward extends AbstractBehavior<RangeSteward.Command> {
       send(owners.get(nextOwner), new RangeMessage.StartRepair(0, range));
     }
     nextOwner = nextOwner + 1 < initiators ? nextOwner + 1 : 0;
-    // The jitter only shortens the wait, so that a rotation never takes longer than the interval.
+    // The jitter only shortens the wait, so that all owners are asked within one interval.
     Duration slot = intervals.comparison().dividedBy(Math.max(1, initiators));
     timers.startSingleTimer(Due.COMPARISON, slot.minus(randomUpTo(slot.dividedBy(4))));
     return this;

@@ -21,7 +21,10 @@ import org.slf4j.LoggerFactory;
 public final class ShardedEntities {
   private static final Logger LOG = LoggerFactory.getLogger(ShardedEntities.class);
 
-  /** The longest time that a steward stays stopped after its shard has moved. */
+  /**
+   * Maximum interval between keep-alive messages. It bounds how long a {@link RangeSteward} stays
+   * stopped after its shard has moved.
+   */
   private static final Duration MAX_KEEP_ALIVE_INTERVAL = Duration.ofSeconds(30);
 
   private final ActorSystem<?> system;
@@ -82,8 +85,9 @@ public final class ShardedEntities {
   }
 
   /**
-   * Sends a keep-alive message to the steward of each range whose first reachable owner is this
-   * node. Cluster Sharding starts an entity only when it receives a message.
+   * Sends a keep-alive message to the {@link RangeSteward} of each range whose first reachable
+   * owner is this node. The message is needed because Cluster Sharding starts an entity only when a
+   * message arrives for it.
    */
   private void keepStewardsAlive() {
     Owners owners = shared.owners();

@@ -10,7 +10,10 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorRefResolver;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
 
-/** Serializes the messages of the sharded entities as {@link Cbor}. The manifests never change. */
+/**
+ * Serializes the messages of the sharded entities as {@link Cbor}. Each message type has a Pekko
+ * serializer manifest (a type name), which must never change.
+ */
 public final class ShardingSerializer extends ManifestSerializer {
   /**
    * Marks a message that may be sent between nodes. {@code pekko.conf} binds it to this serializer.

@@ -53,8 +53,8 @@ record AllOrNothing(int n, BooleanSupplier isDiskFull, Consumer<CorruptionExcept
   }
 
   /**
-   * Runs {@code work} and throws if it has grown the bucket. On a full disk this still allows
-   * reads, and deletes, which may free space.
+   * Runs {@code work}, and throws if it has increased the bucket's size or key count. On a full
+   * disk, this check still lets reads through, as well as deletes, which may free space.
    */
   private static Outcome unlessItGrows(
       Request request, ObjectStore objects, Supplier<Outcome> work) {

@@ -17,25 +17,32 @@ import java.util.function.Supplier;
  * commits a write and crashes before it responds. The client's node retries at the next leader, B,
  * which finds the stored reply in {@link RetryReplies} and returns it.
  *
- * <p>The reply to a retry is stored even if the request changed nothing. Otherwise the first
- * attempt could arrive late and acquire a lock that the client was already refused.
+ * <p>The reply to a retry is stored even if the request changed nothing. For example, a retry fails
+ * to acquire a lock, and the client is informed. Without the stored reply, the delayed first
+ * attempt could still arrive and acquire the lock.
  *
  * @param n number of owners of the range
  */
 record AtMostOnce(RequestExecutor executor, int n, AllOrNothing allOrNothing) {
-  /** Limit for the replies of a pipeline that only reads, which need not be stored. */
+  /**
+   * Maximum total size of the replies to a Redis pipeline that only reads. These replies need not
+   * be stored.
+   */
   private static final int MAX_READ_BYTES = 1 << 20;
 
-  /** Limit for the replies of a pipeline that writes, which are stored in its entry. */
+  /**
+   * Maximum total size of the replies to a Redis pipeline that writes. These replies are stored in
+   * the Raft entry, for retries.
+   */
   static final int MAX_WRITE_BYTES = 64 << 10;
 
   /**
    * Runs a request, unless an earlier leader has already run it.
    *
-   * <p>Of a pipeline, this runs a prefix of at least one command, and the sender submits the rest
-   * as a new request. The prefix ends before a command that does not fit into the entry, is
-   * refused, takes long, or would make the replies too long. A repeated pipeline therefore returns
-   * the same prefix.
+   * <p>If the request is a Redis pipeline, this method runs at least the first command but may stop
+   * early. The sender then submits the remaining commands as a new request. Execution stops before
+   * a command that does not fit into the Raft entry, is refused, is slow, or would make the replies
+   * too long. A retry of the pipeline returns the stored replies of the same commands.
    *
    * @param betweenCommands called between two commands; returns whether the pipeline may continue
    */
@@ -73,7 +80,10 @@ record AtMostOnce(RequestExecutor executor, int n, AllOrNothing allOrNothing) {
     return all;
   }
 
-  /** Runs a further command of a pipeline and returns its reply, or undoes it and throws. */
+  /**
+   * Runs a pipeline command other than the first, and returns its reply. If the command is refused
+   * or its reply exceeds {@code maxBytes}, it is rolled back and an exception is thrown.
+   */
   private byte[] runNext(Request command, ObjectStore objects, int maxBytes) {
     Supplier<Outcome> work =
         () -> {
@@ -96,14 +106,16 @@ record AtMostOnce(RequestExecutor executor, int n, AllOrNothing allOrNothing) {
    */
   private static Outcome keepIfNeeded(
       Request request, Outcome outcome, ObjectStore objects, long before) {
-    Request.DedupId place = placeOf(request);
-    if (objects.changes() != before || place != null && place.isRepeated()) {
+    Request.DedupId dedupId = dedupIdOf(request);
+    if (objects.changes() != before || dedupId != null && dedupId.isRepeated()) {
       keep(request, outcome, objects);
     }
     return outcome;
   }
 
-  /** Ends a pipeline before a command that is refused, or whose reply is too long. */
+  /**
+   * Thrown to end a pipeline early, because its next command was refused or had too long a reply.
+   */
   private static final class DoesNotFitException extends RuntimeException {
     private static final long serialVersionUID = 1;
 
@@ -129,7 +141,7 @@ record AtMostOnce(RequestExecutor executor, int n, AllOrNothing allOrNothing) {
     return reply == null ? null : new Outcome.CommandsDone(reply);
   }
 
-  private static Request.DedupId placeOf(Request request) {
+  private static Request.DedupId dedupIdOf(Request request) {
     return request instanceof Request.RunCommands run ? run.dedupId() : null;
   }
 
@@ -137,9 +149,9 @@ record AtMostOnce(RequestExecutor executor, int n, AllOrNothing allOrNothing) {
    * Stores the reply to a request that has a deduplication id, so that a retry gets the same reply.
    */
   static void keep(Request request, Outcome outcome, ObjectStore objects) {
-    Request.DedupId place = placeOf(request);
-    if (place != null && outcome instanceof Outcome.CommandsDone done) {
-      objects.retryReplies().keep(place, done.reply());
+    Request.DedupId dedupId = dedupIdOf(request);
+    if (dedupId != null && outcome instanceof Outcome.CommandsDone done) {
+      objects.retryReplies().keep(dedupId, done.reply());
     }
   }
 }

@@ -46,7 +46,7 @@ final class BlockedClientQueue {
   /**
    * A blocked client.
    *
-   * @param request carries the id under which the client's later response is sent
+   * @param request the request, with the correlation id to use when the client is eventually served
    * @param keys the command is retried when one of these objects changes
    */
   private record BlockedClient(
@@ -70,7 +70,7 @@ final class BlockedClientQueue {
   private final Map<NodeId, Long> heardNanos = new HashMap<>();
   private final Set<NodeId> probed = new HashSet<>(); // nodes with a pending liveness check
   private final Set<NodeId> unreachable = new HashSet<>(); // nodes that have become unreachable
-  // keys changed since their blocked clients were last tried
+  // the keys that have changed since the leader last tried to serve the clients blocked on them
   private final Set<Key> changed = new LinkedHashSet<>();
   private long bytes;
 
@@ -95,16 +95,17 @@ final class BlockedClientQueue {
   }
 
   /**
-   * Returns whether a blocked client may be servable now: one of its keys has changed, and no
-   * liveness check is pending.
+   * Returns whether it is worth trying to serve blocked clients: a key that a client waits for has
+   * changed, and no liveness check of a client's node is pending.
    */
   boolean isReady() {
     return !changed.isEmpty() && probed.isEmpty();
   }
 
   /**
-   * Returns whether a liveness check is pending. New blocking requests must then wait, so that they
-   * do not overtake the clients that are already blocked.
+   * Returns whether the leader is waiting for a blocked client's node to confirm that it is alive.
+   * New blocking requests must then wait, so that they do not overtake the clients that are already
+   * blocked.
    */
   boolean isHeld() {
     return !probed.isEmpty();
@@ -154,8 +155,8 @@ final class BlockedClientQueue {
 
   /**
    * Executes a blocking command, and queues the client if the command cannot complete yet. A
-   * duplicate is not executed again, nor is a stale request that arrives after the client's next
-   * one.
+   * duplicate request is not executed again. A delayed request is ignored if the same client has
+   * since sent a newer command.
    *
    * @return {@link Outcome.Blocked} if the client is now blocked or no longer waits for this
    *     request
@@ -175,7 +176,7 @@ final class BlockedClientQueue {
       return new Outcome.Blocked(List.of(), run.commands());
     }
     Outcome outcome = once(run, objects);
-    if (!(outcome instanceof Outcome.Blocked nothing)) {
+    if (!(outcome instanceof Outcome.Blocked blockedOutcome)) {
       return outcome;
     }
     if (byClient.size() >= MAX_CLIENTS || bytes >= MAX_BYTES) {
@@ -188,7 +189,7 @@ final class BlockedClientQueue {
     add(
         new BlockedClient(
             request.as(client.replyId()),
-            run.with(nothing.commands())
+            run.with(blockedOutcome.commands())
                 .with(
                     new Request.Waiter(
                         client.id(),
@@ -197,8 +198,8 @@ final class BlockedClientQueue {
                         waited,
                         client.replyId())),
             before == null ? since : before.sinceNanos(),
-            nothing.keys()));
-    return new Outcome.Blocked(List.of(), nothing.commands());
+            blockedOutcome.keys()));
+    return new Outcome.Blocked(List.of(), blockedOutcome.commands());
   }
 
   private Outcome once(Request.RunCommands run, ObjectStore objects) {
@@ -213,7 +214,7 @@ final class BlockedClientQueue {
         () -> {
           long before = objects.changes();
           Outcome outcome = executor.apply(run, objects);
-          // Empty replies and errors are stored too. Otherwise an earlier attempt that is still in
+          // Store empty replies and errors too. Otherwise an earlier attempt that is still in
           // flight could pop an element that no client receives.
           boolean isKept = objects.changes() != before || !run.isRead();
           if (isKept && outcome instanceof Outcome.CommandsDone done) {
@@ -316,7 +317,7 @@ final class BlockedClientQueue {
     return node.equals(self) || heard != null && clock.nanos() - heard < ALIVE_NANOS;
   }
 
-  /** Sends all to another leader. */
+  /** Redirects all blocked clients to {@code leader}, which is null if it is unknown. */
   void redirectAll(NodeId leader) {
     List<BlockedClient> all = new ArrayList<>(byClient.values());
     byClient.clear();

@@ -5,14 +5,18 @@ import aitta.core.strong.request.Cleaner;
 import java.util.function.LongConsumer;
 
 /**
- * Schedules the leader's deletion of expired objects, orphaned field rows and old delete records.
- * The work is done in bounded batches, one per Raft entry, with a pause between batches.
+ * Schedules the leader's cleanup work: deleting expired objects, the leftover fields of deleted
+ * objects, and old records of deletes. The work is done in bounded batches, one per Raft entry,
+ * with a pause between batches.
  *
  * <p>A range is checked shortly after a change and when its next object expires; an idle range
  * costs nothing. Followers run the same timers, so that a new leader starts with any overdue work.
  */
 public final class CleanupScheduler {
-  /** Limit per Raft entry for each kind of work: expired objects, field rows and delete records. */
+  /**
+   * Maximum number of deletions per Raft entry. It applies separately to expired objects, to
+   * leftover fields and to old records of deletes.
+   */
   private static final int MAX_ROWS = 1_000;
 
   private static final long PAUSE_MILLIS = 50;

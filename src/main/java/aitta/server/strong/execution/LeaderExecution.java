@@ -61,12 +61,15 @@ public final class LeaderExecution {
   /** The batch changed nothing, so a majority only has to confirm the leadership. */
   public record ConfirmLeadership(long read) implements Step {}
 
-  /** What the execution needs from the Raft replica that runs it. */
+  /** The services that {@link LeaderExecution} needs from the Raft replica that runs it. */
   public interface Host {
     /** Returns whether the local disk is full. May be called on any thread. */
     boolean isDiskFull();
 
-    /** Returns a new id for a term in which this node leads, for the cursors of change feeds. */
+    /**
+     * Returns a new id for a Raft term in which this node leads. Change feed cursors contain this
+     * id, so that a rollback can be detected.
+     */
     long nextFeedStart();
 
     /** Returns a new writer id for the versions that this node creates in a term. */
@@ -100,7 +103,8 @@ public final class LeaderExecution {
   private final NodeClock clock;
   private final Host host;
   private final Deque<LeaderRequest> waiting = new ArrayDeque<>();
-  // Blocking requests that must not overtake earlier blocked clients during a liveness check.
+  // Blocking requests that wait while the leader checks whether a blocked client's node is alive.
+  // They must not overtake that client.
   private final Deque<LeaderRequest> held = new ArrayDeque<>();
   private LeaderRequest slow; // the next request to move to its own thread, or null
   private LongRunningRequest longRunning; // the request running on its own thread, or null
@@ -156,8 +160,8 @@ public final class LeaderExecution {
   }
 
   /**
-   * Drops the blocked clients of the nodes that have failed the liveness check, and resumes the
-   * held requests.
+   * Drops the blocked clients of the nodes that did not respond to the liveness check in time, and
+   * resumes the blocking requests that waited for the check.
    */
   public void onLivenessTimeout() {
     blockedClients.onLivenessTimeout();
@@ -165,9 +169,10 @@ public final class LeaderExecution {
   }
 
   /**
-   * Holds a blocking request until the pending liveness check ends. A request from the checked node
-   * itself is redirected back instead: while it is held, that node would send nothing and be
-   * considered dead.
+   * Delays a blocking request until the leader knows whether an earlier blocked client's node is
+   * alive. If the request comes from that very node, the node is asked to resend it instead. The
+   * resend proves that the node is alive; a delayed request would leave the node silent, and it
+   * would be considered dead.
    */
   private void hold(LeaderRequest request) {
     // A request with id 0 is never resent, so it must be held.
@@ -200,13 +205,13 @@ public final class LeaderExecution {
   }
 
   /**
-   * Refuses the requests that are about to time out behind a long-running request.
+   * Refuses the queued requests that are about to time out while a long-running request executes.
    *
    * <p>A retried request may already have been executed. If an earlier leader executed it, the
-   * stored reply is returned. To rule out a later leader, the responses wait for a leadership
-   * confirmation.
+   * stored reply is returned. A newer leader might have executed it too, so the responses are sent
+   * only after a majority has confirmed that this node still leads.
    *
-   * @return the confirmation to perform, or null if no request is about to time out
+   * @return the leadership confirmation to perform, or null if no request is about to time out
    */
   public Step refuseLate(CommittedRows rows) {
     if (!isHeldUp()) {
@@ -243,15 +248,17 @@ public final class LeaderExecution {
   }
 
   /**
-   * Cancels and redirects the long-running request if this node has lost the leadership or the
-   * reserved log position, because other entries may then change the data that the request has
-   * read.
+   * Cancels and redirects the long-running request if this node has lost the leadership, or if the
+   * Raft log position reserved for the request has been taken. Other entries may then have changed
+   * the data that the request has read.
    *
-   * @param position the position of the next proposal, or null if none can be made now
+   * @param position the Raft log position of the next proposal, or null if no proposal can be made
+   *     now
    */
   public void cancelIfPositionLost(boolean leads, Position position) {
     if (!leads) {
-      // Deduplicate the request again later, because another leader may execute it meanwhile.
+      // The request must be checked for duplicates again, because another leader may execute it
+      // meanwhile.
       slow = null;
     }
     if (longRunning != null
@@ -269,9 +276,9 @@ public final class LeaderExecution {
   }
 
   /**
-   * Redirects the requests whose deadlines have passed. Usually their senders have given up. After
-   * a clock stall, however, a fresh request can appear late, and the redirect makes its sender
-   * retry.
+   * Redirects the requests whose deadlines have passed. Usually their senders have already given
+   * up. After a clock stall, however, a new request can wrongly appear expired, and the redirect
+   * makes its sender retry.
    */
   public void redirectExpired(long nowNanos) {
     for (Deque<LeaderRequest> requests : List.of(waiting, held)) {
@@ -287,11 +294,11 @@ public final class LeaderExecution {
   }
 
   /**
-   * Executes as many queued requests as fit into one entry. Expired objects are deleted together
-   * with other changes or in a separate entry, so that cleanup never makes a read-only batch wait
-   * for the disk.
+   * Executes as many queued requests as fit into one Raft entry. Expired objects are deleted either
+   * together with other changes or in a separate entry, so that cleanup never makes a read-only
+   * batch wait for the disk.
    *
-   * @param position position of the entry, if one is needed
+   * @param position the Raft log position of the entry, if an entry is needed
    * @param rows the state after all earlier entries
    * @param millis timestamp of the entry
    * @return the Raft operation to perform, or null if there is none
@@ -328,8 +335,8 @@ public final class LeaderExecution {
     longRunning = null;
     List<PendingResponse> answers = new ArrayList<>();
     answers.add(answer(ended.request(), ended.outcome(), ended.objects()));
-    // Blocked clients are served in the next entry. This entry's timestamp is long past, so a lock
-    // acquired in it would expire too early.
+    // Serve blocked clients only in the next entry. This entry's timestamp dates from the start of
+    // the long-running request, so a lock acquired in this entry would expire too early.
     blockedClients.note(ended.objects());
     try {
       return end(position, ended.entry(), ended.objects(), answers);
@@ -377,8 +384,9 @@ public final class LeaderExecution {
 
   private void runAll(ObjectStore objects, List<PendingResponse> answers) {
     long begunNanos = clock.nanos();
-    // As in Redis, blocked clients are served after each command of a pipeline. The notices stay
-    // with the pipeline, whose response has to wait for the messages that it has published.
+    // As in Redis, blocked clients are served after each command of a pipeline. Their responses
+    // carry no Pub/Sub notifications. Those belong to the pipeline's own response, which must wait
+    // until its published messages are delivered.
     BooleanSupplier betweenCommands =
         () -> {
           blockedClients.serve(

@@ -20,16 +20,16 @@ final class LongRunningRequest {
   private final CommittedRows rows;
   private final Transaction entry;
   private final ObjectStore objects;
-  private RequestExecutor.WorkerExecution aside;
+  private RequestExecutor.WorkerExecution worker;
   private boolean isAnnounced;
   private Outcome outcome; // null until the request has finished
 
   private LongRunningRequest(
-      LeaderRequest request, Position turn, CommittedRows rows, long millis, long writer) {
+      LeaderRequest request, Position entryPosition, CommittedRows rows, long millis, long writer) {
     this.request = request;
-    this.position = turn;
+    this.position = entryPosition;
     this.rows = rows;
-    this.entry = new Transaction(rows, turn.index(), millis, writer);
+    this.entry = new Transaction(rows, entryPosition.index(), millis, writer);
     this.objects = new ObjectStore(entry);
   }
 
@@ -42,15 +42,15 @@ final class LongRunningRequest {
    */
   static LongRunningRequest begin(
       LeaderRequest request,
-      Position turn,
+      Position entryPosition,
       CommittedRows rows,
       long millis,
       long writer,
       RequestExecutor executor,
       AllOrNothing allOrNothing,
       Consumer<Outcome> finished) {
-    LongRunningRequest run = new LongRunningRequest(request, turn, rows, millis, writer);
-    run.aside =
+    LongRunningRequest run = new LongRunningRequest(request, entryPosition, rows, millis, writer);
+    run.worker =
         executor.runOnWorker(
             request.request(),
             run.objects,
@@ -101,11 +101,11 @@ final class LongRunningRequest {
   }
 
   /**
-   * Responds immediately to a request that controls the running one, such as {@code SCRIPT KILL}.
-   * Returns false for any other request.
+   * Responds immediately if {@code other} is a command that controls the running request, such as
+   * {@code SCRIPT KILL}. Returns false for any other request.
    */
   boolean handleControlRequest(LeaderRequest other) {
-    Outcome answer = aside.respondTo(other.request());
+    Outcome answer = worker.respondTo(other.request());
     if (answer != null) {
       other.respond(answer);
     }
@@ -114,7 +114,7 @@ final class LongRunningRequest {
 
   /** Returns whether a thread has started to run the request. */
   boolean hasBegun() {
-    return aside.hasBegun();
+    return worker.hasBegun();
   }
 
   /**
@@ -129,7 +129,7 @@ final class LongRunningRequest {
 
   /** Cancels the request and discards its changes. */
   void stop() {
-    aside.stop();
+    worker.stop();
     if (hasEnded()) {
       releaseScan();
     }

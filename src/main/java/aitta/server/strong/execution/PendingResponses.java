@@ -22,7 +22,11 @@ public final class PendingResponses {
    */
   record PendingResponse(LeaderRequest request, Outcome outcome, List<Notice> notices) {}
 
-  /** The responses that wait for the leadership confirmation with this read number. */
+  /**
+   * The responses to read-only requests that wait for one leadership confirmation.
+   *
+   * @param read the sequence number of that confirmation
+   */
   private record Reading(long read, List<PendingResponse> answers) {}
 
   private final RequestExecutor executor;
@@ -52,8 +56,8 @@ public final class PendingResponses {
   }
 
   /**
-   * Holds the responses of requests that changed nothing. Returns the read number for which the
-   * leadership must be confirmed.
+   * Holds the responses of requests that changed nothing, until a majority has confirmed the
+   * leadership. Returns the sequence number under which the caller must request that confirmation.
    */
   long holdUntilConfirmed(List<PendingResponse> answers) {
     reading.add(new Reading(++lastRead, answers));
@@ -82,7 +86,8 @@ public final class PendingResponses {
   }
 
   /**
-   * Sends the responses of all reads up to this number, after the leadership has been confirmed.
+   * Sends the responses that were waiting for the leadership confirmation with sequence number
+   * {@code read}, or for an earlier confirmation.
    */
   public void confirmed(long read) {
     while (!reading.isEmpty() && reading.peek().read() <= read) {
@@ -96,7 +101,10 @@ public final class PendingResponses {
     }
   }
 
-  /** Redirects all reads up to this number, because the leadership could not be confirmed. */
+  /**
+   * Redirects the requests that were waiting for the leadership confirmation with sequence number
+   * {@code read}, or for an earlier confirmation, because it has failed.
+   */
   public void unconfirmed(long read, NodeId leader) {
     while (!reading.isEmpty() && reading.peek().read() <= read) {
       reading.remove().answers().forEach(answer -> answer.request().redirect(leader));

@@ -72,7 +72,10 @@ import org.slf4j.LoggerFactory;
 final class ActiveRaftReplica {
   private static final Logger LOG = LoggerFactory.getLogger(RaftReplica.class);
 
-  /** Maximum time that committed entries wait to be applied together with another disk write. */
+  /**
+   * Maximum time for which applying committed entries is delayed, in the hope of combining it with
+   * another disk write.
+   */
   private static final long APPLY_DELAY_MILLIS = 200;
 
   /** How long an unfinished snapshot stays open for a follower that has stopped fetching it. */
@@ -175,7 +178,7 @@ final class ActiveRaftReplica {
             () -> startTimer(Timeout.SNAPSHOT_CHUNK, SnapshotReceiver.CHUNK_TIMEOUT_MILLIS));
   }
 
-  /** Starts to take part in elections. */
+  /** Starts the Raft protocol, and notifies it of the owners that are currently unreachable. */
   void begin() {
     step(Fact.Signal.TICK);
     for (NodeId owner : setup.members().apply(range).all()) {
@@ -198,7 +201,8 @@ final class ActiveRaftReplica {
       if (isLeader()) {
         checkLeadership(fetch, fetch.deadlineNanos());
       } else {
-        // The feed reader tries every owner, so it need not wait for an election here.
+        // Refuse instead of waiting for an election. The node that serves the feed tries every
+        // owner.
         RaftReplica.refuse(fetch);
       }
     } else if (command instanceof AwaitApplied await) {
@@ -245,8 +249,9 @@ final class ActiveRaftReplica {
   }
 
   /**
-   * Notifies the protocol of reachability changes. It also refreshes the configuration, because the
-   * new cluster view may have new owners or lack a former one.
+   * Notifies the Raft protocol of the owners that have become reachable or unreachable. The set of
+   * voters is refreshed too, because the new cluster view may add owners or no longer contain a
+   * former owner.
    */
   private void onReachabilityChanged(Set<NodeId> nodes) {
     Set<NodeId> before = reachable;
@@ -276,7 +281,8 @@ final class ActiveRaftReplica {
     boolean isConfirmed =
         response instanceof PeerMessage.Forwarded read && !(read.outcome() instanceof Outcome.Busy);
     if (isConfirmed && command instanceof AwaitApplied await) {
-      // The log time is taken now, because a later entry may extend a TTL.
+      // Record the Raft log's time now rather than when the reply is sent, because a later entry
+      // may extend a TTL.
       barriers.add(new Barrier(committed.commitIndex(), clock.millis(), await.replyTo()));
       releaseBarriers();
       events.applyCommitted();
@@ -298,7 +304,10 @@ final class ActiveRaftReplica {
     return raft.leader().filter(setup.self()::equals).isPresent();
   }
 
-  /** Passes a fact to the protocol and carries out its effects. */
+  /**
+   * Passes one input to the Raft state machine, and carries out the resulting effects: disk writes,
+   * messages, commits and timers.
+   */
   private void step(Fact fact) {
     boolean wasWhole = raft.isWhole();
     Effects effects = raft.on(fact, nowMillis());
@@ -316,7 +325,7 @@ final class ActiveRaftReplica {
     setup.statistics().committed(effects.committed().size());
     effects.committed().forEach(this::onCommitted);
     effects.notifications().forEach(this::onAnswer);
-    // the timer is never postponed; an early tick is harmless
+    // The timer is only ever moved earlier, because an early tick is harmless.
     if (effects.wakeAtMillis() < tickAtMillis) {
       tickAtMillis = effects.wakeAtMillis();
       startTimer(Timeout.RAFT_TICK, Math.max(0, tickAtMillis - nowMillis()));
@@ -385,14 +394,14 @@ final class ActiveRaftReplica {
    */
   @Nullable EventBatch advance() {
     yieldWhileDiskIsFull();
-    Optional<Position> turn = raft.nextProposalPosition();
-    execution.cancelIfPositionLost(isLeader(), turn.orElse(null));
-    while (execution.hasWork() && turn.isPresent()) {
+    Optional<Position> nextPosition = raft.nextProposalPosition();
+    execution.cancelIfPositionLost(isLeader(), nextPosition.orElse(null));
+    while (execution.hasWork() && nextPosition.isPresent()) {
       execution.redirectExpired(setup.clock().nanos());
       if (execution.hasWork()) {
-        submit(execution.run(turn.get(), committed, clock.millis()));
+        submit(execution.run(nextPosition.get(), committed, clock.millis()));
       }
-      turn = raft.nextProposalPosition();
+      nextPosition = raft.nextProposalPosition();
     }
     NodeId leader = raft.leader().orElse(null);
     if (!Objects.equals(leader, lastLeader)) {
@@ -409,7 +418,8 @@ final class ActiveRaftReplica {
     serveSnapshots();
     if (setup.self().equals(leader)) {
       setup.statistics().leads(range, execution.open());
-    } else if (leader != null) { // until a new leader is known, queued requests still count here
+      // While no leader is known, the queued requests still count towards this node's statistics.
+    } else if (leader != null) {
       setup.statistics().stoppedLeading(range);
     }
     int settledEpoch = raft.canReconfigure() ? raft.epoch() : 0;
@@ -418,8 +428,8 @@ final class ActiveRaftReplica {
   }
 
   /**
-   * Tries to transfer the leadership while the local disk is full. The offer is repeated, because
-   * the other owners' disks may be full too.
+   * Tries to transfer the leadership while the local disk is full. The attempt is repeated
+   * periodically, because the other owners' disks may be full too.
    */
   private void yieldWhileDiskIsFull() {
     if (isDiskFull != setup.capacity().isDiskFull()) {
@@ -463,8 +473,9 @@ final class ActiveRaftReplica {
 
   /**
    * Serves snapshot chunks once the table has every committed entry. An incomplete table is never
-   * served. For example, the new owner D asks the leader A, but A has left the range since and is
-   * deleting its rows. D would mistake the remaining rows for the whole range.
+   * served. For example, the new owner D requests a snapshot from the leader A, but A has since
+   * stopped owning the range and is deleting its rows. D would mistake the remaining rows for the
+   * whole range.
    */
   private void serveSnapshots() {
     if (!raft.hasIntactStateMachine()) {
@@ -491,10 +502,11 @@ final class ActiveRaftReplica {
   }
 
   /**
-   * Continues after the batch in flight has reached the journal and the table.
+   * Continues after the batch in flight has been written to the journal and the table.
    *
-   * @return false if the batch completed a snapshot that was abandoned meanwhile, so that the log
-   *     in memory no longer matches the table
+   * @return false if the replica must restart. That happens if the batch installed the last chunk
+   *     of a snapshot whose transfer was abandoned meanwhile, because the Raft log in memory then
+   *     no longer matches the table
    */
   boolean written(State next) {
     state = next;
@@ -517,7 +529,10 @@ final class ActiveRaftReplica {
     return true;
   }
 
-  /** Responds to every open request. A proposed entry may still be committed by other owners. */
+  /**
+   * Fails or redirects every pending request, because the replica is stopping. The other owners may
+   * still commit an entry that this replica has proposed.
+   */
   void close() {
     pending.fail();
     execution.fail();

@@ -14,9 +14,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Decides what happens to the damaged table of a Raft replica. If other owners have the data, an
- * empty table replaces it, which the leader then fills. The only copy of a range is kept until an
- * operator accepts the loss; then {@link RaftSalvage} copies what is readable.
+ * Decides what happens to the damaged table of a Raft replica. If other owners have the data, the
+ * table is replaced by an empty table, which the leader then fills. If the table is the only copy
+ * of its range, it is kept until an operator accepts the data loss. {@link RaftSalvage} then copies
+ * the readable objects into a new table.
  *
  * <p>This class is thread-safe and outlives restarts of the replicas. Its methods block on disk
  * I/O.
@@ -44,8 +45,8 @@ final class DamagedTables {
   }
 
   /**
-   * Returns the table that a starting replica must use. Once a salvage has begun, that is the
-   * salvage's target table.
+   * Returns the table that a starting replica must use. If a {@link RaftSalvage} of a damaged table
+   * has begun, this is the new table into which the readable objects are copied.
    */
   TableId tableInUse(int range) {
     TableId table = tables.apply(range);
@@ -95,8 +96,8 @@ final class DamagedTables {
   }
 
   /**
-   * Makes the range's replica salvage the damaged table at its next start. The replica must not be
-   * running.
+   * Makes the range's replica copy the readable objects of its damaged table into a new table when
+   * it next starts. The replica must not be running.
    */
   void acceptLoss(int range) {
     TableId table = tableInUse(range);
@@ -115,16 +116,15 @@ final class DamagedTables {
   }
 
   /**
-   * Returns whether the table is known to be an unfinished snapshot, whose source still has the
-   * complete data.
+   * Returns whether the table is known to hold a partly installed Raft snapshot. The node that sent
+   * the snapshot still has the complete data.
    */
   private boolean isPartialSnapshot(TableId table) {
     try {
       return new RaftTable(table, setup.store()).hardState().table() == HardState.Table.COPYING
           && !RaftSalvage.isUnfinished(setup.store(), table);
-      // The hard state is unreadable. A new owner's applied index stays 0 until its first snapshot
-      // is
-      // complete.
+      // The hard state (term and vote) is unreadable, so use the applied index instead. A new
+      // owner's applied index stays 0 until its first snapshot is complete.
     } catch (CorruptionException e) {
       return !setup.members().apply(table.range()).previousOwners().isEmpty()
           && RaftSalvage.applied(setup.store(), table) == 0;

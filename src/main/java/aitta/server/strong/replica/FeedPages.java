@@ -31,14 +31,14 @@ final class FeedPages {
    */
   static PeerMessage.PeerResponse answer(RangeMessage.FetchChanges fetch, CommittedRows rows) {
     long next = ChangeIndex.next(rows, FeedPosition.firstNumberAfter(rows.commitIndex()));
-    KnownFeedPositions places = ChangeIndex.places(rows);
+    KnownFeedPositions knownPositions = ChangeIndex.places(rows);
     FeedPosition given = fetch.after();
-    if (given.start() != 0 && !places.contains(given, next)) {
+    if (given.start() != 0 && !knownPositions.contains(given, next)) {
       return new PeerMessage.Refused(
           fetch.id(), Reason.ROLLED_BACK, "range " + fetch.range() + " is older than the cursor");
     }
     FeedPosition from =
-        places.resumePosition(fetch.bucket(), given.movedTo(given.complete()), next);
+        knownPositions.resumePosition(fetch.bucket(), given.movedTo(given.complete()), next);
     if (from == null) {
       return new PeerMessage.Refused(
           fetch.id(),
@@ -55,9 +55,9 @@ final class FeedPages {
       if (scanned++ == MAX_SCANNED
           || changes.size() >= fetch.max()
           || bytes >= RangeMessage.MAX_CHANGES_BYTES) {
-        // The page omits keys that changed again before the change number "next", so a rollback to
-        // before that number must expire the cursor too. The reader resumes from the cursor's
-        // complete() position.
+        // The page is full. It omits keys that changed again before the change number "next", so
+        // the cursor records that number: a rollback to an earlier state must expire the cursor.
+        // The client resumes from the cursor's complete() position.
         FeedPosition at = from.movedTo(one.number()).pausedAt(next);
         return new RangeMessage.Changes(fetch.id(), changes, at, true);
       }

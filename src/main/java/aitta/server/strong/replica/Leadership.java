@@ -23,9 +23,9 @@ public record Leadership(
   private static final Duration POLL = Duration.ofMillis(20);
 
   /**
-   * Returns the first reachable owner of each range, which is the leader or becomes the leader once
-   * it has caught up. Clients cache this list, so it is a better hint than the last observed
-   * leader, which may have transferred its leadership since.
+   * Returns the first reachable owner of each range. That owner either is the leader or becomes the
+   * leader once it has caught up. Clients cache this list, so the preferred owner is a better hint
+   * than the last observed leader, which may soon transfer its leadership.
    */
   public List<NodeId> ofAllRanges() {
     return IntStream.range(0, owners.ranges()).mapToObj(this::of).toList();

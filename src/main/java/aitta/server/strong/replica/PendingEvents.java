@@ -42,8 +42,10 @@ final class PendingEvents {
   private static final int COMPACTION_BYTES = 64 << 10;
 
   /**
-   * The protocol write and the snapshot chunk that are complete once the batch in flight is
-   * persisted.
+   * Describes the batch that is being persisted.
+   *
+   * @param write the Raft protocol's write that the batch contains, if any
+   * @param part the snapshot chunk that the batch finishes installing, if any
    */
   record InFlight(@Nullable Write write, SnapshotReceiver.@Nullable ReceivedChunk part) {}
 
@@ -71,21 +73,23 @@ final class PendingEvents {
   }
 
   /**
-   * Records the number of a data loss atomically with the protocol's next write, whose hard state
-   * reflects that loss.
+   * Records the sequence number of a data loss; see {@code LostRaftLogs}. The number is persisted
+   * atomically with the Raft protocol's next write, whose hard state marks the replica as having
+   * lost data.
    */
   void recordLoss(long number) {
     loss = new LossRecorded(number);
   }
 
-  /** Applies the committed entries even if there is nothing else to persist. */
+  /** Makes the next batch apply the committed entries, even if there is nothing else to persist. */
   void applyCommitted() {
     isApplyDue = true;
   }
 
   /**
-   * Starts deleting all objects in batches if the range has moved to other owners. Otherwise
-   * cancels any such deletion.
+   * Starts or cancels the deletion of all objects, which proceeds in batches.
+   *
+   * @param hasLeftRange true to start, because the range has moved to other owners; false to cancel
    */
   void discardObjects(boolean hasLeftRange) {
     isDiscarding = hasLeftRange;
@@ -118,7 +122,7 @@ final class PendingEvents {
     if (part != null) {
       SnapshotChunk.Differences differences = part.differencesTo(store, table);
       events.add(new SnapshotChunkInstalled(differences.changes()));
-      // otherwise the next batch continues this chunk
+      // If not all differences fit into this batch, the next batch continues with the same chunk.
       completed = differences.areAll() ? part : null;
       boolean isLast = completed != null && part.isLast();
       addWrite(state, isLast ? part.at().index() : state.applied(), events);
@@ -133,8 +137,9 @@ final class PendingEvents {
         events.add(new EntriesApplied(committed));
       }
       addWrite(state, committed, events);
-      // Under load, the peers' acknowledgements change with every entry. To save writes, they are
-      // recorded only for a new term or in a batch without a protocol write.
+      // Under load, the peers' acknowledgements change with every entry. To save disk writes, they
+      // are recorded only when the term changes, or when the batch contains no write of the Raft
+      // protocol.
       if ((write == null || hasNewTerm(promises)) && !promises.equals(recordedPromises)) {
         recordedPromises = promises;
         events.add(new PromisesRecorded(promises));
@@ -187,8 +192,8 @@ final class PendingEvents {
         base - state.first() >= COMPACTION_ENTRIES
             || bytesSinceCompaction >= COMPACTION_BYTES
             || base > last;
-    // Never compact beyond the applied index. The base can exceed that index if this write was
-    // requested before an older snapshot was installed.
+    // Never compact beyond the applied index. The requested compaction point (base) can be higher
+    // if a snapshot with a lower index was installed after this write was requested.
     if (isDue && base >= state.first() && base <= applied) {
       events.add(new LogCompacted(write.base()));
       bytesSinceCompaction = 0;

@@ -34,8 +34,9 @@ public final class RaftCapacity {
   }
 
   /**
-   * Records the current size of a replica's log and returns its size limit. Call this after each
-   * protocol input, not before, because the next input may be a long time away.
+   * Records the current size of a replica's Raft log in memory, and returns the size to which the
+   * log may grow. Call this method after each input to the Raft protocol rather than before,
+   * because the next input may be a long time away.
    *
    * @param isOwnerAway whether the entries are kept for an unreachable node, which may never
    *     return. Such logs share only half of the budget, which leaves the rest for followers that

@@ -30,8 +30,13 @@ import java.util.function.Function;
 /**
  * Serializes the events of {@link RaftReplica} for the journal.
  *
- * <p>Format 1 is a version byte, the number of events, and then each event: its type code, its
- * components, and the length of the components that later versions add. Type codes never change.
+ * <p>Format 1 starts with a version byte and the number of events. Each event then consists of:
+ *
+ * <ol>
+ *   <li>its type code, one byte; type codes never change
+ *   <li>its record components
+ *   <li>the length of any components that later versions append, so that this version can skip them
+ * </ol>
  */
 public final class RaftEventSerializer extends ManifestSerializer {
   private static final int FORMAT = 1;

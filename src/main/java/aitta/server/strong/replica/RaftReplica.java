@@ -93,7 +93,10 @@ public final class RaftReplica extends AbstractPersistentActorWithTimers {
       ActorRef<PeerMessage.PeerResponse> replyTo)
       implements Command {}
 
-  /** Waits until the table can be read linearizably, as a listing does. Ongaro, section 6.4. */
+  /**
+   * Waits until the replica has confirmed its leadership and applied all committed entries, so that
+   * a listing can read the table linearizably. Ongaro, section 6.4.
+   */
   public record AwaitApplied(long deadlineNanos, ActorRef<AwaitResponse> replyTo)
       implements Command {}
 
@@ -130,7 +133,7 @@ public final class RaftReplica extends AbstractPersistentActorWithTimers {
   /** A request has encountered corrupt rows in storage. */
   record DamageFound(CorruptionException cause) implements Command {}
 
-  /** Executes all requests that arrived before it as one Raft entry: the group commit. */
+  /** Executes all requests that have arrived so far as one Raft entry (group commit). */
   private enum Flush implements Command {
     INSTANCE
   }
@@ -156,7 +159,8 @@ public final class RaftReplica extends AbstractPersistentActorWithTimers {
    * The response to {@link AwaitApplied}: the table has every write that was acknowledged before
    * the request.
    *
-   * @param logMillis the Raft log's time, which the reader must use to evaluate expiry
+   * @param logMillis the current time according to the Raft log, which the caller must use to
+   *     decide whether objects have expired
    */
   public record Applied(long logMillis) implements AwaitResponse {}
 
@@ -181,25 +185,42 @@ public final class RaftReplica extends AbstractPersistentActorWithTimers {
    */
   public record EntriesApplied(long upTo) implements Event {}
 
-  /** The applied entries up to {@code base} were removed. */
+  /** The Raft log was compacted: the already applied entries up to {@code base} were removed. */
   public record LogCompacted(Position base) implements Event {}
 
-  /** The other owners' votes and acknowledgements, kept in case they lose their disks. */
+  /**
+   * The votes and acknowledgements that the other owners have sent to this replica. An owner that
+   * loses its disk can learn from them what it had promised.
+   */
   public record PromisesRecorded(Map<NodeId, Promise> promises) implements Event {}
 
-  /** The persisted hard state reflects the data loss with this number; see {@link LostRaftLogs}. */
+  /**
+   * The replica has recorded in its persistent Raft state that it may have lost data.
+   *
+   * @param loss the sequence number of that data loss; see {@link LostRaftLogs}
+   */
   public record LossRecorded(long loss) implements Event {}
 
-  /** A chunk of the leader's snapshot arrived and differed from the local objects in these rows. */
+  /**
+   * A chunk of the leader's snapshot was installed.
+   *
+   * @param differences the row changes that made the local objects match the chunk
+   */
   public record SnapshotChunkInstalled(List<RowChange> differences) implements Event {}
 
-  /** All chunks of the snapshot as of {@code at} were installed. It replaces the whole log. */
+  /**
+   * All chunks of the snapshot that ends with entry {@code at} were installed. The snapshot
+   * replaces the whole Raft log.
+   */
   public record SnapshotCompleted(Position at) implements Event {}
 
   /** These object rows were deleted because the range has moved to other owners. */
   public record ObjectsDiscarded(List<byte[]> rows) implements Event {}
 
-  /** {@link RaftSalvage} began to fill this table. The log restarts after {@code base}. */
+  /**
+   * {@link RaftSalvage} began to copy the readable objects of a damaged table into this table. The
+   * Raft log restarts after {@code base}.
+   */
   public record SalvageStarted(Position base, long logMillis) implements Event {}
 
   public record ObjectsSalvaged(List<RowChange> rows) implements Event {}
@@ -219,10 +240,10 @@ public final class RaftReplica extends AbstractPersistentActorWithTimers {
   // ---- State and event handler
 
   /**
-   * The extent of the stored log. The rest of the state is in the table's rows, which {@link
-   * RaftTable} describes.
+   * The index bounds of the stored Raft log. The rest of the replica's state is in the table's
+   * rows, which {@link RaftTable} describes.
    *
-   * @param applied index of the last entry whose effects the objects have
+   * @param applied index of the last entry that has been applied to the objects
    * @param first index of the first stored entry
    * @param last index of the last stored entry, or {@code first - 1} if there is none
    */
@@ -344,7 +365,7 @@ public final class RaftReplica extends AbstractPersistentActorWithTimers {
 
   private State state = State.EMPTY;
   private long seqNr; // sequence number of the last batch written to the table
-  // in the journal, but not in the table because the disk is full
+  // a batch that is in the journal, but not in the table because the disk is full
   private @Nullable EventBatch unwritten;
   private @Nullable RaftSalvage salvage;
   private @Nullable ActiveRaftReplica active;
@@ -392,7 +413,10 @@ public final class RaftReplica extends AbstractPersistentActorWithTimers {
         .build();
   }
 
-  /** Fails if the journal has lost events that the table lacks too. */
+  /**
+   * Fails if the replay skips a sequence number, which means that some events are neither in the
+   * journal nor in the table.
+   */
   private void requireNoGap(long expected) {
     if (lastSequenceNr() != expected) {
       throw new JournalCorruptException(persistenceId(), expected - 1, lastSequenceNr() - 1);
@@ -439,10 +463,10 @@ public final class RaftReplica extends AbstractPersistentActorWithTimers {
   }
 
   /**
-   * Waits until this node learns the epoch that its Raft log had reached before a restart. If all
-   * nodes have forgotten that epoch, the owners vote on it again and reach the same result. This
-   * replica therefore allows its own node to vote, and notifies the other owners so that they vote
-   * too.
+   * Delays activation because, after a restart, the replica's Raft log is in a newer epoch (version
+   * of the replica set) than this node's ring. If all nodes have forgotten that epoch, the owners
+   * must vote on it again, and will reach the same result. This replica therefore allows its own
+   * node to vote, and notifies the other owners so that they vote too.
    */
   private void awaitEpoch(int epoch, List<NodeId> owners) {
     setup.states().note(range, epoch - 1, false, false);
@@ -510,7 +534,7 @@ public final class RaftReplica extends AbstractPersistentActorWithTimers {
       timers().startSingleTimer(Timeout.RETRY_TABLE_WRITE, Timeout.RETRY_TABLE_WRITE, RETRY_DELAY);
       return;
     } catch (StorageException | MalformedException e) {
-      restart(e); // the replay of this batch shows whether the table is damaged
+      restart(e); // After the restart, replaying this batch shows whether the table is damaged.
       return;
     }
     stopOnStorageFailure(this::onWritten);
@@ -593,7 +617,7 @@ public final class RaftReplica extends AbstractPersistentActorWithTimers {
     }
   }
 
-  /** Whether other owners can rebuild this replica. */
+  /** Returns whether this replica's table may be dropped, because other owners can rebuild it. */
   private boolean isExpendable() {
     return active == null ? !damage.isOnlyCopy(table) : active.isReplicated();
   }
@@ -613,7 +637,7 @@ public final class RaftReplica extends AbstractPersistentActorWithTimers {
   }
 
   /**
-   * Responds to the sender of a command that it was not executed. Commands that expect no response
+   * Notifies a command's sender that the command was not executed. Commands that expect no response
    * are dropped.
    */
   static void refuse(Command command) {

@@ -30,9 +30,10 @@ import org.apache.pekko.actor.typed.javadsl.AskPattern;
 
 /**
  * Passes commands to the {@link RaftReplica}s of this node: directly if the replica is ready,
- * otherwise through the {@link RaftSupervisor}. Thread-safe.
+ * otherwise through the {@link RaftSupervisor}. This class is thread-safe.
  *
- * @param running the started ranges, each with its replica while that is ready
+ * @param running maps each started range to its replica actor, or to an empty value while the
+ *     replica is not ready
  */
 public record RaftRouter(
     RaftSetup setup,
@@ -64,8 +65,9 @@ public record RaftRouter(
 
   /**
    * Returns whether this node may vote on the next replica set of a range. It may if its Raft log
-   * has an entry of the current epoch, or if the next epoch has already been agreed. Starts the
-   * replica if necessary, so that a later call can succeed.
+   * has an entry of the current epoch (version of the replica set), or if the next epoch has
+   * already been agreed. This method starts the replica if necessary, so that a later call can
+   * succeed.
    */
   public boolean isSettled(Owners owners, int range) {
     begin(range);
@@ -100,10 +102,10 @@ public record RaftRouter(
   }
 
   /**
-   * Starts an unused replica early if the first election of its epoch could become impossible
-   * later. For example, after {A,B,C} has become {A,B,D}, the election needs A or C; once C has
-   * left the cluster, it would not survive a failure of A. The same applies if only one of two
-   * owners stays, because that owner may lose its disk.
+   * Starts the replica of an unused range now if its first election could become impossible later.
+   * The first leader of a new replica set needs votes from the previous set. For example, after
+   * {A,B,C} has become {A,B,D} and C has left the cluster, a failure of A would block the election.
+   * The same risk exists if only one of two owners stays, because that owner may lose its disk.
    */
   private void beginIfUrgent(Owners owners, int range) {
     ReplicaSet set = owners.replicaSet(range);
@@ -130,7 +132,10 @@ public record RaftRouter(
     return states().waiting();
   }
 
-  /** Lets the replica of a range resume without its lost data, if it waits for an operator. */
+  /**
+   * Passes on an operator's decision to accept data loss, so that the blocked replica of a range
+   * resumes with the data that it has.
+   */
   public void acceptLoss(int range) {
     // Send through the supervisor, which handles the case that the only copy is damaged.
     if (running.containsKey(range)) {
@@ -142,7 +147,8 @@ public record RaftRouter(
    * Finds out which of these ranges this node leads, and waits until their tables have every write
    * that was acknowledged before the call.
    *
-   * @return the log time of each range whose leadership was confirmed before the deadline
+   * @return for each range whose leadership was confirmed before the deadline, the current time
+   *     according to its Raft log
    */
   public CompletionStage<Map<Integer, Long>> confirmLeadership(
       List<Integer> ranges, long deadlineNanos) {

@@ -31,15 +31,21 @@ import org.jspecify.annotations.Nullable;
  * different objects at the same log index. The methods block on disk I/O.
  */
 final class RaftSalvage {
-  // The newest entries and terms may be unreadable. Skip ahead so that their numbers are never
-  // reused, because object versions are derived from them.
+  // The newest entries and terms may be unreadable. The new table skips this many indexes and terms
+  // so that none is reused, because object versions are derived from them.
   private static final long ENTRIES_SKIPPED = 1 << 20;
   private static final long TERMS_SKIPPED = 1 << 8;
 
-  /** Replaces a term that cannot be read. It exceeds every term that elections can reach. */
+  /**
+   * The term to use if the stored term cannot be read. It exceeds every term that elections can
+   * reach.
+   */
   private static final long UNKNOWN_TERM = 1L << 60;
 
-  /** Replaces an applied index that cannot be read. It exceeds every index that a log can reach. */
+  /**
+   * The applied index to use if the stored index cannot be read. It exceeds every index that a Raft
+   * log can reach.
+   */
   private static final long UNKNOWN_INDEX = 1L << 42;
 
   private enum Phase {
@@ -69,7 +75,10 @@ final class RaftSalvage {
     phase = exists(store, damaged) ? Phase.BEGIN : Phase.COPY;
   }
 
-  /** Returns whether a salvage into this table has started but not completed. */
+  /**
+   * Returns whether copying a damaged table's objects into this table has started but not
+   * completed.
+   */
   static boolean isUnfinished(RowStore store, TableId table) {
     return store.get(table, RaftTable.SALVAGED) != null;
   }
@@ -87,12 +96,14 @@ final class RaftSalvage {
         phase = Phase.FLUSH;
         return first();
       } else if (phase == Phase.FLUSH) {
-        store.flush(); // otherwise a crash brings the damaged table back into use
+        store.flush(); // Without this flush, a crash would bring the damaged table back into use.
         phase = Phase.COPY;
       }
       if (objects.isDone()) {
         shared.lost().replace(damaged, filled -> {});
-        store.flush(); // otherwise a crash brings the damaged table back, and nothing drops it
+        // Without this flush, a crash would bring the damaged table back, and it would never be
+        // dropped.
+        store.flush();
         phase = Phase.OVER;
         return new SalvageCompleted(RaftFormat.readState(new Input(copy.get(RaftTable.SALVAGED))));
       }
@@ -103,8 +114,9 @@ final class RaftSalvage {
   }
 
   /**
-   * Returns the event that starts the salvage. A sole owner commits every entry that reaches its
-   * disk, so all readable unapplied entries are included.
+   * Returns the event that starts the copy. The sole owner of a range commits every entry that
+   * reaches its disk, so the copy includes the effects of all readable entries that were not
+   * applied yet.
    */
   private Event first() {
     long last = applied(store, damaged);
@@ -127,8 +139,8 @@ final class RaftSalvage {
   }
 
   /**
-   * Returns whether any event has been written to the table. A table with a corrupt mark counts as
-   * written.
+   * Returns whether any event has been applied to the table. If the table's record of its last
+   * event is corrupt, the result is true.
    */
   static boolean exists(RowStore store, TableId table) {
     try {

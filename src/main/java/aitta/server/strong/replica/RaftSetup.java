@@ -24,9 +24,10 @@ import java.util.random.RandomGenerator;
  * @param executor runs requests on the ranges that this node leads
  * @param lost the ranges whose Raft logs may have lost votes or entries
  * @param states where each replica publishes its status
- * @param capacity the memory for entries, and whether the disk is full
+ * @param capacity the memory budget for Raft entries, and whether the disk is full
  * @param grace how long deleted objects are remembered for change feeds
- * @param starts identifies, for change feeds, each term in which this node leads a range
+ * @param starts issues an id for each term in which this node leads a range, for the cursors of
+ *     change feeds
  * @param signals notified of each committed change
  */
 public record RaftSetup(

@@ -13,7 +13,8 @@ import java.util.stream.Stream;
  * their state here and read the set of reachable nodes. This class is thread-safe.
  */
 public final class RaftStates {
-  // By range, the newest epoch of which the local replica has an entry.
+  // For each range, the newest epoch (version of the replica set) from which the local Raft log has
+  // an entry.
   private final Map<Integer, Integer> settled = new ConcurrentHashMap<>();
   // By range, the newest epoch that another owner's replica has reported.
   private final Map<Integer, Integer> decided = new ConcurrentHashMap<>();
@@ -35,7 +36,8 @@ public final class RaftStates {
   /**
    * Publishes the status of a replica.
    *
-   * @param settledEpoch the newest epoch on whose successor the node may vote; 0 if there is none
+   * @param settledEpoch the newest epoch from which the replica's Raft log has an entry, which
+   *     allows the node to vote on the next replica set; 0 if there is none
    * @param isWaiting whether the replica is blocked by a possible data loss
    * @param isBehind whether the replica still needs a snapshot from the leader
    */
@@ -108,8 +110,8 @@ public final class RaftStates {
   }
 
   /**
-   * Returns how many of the ranges that match {@code counts} have a replica that is still catching
-   * up.
+   * Returns the number of replicas that are still catching up, among the ranges that match {@code
+   * counts}.
    */
   public int behind(IntPredicate counts) {
     return (int) behind.stream().filter(counts::test).count();

@@ -7,7 +7,7 @@ import java.util.concurrent.atomic.LongAdder;
 
 /** Counters for the Raft replicas of a node. This class is thread-safe. */
 public final class RaftStatistics {
-  // pending requests, by range that this node leads
+  // The number of pending requests in each range that this node leads.
   private final Map<Integer, Integer> led = new ConcurrentHashMap<>();
   private final LongAdder committed = new LongAdder();
   private final LongAdder executed = new LongAdder();

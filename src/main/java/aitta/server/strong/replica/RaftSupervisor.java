@@ -33,13 +33,14 @@ import org.jspecify.annotations.Nullable;
 import scala.concurrent.duration.FiniteDuration;
 
 /**
- * Parent of a node's {@link RaftReplica}s. It starts each one on first use, so that ranges without
- * strong objects cost nothing, under a Pekko {@code BackoffSupervisor} that restarts it whenever it
- * stops.
+ * The parent of a node's {@link RaftReplica}s. It starts each replica on first use, so that ranges
+ * without strong objects cost nothing. Each replica runs under a Pekko {@code BackoffSupervisor},
+ * which restarts the replica whenever it stops.
  *
- * <p>{@link RaftRouter} sends commands directly to a replica that is ready. This actor stands in
- * for a replica that is recovering or stopped: it holds a bounded number of commands for a short
- * time, and refuses the rest. So no request waits in Pekko's stash or vanishes in a restart.
+ * <p>{@link RaftRouter} sends commands directly to a replica that is ready. While a replica is
+ * recovering or stopped, this actor receives its commands instead. It buffers a bounded number of
+ * them for a short time, and refuses the rest. No request therefore waits in Pekko's stash or is
+ * lost in a restart.
  */
 public final class RaftSupervisor extends AbstractBehavior<RaftSupervisor.Command> {
   public sealed interface Command {}
@@ -55,7 +56,10 @@ public final class RaftSupervisor extends AbstractBehavior<RaftSupervisor.Comman
 
   record ReplicaReady(int range, ActorRef<RaftReplica.Command> replica) implements Command {}
 
-  /** The only copy of a range is damaged, and a restart would hit the same damage. */
+  /**
+   * A replica reports that the only copy of its range is damaged. It must not be restarted, because
+   * it would hit the same damage again.
+   */
   record ReplicaUnreadable(int range) implements Command {}
 
   private record ReplicaStopped(int range, ActorRef<RaftReplica.Command> replica)
@@ -112,8 +116,8 @@ public final class RaftSupervisor extends AbstractBehavior<RaftSupervisor.Comman
    * Creates the supervisor.
    *
    * @param tables returns the current table of a range
-   * @param running the started ranges, each with its replica while that is ready; only this actor
-   *     changes the map
+   * @param running maps each started range to its replica actor, or to an empty value while the
+   *     replica is not ready; only this actor changes the map
    * @param failures observes the exceptions that replicas throw, in addition to Pekko's logging
    */
   static Behavior<Command> create(
@@ -204,7 +208,8 @@ public final class RaftSupervisor extends AbstractBehavior<RaftSupervisor.Comman
     Optional<ActorRef<RaftReplica.Command>> replica = running.get(range);
     if (command == RaftReplica.AcceptLoss.INSTANCE && damage.isDamagedOnlyCopy(range)) {
       state.isLossAccepted = true;
-      running.put(range, Optional.empty()); // Later requests wait for the salvaged table.
+      // Later requests are buffered until the readable objects have been copied to a new table.
+      running.put(range, Optional.empty());
       if (state.backoff == null) {
         resume(range);
       } else {
@@ -289,7 +294,10 @@ public final class RaftSupervisor extends AbstractBehavior<RaftSupervisor.Comman
     return this;
   }
 
-  /** Starts a stopped range again, unless it still waits for an operator. */
+  /**
+   * Restarts the stopped replica of a range, unless its only copy is damaged and no operator has
+   * accepted the loss yet.
+   */
   private void resume(int range) {
     Range state = ranges.get(range);
     if (state.isLossAccepted) {

@@ -111,8 +111,9 @@ final class SnapshotReceiver {
   }
 
   /**
-   * Returns whether the transfer was abandoned while its last chunk was being written. That chunk
-   * has still replaced the stored log, so the log in memory no longer matches the table.
+   * Returns whether the snapshot transfer was abandoned while its last chunk was being written.
+   * Writing that chunk has replaced the stored Raft log anyway, so the log in memory no longer
+   * matches the table.
    *
    * @param written the chunk that was just written, or null
    */

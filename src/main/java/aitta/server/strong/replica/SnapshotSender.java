@@ -13,10 +13,12 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Serves snapshots to owners that lack compacted entries. Ongaro, section 5.1.
+ * Serves snapshots to followers that need entries that have already been compacted. Ongaro, section
+ * 5.1.
  *
- * <p>A snapshot is an open scan of the objects as of one entry. It keeps deleted rows on disk, so
- * it must be closed when the follower stops fetching. Confined to the replica's actor.
+ * <p>A snapshot is an open storage scan of the objects as of one entry. An open scan prevents
+ * deleted rows from being reclaimed, so it must be closed when the follower stops fetching.
+ * Confined to the replica's actor.
  */
 final class SnapshotSender {
   private record OpenSnapshot(RowScan scan, Position at) {}

@@ -29,15 +29,16 @@ import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 
 /**
  * Tracks the clients of this node that are in a blocking Redis command, such as {@code BLPOP}. The
- * clients are queued at the leader of the range; this actor keeps an entry and a timer for each.
+ * clients are queued at the leader of the range; this actor keeps an entry and a timer for each
+ * client.
  *
- * <p>The command is resent when the leader asks for that, when the leader becomes unreachable, and
+ * <p>The command is resent when the leader requests it, when the leader becomes unreachable, and
  * periodically in case a response was lost. When the client's timeout expires, a final non-blocking
- * attempt cancels the wait, so that no element is popped for a client that already has its
- * response.
+ * attempt cancels the wait at the leader. The leader therefore pops no element for a client that
+ * has already timed out.
  *
  * <p>Each client has at most one attempt in flight. Otherwise a delayed attempt could arrive after
- * the final one and pop an element that no client receives.
+ * the final attempt and pop an element that no client receives.
  */
 public final class BlockingCommandTracker extends AbstractBehavior<BlockingCommandTracker.Command> {
   public sealed interface Command {}
@@ -82,15 +83,15 @@ public final class BlockingCommandTracker extends AbstractBehavior<BlockingComma
   private static final Duration ROUTER_GRACE = Duration.ofMinutes(1);
 
   /**
-   * Limits the rate of renewals, which resend a blocked command in case a response was lost. A
-   * client renews after its request's timeout, or after this duration times the number of blocked
-   * clients if that is longer: 5 s for 1,000 clients.
+   * Limits the rate at which blocked commands are resent in case a response was lost. The interval
+   * between resends is this duration times the number of blocked clients (5 s for 1,000 clients),
+   * but at least the request's timeout.
    */
   private static final Duration RENEWAL_SPACING = Duration.ofMillis(5);
 
   /**
-   * Maximum interval between renewals. The leader must still remember a lost response when the
-   * renewal arrives.
+   * Maximum interval between resends of a blocked command. It must be short enough that the leader
+   * still remembers a lost response when the resend arrives.
    */
   private static final Duration MAX_RENEWAL = Duration.ofSeconds(60);
 
@@ -107,7 +108,9 @@ public final class BlockingCommandTracker extends AbstractBehavior<BlockingComma
     boolean isAsking; // whether an attempt is in flight
     boolean isResendRequested; // whether the leader asked for a resend during that attempt
     boolean hasWaited;
-    boolean mayBeServed; // true once the client was queued at a leader or a response was lost
+    // whether the leader may have popped an element: the client was queued there, or a response was
+    // lost
+    boolean mayBeServed;
     boolean isDue; // whether the client has timed out or was unblocked
     boolean isLast; // whether the final, non-blocking attempt was sent
     long failedNanos; // start of the current series of failed attempts
@@ -215,8 +218,8 @@ public final class BlockingCommandTracker extends AbstractBehavior<BlockingComma
   }
 
   /**
-   * Returns the timeout of the next attempt. It is the request's own timeout, capped after a
-   * failure at the remainder of {@link #RETRY_NANOS}.
+   * Returns the timeout of the next attempt. This is normally the request's own timeout. After a
+   * failure, it is capped at the time that remains of {@link #RETRY_NANOS}.
    */
   private Duration timeout(BlockedCommand blocked) {
     Duration usual = blocked.request.timeout();
@@ -256,10 +259,10 @@ public final class BlockingCommandTracker extends AbstractBehavior<BlockingComma
     blocked.isAsking = false;
     blocked.mayBeServed |=
         outcome instanceof Outcome.Blocked || outcome instanceof Outcome.QuorumNotMet;
-    if (outcome instanceof Outcome.Blocked nothing) {
+    if (outcome instanceof Outcome.Blocked blockedOutcome) {
       blocked.hasWaited = true;
       blocked.hasFailed = false;
-      blocked.request = blocked.request.with(nothing.commands());
+      blocked.request = blocked.request.with(blockedOutcome.commands());
       wakeAfter(
           blocked.isDue || blocked.isResendRequested ? Duration.ZERO : renewal(blocked), blocked);
     } else if (outcome instanceof Outcome.CommandsDone) {
@@ -296,8 +299,9 @@ public final class BlockingCommandTracker extends AbstractBehavior<BlockingComma
   }
 
   /**
-   * Returns whether to retry after a failed attempt. A client that is already blocked stays
-   * blocked; other clients retry for at most {@link #RETRY_NANOS}.
+   * Returns whether to retry after a failed attempt. If the leader has already queued the client,
+   * attempts are retried until the client's own timeout. Otherwise they are retried for at most
+   * {@link #RETRY_NANOS}.
    */
   private boolean isRetried(BlockedCommand blocked, Outcome outcome) {
     if (!blocked.hasFailed) {
@@ -351,7 +355,9 @@ public final class BlockingCommandTracker extends AbstractBehavior<BlockingComma
     } else if (!blocked.caller.isWaiting().getAsBoolean()) {
       giveUp(blocked);
     } else if (blocked.isAsking) {
-      blocked.isResendRequested = true; // the response in flight may predate this request
+      // The pending response may be older than the leader's resend request, so resend once that
+      // response arrives.
+      blocked.isResendRequested = true;
     } else {
       ask(blocked);
     }

@@ -14,7 +14,7 @@ import java.util.concurrent.atomic.AtomicReferenceArray;
 public final class LeaderCache {
   private final AtomicReferenceArray<NodeId> leaders;
   private final long node = ThreadLocalRandom.current().nextLong();
-  private final AtomicInteger places = new AtomicInteger();
+  private final AtomicInteger slotCount = new AtomicInteger();
   private final ConcurrentLinkedDeque<DedupId> free =
       new ConcurrentLinkedDeque<>(); // most recently used first
 
@@ -28,16 +28,16 @@ public final class LeaderCache {
   }
 
   /** Allocates a deduplication id for a write that may have to be retried at several leaders. */
-  DedupId takePlace() {
+  DedupId acquireDedupId() {
     DedupId last = free.poll();
-    return last == null ? new DedupId(node, places.getAndIncrement(), 1) : last.next();
+    return last == null ? new DedupId(node, slotCount.getAndIncrement(), 1) : last.next();
   }
 
   /**
    * Releases a deduplication id for reuse. Each reuse has a higher sequence number, so leaders
    * still recognize late duplicates of the old request.
    */
-  void givePlace(DedupId used) {
+  void releaseDedupId(DedupId used) {
     free.push(used);
   }
 

@@ -29,21 +29,22 @@ import java.util.function.Predicate;
  */
 final class LeaderCoordinator implements Coordinator {
   /**
-   * Time without a response after which the other owners are notified that the leader may have
+   * If the leader has not responded for this long, the other owners are notified that it may have
    * failed.
    */
   private static final Duration SUSPECT_AFTER = Duration.ofMillis(500);
 
   /**
-   * Replaces {@link #SUSPECT_AFTER} for a leader that still responds to other requests and is
-   * probably just busy. The wait is capped at half of the remaining time, because the request may
-   * have been lost.
+   * The longer timeout that is used instead of {@link #SUSPECT_AFTER} while the leader still
+   * responds to other requests, and is therefore probably just busy. It is capped at half of the
+   * request's remaining time, because the request may have been lost.
    */
   private static final Duration SUSPECT_BUSY_AFTER = Duration.ofSeconds(2);
 
   /**
-   * Replaces {@link #SUSPECT_AFTER} for a leader that this node cannot reach but another owner has
-   * named. That owner may not have noticed yet that the leader has crashed.
+   * The shorter timeout that is used instead of {@link #SUSPECT_AFTER} if another owner has
+   * redirected to a leader that this node cannot reach. That owner may not have noticed yet that
+   * the leader has crashed.
    */
   private static final Duration SUSPECT_UNREACHABLE_AFTER = Duration.ofMillis(100);
 
@@ -52,14 +53,16 @@ final class LeaderCoordinator implements Coordinator {
 
   private final RoutingContext shared;
   private final Request request;
-  // Redis commands that write; they may be committed despite a redirect.
+  // Whether the request is a Redis write. Such a write may be committed even if the leader responds
+  // with a redirect.
   private final boolean isChange;
-  private final boolean hasPlace; // whether the request has an id for deduplication
+  private final boolean hasDedupId; // whether the request has an id for deduplication
   private final RequestTrace trace;
   private final RunningRequest running;
   private final Search search = new Search();
   private Phase phase;
-  // New for each attempt, so that a duplicated refusal is not attributed to a later attempt.
+  // The correlation id. Each attempt gets a new id, so that a duplicated refusal is not attributed
+  // to a later attempt.
   private long id;
   private long deadlineNanos;
   private boolean isRepeated; // whether the request was resent after an attempt without a response
@@ -68,9 +71,11 @@ final class LeaderCoordinator implements Coordinator {
   LeaderCoordinator(RoutingContext shared, Request request, RunningRequest running) {
     this.shared = shared;
     this.isChange = request instanceof Request.RunCommands && !request.isRead();
-    this.hasPlace = isChange && ((Request.RunCommands) request).waiter() == null;
+    this.hasDedupId = isChange && ((Request.RunCommands) request).waiter() == null;
     this.request =
-        hasPlace ? ((Request.RunCommands) request).at(shared.leaders().takePlace()) : request;
+        hasDedupId
+            ? ((Request.RunCommands) request).at(shared.leaders().acquireDedupId())
+            : request;
     this.deadlineNanos = running.deadlineNanos();
     this.trace = running.caller().trace();
     this.running = running;
@@ -89,27 +94,27 @@ final class LeaderCoordinator implements Coordinator {
     NodeId known = leader == null ? shared.leaders().of(route.range()) : leader;
     // A cached leader must still be an owner: a former owner would queue the request and wait for
     // an election.
-    boolean isGood =
+    boolean isUsableLeader =
         leader == null
             ? known != null && route.isOwner(known) && route.reachable().contains(known)
             : route.reachable().contains(leader) || mayAskAnother();
-    NodeId asked = isGood ? known : search.next(route, shared.health()::isSilent);
+    NodeId asked = isUsableLeader ? known : search.next(route, shared.health()::isSilent);
     if (asked == null) {
       pause(route);
       return;
     }
-    shared.leaders().learn(route.range(), isGood ? known : null);
+    shared.leaders().learn(route.range(), isUsableLeader ? known : null);
     trace.add("asked as leader", asked);
     running.close(id);
     id = running.open();
     int budget = running.millisUntil(deadlineNanos);
     Request sent =
-        isRepeatedChange() ? ((Request.RunCommands) request).at(place().repeated()) : request;
+        isRepeatedChange() ? ((Request.RunCommands) request).at(dedupId().repeated()) : request;
     PeerMessage.ForwardToLeader message = new PeerMessage.ForwardToLeader(id, route.range(), sent);
     if (request instanceof Request.RunCommands commands && commands.waiter() != null) {
-      // The leader later wakes a blocked client through the same replyTo, under an id that
-      // BlockingCommandTracker has registered. Only Peers knows that id, so even a local leader
-      // must respond through Peers.
+      // The leader later wakes a blocked client by sending a second response to the same replyTo,
+      // under an id that BlockingCommandTracker has registered with Peers. So the request must go
+      // through Peers even if the leader is this node.
       shared.peers().ask(asked, message, budget);
     } else {
       running.send(asked, message, budget);
@@ -123,7 +128,7 @@ final class LeaderCoordinator implements Coordinator {
     wakeAfter(search.pauseNanos(shared.clock().nanos()));
   }
 
-  private Request.DedupId place() {
+  private Request.DedupId dedupId() {
     return ((Request.RunCommands) request).dedupId();
   }
 
@@ -132,7 +137,7 @@ final class LeaderCoordinator implements Coordinator {
    * reach a leader.
    */
   private boolean isRepeatedChange() {
-    return isRepeated && hasPlace;
+    return isRepeated && hasDedupId;
   }
 
   /** Returns whether the request can be retried at another owner without being executed twice. */
@@ -165,14 +170,14 @@ final class LeaderCoordinator implements Coordinator {
   }
 
   /**
-   * Reports the refusal of a retried write as an unknown outcome, because leaders remember results
-   * but not refusals. For example, A sends a write to B twice, and the first message is delayed. B
-   * refuses the second message because its disk is full, frees some space, and then executes the
-   * first.
+   * Converts the refusal of a retried write into an unknown outcome. Leaders remember results but
+   * not refusals, so an earlier attempt may still be executed. For example, A sends a write to B
+   * twice, and the first message is delayed. B refuses the second message because its disk is full,
+   * frees some space, and then executes the first message.
    */
   private Outcome unlessRefused(Outcome outcome) {
     if (outcome instanceof Outcome.CommandsDone
-        || outcome instanceof Outcome.QuorumNotMet unclear && unclear.received() > 0) {
+        || outcome instanceof Outcome.QuorumNotMet notMetOutcome && notMetOutcome.received() > 0) {
       return outcome;
     }
     return notMet(
@@ -258,7 +263,7 @@ final class LeaderCoordinator implements Coordinator {
         reportSuspect();
         suspectAtNanos = now + SUSPECT_AFTER.toNanos();
       }
-      boolean isLost = isSilent && (!wasReachable || !isRepeated && !hasPlace);
+      boolean isLost = isSilent && (!wasReachable || !isRepeated && !hasDedupId);
       if ((isGone || isLost) && mayAskAnother() && !isLate) {
         isRepeated = true;
         ask(null);
@@ -309,8 +314,8 @@ final class LeaderCoordinator implements Coordinator {
     }
   }
 
-  private static String effectSuffix(boolean isUnclear) {
-    return isUnclear ? "; it may have been done" : "; nothing was done";
+  private static String effectSuffix(boolean mayHaveTakenEffect) {
+    return mayHaveTakenEffect ? "; it may have been done" : "; nothing was done";
   }
 
   private Outcome notMet(String why) {
@@ -327,8 +332,8 @@ final class LeaderCoordinator implements Coordinator {
 
   @Override
   public void close() {
-    if (hasPlace && !isClosed) {
-      shared.leaders().givePlace(place());
+    if (hasDedupId && !isClosed) {
+      shared.leaders().releaseDedupId(dedupId());
     }
     isClosed = true;
     running.close(id);
@@ -343,8 +348,8 @@ final class LeaderCoordinator implements Coordinator {
     private static final Duration PAUSE = Duration.ofMillis(10);
 
     /**
-     * The backoff grows to 1/8 of the time spent without a leader, because many requests may be
-     * retrying at once.
+     * The backoff is the time spent without a leader divided by this number. It has to grow,
+     * because many requests may be retrying at once.
      */
     private static final int BACKOFF_DIVISOR = 8;
 
@@ -360,7 +365,7 @@ final class LeaderCoordinator implements Coordinator {
 
     /**
      * Returns the next reachable owner in round-robin order. Unresponsive owners are skipped unless
-     * all owners are unresponsive, because a write sent to one may get no response.
+     * all owners are unresponsive, because a write that gets no response has an unknown outcome.
      *
      * @return null if no owner is reachable
      */

@@ -4,11 +4,11 @@
  * <p>{@code LeaderRouter} is the actor, and {@code LeaderCoordinator} is the state machine of one
  * request. {@code BlockingCommandTracker} tracks the clients of blocking Redis commands.
  *
- * <p>Invariants: a request is sent to a second leader only if that cannot execute it twice; an
- * error says "nothing was done" only if that is certain.
+ * <p>Invariants: a request is sent to a second leader only if it cannot be executed twice as a
+ * result. An error says "nothing was done" only if the request certainly had no effect.
  *
- * <p>The coordinator suspects a leader that has not responded for half a second. While the leader's
- * node still responds to other requests, it waits longer: half of the request's timeout, and at
- * most two seconds.
+ * <p>The coordinator suspects a leader that has not responded for half a second. While the leader
+ * still responds to other requests, the coordinator waits longer: half of the request's timeout,
+ * but at most two seconds.
  */
 package aitta.server.strong.routing;

@@ -13,9 +13,9 @@ import java.util.function.UnaryOperator;
  * Tracks the ranges whose Raft logs in this data directory are lost or may be stale. A range stays
  * in the set until its replica has recorded the loss in its own table. This class is thread-safe.
  *
- * <p>The persisted set lags behind by a few seconds. Each loss therefore has a number, which the
- * table records too, so that a replica that recovers and then crashes within those seconds is not
- * treated as lost again.
+ * <p>A removal from the set is persisted only after a few seconds. A replica that recovers and then
+ * crashes within those seconds must not be treated as lost again. Each data loss therefore has a
+ * sequence number, and the replica's table records the number that it has handled.
  */
 public final class LostRaftLogs {
   private final Set<Integer> ranges = ConcurrentHashMap.newKeySet();
@@ -27,8 +27,8 @@ public final class LostRaftLogs {
   /**
    * Creates the set from its persisted state.
    *
-   * @param loss the number of the newest loss. No table may have recorded this or a higher number
-   *     before the ranges were lost
+   * @param loss the sequence number of the newest data loss. It must be higher than every number
+   *     that a table recorded before that loss
    * @param disk persists the ranges and the loss number, blocking until done; may throw an {@link
    *     UncheckedIOException}
    * @param tables drops a table and returns its replacement
@@ -66,16 +66,16 @@ public final class LostRaftLogs {
   }
 
   /**
-   * Drops a damaged table and returns its replacement. The loss is persisted first; otherwise,
-   * after a crash, the replica could mistake itself for a new one. Blocks on disk I/O.
+   * Drops a damaged table and returns its replacement. The loss is persisted first. Otherwise,
+   * after a crash, the replica could assume that it is new and has never voted. Blocks on disk I/O.
    *
    * @param begin creates the replacement before the damaged table is dropped, because a replica
    *     without any table would fall back to its first table id
    * @throws UncheckedIOException if the loss cannot be persisted; the damaged table is then kept
    */
   public synchronized TableId replace(TableId damaged, Consumer<TableId> begin) {
-    // Use a new number: a crash may bring back the damaged table, which may have recorded the
-    // previous one.
+    // Use a new loss number. A crash may bring back the damaged table, which may have recorded the
+    // previous number as handled.
     loss++;
     ranges.add(damaged.range());
     disk.accept(Set.copyOf(ranges), loss);

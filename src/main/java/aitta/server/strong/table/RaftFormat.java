@@ -16,8 +16,9 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * The binary encoding of Raft state and messages. A position is encoded as epoch, term and index.
- * An entry is its position followed by its length-prefixed content; a no-op entry has length 0.
+ * The binary encoding of Raft state and messages. A position in the Raft log is encoded as three
+ * varints: epoch, term and index. An entry is encoded as its position, the length of its content,
+ * and the content. The content of a no-op entry has length 0.
  */
 public final class RaftFormat {
   private static final Message.Signal[] SIGNALS = Message.Signal.values();

@@ -26,23 +26,24 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads and builds the rows that store a range's Raft log. They share one table with the range's
- * objects, and their keys start with a zero byte:
+ * Reads and builds the rows that store a range's Raft log. These rows are in the same table as the
+ * range's objects. Each row key consists of a zero byte followed by one of these:
  *
  * <ul>
- *   <li>0, e, index (8 bytes): an entry; see {@link RaftFormat}
- *   <li>0, h: the {@link HardState}, with term and vote
- *   <li>0, l: the number of the last data loss that the hard state reflects; see {@link
- *       LostRaftLogs}
- *   <li>0, p: the votes and acknowledgements that other owners have given this replica
- *   <li>0, s: during a salvage, the hard state to install when the salvage completes
- *   <li>0, z: the position before the first entry
- *   <li>0, S, a: the timestamp of the last applied entry other than a no-op. It is stored among the
- *       objects so that snapshots include it
+ *   <li>{@code e} and an 8-byte index: one log entry; see {@link RaftFormat}
+ *   <li>{@code h}: the {@link HardState}, with term and vote
+ *   <li>{@code l}: the sequence number of the last data loss that the hard state reflects; see
+ *       {@link LostRaftLogs}
+ *   <li>{@code p}: the votes and acknowledgements that other owners have given this replica
+ *   <li>{@code s}: the hard state to install once the objects of a damaged table have been copied
+ *       into this table; present only during that copy
+ *   <li>{@code z}: the epoch, term and index that precede the first stored entry
+ *   <li>{@code Sa}: the timestamp of the last applied entry other than a no-op. It is stored among
+ *       the objects so that snapshots include it
  * </ul>
  *
- * <p>The index of the last applied entry is the first field of the note in the table's {@link
- * TableMark}.
+ * <p>The index of the last applied entry is not a row. It is the first field of {@link
+ * TableMark#note}.
  */
 public final class RaftTable {
   public static final byte[] STATE = {0, 'h'};
@@ -90,7 +91,9 @@ public final class RaftTable {
     return row == null ? HardState.fresh() : RaftFormat.readState(new Input(row));
   }
 
-  /** Reads the effects of a stored entry; null for the empty entry that begins a term. */
+  /**
+   * Reads the row changes of a stored entry. Returns null for the no-op entry that begins a term.
+   */
   public @Nullable EntryEffects effectsOf(long index) {
     Entry entry = RaftFormat.readEntry(new Input(store.get(table, row(index))));
     return entry.content() instanceof Change change ? change.takeEffects() : null;
@@ -112,15 +115,19 @@ public final class RaftTable {
     return row == null ? 0 : new Input(row).getVarint();
   }
 
-  /** Returns the index of the last applied entry, as recorded in a table's mark. */
+  /**
+   * Returns the index of the last applied Raft entry, which is stored in the table's metadata
+   * ({@link TableMark}).
+   */
   public static long appliedAt(TableMark mark) {
     return mark.note().length == 0 ? 0 : new Input(mark.note()).getVarint();
   }
 
   /**
-   * Creates the successor of a damaged table. It must be flushed before its first event. Otherwise
-   * a crash would bring an earlier table back into use and leave this table's events in the
-   * journal, where the next table with the same name would replay them.
+   * Creates the empty table that replaces a damaged table, with a hard state that records the data
+   * loss. The caller must flush the new table before its first event is journalled. Otherwise a
+   * crash would bring an earlier table back into use and leave the new table's events in the
+   * journal, where a later table with the same id would replay them.
    */
   public static void beginLost(TableId table, RowStore store) {
     if (store.mark(table).isEmpty()) {
@@ -129,7 +136,10 @@ public final class RaftTable {
     }
   }
 
-  /** Returns the first rows of a salvaged table, whose log restarts after {@code base}. */
+  /**
+   * Returns the initial rows of a table that will receive the readable objects of a damaged table.
+   * Its Raft log restarts after {@code base}.
+   */
   public static List<RowChange> beginSalvage(Position base, long logMillis) {
     // Feeds cannot report the lost objects as deleted, so all earlier cursors expire.
     Row cursors = ChangeIndex.forgetBefore(FeedPosition.firstNumberAfter(base.index()));

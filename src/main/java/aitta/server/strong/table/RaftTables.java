@@ -30,7 +30,11 @@ public record RaftTables(
     this(store, tables, Map.of());
   }
 
-  /** Returns the same tables at the log times that their leaders have reported. */
+  /**
+   * Returns a view of the same tables that evaluates expiry at the given times.
+   *
+   * @param ledAtMillis the current time of each range's Raft log, as reported by its leader
+   */
   public RaftTables at(Map<Integer, Long> ledAtMillis) {
     return new RaftTables(store, tables, ledAtMillis);
   }
@@ -71,11 +75,12 @@ public record RaftTables(
 
   /**
    * Returns whether this replica has never acknowledged an entry of the range and has lost no data.
-   * This can be true only in the first epoch, because later owners may still have to fetch entries
-   * that earlier owners committed.
+   * This can be true only for the range's first replica set (epoch 1), because later owners may
+   * still have to fetch entries that earlier owners committed.
    */
   public boolean isUnused(int range, int epoch, LostRaftLogs lost) {
-    // Check the lost set first: a range leaves that set only after its table has recorded the loss.
+    // Check the set of lost ranges before the table. A range leaves that set only after its table
+    // has recorded the loss, so this order cannot miss a loss.
     return epoch == 1 && !lost.has(range) && store.mark(of(range)).isEmpty();
   }
 
@@ -99,7 +104,8 @@ public record RaftTables(
           expiring += bucket.expiring();
         }
       } catch (StorageException | MalformedException e) {
-        // The status report must not fail. The Raft replica handles corruption.
+        // Skip the range, because the status report must not fail. The Raft replica handles the
+        // corruption.
       }
     }
     return new BucketSize(keys, bytes, expiring);

@@ -7,8 +7,9 @@ import aitta.server.persistence.state.table.TableRows;
 import java.util.Arrays;
 
 /**
- * Reads the rows of a Raft replica's table. It caches rows and keeps one scan open, so call {@link
- * #close} after each write to the table and whenever the replica becomes idle. Not thread-safe.
+ * Reads the rows of a Raft replica's table. This class caches rows and keeps one scan open, so call
+ * {@link #close} after each write to the table and whenever the replica becomes idle. Not
+ * thread-safe.
  */
 public final class StoredRows implements Rows, AutoCloseable {
   private static final byte[] FIRST = {0};
@@ -30,8 +31,8 @@ public final class StoredRows implements Rows, AutoCloseable {
   }
 
   /**
-   * Caches the last row, because most commands read their object twice: to evaluate the command and
-   * to replace the object.
+   * Reads a row, and caches the most recently read row. Most commands read their object twice: once
+   * to evaluate the command and once to replace the object.
    */
   @Override
   public byte[] get(byte[] row) {
@@ -52,8 +53,8 @@ public final class StoredRows implements Rows, AutoCloseable {
   }
 
   /**
-   * Returns the row under the scan. The row is cached, because an overlay repeats the same lookup
-   * for each of its own rows.
+   * Returns the row at the scan's current position. The row is cached, because an {@code Overlay}
+   * of uncommitted changes repeats the same lookup for each row that it holds.
    */
   private Row current() {
     byte[] name = scan.row();

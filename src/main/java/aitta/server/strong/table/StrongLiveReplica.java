@@ -18,16 +18,17 @@ public final class StrongLiveReplica implements LiveReplica {
   private final SavedPosition position;
   private final TableObjects objects;
 
-  private StrongLiveReplica(SavedPosition place, TableObjects objects) {
-    this.position = place;
+  private StrongLiveReplica(SavedPosition savedPosition, TableObjects objects) {
+    this.position = savedPosition;
     this.objects = objects;
   }
 
   /**
    * Opens a replica for a backup.
    *
-   * @param saved the position up to which the replica has been backed up, or null if it never was
-   * @return null if the replica has not changed since then, or if its table is currently incomplete
+   * @param saved how far the replica has been backed up, or null if it has never been backed up
+   * @return null if the replica has not changed since its last backup, or if its table is currently
+   *     incomplete
    */
   public static StrongLiveReplica open(
       RowStore store, TableId table, TableMark mark, SavedPosition saved) {

@@ -8,12 +8,18 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
 /**
- * Row names for strong buckets in a continuous backup. In unsigned byte order, objects sort by
- * bucket and name, and each object is directly followed by its parts.
+ * Encodes the keys of strong buckets as row names for a continuous backup. In unsigned byte order,
+ * objects sort by bucket and name, and each object is directly followed by its fields or elements.
  *
- * <p>The row name of an object is the bucket, a zero byte, the object's name with a 1 inserted
- * after each zero byte, and two zero bytes. For a part, the code of its kind and the {@linkplain
- * FieldNames sort key and suffix} of its name follow.
+ * <p>A row name consists of:
+ *
+ * <ol>
+ *   <li>the bucket name and a zero byte
+ *   <li>the object's name, with the byte 1 inserted after each zero byte
+ *   <li>two zero bytes
+ *   <li>only for a field or element: one byte for its kind, then the {@linkplain FieldNames sort
+ *       key and suffix} of its name
+ * </ol>
  */
 public final class StrongRowNames {
   private StrongRowNames() {}

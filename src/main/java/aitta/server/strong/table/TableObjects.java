@@ -52,14 +52,17 @@ public final class TableObjects implements AutoCloseable {
   }
 
   /**
-   * Returns the number of the next change after a table's mark. Change numbers are the same on all
-   * owners.
+   * Returns the number that the table's next change will have in the change feed. Change numbers
+   * are the same on all owners.
    */
   public static long next(TableMark mark) {
     return FeedPosition.firstNumberAfter(RaftTable.appliedAt(mark));
   }
 
-  /** See {@link ChangeIndex#since}. */
+  /**
+   * Returns the keys that have changed since change number {@code next}; see {@link
+   * ChangeIndex#since}.
+   */
   public List<Key> changedSince(long next, int max) {
     return ChangeIndex.since(rows, next, max);
   }

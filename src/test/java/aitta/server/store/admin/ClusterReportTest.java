@@ -131,7 +131,7 @@ class ClusterReportTest {
   }
 
   @Test
-  void transfersAreReportedByTheirReceivers() {
+  void rangeTransfersAreTakenFromTheReportsOfTheReceivingNodes() {
     NodeReports reports = new NodeReports(() -> 0);
     List<RangeTransfer> toTwo = List.of(new RangeTransfer(3, id(1), 10, 100, 5, 18));
     List<RangeTransfer> toThree = List.of(new RangeTransfer(4, null, 0, 7, 0, -1));

@@ -158,7 +158,8 @@ class ConsistencyChangeTest {
   private volatile CompletableFuture<Void> listed = CompletableFuture.completedFuture(null);
   private volatile Ring ring = ringOf(A, B, C);
   private volatile ListOutcome whileOpen = new ListOutcome.Page(List.of(), null);
-  private volatile boolean lastOwnerHasKey; // visible only while the bucket is closed
+  // the key is listed only while the bucket is closed to requests
+  private volatile boolean lastOwnerHasKey;
   private String bucket;
 
   private static ActorTestKit kit() {
@@ -226,8 +227,8 @@ class ConsistencyChangeTest {
   }
 
   /**
-   * Runs a change until all nodes have closed the bucket. The change continues once {@link #listed}
-   * completes.
+   * Starts a consistency change, and pauses it once all nodes have closed the bucket to requests.
+   * The change continues when {@link #listed} completes.
    */
   private CompletableFuture<NodeReply<BucketProperties>> makeStrongHalfWay() {
     listed = new CompletableFuture<>();
@@ -315,7 +316,7 @@ class ConsistencyChangeTest {
   }
 
   @Test
-  void cleanupDoesNotInterfereWithAChangeInProgress() {
+  void runningChangeIsNotTreatedAsAbandoned() {
     CompletableFuture<NodeReply<BucketProperties>> reply = makeStrongHalfWay();
     ring = ringOf(B, C); // as if B and C had not yet learned that A has joined
     for (Member node : nodes.values()) {
@@ -337,7 +338,7 @@ class ConsistencyChangeTest {
   }
 
   @Test
-  void bucketThatMayContainKeysIsNeverClosed() {
+  void bucketThatMayContainKeysIsNeverClosedToRequests() {
     whileOpen = new ListOutcome.Incomplete("an owner is frozen");
     assertThat(makeStrong().join()).isInstanceOf(NodeReply.NotReady.class);
     whileOpen = new ListOutcome.Page(List.of(KEY), null);
@@ -363,7 +364,7 @@ class ConsistencyChangeTest {
   }
 
   @Test
-  void hintThatArrivesAfterItsHolderClosedTheBucketPostponesTheChange() {
+  void hintFromAWriteStillInFlightPostponesTheChange() {
     CompletableFuture<Void> write = new CompletableFuture<>();
     nodes.get(C).settled = write;
     CompletableFuture<NodeReply<BucketProperties>> reply = makeStrong();

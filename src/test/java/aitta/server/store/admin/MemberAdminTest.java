@@ -41,7 +41,8 @@ class MemberAdminTest {
   private final TestProbe<Membership.Command> membership = kit.createTestProbe();
   private volatile boolean alone;
   private volatile boolean together;
-  private volatile boolean strangerAway; // a cluster member outside the ring is unreachable
+  private volatile boolean
+      isNonRingMemberUnreachable; // a cluster member outside the ring is unreachable
   private volatile Ring ring =
       Ring.create(
           "r",
@@ -63,8 +64,8 @@ class MemberAdminTest {
   }
 
   /**
-   * Returns n1's view. By default n1 reaches all members except n4; {@code together} makes all
-   * reachable, and {@code alone} none.
+   * Returns n1's view of the cluster. By default, n1 can reach all members except n4. If {@code
+   * together} is set, it can reach all members; if {@code alone} is set, it can reach none.
    */
   private ClusterView view() {
     Map<NodeId, Peer> peers = new TreeMap<>();
@@ -72,7 +73,7 @@ class MemberAdminTest {
       boolean up = !alone && (together || !node.value().equals("n4"));
       peers.put(node, new Peer(node, null, null, Peer.PeerStatus.UP, 1, up));
     }
-    if (strangerAway) {
+    if (isNonRingMemberUnreachable) {
       NodeId stranger = new NodeId("n9");
       peers.put(stranger, new Peer(stranger, null, null, Peer.PeerStatus.UP, 1, false));
     }
@@ -95,7 +96,7 @@ class MemberAdminTest {
 
   /** Applies the next ring change and responds to it, as a {@link RingKeeper} would. */
   private void keep() {
-    keepAndHear(now -> now);
+    applyWithConcurrentChange(now -> now);
   }
 
   /**
@@ -103,7 +104,7 @@ class MemberAdminTest {
    *
    * @param others the change that other nodes make at the same time
    */
-  private void keepAndHear(UnaryOperator<Ring> others) {
+  private void applyWithConcurrentChange(UnaryOperator<Ring> others) {
     RingKeeper.Change change = keeper.expectMessageClass(RingKeeper.Change.class);
     Ring before = ring;
     ring = others.apply(change.change().applyTo(before));
@@ -115,7 +116,7 @@ class MemberAdminTest {
   }
 
   @Test
-  void aLeaveIsStoredBeforeItIsConfirmed() throws Exception {
+  void leaveRequestIsPersistedBeforeItIsConfirmed() throws Exception {
     CompletionStage<MemberOutcome> outcome = admin.leave("n2", false, false);
     assertThat(outcome.toCompletableFuture()).isNotDone();
     keep();
@@ -132,7 +133,8 @@ class MemberAdminTest {
 
   @Test
   void invalidRequestIsRefusedWithoutChangingTheRing() throws Exception {
-    assertThat(of(admin.leave("nobody", false, false))).isInstanceOf(MemberOutcome.Unknown.class);
+    assertThat(of(admin.leave("unknown-node", false, false)))
+        .isInstanceOf(MemberOutcome.Unknown.class);
     assertThat(of(admin.leave("no/id", false, false))).isInstanceOf(MemberOutcome.Unknown.class);
     assertThat(of(admin.remove("no/id", true, false))).isInstanceOf(MemberOutcome.Unknown.class);
     assertThat(of(admin.remove("n2", false, false)))
@@ -158,7 +160,7 @@ class MemberAdminTest {
   void leaveIsRevertedIfAnotherNodeLeftConcurrently() throws Exception {
     NodeId n2 = new NodeId("n2");
     CompletionStage<MemberOutcome> leave = admin.leave("n2", false, false);
-    keepAndHear(now -> now.withLeaving(new NodeId("n3")));
+    applyWithConcurrentChange(now -> now.withLeaving(new NodeId("n3")));
     assertThat(leave.toCompletableFuture()).isNotDone();
     keep();
     assertReverted(leave);
@@ -166,14 +168,14 @@ class MemberAdminTest {
 
     ring = ring.withMember(new RingMember(new NodeId("n5"), "z", 1));
     CompletionStage<MemberOutcome> removal = admin.remove("n4", false, false);
-    keepAndHear(now -> now.withoutMember(new NodeId("n5")));
+    applyWithConcurrentChange(now -> now.withoutMember(new NodeId("n5")));
     keep();
     assertReverted(removal);
     assertThat(ring.isRemoved(new NodeId("n4"))).isFalse();
     assertThat(ring.isRemoved(new NodeId("n5"))).isTrue();
 
     CompletionStage<MemberOutcome> forced = admin.leave("n2", true, false);
-    keepAndHear(now -> now.withoutMember(new NodeId("n4")));
+    applyWithConcurrentChange(now -> now.withoutMember(new NodeId("n4")));
     assertThat(of(forced)).isEqualTo(MemberOutcome.Started.INSTANCE);
     assertThat(ring.isHeldBack(n2)).isFalse();
   }
@@ -197,7 +199,9 @@ class MemberAdminTest {
     assertThat(of(outcome)).isEqualTo(MemberOutcome.Started.INSTANCE);
     assertThat(ring.forced()).containsExactly(5);
     assertThat(ring.replicaSetOf(5).epoch())
-        .isGreaterThan(3); // the lost owners may have decided an epoch that no other node has seen
+        // The lost owners may have agreed on an epoch that no other node has seen, so the new epoch
+        // must skip it.
+        .isGreaterThan(3);
     assertThat(ring.replicaSetOf(5).owners()).isEqualTo(ring.target().get(5));
   }
 
@@ -207,9 +211,9 @@ class MemberAdminTest {
     Decommission decommission = new Decommission(context(), kit.system(), emptied::get);
     NodeId self = new NodeId("n1");
     emptied.set(true);
-    look(decommission, 10);
+    runChecks(decommission, 10);
     ring = ring.withLeaving(self);
-    look(decommission, 10); // the node still owns ranges
+    runChecks(decommission, 10); // the node still owns ranges
     ring =
         ring.withReplicaSets(
             ring.target().stream()
@@ -217,29 +221,30 @@ class MemberAdminTest {
                 .map(owners -> new ReplicaSet(0, 2, owners))
                 .limit(1)
                 .toList());
-    look(decommission, 10); // the node still owns some ranges
+    runChecks(decommission, 10); // the node still owns some ranges
     List<ReplicaSet> moved = new ArrayList<>();
     for (int range = 0; range < 16; range++) {
       moved.add(new ReplicaSet(range, 3, ring.target().get(range)));
     }
     ring = ring.withReplicaSets(moved);
     emptied.set(false);
-    look(decommission, 10); // the node still holds hints
+    runChecks(decommission, 10); // the node still holds hints
     emptied.set(true);
     alone = true;
-    look(decommission, 10); // no other node can be reached
+    runChecks(decommission, 10); // no other node can be reached
     keeper.expectNoMessage(Duration.ofMillis(50));
     alone = false;
 
-    look(decommission, 4);
-    hear(decommission, RingKeeper.SpreadResult.NONE, false);
+    runChecks(decommission, 4);
+    respondToSpread(decommission, RingKeeper.SpreadResult.NONE, false);
     together = true;
-    hear(
-        decommission, RingKeeper.SpreadResult.SOME, false); // the silent node may have just crashed
-    hear(
+    respondToSpread(
+        // the node that did not acknowledge may have just crashed
+        decommission, RingKeeper.SpreadResult.SOME, false);
+    respondToSpread(
         decommission,
         RingKeeper.SpreadResult.SOME,
-        true); // the silent node is known to be unreachable
+        true); // the node that did not acknowledge is known to be unreachable
     keep();
     assertThat(ring.isRemoved(self)).isTrue();
     ExitReason reason = membership.expectMessageClass(Membership.Terminate.class).reason();
@@ -253,10 +258,11 @@ class MemberAdminTest {
     ring = ring.withoutMember(new NodeId("n1"));
     Decommission decommission = new Decommission(context(), kit.system(), () -> false);
     alone = true;
-    look(decommission, 3); // the node must stay, or the others would never learn of its removal
+    runChecks(
+        decommission, 3); // the node must stay, or the others would never learn of its removal
     alone = false;
     membership.expectNoMessage(Duration.ofMillis(1200));
-    look(decommission, 3);
+    runChecks(decommission, 3);
     ExitReason reason = membership.expectMessageClass(Membership.Terminate.class).reason();
     assertThat(reason).isInstanceOf(ExitReason.Restart.class);
     assertThat(((ExitReason.Restart) reason).asNew()).isTrue();
@@ -264,19 +270,21 @@ class MemberAdminTest {
   }
 
   /** Responds to the node's request to propagate the ring to the other nodes. */
-  private void hear(Decommission decommission, RingKeeper.SpreadResult heard, boolean isOneAway) {
+  private void respondToSpread(
+      Decommission decommission, RingKeeper.SpreadResult heard, boolean isOneAway) {
     await()
         .untilAsserted(
             () -> {
               decommission.check();
               RingKeeper.Command asked = keeper.receiveMessage(Duration.ofMillis(50));
               assertThat(asked).isInstanceOf(RingKeeper.Spread.class);
-              strangerAway = isOneAway; // set last, as an earlier reply may still be in use
+              // Set this only now, because the node may still be evaluating the previous reply.
+              isNonRingMemberUnreachable = isOneAway;
               ((RingKeeper.Spread) asked).replyTo().tell(heard);
             });
   }
 
-  private static void look(Decommission decommission, int times) {
+  private static void runChecks(Decommission decommission, int times) {
     for (int i = 0; i < times; i++) {
       decommission.check();
     }

@@ -47,7 +47,7 @@ class RepairReportsTest {
   }
 
   @Test
-  void countersAreSummedAndTheLatestComparisonDeterminesSyncState() {
+  void repairResultsOfSeveralNodesAreMergedPerRange() {
     assertThat(merged(Set.of(), Set.of()))
         .isEqualTo(new RepairReport.Range(1, "1970-01-01T00:00:02Z", 12, 5, true, List.of()));
   }
@@ -75,7 +75,7 @@ class RepairReportsTest {
    * Node n1 has caught up in no range, n2 has caught up in only one range, and n3 does not respond.
    */
   @Test
-  void acceptsLossOnlyIfAllOwnersReportBeingBehindAndListsUnresponsiveNodes() {
+  void acceptsLossOnlyForRangesWhoseOwnersAllReportBeingBehind() {
     Ring ring = ring(2);
     List<Integer> shared =
         ring.rangesOwnedBy(N1).stream().filter(ring.rangesOwnedBy(N2)::contains).toList();
@@ -136,10 +136,10 @@ class RepairReportsTest {
             },
             (to, envelope) -> {
               if (envelope.message() instanceof RangeMessage.FetchCaughtUp fetch) {
-                int[] forgetful = {to.equals(N2) ? 5 : 6};
+                int[] recoveringLogs = {to.equals(N2) ? 5 : 6};
                 peers[0].received(
                     new Envelope(
-                        to, 0, 0, 0, new RangeMessage.CaughtUp(fetch.id(), all, forgetful)));
+                        to, 0, 0, 0, new RangeMessage.CaughtUp(fetch.id(), all, recoveringLogs)));
               }
               return true;
             },

@@ -221,7 +221,7 @@ class BackupTest {
   }
 
   @Test
-  void namesAreUniqueAndOneBackupRunsAtATime() throws IOException {
+  void backupIsRefusedIfItConflictsWithAFinishedOrRunningBackup() throws IOException {
     save("monday");
     assertThat(n1.backup.prepare("monday")).contains("already");
     assertThat(n1.backup.prepare("tuesday")).isNull();
@@ -263,15 +263,15 @@ class BackupTest {
 
   private void prepareUnchecked(String name, String conflict) {
     try {
-      String said = n1.backup.prepare(name);
-      assertThat(String.valueOf(said)).contains(String.valueOf(conflict));
+      String conflictMessage = n1.backup.prepare(name);
+      assertThat(String.valueOf(conflictMessage)).contains(String.valueOf(conflict));
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
   }
 
   @Test
-  void hangingFolderDoesNotBlockOtherSteps() throws Exception {
+  void hangingReadOfOneBackupDoesNotBlockAnotherBackup() throws Exception {
     n1.save("monday", "n1");
     Path manifest = backups.resolve("monday/n1").resolve(Manifest.FILE);
     byte[] content = Files.readAllBytes(manifest);
@@ -308,7 +308,7 @@ class BackupTest {
   }
 
   @Test
-  void unfinishedFolderAfterACrashIsReportedAndDeleted() throws IOException {
+  void backupInterruptedByACrashCountsAsFailedUntilItIsRepeated() throws IOException {
     n1.put(KEY, siblings(ONE));
     n1.backup.prepare("monday");
     n1.backup.firstCheckpoint("monday");
@@ -328,7 +328,7 @@ class BackupTest {
   }
 
   @Test
-  void aFullDiskAndAnUnusableFolderAreReported() throws IOException {
+  void backupFailsIfItsFolderCannotBeWritten() throws IOException {
     n1.diskFull = true;
     assertThatThrownBy(() -> n1.backup.prepare("monday")).hasMessageContaining("full");
     assertThat(n1.backup.report("monday").state()).isEqualTo(State.FAILED);
@@ -425,7 +425,7 @@ class BackupTest {
   }
 
   @Test
-  void rejectsMixedBackupsAndReportsMissingNodes() throws IOException {
+  void openingChecksThatTheFoldersFormOneCompleteBackup() throws IOException {
     save("monday");
     save("tuesday");
     assertThatThrownBy(
@@ -444,7 +444,7 @@ class BackupTest {
   }
 
   @Test
-  void skipsReplicaThatMissedTwoTombstoneCollections() throws IOException {
+  void restoreSkipsAReplicaThatMissedTwoRoundsOfTombstoneGc() throws IOException {
     TableId table = SavedNode.table(KEY);
     Siblings dead = dead();
     n1.put(KEY, dead);
@@ -462,7 +462,7 @@ class BackupTest {
   }
 
   @Test
-  void replicaThatMissedOneTombstoneCollectionDoesNotResurrectKeys() throws IOException {
+  void replicaThatMissedOneRoundOfTombstoneGcDoesNotResurrectKeys() throws IOException {
     TableId table = SavedNode.table(KEY);
     Siblings dead = dead();
     for (Siblings held : List.of(dead, siblings(ONE))) {

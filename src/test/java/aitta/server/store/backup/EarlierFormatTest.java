@@ -34,7 +34,7 @@ class EarlierFormatTest {
 
   @ParameterizedTest
   @ValueSource(strings = {Manifest.FILE, INCREMENT})
-  void restoreRefusesTheBackupAndPointsToExportAndImport(String sample) throws IOException {
+  void restoreOfAnOldFormatFailsWithMigrationAdvice(String sample) throws IOException {
     Path file = copy(sample);
     assertThatThrownBy(() -> SavedCluster.open(List.of(home), null))
         .isInstanceOf(BackupFormatException.class)
@@ -42,11 +42,11 @@ class EarlierFormatTest {
   }
 
   /**
-   * The folder holds a backup in an old format. A new base in the same folder would make compaction
-   * delete those files.
+   * The folder holds a backup in an old format. If a new continuous backup were written into the
+   * same folder, compaction would delete the old files.
    */
   @Test
-  void continuousBackupDoesNotWriteIntoTheFolder() throws IOException {
+  void continuousBackupRefusesAFolderWithAnOldFormatBackup() throws IOException {
     Path file = copy(INCREMENT);
     Path truncated = file.resolveSibling("0000000001-0000000002-20261230T004054.225Z.zst");
     Files.write(truncated, new byte[3]);

@@ -76,7 +76,7 @@ class RestoreIntoEventualBucketTest {
   }
 
   @Test
-  void reportsWhenTheNodeRequiresAStrongBucket() {
+  void restoreCommandReportsThatTheDataNeedsAStrongBucket() {
     EDGE.backend.administration.intake =
         batch ->
             CompletableFuture.completedStage(
@@ -85,9 +85,12 @@ class RestoreIntoEventualBucketTest {
     assertThat(aitta.err()).contains(DETAIL, "0 keys were written");
   }
 
-  /** The intake has no peers, routes or secrets here, so any attempt to write would throw. */
+  /**
+   * The {@link RestoreIntake} in this test has no peers, routes or secrets, so any attempt to write
+   * would throw.
+   */
   @Test
-  void aNodeRefusesABatchWithAFieldBeforeItWritesAnything() {
+  void batchWithAMapFieldIsRefusedBeforeAnythingIsWritten() {
     Key key = Key.of("plain", "a");
     DecidedRows rows = new DecidedRows();
     rows.run(objects -> objects.setValue(key, VALUE, 0));

@@ -47,7 +47,10 @@ public final class SavedNode implements ContinuousBackup.Source, AutoCloseable {
    */
   volatile Consumer<Runnable> duringCheckpoint = meanwhile -> {};
 
-  /** The feed history that is stored with each replica. A test changes it to simulate a restart. */
+  /**
+   * The record of which change feed cursors are valid, which is stored with each replica. A test
+   * changes it to simulate a restart.
+   */
   public KnownFeedPositions places = KnownFeedPositions.NONE.started(7, 0);
 
   private long events;
@@ -84,14 +87,14 @@ public final class SavedNode implements ContinuousBackup.Source, AutoCloseable {
   }
 
   /**
-   * The stored form of a tombstone garbage collection. It mirrors the record that the real replica
-   * uses.
+   * The stored form of one round of tombstone garbage collection. It mirrors the record that the
+   * real replica uses.
    */
   private record Collection(long number, long proposal, List<DeadKey> keys) {}
 
   /**
-   * Writes the state after {@code number} tombstone garbage collections, the last of which removed
-   * {@code forgotten}.
+   * Writes the state after {@code number} rounds of tombstone garbage collection. The last round
+   * removed the keys in {@code forgotten}.
    */
   public void collected(TableId table, long number, List<DeadKey> forgotten) {
     byte[] row = ColdFormat.RECORDS.encode(new Collection(number, 7, forgotten), Collection.class);
@@ -160,7 +163,8 @@ public final class SavedNode implements ContinuousBackup.Source, AutoCloseable {
   @Override
   public boolean isDiskFull() {
     if (Thread.holdsLock(backup)) {
-      throw new IllegalStateException("others would wait for the disk");
+      throw new IllegalStateException(
+          "the disk was accessed while holding the NodeBackup monitor, which would block other threads");
     }
     return diskFull;
   }

@@ -102,16 +102,16 @@ final class FakeOwners {
   }
 
   /**
-   * Makes owners redeliver everything to a reader that comes from another owner, as they do before
-   * their first anti-entropy exchange.
+   * Makes an owner deliver all its changes again to a client whose cursor comes from another owner.
+   * Real owners do this until their first anti-entropy exchange.
    */
   void withoutMatches() {
     hasMatches = false;
   }
 
   /**
-   * Translates a reader's position into an index in this owner's writes. The reader has received
-   * every write before that index.
+   * Converts a client's feed position into an index in this owner's list of writes. The client has
+   * received every write before that index.
    */
   private int from(Owner owner, FeedPosition after, int next) {
     if (after.start() == 0 || after.start() == owner.start) {
@@ -119,9 +119,9 @@ final class FakeOwners {
     }
     Owner other =
         owners.values().stream().filter(one -> one.start == after.start()).findFirst().get();
-    Set<Write> told = new HashSet<>(other.taken.subList(0, (int) after.complete()));
+    Set<Write> delivered = new HashSet<>(other.taken.subList(0, (int) after.complete()));
     int from = 0;
-    while (hasMatches && from < next && told.contains(owner.taken.get(from))) {
+    while (hasMatches && from < next && delivered.contains(owner.taken.get(from))) {
       from++;
     }
     return from;

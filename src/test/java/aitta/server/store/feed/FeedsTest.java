@@ -122,21 +122,21 @@ class FeedsTest {
   private Feed.Batch all(FeedPosition since) throws Exception {
     Feed feed = feed(open(since, Duration.ZERO));
     List<Feed.Line> lines = new ArrayList<>();
-    for (Feed.Batch news = next(feed); ; news = next(feed)) {
-      lines.addAll(news.lines());
-      if (news.isLast()) {
+    for (Feed.Batch batch = next(feed); ; batch = next(feed)) {
+      lines.addAll(batch.lines());
+      if (batch.isLast()) {
         return new Feed.Batch(lines, true);
       }
     }
   }
 
-  private static FeedPosition cursor(Feed.Batch news) {
-    Feed.Line last = news.lines().get(news.lines().size() - 1);
+  private static FeedPosition cursor(Feed.Batch batch) {
+    Feed.Line last = batch.lines().get(batch.lines().size() - 1);
     return ((Feed.Checkpoint) last).cursor().positions().get(0);
   }
 
-  private static List<String> keys(Feed.Batch news) {
-    return news.lines().stream()
+  private static List<String> keys(Feed.Batch batch) {
+    return batch.lines().stream()
         .filter(Feed.Change.class::isInstance)
         .map(line -> ((Feed.Change) line).changed().key().encodedName())
         .toList();
@@ -147,9 +147,9 @@ class FeedsTest {
     Feed feed = feed(open(FeedPosition.NOW, Duration.ofHours(1)));
     assertThat(cursor(next(feed))).as("the initial cursor").isNotNull();
     for (int i = 0; i < 20; i++) {
-      CompletableFuture<Feed.Batch> news = feed.next().toCompletableFuture();
+      CompletableFuture<Feed.Batch> batch = feed.next().toCompletableFuture();
       write("k" + i);
-      List<String> received = new ArrayList<>(keys(news.get(30, TimeUnit.SECONDS)));
+      List<String> received = new ArrayList<>(keys(batch.get(30, TimeUnit.SECONDS)));
       while (received.isEmpty()) { // the batch held only a cursor
         received.addAll(keys(next(feed)));
       }
@@ -169,9 +169,12 @@ class FeedsTest {
     assertThat(keys(all(cursor(all)))).containsExactly("k2");
   }
 
-  /** Pending hints and anti-entropy exchanges disqualify an owner only for eventual buckets. */
+  /**
+   * An owner with pending hints or anti-entropy exchanges is avoided for feeds of eventual buckets,
+   * but not for feeds of strong buckets.
+   */
   @Test
-  void strongBucketIsReadFromAnOwnerThatLacksEventualVersions() throws Exception {
+  void strongBucketFeedUsesAnOwnerWhoseEventualReplicaIsStale() throws Exception {
     isStrong = true;
     write("k");
     assertThat(keys(all(FeedPosition.BEGINNING))).containsExactly("k");
@@ -186,7 +189,7 @@ class FeedsTest {
   }
 
   @Test
-  void feedIsRefusedForExpiredCursorUnavailableOwnerOrOverload() throws Exception {
+  void feedThatCannotOpenReportsTheReason() throws Exception {
     refusal = PeerMessage.Reason.FORGOTTEN;
     assertThat(open(FeedPosition.BEGINNING, Duration.ZERO)).isEqualTo(FeedOutcome.Expired.INSTANCE);
     refusal = PeerMessage.Reason.ROLLED_BACK;

@@ -23,7 +23,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Tests the readers of one bucket against owners that respond late, out of order, or not at all.
+ * Tests the change feeds of several clients of one bucket, against owners that respond late, out of
+ * order, or not at all.
  */
 class FollowedBucketTest {
   private static final List<NodeId> NODES =
@@ -193,7 +194,10 @@ class FollowedBucketTest {
     assertThat(client.known).hasSize(600);
   }
 
-  /** Returns a client that has read part of a range from the first owner. */
+  /**
+   * Returns a client that has received only some of the 3,000 changes in a range, all from the
+   * first owner.
+   */
   private Client behind() {
     for (int i = 0; i < 3000; i++) {
       write(0, "k" + i);
@@ -216,7 +220,7 @@ class FollowedBucketTest {
   }
 
   @Test
-  void laggingReaderResumesOnTheSameOwnerThroughAnotherNode() {
+  void laggingClientResumesOnTheSameOwnerThroughAnotherNode() {
     Client client = behind();
     owners = List.of(NODES.get(1), NODES.get(2), NODES.get(0));
     readOn(client);
@@ -224,7 +228,7 @@ class FollowedBucketTest {
   }
 
   @Test
-  void laggingReaderRestartsTheRangeIfItsOwnerIsUnreachable() {
+  void laggingClientRereadsTheRangeIfItsOwnerIsUnreachable() {
     Client client = behind();
     int before = client.received;
     owners = NODES.subList(1, 3);
@@ -233,11 +237,11 @@ class FollowedBucketTest {
   }
 
   /**
-   * The position of the shared fetcher claims that the whole range has been read, which is not true
-   * for the lagging reader.
+   * A cursor of the shared fetcher states that all changes of the range have been read. The lagging
+   * client has not read them all, so it must not receive that cursor.
    */
   @Test
-  void laggingReaderDoesNotAdoptThePositionOfASharedFetcherItHasPassed() {
+  void cursorOfALaggingClientDoesNotSkipUnreadChanges() {
     Client waiting = new Client("", FeedPosition.NOW);
     write(0, "k");
     waiting.open(Duration.ofHours(1));
@@ -256,7 +260,7 @@ class FollowedBucketTest {
   }
 
   @Test
-  void feedOpensAfterOneTimeoutIfTheCursorOwnerIsUnresponsive() {
+  void unresponsiveOwnerDelaysOpeningAFeedByOnlyOneTimeout() {
     NodeId silent = NODES.get(0);
     List<Integer> many = IntStream.range(0, 100).boxed().toList();
     List<FeedPosition> places =
@@ -312,7 +316,7 @@ class FollowedBucketTest {
   }
 
   @Test
-  void sharedFetcherStopsWhenItsLastReaderCloses() {
+  void fetchingStopsWhenTheLastClientDisconnects() {
     Client client = new Client("", FeedPosition.NOW);
     client.open(Duration.ofHours(1));
     settle();
@@ -336,7 +340,7 @@ class FollowedBucketTest {
 
   /** The former leader sends no notifications while it recovers from a lost disk. */
   @Test
-  void notificationFromANewLeaderFetchesTheChangeWithOneRequestToIt() {
+  void changeIsFetchedFromTheNewLeaderAfterItsNotification() {
     makeStrong();
     Client client = waitingInStrongBucket();
     leader = NODES.get(1);
@@ -349,7 +353,7 @@ class FollowedBucketTest {
   }
 
   @Test
-  void readerOfAStrongBucketCatchesUpWhileTheFormerLeaderRefuses() {
+  void clientOfAStrongBucketCatchesUpAfterALeaderChange() {
     makeStrong();
     waitingInStrongBucket();
     leader = NODES.get(1);
@@ -366,7 +370,7 @@ class FollowedBucketTest {
   }
 
   @Test
-  void thousandCaughtUpReadersShareOneFetchRequest() {
+  void thousandCaughtUpClientsShareOneFetchRequest() {
     List<Client> clients = new ArrayList<>();
     for (int i = 0; i < 1000; i++) {
       Client client = new Client("k" + (1000 + i), FeedPosition.NOW);
@@ -390,7 +394,7 @@ class FollowedBucketTest {
   }
 
   @Test
-  void slowReaderSwitchesToPrivateFetchersAndMissesNoChange() {
+  void slowClientMissesNoChangeWhenItsBufferFills() {
     Client slow = new Client("", FeedPosition.NOW);
     Client quick = new Client("", FeedPosition.NOW);
     slow.open(Duration.ofHours(1));
@@ -465,7 +469,7 @@ class FollowedBucketTest {
   }
 
   @Test
-  void readersWaitWhenTheMemoryBudgetIsFullAndMissNoChange() {
+  void clientsMissNoChangeWhenTheMemoryBudgetIsExhausted() {
     for (int i = 0; i < 3000; i++) {
       write(i % RANGES, "key-" + i);
     }
@@ -534,13 +538,13 @@ class FollowedBucketTest {
 
   @ParameterizedTest
   @ValueSource(longs = {0, 1000, 2000, 3000, 4000, 5000})
-  void readersConvergeToTheOwnersStateUnderRandomFaults(long firstSeed) {
+  void clientsConvergeToTheOwnersStateUnderRandomFaults(long firstSeed) {
     for (long seed = firstSeed; seed < firstSeed + 50; seed++) {
       new FollowedBucketTest().run(new Random(seed), "seed " + seed);
     }
   }
 
-  private void run(Random random, String story) {
+  private void run(Random random, String description) {
     List<Client> clients = new ArrayList<>();
     for (String prefix : List.of("", "", "1", "12", "")) {
       clients.add(new Client(prefix, FeedPosition.BEGINNING));
@@ -560,7 +564,7 @@ class FollowedBucketTest {
       Map<String, Long> expected = new HashMap<>();
       ranges.forEach(range -> expected.putAll(range.newest()));
       expected.keySet().removeIf(key -> !key.startsWith(client.prefix));
-      assertThat(client.known).as(story).isEqualTo(expected);
+      assertThat(client.known).as(description).isEqualTo(expected);
     }
   }
 
@@ -627,7 +631,7 @@ class FollowedBucketTest {
   }
 
   @Test
-  void emittedCursorsNeverContainTheRelativePositionNow() {
+  void cursorIsSentOnlyOnceEveryRangeHasAFixedFeedPosition() {
     Client client = new Client("", FeedPosition.NOW);
     client.open(Duration.ofHours(1));
     collect();

@@ -58,7 +58,7 @@ class WatchersTest {
   }
 
   @Test
-  void reportsFirstChangeImmediatelyAndBatchesChangesBetweenPolls() {
+  void changesBetweenTwoPollsAreReportedInOneResponse() {
     follow("b");
     assertThat(news())
         .as("the first response marks all ranges as changed")
@@ -85,7 +85,7 @@ class WatchersTest {
   }
 
   @Test
-  void idlePollGetsAnEmptyResponseAndInactiveWatcherIsDropped() {
+  void watcherThatStopsPollingIsDropped() {
     follow("b");
     news();
     watchers.expirePolls();
@@ -114,8 +114,8 @@ class WatchersTest {
   }
 
   /**
-   * Even if messages are lost or superseded, each changed range is reported, or its whole slot is
-   * reported as changed.
+   * Even if messages are lost or superseded, every change is reported: either as its exact range,
+   * or as a possible change in all ranges of its bucket.
    */
   @Test
   void noChangeIsMissedWhenMessagesAreLost() {
@@ -124,8 +124,8 @@ class WatchersTest {
     }
   }
 
-  private void run(Random random, String story) {
-    Set<Integer> owed = new HashSet<>();
+  private void run(Random random, String description) {
+    Set<Integer> unreported = new HashSet<>();
     List<String> buckets = List.of("b", "c", "d");
     slots.set(Watchers.slotOf("b"));
     ask();
@@ -141,26 +141,27 @@ class WatchersTest {
           int range = random.nextInt(4);
           signals.changed(range, Key.of(bucket, "k"));
           if (slots.get(slot)) {
-            owed.add(slot * 4 + range);
+            unreported.add(slot * 4 + range);
           }
         }
         default -> {
           if (answer != null) {
-            paid(owed, news());
+            removeReported(unreported, news());
           }
         }
       }
     }
     for (int i = 0; i < 3 && answer != null; i++) {
-      paid(owed, news());
+      removeReported(unreported, news());
     }
-    assertThat(owed).as(story).isEmpty();
+    assertThat(unreported).as(description).isEmpty();
   }
 
-  private static void paid(Set<Integer> owed, Map<Integer, BitSet> news) {
+  private static void removeReported(Set<Integer> unreported, Map<Integer, BitSet> news) {
     new HashMap<>(news)
         .forEach(
             (slot, ranges) ->
-                owed.removeIf(one -> one / 4 == slot && (ranges == null || ranges.get(one % 4))));
+                unreported.removeIf(
+                    one -> one / 4 == slot && (ranges == null || ranges.get(one % 4))));
   }
 }

@@ -178,7 +178,7 @@ class ListingRoundTest {
   }
 
   @Test
-  void reinstatedSlowNodeDoesNotReclaimARangeItReportedMissing() {
+  void lateResponseOfASlowNodeKeepsRowsOfARangeServedElsewhere() {
     ListingRound round = round(10, List.of(List.of(A, B), List.of(A, C)));
     round.nextRequests();
     round.onResponse(1, rows("k2", List.of(1), "k0"));
@@ -230,7 +230,7 @@ class ListingRoundTest {
   }
 
   @Test
-  void deadlineReturnsAPartialPageOrFailsIfThereWasNoProgress() {
+  void deadlineYieldsAPartialPageOnlyIfTheListingMadeProgress() {
     ListingRound round = round(10, List.of(List.of(A), List.of(B)));
     round.nextRequests();
     round.onResponse(1, rows("", List.of(), "k1", "k5"));

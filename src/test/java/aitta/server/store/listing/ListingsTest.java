@@ -99,7 +99,7 @@ class ListingsTest {
   @Test
   void pageFailsAtTheDeadlineIfNoOwnerServesARange() throws Exception {
     ListOutcome outcome = list(SELF, Integer.MAX_VALUE, Duration.ofMillis(300));
-    // The message depends on whether the deadline falls between two rounds or while a request is
+    // The message depends on whether the deadline falls between two attempts or while a request is
     // outstanding.
     assertThat(((ListOutcome.Incomplete) outcome).detail()).containsAnyOf("range 0", "owners [a]");
   }

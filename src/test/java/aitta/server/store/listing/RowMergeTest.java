@@ -214,7 +214,7 @@ class RowMergeTest {
   }
 
   @Test
-  void bucketSizesAreSummedAcrossRangesAndNeverSplitBetweenPages() {
+  void bucketSizeCoversAllRangesEvenAtAPageBoundary() {
     for (int range = 0; range < 3; range++) {
       index(range, "b", "many\0", "\2\7");
     }

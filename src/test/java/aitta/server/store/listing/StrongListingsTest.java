@@ -81,7 +81,7 @@ class StrongListingsTest {
   }
 
   @Test
-  void strongBucketIsListedByLeadersEvenWithoutAQuorumRequest() {
+  void strongBucketIsAlwaysListedByItsRaftLeaders() {
     assertThat(list(Spread.BY_TAG, Show.KEYS)).isEqualTo(new ListOutcome.Page(List.of(), null));
     assertThat(asked).singleElement().matches(ListRows::ledOnly);
     assertThat(asked.get(0).ranges()).hasSize(RANGES);
@@ -103,7 +103,8 @@ class StrongListingsTest {
   }
 
   /**
-   * With repeated hedging, a leader that needs a third of the timeout would never get to respond.
+   * Each hedge restarts the page. With repeated hedging, a leader that needs a third of the timeout
+   * would never get to respond.
    */
   @Test
   void requestToASlowLeaderIsHedgedAtMostOnce() {
@@ -115,8 +116,8 @@ class StrongListingsTest {
   }
 
   /**
-   * Without a response, a consistency change that waits for this listing would keep the bucket
-   * closed.
+   * If the listing never responded, a consistency change that waits for it would block the bucket
+   * forever.
    */
   @Test
   void listingRespondsEvenIfItsCoordinatorCrashes() {

@@ -10,7 +10,8 @@ import aitta.core.version.Version;
 import org.junit.jupiter.api.Test;
 
 /**
- * Tests that orphaned siblings are re-imported unless a tombstone for them may have been collected.
+ * Tests that the siblings in a removed node's old data directory are re-imported, unless they may
+ * have been deleted by a tombstone that has since been garbage-collected.
  */
 class ReimportDecisionTest {
   private static final long CUT_OFF = 1; // writer id of the removed node
@@ -40,7 +41,7 @@ class ReimportDecisionTest {
   }
 
   @Test
-  void siblingsThatOwnersKnowAreSkipped() {
+  void siblingsThatTheOwnersAlreadyHaveAreSkipped() {
     Siblings old = written(Siblings.EMPTY, new Dot(CUT_OFF, 1), OLD);
     assertThat(offer(old, old, 3, 9)).isEqualTo(ReimportDecision.KNOWN);
     assertThat(offer(old, written(old, new Dot(OTHER, 1), YOUNG), 3, 9))
@@ -57,7 +58,9 @@ class ReimportDecisionTest {
     assertThat(offer(old, Siblings.EMPTY, 0, 0)).isEqualTo(ReimportDecision.WANTED);
   }
 
-  /** The owners may have stored the version, deleted it, and then collected the tombstone. */
+  /**
+   * The owners may have stored the version, deleted it, and then garbage-collected the tombstone.
+   */
   @Test
   void oldVersionIsNotReimportedIfItsTombstoneMayHaveBeenCollected() {
     Siblings old = written(Siblings.EMPTY, new Dot(OTHER, 1), OLD);

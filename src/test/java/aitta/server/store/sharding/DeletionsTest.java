@@ -98,7 +98,7 @@ class DeletionsTest {
   }
 
   @Test
-  void deletionContinuesAndIsVisibleWithoutTheNodeThatAcceptedIt() {
+  void deletionContinuesWhenTheNodeThatAcceptedItIsUnreachable() {
     String id = startHeld();
     originIsReachable = false;
     assertThat(report(id).state()).isEqualTo(State.RUNNING);
@@ -153,7 +153,7 @@ class DeletionsTest {
   }
 
   @Test
-  void deletionWhoseEntityWasLostIsReportedAsFailedAndNotResumed() {
+  void deletionFailsPermanentlyWhenItsEntityStops() {
     String id = startHeld();
     running.remove(id).<Object>unsafeUpcast().tell(PoisonPill.getInstance());
     time.settle();
@@ -178,7 +178,7 @@ class DeletionsTest {
   }
 
   @Test
-  void deletionAtASilentEntityHasNoKnownStateAndFreesItsSlot() {
+  void unresponsiveDeletionNoLongerCountsTowardsTheConcurrencyLimit() {
     String id = startHeld();
     IntStream.range(1, DeletionDispatcher.MAX_RUNNING).forEach(i -> start());
     assertThat(result(deletions.start("b", "p", "b\0q"))).isEqualTo(new NodeReply.Given<>(null));
@@ -190,7 +190,7 @@ class DeletionsTest {
   }
 
   @Test
-  void unknownIdIsNotFoundAndLeavesNoEntity() {
+  void lookupOfAnUnknownIdLeavesNoEntityRunning() {
     assertThat(report("n1.7-sharded")).isNull();
     assertThat(shard).singleElement().isInstanceOf(ClusterSharding.Passivate.class);
     assertThat(report("n1.7")).isNull();
@@ -198,7 +198,7 @@ class DeletionsTest {
   }
 
   @Test
-  void oldestFinishedEntityIsPassivatedAtTheLimit() {
+  void oldestFinishedEntityIsPassivatedWhenTooManyReportsAreKept() {
     String oldest = start();
     IntStream.range(0, DeletionDispatcher.MAX_KEPT).forEach(i -> start());
     assertThat(shard).containsExactly(new ClusterSharding.Passivate<>(running.get(oldest)));
@@ -227,7 +227,7 @@ class DeletionsTest {
   }
 
   @Test
-  void deletionDoesNotContinueAfterALongPause() {
+  void deletionDoesNotContinueAfterALongProcessPause() {
     String id = startHeld();
     pausedNanos.set(DeletionRunner.STALL_TIMEOUT.toNanos() + 1);
     release();

@@ -87,12 +87,12 @@ class ShardedEntitiesTest {
   }
 
   @Test
-  void everyRangeGetsASteward() {
+  void tombstoneGcIsScheduledForEveryRange() {
     await().atMost(Duration.ofSeconds(60)).until(() -> COLLECTED.size() == RANGES);
   }
 
   @Test
-  void deletionRunsAsAnEntityAndIsPassivatedWhenForgotten() {
+  void finishedDeletionEntityIsPassivatedByAForgetMessage() {
     BUCKET.put("p1");
     DeletionJob job = new DeletionJob("n1.1", "b", "p", "b\0q", 1).sharded();
     RecipientRef<BulkDeletion.Command> entity =
@@ -102,9 +102,9 @@ class ShardedEntitiesTest {
             .orElseThrow();
     TestProbe<BulkDeletion.Response> origin = kit.createTestProbe();
     entity.tell(new BulkDeletion.Offer(job, origin.ref()));
-    ActorRef<BulkDeletion.Command> incarnation =
+    ActorRef<BulkDeletion.Command> entityActor =
         origin.expectMessageClass(BulkDeletion.Ready.class).entity();
-    incarnation.tell(BulkDeletion.Run.INSTANCE);
+    entityActor.tell(BulkDeletion.Run.INSTANCE);
     await()
         .until(
             () ->
@@ -113,13 +113,13 @@ class ShardedEntitiesTest {
                     .equals(new BulkDeletion.Progress(job.report(State.DONE, 1, null))));
 
     entity.tell(BulkDeletion.Forget.INSTANCE);
-    origin.expectTerminated(incarnation);
+    origin.expectTerminated(entityActor);
     entity.tell(new BulkDeletion.GetProgress(origin.ref()));
     origin.expectMessage(BulkDeletion.Unknown.INSTANCE);
   }
 
   @Test
-  void messagesSurviveSerializationUnderTheirManifests() throws Exception {
+  void entityMessagesSurviveASerializationRoundTrip() throws Exception {
     DeletionJob job = new DeletionJob("n1.1", "b", "p\u00ff", "b\0q", 1);
     ActorRef<BulkDeletion.Response> replyTo = kit.<BulkDeletion.Response>createTestProbe().ref();
     Map<String, Object> samples =

@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Test;
  * fresh leader, which knows only the stored rows.
  */
 class AtMostOnceTest {
-  private static final Request.DedupId PLACE = new Request.DedupId(7, 20, 3);
+  private static final Request.DedupId DEDUP_ID = new Request.DedupId(7, 20, 3);
 
   private final DecidedRows rows = new DecidedRows();
   private final AtomicBoolean isDiskFull = new AtomicBoolean();
@@ -83,29 +83,29 @@ class AtMostOnceTest {
   }
 
   @Test
-  void commandsRunInOrderAndFailIndividually() {
+  void failingCommandDoesNotStopTheRestOfThePipeline() {
     assertThat(replies("SET a 1", "LPUSH a x", "INCR a", "GET a"))
         .matches("\\+OK -WRONGTYPE .* :2 \\$1 2");
   }
 
   @Test
-  void repeatedPipelineReturnsTheSameRepliesAndRunsNothingAgain() {
+  void retriedPipelineGetsItsStoredRepliesWithoutRunningAgain() {
     Request.RunCommands request = pipeline(Collections.nCopies(500, "INCR a"));
-    String first = replies(request.at(PLACE));
+    String first = replies(request.at(DEDUP_ID));
     assertThat(first).startsWith(":1 :2 ").endsWith(" :500");
-    // this request's reply is stored in the same row as the reply for PLACE
+    // This request's reply is stored in the same row as the first request's reply.
     replies(pipeline(List.of("INCR b")).at(new Request.DedupId(7, 21, 1)));
-    assertThat(replies(request.at(PLACE.repeated()))).isEqualTo(first);
+    assertThat(replies(request.at(DEDUP_ID.repeated()))).isEqualTo(first);
     assertThat(replies("GET a")).isEqualTo("$3 500");
   }
 
   @Test
-  void repeatedPipelineEndsWhereTheFirstLeaderEndedIt() {
+  void retriedPipelineStopsAtTheSameCommandAsItsFirstAttempt() {
     Request.RunCommands request = pipeline(List.of("INCR a", "INCR a"));
     hasTime = () -> false;
-    assertThat(replies(request.at(PLACE))).isEqualTo(":1");
+    assertThat(replies(request.at(DEDUP_ID))).isEqualTo(":1");
     hasTime = () -> true;
-    assertThat(replies(request.at(PLACE.repeated()))).isEqualTo(":1");
+    assertThat(replies(request.at(DEDUP_ID.repeated()))).isEqualTo(":1");
     assertThat(replies("GET a")).isEqualTo("$1 1");
   }
 
@@ -114,44 +114,44 @@ class AtMostOnceTest {
     String job = "x".repeat(AtMostOnce.MAX_WRITE_BYTES / 3);
     replies("RPUSH jobs " + String.join(" ", Collections.nCopies(5, job)));
     Request.RunCommands request = pipeline(Collections.nCopies(5, "LPOP jobs"));
-    String first = replies(request.at(PLACE));
+    String first = replies(request.at(DEDUP_ID));
     assertThat(first.split(" ")).filteredOn(job::equals).hasSize(2);
-    assertThat(replies(request.at(PLACE.repeated()))).isEqualTo(first);
+    assertThat(replies(request.at(DEDUP_ID.repeated()))).isEqualTo(first);
     assertThat(replies("LLEN jobs")).isEqualTo(":3");
   }
 
   @Test
-  void poppedValueOfTheMaximumSizeIsStoredUntilTheNextRequest() {
+  void maximumSizeReplyIsKeptForRetriesUntilTheNextRequest() {
     replies("RPUSH jobs " + "x".repeat(1 << 20) + " b");
     Request.RunCommands pop = pipeline(List.of("LPOP jobs"));
-    String job = replies(pop.at(PLACE));
-    assertThat(replies(pop.at(PLACE.repeated()))).hasSizeGreaterThan(1 << 20).isEqualTo(job);
-    assertThat(replies(pop.at(PLACE.next()))).isEqualTo("$1 b");
+    String job = replies(pop.at(DEDUP_ID));
+    assertThat(replies(pop.at(DEDUP_ID.repeated()))).hasSizeGreaterThan(1 << 20).isEqualTo(job);
+    assertThat(replies(pop.at(DEDUP_ID.next()))).isEqualTo("$1 b");
     assertThat(rows.ofObjects()).allMatch(row -> rows.get(row).length < 1 << 20);
   }
 
   @Test
-  void repliesAreStoredEvenIfThePipelineFillsTheEntry() {
+  void repliesAreStoredEvenIfThePipelineFillsTheRaftEntry() {
     List<String> commands = new ArrayList<>();
     commands.add("SETRANGE large " + (Transaction.MAX_BYTES - 10_000) + " x");
     IntStream.range(0, 500).forEach(i -> commands.add("INCR key" + i));
-    String first = replies(pipeline(commands).at(PLACE));
+    String first = replies(pipeline(commands).at(DEDUP_ID));
     assertThat(first.split(" ")).hasSizeBetween(20, 500);
-    assertThat(replies(pipeline(commands).at(PLACE.repeated()))).isEqualTo(first);
+    assertThat(replies(pipeline(commands).at(DEDUP_ID.repeated()))).isEqualTo(first);
   }
 
   @Test
-  void commandWhoseReplyIsTooLargeToStoreEndsThePipelineAndRunsOnlyOnce() {
+  void commandRunsOnlyOnceEvenIfItsReplyIsTooLargeToStore() {
     replies("RPUSH jobs " + "x".repeat(RetryReplies.MAX_STORED_BYTES) + " b c");
     Request.RunCommands request = pipeline(List.of("LPOP jobs", "LPOP jobs"));
-    assertThat(replies(request.at(PLACE))).endsWith("xx");
-    assertThat(((Outcome.QuorumNotMet) run(request.at(PLACE.repeated()))).leavesEffectUnknown())
+    assertThat(replies(request.at(DEDUP_ID))).endsWith("xx");
+    assertThat(((Outcome.QuorumNotMet) run(request.at(DEDUP_ID.repeated()))).leavesEffectUnknown())
         .isFalse();
     assertThat(replies("LLEN jobs")).isEqualTo(":2");
   }
 
   @Test
-  void pipelineEndsBeforeTheEntryIsFull() {
+  void pipelineStopsBeforeACommandThatWouldOverflowTheRaftEntry() {
     int offset = 6 << 20;
     assertThat(
             replies(

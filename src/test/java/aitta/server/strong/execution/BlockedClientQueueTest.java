@@ -81,18 +81,18 @@ class BlockedClientQueueTest {
         : reply.id() + " nothing yet";
   }
 
-  private static Request.Waiter waiter(long client, long back) {
-    return new Request.Waiter(client, 1, Request.Waiter.FOR_EVER, 0, back);
+  private static Request.Waiter waiter(long client, long replyId) {
+    return new Request.Waiter(client, 1, Request.Waiter.FOR_EVER, 0, replyId);
   }
 
   @Test
   void delayedFirstAttemptCannotAcquireALockThatItsRetryWasDenied() {
-    Request.DedupId place = new Request.DedupId(7, 20, 3);
+    Request.DedupId dedupId = new Request.DedupId(7, 20, 3);
     Request.RunCommands lock = command(null, "SETNX", "jobs", "late");
     replica.run(command(null, "SET", "jobs", "other"));
-    assertThat(text(replica.run(lock.at(place.repeated())))).isEqualTo(":0\r\n");
+    assertThat(text(replica.run(lock.at(dedupId.repeated())))).isEqualTo(":0\r\n");
     replica.run(command(null, "DEL", "jobs"));
-    replica.run(lock.at(place));
+    replica.run(lock.at(dedupId));
     assertThat(text(replica.run(command(null, "EXISTS", "jobs")))).isEqualTo(":0\r\n");
   }
 
@@ -164,20 +164,20 @@ class BlockedClientQueueTest {
   @Test
   void retriedWriteIsExecutedOnlyOnce() throws InterruptedException {
     replica.run(command(null, "DEL", "n"));
-    Request.DedupId place = new Request.DedupId(7, 20, 3);
+    Request.DedupId dedupId = new Request.DedupId(7, 20, 3);
     Request.RunCommands add = command(null, "INCR", "n");
     Request.RunCommands set = command(null, "SET", "n", "5");
-    ask(1, SELF, add.at(place));
+    ask(1, SELF, add.at(dedupId));
     assertThat(next()).isEqualTo("1 :1 ");
-    ask(2, SELF, add.at(place));
+    ask(2, SELF, add.at(dedupId));
     assertThat(next()).isEqualTo("2 :1 ");
     ask(3, SELF, set.at(new Request.DedupId(7, 17, 9)));
     assertThat(next()).isEqualTo("3 +OK ");
-    ask(4, SELF, add.at(place.next()));
+    ask(4, SELF, add.at(dedupId.next()));
     assertThat(next()).isEqualTo("4 :6 ");
     ask(5, SELF, set.at(new Request.DedupId(7, 17, 9)));
     assertThat(next()).isEqualTo("5 +OK ");
-    ask(6, SELF, add.at(place)); // a stale duplicate, superseded by request 4
+    ask(6, SELF, add.at(dedupId)); // a stale duplicate, superseded by request 4
     assertThat(next()).isEqualTo("6 nothing yet");
     ask(7, SELF, command(null, "GET", "n"));
     assertThat(next()).isEqualTo("7 $1 6 ");

@@ -53,7 +53,7 @@ class DamagedOnlyCopyTest {
   private RaftReplicaUnderTest replica;
   private volatile Predicate<String> isDamaged = row -> false;
   private volatile boolean canDrop = true;
-  private volatile TableId withDamagedMark; // the table whose mark is corrupt, or null
+  private volatile TableId withDamagedMark; // the table whose metadata is corrupt, or null
   private volatile boolean isNothingApplied;
   private Members members = new Members(1, List.of(RaftReplicaUnderTest.SELF), List.of());
   private int keysOfRedis;
@@ -142,7 +142,8 @@ class DamagedOnlyCopyTest {
     isDamaged =
         row -> {
           if (row.matches("(?s)\0Sf.*field999") && reads.incrementAndGet() == 1) {
-            throw new DiskFullException("breaks off before the last member", null);
+            throw new DiskFullException(
+                "simulated full disk before the last member is copied", null);
           }
           return row.matches("(?s)\0h|\0S[cn].*");
         };
@@ -197,7 +198,7 @@ class DamagedOnlyCopyTest {
   }
 
   @Test
-  void replicaStartsEvenIfItsSuccessorTableHasCorruptMetadata() {
+  void replicaStartsEvenIfAnUnusedReplacementTableHasCorruptMetadata() {
     withDamagedMark = TABLE.next();
     start(TABLE);
     assertThat(replica.write(key("new"), "1", 0)).isInstanceOf(Outcome.WriteDone.class);

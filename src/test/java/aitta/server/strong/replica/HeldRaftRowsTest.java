@@ -41,9 +41,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Tests crashes, snapshots and backups of a busy Raft replica whose latest rows the store still
- * buffers in memory. The entries are large and compacted quickly, so most of them never reach
- * RocksDB.
+ * Tests crashes, snapshots and backups of a busy Raft replica while its latest rows are still
+ * buffered in memory. The Raft entries are large and are compacted quickly, so most of them never
+ * reach RocksDB.
  */
 class HeldRaftRowsTest {
   private static final TableId TABLE = TableId.log(1);
@@ -106,8 +106,8 @@ class HeldRaftRowsTest {
   }
 
   /**
-   * Appends entries until the store buffers more than three events in memory, which it does only
-   * for Raft tables.
+   * Appends entries until the store buffers the rows of more than three events in memory. The store
+   * buffers rows like this only for Raft tables.
    */
   private void writeUntilSomeAreHeld() {
     for (int tries = 0; tries < 20; tries++) {

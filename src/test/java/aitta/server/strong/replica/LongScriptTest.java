@@ -111,7 +111,7 @@ class LongScriptTest {
   }
 
   @Test
-  void scriptThatHasWrittenCannotBeKilledButTimesOutAndRollsBack() {
+  void scriptThatHasWrittenCanBeStoppedOnlyByItsTimeout() {
     CompletableFuture<PeerMessage.PeerResponse> script = loop("redis.call('SET', 'rye', 5)");
     assertThat(run("SCRIPT", "KILL")).startsWith("-UNKILLABLE ");
     assertThat(text(outcome(script)))
@@ -146,7 +146,7 @@ class LongScriptTest {
   }
 
   @Test
-  void runningScriptIsRolledBackAndRedirectedWhenTheReplicaStops() {
+  void runningScriptIsRolledBackWhenTheReplicaStops() {
     CompletableFuture<PeerMessage.PeerResponse> script = loop("redis.call('SET', 'rye', 5)");
     system.stop(replica.actor);
     assertThat(script.join()).isInstanceOf(PeerMessage.LeaderHint.class);

@@ -56,7 +56,7 @@ class RaftReplicaPersistenceTest {
   }
 
   @Test
-  void voteIsRecordedFirstAndEachEntryIsJournalledOnce() {
+  void journalHoldsTheVoteFollowedByOneCopyOfEachEntry() {
     try (TestSystem system = TestSystem.withTestKitJournal(dir)) {
       PersistenceTestKit journal = PersistenceTestKit.create(system.kit().system());
       new RaftReplicaUnderTest(system, TABLE).write(KEY, "12", 0);
@@ -72,7 +72,7 @@ class RaftReplicaPersistenceTest {
   }
 
   @Test
-  void failedJournalWriteRestartsTheReplicaAndEveryRequestGetsAResponse() {
+  void everyRequestGetsAResponseAfterAJournalWriteFails() {
     try (TestSystem system = TestSystem.withTestKitJournal(dir)) {
       PersistenceTestKit journal = PersistenceTestKit.create(system.kit().system());
       RaftReplicaUnderTest replica = new RaftReplicaUnderTest(system, TABLE);

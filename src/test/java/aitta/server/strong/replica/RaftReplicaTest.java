@@ -79,7 +79,7 @@ class RaftReplicaTest {
   }
 
   @Test
-  void objectsOfAllBucketsAreCountedForTheStatus() {
+  void sizeOfARangeCountsTheObjectsOfAllBuckets() {
     replica.write(Key.of("barn", "rye"), "12", 0);
     replica.write(Key.of("shed", "oats"), "345", 0);
     RaftTables tables = new RaftTables(system.store(), range -> TABLE);
@@ -124,7 +124,7 @@ class RaftReplicaTest {
   }
 
   @Test
-  void replicaWithANewerEpochThanItsNodeLetsPeersVoteOnThatEpochAgain() {
+  void replicaNotifiesPeersOfAnEpochThatItsNodeHasForgotten() {
     replica.write(KEY, "12", 0);
     List<NodeId> self = List.of(RaftReplicaUnderTest.SELF);
     replica.tell(new RaftReplica.OwnersChanged(new Members(2, self, self)));
@@ -134,12 +134,12 @@ class RaftReplicaTest {
     LostRaftLogs none = new LostRaftLogs(List.of(), 1, (ranges, loss) -> {}, TableId::next);
     replica = new RaftReplicaUnderTest(system, TABLE, none, new NodeId("other"));
     await().atMost(TIMEOUT).until(() -> !replica.sent.isEmpty());
-    Message told =
+    Message notification =
         RaftFormat.decodeMessage(((PeerMessage.RaftPayload) replica.sent.peek()).message());
-    assertThat(told.body()).isEqualTo(Message.Signal.NEWER_TERM);
+    assertThat(notification.body()).isEqualTo(Message.Signal.NEWER_TERM);
 
     RaftStates other = new RaftStates();
-    other.noteDecided(TABLE.range(), told.epoch());
+    other.noteDecided(TABLE.range(), notification.epoch());
     assertThat(other.isSettled(TABLE.range(), 1)).isTrue();
     assertThat(other.isSettled(TABLE.range(), 2)).isFalse();
   }
@@ -185,7 +185,7 @@ class RaftReplicaTest {
    */
   @ParameterizedTest
   @CsvSource({"1, true", "2, false"})
-  void recoveredReplicaIsMarkedLostAgainOnlyByANewDataLoss(long loss, boolean isWhole) {
+  void recoveredReplicaIgnoresADataLossThatItHasAlreadyRecorded(long loss, boolean isWhole) {
     system.stop(replica.actor);
     replica = new RaftReplicaUnderTest(system, TABLE, lostBy(1));
     replica.write(KEY, "12", 0);

@@ -50,7 +50,8 @@ class RaftTableTest {
   @TempDir Path directory;
 
   /**
-   * Otherwise expired objects would reappear after the restart of a leader whose clock is behind.
+   * If the timestamp were lost, expired objects would reappear after the restart of a leader whose
+   * clock is behind.
    */
   @Test
   void timestampOfTheLastEntrySurvivesLogCompaction() {
@@ -73,8 +74,8 @@ class RaftTableTest {
   }
 
   /**
-   * Otherwise the log would start after the applied index, and the table could never be loaded
-   * again.
+   * If the write compacted that far, the Raft log would start after the applied index, and the
+   * table could never be loaded again.
    */
   @Test
   void staleWriteDoesNotCompactBeyondAnInstalledSnapshot() {
@@ -109,7 +110,7 @@ class RaftTableTest {
   }
 
   @Test
-  void snapshotCarriesConsumerGroupsAndLongMembersToALaggingFollower() {
+  void snapshotWithSeveralChunksReproducesTheLeadersObjects() {
     try (StateStore store = StateStore.open(directory, StateSettings.defaults())) {
       TableId leader = TableId.log(2);
       for (TableId table : List.of(leader, TABLE)) {
@@ -152,7 +153,7 @@ class RaftTableTest {
   }
 
   @Test
-  void groupOrConsumerWhoseNameCannotBeARowKeyIsAbsent() {
+  void lookupOfAnOverlongGroupOrConsumerNameFindsNothing() {
     byte[] name = new byte[RowChange.MAX_ROW_BYTES];
     try (StateStore store = StateStore.open(directory, StateSettings.defaults())) {
       execute(
@@ -167,7 +168,10 @@ class RaftTableTest {
     }
   }
 
-  /** Adds a long member to a sorted set, and delivers a new stream entry to a consumer. */
+  /**
+   * Adds a member with a very long name to a sorted set, and delivers a new stream entry to a
+   * consumer.
+   */
   private static void enqueue(ObjectStore objects, int number) {
     objects.sortedSet(JOBS).put(longMember(number), 1);
     StreamId id = new StreamId(number, 0);
@@ -181,7 +185,10 @@ class RaftTableTest {
     group.assign(id, WORKER, number, 1);
   }
 
-  /** Returns a member so long that two of them need several snapshot chunks. */
+  /**
+   * Returns a sorted set member whose name is so long that two such members need several snapshot
+   * chunks.
+   */
   private static byte[] longMember(int number) {
     return Key.utf8("j".repeat(300_000) + number);
   }

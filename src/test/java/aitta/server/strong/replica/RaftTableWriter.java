@@ -37,7 +37,10 @@ public final class RaftTableWriter {
     return store.mark(table).orElse(TableMark.NONE);
   }
 
-  /** Persists a write of the protocol, and applies the entries up to {@code committed}. */
+  /**
+   * Persists a write that the Raft protocol has requested, and applies the entries up to index
+   * {@code committed}.
+   */
   public EventBatch write(Write write, long committed) {
     events.add(write);
     EventBatch batch = events.next(state(), committed, null, Map.of());
@@ -46,7 +49,10 @@ public final class RaftTableWriter {
     return batch;
   }
 
-  /** Persists one batch for a snapshot chunk, and returns whether that completed the chunk. */
+  /**
+   * Persists one batch of row changes for a snapshot chunk, and returns whether the chunk is now
+   * fully installed.
+   */
   boolean install(byte[] from, SnapshotChunk chunk) {
     SnapshotReceiver.ReceivedChunk part =
         new SnapshotReceiver.ReceivedChunk(chunk.at(), from, chunk);

@@ -26,16 +26,13 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/**
- * Tests how the node that a blocked client is connected to renews, retries and ends the client's
- * command.
- */
+/** Tests how a blocked client's node resends, retries and ends the client's blocking command. */
 class BlockingCommandTrackerTest {
   private static final NodeId SELF = new NodeId("self");
   private static final NodeId LEADER = new NodeId("leader");
   private static final Key JOBS = Key.of("redis-0", "jobs");
   private static final Outcome JOB = new Outcome.CommandsDone(new byte[] {1});
-  private static final Outcome NOTHING = new Outcome.Blocked(List.of(), new byte[] {9});
+  private static final Outcome BLOCKED = new Outcome.Blocked(List.of(), new byte[] {9});
 
   private final ActorTestKit kit = ActorTestKit.create();
   private final NodeClock clock =
@@ -103,23 +100,24 @@ class BlockingCommandTrackerTest {
   @Test
   void blockedClientReceivesTheResultThatTheLeaderPushes() throws InterruptedException {
     begin(Request.Waiter.FOR_EVER);
-    long back = answer(NOTHING).waiter().replyId();
-    peers.tell(SELF, new PeerMessage.LeaderHint(back, List.of()));
-    // the resend uses the commands as the leader rewrote them
-    assertThat(answer(NOTHING).commands()).containsExactly(9);
-    peers.tell(SELF, new PeerMessage.Forwarded(back, JOB));
+    long replyId = answer(BLOCKED).waiter().replyId();
+    peers.tell(SELF, new PeerMessage.LeaderHint(replyId, List.of()));
+    // The resent request contains the commands that the leader returned, not the original commands.
+    assertThat(answer(BLOCKED).commands()).containsExactly(9);
+    peers.tell(SELF, new PeerMessage.Forwarded(replyId, JOB));
     assertThat(nextOutcome()).isEqualTo(JOB);
     assertThat(peers.openCount()).isZero();
   }
 
   /**
-   * The leader may have served the client with a response that was lost, so a local refusal cannot
-   * be final.
+   * The leader may already have served the client with a response that was lost. If this node then
+   * refuses the final attempt because of overload, it must retry, or the popped element would be
+   * lost.
    */
   @Test
   void finalAttemptIsRetriedAfterALocalOverloadRefusal() throws InterruptedException {
     begin(1);
-    answer(NOTHING);
+    answer(BLOCKED);
     assertThat(answer(new Outcome.Overloaded("too many")).waiter().replyId()).isZero();
     answer(JOB);
     assertThat(nextOutcome()).isEqualTo(JOB);
@@ -134,9 +132,9 @@ class BlockingCommandTrackerTest {
     begin(Request.Waiter.FOR_EVER);
     RequestActor.Submit first =
         router.expectMessageClass(RequestActor.Submit.class, Duration.ofSeconds(30));
-    long back = ((Request.RunCommands) first.request()).waiter().replyId();
-    peers.tell(SELF, new PeerMessage.LeaderHint(back, List.of()));
-    first.replyTo().tell(NOTHING);
+    long replyId = ((Request.RunCommands) first.request()).waiter().replyId();
+    peers.tell(SELF, new PeerMessage.LeaderHint(replyId, List.of()));
+    first.replyTo().tell(BLOCKED);
     answer(JOB);
     assertThat(nextOutcome()).isEqualTo(JOB);
   }
@@ -144,7 +142,7 @@ class BlockingCommandTrackerTest {
   @Test
   void commandIsResentWhenTheLeaderBecomesUnreachable() throws InterruptedException {
     begin(Request.Waiter.FOR_EVER);
-    answer(NOTHING);
+    answer(BLOCKED);
     reachable = Set.of(SELF);
     answer(new Outcome.QuorumNotMet(2, 1, "they have no leader yet"));
     assertThat(answer(JOB).waiter().number()).isEqualTo(1);
@@ -154,7 +152,7 @@ class BlockingCommandTrackerTest {
   @Test
   void commandIsResentAfterTheRequestTimeoutInCaseAResponseWasLost() throws InterruptedException {
     begin(Request.Waiter.FOR_EVER, Duration.ofMillis(100));
-    answer(NOTHING);
+    answer(BLOCKED);
     assertThat(answer(JOB).waiter().mayWait()).isTrue();
     assertThat(nextOutcome()).isEqualTo(JOB);
   }
@@ -171,16 +169,16 @@ class BlockingCommandTrackerTest {
   @Test
   void timeoutUnblockOrDisconnectEndsTheWait() throws InterruptedException {
     begin(1);
-    answer(NOTHING);
+    answer(BLOCKED);
     assertThat(answer(JOB).waiter().mayWait()).isFalse();
     assertThat(nextOutcome()).isEqualTo(JOB);
     begin(Request.Waiter.FOR_EVER);
-    answer(NOTHING);
+    answer(BLOCKED);
     clients.tell(new BlockingCommandTracker.Release(5, false));
     assertThat(answer(JOB).waiter().mayWait()).isFalse();
     assertThat(nextOutcome()).isEqualTo(JOB);
     begin(Request.Waiter.FOR_EVER);
-    answer(NOTHING);
+    answer(BLOCKED);
     clients.tell(new BlockingCommandTracker.Release(5, true));
     assertThat(nextOutcome()).isInstanceOf(Outcome.NotReady.class);
   }

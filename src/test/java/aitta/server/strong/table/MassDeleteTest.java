@@ -46,7 +46,7 @@ class MassDeleteTest {
   }
 
   @Test
-  void readingANewSortedSetDoesNotScanTombstonesOfDeletedKeys() {
+  void readingAFreshSortedSetDoesNotScanTombstonesOfDeletedKeys() {
     execute(objects -> keys(0, 20_000).forEach(key -> objects.setValue(key, new byte[1], 0)));
     execute(objects -> keys(0, 20_000).forEach(objects::delete));
 
@@ -101,9 +101,12 @@ class MassDeleteTest {
     }
   }
 
-  /** A draw searches from random positions, and the tombstone cache remembers those searches. */
+  /**
+   * Picking a random set member seeks to a random key. The cache of deleted key ranges records such
+   * seeks, and must not mark live members as deleted.
+   */
   @Test
-  void drawingAMemberNearDeletedOnesHidesNoMember() {
+  void pickingARandomSetMemberAfterDeletesHidesNoLiveMember() {
     Key key = Key.of("b", "set");
     execute(
         objects -> {

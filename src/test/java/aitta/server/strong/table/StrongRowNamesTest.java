@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 
 class StrongRowNamesTest {
   @Test
-  void rowsSortLikeTheirKeysAndDecodeToThem() {
+  void encodingPreservesTheSortOrderOfKeys() {
     byte[][] names = {{0}, {0, 0}, {0, 1}, {1}, {'a'}, {'a', 0}, {'a', 0, 0, 'm'}, {'a', 1}, {-1}};
     List<Key> keys = new ArrayList<>();
     for (String bucket : List.of("b", "b-1")) {

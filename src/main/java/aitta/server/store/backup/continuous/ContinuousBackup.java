@@ -223,7 +223,7 @@ public final class ContinuousBackup implements AutoCloseable {
   }
 
   /**
-   * Compacts old backup files once enough new ones have accumulated. Only one thread may call this
+   * Compacts old backup files once enough new files have accumulated. Only one thread may call this
    * method.
    */
   void compact() {
@@ -253,10 +253,11 @@ public final class ContinuousBackup implements AutoCloseable {
   }
 
   /**
-   * Returns whether a replica may garbage-collect tombstones. A restore can cope with one
-   * collection that has not been backed up yet, but not with two. Never blocks.
+   * Returns whether a replica may start another round of tombstone garbage collection. It may once
+   * the previous round has been backed up, because a restore can compensate for one missed round
+   * but not for two. It also may if backups have been failing for a day. Never blocks.
    *
-   * @param collection the sequence number that the new collection would have
+   * @param collection the sequence number that the new round would have
    */
   public boolean mayCollect(int range, long collection) {
     if (schedules.get() == null) {
@@ -279,8 +280,8 @@ public final class ContinuousBackup implements AutoCloseable {
   }
 
   /**
-   * Returns the state of this node's share of the named continuous backup, or null if there is no
-   * such backup.
+   * Returns this node's progress in the named continuous backup, or null if there is no such
+   * backup.
    */
   public BackupReport.Node report(String name) throws IOException {
     IncrementFolder folder = folder(name);

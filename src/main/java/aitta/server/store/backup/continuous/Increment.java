@@ -19,8 +19,8 @@ import java.util.stream.Collectors;
  * The file holds the changes made after backup {@code from}, up to and including backup {@code to}.
  * A file with {@code from == 0} holds all data and is called a base.
  *
- * @param until the time of backup {@code to} by the node's clock. The file covers the writes before
- *     that time and no later ones
+ * @param until the time of backup {@code to}, according to the node's clock. The file contains no
+ *     write made after that time
  */
 record Increment(long from, long to, Instant until) {
   private static final DateTimeFormatter TIME =
@@ -59,7 +59,7 @@ record Increment(long from, long to, Instant until) {
    * from}, up to the time {@code until}.
    *
    * @param byStart the files, grouped by {@link #from}
-   * @param from the sequence number to start after; 0 to start with a base
+   * @param from the sequence number to start after; 0 to start with a file that holds all data
    * @param to the highest sequence number that the chain may include
    */
   static List<Increment> path(

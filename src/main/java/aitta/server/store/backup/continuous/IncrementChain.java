@@ -72,8 +72,9 @@ final class IncrementChain implements AutoCloseable {
   }
 
   /**
-   * Returns the parts that the node replicated at the time of the first or the last file. Any other
-   * part moved to new owners long ago, and their backups contain it.
+   * Returns the ids of the replicas that the node held when it wrote the first or the last file;
+   * see {@link SavedPosition#part(int, boolean)}. Any other replica in the chain has moved to new
+   * owners, whose backups contain its data.
    */
   Set<Integer> held() {
     return Stream.of(readers.get(0), readers.get(readers.size() - 1))
@@ -83,8 +84,10 @@ final class IncrementChain implements AutoCloseable {
   }
 
   /**
-   * Returns the merged replica of a part, or null if no file contains the part. Parts must be
-   * requested in ascending order, and each call invalidates the previous result.
+   * Returns one replica, merged across all files, or null if no file contains it. Callers must
+   * request ascending values of {@code part}, and each call invalidates the previous result.
+   *
+   * @param part identifies the range and the engine; see {@link SavedPosition#part(int, boolean)}
    */
   Replica replica(int part) throws IOException {
     List<IncrementReader> found = new ArrayList<>();
@@ -126,16 +129,19 @@ final class IncrementChain implements AutoCloseable {
   }
 
   /**
-   * Filters deleted data out of merged strong objects. It drops the fields that are not in their
-   * object's newest state, and the objects that have no field left.
+   * Filters deleted data out of the merged rows of strong buckets. It drops each field (of a map,
+   * set or list) that is absent from the newest state of its object. It also drops each such object
+   * that has no field left.
    */
   private static final class StrongRows implements SavedRows {
     private record Found(byte[] row, Siblings siblings) {}
 
     private final SavedRows merged;
     private long lastChange; // The id of the current object's last change.
-    private Found object; // Held back until one of its fields turns out to be live.
-    private Found field; // Returned by the next call, after its object.
+    // An object's row, held back until one of the object's fields turns out to be live.
+    private Found object;
+    // The field to return on the next call, after the row of its object has been returned.
+    private Found field;
     private Found shown;
 
     StrongRows(SavedRows merged) {

@@ -12,19 +12,20 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Compacts the files of a continuous backup. It merges consecutive files so that a restore has few
- * to read, and replaces the files older than the retention period with a new base. It reads only
- * the backup folder.
+ * Compacts the files of a continuous backup. It merges consecutive files, so that a restore has few
+ * files to read. It also merges the files older than the retention period into a new base (a file
+ * with all data). It reads only the backup folder.
  *
  * @param keep the retention period: how far back a restore can go
- * @param width the number of files that are merged into one, at each of the two levels
+ * @param width the number of files that are merged into one. Merging has two levels, so the largest
+ *     merged file covers {@code width * width} incremental backups
  */
 record IncrementCompaction(IncrementFolder folder, int ranges, Duration keep, int width) {
   static final int DEFAULT_WIDTH = 32;
 
   /**
-   * The base is rewritten once that would move it forward by at least the retention period divided
-   * by this number.
+   * Limits how often the base (the file with all data) is rewritten: about this many times per
+   * retention period.
    */
   private static final int BASES_PER_RETENTION = 7;
 
@@ -40,7 +41,8 @@ record IncrementCompaction(IncrementFolder folder, int ranges, Duration keep, in
     while (!some.isEmpty()) {
       Increment merged = merge(some);
       if (merged.from() == 0) {
-        // The new base is about to become the only copy of this data.
+        // Verify the new base before deleting the old files, because it will be the only copy of
+        // their data.
         IncrementReader.verify(folder.file(merged));
         for (Increment old : complete(merged.to())) {
           if (!old.equals(merged)) {
@@ -57,13 +59,14 @@ record IncrementCompaction(IncrementFolder folder, int ranges, Duration keep, in
   }
 
   /**
-   * Returns the next files to merge, or an empty list if no compaction is due. The files are either
-   * a run of incremental backups, or the base with the files older than the retention period.
+   * Returns the next files to merge, or an empty list if no compaction is due. The result is either
+   * a run of consecutive incremental backups, or the base (the file with all data) followed by the
+   * files older than the retention period.
    */
   List<Increment> next(List<Increment> all, Instant kept) {
     Map<Long, List<Increment>> byStart = Increment.byStart(all);
-    // Several bases exist only if an older file was damaged, so compaction starts at the newest
-    // base.
+    // Start at the newest base (file with all data). Several bases exist only if an older file was
+    // damaged.
     long base =
         byStart.getOrDefault(0L, List.of()).stream().mapToLong(Increment::to).max().orElse(0);
     for (long saves = width; saves <= (long) width * width; saves *= width) {

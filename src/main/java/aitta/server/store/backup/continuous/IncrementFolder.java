@@ -25,8 +25,9 @@ import java.util.stream.Stream;
  */
 public record IncrementFolder(Path path) {
   /**
-   * The start of the trailer that ends each file: a skippable zstd frame, whose payload is the
-   * length of the preceding data.
+   * The first bytes of the trailer that ends each file. The trailer is a zstd skippable frame:
+   * these bytes are its magic number and payload size, and its 8-byte payload is the length of the
+   * preceding data.
    */
   private static final byte[] END = {0x50, 0x2a, 0x4d, 0x18, 8, 0, 0, 0};
 
@@ -80,9 +81,9 @@ public record IncrementFolder(Path path) {
   }
 
   /**
-   * Returns the most recent span in which every point in time can be restored. For example, if the
-   * files 0-1, 2-3, 0-4 and 4-5 exist, the span starts with 0-4, because 2-3 is useless without
-   * 1-2.
+   * Returns the most recent span in which every point in time can be restored. For example, suppose
+   * the folder has the files 0-1, 2-3, 0-4 and 4-5, named by the backups that they cover. File 2-3
+   * is useless without 1-2, so the span starts at backup 4.
    *
    * @return null if nothing can be restored
    */

@@ -28,7 +28,10 @@ import java.util.List;
 
 /** Sequentially reads a file that {@link IncrementWriter} wrote. Not thread-safe. */
 final class IncrementReader implements AutoCloseable {
-  /** A larger block length indicates damage, because no key with all its versions is this large. */
+  /**
+   * Maximum length of a block. A greater length indicates damage, because a block holds one key
+   * with its versions, which is never this large.
+   */
   private static final int MAX_BLOCK_BYTES = 72 << 20;
 
   /** A read operation whose failure is reported as damage to the file. */
@@ -100,7 +103,7 @@ final class IncrementReader implements AutoCloseable {
 
   private byte[] block(int length) throws IOException {
     if (length <= 0 || length > MAX_BLOCK_BYTES) {
-      throw new MalformedException("invalid block length " + length);
+      throw new MalformedException("a block has the invalid length " + length);
     }
     byte[] block = in.readNBytes(length);
     if (block.length < length) {
@@ -145,7 +148,7 @@ final class IncrementReader implements AutoCloseable {
       return ColdFormat.RECORDS.decode(block(length), Section.class);
     }
     if (in.read() >= 0) { // Reading to the end of the stream verifies the zstd checksum.
-      throw new MalformedException("unexpected data after the last section");
+      throw new MalformedException("there is unexpected data after the last section");
     }
     return null;
   }
@@ -162,8 +165,8 @@ final class IncrementReader implements AutoCloseable {
   }
 
   /**
-   * Returns the keys of the current section, including those that its tombstone garbage collection
-   * deleted. They can be read only once.
+   * Returns the keys of the current section, including those that tombstone garbage collection has
+   * removed from the replica. The keys can be read only once.
    */
   SavedRows rows() {
     SavedRows keys =

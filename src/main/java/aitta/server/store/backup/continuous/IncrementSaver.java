@@ -22,29 +22,31 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Writes this node's incremental backups into the folder of one continuous backup. Each holds the
- * changes since the previous one. Not thread-safe.
+ * Writes this node's incremental backups into the folder of one continuous backup. Each incremental
+ * backup holds the changes made since the previous incremental backup. Not thread-safe.
  */
 final class IncrementSaver {
   private static final Logger LOG = LoggerFactory.getLogger(IncrementSaver.class);
 
   /**
-   * Number of incremental backups after which {@link #chain} is reread from the folder, so that it
-   * refers to compacted files.
+   * Number of incremental backups after which {@link #chain} is reread from the folder, to pick up
+   * the files that compaction has merged.
    */
   private static final int BACKUPS_PER_LISTING = 64;
 
   /** The node's replicas, as an incremental backup reads them. */
   interface Source {
     /**
-     * Opens the current state of the replicas. A replica that has not changed since its position in
-     * {@code saved} may be omitted.
+     * Opens the current state of the replicas. A replica may be omitted if it has not changed since
+     * it was last backed up.
+     *
+     * @param saved how far each replica has been backed up
      */
     List<LiveReplica> changed(Map<Integer, SavedPosition> saved) throws IOException;
 
     /**
-     * Returns the parts that this node replicates. A part is the eventual or the strong data of one
-     * range.
+     * Returns the ids of this node's replicas. Each id stands for either the eventual or the strong
+     * data of one range; see {@link SavedPosition#part(int, boolean)}.
      */
     Set<Integer> parts();
 
@@ -61,7 +63,7 @@ final class IncrementSaver {
   /**
    * The changes of a replica that have not been backed up yet.
    *
-   * @param saved the position after which changes are written, or null to write all keys
+   * @param saved how far the replica has already been backed up, or null to write all its keys
    */
   private record Change(LiveReplica replica, Section section, SavedPosition saved) {}
 
@@ -69,7 +71,7 @@ final class IncrementSaver {
   private final Source source;
   private final Clock clock;
   private long number; // The sequence number of the last backup that wrote a file.
-  private Map<Integer, SavedPosition> places = Map.of(); // The backed-up position of each part.
+  private Map<Integer, SavedPosition> places = Map.of(); // How far each replica is backed up.
   private Instant savedUntil; // The time of the last backup. The files contain no later write.
   // The start time of the last backup. The files contain every earlier write.
   private Instant startedAt;
@@ -77,7 +79,10 @@ final class IncrementSaver {
   private long bytes; // The size of the last backup.
   private Increment mark; // The marker file that records that nothing has changed, or null.
 
-  /** The files from which the latest state is restored, starting with a base. */
+  /**
+   * The files from which the latest state is restored. The first file holds all data, and each
+   * later file holds changes.
+   */
   private List<Increment> chain;
 
   private long listedAt; // The sequence number at which the chain was last read from the folder.
@@ -115,8 +120,8 @@ final class IncrementSaver {
   }
 
   /**
-   * Refuses the folder unless its newest readable file is from this node and in this format.
-   * Compaction would otherwise delete the files of another backup.
+   * Throws unless the folder's newest readable file was written by this node in the current format.
+   * Without this check, compaction could delete the files of another backup.
    */
   private void checkOwnFolder(List<Increment> all) throws IOException {
     List<Increment> newestFirst =
@@ -163,7 +168,10 @@ final class IncrementSaver {
     return places;
   }
 
-  /** Returns the time of the last incremental backup, or null if there is no usable base yet. */
+  /**
+   * Returns the time of the last incremental backup, or null if no usable file with all data (a
+   * base) exists yet.
+   */
   Instant savedUntil() {
     return hasBase ? savedUntil : null;
   }
@@ -178,7 +186,10 @@ final class IncrementSaver {
     return bytes;
   }
 
-  /** Returns the position up to which each part has been backed up. */
+  /**
+   * Returns how far each replica has been backed up, keyed by {@link SavedPosition#part(int,
+   * boolean)}.
+   */
   Map<Integer, SavedPosition> places() {
     return places;
   }
@@ -192,14 +203,15 @@ final class IncrementSaver {
    * Checks that the latest state can still be restored: each required file exists and has its full
    * length. The contents are not read.
    *
-   * @throws BackupDamagedException if a file is lost, so that a new base is needed
+   * @throws BackupDamagedException if a file is lost, so that the next backup must write all data
    */
   void checkChain() throws IOException {
     boolean isIntact = chainEnd() == number && number < listedAt + BACKUPS_PER_LISTING;
     for (Increment one : chain) {
       isIntact = isIntact && folder.isComplete(one);
     }
-    // Compaction may replace files during a listing, so one listing does not prove a loss.
+    // List the folder twice before reporting a lost file, because compaction may replace files
+    // during a listing.
     for (int attempt = 0; attempt < 2 && !isIntact; attempt++) {
       folder.create();
       chain = folder.path(new ArrayList<>(folder.list()), Instant.MAX);
@@ -216,10 +228,13 @@ final class IncrementSaver {
     return chain.isEmpty() ? 0 : chain.get(chain.size() - 1).to();
   }
 
-  /** Writes an incremental backup. If it fails, the next one includes its changes. */
+  /**
+   * Writes an incremental backup. If that fails, the next successful backup includes the missed
+   * changes.
+   */
   void save() throws IOException {
-    // If the clock moved back, start a new base: a restore can find a base without consulting the
-    // times of earlier files.
+    // If the clock moved back, write all data again. A restore selects files by time, so it could
+    // not use a file that depends on files with later times.
     hasBase &= !clock.instant().isBefore(savedUntil);
     Map<Integer, SavedPosition> before = hasBase ? places : Map.of();
     Instant begun = clock.instant(); // The replicas contain every write before this time.
@@ -267,8 +282,8 @@ final class IncrementSaver {
   }
 
   /**
-   * Determines what to back up of a replica. The whole replica is needed if it is new, or if it may
-   * have garbage-collected keys whose deletion no file records.
+   * Determines which keys of a replica to back up. All keys are needed if the replica is new, or if
+   * garbage collection may have removed keys whose deletion no backup file records.
    *
    * @return null if the replica has not changed
    */
@@ -298,8 +313,8 @@ final class IncrementSaver {
     try (IncrementWriter writer = new IncrementWriter(folder.file(file), header)) {
       for (Change change : changes) {
         writer.begin(change.section());
-        // The changed keys are looked up again, because those of all replicas together might not
-        // fit in memory.
+        // Look up the changed keys again instead of keeping the earlier result, because the changed
+        // keys of all replicas together might not fit in memory.
         change
             .replica()
             .visit(

@@ -21,7 +21,9 @@ import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 
-/** Reads one node's share of a continuous backup as of a given point in time. */
+/**
+ * Reads the files that one node contributed to a continuous backup, as of a given point in time.
+ */
 public final class IncrementShare implements NodeShare {
   /** The time allowed for an acknowledged write to reach the tables that the backup reads. */
   private static final Duration DELAY = Duration.ofSeconds(1);
@@ -40,8 +42,9 @@ public final class IncrementShare implements NodeShare {
   }
 
   /**
-   * Opens a node's share as of the time {@code at}.
+   * Opens one node's continuous backup as of the time {@code at}.
    *
+   * @param share the folder that holds the node's files
    * @return null if the node had written no backup by then
    * @throws BackupDamagedException if a required file is missing or damaged
    */
@@ -78,23 +81,24 @@ public final class IncrementShare implements NodeShare {
   }
 
   /**
-   * Returns the time up to which a file contains every write. The time in the file's name is only
-   * an upper bound, taken after all replicas were opened. The next file or marker records when that
-   * backup, or a later one without changes, started.
+   * Returns the time up to which the files through {@code last} contain every write. The time in a
+   * file's name is only an upper bound, because it is taken after all replicas have been opened.
+   * The exact time is when the backup started, which the following file records. If later backups
+   * found no changes, their marker file gives a later time.
    */
   private static Instant savedUntil(IncrementFolder folder, List<Increment> all, Increment last)
       throws IOException {
     Instant until = null;
     for (Increment next : Increment.byStart(all).getOrDefault(last.to(), List.of())) {
-      Instant looked = next.until();
+      Instant completeUntil = next.until();
       if (!next.isMarker()) {
         try (IncrementReader reader = new IncrementReader(folder.file(next))) {
-          looked = Instant.parse(reader.header().manifest().started());
+          completeUntil = Instant.parse(reader.header().manifest().started());
         } catch (BackupDamagedException e) {
           continue; // This restore does not need the damaged file.
         }
       }
-      until = until == null || looked.isAfter(until) ? looked : until;
+      until = until == null || completeUntil.isAfter(until) ? completeUntil : until;
     }
     return (until == null ? last.until() : until).minus(DELAY);
   }

@@ -19,18 +19,24 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 
 /**
- * Sequentially writes one file of a continuous backup. Readers ignore the file until {@link
+ * Sequentially writes one file of a continuous backup. A restore ignores the file until {@link
  * #finish} has written its trailer, so no rename is needed.
  *
- * <p>The file is one checksummed zstd frame of blocks, each prefixed by its 4-byte length. The
- * manifest, which states the format version, comes first, then the secrets and the replica
- * positions. Each replica follows with a section header, its keys and an empty block. Another empty
- * block ends the frame. {@link IncrementFolder} defines the trailer.
+ * <p>The file is one checksummed zstd frame, followed by the trailer that {@link IncrementFolder}
+ * defines. The frame contains these blocks, each prefixed by its 4-byte length:
+ *
+ * <ol>
+ *   <li>the manifest, which states the format version
+ *   <li>the cluster's secrets
+ *   <li>the record of how far each replica has been backed up
+ *   <li>for each replica: a section header, one block per key, and an empty block
+ *   <li>a final empty block
+ * </ol>
  */
 final class IncrementWriter implements AutoCloseable {
   /**
-   * The base-2 logarithm of the compression window ({@code ZSTD_c_windowLog}). A reader holds one
-   * window in memory for each file that it merges.
+   * The base-2 logarithm of the compression window ({@code ZSTD_c_windowLog}). A restore or
+   * compaction holds one window in memory for each file that it merges.
    */
   private static final int WINDOW_LOG = 19;
 
@@ -68,7 +74,8 @@ final class IncrementWriter implements AutoCloseable {
   }
 
   /**
-   * Starts the section of a replica. Sections must be written in ascending order of their parts.
+   * Starts the section of a replica. Sections must be written in ascending order of {@link
+   * Section#part}, which identifies the range and the engine.
    */
   void begin(Section section) throws IOException {
     write(ColdFormat.RECORDS.encode(section, Section.class));

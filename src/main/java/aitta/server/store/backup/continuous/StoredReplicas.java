@@ -24,7 +24,10 @@ import java.util.TreeMap;
 record StoredReplicas(ContinuousBackup.Source node, NodeBackup.Identity identity, String name)
     implements IncrementSaver.Source {
 
-  /** Maps each part (the eventual or the strong data of a range) to its newest table. */
+  /**
+   * Returns the newest table of each replica, keyed by {@link SavedPosition#part(int, boolean)},
+   * which identifies the range and the engine.
+   */
   private static Map<Integer, TableId> tables(Set<TableId> all) {
     Map<Integer, TableId> newest = new TreeMap<>();
     for (TableId table : all) { // The tables are sorted, so a newer table replaces an older one.

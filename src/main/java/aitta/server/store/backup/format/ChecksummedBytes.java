@@ -29,9 +29,9 @@ public final class ChecksummedBytes {
     int length = Math.max(0, bytes.length - Long.BYTES);
     byte[] content = new Input(bytes, 0, length).getRaw(length);
     if (new Input(bytes, length, bytes.length - length).getLong() != checksum(content)) {
-      throw new MalformedException("its checksum is wrong");
+      throw new MalformedException("the stored checksum does not match the content");
     }
-    return new Input(content).expectFormat(format, "its content");
+    return new Input(content).expectFormat(format, "the backup data");
   }
 
   private static long checksum(byte[] bytes) {

@@ -10,10 +10,17 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The cluster's secrets and settings, which are stored with each node's share of a backup.
+ * The cluster's secrets and settings, which each node stores with its files of a backup.
  *
- * <p>Format 1 consists of a version byte, the number of secrets, the length-prefixed secrets, the
- * length-prefixed settings, and a CRC-32C of all preceding bytes.
+ * <p>Format 1 has these fields, in order:
+ *
+ * <ol>
+ *   <li>the format version, one byte
+ *   <li>the number of secrets
+ *   <li>each secret, prefixed by its length
+ *   <li>the settings, prefixed by their length
+ *   <li>a CRC-32C of all preceding bytes
+ * </ol>
  *
  * @param secrets the keys that sign context tokens, with the current signing key first
  * @param settings the runtime and bucket settings in their stored format, or an empty array if

@@ -14,11 +14,11 @@ import java.util.List;
 import java.util.Objects;
 
 /**
- * Describes one node's share of a backup. The manifest is written last, so a share without one is
- * incomplete.
+ * Describes the files that one node contributes to a backup, which are called the node's
+ * <em>share</em>. The manifest is written last, so a share without a manifest is incomplete.
  *
- * <p>The file has two lines: the JSON document, and the word {@code crc32c} with the checksum of
- * the first line.
+ * <p>The manifest file has two lines. The first is the JSON document. The second is the word {@code
+ * crc32c}, followed by the checksum of the first line.
  *
  * @param format the format version of the whole share, including the rows and siblings in its other
  *     files
@@ -27,7 +27,7 @@ import java.util.Objects;
  * @param node the node that wrote the share
  * @param started the start time of the backup, in RFC 3339 format
  * @param members the members of the ring
- * @param missing the members known to have no share when this share was completed
+ * @param missing the members that were known to have written no files when this node finished
  * @param files all files except the manifest
  * @param level the feature level that a version of Aitta must support to read the share
  */
@@ -52,7 +52,7 @@ public record Manifest(
   /**
    * One file of a node's backup, with its size.
    *
-   * @param path relative to the share's folder
+   * @param path relative to the folder of that node's backup
    */
   public record SavedFile(String path, long bytes) {}
 
@@ -93,10 +93,11 @@ public record Manifest(
   }
 
   /**
-   * Reads the manifest in a share's folder.
+   * Reads the manifest of one node's backup.
    *
+   * @param share the folder that holds the node's files
    * @throws BackupDamagedException if the manifest is missing or damaged
-   * @throws BackupFormatException if this version cannot read the share
+   * @throws BackupFormatException if this version cannot read the backup
    */
   public static Manifest read(Path share) throws IOException {
     Path file = share.resolve(FILE);

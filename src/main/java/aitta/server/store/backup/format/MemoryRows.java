@@ -16,9 +16,9 @@ public final class MemoryRows implements SavedRows {
   private Map.Entry<byte[], Siblings> current;
 
   /**
-   * Returns the keys that a tombstone garbage collection has deleted, each with a causal context
-   * but no versions. Merging them into a replica that was saved earlier deletes the keys there,
-   * too.
+   * Builds rows for the keys that tombstone garbage collection has removed. Each row has a causal
+   * context but no versions. Merging such a row into an older backup of a replica deletes the key's
+   * old versions there too.
    */
   public static MemoryRows forgotten(List<DeadKey> keys) {
     MemoryRows rows = new MemoryRows();

@@ -9,17 +9,21 @@ import java.time.Instant;
 import java.util.List;
 import java.util.function.BiConsumer;
 
-/** Read-only access to one node's share of a backup. Not thread-safe. */
+/**
+ * Read-only access to the files that one node contributed to a backup, which are called the node's
+ * <em>share</em>. Not thread-safe.
+ */
 public interface NodeShare extends AutoCloseable {
   Manifest manifest();
 
   ClusterSecrets secrets();
 
   /**
-   * Returns the saved replicas of a part, which is the eventual or the strong data of one range.
-   * Parts must be requested in ascending order, and each must be read before the next is requested.
+   * Returns the saved replicas of either the eventual or the strong data of one range. Callers must
+   * request ascending values of {@code part}, and read each result before requesting the next.
    *
-   * @param part see {@link aitta.server.cluster.engine.SavedPosition#part(int, boolean)}
+   * @param part identifies the range and the engine; see {@link
+   *     aitta.server.cluster.engine.SavedPosition#part(int, boolean)}
    */
   List<? extends SavedReplica> replicas(int part) throws IOException;
 
@@ -33,16 +37,17 @@ public interface NodeShare extends AutoCloseable {
   void hints(int range, BiConsumer<Key, Siblings> visitor) throws IOException;
 
   /**
-   * Reads the whole share to check its integrity.
+   * Reads all of this node's backed-up data to check its integrity.
    *
-   * @throws BackupDamagedException naming the file, if a file is damaged
+   * @throws BackupDamagedException if a file is damaged; the message names the file
    */
   void verify() throws IOException;
 
   /**
-   * Checks the files that are needed only to restore other points in time within the {@link #span}.
+   * Checks the integrity of the files that {@link #verify} skips: those needed only to restore
+   * other points in time within the {@link #span}.
    *
-   * @throws BackupDamagedException naming the file, if a file is damaged
+   * @throws BackupDamagedException if a file is damaged; the message names the file
    */
   void verifyOtherTimes() throws IOException;
 
@@ -52,7 +57,7 @@ public interface NodeShare extends AutoCloseable {
    */
   TimeSpan span() throws IOException;
 
-  /** Returns the time up to which the share contains all of the node's writes. */
+  /** Returns the time up to which the backup contains all of this node's writes. */
   Instant savedUntil();
 
   @Override

@@ -4,12 +4,12 @@ import java.io.IOException;
 
 /** One node's replica of a range, as stored in a backup. */
 public interface SavedReplica {
-  /** Returns the number of tombstone garbage collections that the replica has applied. */
+  /** Returns the number of rounds of tombstone garbage collection that the replica has applied. */
   long collections();
 
   /**
-   * Returns the replica's keys, including those that its last tombstone garbage collection deleted.
-   * Call this method only once, and before the next range is read.
+   * Returns the replica's keys, including those that its last round of tombstone garbage collection
+   * removed. Call this method only once, and before the next range is read.
    */
   SavedRows rows() throws IOException;
 }

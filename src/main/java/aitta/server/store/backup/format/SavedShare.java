@@ -30,7 +30,8 @@ import java.util.function.BiConsumer;
 import java.util.stream.Collectors;
 
 /**
- * Reads one node's share of a full backup, which consists of RocksDB checkpoints. Not thread-safe.
+ * Reads the files that one node contributed to a full backup, which are RocksDB checkpoints. Not
+ * thread-safe.
  */
 public final class SavedShare implements NodeShare {
   /** A read operation that may run into a damaged file. */
@@ -90,10 +91,10 @@ public final class SavedShare implements NodeShare {
   }
 
   /**
-   * Opens the share of a full backup in the given folder.
+   * Opens the folder that holds one node's files of a full backup.
    *
-   * @throws BackupDamagedException naming the file, if a file is missing, has the wrong length or
-   *     is unreadable
+   * @throws BackupDamagedException if a file is missing, has the wrong length or is unreadable; the
+   *     message names the file
    */
   public static SavedShare open(Path folder) throws IOException {
     if (ShareFolder.isUnfinished(folder)) {
@@ -217,7 +218,10 @@ public final class SavedShare implements NodeShare {
         });
   }
 
-  /** Runs a read and adds the share's folder to the error if it fails. */
+  /**
+   * Runs a read, and reports any storage failure as a {@link BackupDamagedException} that names the
+   * backup folder.
+   */
   private <T> T reading(Reading<T> reading) throws IOException {
     try {
       return reading.read();

@@ -10,9 +10,9 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * The folder that holds one node's share of a backup: {@code <folder>/<backup>/<node>}. It has the
- * suffix {@code .unfinished} until the share is complete. Several nodes may use the same root
- * folder.
+ * The folder that holds one node's files of a backup: {@code <folder>/<backup>/<node>}. The
+ * folder's name has the suffix {@code .unfinished} until all files are written. Several nodes may
+ * use the same root folder.
  */
 public final class ShareFolder {
   public static final String STATE = "state";

@@ -42,8 +42,8 @@ public final class BackupCoordinator {
   private static final int CHECKPOINT_MILLIS = Integer.MAX_VALUE;
 
   /**
-   * Interval between progress checks. It is far shorter than the time for which nodes wait for the
-   * coordinator.
+   * Interval between progress checks, which also serve as keep-alives. It is far shorter than the
+   * time after which a node gives up on a silent coordinator.
    */
   private static final Duration CHECK_INTERVAL = Duration.ofSeconds(30);
 
@@ -95,8 +95,8 @@ public final class BackupCoordinator {
   }
 
   /**
-   * Builds the result from the backup's first report. A null report means that no node could start
-   * the backup.
+   * Builds the response to a start request from the backup's first progress report. A null report
+   * means that no node could start the backup.
    */
   public static Started started(String name, BackupReport report) {
     return new Started(
@@ -234,8 +234,8 @@ public final class BackupCoordinator {
     waiting.removeAll(atWork);
     Step step = new Step(name, null, null);
     askAll(reachable(waiting), BackupSteps.STILL_RUNNING, step, REPORT_MILLIS);
-    // Nodes that have not responded yet get no keep-alive. If a node's request or response was
-    // lost, its backup must time out.
+    // Nodes that are still working on the step get no keep-alive. If the step's request or response
+    // was lost, the backup must time out on that node.
     ask(reachable(atWork), BackupSteps.REPORT, step, REPORT_MILLIS)
         .forEach(
             (node, report) ->

@@ -28,7 +28,8 @@ public final class BackupSteps {
    * A request to run one step of a backup.
    *
    * @param members the members of the ring; set only for the second checkpoint
-   * @param missing the members that have no share in the backup; set only for the second checkpoint
+   * @param missing the members whose data is missing from the backup; set only for the second
+   *     checkpoint
    */
   @JsonInclude(JsonInclude.Include.NON_NULL)
   record Step(String name, List<String> members, List<String> missing) {}
@@ -36,9 +37,9 @@ public final class BackupSteps {
   /**
    * A node's response to a backup step. All fields are null if the step succeeded.
    *
-   * @param conflict the reason why another backup prevents this one
-   * @param report the state of the node's share, in response to a report request; null if the node
-   *     has no share
+   * @param conflict the reason why another backup prevents this backup
+   * @param report the node's progress, in response to a report request; null if the node does not
+   *     know the backup
    */
   @JsonInclude(JsonInclude.Include.NON_NULL)
   record StepResponse(String conflict, String failure, BackupReport.Node report) {
@@ -47,11 +48,11 @@ public final class BackupSteps {
 
   private BackupSteps() {}
 
-  /** Looks up the state of this node's share of a backup. */
+  /** Looks up this node's progress in a backup. */
   public interface Reports {
     /**
-     * Returns the state of this node's share of the named backup, or null if there is no such
-     * share.
+     * Returns this node's progress in the named backup, or null if this node does not know the
+     * backup.
      */
     BackupReport.Node of(String backup) throws IOException;
   }
@@ -106,7 +107,8 @@ public final class BackupSteps {
     try {
       return Json.MAPPER.readValue(document, type);
     } catch (JsonProcessingException e) {
-      throw new IOException("unreadable message: " + e.getMessage(), e);
+      throw new IOException(
+          "the backup request or response is not valid JSON: " + e.getMessage(), e);
     }
   }
 }

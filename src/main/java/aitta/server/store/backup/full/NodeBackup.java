@@ -22,18 +22,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Writes this node's share of a full backup in three steps: prepare, first checkpoint and second
- * checkpoint. Only one backup runs at a time. This class is thread-safe.
+ * Writes this node's files of a full backup (its <em>share</em>) in three steps: prepare, first
+ * checkpoint and second checkpoint. Only one backup runs at a time. This class is thread-safe.
  *
  * <p>The backup folder may be on a network disk that hangs forever. No thread therefore accesses
- * the folder while it holds this object's monitor. A backup that hangs can be aborted, and only its
- * thread is lost.
+ * the folder while it holds this object's monitor. A backup that hangs can be aborted; only the
+ * thread that runs it stays blocked.
  */
 public final class NodeBackup {
   private static final Logger LOG = LoggerFactory.getLogger(NodeBackup.class);
 
   /**
-   * A backup is aborted after this time without progress in its copy and without a message from the
+   * A backup is aborted if, for this long, it has copied no data and received no message from the
    * coordinating node.
    */
   private static final long STALL_TIMEOUT_MILLIS = 10 * 60_000L;
@@ -67,7 +67,7 @@ public final class NodeBackup {
 
   /** Identifies this node and its cluster in the manifests of backups. */
   public record Identity(String cluster, String ring, String node, int ranges, int replicas) {
-    /** Builds the {@link Manifest} for this node's share of a backup. */
+    /** Builds the {@link Manifest} that describes this node's files in a backup. */
     public Manifest manifest(
         String backup,
         String started,
@@ -114,8 +114,8 @@ public final class NodeBackup {
   private final Identity identity;
   private final Source source;
   private final Clock clock;
-  // The backups whose folder a thread is currently using. That thread may hang long after its
-  // backup was aborted. Both busy and failures are guarded by this.
+  // The names of the backups whose folder a thread is currently using. That thread may hang long
+  // after its backup was aborted. This object's monitor guards the fields busy and failures.
   private final Set<String> busy = new HashSet<>();
   private final Map<String, BackupReport.Node> failures = BoundedMap.ofLastAdded(MAX_FAILURES);
   private volatile Running running;
@@ -128,8 +128,8 @@ public final class NodeBackup {
   }
 
   /**
-   * Returns whether a backup is running. Tombstones must not be collected during a backup. Never
-   * blocks.
+   * Returns whether a backup is running. Tombstones must not be garbage-collected during a backup.
+   * Never blocks.
    */
   public boolean isRunning() {
     Running now = running;
@@ -176,8 +176,8 @@ public final class NodeBackup {
   }
 
   /**
-   * Takes the first of the backup's two checkpoints, which preserves data that leaves this node
-   * before the second.
+   * Takes the first of the backup's two checkpoints. It preserves any data that moves to another
+   * node before the second checkpoint is taken.
    */
   public void firstCheckpoint(String name) throws IOException {
     Running mine = enter(name);
@@ -192,10 +192,10 @@ public final class NodeBackup {
   }
 
   /**
-   * Takes the second checkpoint, which completes this node's share of the backup.
+   * Takes the second checkpoint, which completes the backup on this node.
    *
    * @param members the members of the ring
-   * @param missing the members that have no share
+   * @param missing the members whose data is missing from the backup
    */
   public void secondCheckpoint(String name, List<String> members, List<String> missing)
       throws IOException {
@@ -249,7 +249,7 @@ public final class NodeBackup {
     }
   }
 
-  /** Returns the state of this node's share of a backup, or null if the node has no such share. */
+  /** Returns this node's progress in a backup, or null if this node does not know the backup. */
   public BackupReport.Node report(String name) throws IOException {
     abortIfStalled();
     BackupReport.Node known = known(name);
@@ -272,8 +272,8 @@ public final class NodeBackup {
   }
 
   /**
-   * Returns the state of a running or failed backup from memory, without accessing its folder, or
-   * null.
+   * Returns the state of a running or failed backup from memory, without accessing its folder.
+   * Returns null for any other backup.
    */
   private synchronized BackupReport.Node known(String name) {
     return running != null && running.name.equals(name)
@@ -304,7 +304,7 @@ public final class NodeBackup {
 
   /**
    * Extends the backup's deadline. Fails if the backup has already stopped or timed out, because
-   * tombstones may have been collected since then.
+   * tombstones may have been garbage-collected since then.
    */
   private synchronized void extend(Running mine) throws IOException {
     if (running != mine || !isRunning()) {
@@ -389,7 +389,7 @@ public final class NodeBackup {
       LOG.error(
           "cannot delete the unfinished backup {}; delete it manually: {}",
           mine.folder.unfinished(),
-          e);
+          e.toString());
     } finally {
       synchronized (this) {
         busy.remove(mine.name);

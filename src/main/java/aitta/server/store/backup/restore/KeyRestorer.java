@@ -23,10 +23,12 @@ import java.util.function.Function;
  * Restores the keys of one batch. Repeating a batch is harmless.
  *
  * <p>A key that is new to the cluster keeps its versions, and therefore its ETag, modification time
- * and contexts. Otherwise its values are written as a client would write them, because a tombstone
- * in this cluster may supersede the saved versions. In the cluster that made the backup, no key
- * counts as new: its tombstone may have been collected, and later backups would still apply that
- * tombstone to the old versions.
+ * and causal contexts. The values of any other key are written as new versions, as a client would
+ * write them, because a tombstone in this cluster may supersede the saved versions.
+ *
+ * <p>In the cluster that made the backup, no key counts as new. A key may be absent there only
+ * because its tombstone was garbage-collected, and a later backup would still record the old
+ * versions as deleted.
  *
  * @param buckets returns the properties of a bucket
  * @param requests runs an ordinary request
@@ -88,7 +90,8 @@ record KeyRestorer(
     }
     Version value = values.get(0);
     Supersedes supersedes =
-        // A dot with this writer id is not unique.
+        // A version keeps its dot (writer id and counter) only if the dot is unique. All clusters
+        // share the writer id DECIDED, so its dots are not.
         isOwnBackup || value.dot().writer() == Dot.DECIDED
             ? Supersedes.AllKnown.INSTANCE
             : new Supersedes.Restored(value.dot(), value.lastModifiedMillis());

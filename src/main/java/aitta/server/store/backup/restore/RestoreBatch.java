@@ -14,12 +14,19 @@ import java.util.List;
  * A batch of keys, with their siblings, to restore into a cluster. It is the body of {@code POST
  * /v1/cluster/restore}.
  *
- * <p>Format 2 consists of a version byte; the number of secrets and the length-prefixed secrets;
- * the number of keys and, for each key, its bucket, name and length-prefixed siblings; and a
- * CRC-32C of all preceding bytes.
+ * <p>Format 2 has these fields, in order:
  *
- * @param secrets the original cluster's keys for context tokens, with the signing key first. Every
- *     batch carries them, so that batches are independent
+ * <ol>
+ *   <li>the format version, one byte
+ *   <li>the number of secrets
+ *   <li>each secret, prefixed by its length
+ *   <li>the number of keys
+ *   <li>for each key: its bucket, its name, and its siblings prefixed by their length
+ *   <li>a CRC-32C of all preceding bytes
+ * </ol>
+ *
+ * @param secrets the keys with which the original cluster signed context tokens, with the current
+ *     signing key first. Every batch carries them, so that batches are independent
  */
 public record RestoreBatch(List<byte[]> secrets, List<Entry> entries) {
   /** Maximum size of a batch. It exceeds the maximum size of one key's siblings. */

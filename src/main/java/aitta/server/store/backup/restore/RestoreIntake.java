@@ -92,8 +92,9 @@ public record RestoreIntake(
   public record Secrets(List<byte[]> secrets) {}
 
   /**
-   * Merges keys that a node of this cluster wrote back into their replicas. Keys of buckets that
-   * have since become strong are skipped, because their Raft logs have moved on without that node.
+   * Merges re-imported keys, which a former node of this cluster stored, into their current
+   * replicas. Keys of buckets that have since become strong are skipped, because only the Raft log
+   * may change a strong bucket.
    */
   public CompletionStage<Outcome> restoreOwn(List<RestoreBatch.Entry> entries) {
     return all(
@@ -108,7 +109,8 @@ public record RestoreIntake(
   }
 
   /**
-   * Restores a batch, after distributing any of its secrets that this cluster does not know yet.
+   * Restores a batch. If the batch has token-signing secrets that this cluster does not know yet,
+   * they are sent to all nodes first.
    *
    * @param merge see {@link KeyRestorer#merge}
    */
@@ -145,13 +147,13 @@ public record RestoreIntake(
           nodes
               .ask(node, SECRETS, document, TIMEOUT_MILLIS)
               .thenApply(
-                  said ->
-                      said != null && said.equals("{}")
+                  response ->
+                      response != null && response.equals("{}")
                           ? null
                           : node
                               + " does not accept the secrets for context tokens of the other"
                               + " cluster: "
-                              + (said == null ? "it cannot be reached" : said))
+                              + (response == null ? "it cannot be reached" : response))
               .toCompletableFuture());
     }
     return Stages.all(problems)

@@ -31,13 +31,16 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
-/** Read-only access to a whole backup, which consists of one share per node. Not thread-safe. */
+/**
+ * Read-only access to a whole backup. The backup consists of one folder of files per node, which is
+ * called that node's <em>share</em>. Not thread-safe.
+ */
 public final class SavedCluster implements AutoCloseable {
   private final List<NodeShare> shares = new ArrayList<>();
 
   /**
-   * The nodes that had joined but not yet written a backup at the restore time, each with the time
-   * at which it started its first one.
+   * The nodes that had joined the cluster but not yet written a backup at the restore time. Each
+   * node maps to the start time of its first backup.
    */
   private final Map<String, Instant> newcomers = new TreeMap<>();
 
@@ -46,12 +49,13 @@ public final class SavedCluster implements AutoCloseable {
   /**
    * Opens a backup.
    *
-   * @param folders each is either one node's share or a folder that contains shares
+   * @param folders each folder holds either one node's backup files, or the folders of several
+   *     nodes
    * @param at the point in time to restore from a continuous backup, or null for the latest
-   * @throws BackupDamagedException if a share is unreadable, or the shares belong to different
-   *     backups
+   * @throws BackupDamagedException if a node's files are unreadable, or the folders belong to
+   *     different backups
    * @throws aitta.server.store.backup.format.BackupFormatException if another version of Aitta is
-   *     needed to read a share
+   *     needed to read the backup
    */
   public static SavedCluster open(List<Path> folders, Instant at) throws IOException {
     SavedCluster cluster = new SavedCluster();
@@ -78,7 +82,8 @@ public final class SavedCluster implements AutoCloseable {
         throw new BackupDamagedException(message.toString());
       }
       cluster.checkSameBackup();
-      // Cluster-wide metadata is read from the newest share, so that share comes first.
+      // Put the node with the newest backup first, because cluster-wide metadata is read from the
+      // first entry.
       cluster.shares.sort(Comparator.comparing(NodeShare::savedUntil).reversed());
       return cluster;
     } catch (IOException | RuntimeException e) {
@@ -163,7 +168,7 @@ public final class SavedCluster implements AutoCloseable {
     return first().ranges();
   }
 
-  /** Returns the members of the ring whose shares are missing from the opened folders. */
+  /** Returns the members of the ring whose backup files are not in the opened folders. */
   public List<String> missing() {
     TreeSet<String> missing = new TreeSet<>();
     shares.forEach(share -> missing.addAll(share.manifest().members()));
@@ -177,8 +182,8 @@ public final class SavedCluster implements AutoCloseable {
   }
 
   /**
-   * Returns, for each node, the RFC 3339 time up to which its share is complete. Nodes that had
-   * left the ring are omitted.
+   * Returns, for each node, the RFC 3339 time up to which the backup contains all of its writes.
+   * Nodes that had left the ring are omitted.
    */
   public Map<String, String> savedUntil() {
     Map<String, String> all = new TreeMap<>();
@@ -206,8 +211,8 @@ public final class SavedCluster implements AutoCloseable {
   }
 
   /**
-   * Returns the ranges for which no share has a complete copy of the strong buckets, because each
-   * node was still receiving them.
+   * Returns the ranges for which the backup has no complete copy of the strong buckets, because
+   * every backed-up replica was still receiving a Raft snapshot.
    */
   public Set<Integer> incompleteRanges() {
     List<SavedRaftLog> logs = shares.stream().flatMap(share -> share.logs().stream()).toList();
@@ -233,18 +238,20 @@ public final class SavedCluster implements AutoCloseable {
   }
 
   /**
-   * Reads a whole share to check its integrity.
+   * Reads all backed-up data of one node to check its integrity.
    *
-   * @throws BackupDamagedException naming the file, if a file is damaged
+   * @param share the index of the node, from 0 to {@code shares() - 1}
+   * @throws BackupDamagedException if a file is damaged; the message names the file
    */
   public void verify(int share) throws IOException {
     shares.get(share).verify();
   }
 
   /**
-   * Checks the files of a share that are needed only to restore other points in time.
+   * Checks the integrity of one node's files that are needed only to restore other points in time.
    *
-   * @throws BackupDamagedException naming the file, if a file is damaged
+   * @param share the index of the node, from 0 to {@code shares() - 1}
+   * @throws BackupDamagedException if a file is damaged; the message names the file
    */
   public void verifyOtherTimes(int share) throws IOException {
     shares.get(share).verifyOtherTimes();
@@ -270,7 +277,10 @@ public final class SavedCluster implements AutoCloseable {
     visitLog(range, warnings, visitor);
   }
 
-  /** Removes the change id by which a continuous backup orders the states of a strong object. */
+  /**
+   * Removes the change id from an entry of a strong bucket. A continuous backup stores that id only
+   * to tell which state of an object is newer.
+   */
   private static RestoreBatch.Entry withoutChangeId(RestoreBatch.Entry entry) {
     return new RestoreBatch.Entry(entry.key(), Siblings.of(entry.siblings().versions().get(0)));
   }

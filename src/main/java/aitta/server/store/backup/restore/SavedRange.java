@@ -17,8 +17,8 @@ import java.util.function.Function;
  * Merges all saved replicas of one range, so that each key appears once with the siblings of all
  * replicas.
  *
- * <p>A replica that has missed more than one tombstone garbage collection is skipped, because it
- * could resurrect deleted values. The other replicas hold all acknowledged writes.
+ * <p>A replica that has missed more than one round of tombstone garbage collection is skipped,
+ * because it could resurrect deleted values. The other replicas hold all acknowledged writes.
  */
 final class SavedRange {
 

@@ -1,6 +1,6 @@
 /**
- * Restores a backup. {@link aitta.server.store.backup.restore.SavedCluster} merges the shares of
- * all nodes into batches, and {@link aitta.server.store.backup.restore.RestoreIntake} writes the
+ * Restores a backup. {@link aitta.server.store.backup.restore.SavedCluster} merges the backup files
+ * of all nodes into batches, and {@link aitta.server.store.backup.restore.RestoreIntake} writes the
  * batches into a running cluster.
  *
  * <p>Invariants: all saved replicas of a range are merged before any of its keys is sent, so a

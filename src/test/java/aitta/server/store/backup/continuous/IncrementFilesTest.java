@@ -26,8 +26,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Tests that damaged, missing and foreign backup files are reported by name, and that files left by
- * a crash are harmless.
+ * Tests that errors name any backup file that is damaged, missing or from another backup, and that
+ * files left by a crash are harmless.
  */
 class IncrementFilesTest {
   private static final Instant START = Instant.parse("2026-12-21T10:00:00Z");
@@ -72,7 +72,7 @@ class IncrementFilesTest {
   }
 
   @Test
-  void writesOneFilePerBackupAndAnEmptyMarkerIfNothingChanged() throws IOException {
+  void backupWithoutChangesWritesOnlyAnEmptyMarkerFile() throws IOException {
     assertThat(files())
         .containsExactly(
             "0000000000-0000000001-20261221T100000.000Z.zst",
@@ -139,7 +139,7 @@ class IncrementFilesTest {
   }
 
   @Test
-  void truncatedLastFileIsIgnoredAndItsChangesAreBackedUpAgain() throws IOException {
+  void changesOfATruncatedLastFileAreBackedUpAgain() throws IOException {
     Path last = folder.resolve(files().get(2));
     Files.write(last, Arrays.copyOf(Files.readAllBytes(last), 99));
     assertThat(keys(null)).containsExactly("key-0", "key-1");
@@ -149,7 +149,7 @@ class IncrementFilesTest {
   }
 
   @Test
-  void startsANewBaseIfTheLastFileIsDamaged() throws IOException {
+  void writesAllDataAgainIfTheLastFileIsDamaged() throws IOException {
     Path last = folder.resolve(files().get(2));
     byte[] bytes = Files.readAllBytes(last);
     bytes[30] ^= 1;
@@ -160,7 +160,7 @@ class IncrementFilesTest {
   }
 
   @Test
-  void compactionMergesFilesInGroupsAndOldFilesIntoTheBase() throws IOException {
+  void compactionKeepsEveryTimeInTheRetentionPeriodRestorable() throws IOException {
     IncrementFolder files = new IncrementFolder(folder);
     Duration keep = Duration.ofMinutes(7);
     for (int i = 3; i < 14; i++) {
@@ -178,7 +178,7 @@ class IncrementFilesTest {
   }
 
   @Test
-  void theFolderOfAnotherClusterIsNotTouched() throws IOException {
+  void backupRefusesAFolderThatBelongsToAnotherNode() throws IOException {
     Files.move(folder, home.resolve("n2"));
     List<String> before = List.of(home.resolve("n2").toFile().list());
     IncrementFolder other = new IncrementFolder(home.resolve("n2"));

@@ -125,7 +125,7 @@ class IncrementTest {
   }
 
   @Test
-  void slowBackupOnlyClaimsWritesFromBeforeItStarted() throws IOException {
+  void slowBackupIsReportedAsCompleteOnlyUpToItsStartTime() throws IOException {
     IncrementSaver saver = owners.get(0).saver(home, time);
     Instant begun = time.now;
     owners.get(0).whileOpening = () -> time.now = time.now.plusSeconds(5);
@@ -176,8 +176,8 @@ class IncrementTest {
   }
 
   /**
-   * Garbage-collects all deleted keys, provided that every owner has backed up the previous
-   * collection.
+   * Garbage-collects all deleted keys, provided that every owner has backed up the previous round
+   * of garbage collection.
    */
   private void collect() {
     for (int i = 0; i < 3; i++) {

@@ -41,7 +41,10 @@ class RestoreCommandTest {
   private final CommandLineRun aitta =
       new CommandLineRun("http://127.0.0.1:" + EDGE.server.address().getPort());
 
-  /** The continuous backup has a base, two incremental backups and a minute without changes. */
+  /**
+   * Creates the backups. The continuous backup has one file with all data and two incremental
+   * files, followed by a minute without changes.
+   */
   @BeforeEach
   void save() throws IOException {
     cluster.restored.clear();
@@ -68,8 +71,8 @@ class RestoreCommandTest {
   }
 
   /**
-   * Runs the restore command. The continuous backup needs {@code --partial}, because it lacks the
-   * share of ring member n2.
+   * Runs the restore command. The continuous backup needs {@code --partial}, because it has no
+   * files from ring member n2.
    */
   private int restore(String backup, String options) {
     String partial = backup.equals("always") ? " --partial " : " ";
@@ -77,7 +80,7 @@ class RestoreCommandTest {
   }
 
   @Test
-  void failsAndListsTheBucketsIfNoLiveKeyMatches() {
+  void errorListsTheBackedUpBucketsIfNoLiveKeyMatches() {
     for (String backup : new String[] {"once", "always"}) {
       for (String selection : new String[] {"cartz", "gone", "carts --prefix x", "cartz --merge"}) {
         assertThat(restore(backup, "--bucket " + selection)).as(selection).isOne();
@@ -112,7 +115,7 @@ class RestoreCommandTest {
   }
 
   @Test
-  void verificationShowsRestorableTimesAndNeedsNoCluster() {
+  void verificationShowsRestorableTimesWithoutARunningCluster() {
     CommandLineRun offline = new CommandLineRun("http://127.0.0.1:1");
     assertThat(offline.run("restore --verify-only --partial " + home.resolve("always"))).isZero();
     assertThat(offline.out()).containsPattern("n1 +" + SPAN.replace(" to ", " +"));

@@ -30,7 +30,7 @@ public final class SavedOwner implements IncrementSaver.Source {
   private static final int PART = SavedPosition.part(RANGE, false);
   private final String node;
   private final Map<byte[], Row> rows = new TreeMap<>(Arrays::compareUnsigned);
-  private final Map<Key, Siblings> graves = new TreeMap<>();
+  private final Map<Key, Siblings> collectedContexts = new TreeMap<>();
   private List<DeadKey> forgotten = List.of();
   private int taken;
   private long start = 1;
@@ -48,7 +48,7 @@ public final class SavedOwner implements IncrementSaver.Source {
 
   /** Returns a key's siblings, merged with the causal context of its garbage-collected versions. */
   Siblings everKnown(Key key) {
-    return graves.getOrDefault(key, Siblings.EMPTY).join(get(key));
+    return collectedContexts.getOrDefault(key, Siblings.EMPTY).join(get(key));
   }
 
   void join(Key key, Siblings siblings) {
@@ -61,7 +61,7 @@ public final class SavedOwner implements IncrementSaver.Source {
   void collect(List<DeadKey> dead) {
     for (DeadKey one : dead) {
       Siblings held = get(one.key());
-      graves.merge(
+      collectedContexts.merge(
           one.key(), new Siblings(held.context(), List.of(), held.newest()), Siblings::join);
       rows.remove(RowNames.of(one.key()));
     }

@@ -31,8 +31,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Backs up the strong buckets of two owners, one of which does so rarely. A restore to any point in
- * time must return the state after some committed log entry.
+ * Backs up the strong buckets of two owners; one owner is backed up every minute and the other only
+ * rarely. A restore to any point in time must return the state after some committed Raft entry.
  */
 class StrongIncrementTest {
   private static final int RANGE = 5;
@@ -79,7 +79,8 @@ class StrongIncrementTest {
   }
 
   /**
-   * Shifting list elements and removing a TTL do not create new versions of the elements or fields.
+   * Shifting list elements and removing a TTL create no new versions of the elements or fields, so
+   * the backup could easily miss these changes.
    */
   @Test
   void restoreReflectsShiftedListElementsAndARemovedTtl() throws IOException {

@@ -46,7 +46,7 @@ class FormatsTest {
   }
 
   @Test
-  void restoreBatchRoundTripsAndDetectsDamage() {
+  void restoreBatchDecodesOnlyIfUndamaged() {
     RestoreBatch batch =
         new RestoreBatch(
             List.of(SECRET), List.of(new RestoreBatch.Entry(Key.of("barn", "rye"), SIBLINGS)));
@@ -58,7 +58,7 @@ class FormatsTest {
   }
 
   @Test
-  void secretsRoundTripAndDetectDamage() {
+  void clusterSecretsDecodeOnlyIfUndamaged() {
     ClusterSecrets secrets = new ClusterSecrets(List.of(SECRET), new byte[] {1, 2});
     byte[] bytes = secrets.encode();
     assertThat(ClusterSecrets.decode(bytes)).usingRecursiveComparison().isEqualTo(secrets);
@@ -74,7 +74,7 @@ class FormatsTest {
   }
 
   @Test
-  void manifestRoundTripsAndDetectsDamage() throws IOException {
+  void manifestDecodesOnlyIfUndamaged() throws IOException {
     Manifest manifest =
         new Manifest(
             Manifest.FORMAT,
@@ -106,7 +106,7 @@ class FormatsTest {
   }
 
   @Test
-  void refusesHigherFeatureLevelAndNamesTheRequiredVersion() throws IOException {
+  void errorForANewerBackupNamesTheRequiredAittaVersion() throws IOException {
     FeatureLevel later = new FeatureLevel(99, "9.1.0", "objects with songs");
     Manifest manifest =
         new Manifest(

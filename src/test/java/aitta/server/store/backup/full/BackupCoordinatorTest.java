@@ -82,11 +82,11 @@ class BackupCoordinatorTest {
             if (asked == null || older.contains(node) && topic.equals(BackupSteps.STILL_RUNNING)) {
               return;
             }
-            String said = BackupSteps.execute(asked, asked::report, topic, document);
+            String responseJson = BackupSteps.execute(asked, asked::report, topic, document);
             boolean isLost = node.equals(N3) && lostResponsesOfN3.contains(topic);
             // The node responds only if it has not failed during the step.
             if (running.get(node) == asked && !isLost) {
-              onCoordinator(Duration.ofMillis(1), () -> answer.complete(said));
+              onCoordinator(Duration.ofMillis(1), () -> answer.complete(responseJson));
             }
           });
       return answer;
@@ -197,7 +197,7 @@ class BackupCoordinatorTest {
   }
 
   @Test
-  void finishedNodesWaitForASlowOne() {
+  void backupWaitsForANodeWithASlowCheckpoint() {
     duringCheckpoint.put(N2, copy(25));
     coordinator.begin("monday");
     passMinutes(20);
@@ -207,7 +207,7 @@ class BackupCoordinatorTest {
   }
 
   @Test
-  void aCopyMayTakeHours() {
+  void backupSucceedsEvenIfACheckpointTakesHours() {
     duringCheckpoint.put(N2, copy(200));
     coordinator.begin("monday");
     passMinutes(500);
@@ -215,7 +215,7 @@ class BackupCoordinatorTest {
   }
 
   @Test
-  void otherNodesFinishWhenOneCopyHangs() {
+  void otherNodesFinishWhenOneNodesCheckpointHangs() {
     duringCheckpoint.put(
         N2,
         meanwhile -> {

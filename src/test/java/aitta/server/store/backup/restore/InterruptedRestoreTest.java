@@ -42,7 +42,7 @@ class InterruptedRestoreTest {
   private volatile boolean isBroken = true;
 
   @Test
-  void suggestedCommandResumesTheRestoreAndCompletesTheList(@TempDir Path home) throws IOException {
+  void suggestedCommandCompletesAPartlyRestoredList(@TempDir Path home) throws IOException {
     try (SavedNode node = new SavedNode(home, home.resolve("backups"), "n1", Clock.systemUTC())) {
       new WrittenRaftLog(node.store(), 5)
           .append(objects -> JOBS.forEach(job -> objects.list(SAVED).addLast(Key.utf8(job))));
@@ -55,7 +55,8 @@ class InterruptedRestoreTest {
         batch ->
             // Only the last batch is this small.
             isBroken && batch.entries().size() < JOBS.size() / 2
-                ? CompletableFuture.failedStage(new IllegalStateException("the break"))
+                ? CompletableFuture.failedStage(
+                    new IllegalStateException("simulated failure of the last batch"))
                 : restorer.restore(batch.entries());
     CommandLineRun aitta =
         new CommandLineRun("http://127.0.0.1:" + EDGE.server.address().getPort());
@@ -63,8 +64,8 @@ class InterruptedRestoreTest {
 
     assertThat(aitta.run(command)).isNotZero();
     assertThat(copied()).isEqualTo(JOBS.subList(0, 500));
-    // The advice must keep --bucket and --as. Otherwise the retry would overwrite the original
-    // bucket and leave the copy incomplete.
+    // The error must advise repeating the same command, including --bucket and --as. Without them,
+    // the retry would overwrite the original bucket and leave the copy incomplete.
     assertThat(aitta.err())
         .contains("at least 500 keys were written", "the same command with --from-range 5");
 
@@ -78,7 +79,7 @@ class InterruptedRestoreTest {
         objects -> {
           StoredList list = objects.list(COPY);
           return IntStream.range(0, (int) list.count())
-              .mapToObj(place -> Key.encoded(list.get(place)))
+              .mapToObj(index -> Key.encoded(list.get(index)))
               .toList();
         });
   }

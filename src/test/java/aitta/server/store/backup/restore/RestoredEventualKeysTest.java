@@ -38,7 +38,7 @@ class RestoredEventualKeysTest {
 
   @ParameterizedTest
   @CsvSource({"true,false", "true,true", "false,false", "false,true"})
-  void aDeletedValueComesBackAsANewVersion(boolean isOwn, boolean isLatest) {
+  void deletedValueIsRestoredUnderAFreshVersion(boolean isOwn, boolean isLatest) {
     isOwnBackup = isOwn;
     latest = isLatest;
     Siblings saved = put("v", ALL);
@@ -48,7 +48,7 @@ class RestoredEventualKeysTest {
   }
 
   @Test
-  void collectedTombstoneDoesNotSupersedeTheRestoredValue() {
+  void garbageCollectedTombstoneDoesNotSupersedeTheRestoredValue() {
     Siblings saved = put("v", ALL);
     Siblings deleted = put(null, ALL);
     replica = Siblings.EMPTY;
@@ -58,7 +58,7 @@ class RestoredEventualKeysTest {
   }
 
   @Test
-  void aNewClusterGetsTheSavedVersions() {
+  void restoreIntoAnEmptyClusterKeepsTheSavedVersions() {
     put("one", ALL);
     Siblings saved = put("two", Supersedes.Nothing.INSTANCE);
     replica = Siblings.EMPTY;
@@ -84,7 +84,7 @@ class RestoredEventualKeysTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  void restoreKeepsANewerValueAndCountsTheSkippedKey(boolean merge) {
+  void restoreSkipsAKeyThatWasWrittenAfterTheBackup(boolean merge) {
     Siblings saved = put("old", ALL);
     put("new", ALL);
     assertThat(restore(saved, merge)).isEqualTo(new RestoreIntake.Outcome.Done(1));

@@ -28,7 +28,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Tests restoring a strong bucket into a new cluster, whose Raft log reuses the old entry numbers.
+ * Tests restoring a strong bucket into a new cluster, whose Raft log uses the same entry indexes as
+ * the old cluster's log.
  */
 class RestoredStrongKeysTest {
   private static final Key KEY = Key.of("locks", "door");
@@ -46,7 +47,7 @@ class RestoredStrongKeysTest {
 
   @ParameterizedTest
   @MethodSource("keys")
-  void aContextFromTheOldClusterDoesNotCoverLaterWrites(Key key) {
+  void causalContextFromTheOldClusterCannotOverwriteLaterWrites(Key key) {
     List<ClientContext> kept = new ArrayList<>();
     for (int i = 0; i < 20; i++) {
       kept.add(put(old, key, "old " + i));
@@ -94,7 +95,7 @@ class RestoredStrongKeysTest {
   }
 
   @Test
-  void restoreOverAWriteOrDeleteCreatesANewVersion() {
+  void restoreOverAWriteOrDeleteCreatesAFreshVersion() {
     put(old, KEY, "saved");
     put(fresh, KEY, "other");
     restore(fresh, backup(), false);
