@@ -16,15 +16,7 @@ import java.util.Map;
 import javax.crypto.Mac;
 
 /**
- * Encodes change feed cursors as opaque strings of {@code A-Za-z0-9-_}, and validates and decodes
- * them. This class is thread-safe.
- *
- * <p>A cursor ends with two checksums: a keyed one that identifies the cluster, and a CRC that
- * detects corruption or use with the wrong bucket.
- *
- * <p>A cursor takes about 12 bytes per range. An incarnation id that several ranges share is
- * written only once. The extra numbers of provisional positions are appended only if the cursor has
- * such positions.
+ * Encodes change feed cursors as opaque strings of {@code A-Za-z0-9-_}, and validates and decodes them. This class is thread-safe. <p>A cursor ends with two checksums. An HMAC with the cluster secret detects cursors from other clusters, and a CRC detects corruption or use with the wrong bucket. <p>A cursor holds one {@link FeedPosition} per range, in about 12 bytes each. To save space, a {@link FeedPosition#start} that several ranges have in common is written only once. The {@link FeedPosition#complete} numbers are appended only if the client is lagging in some range.
  */
 public final class FeedCursors {
   private static final int FORMAT = 2;
@@ -46,16 +38,16 @@ public final class FeedCursors {
     out.putVarint(cursor.part().number()).putVarint(cursor.part().of());
     out.putVarint(cursor.positions().size());
     Map<Long, Integer> starts = new HashMap<>();
-    for (FeedPosition place : cursor.positions()) {
-      Integer known = starts.putIfAbsent(place.start(), starts.size());
+    for (FeedPosition position : cursor.positions()) {
+      Integer known = starts.putIfAbsent(position.start(), starts.size());
       int start = known == null ? starts.size() - 1 : known;
-      out.putVarint((long) start << 1 | (place.began() == 0 ? 0 : 1));
+      out.putVarint((long) start << 1 | (position.began() == 0 ? 0 : 1));
       if (known == null) {
-        out.putLong(place.start());
+        out.putLong(position.start());
       }
-      out.putVarint(place.number());
-      if (place.began() != 0) {
-        out.putVarint(place.began());
+      out.putVarint(position.number());
+      if (position.began() != 0) {
+        out.putVarint(position.began());
       }
     }
     if (cursor.positions().stream().anyMatch(FeedPosition::isProvisional)) {
@@ -86,14 +78,14 @@ public final class FeedCursors {
     }
     int length = bytes.length - Integer.BYTES - KeyedChecksum.BYTES;
     if (length < 1 || !text(bytes).equals(text)) {
-      throw new InvalidCursorException("is damaged");
+      throw new InvalidCursorException("the cursor is damaged");
     }
     byte[] content = Arrays.copyOf(bytes, length);
     byte[] signed = Arrays.copyOf(bytes, length + KeyedChecksum.BYTES);
     byte[] keyed = Arrays.copyOfRange(signed, length, signed.length);
     byte[] plain = Arrays.copyOfRange(bytes, signed.length, bytes.length);
     if (!Arrays.equals(plainChecksum(bucket, signed), plain)) {
-      throw new InvalidCursorException("is damaged or belongs to another bucket");
+      throw new InvalidCursorException("the cursor is damaged or belongs to another bucket");
     }
     if (!KeyedChecksum.areEqual(checksum(bucket, content), keyed)) {
       throw new OtherClusterException();
@@ -101,7 +93,7 @@ public final class FeedCursors {
     try {
       return read(new Input(content).expectFormat(FORMAT, "a cursor"));
     } catch (MalformedException e) {
-      throw new InvalidCursorException("cannot be read: " + e.getMessage());
+      throw new InvalidCursorException("the cursor cannot be read: " + e.getMessage());
     }
   }
 
@@ -109,7 +101,7 @@ public final class FeedCursors {
     boolean strong = in.getByte() == 1;
     FeedPart part = new FeedPart((int) in.getVarint(), (int) in.getVarint());
     int count = in.getCount(2);
-    List<FeedPosition> places = new ArrayList<>(count);
+    List<FeedPosition> positions = new ArrayList<>(count);
     List<Long> starts = new ArrayList<>();
     for (int i = 0; i < count; i++) {
       long head = in.getVarint();
@@ -118,16 +110,16 @@ public final class FeedCursors {
         starts.add(in.getLong());
       }
       long number = in.getVarint();
-      places.add(new FeedPosition(starts.get(start), number, (head & 1) == 0 ? 0 : in.getVarint()));
+      positions.add(new FeedPosition(starts.get(start), number, (head & 1) == 0 ? 0 : in.getVarint()));
     }
-    places.replaceAll(place -> withComplete(place, in.optional().getVarint() - 1));
-    return new FeedCursor(strong, part, places);
+    positions.replaceAll(position -> withComplete(position, in.optional().getVarint() - 1));
+    return new FeedCursor(strong, part, positions);
   }
 
-  private static FeedPosition withComplete(FeedPosition place, long complete) {
+  private static FeedPosition withComplete(FeedPosition position, long complete) {
     return complete < 0
-        ? place
-        : new FeedPosition(place.start(), complete, place.began()).pausedAt(place.number());
+        ? position
+        : new FeedPosition(position.start(), complete, position.began()).pausedAt(position.number());
   }
 
   private byte[] checksum(String bucket, byte[] content) {
@@ -165,11 +157,10 @@ public final class FeedCursors {
   }
 
   /**
-   * A client's position in the change feed of a bucket.
-   *
-   * @param strong whether the bucket is strong, in which case the positions refer to Raft logs
+   * A client's progress in the change feed of a bucket.
+   * @param strong whether the bucket is strong, in which case the change numbers refer to Raft logs
    * @param part the subset of the bucket's ranges that the client follows
-   * @param positions one position for each of these ranges, in range order
+   * @param positions the client's progress in each of these ranges, in range order
    */
   public record FeedCursor(boolean strong, FeedPart part, List<FeedPosition> positions) {
     public FeedCursor {

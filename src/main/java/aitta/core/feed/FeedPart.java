@@ -3,16 +3,13 @@ package aitta.core.feed;
 import java.util.List;
 
 /**
- * The subset of a bucket's ranges whose changes one client follows. Parts let several clients share
- * the change feed of a large bucket.
- *
+ * The subset of a bucket's ranges whose changes one client follows. Splitting the change feed of a large bucket into such parts lets several clients consume it in parallel.
  * @param number the number of this part, starting at 1
  * @param of the total number of parts
  */
 public record FeedPart(int number, int of) {
   /**
-   * The maximum number of ranges in one part. It bounds the size of a cursor, which holds a
-   * position for each range.
+   * The maximum number of ranges that one client can follow with one cursor. It bounds the size of a cursor, which holds a change number for each range.
    */
   public static final int MAX_RANGES = 256;
 
@@ -21,16 +18,20 @@ public record FeedPart(int number, int of) {
   public FeedPart {
     if (number < 1 || number > of) {
       throw new IllegalArgumentException(
-          "the feed part must be from 1 to " + of + ", not " + number);
+          "the part number of a change feed must be from 1 to " + of + ", not " + number);
     }
   }
 
-  /** Returns the minimum number of parts needed to follow a bucket that spans this many ranges. */
+  /**
+   * Returns the minimum number of parts into which a change feed over this many ranges must be split, so that none exceeds {@link #MAX_RANGES}.
+   */
   public static int minimumParts(int ranges) {
     return (ranges + MAX_RANGES - 1) / MAX_RANGES;
   }
 
-  /** Returns the ranges that belong to this part, given all ranges that the bucket uses. */
+  /**
+   * Returns the ranges that this part of the change feed covers, given all ranges that the bucket uses.
+   */
   public List<Integer> among(List<Integer> ranges) {
     long size = ranges.size();
     return ranges.subList((int) (size * (number - 1) / of), (int) (size * number / of));

@@ -10,30 +10,23 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * The state that lets an owner of a range resume a change feed from a position that was issued by
- * another owner, or by itself before a restart. The state is persisted before any response that
- * depends on it is sent.
- *
- * <p>A change number is valid only within the incarnation of the log that issued it, because a
- * crash may lose the last events, whose numbers are then reused. Each start of the log therefore
- * begins an incarnation with a fresh id and records the next change number at that time.
- *
- * @param starts the incarnations of this owner's log, the current one last
+ * The state with which an owner of a range resumes a client's change feed after a failover or restart. It translates feed positions that were issued by another owner, or by this owner before it restarted. The state is persisted before any response that depends on it is sent. <p>An <em>incarnation</em> is one run of the replica, from one start to the next. A change number is valid only within the incarnation that issued it, because a crash may lose the last journal events, whose numbers are then reused. Each incarnation therefore has a fresh id and records its first change number.
+ * @param starts the incarnations of this owner's replica, the current one last
  * @param matches the sync points with other owners, ordered by {@link FeedSyncPoint#own}
- * @param floors for each bucket, the change number below which a reader may have missed deletes
- *     whose tombstones have been collected
- * @param floor the floor of all buckets that have no entry in {@code floors}
+ * @param floors for each bucket, the lowest change number from which a client can resume. Below it, the client may have missed deletes whose tombstones have been garbage-collected
+ * @param floor the same limit for all buckets that have no entry in {@code floors}
  */
 public record KnownFeedPositions(
     List<Incarnation> starts, List<FeedSyncPoint> matches, Map<String, Long> floors, long floor) {
   /**
-   * One incarnation of the log, which lasts from a start of the replica to the next.
-   *
+   * One run of the replica, from one start to the next.
    * @param number the next change number at the time of the start
    */
   record Incarnation(long id, long number) {}
 
-  /** The state of a replica whose log has never been started. */
+  /**
+   * The state of a replica that has never been started.
+   */
   public static final KnownFeedPositions NONE =
       new KnownFeedPositions(List.of(), List.of(), Map.of(), 0);
 
@@ -41,8 +34,7 @@ public record KnownFeedPositions(
   static final int MAX_MATCHES = 64;
 
   /**
-   * The maximum number of buckets with their own floor. The buckets with the most recently
-   * collected tombstones are kept.
+   * The maximum number of buckets in {@link #floors}. The buckets whose tombstones were garbage-collected most recently are kept, and the others use {@link #floor}.
    */
   static final int MAX_FLOORS = 64;
 
@@ -55,9 +47,8 @@ public record KnownFeedPositions(
   }
 
   /**
-   * Returns this state with a new incarnation of the log.
-   *
-   * @param id a fresh, random id for the incarnation
+   * Returns a copy that records a start of the replica.
+   * @param id a fresh random id for this run of the replica
    * @param next the number of the next change
    */
   public KnownFeedPositions started(long id, long next) {
@@ -89,8 +80,7 @@ public record KnownFeedPositions(
   }
 
   /**
-   * Returns the index of the sync point to evict: the one whose loss causes the fewest redelivered
-   * changes relative to its age. As a result, older sync points are spaced further apart.
+   * Returns the index of the sync point to evict. Without a sync point, a client that fails over resumes from an earlier one and receives some changes twice. The evicted sync point is the one with the lowest ratio of such duplicates to its age, so older sync points end up further apart.
    */
   private static int indexToEvict(List<FeedSyncPoint> all) {
     long newest = all.get(all.size() - 1).own();
@@ -112,8 +102,7 @@ public record KnownFeedPositions(
   }
 
   /**
-   * Records that the tombstone with this change number has been collected, which raises the floor
-   * of its bucket.
+   * Records that the tombstone with this change number has been garbage-collected. Clients of the bucket's change feed that have not read that change can no longer resume.
    */
   public KnownFeedPositions withCollectedTombstone(String bucket, long number) {
     if (number < floorOf(bucket)) {
@@ -130,8 +119,7 @@ public record KnownFeedPositions(
   }
 
   /**
-   * Records that tombstones of any bucket with change numbers up to {@code number} may have been
-   * collected.
+   * Records that tombstones of any bucket with change numbers up to {@code number} may have been garbage-collected.
    */
   public KnownFeedPositions withCollectedTombstone(long number) {
     return number < floor ? this : new KnownFeedPositions(starts, matches, floors, number + 1);
@@ -142,8 +130,7 @@ public record KnownFeedPositions(
   }
 
   /**
-   * Returns the highest floor of any bucket. A reader of all buckets whose position is below it may
-   * have missed deletes whose tombstones have been collected.
+   * Returns the lowest change number from which the change feeds of all buckets can be resumed. Below it, some deletes are missing because their tombstones have been garbage-collected.
    */
   public long highestFloor() {
     return floors.values().stream().reduce(floor, Math::max);
@@ -159,13 +146,10 @@ public record KnownFeedPositions(
   }
 
   /**
-   * Translates a reader's position into the position from which this owner resumes the bucket's
-   * feed.
-   *
-   * @param given the reader's position, which any owner may have issued
+   * Translates a client's change feed position into this owner's current numbering.
+   * @param given the client's position, which any owner may have issued
    * @param next the number of this owner's next change
-   * @return the position, or null if the reader may have missed a delete whose tombstone has been
-   *     collected
+   * @return the position from which to resume, or null if the client may have missed a delete whose tombstone has been garbage-collected
    */
   public FeedPosition resumePosition(String bucket, FeedPosition given, long next) {
     long start = starts.get(starts.size() - 1).id();
@@ -182,14 +166,11 @@ public record KnownFeedPositions(
   }
 
   /**
-   * Returns the change number from which to resume a reader whose position this owner issued. The
-   * result is lower than {@code number} if a crash has lost the last events of that incarnation.
-   * Collected tombstones are not considered.
-   *
-   * @param start the incarnation in which the reader received all changes below {@code number}
+   * Returns the change number from which to resume a change feed position that this owner issued. The result is lower than {@code number} if a crash has lost the journal events that the client read last. Garbage-collected tombstones are not considered.
+   * @param start the id of the replica's run that issued the position
+   * @param number the client has received all changes below this number
    * @param next the number of this owner's next change
-   * @return the change number, or -1 if the incarnation belongs to another owner or is too old to
-   *     be remembered
+   * @return the change number, or -1 if {@code start} belongs to another owner or is too old to be remembered
    */
   public long survivingChangeNumber(long start, long number, long next) {
     for (int i = 0; i < starts.size(); i++) {
@@ -201,24 +182,22 @@ public record KnownFeedPositions(
   }
 
   /**
-   * Returns whether this log issued the position and still has every change before it. If the log
-   * issued the position but no longer contains it, the log was rolled back, and no change will
-   * report what the rollback has undone.
-   *
+   * Returns whether this replica issued the change feed position and still has every change before it. A position that it issued but no longer contains means that the replica was rolled back. The feed cannot report which changes the rollback has undone.
    * @param next the number of this owner's next change
    */
   public boolean contains(FeedPosition given, long next) {
     return survivingChangeNumber(given.start(), given.number(), next) == given.number();
   }
 
-  /** Returns whether the log has been started more than once. */
+  /**
+   * Returns whether the replica has been started more than once.
+   */
   public boolean hasRestarted() {
     return starts.size() > 1;
   }
 
   /**
-   * Translates a change number of any owner into the highest local number below which the reader is
-   * known to have received every change.
+   * Translates a change number of any owner into this owner's numbering. The result is the highest local number below which the change feed client is known to have received every change.
    */
   private long ownNumber(long start, long number, long next) {
     long own = survivingChangeNumber(start, number, next);
@@ -233,9 +212,16 @@ public record KnownFeedPositions(
   }
 
   /**
-   * Encodes this state in format 1: the version byte; the floor; the list of incarnations (id,
-   * change number); the list of sync points (peer's incarnation, peer's number, own number); and
-   * the list of floors (bucket, number). Each list is preceded by its length.
+   * Encodes this state.
+   *
+   * <pre>
+   * byte    format version: 1
+   * varint  floor
+   * varint  number of starts, then for each: 8 bytes id, varint change number
+   * varint  number of sync points, then for each:
+   *           8 bytes start id of the peer, varint peer's number, varint own number
+   * varint  number of floors, then for each: text bucket, varint change number
+   * </pre>
    */
   public byte[] encode() {
     Output out = new Output(32 + 16 * starts.size() + 24 * matches.size()).putByte(FORMAT);
@@ -261,7 +247,7 @@ public record KnownFeedPositions(
     if (row == null) {
       return NONE;
     }
-    Input in = new Input(row).expectFormat(FORMAT, "known places");
+    Input in = new Input(row).expectFormat(FORMAT, "the change feed history");
     long floor = in.getVarint();
     List<Incarnation> starts = new ArrayList<>();
     for (int left = in.getCount(9); left > 0; left--) {

@@ -20,9 +20,8 @@ public final class MerkleTree {
   private final boolean[] stale; // True for branches whose hash must be recomputed.
 
   /**
-   * Creates the tree of an empty replica.
-   *
-   * @param leaves a multiple of {@link #FAN_OUT}
+   * Creates the Merkle tree of an empty replica.
+   * @param leaves the number of leaves, a multiple of {@link #FAN_OUT}
    */
   public MerkleTree(int leaves) {
     if (leaves < FAN_OUT || leaves % FAN_OUT != 0) {
@@ -35,8 +34,7 @@ public final class MerkleTree {
   }
 
   /**
-   * Returns the number of leaves per tree: 1024, or fewer if the trees of all ranges would
-   * otherwise take more than a few MB.
+   * Returns the number of leaves per Merkle tree: 1024, or fewer if the trees of all ranges would otherwise take more than a few MB.
    */
   public static int leavesFor(int ranges) {
     KeyRange.checkCount(ranges);

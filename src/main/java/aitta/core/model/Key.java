@@ -11,19 +11,14 @@ import java.security.MessageDigest;
 import java.util.Arrays;
 
 /**
- * Identifies an object, or one part of an object such as a field of a map. An object is named by a
- * bucket and 1 to 1024 bytes.
- *
- * <p>Parts have their own versions but share the token of their object, so they are stored on the
- * same nodes. Keys are ordered by bucket, then by name as unsigned bytes, then by part.
- *
- * <p>The arrays returned by {@link #name()} and {@link #part()} are shared and must not be
- * modified.
+ * Identifies an object or one of its <em>parts</em>. A part is a map field, a set member, a list element or a stream entry. An object is identified by its bucket and a name of 1 to 1024 bytes. <p>Each part has its own version. It hashes to the same ring position as its object, so both are stored on the same nodes. Keys are ordered by bucket, then by name as unsigned bytes, then by part. <p>The arrays returned by {@link #name()} and {@link #part()} are shared and must not be modified.
  */
 public final class Key implements Comparable<Key> {
   public static final int MAX_NAME_BYTES = 1024;
 
-  /** The maximum length of a part's name. It equals the highest configurable limit for values. */
+  /**
+   * The maximum length of the name of a map field or set member. It equals the highest configurable size limit for values.
+   */
   public static final int MAX_PART_BYTES = 16 << 20;
 
   private static final int MAX_BUCKET_LENGTH = 128;
@@ -142,9 +137,8 @@ public final class Key implements Comparable<Key> {
   }
 
   /**
-   * Returns the key of a part of this object.
-   *
-   * @param part the name of the part, at most {@link #MAX_PART_BYTES} long
+   * Returns the key of one field, member or element of the collection that this key names.
+   * @param part the name of the field, member or element, at most {@link #MAX_PART_BYTES} long
    * @throws IllegalArgumentException if {@code part} is too long
    */
   public Key part(PartKind ofKind, byte[] part) {
@@ -159,22 +153,22 @@ public final class Key implements Comparable<Key> {
     return kind != null;
   }
 
-  /** Returns the kind of the part, or null if this key names a whole object. */
+  /**
+   * Returns the type of collection whose element this key names, or null if this key names a whole object.
+   */
   public PartKind kind() {
     return kind;
   }
 
   /**
-   * Returns the name of the part within its object, or an empty array if this key names a whole
-   * object.
+   * Returns the name of the field, member or element that this key identifies, or an empty array if this key names a whole object.
    */
   public byte[] part() {
     return part;
   }
 
   /**
-   * Returns the key of the object that this part belongs to, or this key if it names a whole
-   * object.
+   * Returns the key of the enclosing object if this key names a field, member or element. Otherwise returns this key.
    */
   public Key object() {
     return kind == null ? this : new Key(this, null, NO_PART);
@@ -206,7 +200,9 @@ public final class Key implements Comparable<Key> {
     return encoded(name);
   }
 
-  /** Returns the percent-encoded name of the part, see {@link #encoded}. */
+  /**
+   * Returns the name of the field, member or element, {@linkplain #encoded percent-encoded}.
+   */
   public String encodedPart() {
     return encoded(part);
   }
@@ -236,8 +232,7 @@ public final class Key implements Comparable<Key> {
 
   /**
    * Reads a key that {@link #writeTo} wrote.
-   *
-   * @throws MalformedException if the input is truncated or the kind of part is unknown
+   * @throws MalformedException if the input is truncated or has an unknown {@link PartKind} code
    * @throws IllegalArgumentException if the bucket name or the length of the name is invalid
    */
   public static Key readFrom(Input in) {
@@ -278,8 +273,7 @@ public final class Key implements Comparable<Key> {
   }
 
   /**
-   * Formats the key for logs as {@code bucket/name}, or as {@code bucket/name/kind/part} for a
-   * part. A long part name is replaced by its sort key.
+   * Formats the key for logs. An object is shown as {@code bucket/name}, and one of its fields as {@code bucket/name/kind/field}. A long field name is replaced by its {@linkplain FieldNames sort key}.
    */
   @Override
   public String toString() {

@@ -1,9 +1,7 @@
 package aitta.core.model;
 
 /**
- * The stable name of a node. A node that restarts on another address keeps its id, and with it its
- * data.
- *
+ * The stable name of a node. A node that restarts on another address keeps its id and therefore its data.
  * @param value 1 to 64 characters of {@code A-Z a-z 0-9 . _ -}
  */
 public record NodeId(String value) implements Comparable<NodeId> {
@@ -21,7 +19,7 @@ public record NodeId(String value) implements Comparable<NodeId> {
     return value != null && LegalNames.areLegal(value, MAX_LENGTH);
   }
 
-  // The generated equals of a record runs through method handles, which is slower here.
+  // This is written by hand because a record's generated equals uses slower method handles.
   @Override
   public boolean equals(Object other) {
     return other instanceof NodeId id && value.equals(id.value);

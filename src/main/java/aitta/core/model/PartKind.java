@@ -4,8 +4,7 @@ import aitta.core.codec.MalformedException;
 import java.util.Locale;
 
 /**
- * The kind of collection element that a part of an object is. The parts of maps, sorted sets and
- * sets are called fields, and their codes sort before those of the other kinds.
+ * The type of collection to which an element belongs, when a {@link Key} names a single element. The elements of maps, sorted sets and sets are called fields. The codes of these three types sort before those of lists and streams.
  */
 public enum PartKind {
   /** A field of a map, with an arbitrary value. */
@@ -17,8 +16,7 @@ public enum PartKind {
   /** An element of a list, named by its 8-byte position. */
   LIST('z'),
   /**
-   * An entry of a stream, named by its 16-byte id. The part with the empty name holds the stream's
-   * metadata.
+   * An entry of a stream, named by its 16-byte id. The empty name denotes the stream's metadata.
    */
   STREAM('y');
 
@@ -44,10 +42,12 @@ public enum PartKind {
         return kind;
       }
     }
-    throw new MalformedException("unknown code for the kind of an object part: " + code);
+    throw new MalformedException("an encoded key has the unknown collection type code " + code);
   }
 
-  /** Returns whether clients of the HTTP API can update parts of this kind by name. */
+  /**
+   * Returns whether this is a map field or a member of a set or sorted set. Clients of the HTTP API can update these by name.
+   */
   public boolean isField() {
     return this == MAP || this == SET || this == RANKING;
   }

@@ -34,7 +34,7 @@ public enum Spread {
 
     @Override
     public List<Integer> rangesOf(String bucket, int ranges) {
-      // If a slot spans several ranges, its keys are all in the first one.
+      // With more ranges than hash slots, a slot spans several ranges but uses only the first.
       int each = Math.max(1, ranges / SLOTS);
       return IntStream.range(0, ranges / each).map(index -> index * each).boxed().toList();
     }
@@ -56,7 +56,8 @@ public enum Spread {
   public static final int SLOTS = 1 << 14;
 
   private static final int SLOT_SHIFT = 50;
-  // Two zero bits separate these 48 bits from the 14 bits of the slot.
+  // A token has the slot in its top 14 bits, then two zero bits, then these 48 bits of the key's
+  // hash.
   private static final long HASH_MASK = (1L << 48) - 1;
 
   /** Returns the position of a key on the ring. */

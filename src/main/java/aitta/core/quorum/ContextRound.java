@@ -11,12 +11,7 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Reads, from a quorum of owners, the causal context that an overwrite must supersede. An overwrite
- * is a write for which the client sent no context. Not thread-safe.
- *
- * <p>Unreachable owners are skipped. A replica that is still catching up, including the
- * coordinator's own, contributes its context but does not count towards the quorum. Such a replica
- * may be asked again, because it may have caught up by then.
+ * Reads the causal context of a key from a quorum of owners, so that an overwrite can supersede all existing versions. An overwrite is a write for which the client sent no context. Not thread-safe. <p>Unreachable owners are skipped. A replica that is still catching up on missed writes contributes its context but does not count towards the quorum. This also applies to the coordinator's own replica. Such a replica may be asked again, because it may have caught up by then.
  */
 public final class ContextRound {
   private final int quorum; // other owners that have not been asked yet
@@ -29,11 +24,8 @@ public final class ContextRound {
 
   /**
    * Creates a round that has not sent any request yet.
-   *
-   * @param quorum number of other owners that must respond; it excludes a coordinator that is an
-   *     owner, which reads its own replica when it assigns the version
-   * @param ownCaughtUp whether the coordinator's replica has caught up; if not, one more owner must
-   *     respond
+   * @param quorum the number of owners other than the coordinator that must respond. If the coordinator is an owner, it reads its own replica later, when it assigns the version
+   * @param ownCaughtUp whether the coordinator's replica has caught up; if not, one more owner must respond
    * @param others the other reachable owners, in the order in which to ask them
    */
   public ContextRound(int quorum, boolean ownCaughtUp, Collection<NodeId> others) {
@@ -53,13 +45,13 @@ public final class ContextRound {
 
   /** Returns the owners to send a request to now: as many as the quorum still needs. */
   public List<NodeId> nextTargets() {
-    List<NodeId> asks = new ArrayList<>();
+    List<NodeId> targets = new ArrayList<>();
     while (counted + waiting.size() < wanted() && !candidates.isEmpty()) {
       NodeId next = candidates.poll();
       waiting.add(next);
-      asks.add(next);
+      targets.add(next);
     }
-    return asks;
+    return targets;
   }
 
   /**
@@ -87,10 +79,10 @@ public final class ContextRound {
    * can ask them too.
    */
   public List<NodeId> slow() {
-    List<NodeId> asks = new ArrayList<>(candidates);
+    List<NodeId> targets = new ArrayList<>(candidates);
     waiting.addAll(candidates);
     candidates.clear();
-    return asks;
+    return targets;
   }
 
   /**

@@ -27,8 +27,8 @@ import java.util.concurrent.TimeUnit;
 public final class EventualWrite {
   /**
    * The time limits of a write, in nanoseconds on the coordinator's monotonic clock.
-   *
-   * @param assignUntil time after which no version is assigned
+   * @param deadline the time by which the client must have a response
+   * @param assignUntil the time after which the coordinator creates no further version for this write
    * @param fallbackAfter how long to wait for an owner before a hint is sent to a fallback node
    */
   public record Times(long deadline, long assignUntil, long fallbackAfter) {}
@@ -39,7 +39,7 @@ public final class EventualWrite {
     /** The replica is still catching up, or the coordinator has no replica of the range. */
     NOT_CAUGHT_UP,
     /**
-     * The replica accepts no more writes in this epoch, so the coordinator acts as a fallback node.
+     * The replica rejects writes because a change of owners is pending. The coordinator therefore stores the write as a hint, like a fallback node.
      */
     SEALED
   }
@@ -48,8 +48,7 @@ public final class EventualWrite {
   private static final long HINT_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   /**
-   * How long after the deadline the coordinator keeps trying to store the version, or a hint, for
-   * the remaining owners.
+   * How long after the client's deadline the coordinator keeps replicating the write to owners that have neither the version nor a hint.
    */
   private static final long LINGER_NANOS = TimeUnit.SECONDS.toNanos(5);
 
@@ -60,7 +59,9 @@ public final class EventualWrite {
   final Request.Write request;
   private final ClientContext made;
   private final Times times;
-  private final int sealedEpoch; // epoch in which this node's replica is sealed; 0 if it is not
+  // The epoch in which this node's replica rejects writes because of a pending change of owners, or
+  // 0.
+  private final int sealedEpoch;
   Route route; // the owners to which the newest version is sent
   private WritePhase phase;
   boolean isSlow; // whether the first timeout for the owners' responses has passed
@@ -89,8 +90,9 @@ public final class EventualWrite {
     this.route = route;
     this.sealedEpoch = own == OwnReplica.SEALED ? route.epoch() : 0;
     this.now = nanos;
-    // A version from an earlier attempt may have superseded writes that this replica missed. The
-    // other owners would then report no siblings, so the context must be read first.
+    // An earlier attempt at this write may have superseded versions that this replica never saw.
+    // The other owners would not report those versions as siblings, so a retried write must read
+    // the causal context first.
     become(new Preparing(this)).begin(own == OwnReplica.CAUGHT_UP && made.context().isEmpty());
   }
 
@@ -118,7 +120,9 @@ public final class EventualWrite {
     return wakeAt;
   }
 
-  /** Returns the route to which the newest version is sent. */
+  /**
+   * Returns the owners and fallback nodes to which the write's newest version is sent.
+   */
   public Route route() {
     return route;
   }
@@ -136,7 +140,7 @@ public final class EventualWrite {
     return phase instanceof Preparing;
   }
 
-  // The methods below are called by the phases.
+  // ---- Operations used by the WritePhase subclasses
 
   <P extends WritePhase> P become(P next) {
     phase = next;
@@ -157,9 +161,7 @@ public final class EventualWrite {
   }
 
   /**
-   * Creates the round that replicates a version to the current owners. In a last-write-wins bucket
-   * the winner depends on the timestamps that the owners hold, so a strict quorum must consist of
-   * caught-up owners, which know every acknowledged write.
+   * Creates the round that replicates a version to the current owners. <p>In a last-write-wins bucket, the new timestamp must exceed that of every acknowledged write. Only owners that have caught up know all those timestamps, so only they count towards a strict quorum.
    */
   WriteRound round() {
     int caughtUp = request.latest() && isStrictQuorum() ? route.owners().size() / 2 + 1 : 0;
@@ -167,8 +169,7 @@ public final class EventualWrite {
   }
 
   /**
-   * Sends hints to further fallback nodes in place of the owners or hint holders that have not
-   * responded.
+   * Sends hints to additional fallback nodes, to replace the owners or fallback nodes that have not responded.
    */
   void replaceSilent(WriteRound round) {
     send(isSlow ? round.replaceSilentHolders() : round.slow());
@@ -230,18 +231,14 @@ public final class EventualWrite {
   }
 
   /**
-   * Returns whether the context may be read again if another owner reports a sibling. The limit is
-   * one read per other owner, because with many concurrent writers the newest version always has a
-   * sibling.
+   * Returns whether an overwrite may read the causal context again after an owner has reported a version that it missed. The limit is one read per other owner. Without a limit, concurrent writers of one key could keep each other retrying forever.
    */
   boolean mayReadAgain() {
     return request.replacesAll() && isStrictQuorum() && rereads < route.owners().size() - 1;
   }
 
   /**
-   * Whether this is an overwrite in a {@code latest} bucket, which replaces other versions by its
-   * timestamp and so does not have to know their dots. A delete relies on its timestamp only if a
-   * majority confirms it, so that a slow clock cannot make it miss an acknowledged value.
+   * Returns whether this is an overwrite in a last-write-wins bucket. Such a write replaces older versions by having a higher timestamp, so it needs no causal context. <p>A delete qualifies only if it waits for a majority of owners. Otherwise a slow clock could give the tombstone a lower timestamp than an acknowledged value.
    */
   boolean isReplacingByTime() {
     boolean isUnconfirmedDelete = request.content() == null && w() <= route.owners().size() / 2;

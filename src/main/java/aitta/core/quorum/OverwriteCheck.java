@@ -6,12 +6,7 @@ import java.util.HashSet;
 import java.util.Set;
 
 /**
- * Verifies that an overwrite has superseded every version that a quorum of owners knows, although
- * the coordinator built the new version from its own replica only.
- *
- * <p>Each owner that stores the new version reports whether it still has siblings. It nearly always
- * has none, so an overwrite usually needs no read beforehand. If the check fails, the coordinator
- * reads the causal context from a quorum and writes another version.
+ * Checks that an overwrite has superseded every version that a quorum of owners knows. The check is needed because the coordinator builds the new version from its own replica only. <p>Each owner that stores the new version reports whether the key still has siblings. Siblings are rare, so an overwrite usually needs no read beforehand. If the check fails, the coordinator reads the causal context from a quorum and writes another version.
  */
 final class OverwriteCheck {
   private final boolean isNeeded;
@@ -26,9 +21,7 @@ final class OverwriteCheck {
   }
 
   /**
-   * Creates the check of a version that is assigned without asking other owners. It has failed from
-   * the start if the write does not wait for a quorum of owners, or if the coordinator's replica
-   * has not caught up.
+   * Creates the check for a version that is assigned without asking other owners. The check fails immediately if the write does not wait for a majority of owners, or if the coordinator's replica has not caught up.
    */
   static OverwriteCheck of(NodeId self, Route route, int w, boolean isCaughtUp) {
     int n = route.owners().size();
@@ -69,7 +62,8 @@ final class OverwriteCheck {
     if (!(reply instanceof WriteRound.Stored stored)) {
       waiting.remove(reply.from());
     } else if (wanted == 0 && stored.concurrent()) {
-      wanted = 1; // this check waits for no owner, so requiring one makes it fail
+      // No responses are awaited here, so requiring one confirmation makes the check fail.
+      wanted = 1;
     } else if (waiting.remove(stored.from()) && stored.caughtUp() && !stored.concurrent()) {
       agreeing++;
     }

@@ -6,8 +6,7 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 
 /**
- * The order in which an object's fields are read. Each field has a position, which is a byte
- * string, and positions are compared as unsigned bytes.
+ * The order in which an object's fields are read. In each order, a field has a <em>position</em>: a byte string that encodes its name and, if relevant, its score. Positions are compared as unsigned bytes.
  */
 public enum PartOrder {
   /** Orders fields by kind, then by the {@link FieldNames sort key} of their name. */
@@ -19,26 +18,31 @@ public enum PartOrder {
   /** The reverse of {@link #LOWEST}. */
   HIGHEST;
 
-  /** Returns the position of a field in {@link #NAME} order. */
+  /**
+   * Returns the byte string by which a field sorts in {@link #NAME} order.
+   */
   public static byte[] ofName(Key part) {
     byte[] sortKey = FieldNames.sortKey(part.part());
     return ByteBuffer.allocate(1 + sortKey.length).put(part.kind().code()).put(sortKey).array();
   }
 
   /**
-   * Returns the inclusive lower bound of the positions of members that have this score or come
-   * later in this order.
+   * Returns a bound that sorts, in this order, directly before all sorted set members with the given score.
    */
   public byte[] from(double number) {
     return bytes(this == LOWEST ? sortable(number) : ~sortable(number)).array();
   }
 
-  /** Returns the first position after all members that have this score. */
+  /**
+   * Returns a bound that sorts, in this order, directly after all sorted set members with the given score.
+   */
   public byte[] after(double number) {
     return bytes((this == LOWEST ? sortable(number) : ~sortable(number)) + 1).array();
   }
 
-  /** Returns the position of a sorted set member in {@link #LOWEST} order. */
+  /**
+   * Returns the byte string by which a sorted set member sorts in {@link #LOWEST} order: its encoded score, followed by its name.
+   */
   public static byte[] ofMember(double number, byte[] name) {
     return ByteBuffer.allocate(8 + name.length).putLong(sortable(number)).put(name).array();
   }
@@ -53,12 +57,16 @@ public enum PartOrder {
     return ByteBuffer.allocate(8).putLong(0, bits);
   }
 
-  /** Extracts the member's name from a position that {@link #ofMember} returned. */
+  /**
+   * Extracts the member's name from a result of {@link #ofMember}.
+   */
   public static byte[] nameAt(byte[] position) {
     return Arrays.copyOfRange(position, 8, position.length);
   }
 
-  /** Returns the smallest position that is greater than the given one. */
+  /**
+   * Returns the smallest byte string that is greater than the given one.
+   */
   public static byte[] next(byte[] position) {
     return Arrays.copyOf(position, position.length + 1);
   }

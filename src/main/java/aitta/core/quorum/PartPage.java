@@ -6,8 +6,7 @@ import java.util.List;
 
 /**
  * A page of the fields of an object in a strong bucket, in the requested order.
- *
- * @param last position at which this page ends; empty if there are no more fields
+ * @param last the {@linkplain PartOrder sort position} of the page's last field; empty if no more fields follow
  */
 public record PartPage(List<Part> parts, byte[] last) {
   /**

@@ -137,7 +137,9 @@ public final class ReadRound {
     }
   }
 
-  /** Adds the hints that a sealed owner holds to the result. Its replica replies separately. */
+  /**
+   * Merges an owner's hints into the result. An owner stores writes as hints while a change of owners is pending. The response from its replica arrives separately.
+   */
   public void hinted(Siblings siblings) {
     hinted = hinted.join(siblings);
   }
@@ -165,10 +167,7 @@ public final class ReadRound {
   }
 
   /**
-   * Returns the next action, given all responses so far. Each request is returned only once.
-   *
-   * <p>Owners that are catching up count only if r other owners cannot be reached, because they may
-   * hold deleted versions whose tombstones were already collected elsewhere.
+   * Returns the next action, given all responses so far. Each request is returned only once. <p>An owner that is catching up may still hold deleted versions whose tombstones were garbage-collected elsewhere. Its response therefore counts only if fewer than r caught-up owners can be reached.
    */
   public Step step() {
     boolean enoughCaughtUp = plan.strict() || ownersAnswered(false) >= plan.r();
@@ -311,9 +310,7 @@ public final class ReadRound {
   }
 
   /**
-   * Returns the owners that need read repair. A replica that is catching up may hold deleted
-   * versions whose tombstones were already collected elsewhere. Versions that only such a replica
-   * has are therefore left to anti-entropy, and never spread by read repair.
+   * Returns the owners that need read repair. <p>A replica that is catching up may still hold deleted versions whose tombstones were garbage-collected elsewhere. Read repair would resurrect those versions, so it is skipped if only such a replica has some version. Anti-entropy repairs the key instead.
    */
   private List<NodeId> repairs(Siblings merged) {
     boolean allCaughtUp = slots.values().stream().noneMatch(slot -> slot.catchingUp);

@@ -6,9 +6,7 @@ import aitta.core.version.ClientContext;
 import aitta.core.version.Context;
 
 /**
- * Second phase of a write. The version has been sent to the owners, and the client waits until it
- * is durable on w nodes. If the version turns out to have missed a version that it must supersede,
- * another one is assigned and gets its own instance of this phase.
+ * The second phase of a write. The version has been sent to the owners, and the client waits until it is durable on w nodes. <p>An owner may report an older write that the version failed to supersede. The coordinator then assigns a follow-up version, which is replicated by a new instance of this class.
  */
 final class Replicating extends WritePhase {
   /** What the write waits for, in addition to acknowledgements. */
@@ -65,8 +63,8 @@ final class Replicating extends WritePhase {
         && reply instanceof WriteRound.Stored stored
         && newer.reportsNewerThan(stored, version.timestamp())) {
 
-      // Remember the timestamp until the overwrite check has passed, because each owner's response
-      // is considered only once.
+      // Each owner's newer timestamp is reported only once, so keep it until the overwrite check
+      // has passed and a follow-up version can use it.
       newerTimestamp = Math.max(newerTimestamp, stored.newestTimestamp());
     }
     if (next == Next.VERSION) {
@@ -158,8 +156,7 @@ final class Replicating extends WritePhase {
   }
 
   /**
-   * Resends the version. If the epoch has changed, replication starts from scratch, because
-   * acknowledgements from two epochs do not add up to a quorum of either.
+   * Resends the version. If the owners have changed, replication starts from scratch, because acknowledgements from the old and the new owners cannot be combined into one quorum.
    */
   private void sendAgain(Route present) {
     write.route = present;
@@ -180,9 +177,7 @@ final class Replicating extends WritePhase {
   }
 
   /**
-   * Responds to the client if the outcome is decided. This is the only place where a write
-   * succeeds: its version is durable on w nodes and supersedes everything it must. The write fails
-   * as soon as w can no longer be reached.
+   * Responds to the client if the outcome is decided. The write succeeds once its version is durable on w nodes and has passed the {@link OverwriteCheck}; no other method reports success. The write fails as soon as w acknowledgements become impossible.
    */
   private void respondIfDecided() {
     if (next == Next.VERSION || !check.isPassed()) {
@@ -205,8 +200,8 @@ final class Replicating extends WritePhase {
   }
 
   private void fail() {
-    // The version may be on w nodes and still have failed the overwrite check. A failure must
-    // report fewer than w acknowledgements.
+    // A write can fail the overwrite check although w nodes have stored it. The count is capped so
+    // that the error does not claim that the quorum was met.
     int count = Math.min(round.count(), write.w() - 1);
     write.add(new WriteStep.Fail(count, round.catchingUp()));
     write.become(new Responded(write, round)).settle();

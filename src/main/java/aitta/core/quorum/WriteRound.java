@@ -13,13 +13,7 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Tracks the replication of one version: which owners were sent it, which have it on disk, and
- * which nodes hold a hint for them. Dynamo, SOSP 2007, sections 4.5 and 4.6. Not thread-safe.
- *
- * <p>A hint counts towards w only in place of an owner that is not counted otherwise. Suppose that
- * B is slow, so D gets a hint for B, and then both acknowledge. D deletes its hint as soon as it
- * has delivered it, so B and D are one copy and not two. If the write still needs a copy, D is
- * asked to hold a hint for an owner that has none.
+ * Tracks the replication of one version: which owners it was sent to, which owners have it on disk, and which nodes hold a hint for an owner. Dynamo, SOSP 2007, sections 4.5 and 4.6. Not thread-safe. <p>A hint counts towards w only if its target owner is not already counted. Suppose that B is slow, so D gets a hint for B, and then both acknowledge. D deletes its hint as soon as it has delivered it, so B and D count as one copy. If the write still needs a copy, D is asked to hold a hint for an owner that has neither the version nor a hint.
  */
 public final class WriteRound {
   /** A message that the coordinator must send to a node. */
@@ -31,8 +25,7 @@ public final class WriteRound {
   public record SendStore(NodeId to) implements Send {}
 
   /**
-   * Asks a fallback node, a sealed owner or the coordinator itself to store the version as a hint
-   * for {@code targets}.
+   * Asks a node to store the version as a hint for the owners in {@code targets}. The node is a fallback node, the coordinator itself, or an owner whose replica is {@linkplain Sealed sealed}.
    */
   public record SendHint(NodeId to, Set<NodeId> targets) implements Send {
     public SendHint {
@@ -104,7 +97,7 @@ public final class WriteRound {
   private final Map<NodeId, Delivery> deliveries = new LinkedHashMap<>(); // by owner
   private final Map<NodeId, Set<NodeId>> hinted = new LinkedHashMap<>(); // holder -> targets
   private final Set<NodeId> storing = new HashSet<>(); // owners that have not responded yet
-  // hint holders that have not responded yet
+  // Nodes that were sent a hint and have not responded yet.
   private final Set<NodeId> storingHints = new HashSet<>();
   private final Set<NodeId> replicas = new HashSet<>(); // owners that have the version on disk
   private final Set<NodeId> caughtUp = new HashSet<>(); // the caught-up subset of replicas
@@ -236,7 +229,9 @@ public final class WriteRound {
     }
   }
 
-  /** Asks a sealed owner to hold the hint for itself, since there may be no other node to ask. */
+  /**
+   * Handles an owner whose replica rejects writes during a change of owners. That owner is asked to store a hint for itself, because no fallback node may be available.
+   */
   private void sealed(NodeId owner, List<Send> sends) {
     storing.remove(owner);
     deliveries.replace(owner, Delivery.SENT, Delivery.HINTED);
@@ -343,12 +338,9 @@ public final class WriteRound {
   }
 
   /**
-   * Pairs as many owners without the version as possible with a node that has a hint for them,
-   * using each node once. A sealed owner with a hint for itself needs no other node. This is a
-   * maximum bipartite matching.
-   *
-   * @param hints the targets of each holder
-   * @return the holder of each paired owner
+   * Computes a maximum bipartite matching between the owners that lack the version and the nodes that hold hints for them. An owner that holds a hint for itself is matched with itself.
+   * @param hints for each node that holds hints, the owners for which it holds them
+   * @return for each matched owner, the node whose hint counts for it
    */
   private Map<NodeId, NodeId> match(Map<NodeId, Set<NodeId>> hints) {
     Map<NodeId, NodeId> holderOf = new HashMap<>();
@@ -366,7 +358,9 @@ public final class WriteRound {
     return holderOf;
   }
 
-  /** Pairs a holder with one of its targets, moving other holders to other targets if necessary. */
+  /**
+   * Searches for an augmenting path: matches a hint holder with one of the owners for which it has a hint, and rematches other holders if necessary.
+   */
   private boolean pair(
       NodeId holder,
       Map<NodeId, Set<NodeId>> hints,

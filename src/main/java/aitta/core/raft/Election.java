@@ -142,8 +142,7 @@ final class Election {
   }
 
   /**
-   * Returns whether this replica knows of no leader, and so may grant a pre-vote. If it knows a
-   * leader, it pings that leader; if the leader does not respond, the next pre-vote is granted.
+   * Returns whether this replica may grant a pre-vote, which it does only if it knows of no leader. Otherwise it pings its leader. If the leader does not respond, this replica grants the next pre-vote request.
    */
   private static boolean mayGrantPreVote(RaftProtocol raft, NodeId candidate) {
     if (raft.role instanceof Leader leader) {

@@ -4,10 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The in-memory Raft log: consecutive entries that follow a base position.
- *
- * <p>Instances are immutable. To make appends cheap, they share one backing list. Only the instance
- * that ends at the end of that list appends in place; any other instance copies the list first.
+ * The in-memory Raft log: the consecutive entries that follow the last compacted entry (the base). <p>Instances are immutable. To make appends cheap, they share one backing list. An instance appends in place only if its last entry is the last element of that list; otherwise it copies the list first.
  */
 final class Entries {
   private final Position base;
@@ -29,8 +26,7 @@ final class Entries {
   }
 
   /**
-   * Returns the position before the first entry. All entries up to that position are committed and
-   * compacted.
+   * Returns the log position of the last compacted entry, which directly precedes the first entry in memory. All entries up to that position are committed.
    */
   Position base() {
     return base;
@@ -41,8 +37,7 @@ final class Entries {
   }
 
   /**
-   * Returns the position of the last entry at or before {@code upTo} that is not a no-op, or the
-   * base if there is no such entry.
+   * Returns the log position of the last entry at or before index {@code upTo} that is not a no-op, or {@link #base} if there is no such entry.
    */
   Position lastWithContent(long upTo) {
     long index = upTo;
@@ -73,7 +68,9 @@ final class Entries {
     return shared.get(from + Math.toIntExact(index - base.index() - 1));
   }
 
-  /** Returns whether {@code position} matches the base or one of the entries. */
+  /**
+   * Returns whether an entry in memory, or the last compacted entry, has the given epoch, term and index.
+   */
   boolean has(Position position) {
     long index = position.index();
     return index >= base.index() && index <= lastIndex() && at(index).equals(position);
@@ -101,7 +98,7 @@ final class Entries {
 
   Entries with(Entry entry) {
     if (entry.at().index() != lastIndex() + 1) {
-      throw new IllegalArgumentException(entry + " does not follow " + last());
+      throw new IllegalArgumentException("cannot append entry " + entry + ": it does not follow the last entry " + last());
     }
     Entries own = to == shared.size() ? this : copy(from, to, base);
     own.shared.add(entry);

@@ -13,9 +13,8 @@ import java.util.stream.Stream;
 
 /**
  * The follower role.
- *
  * @param leader the current leader, or null if it is unknown
- * @param isInstallingSnapshot whether the shell has been asked to fetch a snapshot from this leader
+ * @param isInstallingSnapshot whether a {@link Effects.FetchSnapshot} for this leader has already been emitted
  */
 record Follower(NodeId leader, boolean isInstallingSnapshot) implements RaftRole {
   static final Follower WITHOUT_LEADER = new Follower(null, false);
@@ -26,11 +25,11 @@ record Follower(NodeId leader, boolean isInstallingSnapshot) implements RaftRole
       return;
     }
     raft.follow(from);
-    if (body instanceof Committed decided && !raft.members.owners().contains(raft.self)) {
-      if (decided.last().epoch() == raft.state.epoch()) {
+    if (body instanceof Committed committed && !raft.members.owners().contains(raft.self)) {
+      if (committed.last().epoch() == raft.state.epoch()) {
         SnapshotTransfer.leave(raft);
       } else {
-        // Do not retire yet: a candidate may still need this replica's vote.
+        // Keep this former owner's replica for now, because a candidate may still need its vote.
         raft.wakeIn(RaftProtocol.RESPONSE_TIMEOUT_MILLIS);
       }
       return;
@@ -42,7 +41,8 @@ record Follower(NodeId leader, boolean isInstallingSnapshot) implements RaftRole
       raft.send(from, new Confirmed(confirm.read()));
     } else if (body instanceof SnapshotRequired needed && raft.isWhole()) {
       if (matchesUpTo(raft, needed.base())) {
-        // The leader may not announce this commit index again.
+        // Commit up to the leader's compacted entries now, because the leader may not send this
+        // commit index again.
         raft.commitIndex = Math.max(raft.commitIndex, needed.base().index());
         // The snapshot request was stale, so report the log position instead.
         raft.sendAfterPersist(from, new Appended(needed.base().index()));
@@ -54,13 +54,13 @@ record Follower(NodeId leader, boolean isInstallingSnapshot) implements RaftRole
       SnapshotTransfer.from(raft, from);
     } else if (body instanceof Append append) {
       append(raft, from, append);
-    } else if (body instanceof Committed decided) {
-      decided(raft, from, decided.last());
+    } else if (body instanceof Committed committed) {
+      committed(raft, from, committed.last());
     } else if (body == Signal.TAKE_OVER
         && raft.avoidsLeadership()
         && raft.members.owners().contains(from)) {
-      // Decline the transfer, so that the leader stays. A transfer from a former owner is never
-      // declined.
+      // Decline the leadership transfer, so that the current leader remains. A leader that no
+      // longer owns the range must be replaced, so its transfer is never declined.
       raft.send(from, Signal.FIND_LEADER);
     } else if (body == Signal.TAKE_OVER && raft.canLead()) {
       Election.campaign(raft, false);
@@ -70,7 +70,7 @@ record Follower(NodeId leader, boolean isInstallingSnapshot) implements RaftRole
     }
   }
 
-  private static void decided(RaftProtocol raft, NodeId from, Position last) {
+  private static void committed(RaftProtocol raft, NodeId from, Position last) {
     if (raft.entries.has(last)) {
       raft.commitIndex = Math.max(raft.commitIndex, last.index());
     } else if (last.index() > raft.commitIndex) {
@@ -112,8 +112,8 @@ record Follower(NodeId leader, boolean isInstallingSnapshot) implements RaftRole
     if (body instanceof Append append) {
       return Stream.concat(Stream.of(append.before()), append.entries().stream().map(Entry::at));
     }
-    return body instanceof Committed decided
-        ? Stream.of(decided.last())
+    return body instanceof Committed committed
+        ? Stream.of(committed.last())
         : body instanceof SnapshotRequired needed ? Stream.of(needed.base()) : Stream.empty();
   }
 
@@ -137,7 +137,7 @@ record Follower(NodeId leader, boolean isInstallingSnapshot) implements RaftRole
     }
     if (index <= raft.entries.lastIndex()) {
       if (index <= raft.commitIndex) {
-        throw new IllegalStateException(entry + " would replace a decided entry of " + raft);
+        throw new IllegalStateException("entry " + entry + " would overwrite a committed entry of replica " + raft);
       }
       raft.entries = raft.entries.upTo(index - 1);
       raft.disk = raft.disk.truncated(index - 1);

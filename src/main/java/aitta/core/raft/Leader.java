@@ -58,8 +58,8 @@ record Leader(
     raft.become(new Leader(first, peers, announcedCommitIndex, now, transferTarget));
   }
 
-  private void with(RaftProtocol raft, long nowTold, NodeId nowHeir) {
-    raft.become(new Leader(first, peers, nowTold, reads, nowHeir));
+  private void with(RaftProtocol raft, long announced, NodeId target) {
+    raft.become(new Leader(first, peers, announced, reads, target));
   }
 
   private static Leader now(RaftProtocol raft) {
@@ -74,7 +74,9 @@ record Leader(
     return transferTarget == null && isReady(raft) && raft.lastApplied == raft.entries.lastIndex();
   }
 
-  /** See {@link RaftProtocol#isReplicated}. */
+  /**
+   * Returns whether a follower or a former owner is known to have all committed data.
+   */
   boolean isReplicated(RaftProtocol raft) {
     return peers.values().stream()
             .anyMatch(peer -> !peer.isInstallingSnapshot() && peer.matchIndex() >= raft.commitIndex)
@@ -82,12 +84,7 @@ record Leader(
   }
 
   /**
-   * Returns whether a reachable former owner still holds all committed data.
-   *
-   * <p>For example, {A,B,C} became {A,B} while B was lagging. Nothing is committed until B has
-   * installed a snapshot from A, and until then C keeps its data, so A does not hold the only copy.
-   * C need not have A's uncommitted entries: they wait for B, and B would wait forever if A's table
-   * is unreadable.
+   * Returns whether a reachable former owner still holds all committed data. <p>For example, the owners {A,B,C} became {A,B} while B was lagging. Nothing more is committed until B has installed a snapshot from A. Until then C keeps its data, so A does not hold the only copy. <p>C is not required to have A's uncommitted entries. Those entries can be committed only with B, and B can never catch up if A's state machine is unreadable.
    */
   private static boolean isWithFormerOwner(RaftProtocol raft) {
     return raft.members.owners().size() > 1
@@ -142,7 +139,7 @@ record Leader(
       }
       now(raft).probe(raft, from);
     } else if (body.isFromLeader()) {
-      throw new IllegalStateException(from + " leads in the same term as " + raft);
+      throw new IllegalStateException("two leaders in one term: node " + from + " and replica " + raft);
     }
   }
 
@@ -161,7 +158,8 @@ record Leader(
 
   /** Sends an empty append to check whether a follower has all the entries that were sent to it. */
   void probe(RaftProtocol raft, NodeId id) {
-    if (!peers.containsKey(id)) { // A former owner only needs the commit position.
+    // A former owner receives no entries. It only needs to know which entry was committed last.
+    if (!peers.containsKey(id)) {
       raft.send(id, new Committed(raft.entries.at(raft.lastApplied)));
       return;
     }
@@ -263,7 +261,9 @@ record Leader(
       }
     }
     transferLeadership(
-        raft); // A former owner keeps offering the leadership, because offers may be lost.
+        // If this leader no longer owns the range, it repeats the transfer, because messages may be
+        // lost.
+        raft);
   }
 
   private void offer(RaftProtocol raft, NodeId id) {
@@ -273,8 +273,7 @@ record Leader(
   }
 
   /**
-   * Offers the leadership to the most up-to-date follower that has not had an offer yet. If that
-   * follower declines, later calls try the other followers.
+   * Starts a leadership transfer to the most up-to-date follower that has not been tried yet. If that follower declines, later calls try the other followers.
    */
   void transferLeadership(RaftProtocol raft) {
     List<NodeId> reachable =
@@ -310,10 +309,10 @@ record Leader(
   @Override
   public void onTimeout(RaftProtocol raft) {
     if (announcedCommitIndex < raft.lastApplied) {
-      Committed decided = new Committed(raft.entries.at(raft.lastApplied));
+      Committed committed = new Committed(raft.entries.at(raft.lastApplied));
       peers.keySet().stream()
           .filter(id -> !raft.isUnreachable(id))
-          .forEach(id -> raft.send(id, decided));
+          .forEach(id -> raft.send(id, committed));
     }
     with(raft, raft.lastApplied, null);
     for (NodeId id : peers.keySet()) {
@@ -356,7 +355,9 @@ record Leader(
     }
   }
 
-  /** Notifies the shell of the pending proposal and reads when this leader steps down. */
+  /**
+   * Reports the pending proposal as uncertain and the pending reads as rejected. Called when this leader steps down.
+   */
   void end(RaftProtocol raft) {
     Position last = raft.entries.last();
     if (last.index() > Math.max(first, raft.lastApplied)) {

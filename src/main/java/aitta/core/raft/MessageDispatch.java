@@ -27,10 +27,10 @@ final class MessageDispatch {
     if (body.impliesNoLeader()
         && raft.role instanceof Follower follower
         && from.equals(follower.leader())) {
-      Election.begin(raft); // The leader itself is looking for a leader, so it has restarted.
+      Election.begin(raft); // A leader that sends such a message has restarted and no longer leads.
     }
-    if (body instanceof RecoveryResponse told && !raft.members.owners().contains(from)) {
-      raft.formerOwnerHas = told.isLost() ? Map.of() : Map.of(from, told.has());
+    if (body instanceof RecoveryResponse report && !raft.members.owners().contains(from)) {
+      raft.formerOwnerHas = report.isLost() ? Map.of() : Map.of(from, report.has());
     } else if (body instanceof RecoveryRequest && raft.formerOwnerHas.containsKey(from)) {
       raft.formerOwnerHas = Map.of(); // The former owner has restarted and may have lost its data.
     }

@@ -53,14 +53,17 @@ public final class RaftProtocol {
   WriteProgress disk;
   RaftRole role;
   long commitIndex; // highest index known to be committed
-  long lastApplied; // highest index handed to the shell to apply
+  long lastApplied; // highest index emitted to be applied
   long minMatchIndex; // highest index that all owners have stored
   Map<NodeId, Promise> promises; // votes and acknowledgements received from each peer
   // The last entry of the former owner, as reported in this epoch. Cleared if either node restarts.
   Map<NodeId, Position> formerOwnerHas = Map.of();
-  int lossAcceptedIn; // epoch in which an operator accepted data loss; 0 if none since startup
+  // The epoch in which an operator accepted data loss, or 0 if that has not happened since startup.
+  int lossAcceptedIn;
   long wakeAt = Long.MIN_VALUE / 2; // the first tick is due immediately
-  int trials; // pre-vote rounds since a leader was last known (capped); the backoff exponent
+  // The number of pre-vote rounds since a leader was last known, up to a limit. Each round doubles
+  // the delay before the next.
+  int trials;
   private Set<NodeId> unreachable = Set.of();
   private boolean avoidsLeadership;
   private DeferredResponses held = DeferredResponses.NONE;
@@ -68,13 +71,12 @@ public final class RaftProtocol {
 
   /**
    * Creates a replica from its persisted state.
-   *
-   * @param members the configuration of the newest epoch that the shell knows
+   * @param members the configuration of the newest epoch that the caller knows
    * @param random randomizes election timeouts
    */
   public RaftProtocol(NodeId self, Members members, PersistentState saved, RandomGenerator random) {
     if (members.epoch() < saved.state().epoch()) {
-      throw new IllegalArgumentException(saved.state() + " is newer than " + members);
+      throw new IllegalArgumentException("the persisted state " + saved.state() + " has a newer epoch than the configuration " + members);
     }
     this.self = self;
     this.members = members;
@@ -124,17 +126,14 @@ public final class RaftProtocol {
   }
 
   /**
-   * Returns the votes and acknowledgements that peers have given this replica. The shell persists
-   * them, so that a peer that loses its disk can be informed of the loss.
+   * Returns the votes and acknowledgements that peers have given this replica. The caller must persist them, so that this replica can inform a peer that has lost its disk of the loss.
    */
   public Map<NodeId, Promise> promises() {
     return promises;
   }
 
   /**
-   * Returns whether this replica is blocked by possible data loss until its peers or an operator
-   * resolve it. Either the replica has lost data itself, or too many nodes that may have had the
-   * last entry have left the cluster.
+   * Returns whether this replica cannot continue because data may have been lost. Either the replica has lost data itself, or too many nodes that may have had the last entry have left the cluster. It stays blocked until its peers supply the data or an operator accepts the loss.
    */
   public boolean isBlockedByDataLoss() {
     boolean isOwner = members.owners().contains(self);
@@ -178,8 +177,7 @@ public final class RaftProtocol {
   }
 
   /**
-   * Processes one input and returns the actions that the shell must carry out.
-   *
+   * Processes one input and returns the actions that the caller must carry out.
    * @param nowMillis the current time on a monotonic clock
    */
   public Effects on(Fact fact, long nowMillis) {
@@ -280,8 +278,7 @@ public final class RaftProtocol {
   // ---- Operations used by the roles
 
   /**
-   * Removes nodes that are no longer voters from the unreachable set, because the shell would never
-   * report that they are reachable again.
+   * Removes nodes that are no longer voters from the unreachable set, because no {@link Fact.PeerBack} would ever arrive for them.
    */
   void forgetNonVoters() {
     unreachable =
@@ -300,8 +297,8 @@ public final class RaftProtocol {
     reaction.deferred.add(new OutgoingMessage(to, new Message(state.epoch(), state.term(), body)));
   }
 
-  void notifyShell(Notification answer) {
-    reaction.notifications.add(answer);
+  void notifyShell(Notification notification) {
+    reaction.notifications.add(notification);
   }
 
   void become(RaftRole next) {
@@ -324,7 +321,9 @@ public final class RaftProtocol {
     entries = entries.with(new Entry(at, content));
   }
 
-  /** Hands committed entries to the shell once they are on the local disk, and compacts the log. */
+  /**
+   * Emits committed entries to be applied once they are on the local disk, and compacts the log.
+   */
   void deliver() {
     long upTo = Math.min(commitIndex, disk.durableIndex());
     if (upTo > lastApplied) {

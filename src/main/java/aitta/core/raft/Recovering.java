@@ -33,9 +33,7 @@ import java.util.stream.Collectors;
 record Recovering(long id, Map<NodeId, PeerReport> responses, int rounds, boolean isAccepted)
     implements RaftRole {
   /**
-   * The low bits of a term count elections, and the bits above them count the losses that an
-   * operator has accepted. The term after such a loss is therefore higher than that of an absent
-   * owner, which has to follow the new leader even if it still holds the lost entries.
+   * The number of low bits of a term that count elections. The higher bits count how often an operator has accepted data loss. <p>After an accepted loss, the term therefore exceeds any term that an offline owner can have reached. When that owner returns, it must follow the new leader even if it still holds the lost entries.
    */
   private static final int TERM_BITS = 40;
 
@@ -57,25 +55,27 @@ record Recovering(long id, Map<NodeId, PeerReport> responses, int rounds, boolea
     return new Recovering(raft.random.nextLong(), Map.of(), 0, isAccepted);
   }
 
-  Recovering with(NodeId from, long itsTerm, RecoveryResponse recalled) {
-    if (recalled.id() != id) {
+  Recovering with(NodeId from, long peerTerm, RecoveryResponse response) {
+    if (response.id() != id) {
       return this;
     }
     Map<NodeId, PeerReport> more = new HashMap<>(responses);
-    more.put(from, new PeerReport(itsTerm, recalled));
+    more.put(from, new PeerReport(peerTerm, response));
     return new Recovering(id, more, rounds, isAccepted);
   }
 
   /** Responds to the recovery request of a peer that has just started. */
-  static void respond(RaftProtocol raft, NodeId from, long itsTerm, RecoveryRequest recall) {
+  static void respond(RaftProtocol raft, NodeId from, long peerTerm, RecoveryRequest recall) {
     Promise promise = raft.promises.getOrDefault(from, Promise.NONE);
-    boolean isKept = promise.isKept(itsTerm, recall.hasVoted(), recall.newest());
+    boolean isKept = promise.isKept(peerTerm, recall.hasVoted(), recall.newest());
     Position has = raft.isWhole() ? raft.entries.last() : Position.START;
     raft.sendAfterPersist(
         from, new RecoveryResponse(recall.id(), raft.newest(), has, !isKept, raft.state.isLost()));
   }
 
-  /** Restarts recovery without the lost data, if this replica is blocked by a data loss. */
+  /**
+   * Handles an operator's acceptance of data loss. If the loss blocks this replica, recovery restarts and uses whatever data is still reachable.
+   */
   static void lossAccepted(RaftProtocol raft) {
     if (raft.isBlockedByDataLoss()) {
       raft.lossAcceptedIn = raft.members.epoch();
@@ -90,16 +90,14 @@ record Recovering(long id, Map<NodeId, PeerReport> responses, int rounds, boolea
   }
 
   /**
-   * Repeats the recovery request to a leader that has appended an entry of the current epoch since
-   * its last response. The new response makes it unnecessary to hear from former owners, which may
-   * have left.
+   * Repeats the recovery request if the sender is a leader whose last response showed no entry of the current epoch. The leader has such an entry by now. Once it reports that entry, this replica need not wait for former owners, which may have left the cluster.
    */
   @Override
   public void received(RaftProtocol raft, NodeId from, Message.Body body) {
-    PeerReport answer = responses.get(from);
+    PeerReport report = responses.get(from);
     if (body.isFromLeader()
-        && answer != null
-        && answer.body().newest().epoch() < raft.state.epoch()) {
+        && report != null
+        && report.body().newest().epoch() < raft.state.epoch()) {
       raft.send(from, recoveryRequest(raft));
     }
   }
@@ -137,7 +135,7 @@ record Recovering(long id, Map<NodeId, PeerReport> responses, int rounds, boolea
       return;
     }
     if (!isAccepted
-        && responses.values().stream().anyMatch(answer -> answer.body().isForgotten())) {
+        && responses.values().stream().anyMatch(report -> report.body().isForgotten())) {
       raft.state = raft.state.lost();
     }
     boolean isAlone = raft.others().findAny().isEmpty();
@@ -167,9 +165,7 @@ record Recovering(long id, Map<NodeId, PeerReport> responses, int rounds, boolea
   }
 
   /**
-   * Returns the peers that must respond if they are reachable. Former owners are included if only
-   * they may know of an entry. For example, {A,B} becomes {A,C} and A loses its disk; or {A,B,C}
-   * becomes {A,B,D} and A loses an entry that B never received.
+   * Returns the peers that must respond if they are reachable. Former owners are included if they may be the only nodes that know of an entry. For example, {A,B} becomes {A,C} and A loses its disk; or {A,B,C} becomes {A,B,D} and A loses an entry that B never received.
    */
   private static List<NodeId> awaited(RaftProtocol raft) {
     Members members = raft.members;
@@ -202,9 +198,7 @@ record Recovering(long id, Map<NodeId, PeerReport> responses, int rounds, boolea
   }
 
   /**
-   * Returns whether the responses show that nothing is missing, even though too many replicas
-   * suspect a data loss. That happens if all data directories of a cluster were copied, or if the
-   * range never had a log.
+   * Returns whether the responses show that no data is missing, although so many replicas suspect a loss that none can recover from the others. That happens if all data directories of a cluster were copied, or if the range never had a Raft log.
    */
   private boolean isNothingMissing(RaftProtocol raft) {
     boolean isEmpty = raft.newest().equals(Position.START);
@@ -218,14 +212,12 @@ record Recovering(long id, Map<NodeId, PeerReport> responses, int rounds, boolea
   }
 
   /**
-   * Completes recovery after a data loss. The replica may already have voted in the newest term, so
-   * it records that vote as used. If some peer has not reported its term, the replica skips ahead
-   * to a term that no peer can have reached.
+   * Completes recovery after a data loss. The replica may have voted in the newest term and forgotten it, so it records a vote for itself to avoid voting twice. If some peer has not reported its term, the replica skips ahead to a term that no peer can have reached.
    */
   private void recall(RaftProtocol raft) {
     Position newest = raft.newest();
-    for (PeerReport answer : responses.values()) {
-      newest = Position.newer(newest, answer.body().newest());
+    for (PeerReport report : responses.values()) {
+      newest = Position.newer(newest, report.body().newest());
     }
     boolean isEmpty = raft.entries.last().equals(Position.START) && !newest.equals(Position.START);
     Table table = isEmpty ? Table.COPYING : raft.state.table();
@@ -245,8 +237,8 @@ record Recovering(long id, Map<NodeId, PeerReport> responses, int rounds, boolea
   private void accept(RaftProtocol raft) {
     Position own = raft.isWhole() ? raft.entries.last() : Position.START;
     Position newest = own;
-    for (PeerReport answer : responses.values()) {
-      newest = Position.newer(newest, answer.body().has());
+    for (PeerReport report : responses.values()) {
+      newest = Position.newer(newest, report.body().has());
     }
     boolean isFirst =
         raft.members.all().stream()

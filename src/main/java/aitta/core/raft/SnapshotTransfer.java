@@ -30,8 +30,7 @@ final class SnapshotTransfer {
   }
 
   /**
-   * Asks the shell to fetch a snapshot from {@code leader}, unless that transfer is already
-   * running.
+   * Emits a request to fetch a snapshot from {@code leader}, unless that transfer is already running.
    */
   static void from(RaftProtocol raft, NodeId leader) {
     raft.sendAfterPersist(leader, Signal.COPYING);
@@ -48,7 +47,7 @@ final class SnapshotTransfer {
    */
   static void end(RaftProtocol raft, Position at) {
     if (raft.isWhole()) {
-      throw new IllegalStateException("a copy as of " + at + " has come, but " + raft);
+      throw new IllegalStateException("a snapshot at " + at + " was installed, but the replica did not expect one: " + raft);
     }
     raft.state = raft.state.table(HardState.Table.WHOLE);
     raft.entries = Entries.after(at);

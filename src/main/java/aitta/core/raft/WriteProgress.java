@@ -21,7 +21,7 @@ record WriteProgress(
 
   WriteProgress persisted(long reported) {
     if (!isBusy || reported != number) {
-      throw new IllegalStateException("write " + reported + " is on disk, expected " + this);
+      throw new IllegalStateException("write " + reported + " was reported as persisted, but it is not in flight: " + this);
     }
     return new WriteProgress(number, false, state, submittedIndex, submittedIndex);
   }

@@ -40,8 +40,7 @@ public record Acceptor(
   public record Decided(ReplicaSet replicaSet) implements Reply {}
 
   /**
-   * The node cannot vote, because it does not know the requested epoch, is not an owner in that
-   * epoch, or has lost data.
+   * The node cannot vote, because it does not know the requested epoch, is not an owner in that epoch, or has lost data.
    */
   public record Unaware(int epoch) implements Reply {}
 
@@ -118,7 +117,7 @@ public record Acceptor(
   }
 
   /**
-   * Adopts a decided replica set if it is newer than the known one, which also unseals the owner.
+   * Switches to a decided replica set if it is newer than the known one. The owner can then serve reads and writes again.
    */
   public Acceptor learn(ReplicaSet decided) {
     return decided.epoch() > replicaSet.epoch() ? of(decided) : this;

@@ -4,10 +4,7 @@ import java.util.Comparator;
 import java.util.stream.Stream;
 
 /**
- * What an owner has promised and accepted in the Paxos vote on the next replica set. An owner that
- * has lost its own state merges those of the other owners, because every majority that it belonged
- * to includes one of them.
- *
+ * What an owner has promised and accepted in the Paxos vote on the next replica set. <p>An owner that has lost this state rebuilds it by merging the states of all other owners. That is safe because every majority includes at least one of the other owners.
  * @param promised the highest promised proposal, below which proposals are rejected, or null
  * @param accepted the most recently accepted next replica set, or null
  */
@@ -18,11 +15,7 @@ public record AcceptorState(ProposalNumber promised, AcceptedReplicaSet accepted
       Comparator.comparing(AcceptedReplicaSet::proposal);
 
   /**
-   * Merges two states by taking the higher promise and the higher accepted proposal.
-   *
-   * <p>Adopting a proposal that another owner accepted is safe. If a lower proposal was decided,
-   * the adopted one has the same value. If a higher proposal was decided, a later proposer finds
-   * and prefers it.
+   * Merges two states by taking the higher promise and the higher accepted proposal. <p>It is safe to take over a proposal P that another owner accepted. If a lower proposal was decided, Paxos guarantees that P has the same value. If a higher proposal was decided, later proposers find that proposal and prefer it to P.
    */
   AcceptorState join(AcceptorState other) {
     return new AcceptorState(

@@ -22,11 +22,9 @@ final class Candidates {
 
   /**
    * Computes the candidates of all ranges.
-   *
-   * @param rates the placement rate of each node, see {@link PlacementRates}; the rates add up to
-   *     at least {@code wanted}
+   * @param rates the placement rate of each node, see {@link PlacementRates}; the rates add up to at least {@code wanted}
    * @param wanted the number of owners per range
-   * @param extras how many owners of a range may be in the same zone as an earlier owner
+   * @param extras the number of owners per range minus the number of zones that they must span
    */
   static Candidates of(
       NodeTokens[] tokens, double[] rates, int[] zones, int ranges, int wanted, int extras) {
@@ -79,8 +77,7 @@ final class Candidates {
   }
 
   /**
-   * Returns the distances that correspond to {@link #nodes}. A row may have unused trailing
-   * elements.
+   * Returns the distance from each range to each of its candidates, indexed like {@link #nodes}. The array of a range may have unused trailing elements.
    */
   double[][] distances() {
     return distances;

@@ -6,18 +6,14 @@ import aitta.core.model.Token;
 import java.nio.charset.StandardCharsets;
 
 /**
- * The tokens (virtual nodes) of one node. The node has one token on each range, and ranks them in a
- * pseudo-random order derived from its id. Ranks do not change when other nodes join or leave.
- *
- * <p>The ranking is a permutation, so every node has the same number of low-ranked tokens.
- * Independent random tokens would vary in density, and so would the load.
+ * The tokens (virtual nodes) of one node. The node has one token on each range, and ranks its tokens in a pseudo-random order derived from its id. It is most likely to own the ranges on which its rank is low. Ranks do not change when other nodes join or leave. <p>The ranks are a permutation, so every node has the same number of low-ranked tokens. Independent random tokens would vary in density, and so would the load.
  */
 final class NodeTokens {
   private static final int ROUNDS = 4;
   private static final long GOLDEN = 0x9e3779b97f4a7c15L;
 
   private final int ranges;
-  private final int fold;
+  private final int xorShift;
   private final long seed;
   private final int[] add = new int[ROUNDS];
   private final int[] multiply = new int[ROUNDS];
@@ -30,7 +26,7 @@ final class NodeTokens {
   NodeTokens(NodeId id, int ranges) {
     Token hash = md5(id);
     this.ranges = ranges;
-    this.fold = (Integer.numberOfTrailingZeros(ranges) + 1) / 2;
+    this.xorShift = (Integer.numberOfTrailingZeros(ranges) + 1) / 2;
     this.seed = hash.low();
     for (int i = 0; i < ROUNDS; i++) {
       long key = mix(hash.high() + GOLDEN * (i + 1));
@@ -48,7 +44,7 @@ final class NodeTokens {
     int x = range;
     for (int i = 0; i < ROUNDS; i++) {
       x = (x + add[i]) * multiply[i] & mask;
-      x ^= x >>> fold;
+      x ^= x >>> xorShift;
     }
     return x;
   }
@@ -63,13 +59,11 @@ final class NodeTokens {
   }
 
   /**
-   * Returns the distance from a range to a token. Distances are exponentially distributed, so each
-   * node is the nearest one with a probability proportional to its {@code rate}.
-   *
-   * @param place the scaled rank of the token, from {@link #scaledRank}
+   * Returns the distance from a range to a token. Distances are exponentially distributed, so each node is the nearest one with a probability proportional to its {@code rate}.
+   * @param normalizedRank the rank of the token between 0 and 1, from {@link #scaledRank}
    */
-  static double distance(double place, double rate) {
-    return -StrictMath.log1p(-place) / rate; // StrictMath gives identical results on every machine.
+  static double distance(double normalizedRank, double rate) {
+    return -StrictMath.log1p(-normalizedRank) / rate; // StrictMath gives identical results on every machine.
   }
 
   private static Token md5(NodeId id) {

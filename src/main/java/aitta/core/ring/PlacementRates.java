@@ -1,27 +1,19 @@
 package aitta.core.ring;
 
 /**
- * Computes the placement rate of each node. The distance from a range to a node is exponentially
- * distributed with the node's rate, and the nearest nodes become the owners.
- *
- * <p>The rates are chosen so that each node gets about its fair share even without load bounds. The
- * bounds then seldom apply, which matters because they cause moves between nodes that neither join
- * nor leave.
+ * Computes the placement rate of each node. The distance from a range to a node is an exponentially distributed pseudo-random number with the node's rate as its parameter. The nearest nodes become the owners, so a higher rate gives a node more ranges. <p>The rates are chosen so that each node gets about its fair share of the ranges even without load bounds. The bounds then seldom apply. That matters because enforcing a bound moves ranges between nodes that neither join nor leave.
  */
 final class PlacementRates {
   /** The cap on probabilities. A probability of exactly 1 would need an infinite rate. */
   private static final double CERTAIN = 1 - 0x1p-20;
 
   /**
-   * A zone with a higher share than this holds nearly every range, so it is left out of the mean
-   * correction.
+   * A zone that holds more than this fraction of all ranges is ignored when the rate corrections of the zones are averaged.
    */
   private static final double FULL = 0.97;
 
   /**
-   * The part of a zone's rate correction, on a logarithmic scale, that is skipped and left to the
-   * load bounds. An exact correction would change every node's rate on each join and move about 50
-   * % more replicas.
+   * How far a zone's rate correction may deviate from the average, on a logarithmic scale, before the deviation is applied. Smaller imbalances are left to the load bounds. Exact corrections would change every node's rate whenever a node joins, and move about 50 % more replicas.
    */
   private static final double IGNORED = 0.1;
 
@@ -47,35 +39,32 @@ final class PlacementRates {
   }
 
   /**
-   * Returns the rate at which a node becomes an owner of a range with probability {@code chance}.
-   * With one owner the probability is proportional to the rate, and with several it is about 1 −
-   * e^-rate.
+   * Returns the placement rate that makes a node an owner of a range with the given probability. With one owner per range, the probability is proportional to the rate. With several, it is about 1 − e^-rate.
    */
-  private static double toWin(double chance, int wanted) {
-    return wanted == 1 ? chance : -StrictMath.log1p(-Math.min(chance, CERTAIN));
+  private static double toWin(double probability, int wanted) {
+    return wanted == 1 ? probability : -StrictMath.log1p(-Math.min(probability, CERTAIN));
   }
 
   /**
-   * Adjusts the rates so that each zone gets its share of the ranges, and each node gets its share
-   * within its zone.
+   * Adjusts the rates for the case that a range has at most one owner per zone. Each zone then gets its fair number of ranges, and so does each node within its zone.
    */
   private static void raceByZone(double[] rates, double[] share, int[] zones, int wanted) {
-    double[] alone = sums(rates, zones);
+    double[] uncorrected = sums(rates, zones);
     double[] zoneShare = sums(share, zones);
-    double[] harder = new double[alone.length];
+    double[] corrections = new double[uncorrected.length];
     double mean = 0;
     double weight = 0;
-    for (int z = 0; z < harder.length; z++) {
-      harder[z] = StrictMath.log(toWin(zoneShare[z], wanted) / alone[z]);
+    for (int z = 0; z < corrections.length; z++) {
+      corrections[z] = StrictMath.log(toWin(zoneShare[z], wanted) / uncorrected[z]);
       if (zoneShare[z] < FULL) {
-        mean += harder[z] * zoneShare[z];
+        mean += corrections[z] * zoneShare[z];
         weight += zoneShare[z];
       }
     }
     mean = weight > 0 ? mean / weight : 0;
     for (int v = 0; v < rates.length; v++) {
       int z = zones[v];
-      double ignored = Math.max(-IGNORED, Math.min(IGNORED, harder[z] - mean));
+      double ignored = Math.max(-IGNORED, Math.min(IGNORED, corrections[z] - mean));
       rates[v] = toWin(zoneShare[z], wanted) * share[v] / zoneShare[z] * StrictMath.exp(-ignored);
     }
   }

@@ -32,9 +32,7 @@ public record Route(
   }
 
   /**
-   * Returns the owner that coordinator {@code node} contacts first: the owner after itself or, if
-   * it is not an owner, one chosen by its hash. A coordinator thus picks the same owner for all
-   * keys of a range, which lets it batch requests, while different coordinators spread the load.
+   * Returns the owner that the coordinator {@code node} contacts first. A coordinator that is an owner picks the next owner in the list. Any other coordinator picks an owner by the hash of its own id. Each coordinator thus uses the same owner for all keys of a range and can batch requests, while different coordinators spread the load.
    */
   public NodeId first(NodeId node) {
     int own = owners.indexOf(node);

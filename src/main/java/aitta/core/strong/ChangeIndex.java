@@ -27,7 +27,9 @@ public final class ChangeIndex {
    */
   static final int MAX_DELETED = 100_000;
 
-  /** The feed history of a range that has had no change yet. */
+  /**
+   * The history against which change feed cursors are validated while the range has had no change.
+   */
   private static final KnownFeedPositions UNCHANGED = KnownFeedPositions.NONE.started(1, 0);
 
   /**
@@ -133,10 +135,7 @@ public final class ChangeIndex {
   }
 
   /**
-   * Records that a log entry holds the first changes of a new leader. After a rollback or an
-   * accepted data loss, feed readers may have seen other changes with the same ids, so each leader
-   * marks its changes with an id of its own.
-   *
+   * Records that a Raft log entry holds the first changes of a new leader. <p>Change ids can be reused after a rollback or an accepted data loss. A change feed cursor therefore also names the leader that made the change, so that a cursor into the discarded history is detected.
    * @param leader a fresh random id for the leader's term
    */
   public static void begin(Transaction entry, long leader) {
@@ -153,9 +152,7 @@ public final class ChangeIndex {
   }
 
   /**
-   * Returns the id that follows the last change. Unlike the log index, it does not grow with the
-   * empty entries of elections, which would hide that a rollback has removed changes.
-   *
+   * Returns the id that follows the range's last change. The Raft log index cannot serve this purpose: it also grows with the no-op entries of elections, which would hide that a rollback has removed changes.
    * @param otherwise returned if no entry has called {@link #end} yet
    */
   public static long next(Rows rows, long otherwise) {
@@ -164,8 +161,7 @@ public final class ChangeIndex {
   }
 
   /**
-   * Returns a row that expires all feed cursors from before the given change, so that their readers
-   * start over.
+   * Returns a database row that invalidates all change feed cursors from before the given change. Clients with such a cursor must read the feed from the beginning.
    */
   public static Row forgetBefore(long change) {
     return new Row(Layout.PLACES, UNCHANGED.withCollectedTombstone(change - 1).encode());

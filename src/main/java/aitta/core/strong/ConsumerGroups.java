@@ -147,8 +147,7 @@ public final class ConsumerGroups {
   }
 
   /**
-   * Stops a scan after {@code count} rows, which avoids searching through the deleted rows that
-   * follow.
+   * Stops a scan after {@code count} rows. Otherwise the scan would search through all the deleted rows that follow before it found its end.
    */
   static <T> Iterable<T> limit(long count, Iterable<T> scan) {
     return () ->

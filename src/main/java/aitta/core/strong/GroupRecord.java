@@ -6,12 +6,7 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 
 /**
- * One row of a {@link ConsumerGroup}: the group itself, a consumer, or a pending entry.
- *
- * <p>These rows are parts of their stream, like its entries, so everything that copies, saves or
- * deletes a stream includes them. Their names start with the highest entry id and therefore sort
- * after all entries. Groups sort before pending entries, so an export that runs concurrently with
- * consumers may repeat a delivery but never skips one.
+ * One database row of a {@link ConsumerGroup}: the group itself, a consumer, or a pending entry. <p>These rows are stored with the entries of their stream, so copying, backing up or deleting the stream includes them. Their names start with the highest possible entry id and therefore sort after all entries. <p>A group's row sorts before its pending entries, so an export reads the last delivered id first. If consumers are active during the export, a restored group may therefore deliver an entry again, but it never skips one.
  */
 public sealed interface GroupRecord {
   /** Maximum length of a group or consumer name. Both names together must fit into one row name. */
@@ -50,16 +45,16 @@ public sealed interface GroupRecord {
   }
 
   /**
-   * The position of a group in its stream.
-   *
-   * @param entriesRead number of entries ever added up to {@code lastDelivered}, or {@link
-   *     #UNKNOWN}
+   * A consumer group and its delivery progress in the stream.
+   * @param entriesRead number of entries ever added up to {@code lastDelivered}, or {@link #UNKNOWN}
    * @param consumers number of consumers
    */
   record Group(
       byte[] group, StreamId lastDelivered, long entriesRead, long consumers, Backlog pending)
       implements GroupRecord {
-    /** Stands for a number of entries that cannot be derived, because some were deleted. */
+    /**
+     * The value of {@code entriesRead} if that number cannot be derived because entries were deleted.
+     */
     public static final long UNKNOWN = -1;
 
     private static final byte TAG = 'g';
@@ -101,9 +96,7 @@ public sealed interface GroupRecord {
 
   /**
    * A consumer of a group.
-   *
-   * @param seenMillis the log time at which the consumer last read or claimed entries, in epoch
-   *     milliseconds
+   * @param seenMillis when the consumer last read or claimed entries, in epoch milliseconds on the clock of the Raft log
    */
   record Consumer(byte[] group, byte[] name, long seenMillis, Backlog pending)
       implements GroupRecord {
@@ -135,9 +128,8 @@ public sealed interface GroupRecord {
   }
 
   /**
-   * An entry that was delivered and has not been acknowledged. The entry itself may be deleted.
-   *
-   * @param deliveredMillis log time of the last delivery, in ms since 1970
+   * A stream entry that was delivered and has not been acknowledged. It stays pending even if it is deleted from the stream.
+   * @param deliveredMillis the time of the last delivery, in epoch milliseconds on the clock of the Raft log
    */
   record Pending(byte[] group, StreamId id, byte[] consumer, long deliveredMillis, long deliveries)
       implements GroupRecord {
@@ -172,7 +164,10 @@ public sealed interface GroupRecord {
       return Layout.joined(withLength(group), withLength(consumer));
     }
 
-    /** Returns this entry's row in the index by consumer, for a stream of the given generation. */
+    /**
+     * Returns the name of this entry's row in the index of pending entries by consumer.
+     * @param generation the {@linkplain StoredObject#generation id} under which the stream's rows are stored
+     */
     byte[] indexRow(long generation) {
       byte[] name = Layout.joined(indexPrefix(group, consumer), id.bytes());
       return Layout.numbered(Layout.NUMBERS, generation, name);
@@ -207,7 +202,7 @@ public sealed interface GroupRecord {
           new Consumer(sized(name), rest(name), in.getLong(), Backlog.readFrom(in));
       case Pending.TAG ->
           new Pending(sized(name), StreamId.readFrom(name), sized(in), in.getLong(), in.getLong());
-      default -> throw new MalformedException("a consumer group row of unknown type " + tag);
+      default -> throw new MalformedException("a stored consumer group row has the unknown type code " + tag);
     };
   }
 

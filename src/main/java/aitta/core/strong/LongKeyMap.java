@@ -13,22 +13,7 @@ import java.util.Iterator;
 import java.util.NoSuchElementException;
 
 /**
- * A sorted map whose keys may have any length, stored in rows whose names are bounded. It keeps a
- * sorted set in the exact order of score and member, however much its members have in common.
- *
- * <p>The map is a trie whose digits are chunks of {@link #CHUNK_BYTES}. A node is a prefix of row
- * names, and each of its rows is one of three kinds:
- *
- * <ul>
- *   <li>A key that ends within one chunk is a plain row, so short keys cost nothing extra.
- *   <li>A <em>leaf link</em> stands for the only longer key that starts with its chunk. It holds
- *       the value. The rest of the key is in a separate row, which counting never reads.
- *   <li>A <em>branch link</em> stands for all longer keys that start with its chunk. They continue
- *       in a child node, which is named by the hash of the link.
- * </ul>
- *
- * <p>A link is named by its chunk and a zero byte, which sorts it where its keys belong. An
- * operation touches at most a few rows per chunk of its key, regardless of the number of keys.
+ * A sorted map whose keys may have any length, stored in database rows whose names have a bounded length. It keeps a sorted set in the exact order of score and member, even if members have very long common prefixes. <p>The map is a trie that splits keys into chunks of {@link #CHUNK_BYTES}. A trie node consists of all rows whose names have a certain prefix. Each of its rows is one of three kinds: <ul> <li>A <em>plain row</em> holds a key that ends within the current chunk, so short keys cost nothing extra. <li>A <em>leaf link</em> represents the only longer key that starts with its chunk, and holds the value. The rest of the key is in a separate row, which need not be read to count keys. <li>A <em>branch link</em> represents all longer keys that start with its chunk. They continue in a child node, which is named by the hash of the link. </ul> <p>A link's name is its chunk followed by a zero byte, so the link sorts where its keys belong. An operation accesses at most a few rows per chunk of its key, regardless of the number of keys.
  */
 final class LongKeyMap {
   static final int CHUNK_BYTES = 1024;
@@ -77,7 +62,9 @@ final class LongKeyMap {
     rows.put(rowName(node, key, offset), value);
   }
 
-  /** Replaces a leaf by one branch for each chunk that its key shares with a new key. */
+  /**
+   * Turns a trie leaf into a chain of branches, one for each chunk that the leaf's key has in common with a new key, and inserts both keys below them.
+   */
   private void split(byte[] leaf, byte[] oldRest, byte[] oldValue, byte[] rest, byte[] value) {
     byte[] node = child(leaf);
     rows.put(node, null);
@@ -132,7 +119,9 @@ final class LongKeyMap {
     return key.length - offset > CHUNK_BYTES;
   }
 
-  /** Returns the name of the plain row or the link that a key has in a node. */
+  /**
+   * Returns the name of the row in a trie node that holds the chunk of {@code key} at {@code offset}. A zero byte is appended if the key continues after that chunk.
+   */
   private static byte[] rowName(byte[] node, byte[] key, int offset) {
     int length = Math.min(CHUNK_BYTES, key.length - offset);
     return ByteBuffer.allocate(node.length + length + (isLong(key, offset) ? 1 : 0))
@@ -142,8 +131,7 @@ final class LongKeyMap {
   }
 
   /**
-   * Returns the child node of a branch link, or the row that holds the rest of a leaf link's key.
-   * The hash omits the object's generation, so that an object can be copied row by row.
+   * Returns the name of the data that a link in the trie points to: the child node of a branch link, or the row with the rest of a leaf link's key. The name contains a hash of the link. The object's {@linkplain StoredObject#generation generation} is not hashed, so a copy of the object needs no new hashes.
    */
   private byte[] child(byte[] link) {
     byte[] withoutGeneration = link.clone();
@@ -233,7 +221,8 @@ final class LongKeyMap {
       int offset = branch == null ? 0 : branch.offset + CHUNK_BYTES;
       byte[] fromRow = containsFrom ? rowName(node, from, offset) : null;
       byte[] toRow = containsTo ? rowName(node, to, offset) : null;
-      // The link of a long upper bound may still lead to keys below that bound.
+      // An upper bound that is longer than this chunk shares its row with smaller keys, so the scan
+      // must include that row.
       byte[] end =
           !containsTo ? Layout.prefixEnd(node) : isLong(to, offset) ? Layout.next(toRow) : toRow;
       Scan<Row> scan = new Scan<>(rows, containsFrom ? fromRow : node, end, reversed, row -> row);

@@ -60,8 +60,7 @@ public final class ObjectStore {
   }
 
   /**
-   * Returns a counter that increases with each change, including changes that are rolled back
-   * later.
+   * Returns a counter that increases with each change, including changes that are rolled back later.
    */
   public long changes() {
     return rows.lastChange();
@@ -121,8 +120,7 @@ public final class ObjectStore {
   }
 
   /**
-   * Runs {@code work} and rolls back its changes if it throws. Calls may be nested. Objects that
-   * expired during the work stay deleted, because the failure may depend on their absence.
+   * Runs {@code work} and rolls back its changes if it throws. Calls may be nested. Expired objects that {@code work} deleted are not restored, because the failure may have depended on their absence.
    */
   public <T> T atomically(Supplier<T> work) {
     int endedBefore = ended.size();
@@ -151,8 +149,8 @@ public final class ObjectStore {
   }
 
   /** Inserts a notification at a queue index that {@link #noticeCount} returned earlier. */
-  public void addNotice(int place, Notice notice) {
-    notices.add(place, notice);
+  public void addNotice(int position, Notice notice) {
+    notices.add(position, notice);
   }
 
   /** Returns the queue index that the next notification will have. */
@@ -364,9 +362,7 @@ public final class ObjectStore {
   }
 
   /**
-   * Gives the value or field that was just written the dot and modification time that it had in a
-   * backup. A collection itself keeps its new dot, because it passes through intermediate states
-   * that no client saw.
+   * Gives the value or field that was just written the dot and modification time that it had in a backup. When a field is restored, its enclosing map, set or list keeps its new dot, because a partly restored object is a state that no client has seen before.
    */
   public void restoreVersion(Key key, Dot dot, long millis) {
     StoredObject object = find(key.object());
@@ -384,7 +380,7 @@ public final class ObjectStore {
             ? StoredList.row(object, ByteBuffer.wrap(key.part()).getLong())
             : Fields.rowName(object, key.part());
     byte[] part = rows.get(row);
-    if (part != null) { // The head of a stream has no row of its own.
+    if (part != null) { // The row is null for a stream's metadata, which has no row of its own.
       rows.put(row, Fields.rowValue(key.part(), StoredValue.decode(part).restoredAs(dot, millis)));
     }
   }
@@ -426,7 +422,9 @@ public final class ObjectStore {
     }
   }
 
-  /** Like {@link #replace}, for a change that no blocked client is waiting for. */
+  /**
+   * Like {@link #replace}, but does not wake the clients that are blocked on the key.
+   */
   void replaceWithoutWaking(StoredObject before, StoredObject after) {
     boolean wasChanged = changed.contains(after.key());
     replace(before, after);

@@ -31,7 +31,7 @@ public enum ObjectType {
   }
 
   /**
-   * Returns the kind by which requests address the fields of this type, or null for a plain value.
+   * Returns the {@link PartKind} in the keys of this type's fields or elements, or null for a plain value.
    */
   public PartKind part() {
     return part;
@@ -66,6 +66,6 @@ public enum ObjectType {
         return kind;
       }
     }
-    throw new MalformedException("an object of unknown kind " + code);
+    throw new MalformedException("a stored object has the unknown type code " + code);
   }
 }

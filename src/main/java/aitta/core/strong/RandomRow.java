@@ -19,10 +19,7 @@ final class RandomRow {
   private RandomRow() {}
 
   /**
-   * Picks one of the {@link #WINDOW_ROWS} rows that follow a random position, wrapping around at
-   * the end. With at most that many rows, the choice is exactly uniform. With more, no row has a
-   * probability above 1 / {@code COUNTED}, however unusual its name is.
-   *
+   * Picks one of the {@link #WINDOW_ROWS} rows that follow a random starting row, wrapping around at the end. With at most that many rows, the choice is exactly uniform. With more, no row has a probability above 1 / {@link #WINDOW_ROWS}, however the row names are distributed.
    * @param count the number of rows with the prefix
    * @return null if there are no such rows
    */
@@ -40,9 +37,7 @@ final class RandomRow {
   }
 
   /**
-   * Picks a starting row by choosing, at random, each byte in which the row names differ. The
-   * choice is uniform for evenly distributed names, such as names that end in numbers or random
-   * letters.
+   * Picks a starting row by building its name from left to right. Wherever the remaining row names differ, the next byte is chosen at random. The choice is uniform for evenly distributed names, such as names that end in numbers or random letters.
    */
   private static Row randomStart(Rows rows, byte[] prefix, RandomGenerator random) {
     byte[] at = prefix;
@@ -76,7 +71,7 @@ final class RandomRow {
         return first;
       }
       drawn[same] = (byte) next;
-      // The bound is copied, because the rows may keep it in a cache of empty ranges.
+      // Pass a copy of the array, because the Rows implementation may keep it in a cache.
       byte[] found = rows.first(drawn.clone(), Layout.next(last)).name();
       if (found[same] == drawn[same] || i == TRIES - 1) {
         return Arrays.copyOf(found, same + 1);

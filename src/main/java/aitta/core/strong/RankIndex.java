@@ -8,10 +8,7 @@ import aitta.core.strong.row.Transaction;
 import java.util.Iterator;
 
 /**
- * Divides a large sorted set into consecutive segments and stores the number of members in each, so
- * that a rank is found without reading all members before it. Among a million members, that takes
- * about 2,000 rows. A segment starts at a position and extends to the start of the next one; the
- * first segment starts at the empty position.
+ * Finds ranks in a large sorted set without reading all preceding members. The index divides the set into consecutive segments and stores the number of members in each. With a million members, a lookup reads about 2,000 rows. <p>A member's <em>position</em> is its {@linkplain StoredSortedSet#position key in the score index}. Each segment starts at a position and extends to the start of the next segment. The first segment starts at the empty byte string.
  */
 final class RankIndex {
   /** Maximum number of members in a segment. A sorted set that was never larger has no segments. */
@@ -65,7 +62,9 @@ final class RankIndex {
     }
   }
 
-  /** Counts the members before a position. */
+  /**
+   * Counts the members that sort before the given key of the score index.
+   */
   long before(byte[] position) {
     long rank = 0;
     Entry last = null;
@@ -80,8 +79,7 @@ final class RankIndex {
   }
 
   /**
-   * Returns the position of the member with the given rank. The rank must be less than the number
-   * of members.
+   * Returns the score index key of the member with the given rank. The rank must be less than the number of members.
    */
   byte[] at(long rank) {
     long left = rank;

@@ -9,13 +9,12 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
 /**
- * Stores the replies that deduplicate retried writes. A node retries a write after a failover,
- * because it cannot know whether the old leader committed it. The last reply is kept for each of
- * the node's request slots ({@link DedupId}). Slots share rows and most replies are short, so this
- * costs about four bytes per write under load.
+ * Stores the replies that deduplicate retried writes. A node retries a write after a failover, because it cannot know whether the old leader committed it. The last reply is kept for each of the node's request slots ({@link DedupId}). Several slots are packed into one database row and most replies are short, so this costs about four bytes per write under load.
  */
 public final class RetryReplies {
-  /** Stands for the reply to a write that was applied, if the reply was too long to store. */
+  /**
+   * A placeholder that means that the write was applied, but its reply was too long to store.
+   */
   public static final byte[] FORGOTTEN = new byte[0];
 
   /**
@@ -31,8 +30,7 @@ public final class RetryReplies {
   public static final int MAX_STORED_BYTES = 2 << 20;
 
   /**
-   * Maximum length of a reply in a shared row. A longer reply gets its own row, so that shared rows
-   * stay small.
+   * Maximum length of a reply that is stored in one row with the replies of other request slots. A longer reply gets its own row, so that the combined rows stay small.
    */
   private static final int MAX_SHARED_BYTES = 100;
 
@@ -53,9 +51,9 @@ public final class RetryReplies {
     this.rows = rows;
   }
 
-  private static byte[] nameOf(DedupId place) {
-    int block = place.number() / SLOTS_PER_ROW;
-    return Layout.numbered(Layout.RECENT, place.node(), new Output(3).putVarint(block).toBytes());
+  private static byte[] nameOf(DedupId dedupId) {
+    int block = dedupId.number() / SLOTS_PER_ROW;
+    return Layout.numbered(Layout.RECENT, dedupId.node(), new Output(3).putVarint(block).toBytes());
   }
 
   /**
@@ -64,55 +62,55 @@ public final class RetryReplies {
    * @return null if the write has not been applied; {@link #FORGOTTEN} if its reply was too long,
    *     or if a newer write has reused the slot so that no caller waits for the reply
    */
-  public byte[] find(DedupId place) {
-    byte[] row = rows.get(nameOf(place));
+  public byte[] find(DedupId dedupId) {
+    byte[] row = rows.get(nameOf(dedupId));
     if (row == null) {
       return null;
     }
     Input in = new Input(row);
     in.getVarint();
-    for (int i = place.number() % SLOTS_PER_ROW; i > 0 && in.remaining() > 0; i--) {
+    for (int i = dedupId.number() % SLOTS_PER_ROW; i > 0 && in.remaining() > 0; i--) {
       if (in.getVarint() != 0) {
         readReply(in);
       }
     }
-    long turn = in.remaining() == 0 ? 0 : in.getVarint();
-    if (turn != place.sequence()) {
-      return turn < place.sequence() ? null : FORGOTTEN;
+    long storedSequence = in.remaining() == 0 ? 0 : in.getVarint();
+    if (storedSequence != dedupId.sequence()) {
+      return storedSequence < dedupId.sequence() ? null : FORGOTTEN;
     }
     byte[] reply = readReply(in);
-    return reply == FORGOTTEN ? findLong(place) : reply;
+    return reply == FORGOTTEN ? findLong(dedupId) : reply;
   }
 
-  private static byte[] ownRowOf(DedupId place) {
-    return Layout.joined(nameOf(place), new byte[] {(byte) (place.number() % SLOTS_PER_ROW)});
+  private static byte[] ownRowOf(DedupId dedupId) {
+    return Layout.joined(nameOf(dedupId), new byte[] {(byte) (dedupId.number() % SLOTS_PER_ROW)});
   }
 
-  private byte[] findLong(DedupId place) {
-    byte[] row = rows.get(ownRowOf(place));
+  private byte[] findLong(DedupId dedupId) {
+    byte[] row = rows.get(ownRowOf(dedupId));
     if (row == null) {
       return FORGOTTEN;
     }
     Input in = new Input(row);
     in.getVarint(); // Skip the expiry time.
-    return in.getVarint() == place.sequence() ? in.getBytes() : FORGOTTEN;
+    return in.getVarint() == dedupId.sequence() ? in.getBytes() : FORGOTTEN;
   }
 
-  private void keepLong(DedupId place, byte[] reply) {
-    byte[] name = ownRowOf(place);
+  private void keepLong(DedupId dedupId, byte[] reply) {
+    byte[] name = ownRowOf(dedupId);
     byte[] row = rows.get(name);
     long endBefore = row == null ? 0 : new Input(row).getVarint();
     long end = BlockingReplies.keepUntil(rows, name, endBefore, KEPT_MILLIS);
     Output out = new Output(reply.length + 24);
-    rows.put(name, out.putVarint(end).putVarint(place.sequence()).putBytes(reply).toBytes());
+    rows.put(name, out.putVarint(end).putVarint(dedupId.sequence()).putBytes(reply).toBytes());
   }
 
   /**
    * Deletes a long reply that a newer reply has replaced, instead of waiting a day for it to
    * expire.
    */
-  private void dropLong(DedupId place) {
-    byte[] name = ownRowOf(place);
+  private void dropLong(DedupId dedupId) {
+    byte[] name = ownRowOf(dedupId);
     byte[] row = rows.get(name);
     if (row != null) {
       rows.put(Layout.expiryRow(new Input(row).getVarint(), name), null);
@@ -126,42 +124,42 @@ public final class RetryReplies {
   }
 
   /** Stores a reply, which replaces the previous reply in the same request slot. */
-  public void keep(DedupId place, byte[] answer) {
-    byte[] name = nameOf(place);
+  public void keep(DedupId dedupId, byte[] newReply) {
+    byte[] name = nameOf(dedupId);
     byte[] row = rows.get(name);
     Input in = new Input(row == null ? NOTHING : row);
     long end = BlockingReplies.keepUntil(rows, name, row == null ? 0 : in.getVarint(), KEPT_MILLIS);
     Output out = new Output((row == null ? 0 : row.length) + MAX_SHARED_BYTES);
     out.putVarint(end);
-    int own = place.number() % SLOTS_PER_ROW;
+    int own = dedupId.number() % SLOTS_PER_ROW;
     boolean wasLong = false;
     for (int i = 0; i <= own || in.remaining() > 0; i++) {
-      long turn = in.remaining() == 0 ? 0 : in.getVarint();
-      byte[] kept = turn == 0 ? null : readReply(in);
+      long storedSequence = in.remaining() == 0 ? 0 : in.getVarint();
+      byte[] kept = storedSequence == 0 ? null : readReply(in);
       if (i == own) {
         wasLong = kept == FORGOTTEN;
-        write(out.putVarint(place.sequence()), answer);
-      } else if (turn == 0) {
+        write(out.putVarint(dedupId.sequence()), newReply);
+      } else if (storedSequence == 0) {
         out.putVarint(0);
       } else {
-        write(out.putVarint(turn), kept);
+        write(out.putVarint(storedSequence), kept);
       }
     }
     rows.put(name, out.toBytes());
-    if (answer.length > MAX_SHARED_BYTES && answer.length <= MAX_STORED_BYTES) {
-      keepLong(place, answer);
+    if (newReply.length > MAX_SHARED_BYTES && newReply.length <= MAX_STORED_BYTES) {
+      keepLong(dedupId, newReply);
     } else if (wasLong) {
-      dropLong(place);
+      dropLong(dedupId);
     }
   }
 
-  private static void write(Output out, byte[] answer) {
-    if (answer == FORGOTTEN || answer.length > MAX_SHARED_BYTES) {
+  private static void write(Output out, byte[] newReply) {
+    if (newReply == FORGOTTEN || newReply.length > MAX_SHARED_BYTES) {
       out.putVarint(IS_FORGOTTEN);
-    } else if (Arrays.equals(answer, OK)) {
+    } else if (Arrays.equals(newReply, OK)) {
       out.putVarint(IS_OK);
     } else {
-      out.putVarint(FIRST_LENGTH + answer.length).putRaw(answer);
+      out.putVarint(FIRST_LENGTH + newReply.length).putRaw(newReply);
     }
   }
 }

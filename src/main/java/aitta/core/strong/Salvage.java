@@ -16,16 +16,11 @@ import java.util.List;
 import java.util.function.Predicate;
 
 /**
- * Copies the readable objects out of a damaged table and rebuilds their indexes. Each object is
- * copied completely or not at all.
- *
- * <p>The extent of the damage is unknown, so both the objects and the change index are scanned from
- * both ends. Objects that are already in the copy are skipped, so an interrupted salvage can be
- * restarted. Not thread-safe.
+ * Copies the readable objects out of a damaged database table and rebuilds their indexes. Each object is copied completely or not at all. <p>A scan stops at the first unreadable row. To find as many keys as possible, both the object rows and the change index are scanned from both ends. Objects that are already in the copy are skipped, so an interrupted salvage can be restarted. Not thread-safe.
  */
 public final class Salvage {
-  private static final int PART_STEPS = 1_000;
-  private static final int PART_BYTES = 128 << 10;
+  private static final int BATCH_STEPS = 1_000;
+  private static final int BATCH_BYTES = 128 << 10;
 
   private final Rows damaged;
   private final Predicate<RuntimeException> isDamage;
@@ -68,9 +63,9 @@ public final class Salvage {
    */
   public List<Row> next(Rows copy) {
     Overlay rows = new Overlay(copy);
-    List<Row> part = new ArrayList<>();
+    List<Row> batch = new ArrayList<>();
     long bytes = 0;
-    for (int steps = 0; steps < PART_STEPS && bytes < PART_BYTES && !isDone(); steps++) {
+    for (int steps = 0; steps < BATCH_STEPS && bytes < BATCH_BYTES && !isDone(); steps++) {
       Transaction step = new Transaction(rows, 0, 0); // At time 0, no object has expired.
       if (object == null) {
         findObject(rows);
@@ -79,10 +74,10 @@ public final class Salvage {
       }
       EntryEffects effects = step.effects();
       rows.apply(effects);
-      part.addAll(effects.rows());
+      batch.addAll(effects.rows());
       bytes += step.bytes();
     }
-    return part;
+    return batch;
   }
 
   private void findObject(Rows copy) {
@@ -108,15 +103,15 @@ public final class Salvage {
    * fields are marked as garbage, so that an incomplete copy is cleaned up.
    */
   private void copyRow(Transaction step) {
-    byte[] ended = Layout.numbered(Layout.ORPHANED, object.generation());
+    byte[] orphanMarker = Layout.numbered(Layout.ORPHANED, object.generation());
     try {
       // Check the count first: to detect its end, the scan would read the following row, which may
       // be damaged.
       if (copied < object.rows() && fields.hasNext()) {
-        step.put(ended, new byte[0]);
+        step.put(orphanMarker, new byte[0]);
         copyField(step, fields.next());
       } else {
-        step.put(ended, null);
+        step.put(orphanMarker, null);
         new ObjectStore(step).replace(null, object);
         object = null;
       }
@@ -129,7 +124,7 @@ public final class Salvage {
   private void copyField(Transaction step, Row row) {
     copied++;
     if (object.kind() == ObjectType.SORTED_SET
-        // An earlier attempt has indexed any member that is already copied.
+        // A member that an earlier attempt has copied is already in the score index.
         && step.get(row.name()) == null) {
       Fields.Field member = Fields.Field.of(row);
       new StoredSortedSet(new ObjectStore(step), object.key())

@@ -79,11 +79,7 @@ public final class SavedObjects {
   }
 
   /**
-   * Exports an object so that its states from different incremental backups can be merged. The
-   * object itself is visited first, even if it has fields or is deleted, with a context that holds
-   * its last change id. The contexts of its fields hold the same id, so a saved field with an older
-   * id is known to be deleted.
-   *
+   * Exports an object so that its states from different incremental backups can be merged. <p>The object's own key is visited first, even if the object is a collection or was deleted. The causal contexts of the object and of all its fields contain the id of the object's last change. If a field from an earlier backup has a lower id than its object, that field has since been deleted.
    * @param object the key of a changed object; see {@link ChangeIndex}
    */
   public static <E extends Exception> void visitForJoin(Rows rows, Key object, Visitor<E> visitor)
@@ -91,7 +87,7 @@ public final class SavedObjects {
     byte[] row = rows.get(Layout.object(object));
     if (row == null) {
       byte[] deleted = rows.get(Layout.deleted(object));
-      if (deleted != null) { // Null means that the deletion is past its grace period.
+      if (deleted != null) { // A deletion whose grace period has passed is no longer recorded.
         visitor.visit(object, marker(new Input(deleted).getVarint()));
       }
       return;
@@ -125,9 +121,7 @@ public final class SavedObjects {
   }
 
   /**
-   * Returns the newer of two states from {@link #visitForJoin}. They cannot be merged as siblings,
-   * because a list element keeps its dot when its index changes, and a field keeps its dot when the
-   * expiry changes.
+   * Returns the newer of two states that {@link #visitForJoin} exported for the same key. {@link Siblings#join} cannot be used, because different states may have the same dot: a list element keeps its dot when its index changes, and a field keeps its dot when the expiry changes.
    */
   public static Siblings newer(Siblings one, Siblings other) {
     return lastChange(one) > lastChange(other) ? one : other;

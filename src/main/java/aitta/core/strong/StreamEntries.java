@@ -167,7 +167,8 @@ public final class StreamEntries {
       return object == null ? null : object.value();
     }
     if (FieldNames.isLong(name)) {
-      return null; // No row of a stream has such a name, and the store may refuse to look it up.
+      // Stream rows never have long names, and the database may reject a lookup of one.
+      return null;
     }
     byte[] row = store.rows().get(Layout.numbered(Layout.FIELDS, object.generation(), name));
     return row == null ? null : StoredValue.decode(row);

@@ -90,8 +90,7 @@ public final class Context {
   }
 
   /**
-   * Returns whether joining {@code other} would leave this context unchanged. Single dots never
-   * cover a vector entry, because the counters that a writer has used for this key are not known.
+   * Returns whether this context contains everything in {@code other}. A vector entry of {@code other} is never considered covered by single dots, because it is unknown which counters the writer has used for this key.
    */
   public boolean covers(Context other) {
     if (this == other) {

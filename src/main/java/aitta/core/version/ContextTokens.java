@@ -68,21 +68,21 @@ public final class ContextTokens {
   public ClientContext decode(Key key, String text) throws InvalidContextException {
     if (text.length() > maxCharacters) {
       throw new InvalidContextException(
-          "has " + text.length() + " characters; at most " + maxCharacters + " are allowed");
+          "the context has " + text.length() + " characters; at most " + maxCharacters + " are allowed");
     }
     byte[] bytes;
     try {
       bytes = Base64.getUrlDecoder().decode(text);
     } catch (IllegalArgumentException e) {
-      throw new InvalidContextException("is not a token that this store issued");
+      throw new InvalidContextException("the context is not a token that this store issued");
     }
     // The base64 decoder ignores padding and unused trailing bits, so they are checked here.
     if (!text(bytes).equals(text)) {
-      throw new InvalidContextException("has invalid trailing characters");
+      throw new InvalidContextException("the context has invalid trailing characters");
     }
     int contentLength = bytes.length - KeyedChecksum.BYTES;
     if (contentLength < 1) {
-      throw new InvalidContextException("is truncated");
+      throw new InvalidContextException("the context is truncated");
     }
     byte[] content = Arrays.copyOf(bytes, contentLength);
     byte[] checksum = Arrays.copyOfRange(bytes, contentLength, bytes.length);
@@ -91,7 +91,7 @@ public final class ContextTokens {
         return read(content);
       }
     }
-    throw new InvalidContextException("is damaged, or was issued for another key or another store");
+    throw new InvalidContextException("the context is damaged, or was issued for another key or another store");
   }
 
   private static String text(byte[] bytes) {
@@ -105,7 +105,7 @@ public final class ContextTokens {
       long timestamp = in.getLong();
       return new ClientContext(Context.readFrom(in), timestamp, abbreviated);
     } catch (MalformedException e) {
-      throw new InvalidContextException("cannot be read: " + e.getMessage());
+      throw new InvalidContextException("the context cannot be read: " + e.getMessage());
     }
   }
 
@@ -132,8 +132,7 @@ public final class ContextTokens {
   }
 
   /**
-   * Thrown when a context token was not issued by this cluster for this key. The message completes
-   * the sentence "the context …".
+   * Thrown when a context token is corrupt, or was not issued by this cluster for this key.
    */
   public static final class InvalidContextException extends Exception {
 

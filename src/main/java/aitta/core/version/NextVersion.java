@@ -11,6 +11,8 @@ public sealed interface NextVersion permits AssignedVersion, NextVersion.Rejecte
   /** The write would exceed the limit on the number or total size of the key's siblings. */
   record TooMany(int count, long bytes) implements Rejected {}
 
-  /** The write's context contains a dot of this writer that the writer has never assigned. */
+  /**
+   * The write's context names a version that this replica supposedly created, but the replica's counter has not reached that value.
+   */
   record NeverAssigned(long counter, long assigned) implements Rejected {}
 }

@@ -65,15 +65,10 @@ public record Siblings(Context context, List<Version> versions, Newest newest) {
   }
 
   /**
-   * Returns the state after a write. The caller must hold every version that it has assigned for
-   * this key before.
-   *
-   * @param seen the context that the write supersedes, which may contain dots unknown to this
-   *     replica
-   * @param version the new version, with the writer's next dot and a timestamp above those of all
-   *     versions that {@code seen} covers
-   * @throws IllegalArgumentException if {@code version} is a last-write-wins version that is older
-   *     than one that it supersedes or that is already superseded, because both would be lost
+   * Returns the state after a write. This state must include all earlier writes to the key by the same writer, because the new context covers all their dots.
+   * @param seen the context that the write supersedes, which may contain dots unknown to this replica
+   * @param version the new version, with the writer's next dot and a timestamp above those of all versions that {@code seen} covers
+   * @throws IllegalArgumentException if {@code version} would lose under last-write-wins to a superseded version, because neither version would then remain
    */
   public Siblings write(Context seen, Version version) {
     Newest after = version.latest() ? newest.max(Newest.of(version)) : newest;
@@ -98,10 +93,7 @@ public record Siblings(Context context, List<Version> versions, Newest newest) {
   }
 
   /**
-   * Drops the versions that another replica's digest shows to be superseded.
-   *
-   * <p>Nothing changes if the digest lists versions that are unknown here. Adopting its context
-   * would mark those versions as seen, and a later join would then drop them.
+   * Drops the versions that another replica's digest shows to be superseded. <p>Nothing changes if the digest lists versions that are unknown here. Merging the digest's context would record those versions as already seen, so they would be discarded when their values arrive.
    */
   public Siblings informedBy(Digest other) {
     Digest own = digest();
@@ -142,7 +134,9 @@ public record Siblings(Context context, List<Version> versions, Newest newest) {
     return versions.isEmpty() && context.isEmpty();
   }
 
-  /** Returns whether joining {@code other} would leave this state unchanged. */
+  /**
+   * Returns whether merging {@code other} into this state would change nothing.
+   */
   public boolean includes(Siblings other) {
     return digest().includes(other.digest());
   }
@@ -155,11 +149,8 @@ public record Siblings(Context context, List<Version> versions, Newest newest) {
   }
 
   /**
-   * Returns the timestamp that a writer's next last-write-wins version must exceed in order to win
-   * against these siblings. This is the highest timestamp here, plus one if the writer's previous
-   * version tied on timestamp and lost by its dot.
-   *
-   * @param written the writer's own siblings, which have already been joined into these
+   * Returns the timestamp that a writer's next last-write-wins version must exceed in order to win against these siblings. That is normally their highest timestamp. It is one higher if the writer's previous version had the same timestamp as the winner and lost the tie-break by dot.
+   * @param written the writer's own siblings, which have already been merged into these
    */
   public long timestampToExceed(Siblings written) {
     boolean losesByDot =
@@ -204,8 +195,7 @@ public record Siblings(Context context, List<Version> versions, Newest newest) {
   }
 
   /**
-   * Returns a context that covers all current versions but not their history. It has one entry per
-   * writer of a current version, regardless of how many writers the key has had.
+   * Returns a context that covers all current versions but omits the writers of superseded versions. It has one entry per writer of a current version, regardless of how many writers the key has had.
    */
   public ClientContext abbreviated() {
     Context shown = Context.EMPTY;

@@ -9,15 +9,22 @@ import java.util.List;
 /**
  * Encodes {@link Siblings} for rows on disk, journal events and messages.
  *
- * <p>Format 3 consists of the format byte, the context, the newest last-write-wins version, the
- * number of versions, and the versions. Each version starts with the index of its writer in the
- * context's vector, the distance of its counter from that entry, flags and a timestamp. The expiry
- * time, content type and content encoding follow if the flags say so. The length-prefixed value
- * comes last.
+ * <pre>
+ * byte     format version: 3
+ *          the causal context, see Context.writeTo
+ *          the newest last-write-wins version, see Newest.writeTo
+ * varint   number of versions, then for each version:
+ *   varint   index of its writer's entry in the context's version vector
+ *   varint   counter of that entry minus the version's counter
+ *   byte     flags
+ *   8 bytes  timestamp
+ *   varint   expiry time, only with the flag EXPIRES
+ *   text     content type, only with the flag TYPED
+ *   text     content encoding, only with the flag ENCODED
+ *   varint   length of the value, followed by the value
+ * </pre>
  *
- * <p>This format cannot be extended by appending fields, because an older node would drop them when
- * it joins siblings. A change needs a new format number and a new {@link
- * aitta.core.codec.FeatureLevel}.
+ * <p>This format cannot be extended by appending fields, because an older node would drop them when it merges siblings. A change needs a new format number and a new {@link aitta.core.codec.FeatureLevel}.
  */
 public final class SiblingsFormat {
   private static final int FORMAT = 3;

@@ -8,7 +8,9 @@ import java.util.List;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
-/** Checks that reuse of a thread's array never changes bytes that were returned before. */
+/**
+ * Checks that reusing a thread's cached {@link Output} buffer never changes bytes that were returned earlier.
+ */
 class CodecTest {
   @Test
   void bufferReuseDoesNotChangeReturnedBytes() {

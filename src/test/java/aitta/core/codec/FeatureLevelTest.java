@@ -20,7 +20,7 @@ class FeatureLevelTest {
   }
 
   @Test
-  void joinReturnsTheHigherLevel() {
+  void mergingTwoLevelsYieldsTheHigherOne() {
     assertThat(ONE.join(TWO)).isEqualTo(TWO);
     assertThat(TWO.join(ONE)).isEqualTo(TWO);
   }

@@ -140,7 +140,7 @@ class InputTest {
   }
 
   @Test
-  void neverReadsOutsideItsPartOfTheArray() {
+  void neverReadsOutsideItsSliceOfTheArray() {
     byte[] bytes = {1, 2, 3, 4};
     Input in = new Input(bytes, 1, 2);
     assertThat(in.remaining()).isEqualTo(2);

@@ -18,14 +18,14 @@ class FeedCursorsTest {
 
   private static FeedCursor random(long seed, int ranges) {
     Random random = new Random(seed);
-    List<FeedPosition> places = new ArrayList<>();
+    List<FeedPosition> positions = new ArrayList<>();
     for (int i = 0; i < ranges; i++) {
       long start = random.nextInt(4) == 0 ? random.nextInt(3) : random.nextLong();
-      FeedPosition place =
+      FeedPosition position =
           new FeedPosition(start, random.nextLong() >>> 30, random.nextInt(2) * 300L);
-      places.add(place.pausedAt(place.number() + random.nextInt(3)));
+      positions.add(position.pausedAt(position.number() + random.nextInt(3)));
     }
-    return new FeedCursor(random.nextBoolean(), new FeedPart(3, 32), places);
+    return new FeedCursor(random.nextBoolean(), new FeedPart(3, 32), positions);
   }
 
   @ParameterizedTest

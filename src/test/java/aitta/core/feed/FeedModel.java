@@ -7,11 +7,7 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /**
- * A model of the change feed of one range. Its owners accept writes, run anti-entropy, lose events
- * and collect tombstones, while one reader follows any of them, even a stale one.
- *
- * <p>Everything else about a replica is omitted. The state of a key is a number, which is odd for a
- * delete, and the higher number wins.
+ * A model of the change feed of one range. The owners accept writes, run anti-entropy, lose journal events and garbage-collect tombstones. Meanwhile one client (the reader) follows the feed at any owner, even a stale one. <p>Everything else about a replica is omitted. The state of a key is a number, and the higher number wins. An odd number represents a delete.
  */
 final class FeedModel {
   /** Bugs that can be planted in the model. The search must detect each of them. */
@@ -83,7 +79,7 @@ final class FeedModel {
   private Exchange[] exchanges;
   private List<Decided> decided = List.of();
   private Map<Integer, Integer> delivered =
-      Map.of(); // The state of each key as the reader last saw it.
+      Map.of(); // The state of each key as the feed client last saw it.
   private FeedPosition position = FeedPosition.BEGINNING;
   private int writes;
   private long starts;
@@ -161,7 +157,7 @@ final class FeedModel {
     return other < owners.length && one != other;
   }
 
-  // Actions of the owners.
+  // ---- Actions of the owners
 
   private Owner started(Owner owner) {
     KnownFeedPositions places = owner.places().started(++starts, owner.next());
@@ -169,7 +165,7 @@ final class FeedModel {
   }
 
   /**
-   * Appends an event to an owner's log. The event also persists the owner's known feed positions.
+   * Appends an event to an owner's journal. The event also persists the owner's {@link KnownFeedPositions}.
    */
   private void append(int at, int forgotten, Consumer<Map<Integer, Row>> change) {
     Owner owner = owners[at];
@@ -232,8 +228,7 @@ final class FeedModel {
   }
 
   /**
-   * Brings two owners to the same round of tombstone collection. An owner that is more than one
-   * round behind discards its data and starts from scratch.
+   * Brings two owners to the same round of tombstone garbage collection. An owner that is more than one round behind discards its data and starts from scratch.
    */
   private boolean catchUpForgetting(int one, int other) {
     int ahead = owners[one].now().forgotten() - owners[other].now().forgotten();
@@ -297,8 +292,7 @@ final class FeedModel {
   }
 
   /**
-   * Drops an owner's last event, as a power failure would. This is allowed only if another owner
-   * has the same data, as it has for acknowledged writes.
+   * Drops an owner's last journal event, as a power failure would. This step is allowed only if another owner has the same data, which is always true of acknowledged writes.
    */
   private boolean crash(int at) {
     List<Saved> events = owners[at].events();
@@ -332,8 +326,7 @@ final class FeedModel {
   }
 
   /**
-   * Wipes an owner's disk, unless it holds the only copy of a change that the reader has received,
-   * which no feed could retract.
+   * Wipes an owner's disk. This step is not allowed if the disk holds the only copy of a change that the feed client has received, because a feed cannot retract a change.
    */
   private boolean loseOnlyDisk(int at) {
     boolean isUntold =
@@ -342,7 +335,7 @@ final class FeedModel {
     return isUntold && restart(at, List.of(new Saved(Map.of(), KnownFeedPositions.NONE, 0)), false);
   }
 
-  // Tombstone collection.
+  // ---- Tombstone garbage collection
 
   private boolean decide(int key) {
     int state = owners[0].state(key);
@@ -378,11 +371,10 @@ final class FeedModel {
     return true;
   }
 
-  // Actions of the reader.
+  // ---- Actions of the change feed client
 
   /**
-   * Starts the reader from a snapshot of an owner's current data, and lets it follow only later
-   * changes.
+   * Gives the feed client a snapshot of an owner's current data, and lets it follow only later changes.
    */
   private boolean follow(int at) {
     position = owners[at].places().resumePosition(BUCKET, FeedPosition.NOW, owners[at].next());
@@ -422,9 +414,7 @@ final class FeedModel {
   }
 
   /**
-   * Lets all owners converge, reads the feed of owner {@code last} to the end, and compares the
-   * reader's state with that owner's.
-   *
+   * Lets all owners converge, reads the feed of owner {@code last} to the end, and compares the keys that the client has received with that owner's keys.
    * @return a description of the first difference, or an empty string if there is none
    */
   String wrong(int last) {
@@ -451,7 +441,7 @@ final class FeedModel {
       int known = rest.delivered.getOrDefault(key, 0);
       boolean isRight = state == known || isGone(state) && isGone(known);
       if (!isRight) {
-        return "owner " + last + " has " + state + " of key " + key + ", the reader " + known;
+        return "key %s has state %s on owner %s, but the client has state %s".formatted(key, state, last, known);
       }
     }
     return "";

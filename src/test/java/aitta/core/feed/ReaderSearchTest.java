@@ -17,8 +17,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * Searches for histories in which a change feed reader silently misses a change, while owners
- * write, crash and collect tombstones, and the reader switches between them.
+ * Searches for histories in which a change feed client silently misses a change. In each history, owners write, crash and garbage-collect tombstones while the client switches between them.
  */
 class ReaderSearchTest {
   private static final int STATES = Integer.getInteger("aitta.feed.states", 20_000);
@@ -28,7 +27,7 @@ class ReaderSearchTest {
 
   /** Explores the short histories of two owners and one key breadth-first. */
   @Test
-  void readerMissesNoChangeInAnyShortHistory() {
+  void feedClientMissesNoChangeInAnyShortHistory() {
     assertThat(search(Mistake.NONE)).isEmpty();
   }
 
@@ -65,7 +64,7 @@ class ReaderSearchTest {
   }
 
   @Test
-  void readerMissesNoChangeInLongRandomHistories() {
+  void feedClientMissesNoChangeInLongRandomHistories() {
     for (long seed = 0; seed < WALKS; seed++) {
       assertThat(walk(seed, Mistake.NONE)).isEmpty();
     }

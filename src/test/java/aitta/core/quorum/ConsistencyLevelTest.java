@@ -27,7 +27,7 @@ class ConsistencyLevelTest {
   }
 
   @Test
-  void quorumsIntersectAndNoLevelExceedsTheNumberOfOwners() {
+  void levelsYieldValidResponseCountsForAnyNumberOfOwners() {
     for (int n = 1; n <= ConsistencyLevel.MAX_REPLICAS; n++) {
       assertThat(2 * ConsistencyLevel.QUORUM.of(n)).isGreaterThan(n);
       for (int number = 1; number <= ConsistencyLevel.MAX_REPLICAS; number++) {

@@ -24,7 +24,7 @@ class ContextRoundTest {
   }
 
   @Test
-  void aReplyOfAnOwnerThatIsCatchingUpIsUsedButDoesNotCount() {
+  void ownerThatIsCatchingUpContributesItsContextWithoutCompletingTheQuorum() {
     ContextRound round = new ContextRound(1, true, nodes("b", "c"));
     round.nextTargets();
     round.replied(node("b"), WRITTEN.seen(), false);

@@ -37,7 +37,9 @@ class EventualWriteTest {
   private static final ClientContext EARLIER_ATTEMPT =
       ClientContext.of(Context.ofDot(new Dot(2, 1)));
 
-  /** The request for a version that supersedes both attempts and is newer than timestamp 7. */
+  /**
+   * The expected request for a follow-up version. That version supersedes A1 and the version of the earlier attempt, and its timestamp must exceed 7.
+   */
   private static final WriteStep NEWER_ATTEMPT =
       new WriteStep.Assign(new ClientContext(EARLIER_ATTEMPT.context().with(A1.dot()), 7));
 
@@ -90,8 +92,7 @@ class EventualWriteTest {
   }
 
   /**
-   * Returns a strict delete that has sent its first version, after a context read to which no owner
-   * responded.
+   * Returns a strict delete that has sent its first version. No owner responded when the delete read the causal context.
    */
   private static EventualWrite deleteWithoutQuorum(boolean latest) {
     EventualWrite delete =
@@ -142,8 +143,7 @@ class EventualWriteTest {
   }
 
   /**
-   * Owners b and c hold version b1, which a has missed, so a's first version would remain a sibling
-   * of b1.
+   * Owner a has missed version b1, which owners b and c hold. The first version that a assigns therefore does not supersede b1.
    */
   @Test
   void overwriteAssignsASecondVersionWhenOwnersReportSiblings() {
@@ -193,8 +193,7 @@ class EventualWriteTest {
   }
 
   /**
-   * Owner b has a version from before the bucket's policy became {@code latest}, and a later
-   * timestamp does not replace such a version.
+   * Owner b has a version that was written before the bucket switched to last-write-wins. A higher timestamp does not replace such a version; only a causal context does.
    */
   @Test
   void lastWriteWinsWriteReadsContextOnlyIfAnOwnerReportsASibling() {
@@ -228,8 +227,7 @@ class EventualWriteTest {
   }
 
   /**
-   * On owner b, the first attempt may have superseded writes that a has missed. Owner b would then
-   * report no siblings, so checking afterwards is not enough.
+   * The first attempt ran on owner b and may have superseded versions that owner a never saw. Owner b no longer reports those as siblings, so owner a must read the causal context before it writes.
    */
   @Test
   void overwriteRetriedOnASecondOwnerReadsTheContextFirst() {

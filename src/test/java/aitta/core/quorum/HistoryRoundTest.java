@@ -40,7 +40,7 @@ class HistoryRoundTest {
   }
 
   @Test
-  void staleOwnerAsksAllOtherOwnersAndStopsAtTheFirstWithTheVersion() {
+  void staleOwnerTakesTheHistoryFromTheFirstOwnerThatHasTheVersion() {
     HistoryRound round = at("a");
     round.nextTargets();
     round.replied(node("a"), A1.digest());

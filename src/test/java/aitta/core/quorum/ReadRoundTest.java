@@ -35,18 +35,18 @@ class ReadRoundTest {
     return new ReadRound(new Plan(here, away, fallbacks, r, false), 0);
   }
 
-  private static List<ReplicaRequest> asks(ReadRound round) {
+  private static List<ReplicaRequest> requests(ReadRound round) {
     return ((SendRequests) round.step()).requests();
   }
 
   @Test
   void asksOneOwnerForDataAndTheOthersForDigests() {
     ReadRound round = round(2, nodes("a", "b", "c"), List.of(), List.of());
-    assertThat(asks(round))
+    assertThat(requests(round))
         .containsExactly(
             new ReplicaRequest(node("a"), false, true),
             new ReplicaRequest(node("b"), false, false));
-    assertThat(asks(round)).isEmpty();
+    assertThat(requests(round)).isEmpty();
   }
 
   @Test
@@ -55,9 +55,9 @@ class ReadRoundTest {
     round.step();
     round.replied(node("a"), NEW.digest(), true); // the value is too large for the first response
     round.replied(node("b"), NEW.digest(), true);
-    assertThat(asks(round)).containsExactly(new ReplicaRequest(node("a"), false, true));
+    assertThat(requests(round)).containsExactly(new ReplicaRequest(node("a"), false, true));
     round.failed(node("a"));
-    assertThat(asks(round)).contains(new ReplicaRequest(node("c"), false, true));
+    assertThat(requests(round)).contains(new ReplicaRequest(node("c"), false, true));
   }
 
   @Test
@@ -65,29 +65,28 @@ class ReadRoundTest {
     ReadRound round = round(2, nodes("a", "b", "c"), List.of(), List.of());
     round.step();
     round.replied(node("b"), NEW.digest(), true);
-    assertThat(asks(round)).isEmpty();
+    assertThat(requests(round)).isEmpty();
     round.replied(node("a"), NEW, true);
     assertThat(round.step()).isEqualTo(new Respond(NEW, 2, List.of()));
   }
 
   @Test
-  void fetchesTheNewerVersionAfterADigestMismatchAndRepairsTheStaleOwner() {
+  void repairsAStaleOwnerWithTheVersionFetchedAfterADigestMismatch() {
     ReadRound round = round(2, nodes("a", "b"), List.of(), List.of());
     round.step();
     round.replied(node("a"), OLD, true);
     round.replied(node("b"), NEW.digest(), true);
-    assertThat(asks(round)).containsExactly(new ReplicaRequest(node("b"), false, true));
-    assertThat(asks(round)).isEmpty();
+    assertThat(requests(round)).containsExactly(new ReplicaRequest(node("b"), false, true));
+    assertThat(requests(round)).isEmpty();
     round.replied(node("b"), NEW, true);
     assertThat(round.step()).isEqualTo(new Respond(NEW, 2, nodes("a")));
   }
 
   /**
-   * Otherwise, read repair would resurrect deleted versions whose tombstones were collected while
-   * that replica was down.
+   * Read repair must not resurrect deleted versions whose tombstones were garbage-collected while the lagging replica was down.
    */
   @Test
-  void versionsKnownOnlyToAReplicaThatIsCatchingUpAreNotWrittenBack() {
+  void readRepairSkipsVersionsKnownOnlyToAReplicaThatIsCatchingUp() {
     ReadRound round = round(2, nodes("a", "b"), List.of(), List.of());
     round.step();
     round.replied(node("a"), NEW, false);
@@ -102,17 +101,16 @@ class ReadRoundTest {
   }
 
   /**
-   * Such versions may have been deleted, and their tombstones already collected on the other
-   * owners.
+   * A version that only the lagging replica has may have been deleted, and its tombstone already garbage-collected on the other owners.
    */
   @Test
   void ignoresAReplicaThatIsCatchingUpWhenEnoughOtherOwnersRespond() {
     ReadRound round = round(2, nodes("a", "b", "c"), List.of(), List.of());
     round.step();
     round.replied(node("a"), OLD, false);
-    assertThat(asks(round)).containsExactly(new ReplicaRequest(node("c"), false, false));
+    assertThat(requests(round)).containsExactly(new ReplicaRequest(node("c"), false, false));
     round.replied(node("b"), Siblings.EMPTY.digest(), true);
-    assertThat(asks(round)).isEmpty();
+    assertThat(requests(round)).isEmpty();
     round.replied(node("c"), Siblings.EMPTY.digest(), true);
     assertThat(round.step()).isEqualTo(new Respond(Siblings.EMPTY, 2, List.of()));
   }
@@ -122,7 +120,7 @@ class ReadRoundTest {
     ReadRound round = round(1, nodes("a", "b"), List.of(), List.of());
     round.step();
     round.replied(node("a"), OLD, false);
-    assertThat(asks(round)).containsExactly(new ReplicaRequest(node("b"), false, true));
+    assertThat(requests(round)).containsExactly(new ReplicaRequest(node("b"), false, true));
     round.replied(node("b"), NEW, true);
     assertThat(round.step()).isEqualTo(new Respond(NEW, 1, nodes("a")));
   }
@@ -134,7 +132,7 @@ class ReadRoundTest {
       round.step();
       round.replied(node("a"), NEW, false);
       round.replied(node("b"), OLD.digest(), true);
-      assertThat(asks(round)).hasSize(1);
+      assertThat(requests(round)).hasSize(1);
       if (how == 0) {
         round.failed(node("c"));
       } else if (how == 1) {
@@ -179,7 +177,7 @@ class ReadRoundTest {
     round.replied(node("b"), NEW.digest(), true);
     round.step();
     round.slow();
-    assertThat(asks(round)).containsExactly(new ReplicaRequest(node("c"), false, true));
+    assertThat(requests(round)).containsExactly(new ReplicaRequest(node("c"), false, true));
     round.replied(node("c"), NEW, true);
     assertThat(round.step()).isEqualTo(new Respond(NEW, 3, nodes("a")));
   }
@@ -192,17 +190,17 @@ class ReadRoundTest {
     round.step();
     round.replied(node("a"), OLD, true);
     round.replied(node("b"), forgotten.digest(), true);
-    Respond answer = (Respond) round.step();
-    assertThat(answer.merged().versions()).isEmpty();
-    assertThat(answer.repairs()).containsExactly(node("a"));
+    Respond response = (Respond) round.step();
+    assertThat(response.merged().versions()).isEmpty();
+    assertThat(response.repairs()).containsExactly(node("a"));
   }
 
   @Test
-  void triesTheNextOwnerAfterAFailureAndGivesUpWhenNoneIsLeft() {
+  void givesUpOnlyAfterTryingEveryOwner() {
     ReadRound round = round(2, nodes("a", "b", "c"), List.of(), List.of());
     round.step();
     round.failed(node("a"));
-    assertThat(asks(round)).extracting(ReplicaRequest::node).containsExactly(node("c"));
+    assertThat(requests(round)).extracting(ReplicaRequest::node).containsExactly(node("c"));
     round.replied(node("b"), NEW.digest(), true);
     round.step();
     round.failed(node("c"));
@@ -215,7 +213,7 @@ class ReadRoundTest {
     ReadRound round = round(2, nodes("a", "b", "c"), List.of(), List.of());
     round.step();
     round.slow();
-    assertThat(asks(round)).containsExactly(new ReplicaRequest(node("c"), false, true));
+    assertThat(requests(round)).containsExactly(new ReplicaRequest(node("c"), false, true));
     round.replied(node("c"), NEW, true);
     round.replied(node("b"), NEW.digest(), true);
     assertThat(round.step()).isInstanceOf(Respond.class);
@@ -224,7 +222,7 @@ class ReadRoundTest {
   @Test
   void fallbackNodesCountWhileOwnersAreDown() {
     ReadRound round = round(2, nodes("a"), nodes("b", "c"), nodes("x"));
-    assertThat(asks(round)).extracting(ReplicaRequest::node).containsExactly(node("a"), node("x"));
+    assertThat(requests(round)).extracting(ReplicaRequest::node).containsExactly(node("a"), node("x"));
     round.replied(node("a"), OLD, true);
     round.replied(node("x"), NEW, true);
     assertThat(round.step()).isEqualTo(new Respond(NEW, 2, nodes("a")));
@@ -236,7 +234,7 @@ class ReadRoundTest {
     round.step();
     round.replied(node("x"), Siblings.EMPTY, true);
     round.replied(node("y"), Siblings.EMPTY, true);
-    assertThat(asks(round)).extracting(ReplicaRequest::node).containsExactly(node("a"));
+    assertThat(requests(round)).extracting(ReplicaRequest::node).containsExactly(node("a"));
     round.replied(node("a"), Siblings.EMPTY, true);
     assertThat(round.step()).isEqualTo(new Respond(Siblings.EMPTY, 3, List.of()));
   }
@@ -251,13 +249,13 @@ class ReadRoundTest {
   }
 
   @Test
-  void asksUnreachableOwnersLastAndWaitsOnlyBrieflyForThem() {
+  void asksUnreachableOwnersOnlyAsALastResort() {
     ReadRound round = round(2, nodes("a"), nodes("b", "c"), List.of());
-    assertThat(asks(round)).extracting(ReplicaRequest::node).containsExactly(node("a"), node("b"));
+    assertThat(requests(round)).extracting(ReplicaRequest::node).containsExactly(node("a"), node("b"));
     round.replied(node("a"), NEW, true);
-    assertThat(asks(round)).isEmpty();
+    assertThat(requests(round)).isEmpty();
     round.slow();
-    assertThat(asks(round)).extracting(ReplicaRequest::node).containsExactly(node("c"));
+    assertThat(requests(round)).extracting(ReplicaRequest::node).containsExactly(node("c"));
     round.slow();
     assertThat(round.step()).isEqualTo(new GiveUp(2, 1, List.of()));
   }
@@ -269,7 +267,7 @@ class ReadRoundTest {
     round.step();
     round.replied(node("a"), NEW, false);
     round.replied(node("b"), NEW.digest(), true);
-    assertThat(asks(round)).containsExactly(new ReplicaRequest(node("c"), false, true));
+    assertThat(requests(round)).containsExactly(new ReplicaRequest(node("c"), false, true));
     round.replied(node("c"), NEW, true);
     assertThat(round.step()).isEqualTo(new Respond(NEW, 2, List.of()));
   }
@@ -307,8 +305,8 @@ class ReadRoundTest {
     round.replied(node("x"), a.join(g), true);
     round.replied(node("y"), b.digest(), true);
     round.replied(node("z"), c.digest(), true);
-    Respond answer = (Respond) round.step();
-    assertThat(answer.merged()).isEqualTo(a.join(g).join(b).join(c));
+    Respond response = (Respond) round.step();
+    assertThat(response.merged()).isEqualTo(a.join(g).join(b).join(c));
   }
 
   @ParameterizedTest
@@ -334,11 +332,11 @@ class ReadRoundTest {
         }
         step = round.step();
       }
-      Respond answer = (Respond) step;
-      assertThat(answer.merged()).as("seed %d run %d", seed, run).isEqualTo(expected);
+      Respond response = (Respond) step;
+      assertThat(response.merged()).as("seed %d run %d", seed, run).isEqualTo(expected);
       held.forEach(
           (node, replica) ->
-              assertThat(answer.repairs().contains(node)).isEqualTo(!replica.includes(expected)));
+              assertThat(response.repairs().contains(node)).isEqualTo(!replica.includes(expected)));
     }
   }
 

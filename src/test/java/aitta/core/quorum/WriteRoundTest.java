@@ -33,7 +33,7 @@ class WriteRoundTest {
   }
 
   @Test
-  void sendsToTheOtherOwnersAndMeetsTheQuorumAtWAcknowledgements() {
+  void meetsTheQuorumOnceWOwnersHaveAcknowledged() {
     WriteRound round = round("a", Set.copyOf(OWNERS), List.of(), 2);
     assertThat(round.start()).containsExactly(new SendStore(node("b")), new SendStore(node("c")));
     round.replied(new Stored(node("c"), true, false, 0));
@@ -46,7 +46,7 @@ class WriteRoundTest {
   }
 
   @Test
-  void aSealedOwnerCountsForItsOwnHintAndFreesItsFallbackNode() {
+  void fallbackNodeIsReusedOnceASealedOwnerStoresItsOwnHint() {
     WriteRound round = round("a", Set.copyOf(nodes("a", "b", "c", "x")), nodes("x"), 3);
     round.start();
     round.replied(new Stored(node("a"), true, false, 0));
@@ -75,7 +75,7 @@ class WriteRoundTest {
   }
 
   @Test
-  void coordinatorStoresHintsItselfAndCountsOnceWithoutFallbackNodes() {
+  void coordinatorCountsOnceEvenIfItAlsoStoresHints() {
     WriteRound round = round("a", Set.copyOf(nodes("a")), List.of(), 2);
     assertThat(round.start())
         .containsExactly(
@@ -102,7 +102,7 @@ class WriteRoundTest {
 
   /** A fallback node that crashed together with the owner still appears to be reachable. */
   @Test
-  void aSilentFallbackNodeIsReplacedUntilAHintIsOnDisk() {
+  void unresponsiveFallbackNodeIsReplacedUntilAHintIsOnDisk() {
     WriteRound round = round("a", Set.copyOf(OWNERS), nodes("x", "y"), 1);
     round.start();
     round.replied(new Stored(node("a"), true, false, 0));
@@ -173,7 +173,7 @@ class WriteRoundTest {
   }
 
   @Test
-  void fallbackCoordinatorHoldsHintsForAllOwnersAndAddsHoldersUpToW() {
+  void nonOwnerCoordinatorSendsHintsToEnoughNodesToReachW() {
     WriteRound round = round("x", Set.copyOf(nodes("x", "y", "z")), nodes("y", "z"), 2);
     assertThat(round.start()).containsExactly(new SendHint(node("y"), Set.of(node("a"))));
     round.replied(new HintStored(node("x"), Set.copyOf(OWNERS)));
@@ -184,7 +184,7 @@ class WriteRoundTest {
   }
 
   @Test
-  void sendsARefusedHintToTheNextNodeButNeverToTheSameNodeTwice() {
+  void refusedHintIsSentOnlyToNodesThatHaveNotRefusedIt() {
     WriteRound round = round("a", Set.copyOf(nodes("a", "b", "x")), nodes("x"), 2);
     round.start();
     assertThat(round.replied(new HintNotStored(node("x"))))
@@ -221,7 +221,7 @@ class WriteRoundTest {
    * copies for w = 3.
    */
   @Test
-  void ownerAndItsHintCountOnceAndTheHolderIsReusedForAnotherOwner() {
+  void ownerAndAHintForThatOwnerCountAsOneCopy() {
     WriteRound round = round("a", Set.copyOf(nodes("a", "b", "c", "x")), nodes("x"), 3);
     round.start();
     round.replied(new Stored(node("a"), true, false, 0));
@@ -251,8 +251,7 @@ class WriteRoundTest {
   }
 
   /**
-   * With random replies and timeouts, the round counts exactly the durable copies, and is settled
-   * exactly when every owner has the version or a stored hint.
+   * Feeds random replies and timeouts to a round. The round must count exactly the durable copies. It must report that it is settled if and only if every owner has the version or a stored hint.
    */
   @ParameterizedTest
   @ValueSource(longs = {11, 12, 13, 14})

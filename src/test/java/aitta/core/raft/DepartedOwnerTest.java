@@ -29,7 +29,9 @@ class DepartedOwnerTest {
   private long now;
   private long wakeAt;
 
-  /** B may have been partitioned while A and C committed all existing entries. */
+  /**
+   * A and C may have committed entries while B was partitioned from them, so the empty logs of B and D prove nothing.
+   */
   @Test
   void ownersWithEmptyLogsDoNotElectALeaderByThemselves() {
     start(EMPTY);
@@ -61,20 +63,20 @@ class DepartedOwnerTest {
     assertThat(raft.leader()).isEmpty();
     assertThat(raft.isBlockedByDataLoss()).isTrue();
 
-    tell(Fact.Signal.LOSS_ACCEPTED);
+    input(Fact.Signal.LOSS_ACCEPTED);
     runTimers();
     assertThat(raft.leader()).contains(B);
   }
 
   private void start(PersistentState saved) {
     raft = new RaftProtocol(B, members(Set.of()), saved, () -> 1L << 33);
-    tell(new Fact.PeerGone(A));
-    tell(new Fact.PeerGone(C));
+    input(new Fact.PeerGone(A));
+    input(new Fact.PeerGone(C));
     runTimers();
   }
 
   private void departed(NodeId... nodes) {
-    tell(new Fact.Reconfigured(members(Set.of(nodes))));
+    input(new Fact.Reconfigured(members(Set.of(nodes))));
     runTimers();
   }
 
@@ -85,7 +87,7 @@ class DepartedOwnerTest {
   private void runTimers() {
     while (wakeAt != RaftProtocol.NEVER && raft.leader().isEmpty()) {
       now = Math.max(now, wakeAt);
-      tell(Fact.Signal.TICK);
+      input(Fact.Signal.TICK);
     }
   }
 
@@ -93,23 +95,23 @@ class DepartedOwnerTest {
    * Passes an input to B, with writes completing immediately. The simulated D has an empty log and
    * grants every vote.
    */
-  private void tell(Fact fact) {
+  private void input(Fact fact) {
     Effects effects = raft.on(fact, now);
     wakeAt = effects.wakeAtMillis();
     if (effects.write() != null) {
-      tell(new Fact.Persisted(effects.write().number()));
+      input(new Fact.Persisted(effects.write().number()));
     }
     for (Effects.OutgoingMessage sent : effects.messages()) {
-      Message.Body answer = sent.to().equals(D) ? answerTo(sent.message().body()) : null;
-      if (answer != null) {
-        tell(new Fact.Received(D, new Message(2, sent.message().term(), answer)));
+      Message.Body response = sent.to().equals(D) ? responseTo(sent.message().body()) : null;
+      if (response != null) {
+        input(new Fact.Received(D, new Message(2, sent.message().term(), response)));
       }
     }
   }
 
-  private static Message.Body answerTo(Message.Body body) {
-    if (body instanceof RecoveryRequest recall) {
-      return new RecoveryResponse(recall.id(), Position.START, Position.START, false, false);
+  private static Message.Body responseTo(Message.Body body) {
+    if (body instanceof RecoveryRequest recovery) {
+      return new RecoveryResponse(recovery.id(), Position.START, Position.START, false, false);
     }
     return body instanceof Message.RequestVote request ? new Vote(request.isPreVote()) : null;
   }

@@ -24,64 +24,64 @@ class ElectionTest {
   private void start(NodeId self) {
     Members members = new Members(1, List.of(A, B, C), List.of());
     raft = new RaftProtocol(self, members, StoredLog.EMPTY.saved(), () -> 1L << 33);
-    for (Effects.OutgoingMessage sent : tell(Fact.Signal.TICK).messages()) {
+    for (Effects.OutgoingMessage sent : input(Fact.Signal.TICK).messages()) {
       long id = ((RecoveryRequest) sent.message().body()).id();
       RecoveryResponse nothing =
           new RecoveryResponse(id, Position.START, Position.START, false, false);
-      tell(new Fact.Received(sent.to(), new Message(1, 0, nothing)));
+      input(new Fact.Received(sent.to(), new Message(1, 0, nothing)));
     }
   }
 
-  private Effects tell(Fact fact) {
+  private Effects input(Fact fact) {
     Effects effects = raft.on(fact, now);
     if (effects.write() != null) {
-      tell(new Fact.Persisted(effects.write().number()));
+      input(new Fact.Persisted(effects.write().number()));
     }
     return effects;
   }
 
   /** Fires the replica's timer {@code count} times and returns each timeout in milliseconds. */
-  private List<Long> pauses(int count) {
-    List<Long> pauses = new ArrayList<>();
-    while (pauses.size() < count) {
-      pauses.add(raft.wakeAt - now);
+  private List<Long> timeouts(int count) {
+    List<Long> timeouts = new ArrayList<>();
+    while (timeouts.size() < count) {
+      timeouts.add(raft.wakeAt - now);
       now = raft.wakeAt;
-      tell(Fact.Signal.TICK);
+      input(Fact.Signal.TICK);
     }
-    return pauses;
+    return timeouts;
   }
 
   @Test
-  void firstOwnerCampaignsImmediatelyAndThenBacksOff() {
+  void electionTimeoutOfTheFirstOwnerGrowsFromZeroToALimit() {
     start(A);
-    assertThat(pauses(6)).containsExactly(0L, 51L, 102L, 204L, 408L, 408L);
+    assertThat(timeouts(6)).containsExactly(0L, 51L, 102L, 204L, 408L, 408L);
   }
 
   @Test
   void secondOwnerHasALongerElectionTimeoutInANewGroup() {
     start(B);
-    assertThat(pauses(1)).containsExactly(250L);
+    assertThat(timeouts(1)).containsExactly(250L);
   }
 
   @Test
   void electionBackoffResetsAfterContactWithALeader() {
     start(A);
-    pauses(6);
-    tell(new Fact.Received(B, new Message(1, 1, new Append(Position.START, List.of(), 0, 0))));
-    tell(new Fact.PeerGone(B));
-    assertThat(pauses(3)).containsExactly(1L, 51L, 102L);
+    timeouts(6);
+    input(new Fact.Received(B, new Message(1, 1, new Append(Position.START, List.of(), 0, 0))));
+    input(new Fact.PeerGone(B));
+    assertThat(timeouts(3)).containsExactly(1L, 51L, 102L);
   }
 
   @Test
   void splitVoteIsRetriedQuicklyUnlessAThirdOwnerCanBreakTheTie() {
     start(A);
-    pauses(1);
-    tell(new Fact.Received(B, new Message(1, 0, new Message.Vote(true))));
+    timeouts(1);
+    input(new Fact.Received(B, new Message(1, 0, new Message.Vote(true))));
     Message rival = new Message(1, 1, new Message.RequestVote(Position.START, false));
-    tell(new Fact.Received(B, rival));
+    input(new Fact.Received(B, rival));
     assertThat(raft.wakeAt - now).isGreaterThanOrEqualTo(RaftProtocol.RESPONSE_TIMEOUT_MILLIS);
-    tell(new Fact.PeerGone(C));
-    tell(new Fact.Received(B, rival));
+    input(new Fact.PeerGone(C));
+    input(new Fact.Received(B, rival));
     assertThat(raft.wakeAt - now).isLessThan(100);
   }
 }

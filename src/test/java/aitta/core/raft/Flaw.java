@@ -1,8 +1,7 @@
 package aitta.core.raft;
 
 /**
- * Hooks for injecting a deliberate bug into a replica, its shell or a client. This base class
- * injects no bug.
+ * Hooks for injecting a deliberate bug into a Raft replica, its storage or a client. This base class injects no bug.
  */
 class Flaw {
   static final Flaw NONE = new Flaw();
@@ -38,7 +37,7 @@ class Flaw {
   }
 
   /** Returns whether a client retries its proposal after this notification. */
-  boolean isSentAgain(Effects.Notification answer) {
-    return answer instanceof Effects.ProposalRejected;
+  boolean isSentAgain(Effects.Notification notification) {
+    return notification instanceof Effects.ProposalRejected;
   }
 }

@@ -21,16 +21,16 @@ final class Flaws {
     all.put("an owner with an older disk counts as before", new ForgetsPromises());
     all.put("an entry of an earlier term is counted", new CountsOldTerms());
     all.put("a proposal that may be decided is sent again", new SendsAgain());
-    all.put("the owners before are not asked", new AsksNewOwnersAlone());
+    all.put("the owners before are not asked", new IgnoresPreviousOwners());
     all.put("two epochs begin without a leader between them", new ReconfiguresTooEarly());
     all.put("a sealed owner acknowledges an entry", new AcknowledgesSealed());
     return all;
   }
 
   private static Effects with(
-      Effects effects, List<Entry> decided, List<Effects.Notification> answers) {
+      Effects effects, List<Entry> committed, List<Effects.Notification> notifications) {
     return new Effects(
-        effects.write(), effects.messages(), decided, answers, effects.wakeAtMillis());
+        effects.write(), effects.messages(), committed, notifications, effects.wakeAtMillis());
   }
 
   private static final class OwnDiskIsEnough extends Flaw {
@@ -40,9 +40,9 @@ final class Flaws {
       if (!(fact instanceof Fact.Persisted) || !(log.role instanceof Leader)) {
         return effects;
       }
-      List<Entry> decided = new ArrayList<>(effects.committed());
-      decided.addAll(log.entries.between(log.lastApplied, log.disk.durableIndex()));
-      return with(effects, decided, effects.notifications());
+      List<Entry> committed = new ArrayList<>(effects.committed());
+      committed.addAll(log.entries.between(log.lastApplied, log.disk.durableIndex()));
+      return with(effects, committed, effects.notifications());
     }
   }
 
@@ -60,9 +60,9 @@ final class Flaws {
                 && !append.entries().isEmpty();
         if (isGap) {
           Message.AppendRejected lacks = (Message.AppendRejected) message.body();
-          Message told =
+          Message response =
               new Message(message.epoch(), message.term(), new Message.Appended(lacks.index() + 1));
-          messages.add(new Effects.OutgoingMessage(sending.to(), told));
+          messages.add(new Effects.OutgoingMessage(sending.to(), response));
         } else {
           messages.add(sending);
         }
@@ -104,14 +104,14 @@ final class Flaws {
       for (Effects.OutgoingMessage sending : effects.messages()) {
         Message message = sending.message();
         messages.add(
-            message.body() instanceof Message.RecoveryResponse told
+            message.body() instanceof Message.RecoveryResponse response
                 ? new Effects.OutgoingMessage(
                     sending.to(),
                     new Message(
                         message.epoch(),
                         message.term(),
                         new Message.RecoveryResponse(
-                            told.id(), told.newest(), told.has(), false, told.isLost())))
+                            response.id(), response.newest(), response.has(), false, response.isLost())))
                 : sending);
       }
       return new Effects(
@@ -174,13 +174,13 @@ final class Flaws {
       if (byMajority <= log.lastApplied) {
         return effects;
       }
-      List<Entry> decided = new ArrayList<>(effects.committed());
-      decided.addAll(log.entries.between(log.lastApplied, byMajority));
-      return with(effects, decided, effects.notifications());
+      List<Entry> committed = new ArrayList<>(effects.committed());
+      committed.addAll(log.entries.between(log.lastApplied, byMajority));
+      return with(effects, committed, effects.notifications());
     }
   }
 
-  private static final class AsksNewOwnersAlone extends Flaw {
+  private static final class IgnoresPreviousOwners extends Flaw {
     @Override
     Members learnt(Members members) {
       return new Members(members.epoch(), members.owners(), List.of());
@@ -212,10 +212,10 @@ final class Flaws {
       Message message = received.message();
       Message.Append append = (Message.Append) message.body();
       long last = append.before().index() + append.entries().size();
-      Message told = new Message(message.epoch(), message.term(), new Message.Appended(last));
+      Message response = new Message(message.epoch(), message.term(), new Message.Appended(last));
       return new Effects(
           effects.write(),
-          List.of(new Effects.OutgoingMessage(received.from(), told)),
+          List.of(new Effects.OutgoingMessage(received.from(), response)),
           effects.committed(),
           effects.notifications(),
           effects.wakeAtMillis());
@@ -224,8 +224,8 @@ final class Flaws {
 
   private static final class SendsAgain extends Flaw {
     @Override
-    boolean isSentAgain(Effects.Notification answer) {
-      return answer instanceof Effects.ProposalUncertain || super.isSentAgain(answer);
+    boolean isSentAgain(Effects.Notification notification) {
+      return notification instanceof Effects.ProposalUncertain || super.isSentAgain(notification);
     }
   }
 

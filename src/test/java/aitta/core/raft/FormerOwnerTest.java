@@ -28,7 +28,7 @@ class FormerOwnerTest {
   @Test
   void votesForAShorterLogFromANewerEpoch() {
     start(OWNER_AGAIN);
-    assertThat(hear(new RequestVote(OF_A, true)).messages())
+    assertThat(receive(new RequestVote(OF_A, true)).messages())
         .extracting(sent -> sent.message().body())
         .containsExactly(new Vote(true));
   }
@@ -37,11 +37,13 @@ class FormerOwnerTest {
   void replacesItsObsoleteLogWithASnapshotFromTheLeader() {
     start(OWNER_AGAIN);
     Entry first = new Entry(new Position(18, 5, 4), Entry.Content.NONE);
-    assertThat(hear(new Append(OF_A, List.of(first), 3, 0)).notifications())
+    assertThat(receive(new Append(OF_A, List.of(first), 3, 0)).notifications())
         .containsExactly(new Effects.FetchSnapshot(A));
   }
 
-  /** No replica would respond to a non-owner, so its search would never end. */
+  /**
+   * Replicas ignore messages from a non-owner, so a search for the leader would never end.
+   */
   @Test
   void doesNotSearchForALeaderWhileItIsNotAnOwner() {
     start(new Members(17, List.of(A), List.of(A)));
@@ -59,13 +61,13 @@ class FormerOwnerTest {
     Effects effects = raft.on(Fact.Signal.TICK, 0);
     raft.on(new Fact.Persisted(effects.write().number()), 0);
     for (Effects.OutgoingMessage sent : effects.messages()) {
-      hear(
+      receive(
           new RecoveryResponse(
               ((RecoveryRequest) sent.message().body()).id(), OF_A, OF_A, false, false));
     }
   }
 
-  private Effects hear(Message.Body body) {
+  private Effects receive(Message.Body body) {
     return raft.on(new Fact.Received(A, new Message(18, 5, body)), 0);
   }
 }

@@ -4,7 +4,7 @@ import java.util.random.RandomGenerator;
 
 /** Initial cluster states for the model checker and the random walks. */
 final class InitialStates {
-  private static final RandomGenerator NO_CHANCE = () -> 1L << 33;
+  private static final RandomGenerator FIXED_RANDOM = () -> 1L << 33;
   private static final int A = 0;
   private static final int B = 1;
   private static final int C = 2;
@@ -15,7 +15,7 @@ final class InitialStates {
 
   /** Returns a cluster whose replicas have just started and have no leader. */
   static RaftModel beginning(int owners, Flaw flaw) {
-    return begin(owners, owners, flaw, NO_CHANCE);
+    return begin(owners, owners, flaw, FIXED_RANDOM);
   }
 
   private static RaftModel begin(int first, int owners, Flaw flaw, RandomGenerator random) {
@@ -53,9 +53,8 @@ final class InitialStates {
   }
 
   /**
-   * Returns a cluster in the middle of a reconfiguration. A leads {A,B,C}, B has missed an entry,
-   * and D replaces C. That entry is either still in flight to C, or committed by A and C. In the
-   * latter case E then replaces A, if the protocol already allows it.
+   * Returns a cluster in the middle of a reconfiguration. A leads {A,B,C}, B has missed an entry, and D replaces C.
+   * @param isDecided if false, the entry is still in flight to C. If true, A and C have committed it, and E then also replaces A if the protocol allows that
    */
   static RaftModel newOwners(boolean isDecided, Flaw flaw, RandomGenerator random) {
     RaftModel world = lead(begin(3, 5, flaw, random));

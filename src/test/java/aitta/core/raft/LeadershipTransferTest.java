@@ -37,11 +37,11 @@ class LeadershipTransferTest {
   void formerOwnerRetriesLeadershipTransferIfAllOffersAreLost() {
     start(C, KEPT);
     wake();
-    hear(A, 1, new Vote(true));
-    hear(B, 1, new Vote(true));
-    hear(A, 2, new Vote(false));
-    hear(B, 2, new Vote(false));
-    MEMBERS.owners().forEach(owner -> hear(owner, 2, new Appended(BEGUN.index())));
+    receive(A, 1, new Vote(true));
+    receive(B, 1, new Vote(true));
+    receive(A, 2, new Vote(false));
+    receive(B, 2, new Vote(false));
+    MEMBERS.owners().forEach(owner -> receive(owner, 2, new Appended(BEGUN.index())));
     assertThat(raft.leader()).contains(C);
     for (int i = 0; i < 2 * MEMBERS.owners().size(); i++) {
       assertThat(wake()).contains(Signal.TAKE_OVER);
@@ -51,24 +51,23 @@ class LeadershipTransferTest {
   @Test
   void ownerWithAFullDiskAcceptsLeadershipOnlyFromAFormerOwner() {
     start(A, KEPT);
-    tell(Fact.Signal.HAND_OVER);
-    assertThat(hear(B, 2, Signal.TAKE_OVER)).containsExactly(Signal.FIND_LEADER);
-    assertThat(hear(C, 3, Signal.TAKE_OVER)).contains(new RequestVote(LAST, false));
+    input(Fact.Signal.HAND_OVER);
+    assertThat(receive(B, 2, Signal.TAKE_OVER)).containsExactly(Signal.FIND_LEADER);
+    assertThat(receive(C, 3, Signal.TAKE_OVER)).contains(new RequestVote(LAST, false));
   }
 
   /**
-   * B and D responded before the new epoch had an entry, so A needed a response from C, which has
-   * since left.
+   * A has lost its data. B and D responded to its recovery request before the new epoch had an entry, so A also needed a response from C. But C has since left the cluster.
    */
   @Test
   void replicaThatLostItsDataRecoversFromTheLeaderWithoutTheFormerOwner() {
     long id = start(A, HardState.fresh().lost());
     assertThat(raft.role).isInstanceOf(Recovering.class);
-    assertThat(hear(B, 2, new Append(BEGUN, List.of(), 2, 0)))
+    assertThat(receive(B, 2, new Append(BEGUN, List.of(), 2, 0)))
         .singleElement()
         .isInstanceOf(RecoveryRequest.class);
-    hear(B, 2, new RecoveryResponse(id, BEGUN, BEGUN, false, false));
-    tell(new Fact.PeerGone(C));
+    receive(B, 2, new RecoveryResponse(id, BEGUN, BEGUN, false, false));
+    input(new Fact.PeerGone(C));
     assertThat(raft.role).isInstanceOf(Follower.class);
   }
 
@@ -80,33 +79,33 @@ class LeadershipTransferTest {
     Position base = state.isLost() ? Position.START : LAST;
     PersistentState saved = new PersistentState(state, base, List.of(), base.index(), Map.of());
     raft = new RaftProtocol(self, MEMBERS, saved, () -> 1L << 33);
-    long id = ((RecoveryRequest) tell(Fact.Signal.TICK).get(0)).id();
+    long id = ((RecoveryRequest) input(Fact.Signal.TICK).get(0)).id();
     MEMBERS
         .owners()
-        .forEach(owner -> hear(owner, 1, new RecoveryResponse(id, LAST, LAST, false, false)));
+        .forEach(owner -> receive(owner, 1, new RecoveryResponse(id, LAST, LAST, false, false)));
     return id;
   }
 
   private List<Body> wake() {
     assertThat(raft.wakeAt).isNotEqualTo(RaftProtocol.NEVER);
     now = raft.wakeAt;
-    return tell(Fact.Signal.TICK);
+    return input(Fact.Signal.TICK);
   }
 
-  private List<Body> hear(NodeId from, long term, Body body) {
-    return tell(new Fact.Received(from, new Message(MEMBERS.epoch(), term, body)));
+  private List<Body> receive(NodeId from, long term, Body body) {
+    return input(new Fact.Received(from, new Message(MEMBERS.epoch(), term, body)));
   }
 
   /**
    * Passes an input to the replica and returns the messages that it sends. Writes complete
    * immediately.
    */
-  private List<Body> tell(Fact fact) {
+  private List<Body> input(Fact fact) {
     Effects effects = raft.on(fact, now);
     List<Body> sent = new ArrayList<>();
     effects.messages().forEach(one -> sent.add(one.message().body()));
     if (effects.write() != null) {
-      sent.addAll(tell(new Fact.Persisted(effects.write().number())));
+      sent.addAll(input(new Fact.Persisted(effects.write().number())));
     }
     return sent;
   }

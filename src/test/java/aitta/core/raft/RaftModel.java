@@ -33,7 +33,8 @@ final class RaftModel {
   final StoredLog[] disks;
   final Write[] writes;
   private final long[] tables; // applied index as of each node's pending write
-  private final List<Map<NodeId, Promise>> promised; // promises as of each pending write
+  // peers' votes and acknowledgements, per pending write
+  private final List<Map<NodeId, Promise>> promised;
   private final StoredLog[] copies; // a backup of each node's disk
   private int starts;
   final List<Packet> packets;
@@ -41,7 +42,8 @@ final class RaftModel {
   final Position[] proposed;
   private final Text[] contents; // content of each node's last proposal
   private final List<Text> unsent; // proposals that clients will retry
-  final Position[] turns; // each node's most recent position for a proposal
+  // For each node, the log position at which it was last allowed to propose an entry.
+  final Position[] turns;
   private final boolean[][] cut;
   private final RaftSafetyChecker promises;
   private final List<PendingRead> reads;
@@ -121,7 +123,9 @@ final class RaftModel {
     return node.value().charAt(0) - 'A';
   }
 
-  /** Returns whether the node is running and has neither lost data nor a pending recovery. */
+  /**
+   * Returns whether the node is running, has not lost data, and has finished recovery.
+   */
   boolean isSound(int node) {
     return logs[node] != null
         && logs[node].canLead()
@@ -157,7 +161,9 @@ final class RaftModel {
     };
   }
 
-  /** Returns whether the node is a former owner that has retired its replica. */
+  /**
+   * Returns whether the node is a former owner that has discarded its state machine.
+   */
   private boolean hasLeft(int node) {
     return !newest.owners().contains(name(node))
         && disks[node].state().epoch() == newest.epoch()
@@ -171,26 +177,26 @@ final class RaftModel {
   void play(Step step) {
     int node = step.node();
     switch (step.kind()) {
-      case DELIVER, DUPLICATE -> hear(step);
+      case DELIVER, DUPLICATE -> deliver(step);
       case DROP -> packets.remove(step.other());
       case WRITE -> {
         Write write = written(node);
-        tell(node, new Fact.Persisted(write.number()));
+        input(node, new Fact.Persisted(write.number()));
       }
       case WAKE -> {
         now = Math.max(now, logs[node].wakeAt);
-        tell(node, Fact.Signal.TICK);
+        input(node, Fact.Signal.TICK);
       }
       case PROPOSE -> propose(node, logs[node].nextProposalPosition().orElseThrow());
       case PROPOSE_LATE -> propose(node, turns[node]);
       case READ -> {
         reads.add(new PendingRead(node, ++readNumber, promises.seen));
-        tell(node, new Fact.Read(readNumber));
+        input(node, new Fact.Read(readNumber));
       }
       case COPY -> {
         Position at = logs[copying[node]].applied();
         copying[node] = -1;
-        tell(node, new Fact.SnapshotInstalled(at));
+        input(node, new Fact.SnapshotInstalled(at));
       }
       case CRASH -> stop(node);
       case CRASH_AFTER_WRITE -> {
@@ -210,21 +216,20 @@ final class RaftModel {
         start(node);
       }
       case COPY_DISK -> copies[node] = disks[node];
-      case RESTORE_DISK -> goBack(node);
-      case FIND_GONE -> tell(node, new Fact.PeerGone(name(step.other())));
-      case FIND_BACK -> tell(node, new Fact.PeerBack(name(step.other())));
-      case FIND_SILENT -> tell(node, Fact.Signal.LEADER_SILENT);
-      case HAND_OVER -> tell(node, Fact.Signal.HAND_OVER);
+      case RESTORE_DISK -> restoreDisk(node);
+      case FIND_GONE -> input(node, new Fact.PeerGone(name(step.other())));
+      case FIND_BACK -> input(node, new Fact.PeerBack(name(step.other())));
+      case FIND_SILENT -> input(node, Fact.Signal.LEADER_SILENT);
+      case HAND_OVER -> input(node, Fact.Signal.HAND_OVER);
       case CUT -> cut[node][step.other()] = true;
       case HEAL -> cut[node][step.other()] = false;
     }
   }
 
   /**
-   * Restarts a node from a backup of its disk. The disk is marked as stale, unless every peer can
-   * detect the loss from its recorded promises.
+   * Restarts a node from a backup of its disk. The disk is flagged as possibly stale, unless every peer can detect the loss from the votes and acknowledgements that it has recorded.
    */
-  private void goBack(int node) {
+  private void restoreDisk(int node) {
     stop(node);
     HardState then = copies[node].state();
     Position last = Position.newer(then.floor(), copies[node].last());
@@ -238,13 +243,13 @@ final class RaftModel {
     start(node);
   }
 
-  private void hear(Step step) {
+  private void deliver(Step step) {
     Packet packet = packets.get(step.other());
     if (step.kind() == Step.Kind.DELIVER) {
       packets.remove(step.other());
     }
     if (logs[packet.to()] != null) {
-      tell(packet.to(), new Fact.Received(name(packet.from()), packet.message()));
+      input(packet.to(), new Fact.Received(name(packet.from()), packet.message()));
     }
   }
 
@@ -252,7 +257,7 @@ final class RaftModel {
     Text content = unsent.isEmpty() ? new Text("x" + ++proposals) : unsent.remove(0);
     proposed[node] = at;
     contents[node] = content;
-    tell(node, new Fact.Propose(at, content));
+    input(node, new Fact.Propose(at, content));
   }
 
   private Write written(int node) {
@@ -286,7 +291,7 @@ final class RaftModel {
     if (isNew) {
       start(node);
     } else if (logs[node] != null) {
-      tell(node, new Fact.Reconfigured(flaw.learnt(newest)));
+      input(node, new Fact.Reconfigured(flaw.learnt(newest)));
     }
   }
 
@@ -302,15 +307,15 @@ final class RaftModel {
 
   private void start(int node) {
     int number = ++starts;
-    RandomGenerator chance = () -> random.nextLong() ^ number; // each start draws different numbers
+    RandomGenerator nodeRandom = () -> random.nextLong() ^ number; // each start draws different numbers
     copying[node] = -1;
     StoredLog disk = flaw.found(this, disks[node]);
-    logs[node] = new RaftProtocol(name(node), flaw.learnt(known[node]), disk.saved(), chance);
+    logs[node] = new RaftProtocol(name(node), flaw.learnt(known[node]), disk.saved(), nodeRandom);
     logs[node].keepAtMost(MOST_BYTES);
-    tell(node, Fact.Signal.TICK);
+    input(node, Fact.Signal.TICK);
   }
 
-  private void tell(int node, Fact fact) {
+  private void input(int node, Fact fact) {
     Effects effects = flaw.effects(this, node, fact, logs[node].on(fact, now));
     if (effects.write() != null) {
       if (writes[node] != null) {
@@ -333,13 +338,13 @@ final class RaftModel {
         promises.answered(entry.at().index());
       }
     }
-    effects.notifications().forEach(answer -> answered(node, answer));
-    logs[node].nextProposalPosition().ifPresent(turn -> turns[node] = turn);
+    effects.notifications().forEach(notification -> answered(node, notification));
+    logs[node].nextProposalPosition().ifPresent(position -> turns[node] = position);
     promises.check(node, logs);
   }
 
-  private void answered(int node, Effects.Notification answer) {
-    if (answer instanceof Effects.ReadConfirmed fresh) {
+  private void answered(int node, Effects.Notification notification) {
+    if (notification instanceof Effects.ReadConfirmed fresh) {
       Position last = flaw.shown(logs[node]);
       for (PendingRead read : List.copyOf(reads)) {
         if (read.node() == node && read.number() <= fresh.number()) {
@@ -347,13 +352,13 @@ final class RaftModel {
           promises.read(read, last);
         }
       }
-    } else if (answer instanceof Effects.ReadRejected not) {
+    } else if (notification instanceof Effects.ReadRejected not) {
       reads.removeIf(read -> read.node() == node && read.number() <= not.number());
-    } else if (answer instanceof Effects.FetchSnapshot from) {
+    } else if (notification instanceof Effects.FetchSnapshot from) {
       copying[node] = number(from.leader());
-    } else if (answer instanceof Effects.ProposalRejected not && not.at().equals(proposed[node])
-        || answer instanceof Effects.ProposalUncertain) {
-      if (flaw.isSentAgain(answer)) {
+    } else if (notification instanceof Effects.ProposalRejected not && not.at().equals(proposed[node])
+        || notification instanceof Effects.ProposalUncertain) {
+      if (flaw.isSentAgain(notification)) {
         unsent.add(contents[node]);
       }
       proposed[node] = null;

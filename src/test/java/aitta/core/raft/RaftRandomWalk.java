@@ -128,14 +128,14 @@ final class RaftRandomWalk {
     boolean isProposed = false;
     for (int i = 0; i < 1000; i++) {
       settle();
-      int turn =
+      int proposer =
           IntStream.range(0, owners)
               .filter(n -> world.allows(new Step(Step.Kind.PROPOSE, n, 0)))
               .findAny()
               .orElse(-1);
-      if (turn >= 0 && !isProposed) {
+      if (proposer >= 0 && !isProposed) {
         isProposed = true;
-        play(Step.Kind.PROPOSE, turn, 0);
+        play(Step.Kind.PROPOSE, proposer, 0);
         continue;
       }
       Optional<Integer> first =

@@ -15,7 +15,7 @@ final class RaftSafetyChecker {
   private final List<Long> terms;
   private final Map<Long, Integer> leaders;
   private final Map<Long, Position> shown; // by index, the entries that reads have observed
-  long seen; // highest index that a response to a client has depended on
+  long seen; // The highest log index that any response to a client has reflected.
 
   RaftSafetyChecker() {
     chain = new ArrayList<>();
@@ -55,11 +55,11 @@ final class RaftSafetyChecker {
     int index = (int) entry.at().index();
     expect(index <= chain.size() + 1, "%s was applied before %s", entry, chain.size() + 1);
     if (index <= chain.size()) {
-      expect(chain.get(index - 1).equals(entry), "%s after %s", entry, chain.get(index - 1));
+      expect(chain.get(index - 1).equals(entry), "%s was applied where another replica applied %s", entry, chain.get(index - 1));
       return;
     }
     Position read = shown.getOrDefault(entry.at().index(), entry.at());
-    expect(read.equals(entry.at()), "%s after a read of %s", entry, read);
+    expect(read.equals(entry.at()), "%s was applied where a read had observed %s", entry, read);
     boolean isNew = chain.stream().noneMatch(e -> e.content().equals(entry.content()));
     expect(isNew || entry.content() == Entry.Content.NONE, "%s was applied twice", entry);
     chain.add(entry);
@@ -108,7 +108,7 @@ final class RaftSafetyChecker {
     long low = Math.max(one.base().index(), other.base().index());
     for (long i = Math.min(one.lastIndex(), other.lastIndex()); i >= low; i--) {
       boolean matches = one.at(i).equals(other.at(i));
-      expect(matches || !isSame, "%s and %s match after %s", one, other, i);
+      expect(matches || !isSame, "logs %s and %s differ at index %s but match later", one, other, i);
       isSame |= matches;
     }
   }

@@ -32,15 +32,15 @@ class RecoveringTest {
     raft.on(new Fact.Persisted(started.write().number()), 0);
     long id = ((RecoveryRequest) started.messages().get(0).message().body()).id();
 
-    hear(raft, B, new RecoveryResponse(id, six, six, false, false));
-    hear(raft, D, new RecoveryResponse(id, Position.START, Position.START, false, false));
+    receive(raft, B, new RecoveryResponse(id, six, six, false, false));
+    receive(raft, D, new RecoveryResponse(id, Position.START, Position.START, false, false));
     assertThat(raft.role).isInstanceOf(Recovering.class);
 
     Position seven = new Position(1, 1, 7);
-    Effects told = hear(raft, C, new RecoveryResponse(id, seven, seven, true, false));
-    raft.on(new Fact.Persisted(told.write().number()), 0);
-    assertThat(hear(raft, B, new RequestVote(six, true)).messages()).isEmpty();
-    assertThat(hear(raft, C, new RequestVote(seven, true)).messages()).hasSize(1);
+    Effects effects = receive(raft, C, new RecoveryResponse(id, seven, seven, true, false));
+    raft.on(new Fact.Persisted(effects.write().number()), 0);
+    assertThat(receive(raft, B, new RequestVote(six, true)).messages()).isEmpty();
+    assertThat(receive(raft, C, new RequestVote(seven, true)).messages()).hasSize(1);
   }
 
   /**
@@ -54,10 +54,10 @@ class RecoveringTest {
     assertThat(raft.isBlockedByDataLoss()).as("an operator can accept the loss").isTrue();
 
     Position seven = new Position(1, 1, 7);
-    Effects told = hear(raft, C, new RecoveryResponse(id, seven, seven, true, false));
-    raft.on(new Fact.Persisted(told.write().number()), 0);
-    assertThat(hear(raft, B, new RequestVote(Position.START, true)).messages()).isEmpty();
-    assertThat(hear(raft, C, new RequestVote(seven, true)).messages()).hasSize(1);
+    Effects effects = receive(raft, C, new RecoveryResponse(id, seven, seven, true, false));
+    raft.on(new Fact.Persisted(effects.write().number()), 0);
+    assertThat(receive(raft, B, new RequestVote(Position.START, true)).messages()).isEmpty();
+    assertThat(receive(raft, C, new RequestVote(seven, true)).messages()).hasSize(1);
   }
 
   /** The empty logs of B and D do not prove that the range never had entries. */
@@ -77,13 +77,13 @@ class RecoveringTest {
     raft.on(new Fact.Persisted(started.write().number()), 0);
     long id = ((RecoveryRequest) started.messages().get(0).message().body()).id();
     raft.on(new Fact.PeerGone(C), 0);
-    hear(raft, B, new RecoveryResponse(id, Position.START, Position.START, false, false));
-    hear(raft, D, new RecoveryResponse(id, Position.START, Position.START, false, false));
+    receive(raft, B, new RecoveryResponse(id, Position.START, Position.START, false, false));
+    receive(raft, D, new RecoveryResponse(id, Position.START, Position.START, false, false));
     assertThat(raft.role).isInstanceOf(Recovering.class);
     return raft;
   }
 
-  private static Effects hear(RaftProtocol raft, NodeId from, Message.Body body) {
+  private static Effects receive(RaftProtocol raft, NodeId from, Message.Body body) {
     return raft.on(new Fact.Received(from, new Message(2, 1, body)), 0);
   }
 }

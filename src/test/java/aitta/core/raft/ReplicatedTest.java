@@ -12,9 +12,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 /**
- * Tests {@link RaftProtocol#isReplicated}, which determines whether a leader may discard a damaged
- * table. A has committed nine entries with C, which is no longer an owner. B, if it is an owner,
- * has six entries. A restarts and is elected.
+ * Tests {@link RaftProtocol#isReplicated}, which determines whether a leader may discard its damaged state machine. A has committed nine entries with C, which is no longer an owner. B, if it is an owner, has six entries. A restarts and is elected.
  */
 class ReplicatedTest {
   private static final NodeId A = new NodeId("a");
@@ -83,7 +81,7 @@ class ReplicatedTest {
             HardState.fresh().epoch(1).vote(1, A), NINE, List.of(open), 9, Map.of());
     raft = new RaftProtocol(A, members, saved, () -> 1L << 33);
     for (int ticks = 0; ticks < 5 && raft.leader().isEmpty(); ticks++) {
-      tell(Fact.Signal.TICK, wakeAt);
+      input(Fact.Signal.TICK, wakeAt);
     }
     assertThat(raft.leader()).contains(A);
   }
@@ -92,24 +90,24 @@ class ReplicatedTest {
    * Passes an input to A. The simulated peers respond to recovery and vote requests, but not to
    * appends.
    */
-  private void tell(Fact fact, long now) {
+  private void input(Fact fact, long now) {
     Effects effects = raft.on(fact, now);
     wakeAt = effects.wakeAtMillis();
     for (Effects.OutgoingMessage sent : effects.messages()) {
       Position has = sent.to().equals(C) ? ofFormerOwner : SIX;
-      if (sent.message().body() instanceof RecoveryRequest recall) {
-        answer(sent, new RecoveryResponse(recall.id(), has, has, false, false), now);
+      if (sent.message().body() instanceof RecoveryRequest recovery) {
+        respond(sent, new RecoveryResponse(recovery.id(), has, has, false, false), now);
       } else if (sent.message().body() instanceof RequestVote request
           && has.compareTo(request.last()) <= 0) {
-        answer(sent, new Vote(request.isPreVote()), now);
+        respond(sent, new Vote(request.isPreVote()), now);
       }
     }
     if (effects.write() != null) {
-      tell(new Fact.Persisted(effects.write().number()), now);
+      input(new Fact.Persisted(effects.write().number()), now);
     }
   }
 
-  private void answer(Effects.OutgoingMessage to, Message.Body body, long now) {
-    tell(new Fact.Received(to.to(), new Message(2, to.message().term(), body)), now);
+  private void respond(Effects.OutgoingMessage to, Message.Body body, long now) {
+    input(new Fact.Received(to.to(), new Message(2, to.message().term(), body)), now);
   }
 }

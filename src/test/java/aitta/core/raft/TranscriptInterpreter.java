@@ -47,7 +47,7 @@ final class TranscriptInterpreter {
   private final Map<NodeId, StoredLog> copies = new HashMap<>();
   private final Map<String, List<Message>> connections = new TreeMap<>();
   private final Map<NodeId, Long> timers = new HashMap<>();
-  private final Set<NodeId> still = new HashSet<>();
+  private final Set<NodeId> paused = new HashSet<>();
   private Members members;
   private long now;
 
@@ -71,42 +71,42 @@ final class TranscriptInterpreter {
     return switch (words[1]) {
       case "wakes" -> {
         now = Math.max(now, timers.getOrDefault(node, now));
-        yield tell(node, Fact.Signal.TICK);
+        yield input(node, Fact.Signal.TICK);
       }
       case "writes" -> write(node);
-      case "hears" -> tell(node, new Fact.Received(new NodeId(last), next(last, words[0])));
+      case "hears" -> input(node, new Fact.Received(new NodeId(last), next(last, words[0])));
       case "misses" -> {
         next(last, words[0]);
         yield List.of();
       }
       case "proposes" -> {
         Position at = logs.get(node).nextProposalPosition().orElse(Position.START);
-        yield tell(node, new Fact.Propose(at, new Text(last)));
+        yield input(node, new Fact.Propose(at, new Text(last)));
       }
-      case "reads" -> tell(node, new Fact.Read(Long.parseLong(last)));
+      case "reads" -> input(node, new Fact.Read(Long.parseLong(last)));
       case "stands" -> {
-        still.add(node);
+        paused.add(node);
         yield List.of();
       }
       case "goes" -> {
-        still.remove(node);
+        paused.remove(node);
         yield last.equals("back") ? restart(node, copies.get(node)) : List.of();
       }
       case "keeps" -> {
         copies.put(node, disks.get(node));
         yield List.of();
       }
-      case "accepts" -> tell(node, Fact.Signal.LOSS_ACCEPTED);
+      case "accepts" -> input(node, Fact.Signal.LOSS_ACCEPTED);
       case "restarts" -> {
-        still.remove(node);
+        paused.remove(node);
         yield restart(node, disks.get(node));
       }
       case "loses" -> restart(node, StoredLog.LOST);
-      case "copies" -> tell(node, new Fact.SnapshotInstalled(logs.get(new NodeId(last)).applied()));
+      case "copies" -> input(node, new Fact.SnapshotInstalled(logs.get(new NodeId(last)).applied()));
       case "replaces" -> replace(node, new NodeId(last));
       case "leaves" -> leave(node);
-      case "gives" -> tell(node, Fact.Signal.HAND_OVER);
-      case "finds" -> tell(node, found(new NodeId(words[2]), last));
+      case "gives" -> input(node, Fact.Signal.HAND_OVER);
+      case "finds" -> input(node, found(new NodeId(words[2]), last));
       default -> throw new IllegalArgumentException(line);
     };
   }
@@ -116,7 +116,7 @@ final class TranscriptInterpreter {
     next.set(next.indexOf(old), node);
     members = new Members(members.epoch() + 1, next, members.owners());
     List<String> lines = new ArrayList<>();
-    logs.keySet().forEach(one -> lines.addAll(tell(one, new Fact.Reconfigured(members))));
+    logs.keySet().forEach(one -> lines.addAll(input(one, new Fact.Reconfigured(members))));
     disks.put(node, StoredLog.EMPTY);
     lines.addAll(start(node));
     return lines;
@@ -124,11 +124,11 @@ final class TranscriptInterpreter {
 
   private List<String> leave(NodeId node) {
     logs.remove(node);
-    still.add(node);
+    paused.add(node);
     List<NodeId> next = members.owners().stream().filter(logs::containsKey).toList();
     members = new Members(members.epoch() + 1, next, members.owners());
     List<String> lines = new ArrayList<>();
-    logs.keySet().forEach(one -> lines.addAll(tell(one, new Fact.Reconfigured(members))));
+    logs.keySet().forEach(one -> lines.addAll(input(one, new Fact.Reconfigured(members))));
     return lines;
   }
 
@@ -150,13 +150,13 @@ final class TranscriptInterpreter {
   private List<String> start(NodeId node) {
     logs.put(node, new RaftProtocol(node, members, disks.get(node).saved(), () -> 1L << 33));
     logs.get(node).keepAtMost(MOST_BYTES);
-    return tell(node, Fact.Signal.TICK);
+    return input(node, Fact.Signal.TICK);
   }
 
   private List<String> write(NodeId node) {
     Write write = writes.remove(node);
     disks.put(node, disks.get(node).with(write, tables.get(node), logs.get(node).promises()));
-    return tell(node, new Fact.Persisted(write.number()));
+    return input(node, new Fact.Persisted(write.number()));
   }
 
   private Message next(String from, String to) {
@@ -168,14 +168,14 @@ final class TranscriptInterpreter {
     for (boolean isMoving = true; isMoving; ) {
       isMoving = false;
       for (NodeId node : logs.keySet()) {
-        if (writes.containsKey(node) && !still.contains(node)) {
+        if (writes.containsKey(node) && !paused.contains(node)) {
           all.addAll(write(node));
           isMoving = true;
         }
       }
       for (String connection : List.copyOf(connections.keySet())) {
         String[] ends = connection.split(" to ");
-        if (!connections.get(connection).isEmpty() && !still.contains(new NodeId(ends[1]))) {
+        if (!connections.get(connection).isEmpty() && !paused.contains(new NodeId(ends[1]))) {
           all.addAll(play(ends[1] + " hears " + ends[0]));
           isMoving = true;
         }
@@ -184,7 +184,7 @@ final class TranscriptInterpreter {
     return all;
   }
 
-  private List<String> tell(NodeId node, Fact fact) {
+  private List<String> input(NodeId node, Fact fact) {
     Effects effects = logs.get(node).on(fact, now);
     List<String> lines = new ArrayList<>();
     if (effects.write() != null) {
@@ -207,7 +207,7 @@ final class TranscriptInterpreter {
       lines.add(node + " to " + sending.to() + ": " + Text.of(sending.message().body()));
     }
     effects.committed().forEach(entry -> lines.add(node + " applies " + entry));
-    effects.notifications().forEach(answer -> lines.add(node + " says " + answer));
+    effects.notifications().forEach(notification -> lines.add(node + " says " + notification));
     timers.put(node, effects.wakeAtMillis());
     return lines;
   }

@@ -38,7 +38,7 @@ class AcceptorStateTest {
   }
 
   @RepeatedTest(100)
-  void anAdoptedStateContainsAllPromisesAndAcceptances() {
+  void mergingOtherOwnersStatesKeepsTheHighestPromiseAndAcceptedProposal() {
     AcceptorState a = any();
     AcceptorState b = any();
     Acceptor owner = Acceptor.of(OWNERS).adopt(1, a).adopt(1, b);
@@ -47,7 +47,7 @@ class AcceptorStateTest {
   }
 
   @Test
-  void joinKeepsAnAcceptedProposalBelowTheHighestPromise() {
+  void mergeKeepsAnAcceptedProposalBelowTheHighestPromise() {
     AcceptorState both =
         new AcceptorState(new ProposalNumber(9, B), null)
             .join(new AcceptorState(new ProposalNumber(5, A), accepted(5)));
@@ -55,7 +55,7 @@ class AcceptorStateTest {
   }
 
   @Test
-  void theStateOfAnotherEpochIsNotAdopted() {
+  void acceptorIgnoresAPeersStateFromAnotherEpoch() {
     Acceptor owner = Acceptor.of(OWNERS);
     assertThat(owner.adopt(2, new AcceptorState(new ProposalNumber(9, B), null))).isEqualTo(owner);
   }

@@ -65,7 +65,7 @@ class BoundedMatchingTest {
   }
 
   @Test
-  void withoutSlackEveryNodeIsFullAndZonesAreRespected() {
+  void respectsZonesEvenWhenNodesHaveNoSpareCapacity() {
     for (long seed = 0; seed < 200; seed++) {
       RandomGenerator random = RandomMembers.random(seed);
       int perZone = 2 + random.nextInt(3);

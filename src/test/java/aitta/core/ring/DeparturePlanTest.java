@@ -52,9 +52,9 @@ class DeparturePlanTest {
 
   @Test
   void unknownNodesCannotLeave() {
-    NodeId nobody = new NodeId("nobody");
-    assertThat(leave(ring(4, 3), nobody)).isEqualTo(DeparturePlan.Unknown.INSTANCE);
-    assertThat(remove(ring(4, 3), nobody)).isEqualTo(DeparturePlan.Unknown.INSTANCE);
+    NodeId unknown = new NodeId("unknown");
+    assertThat(leave(ring(4, 3), unknown)).isEqualTo(DeparturePlan.Unknown.INSTANCE);
+    assertThat(remove(ring(4, 3), unknown)).isEqualTo(DeparturePlan.Unknown.INSTANCE);
   }
 
   @Test
@@ -69,7 +69,7 @@ class DeparturePlanTest {
   }
 
   @Test
-  void leavingFewerNodesThanReplicasNeedsForce() {
+  void departureNeedsForceIfFewerNodesThanReplicasWouldRemain() {
     assertRefused(leave(ring(3, 3), N1), "2 nodes left (n2, n3)", "3 replicas", "force=true");
     assertRefused(remove(ring(3, 3), N1), "2 nodes left (n2, n3)", "3 replicas", "force=true");
     Ring oneIsLeaving = ring(4, 3).withLeaving(N2);
@@ -115,7 +115,7 @@ class DeparturePlanTest {
   }
 
   @Test
-  void leavingNodeAcceptsARepeatedLeaveAndARemoval() {
+  void leavingNodeMayLeaveAgainOrBeRemoved() {
     Ring leaving = ring(3, 3).withLeaving(N1);
     assertThat(granted(leave(leaving, N1)).moves()).isEmpty();
     granted(remove(leaving, N1));
@@ -195,7 +195,7 @@ class DeparturePlanTest {
   }
 
   @Test
-  void forcedRemovalKeepsSurvivingOwnersAndChangesOnlyRangesWithoutAMajority() {
+  void forcedRemovalReconfiguresOnlyRangesThatLostTheirMajority() {
     for (long seed = 0; seed < 200; seed++) {
       RandomGenerator random = RandomMembers.random(seed);
       int replicas = 1 + random.nextInt(5);

@@ -46,7 +46,7 @@ class FairSharesTest {
   }
 
   @Test
-  void boundsAreRaisedSlightlyIfASmallZoneLacksCapacity() {
+  void loadBoundsAreRaisedSlightlyIfASmallZoneLacksCapacity() {
     // A bound of 1.05 × 161.7 = 169 lets a zone of six nodes hold only 1014 of 1024 ranges. With
     // 1.06, the bound is 171 and the zone can hold 1026.
     FairShares fair = new FairShares(1024, 3, equal(19), zones(7, 6, 6));
@@ -54,7 +54,7 @@ class FairSharesTest {
   }
 
   @Test
-  void boundsUsePerZoneSharesIfAZoneIsMuchTooSmall() {
+  void loadBoundsAreComputedPerZoneIfAZoneIsMuchTooSmall() {
     // The fair share is 41.1. Even the raised bound of 43 is too low for a zone of four nodes to
     // hold all 192 ranges.
     FairShares fair = new FairShares(192, 3, equal(14), zones(5, 5, 4));

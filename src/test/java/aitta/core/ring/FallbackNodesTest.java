@@ -95,7 +95,7 @@ class FallbackNodesTest {
   }
 
   @Test
-  void newOwnersAreExcludedAndFormerOwnersBecomeFallbacks() {
+  void fallbacksFollowAReplicaSetThatIsNewerThanTheRing() {
     Ring ring = ring(12, 3, 8);
     for (ReplicaSet replicaSet : ring.replicaSets()) {
       List<NodeId> others = ring.fallbacks(replicaSet, Set.of());
@@ -146,7 +146,7 @@ class FallbackNodesTest {
   }
 
   @Test
-  void removedNodeIsNotAFallbackButARemovedOwnersZoneStillRanksLast() {
+  void removedOwnersZoneStillRanksLastAmongFallbacks() {
     Ring ring = ring(5, 5, 7);
     NodeId owner = ring.replicaSetOf(0).primary();
     NodeId other = ring.fallbacks(ring.replicaSetOf(0), Set.of()).get(0);

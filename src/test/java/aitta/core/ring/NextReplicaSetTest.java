@@ -24,7 +24,7 @@ class NextReplicaSetTest {
   }
 
   @Test
-  void removedOwnersAreReplacedFirst_thenMissingOnesAdded_thenOthersReplaced() {
+  void ownersChangeOneAtATimeInOrderOfUrgency() {
     assertThat(next(nodes("a", "b"), nodes("c", "a", "d"), "b")).isEqualTo(nodes("a", "c"));
     assertThat(next(nodes("a", "b"), nodes("c", "a", "d"))).isEqualTo(nodes("a", "b", "c"));
     assertThat(next(nodes("a", "b", "e"), nodes("a", "c", "b"))).isEqualTo(nodes("a", "b", "c"));

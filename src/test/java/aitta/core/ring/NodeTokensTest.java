@@ -26,8 +26,8 @@ class NodeTokensTest {
 
   @Test
   void nodesWithSimilarNamesHaveUnrelatedTokens() {
-    // For independent nodes, the 64 lowest-ranked of 1024 ranges overlap in about 64 × 64 / 1024 =
-    // 4.
+    // If two nodes are independent, their 64 lowest-ranked ranges out of 1024 have about 64 × 64 /
+    // 1024 = 4 ranges in common.
     double common = 0;
     for (int node = 0; node < 200; node++) {
       NodeTokens one = new NodeTokens(new NodeId("node-" + node), 1024);
@@ -40,7 +40,7 @@ class NodeTokensTest {
   }
 
   @Test
-  void nodesWinRangesInProportionToTheirRates() {
+  void nodesGetRangesInProportionToTheirPlacementRates() {
     NodeTokens light = new NodeTokens(new NodeId("light"), 65_536);
     NodeTokens heavy = new NodeTokens(new NodeId("heavy"), 65_536);
     int won = 0;

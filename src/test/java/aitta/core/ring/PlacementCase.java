@@ -70,8 +70,7 @@ record PlacementCase(
   }
 
   /**
-   * Returns whether some placement satisfies the bounds, according to Hall's condition. This
-   * shortcut is tested against {@link MaxFlowReference}.
+   * Returns whether any placement can satisfy both the nodes' load bounds and the zone constraints. This uses Hall's theorem as a shortcut, which is tested against {@link MaxFlowReference}.
    */
   boolean boundsCanBeKept() {
     int[] bounds = bounds();

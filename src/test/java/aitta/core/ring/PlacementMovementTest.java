@@ -26,7 +26,7 @@ class PlacementMovementTest {
 
   @ParameterizedTest(name = "{0} nodes, Q={1}, N={2}: mean {3}, worst {4}")
   @CsvSource({
-    // About 20 ranges per node is the hardest case, because shares are smallest.
+    // About 20 ranges per node. This is the hardest case, because rounding matters most.
     "  3,  128, 3, 1.05, 1.15",
     "  5,  128, 3, 1.10, 1.25",
     "  6,  128, 3, 1.10, 1.25",
@@ -38,7 +38,8 @@ class PlacementMovementTest {
     "  6,  512, 3, 1.05, 1.15",
     " 16, 1024, 3, 1.10, 1.15",
     " 25, 4096, 3, 1.05, 1.10",
-    // With few replicas, a node holds only 20 or 40, so its bound leaves a slack of at most 2.
+    // With N = 1 or 2, a node holds only 20 or 40 replicas, so its load bound allows at most 2
+    // more.
     "  6,  128, 2, 1.15, 1.30",
     "  6,  128, 1, 1.30, 1.60",
     " 25,  512, 2, 1.30, 1.50",

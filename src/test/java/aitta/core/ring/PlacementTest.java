@@ -53,7 +53,7 @@ class PlacementTest {
   }
 
   @Test
-  void noNodeExceedsItsBoundIfTheZonesAllowIt() {
+  void noNodeExceedsItsLoadBoundIfTheZonesAllowIt() {
     int kept = 0;
     for (PlacementCase c : CASES) {
       if (!c.boundsCanBeKept()) {
@@ -71,7 +71,7 @@ class PlacementTest {
   }
 
   @Test
-  void nodesWithinAZoneShareByWeightEvenIfZonesAreUnbalanced() {
+  void rangesWithinAZoneAreDividedByWeightEvenIfZonesAreUnbalanced() {
     // With N = 3 and three zones, each zone holds every range, so the only node of zone c owns them
     // all.
     List<RingMember> members = new ArrayList<>();
@@ -163,7 +163,7 @@ class PlacementTest {
   }
 
   @Test
-  void refusesInvalidMembersAndBounds() {
+  void rejectsInvalidArguments() {
     RingMember member = new RingMember(new NodeId("n1"), "a", 1);
     assertThatThrownBy(() -> Placement.owners(List.of(member, member), 16, 3))
         .hasMessageContaining("same id");

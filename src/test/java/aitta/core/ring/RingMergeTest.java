@@ -97,7 +97,7 @@ class RingMergeTest {
   }
 
   @Test
-  void aLeaveWinsOverOtherChanges_andARemovalOverALeave() {
+  void concurrentChangesResolveAsRemovalOverLeaveOverUpdate() {
     NodeId n1 = new NodeId("n1");
     Ring leaving = INITIAL.withLeaving(n1);
     Ring heavier = INITIAL.withMember(node(1, 5));

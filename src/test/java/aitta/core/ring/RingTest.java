@@ -62,7 +62,7 @@ class RingTest {
     for (int range = 0; range < 128; range++) {
       assertThat(owned.contains(range)).isEqualTo(ring.replicaSetOf(range).isOwner(N1));
     }
-    assertThat(ring.rangesOwnedBy(new NodeId("nobody"))).isEmpty();
+    assertThat(ring.rangesOwnedBy(new NodeId("unknown"))).isEmpty();
   }
 
   @Test
@@ -79,7 +79,7 @@ class RingTest {
     assertThat(left.entries()).contains(new RingEntry(node(4), 2, State.REMOVED));
     assertThat(left.target()).isEqualTo(before.target());
     assertThat(left.withoutMember(N4)).isSameAs(left);
-    assertThat(left.withoutMember(new NodeId("nobody"))).isSameAs(left);
+    assertThat(left.withoutMember(new NodeId("unknown"))).isSameAs(left);
     assertThat(left.withMember(node(4)).entries())
         .contains(new RingEntry(node(4), 3, State.PRESENT));
   }
@@ -96,7 +96,7 @@ class RingTest {
     assertThat(leaving.withLeaving(N4)).isSameAs(leaving);
     assertThat(leaving.withoutMember(N4).isRemoved(N4)).isTrue();
     assertThat(leaving.withoutMember(N4).withLeaving(N4).isRemoved(N4)).isTrue();
-    assertThat(leaving.withLeaving(new NodeId("nobody"))).isSameAs(leaving);
+    assertThat(leaving.withLeaving(new NodeId("unknown"))).isSameAs(leaving);
   }
 
   @Test
@@ -113,7 +113,9 @@ class RingTest {
     assertThat(all.target()).isEqualTo(ring(2).target());
   }
 
-  /** Two leaves were granted concurrently, each without knowledge of the other. */
+  /**
+   * Two nodes were allowed to leave concurrently, because neither decision took the other into account.
+   */
   @Test
   void leavingNodeKeepsItsRangesWhileFewerThanNNodesWouldRemain() {
     Ring four = ring(4);

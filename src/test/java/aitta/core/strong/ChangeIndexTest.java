@@ -76,7 +76,9 @@ class ChangeIndexTest {
     return ChangeIndex.places(decided).highestFloor();
   }
 
-  /** The empty log entry of a new leader's election reuses the index of the entry that was lost. */
+  /**
+   * An entry is lost in a rollback, and the new leader's first entry reuses its log index.
+   */
   @Test
   void feedPositionAfterALostLogEntryIsInvalid() {
     lead(7);
@@ -100,8 +102,8 @@ class ChangeIndexTest {
     return ChangeIndex.places(decided).end(next());
   }
 
-  private boolean contains(FeedPosition place) {
-    return ChangeIndex.places(decided).contains(place, next());
+  private boolean contains(FeedPosition feedPosition) {
+    return ChangeIndex.places(decided).contains(feedPosition, next());
   }
 
   private void lead(long leader) {
@@ -135,7 +137,7 @@ class ChangeIndexTest {
   void feedReaderSeesEveryChangeOrLearnsThatItsCursorExpired(long seed) {
     Random random = new Random(seed);
     TreeMap<String, Boolean> known = new TreeMap<>();
-    long place = 0;
+    long feedPosition = 0;
     for (int i = 0; i < 2_000; i++) {
       Key key = Key.of("barn", "k" + random.nextInt(20));
       decided.millis += random.nextInt(200);
@@ -157,15 +159,15 @@ class ChangeIndexTest {
                     .bucket("barn")
                     .objects()
                     .forEach(one -> there.add(one.key().encodedName())));
-        if (place < floor()) {
-          place = 0;
+        if (feedPosition < floor()) {
+          feedPosition = 0;
           known.clear();
         }
-        for (String one : changes(place)) {
+        for (String one : changes(feedPosition)) {
           known.put(one.split(" ")[0], !one.endsWith("deleted"));
         }
         known.values().removeIf(isThere -> !isThere);
-        place = FeedPosition.firstNumberAfter(decided.entry);
+        feedPosition = FeedPosition.firstNumberAfter(decided.entry);
         assertThat(known.keySet()).containsExactlyElementsOf(there);
       }
     }

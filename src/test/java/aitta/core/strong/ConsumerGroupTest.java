@@ -125,7 +125,7 @@ class ConsumerGroupTest {
   }
 
   @Test
-  void claimingAndAcknowledgingCostTheSameInALongBacklog() {
+  void costOfClaimingAndAcknowledgingDoesNotGrowWithTheBacklog() {
     fill(9);
     long cost = costOfClaimAndAcknowledgement();
     rows.run(objects -> objects.delete(KEY));
@@ -187,7 +187,7 @@ class ConsumerGroupTest {
   }
 
   @Test
-  void acknowledgementIsAChangeForContinuousBackupsButWakesNoClient() {
+  void acknowledgementIsIndexedAsAChangeWithoutWakingBlockedClients() {
     fill(3);
     long next = rows.decide(objects -> objects.lastChange(KEY)) + 1;
     assertThat(ChangeIndex.since(rows, next, 10)).isEmpty();
@@ -200,7 +200,7 @@ class ConsumerGroupTest {
   }
 
   @Test
-  void salvageCopiesTheGroupsAndRebuildsTheIndexByConsumer() {
+  void salvageOfADamagedTablePreservesConsumerGroups() {
     fill(9);
     DecidedRows copy = new DecidedRows();
     Salvage salvage = new Salvage(rows, failure -> false);

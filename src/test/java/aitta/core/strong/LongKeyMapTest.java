@@ -19,7 +19,7 @@ class LongKeyMapTest {
 
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3})
-  void behavesLikeATreeMapAndLeavesNoRowsBehind(long seed) {
+  void behavesLikeATreeMapUnderRandomOperations(long seed) {
     Random random = new Random(seed);
     TreeMap<byte[], byte[]> model = new TreeMap<>(Arrays::compareUnsigned);
     for (int step = 0; step < 600; step++) {
@@ -44,7 +44,7 @@ class LongKeyMapTest {
   }
 
   @Test
-  void keysThatShareAMegabyteStayInOrder() {
+  void keysWithAOneMegabyteCommonPrefixStayInOrder() {
     byte[] low = new byte[1 << 20];
     byte[] high = low.clone();
     high[high.length - 1] = 1;

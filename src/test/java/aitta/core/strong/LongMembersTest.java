@@ -47,7 +47,7 @@ class LongMembersTest {
 
   @ParameterizedTest
   @EnumSource
-  void pagesShowEveryMemberOnceAndTheirPositionsFitIntoAUrl(PartOrder order) {
+  void paginationWithShortCursorsReturnsEveryMemberOnce(PartOrder order) {
     add(25);
     List<Integer> seen = new ArrayList<>();
     PartPage page = page(order, new byte[0]);
@@ -78,7 +78,7 @@ class LongMembersTest {
   }
 
   @Test
-  void copyAndSalvageKeepTheOrder() {
+  void memberOrderSurvivesCopyingAndSalvage() {
     add(50);
     Key copy = Key.of("b", "copy");
     decided.run(objects -> objects.copy(KEY, copy));

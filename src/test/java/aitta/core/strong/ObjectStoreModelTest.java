@@ -66,7 +66,7 @@ class ObjectStoreModelTest {
           assertThat(cleaner.clear(1_000_000)).isFalse();
           assertThat(cleaner.forget(0, 1_000_000)).isFalse();
         });
-    assertThat(decided.rows).hasSize(1); // Only the row with the feed history remains.
+    assertThat(decided.rows).hasSize(1); // Only the row that validates change feed cursors remains.
   }
 
   private void act(ObjectStore store) {

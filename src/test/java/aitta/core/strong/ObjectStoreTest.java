@@ -45,7 +45,7 @@ class ObjectStoreTest {
   }
 
   @Test
-  void deletingAnObjectWithManyFieldsChangesAFewRowsAndTheRestIsClearedInSteps() {
+  void fieldsOfADeletedObjectAreCleanedUpIncrementally() {
     decided.run(
         objects -> {
           for (int i = 0; i < 1000; i++) {
@@ -153,9 +153,9 @@ class ObjectStoreTest {
     decided.run(
         objects -> {
           for (int i = 0; i < members; i++) {
-            StoredSortedSet ranking = objects.sortedSet(KEY);
-            Fields.Field end = ranking.byScore(i % 2 == 0).iterator().next();
-            assertThat(ranking.remove(end.name())).isTrue();
+            StoredSortedSet sortedSet = objects.sortedSet(KEY);
+            Fields.Field end = sortedSet.byScore(i % 2 == 0).iterator().next();
+            assertThat(sortedSet.remove(end.name())).isTrue();
           }
         });
     assertThat(decided.sought).isLessThan(20 * members);

@@ -50,7 +50,7 @@ class StoredListTest {
     StoredList list = store.list(JOBS);
     byte[] next = bytes("e" + added++);
     int count = model.size();
-    int place = count == 0 ? 0 : random.nextInt(count);
+    int index = count == 0 ? 0 : random.nextInt(count);
     switch (random.nextInt(14)) {
       case 0, 1, 2 -> {
         list.addFirst(next);
@@ -71,24 +71,24 @@ class StoredListTest {
       }
       case 9 -> {
         if (count > 0) {
-          list.set(place, next);
-          model.set(place, text(next));
+          list.set(index, next);
+          model.set(index, text(next));
         }
       }
       case 10 -> {
-        TreeSet<Long> places = new TreeSet<>();
+        TreeSet<Long> indexes = new TreeSet<>();
         for (int i = random.nextInt(4); i > 0 && count > 0; i--) {
-          places.add((long) random.nextInt(count));
+          indexes.add((long) random.nextInt(count));
         }
-        list.remove(places);
-        places.descendingSet().forEach(one -> model.remove(one.intValue()));
+        list.remove(indexes);
+        indexes.descendingSet().forEach(one -> model.remove(one.intValue()));
       }
       case 11 -> {
         int to = count - random.nextInt(count / 2 + 1);
-        list.trim(place, to);
-        model.subList(Math.max(place, to), count).clear();
-        model.subList(0, Math.min(place, model.size())).clear();
-        if (place >= to) {
+        list.trim(index, to);
+        model.subList(Math.max(index, to), count).clear();
+        model.subList(0, Math.min(index, model.size())).clear();
+        if (index >= to) {
           model.clear();
         }
       }

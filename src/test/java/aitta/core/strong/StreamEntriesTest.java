@@ -36,8 +36,7 @@ class StreamEntriesTest {
   }
 
   /**
-   * The cost must also stay constant after many entries were trimmed, although a search for the
-   * first entry would scan their deleted rows.
+   * The cost must also stay constant after many entries were trimmed. It would grow if finding the first entry required a scan over the deleted rows.
    */
   @Test
   void appendAndTrimCostDoesNotGrowWithStreamLength() {
@@ -65,7 +64,7 @@ class StreamEntriesTest {
   }
 
   @Test
-  void emptyStreamStillExistsAndDeletingItRemovesAllRows() {
+  void emptyStreamExistsUntilItIsDeleted() {
     decided.run(
         objects -> {
           add(objects.stream(KEY), 1);

@@ -68,7 +68,7 @@ class AbbreviatedContextTest {
   }
 
   @Test
-  void anAbbreviatedContextHasOneEntryForEachWriterOfAPresentVersion() {
+  void abbreviatedContextHasOneEntryPerWriterOfACurrentVersion() {
     Siblings siblings =
         overwrittenBy(50)
             .write(Context.EMPTY, version(100, 3, 70))
@@ -88,7 +88,7 @@ class AbbreviatedContextTest {
   }
 
   @Test
-  void theAbbreviatedContextOfAWriterDoesNotCoverAnUnseenSiblingOfTheSameOwner() {
+  void contextReturnedByAWriteDoesNotCoverAnUnseenSiblingFromTheSameOwner() {
     Siblings before = overwrittenBy(50);
     Version written = version(100, 7, 71);
     Siblings after = before.write(before.context(), version(100, 3, 70));
@@ -110,12 +110,11 @@ class AbbreviatedContextTest {
   }
 
   /**
-   * The owners restart one at a time. Each restarted owner has missed the previous write, and
-   * coordinates the next one with the token from that write or from a read.
+   * The owners restart one at a time. Each restarted owner has missed the previous write and coordinates the next write. The client sends the context token from either the previous write or a read.
    */
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void tokenStaysSmallAndSupersedesAllVersionsAfterAThousandRestarts(boolean readsFirst)
+  void tokenStaysSmallAfterAThousandRestartsWithoutCreatingSiblings(boolean readsFirst)
       throws InvalidContextException {
     SplittableRandom random = new SplittableRandom(1);
     List<Siblings> held = new ArrayList<>(Collections.nCopies(OWNERS.size(), Siblings.EMPTY));

@@ -53,7 +53,7 @@ class ClientViewTest {
   }
 
   @Test
-  void lastWriteWinsAlsoResolvesVersionsWrittenAsSiblings() {
+  void lastWriteWinsAlsoAppliesToVersionsWrittenUnderTheSiblingsPolicy() {
     Siblings mixed = siblings(live(1, 5), live(2, 9), live(3, 7));
     assertThat(ClientView.of(mixed, true, NOW))
         .isEqualTo(new ClientView.One(mixed.versions().get(1)));

@@ -54,7 +54,7 @@ class ContextTest {
   }
 
   @Test
-  void joinIsTheUnionAndALeastUpperBound() {
+  void joinIsTheUnionOfTheDots() {
     for (int i = 0; i < 10_000; i++) {
       Context x = anyContext();
       Context y = anyContext();

@@ -100,7 +100,7 @@ class ContextTokensTest {
   }
 
   @Test
-  void anotherSecretIsRefusedAndAnOlderOneAccepted() throws InvalidContextException {
+  void tokenIsAcceptedOnlyIfSignedWithAConfiguredSecret() throws InvalidContextException {
     ClientContext seen = VersionSamples.sets().get("siblings").seen();
     ContextTokens before = new ContextTokens(List.of(OLDER));
     ContextTokens after = new ContextTokens(List.of(SECRET, OLDER));
@@ -108,7 +108,7 @@ class ContextTokensTest {
     assertThat(after.decode(KEY, before.encode(KEY, seen))).isEqualTo(seen);
     assertThat(after.decode(KEY, tokens.encode(KEY, seen))).isEqualTo(seen);
     assertThat(after.encode(KEY, seen))
-        .as("the first one signs")
+        .as("the first secret signs new tokens")
         .isEqualTo(tokens.encode(KEY, seen));
   }
 
@@ -137,7 +137,7 @@ class ContextTokensTest {
   }
 
   @Test
-  void acceptsTokensUpToTheLengthLimitAndRejectsLongerOnes() throws InvalidContextException {
+  void acceptsTokensOnlyUpToTheLengthLimit() throws InvalidContextException {
     Context context = Context.EMPTY;
     String token = "";
     for (long writer = 1; token.length() <= ContextTokens.DEFAULT_MAX_CHARACTERS - 16; writer++) {

@@ -24,7 +24,7 @@ class HybridTimeTest {
       assertThat(next).isGreaterThan(last);
       last = next;
     }
-    assertThat(HybridTime.millis(last)).as("never far ahead").isBetween(NOW, NOW + 20);
+    assertThat(HybridTime.millis(last)).as("the hybrid clock stays close to the wall clock").isBetween(NOW, NOW + 20);
   }
 
   @Test
@@ -35,7 +35,7 @@ class HybridTimeTest {
   }
 
   @Test
-  void receivedTimestampsAdvanceTheClockUpToTheBound() {
+  void receivedTimestampAdvancesTheClockUnlessItIsTooFarAhead() {
     long last = HybridTime.ofMillis(NOW);
     long near = HybridTime.ofMillis(NOW + 500);
     long far = HybridTime.ofMillis(NOW + 501);

@@ -116,7 +116,7 @@ final class RandomKeyHistory {
     hold(at, new State(real, at.state.model.write(with.dots, version)));
     messages.add(at.state);
     messages.add(at.state);
-    answer(version.dot(), with, some(at.state));
+    respond(version.dot(), with, some(at.state));
   }
 
   /**
@@ -139,7 +139,7 @@ final class RandomKeyHistory {
     return carried;
   }
 
-  private void answer(Dot written, Carried with, State merged) {
+  private void respond(Dot written, Carried with, State merged) {
     ClientContext seen = merged.real.seenByWriterOf(written, with.seen.context());
     Set<Dot> covered = ledger.coveredBy(seen.context());
     Set<Dot> shown = new HashSet<>(with.dots);

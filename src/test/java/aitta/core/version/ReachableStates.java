@@ -23,7 +23,9 @@ import java.util.stream.Stream;
  * skewed, owners restart, and both conflict policies are used on the same key.
  */
 final class ReachableStates {
-  /** Cases that the generator must produce, so that a test can verify its coverage. */
+  /**
+   * The situations that the generated histories must include, so that a test can verify the generator's coverage.
+   */
   enum Case {
     OVERWRITE,
     FULL_CONTEXT,
@@ -50,7 +52,9 @@ final class ReachableStates {
   /** A context token, and how the client obtained it. */
   private record Token(ClientContext seen, Case origin) {}
 
-  /** A version of a forwarded write that waits for the approval of the forwarding node. */
+  /**
+   * A version that an owner has assigned for a forwarded write but not stored yet. The owner is waiting for the forwarding node to confirm the write.
+   */
   private record Prepared(Request.Write write, AssignedVersion version) {}
 
   private final class Owner {
@@ -221,7 +225,9 @@ final class ReachableStates {
     }
   }
 
-  /** Collects a tombstone. Unlike the production code, this does not wait for the other owners. */
+  /**
+   * Garbage-collects a tombstone. Unlike the production code, this method does not wait for the other owners.
+   */
   private void collectTombstone(Owner owner) {
     if (!owner.held.isEmpty() && !owner.held.hasLive(now)) {
       cases.add(Case.TOMBSTONE_COLLECTED);

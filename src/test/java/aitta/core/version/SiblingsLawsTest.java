@@ -86,7 +86,7 @@ class SiblingsLawsTest {
   }
 
   @Test
-  void aDigestHasTheEffectOfAJoinUnlessItHasUnknownVersions() {
+  void applyingADigestEqualsAJoinUnlessTheDigestHasUnknownVersions() {
     forTriples(
         (x, y, z) ->
             assertThat(x.informedBy(y.digest()))
@@ -94,7 +94,7 @@ class SiblingsLawsTest {
   }
 
   @Test
-  void aTokenCoversAllVersionsThatWereShownAndNothingUnknown() {
+  void contextOfAReadCoversItsVersionsButNoUnknownDots() {
     forStates(
         x -> {
           for (ClientContext seen : List.of(x.seen(), x.abbreviated())) {

@@ -5,10 +5,9 @@ import java.util.Set;
 
 /**
  * A slow but simple reference model of {@link Siblings}, built from grow-only sets of dots.
- *
  * @param known every dot ever seen
  * @param removed the dots that a write has superseded
- * @param met the last-write-wins versions that were present at any time
+ * @param met the dots of all last-write-wins versions that this state has ever held
  */
 record SiblingsModel(Set<Dot> known, Set<Dot> removed, Set<Dot> met) {
   static final SiblingsModel NONE = new SiblingsModel(Set.of(), Set.of(), Set.of());

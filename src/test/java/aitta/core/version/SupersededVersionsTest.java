@@ -60,7 +60,7 @@ class SupersededVersionsTest {
   }
 
   @Test
-  void aLaterSiblingOfAWriterDoesNotCoverItsEarlierOnes() {
+  void supersedingASiblingKeepsEarlierSiblingsFromTheSameWriter() {
     a.put("one", ClientContext.NOTHING);
     ClientContext second = a.skip(3).put("two", ClientContext.NOTHING);
     b.put("three", second); // Coordinator b has seen neither version.
@@ -72,7 +72,7 @@ class SupersededVersionsTest {
   }
 
   @Test
-  void aSupersededSiblingDoesNotComeBackWithOlderState() {
+  void mergingAnOlderStateDoesNotResurrectASupersededSibling() {
     a.put("one", ClientContext.NOTHING);
     Siblings older = a.siblings;
     ClientContext second = a.put("two", ClientContext.NOTHING);
@@ -87,7 +87,7 @@ class SupersededVersionsTest {
   }
 
   @Test
-  void replicaThatLacksNoVersionMayStillHoldASupersededOne() {
+  void replicaThatHasSeenAllCurrentVersionsMayStillHoldASupersededOne() {
     ClientContext one = a.put("one", ClientContext.NOTHING);
     b.receives(a.siblings);
     a.put("two", one);

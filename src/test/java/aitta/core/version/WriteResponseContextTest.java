@@ -40,7 +40,7 @@ class WriteResponseContextTest {
   }
 
   @Test
-  void contextDoesNotCoverAnOverwriteThatPrecededTheResponse() {
+  void contextDoesNotCoverAnotherClientsLaterOverwrite() {
     a.put("mine", ClientContext.NOTHING);
     Dot mine = a.last();
     a.put("theirs", a.siblings.seen());

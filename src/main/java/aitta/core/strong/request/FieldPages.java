@@ -17,9 +17,7 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * Reads pages of the fields of an object, in each {@link PartOrder}. A position contains the sort
- * key of a field instead of its name, so that it fits into a URL. In both orders by score, the sort
- * key follows the encoded score unchanged.
+ * Reads pages of the fields of an object, in each {@link PartOrder}. <p>A page boundary contains a field's {@linkplain FieldNames sort key} instead of its full name, so that it fits into a URL. In score order, a boundary consists of the encoded score followed by the sort key. Descending order inverts only the bits of the score.
  */
 final class FieldPages {
   private static final byte[] NOTHING = new byte[0];
@@ -92,11 +90,8 @@ final class FieldPages {
   }
 
   /**
-   * Replaces the sort key of a long member in a bound by the member itself. If that member has been
-   * removed, the bound widens to all members with the same score and prefix: the next page may
-   * repeat some of them, but misses none.
-   *
-   * @param isLower whether the bound is the successor of a position; otherwise it is the position
+   * Converts a page boundary into a bound for the score index. A boundary contains only the {@linkplain FieldNames sort key} of a long member name, whereas the index needs the full name. If that member has been removed, the bound widens to all members with the same score and name prefix. The next page may then repeat some members, but misses none.
+   * @param isLower whether the result is a lower bound, which sorts directly after the member; an upper bound equals the member's index key
    */
   private static byte[] withFullName(StoredSortedSet members, byte[] bound, boolean isLower) {
     int end = Long.BYTES + FieldNames.LONG_SORT_KEY_BYTES;
@@ -113,10 +108,8 @@ final class FieldPages {
   }
 
   /**
-   * Converts a page's start position in descending score order into an exclusive upper bound in the
-   * ascending score index.
-   *
-   * @param from either an encoded score, or the successor of a member's position
+   * Converts the start of a page in descending score order into an exclusive upper bound in the ascending score index.
+   * @param from either an encoded score, or the {@linkplain PartOrder#next successor} of the previous page's last position
    */
   private static byte[] endOfLowest(byte[] from) {
 

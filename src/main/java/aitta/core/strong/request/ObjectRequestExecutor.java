@@ -182,8 +182,8 @@ public record ObjectRequestExecutor(ObjectStore objects, int n) {
         || !contextMatches(write, present)) {
       return new Outcome.PreconditionFailed(present);
     }
-    // The TTL counts from the log's time. By the slow clock of a coordinating node, a lock could
-    // expire before it is acquired.
+    // Start the TTL at the Raft log's time. If it started at the time of a coordinator with a slow
+    // clock, a lock could expire before it is acquired.
     Request.Content content =
         write.content() == null ? null : write.content().from(objects.millis());
     if (write.isIncrement()) {
@@ -212,8 +212,7 @@ public record ObjectRequestExecutor(ObjectStore objects, int n) {
   }
 
   /**
-   * Returns whether a write from a backup replaces another version or a recent delete. The write
-   * then becomes a new version, so that the key's modification time does not move backwards.
+   * Returns whether a write from a backup replaces a different version or a recent delete. If so, the write gets a new dot and timestamp instead of those from the backup, so that the key's modification time does not move backwards.
    */
   private boolean hasOtherHistory(Request.Write write, StoredObject object, Siblings present) {
     if (!(write.supersedes() instanceof Request.Supersedes.Restored saved)) {
@@ -222,7 +221,8 @@ public record ObjectRequestExecutor(ObjectStore objects, int n) {
     if (object == null) {
       return objects.lastChange(write.key().object()) != 0;
     }
-    // List elements are exempt, because they replace placeholders when they arrive out of order.
+    // An existing list element does not count, because it may be a placeholder that an out-of-order
+    // restore has created.
     return write.key().kind() != PartKind.LIST && !present.isEmpty() && !present.has(saved.dot());
   }
 
@@ -284,7 +284,8 @@ public record ObjectRequestExecutor(ObjectStore objects, int n) {
       if (present.isEmpty()) {
         return seen.isEmpty() || write.content() == null;
       }
-      // A higher counter proves nothing: a rename or a restore can bring back an older version.
+      // The counter must match exactly. A rename or a restore can bring back a version with a lower
+      // counter, which the client may not have seen.
       Dot dot = present.versions().get(0).dot();
       return seen.highestOf(dot.writer()) == dot.counter();
     }

@@ -121,8 +121,7 @@ public final class Overlay implements Rows {
     private final TreeMap<byte[], byte[]> ends = new TreeMap<>(Arrays::compareUnsigned);
 
     /**
-     * Returns the end of the gap that contains {@code row}, or {@code row} itself if it is in no
-     * gap.
+     * Returns the end of the known empty key range that contains {@code row}, or {@code row} itself if there is no such range.
      */
     byte[] skip(byte[] row) {
       Map.Entry<byte[], byte[]> gap = ends.floorEntry(row);
@@ -130,8 +129,7 @@ public final class Overlay implements Rows {
     }
 
     /**
-     * Lowers an exclusive upper bound to the start of the gap that precedes it, if there is such a
-     * gap.
+     * Lowers an exclusive upper bound past a known empty key range that directly precedes it, if there is one.
      */
     byte[] skipBack(byte[] row) {
       Map.Entry<byte[], byte[]> gap = ends.lowerEntry(row);
@@ -146,7 +144,9 @@ public final class Overlay implements Rows {
       ends.put(first, end);
     }
 
-    /** Splits the gap that contains a row that was just written. */
+    /**
+     * Removes a row that was just written from the known empty key ranges, splitting the range that contained it.
+     */
     void fill(byte[] row) {
       byte[] end = skip(row);
       if (end != row) {

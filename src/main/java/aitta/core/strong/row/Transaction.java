@@ -31,24 +31,22 @@ public final class Transaction implements Rows {
   private long bytes;
   private boolean isLimited = true;
 
-  /** Creates a transaction whose new versions, if it has any, are never shown to clients. */
-  public Transaction(Rows decided, long entry, long millis) {
-    this(decided, entry, millis, Dot.DECIDED);
+  /**
+   * Creates a transaction with a reserved writer id. Use it only if clients never see the versions that the transaction creates.
+   */
+  public Transaction(Rows committed, long entry, long millis) {
+    this(committed, entry, millis, Dot.DECIDED);
   }
 
   /**
-   * Starts the transaction for one log entry.
-   *
-   * @param decided the rows as all earlier entries left them. They must not change during the
-   *     transaction
+   * Starts the transaction for one Raft log entry.
+   * @param committed the rows after all earlier entries were applied. They must not change during the transaction
    * @param entry the entry's number, which is higher than all earlier ones and below 2^43
-   * @param millis the entry's timestamp in epoch milliseconds, not lower than that of an earlier
-   *     entry
-   * @param writer the writer id for new versions, unique to this range and leader term. It keeps
-   *     dots unique when entry numbers are reused, as in a restored cluster
+   * @param millis the entry's timestamp in epoch milliseconds, not lower than that of an earlier entry
+   * @param writer the writer id for new versions, unique to this range and leader term. It keeps dots unique when entry numbers are reused, as in a restored cluster
    */
-  public Transaction(Rows decided, long entry, long millis, long writer) {
-    this.rows = new Overlay(decided);
+  public Transaction(Rows committed, long entry, long millis, long writer) {
+    this.rows = new Overlay(committed);
     this.writer = writer;
     this.millis = millis;
     this.beforeFirst = entry << CHANGES_BITS;
@@ -197,7 +195,8 @@ public final class Transaction implements Rows {
               if (value != Overlay.DELETED) {
                 all.add(new Row(row, value));
               } else if (!Layout.isOfChange(row) || Layout.changeOf(row) <= beforeFirst) {
-                // Deletes of index rows that this entry itself created are omitted.
+                // An index row that this entry both created and deleted was never stored, so only
+                // other deletes are replicated.
                 all.add(new Row(row, null));
               }
             });

@@ -39,7 +39,7 @@ class ObjectRequestExecutorTest {
   private final DecidedRows decided = new DecidedRows();
 
   @Test
-  void writeReplacesTheValueAndReturnsTheNewVersionsDot() {
+  void readReturnsOnlyTheVersionOfTheLastWrite() {
     put(KEY, "one");
     Outcome.WriteDone done = (Outcome.WriteDone) put(KEY, "two");
     Outcome.ReadDone read = read(KEY);
@@ -103,7 +103,7 @@ class ObjectRequestExecutorTest {
   }
 
   @Test
-  void listIsReadableAndRejectsMapWrites() {
+  void listIsNotTreatedAsAMapOrPlainValue() {
     decided.run(store -> store.list(KEY).addLast(new byte[] {1}));
     Outcome.WrongKind aList = new Outcome.WrongKind("a list");
     Request.ReadParts parts =
@@ -175,7 +175,7 @@ class ObjectRequestExecutorTest {
   }
 
   @Test
-  void wrongTypeFieldWriteIsRejectedButDeleteIsANoOp() {
+  void requestsOfTheWrongTypeLeaveTheObjectUnchanged() {
     put(KEY.inSet("a"), "");
     assertThat(put(KEY.inMap("a"), "1")).isEqualTo(new Outcome.WrongKind("a set"));
     assertDone(write(KEY.inMap("a"), null, ALL, null));
@@ -184,7 +184,7 @@ class ObjectRequestExecutorTest {
   }
 
   @Test
-  void incrementReturnsTheExactSumAndItsRetryIsIdempotent() {
+  void retriedIncrementIsAppliedOnce() {
     assertThat(text(add(KEY, "0.1", ""))).isEqualTo("0.1");
     Outcome first = add(KEY, "0.2", "id");
     assertThat(text(first)).isEqualTo("0.3");
@@ -215,7 +215,7 @@ class ObjectRequestExecutorTest {
   }
 
   @Test
-  void touchChangesOnlyTheExpiry() {
+  void updatingTheExpiryKeepsTheValue() {
     Precondition exists = Precondition.SomethingLive.INSTANCE;
     long end = decided.millis + 100;
     assertThat(run(request(KEY, Content.present(end), ALL, exists)))

@@ -11,7 +11,9 @@ import aitta.core.strong.row.Rows.Row;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Lists a range within a transaction for tests, in the same way as a node lists its table. */
+/**
+ * A test helper that lists the keys of a range through a transaction. It mirrors how a node lists the rows of its replica.
+ */
 public final class RangePages {
   /** Maximum number of bytes read for one page. Values count even if only names are requested. */
   private static final long MAX_READ_BYTES = 16L << 20;
