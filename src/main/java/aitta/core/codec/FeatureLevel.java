@@ -4,7 +4,12 @@ import java.util.Collection;
 import java.util.List;
 
 /**
- * A numbered set of data formats that every node of a cluster can read. <p>Each build supports all levels up to its newest one. The level of a cluster rises once every member of the ring supports the next level, and it never falls. After the level has risen, nodes write data that older builds cannot read, so the cluster refuses nodes that run those builds.
+ * A numbered set of data formats that every node of a cluster can read.
+ *
+ * <p>Each build supports all levels up to its newest one. The level of a cluster rises once every
+ * member of the ring supports the next level, and it never falls. After the level has risen, nodes
+ * write data that older builds cannot read, so the cluster refuses nodes that run those builds.
+ *
  * @param number the level, starting at 1
  * @param build the first version of Aitta that supports the level
  * @param what a human-readable description of the formats that earlier versions cannot read

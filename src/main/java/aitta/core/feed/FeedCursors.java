@@ -16,7 +16,15 @@ import java.util.Map;
 import javax.crypto.Mac;
 
 /**
- * Encodes change feed cursors as opaque strings of {@code A-Za-z0-9-_}, and validates and decodes them. This class is thread-safe. <p>A cursor ends with two checksums. An HMAC with the cluster secret detects cursors from other clusters, and a CRC detects corruption or use with the wrong bucket. <p>A cursor holds one {@link FeedPosition} per range, in about 12 bytes each. To save space, a {@link FeedPosition#start} that several ranges have in common is written only once. The {@link FeedPosition#complete} numbers are appended only if the client is lagging in some range.
+ * Encodes change feed cursors as opaque strings of {@code A-Za-z0-9-_}, and validates and decodes
+ * them. This class is thread-safe.
+ *
+ * <p>A cursor ends with two checksums. An HMAC with the cluster secret detects cursors from other
+ * clusters, and a CRC detects corruption or use with the wrong bucket.
+ *
+ * <p>A cursor holds one {@link FeedPosition} per range, in about 12 bytes each. To save space, a
+ * {@link FeedPosition#start} that several ranges have in common is written only once. The {@link
+ * FeedPosition#complete} numbers are appended only if the client is lagging in some range.
  */
 public final class FeedCursors {
   private static final int FORMAT = 2;
@@ -110,7 +118,8 @@ public final class FeedCursors {
         starts.add(in.getLong());
       }
       long number = in.getVarint();
-      positions.add(new FeedPosition(starts.get(start), number, (head & 1) == 0 ? 0 : in.getVarint()));
+      positions.add(
+          new FeedPosition(starts.get(start), number, (head & 1) == 0 ? 0 : in.getVarint()));
     }
     positions.replaceAll(position -> withComplete(position, in.optional().getVarint() - 1));
     return new FeedCursor(strong, part, positions);
@@ -119,7 +128,8 @@ public final class FeedCursors {
   private static FeedPosition withComplete(FeedPosition position, long complete) {
     return complete < 0
         ? position
-        : new FeedPosition(position.start(), complete, position.began()).pausedAt(position.number());
+        : new FeedPosition(position.start(), complete, position.began())
+            .pausedAt(position.number());
   }
 
   private byte[] checksum(String bucket, byte[] content) {
@@ -158,6 +168,7 @@ public final class FeedCursors {
 
   /**
    * A client's progress in the change feed of a bucket.
+   *
    * @param strong whether the bucket is strong, in which case the change numbers refer to Raft logs
    * @param part the subset of the bucket's ranges that the client follows
    * @param positions the client's progress in each of these ranges, in range order

@@ -10,23 +10,31 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * The state with which an owner of a range resumes a client's change feed after a failover or restart. It translates feed positions that were issued by another owner, or by this owner before it restarted. The state is persisted before any response that depends on it is sent. <p>An <em>incarnation</em> is one run of the replica, from one start to the next. A change number is valid only within the incarnation that issued it, because a crash may lose the last journal events, whose numbers are then reused. Each incarnation therefore has a fresh id and records its first change number.
+ * The state with which an owner of a range resumes a client's change feed after a failover or
+ * restart. It translates feed positions that were issued by another owner, or by this owner before
+ * it restarted. The state is persisted before any response that depends on it is sent.
+ *
+ * <p>An <em>incarnation</em> is one run of the replica, from one start to the next. A change number
+ * is valid only within the incarnation that issued it, because a crash may lose the last journal
+ * events, whose numbers are then reused. Each incarnation therefore has a fresh id and records its
+ * first change number.
+ *
  * @param starts the incarnations of this owner's replica, the current one last
  * @param matches the sync points with other owners, ordered by {@link FeedSyncPoint#own}
- * @param floors for each bucket, the lowest change number from which a client can resume. Below it, the client may have missed deletes whose tombstones have been garbage-collected
+ * @param floors for each bucket, the lowest change number from which a client can resume. Below it,
+ *     the client may have missed deletes whose tombstones have been garbage-collected
  * @param floor the same limit for all buckets that have no entry in {@code floors}
  */
 public record KnownFeedPositions(
     List<Incarnation> starts, List<FeedSyncPoint> matches, Map<String, Long> floors, long floor) {
   /**
    * One run of the replica, from one start to the next.
+   *
    * @param number the next change number at the time of the start
    */
   record Incarnation(long id, long number) {}
 
-  /**
-   * The state of a replica that has never been started.
-   */
+  /** The state of a replica that has never been started. */
   public static final KnownFeedPositions NONE =
       new KnownFeedPositions(List.of(), List.of(), Map.of(), 0);
 
@@ -34,7 +42,8 @@ public record KnownFeedPositions(
   static final int MAX_MATCHES = 64;
 
   /**
-   * The maximum number of buckets in {@link #floors}. The buckets whose tombstones were garbage-collected most recently are kept, and the others use {@link #floor}.
+   * The maximum number of buckets in {@link #floors}. The buckets whose tombstones were
+   * garbage-collected most recently are kept, and the others use {@link #floor}.
    */
   static final int MAX_FLOORS = 64;
 
@@ -48,6 +57,7 @@ public record KnownFeedPositions(
 
   /**
    * Returns a copy that records a start of the replica.
+   *
    * @param id a fresh random id for this run of the replica
    * @param next the number of the next change
    */
@@ -80,7 +90,9 @@ public record KnownFeedPositions(
   }
 
   /**
-   * Returns the index of the sync point to evict. Without a sync point, a client that fails over resumes from an earlier one and receives some changes twice. The evicted sync point is the one with the lowest ratio of such duplicates to its age, so older sync points end up further apart.
+   * Returns the index of the sync point to evict. Without a sync point, a client that fails over
+   * resumes from an earlier one and receives some changes twice. The evicted sync point is the one
+   * with the lowest ratio of such duplicates to its age, so older sync points end up further apart.
    */
   private static int indexToEvict(List<FeedSyncPoint> all) {
     long newest = all.get(all.size() - 1).own();
@@ -102,7 +114,8 @@ public record KnownFeedPositions(
   }
 
   /**
-   * Records that the tombstone with this change number has been garbage-collected. Clients of the bucket's change feed that have not read that change can no longer resume.
+   * Records that the tombstone with this change number has been garbage-collected. Clients of the
+   * bucket's change feed that have not read that change can no longer resume.
    */
   public KnownFeedPositions withCollectedTombstone(String bucket, long number) {
     if (number < floorOf(bucket)) {
@@ -119,7 +132,8 @@ public record KnownFeedPositions(
   }
 
   /**
-   * Records that tombstones of any bucket with change numbers up to {@code number} may have been garbage-collected.
+   * Records that tombstones of any bucket with change numbers up to {@code number} may have been
+   * garbage-collected.
    */
   public KnownFeedPositions withCollectedTombstone(long number) {
     return number < floor ? this : new KnownFeedPositions(starts, matches, floors, number + 1);
@@ -130,7 +144,8 @@ public record KnownFeedPositions(
   }
 
   /**
-   * Returns the lowest change number from which the change feeds of all buckets can be resumed. Below it, some deletes are missing because their tombstones have been garbage-collected.
+   * Returns the lowest change number from which the change feeds of all buckets can be resumed.
+   * Below it, some deletes are missing because their tombstones have been garbage-collected.
    */
   public long highestFloor() {
     return floors.values().stream().reduce(floor, Math::max);
@@ -147,9 +162,11 @@ public record KnownFeedPositions(
 
   /**
    * Translates a client's change feed position into this owner's current numbering.
+   *
    * @param given the client's position, which any owner may have issued
    * @param next the number of this owner's next change
-   * @return the position from which to resume, or null if the client may have missed a delete whose tombstone has been garbage-collected
+   * @return the position from which to resume, or null if the client may have missed a delete whose
+   *     tombstone has been garbage-collected
    */
   public FeedPosition resumePosition(String bucket, FeedPosition given, long next) {
     long start = starts.get(starts.size() - 1).id();
@@ -166,11 +183,15 @@ public record KnownFeedPositions(
   }
 
   /**
-   * Returns the change number from which to resume a change feed position that this owner issued. The result is lower than {@code number} if a crash has lost the journal events that the client read last. Garbage-collected tombstones are not considered.
+   * Returns the change number from which to resume a change feed position that this owner issued.
+   * The result is lower than {@code number} if a crash has lost the journal events that the client
+   * read last. Garbage-collected tombstones are not considered.
+   *
    * @param start the id of the replica's run that issued the position
    * @param number the client has received all changes below this number
    * @param next the number of this owner's next change
-   * @return the change number, or -1 if {@code start} belongs to another owner or is too old to be remembered
+   * @return the change number, or -1 if {@code start} belongs to another owner or is too old to be
+   *     remembered
    */
   public long survivingChangeNumber(long start, long number, long next) {
     for (int i = 0; i < starts.size(); i++) {
@@ -182,22 +203,24 @@ public record KnownFeedPositions(
   }
 
   /**
-   * Returns whether this replica issued the change feed position and still has every change before it. A position that it issued but no longer contains means that the replica was rolled back. The feed cannot report which changes the rollback has undone.
+   * Returns whether this replica issued the change feed position and still has every change before
+   * it. A position that it issued but no longer contains means that the replica was rolled back.
+   * The feed cannot report which changes the rollback has undone.
+   *
    * @param next the number of this owner's next change
    */
   public boolean contains(FeedPosition given, long next) {
     return survivingChangeNumber(given.start(), given.number(), next) == given.number();
   }
 
-  /**
-   * Returns whether the replica has been started more than once.
-   */
+  /** Returns whether the replica has been started more than once. */
   public boolean hasRestarted() {
     return starts.size() > 1;
   }
 
   /**
-   * Translates a change number of any owner into this owner's numbering. The result is the highest local number below which the change feed client is known to have received every change.
+   * Translates a change number of any owner into this owner's numbering. The result is the highest
+   * local number below which the change feed client is known to have received every change.
    */
   private long ownNumber(long start, long number, long next) {
     long own = survivingChangeNumber(start, number, next);

@@ -21,6 +21,7 @@ public final class MerkleTree {
 
   /**
    * Creates the Merkle tree of an empty replica.
+   *
    * @param leaves the number of leaves, a multiple of {@link #FAN_OUT}
    */
   public MerkleTree(int leaves) {
@@ -34,7 +35,8 @@ public final class MerkleTree {
   }
 
   /**
-   * Returns the number of leaves per Merkle tree: 1024, or fewer if the trees of all ranges would otherwise take more than a few MB.
+   * Returns the number of leaves per Merkle tree: 1024, or fewer if the trees of all ranges would
+   * otherwise take more than a few MB.
    */
   public static int leavesFor(int ranges) {
     KeyRange.checkCount(ranges);

@@ -11,7 +11,8 @@ import java.util.Locale;
  */
 public interface ExplainedFailure {
   /**
-   * Returns a user-readable description of an I/O failure. Many file system exceptions state their reason only in their class name, so the description includes that name.
+   * Returns a user-readable description of an I/O failure. Many file system exceptions state their
+   * reason only in their class name, so the description includes that name.
    */
   static String describe(IOException failure) {
     if (failure instanceof NoSuchFileException file) {

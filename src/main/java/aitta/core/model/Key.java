@@ -11,13 +11,22 @@ import java.security.MessageDigest;
 import java.util.Arrays;
 
 /**
- * Identifies an object or one of its <em>parts</em>. A part is a map field, a set member, a list element or a stream entry. An object is identified by its bucket and a name of 1 to 1024 bytes. <p>Each part has its own version. It hashes to the same ring position as its object, so both are stored on the same nodes. Keys are ordered by bucket, then by name as unsigned bytes, then by part. <p>The arrays returned by {@link #name()} and {@link #part()} are shared and must not be modified.
+ * Identifies an object or one of its <em>parts</em>. A part is a map field, a set member, a list
+ * element or a stream entry. An object is identified by its bucket and a name of 1 to 1024 bytes.
+ *
+ * <p>Each part has its own version. It hashes to the same ring position as its object, so both are
+ * stored on the same nodes. Keys are ordered by bucket, then by name as unsigned bytes, then by
+ * part.
+ *
+ * <p>The arrays returned by {@link #name()} and {@link #part()} are shared and must not be
+ * modified.
  */
 public final class Key implements Comparable<Key> {
   public static final int MAX_NAME_BYTES = 1024;
 
   /**
-   * The maximum length of the name of a map field or set member. It equals the highest configurable size limit for values.
+   * The maximum length of the name of a map field or set member. It equals the highest configurable
+   * size limit for values.
    */
   public static final int MAX_PART_BYTES = 16 << 20;
 
@@ -138,6 +147,7 @@ public final class Key implements Comparable<Key> {
 
   /**
    * Returns the key of one field, member or element of the collection that this key names.
+   *
    * @param part the name of the field, member or element, at most {@link #MAX_PART_BYTES} long
    * @throws IllegalArgumentException if {@code part} is too long
    */
@@ -154,21 +164,24 @@ public final class Key implements Comparable<Key> {
   }
 
   /**
-   * Returns the type of collection whose element this key names, or null if this key names a whole object.
+   * Returns the type of collection whose element this key names, or null if this key names a whole
+   * object.
    */
   public PartKind kind() {
     return kind;
   }
 
   /**
-   * Returns the name of the field, member or element that this key identifies, or an empty array if this key names a whole object.
+   * Returns the name of the field, member or element that this key identifies, or an empty array if
+   * this key names a whole object.
    */
   public byte[] part() {
     return part;
   }
 
   /**
-   * Returns the key of the enclosing object if this key names a field, member or element. Otherwise returns this key.
+   * Returns the key of the enclosing object if this key names a field, member or element. Otherwise
+   * returns this key.
    */
   public Key object() {
     return kind == null ? this : new Key(this, null, NO_PART);
@@ -200,9 +213,7 @@ public final class Key implements Comparable<Key> {
     return encoded(name);
   }
 
-  /**
-   * Returns the name of the field, member or element, {@linkplain #encoded percent-encoded}.
-   */
+  /** Returns the name of the field, member or element, {@linkplain #encoded percent-encoded}. */
   public String encodedPart() {
     return encoded(part);
   }
@@ -232,6 +243,7 @@ public final class Key implements Comparable<Key> {
 
   /**
    * Reads a key that {@link #writeTo} wrote.
+   *
    * @throws MalformedException if the input is truncated or has an unknown {@link PartKind} code
    * @throws IllegalArgumentException if the bucket name or the length of the name is invalid
    */
@@ -273,7 +285,9 @@ public final class Key implements Comparable<Key> {
   }
 
   /**
-   * Formats the key for logs. An object is shown as {@code bucket/name}, and one of its fields as {@code bucket/name/kind/field}. A long field name is replaced by its {@linkplain FieldNames sort key}.
+   * Formats the key for logs. An object is shown as {@code bucket/name}, and one of its fields as
+   * {@code bucket/name/kind/field}. A long field name is replaced by its {@linkplain FieldNames
+   * sort key}.
    */
   @Override
   public String toString() {

@@ -1,7 +1,9 @@
 package aitta.core.model;
 
 /**
- * The stable name of a node. A node that restarts on another address keeps its id and therefore its data.
+ * The stable name of a node. A node that restarts on another address keeps its id and therefore its
+ * data.
+ *
  * @param value 1 to 64 characters of {@code A-Z a-z 0-9 . _ -}
  */
 public record NodeId(String value) implements Comparable<NodeId> {

@@ -4,7 +4,9 @@ import aitta.core.codec.MalformedException;
 import java.util.Locale;
 
 /**
- * The type of collection to which an element belongs, when a {@link Key} names a single element. The elements of maps, sorted sets and sets are called fields. The codes of these three types sort before those of lists and streams.
+ * The type of collection to which an element belongs, when a {@link Key} names a single element.
+ * The elements of maps, sorted sets and sets are called fields. The codes of these three types sort
+ * before those of lists and streams.
  */
 public enum PartKind {
   /** A field of a map, with an arbitrary value. */
@@ -46,7 +48,8 @@ public enum PartKind {
   }
 
   /**
-   * Returns whether this is a map field or a member of a set or sorted set. Clients of the HTTP API can update these by name.
+   * Returns whether this is a map field or a member of a set or sorted set. Clients of the HTTP API
+   * can update these by name.
    */
   public boolean isField() {
     return this == MAP || this == SET || this == RANKING;

@@ -11,7 +11,13 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Reads the causal context of a key from a quorum of owners, so that an overwrite can supersede all existing versions. An overwrite is a write for which the client sent no context. Not thread-safe. <p>Unreachable owners are skipped. A replica that is still catching up on missed writes contributes its context but does not count towards the quorum. This also applies to the coordinator's own replica. Such a replica may be asked again, because it may have caught up by then.
+ * Reads the causal context of a key from a quorum of owners, so that an overwrite can supersede all
+ * existing versions. An overwrite is a write for which the client sent no context. Not thread-safe.
+ *
+ * <p>Unreachable owners are skipped. A replica that is still catching up on missed writes
+ * contributes its context but does not count towards the quorum. This also applies to the
+ * coordinator's own replica. Such a replica may be asked again, because it may have caught up by
+ * then.
  */
 public final class ContextRound {
   private final int quorum; // other owners that have not been asked yet
@@ -24,8 +30,11 @@ public final class ContextRound {
 
   /**
    * Creates a round that has not sent any request yet.
-   * @param quorum the number of owners other than the coordinator that must respond. If the coordinator is an owner, it reads its own replica later, when it assigns the version
-   * @param ownCaughtUp whether the coordinator's replica has caught up; if not, one more owner must respond
+   *
+   * @param quorum the number of owners other than the coordinator that must respond. If the
+   *     coordinator is an owner, it reads its own replica later, when it assigns the version
+   * @param ownCaughtUp whether the coordinator's replica has caught up; if not, one more owner must
+   *     respond
    * @param others the other reachable owners, in the order in which to ask them
    */
   public ContextRound(int quorum, boolean ownCaughtUp, Collection<NodeId> others) {

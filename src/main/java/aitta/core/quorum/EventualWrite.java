@@ -27,8 +27,10 @@ import java.util.concurrent.TimeUnit;
 public final class EventualWrite {
   /**
    * The time limits of a write, in nanoseconds on the coordinator's monotonic clock.
+   *
    * @param deadline the time by which the client must have a response
-   * @param assignUntil the time after which the coordinator creates no further version for this write
+   * @param assignUntil the time after which the coordinator creates no further version for this
+   *     write
    * @param fallbackAfter how long to wait for an owner before a hint is sent to a fallback node
    */
   public record Times(long deadline, long assignUntil, long fallbackAfter) {}
@@ -39,7 +41,8 @@ public final class EventualWrite {
     /** The replica is still catching up, or the coordinator has no replica of the range. */
     NOT_CAUGHT_UP,
     /**
-     * The replica rejects writes because a change of owners is pending. The coordinator therefore stores the write as a hint, like a fallback node.
+     * The replica rejects writes because a change of owners is pending. The coordinator therefore
+     * stores the write as a hint, like a fallback node.
      */
     SEALED
   }
@@ -48,7 +51,8 @@ public final class EventualWrite {
   private static final long HINT_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   /**
-   * How long after the client's deadline the coordinator keeps replicating the write to owners that have neither the version nor a hint.
+   * How long after the client's deadline the coordinator keeps replicating the write to owners that
+   * have neither the version nor a hint.
    */
   private static final long LINGER_NANOS = TimeUnit.SECONDS.toNanos(5);
 
@@ -120,9 +124,7 @@ public final class EventualWrite {
     return wakeAt;
   }
 
-  /**
-   * Returns the owners and fallback nodes to which the write's newest version is sent.
-   */
+  /** Returns the owners and fallback nodes to which the write's newest version is sent. */
   public Route route() {
     return route;
   }
@@ -161,7 +163,11 @@ public final class EventualWrite {
   }
 
   /**
-   * Creates the round that replicates a version to the current owners. <p>In a last-write-wins bucket, the new timestamp must exceed that of every acknowledged write. Only owners that have caught up know all those timestamps, so only they count towards a strict quorum.
+   * Creates the round that replicates a version to the current owners.
+   *
+   * <p>In a last-write-wins bucket, the new timestamp must exceed that of every acknowledged write.
+   * Only owners that have caught up know all those timestamps, so only they count towards a strict
+   * quorum.
    */
   WriteRound round() {
     int caughtUp = request.latest() && isStrictQuorum() ? route.owners().size() / 2 + 1 : 0;
@@ -169,7 +175,8 @@ public final class EventualWrite {
   }
 
   /**
-   * Sends hints to additional fallback nodes, to replace the owners or fallback nodes that have not responded.
+   * Sends hints to additional fallback nodes, to replace the owners or fallback nodes that have not
+   * responded.
    */
   void replaceSilent(WriteRound round) {
     send(isSlow ? round.replaceSilentHolders() : round.slow());
@@ -231,14 +238,20 @@ public final class EventualWrite {
   }
 
   /**
-   * Returns whether an overwrite may read the causal context again after an owner has reported a version that it missed. The limit is one read per other owner. Without a limit, concurrent writers of one key could keep each other retrying forever.
+   * Returns whether an overwrite may read the causal context again after an owner has reported a
+   * version that it missed. The limit is one read per other owner. Without a limit, concurrent
+   * writers of one key could keep each other retrying forever.
    */
   boolean mayReadAgain() {
     return request.replacesAll() && isStrictQuorum() && rereads < route.owners().size() - 1;
   }
 
   /**
-   * Returns whether this is an overwrite in a last-write-wins bucket. Such a write replaces older versions by having a higher timestamp, so it needs no causal context. <p>A delete qualifies only if it waits for a majority of owners. Otherwise a slow clock could give the tombstone a lower timestamp than an acknowledged value.
+   * Returns whether this is an overwrite in a last-write-wins bucket. Such a write replaces older
+   * versions by having a higher timestamp, so it needs no causal context.
+   *
+   * <p>A delete qualifies only if it waits for a majority of owners. Otherwise a slow clock could
+   * give the tombstone a lower timestamp than an acknowledged value.
    */
   boolean isReplacingByTime() {
     boolean isUnconfirmedDelete = request.content() == null && w() <= route.owners().size() / 2;

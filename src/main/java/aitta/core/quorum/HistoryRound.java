@@ -10,7 +10,20 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Completes an {@linkplain ClientContext#abbreviated abbreviated} causal context. Such a context names the versions that a client has read, but not the older versions that those have superseded (their history). The history is taken from the digests of the key's owners. Not thread-safe. <p>Suppose that b1 has replaced a1 on B and C, while A still has a1. A client reads b1 and gets a context that names only b1. If A wrote a2 with that context, it would keep a1 as a sibling of a2. The digest of B shows that b1 is its only version, so everything else in B's context is history of b1, and the write replaces that too. <p>A digest is used only if the client has seen all versions that it lists. Superseding the digest's whole context then has the same result as merging that owner's state before the write, so no version can be lost. If no digest supplies the history, the write still replaces the versions that the client has seen. A stale owner then keeps the older versions until it is repaired.
+ * Completes an {@linkplain ClientContext#abbreviated abbreviated} causal context. Such a context
+ * names the versions that a client has read, but not the older versions that those have superseded
+ * (their history). The history is taken from the digests of the key's owners. Not thread-safe.
+ *
+ * <p>Suppose that b1 has replaced a1 on B and C, while A still has a1. A client reads b1 and gets a
+ * context that names only b1. If A wrote a2 with that context, it would keep a1 as a sibling of a2.
+ * The digest of B shows that b1 is its only version, so everything else in B's context is history
+ * of b1, and the write replaces that too.
+ *
+ * <p>A digest is used only if the client has seen all versions that it lists. Superseding the
+ * digest's whole context then has the same result as merging that owner's state before the write,
+ * so no version can be lost. If no digest supplies the history, the write still replaces the
+ * versions that the client has seen. A stale owner then keeps the older versions until it is
+ * repaired.
  */
 public final class HistoryRound {
   private final ClientContext seen;
@@ -34,7 +47,9 @@ public final class HistoryRound {
   }
 
   /**
-   * Returns the owners to ask now. No owner is returned twice. This node's own replica comes first, because it usually has the history and needs no network message. All other owners are then asked in parallel.
+   * Returns the owners to ask now. No owner is returned twice. This node's own replica comes first,
+   * because it usually has the history and needs no network message. All other owners are then
+   * asked in parallel.
    */
   public List<NodeId> nextTargets() {
     if (isFound || !waiting.isEmpty()) {
@@ -65,7 +80,8 @@ public final class HistoryRound {
   }
 
   /**
-   * Returns the client's context, extended by the superseded versions that owners have reported so far.
+   * Returns the client's context, extended by the superseded versions that owners have reported so
+   * far.
    */
   public ClientContext context() {
     return new ClientContext(completed, seen.timestamp());

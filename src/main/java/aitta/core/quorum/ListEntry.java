@@ -7,9 +7,13 @@ import java.util.List;
 
 /**
  * One bucket or key in a listing.
- * @param name either a bucket name, or {@code bucket + '\0' + key}; each character represents one byte
- * @param versions the versions that a read would return, ordered by dot; empty or without values if the request did not ask for them
- * @param sizes size of each value in bytes; for {@link ListRequest.Show#SIZES}, the totals described there
+ *
+ * @param name either a bucket name, or {@code bucket + '\0' + key}; each character represents one
+ *     byte
+ * @param versions the versions that a read would return, ordered by dot; empty or without values if
+ *     the request did not ask for them
+ * @param sizes size of each value in bytes; for {@link ListRequest.Show#SIZES}, the totals
+ *     described there
  * @param kind the type of a collection, such as a map; null for a key with a single value
  * @param expiresAtMillis expiry of a collection, in ms since 1970; 0 if it never expires
  */
@@ -54,7 +58,9 @@ public record ListEntry(
   }
 
   /**
-   * Merges this entry with an entry for the same name from another range. If the entries hold the totals of a bucket, the totals are added up. Otherwise an entry for a collection wins over one for a plain value, and this entry wins a tie.
+   * Merges this entry with an entry for the same name from another range. If the entries hold the
+   * totals of a bucket, the totals are added up. Otherwise an entry for a collection wins over one
+   * for a plain value, and this entry wins a tie.
    */
   public ListEntry joined(ListEntry other) {
     if (!versions.isEmpty() || sizes.isEmpty()) {

@@ -3,13 +3,20 @@ package aitta.core.quorum;
 import java.time.Duration;
 
 /**
- * A request for one page of a listing of buckets or keys, in byte order. <p>Each row of a listing is named {@code bucket + '\0' + key}. One character represents one byte, so that string order equals byte order.
+ * A request for one page of a listing of buckets or keys, in byte order.
+ *
+ * <p>Each row of a listing is named {@code bucket + '\0' + key}. One character represents one byte,
+ * so that string order equals byte order.
+ *
  * @param from name of the first row, inclusive
  * @param to name of the last row, exclusive; see also {@link Show#HASHED}
  * @param limit maximum number of entries
- * @param maxBytes approximate maximum size of the page; the first entry is included whatever its size
+ * @param maxBytes approximate maximum size of the page; the first entry is included whatever its
+ *     size
  * @param latest whether the bucket's conflict policy is {@code latest} (last write wins)
- * @param r number of owners to ask in each range. If one of these owners has missed a write to a key, that key is read from a quorum. A quorum listing therefore shows every write acknowledged earlier. Strong buckets ignore r, because their leaders serve the listing
+ * @param r number of owners to ask in each range. If one of these owners has missed a write to a
+ *     key, that key is read from a quorum. A quorum listing therefore shows every write
+ *     acknowledged earlier. Strong buckets ignore r, because their leaders serve the listing
  */
 public record ListRequest(
     Show show,
@@ -77,7 +84,8 @@ public record ListRequest(
   }
 
   /**
-   * Returns the name of an entry. In a {@link Show#HASHED} listing, the Merkle tree leaf number that prefixes the name is removed.
+   * Returns the name of an entry. In a {@link Show#HASHED} listing, the Merkle tree leaf number
+   * that prefixes the name is removed.
    */
   public String rowOf(ListEntry entry) {
     return show == Show.HASHED ? entry.name().substring(LEAF) : entry.name();

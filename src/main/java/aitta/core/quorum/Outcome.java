@@ -22,7 +22,9 @@ public sealed interface Outcome {
 
   /**
    * A page of the fields of an object in a strong bucket.
-   * @param answered the number of replicas to report to the client, which is a majority of the owners
+   *
+   * @param answered the number of replicas to report to the client, which is a majority of the
+   *     owners
    * @param object the causal context of the object's last change
    */
   record PartsRead(PartPage page, int answered, int n, ClientContext object) implements Outcome {}

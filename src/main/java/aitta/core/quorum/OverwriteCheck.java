@@ -6,7 +6,12 @@ import java.util.HashSet;
 import java.util.Set;
 
 /**
- * Checks that an overwrite has superseded every version that a quorum of owners knows. The check is needed because the coordinator builds the new version from its own replica only. <p>Each owner that stores the new version reports whether the key still has siblings. Siblings are rare, so an overwrite usually needs no read beforehand. If the check fails, the coordinator reads the causal context from a quorum and writes another version.
+ * Checks that an overwrite has superseded every version that a quorum of owners knows. The check is
+ * needed because the coordinator builds the new version from its own replica only.
+ *
+ * <p>Each owner that stores the new version reports whether the key still has siblings. Siblings
+ * are rare, so an overwrite usually needs no read beforehand. If the check fails, the coordinator
+ * reads the causal context from a quorum and writes another version.
  */
 final class OverwriteCheck {
   private final boolean isNeeded;
@@ -21,7 +26,9 @@ final class OverwriteCheck {
   }
 
   /**
-   * Creates the check for a version that is assigned without asking other owners. The check fails immediately if the write does not wait for a majority of owners, or if the coordinator's replica has not caught up.
+   * Creates the check for a version that is assigned without asking other owners. The check fails
+   * immediately if the write does not wait for a majority of owners, or if the coordinator's
+   * replica has not caught up.
    */
   static OverwriteCheck of(NodeId self, Route route, int w, boolean isCaughtUp) {
     int n = route.owners().size();

@@ -6,7 +6,9 @@ import java.util.List;
 
 /**
  * A page of the fields of an object in a strong bucket, in the requested order.
- * @param last the {@linkplain PartOrder sort position} of the page's last field; empty if no more fields follow
+ *
+ * @param last the {@linkplain PartOrder sort position} of the page's last field; empty if no more
+ *     fields follow
  */
 public record PartPage(List<Part> parts, byte[] last) {
   /**

@@ -2,6 +2,7 @@ package aitta.core.quorum;
 
 /**
  * Selects the fields of an object that a read returns.
+ *
  * @param from the inclusive lower bound, as a {@linkplain PartOrder sort position}
  * @param to the exclusive upper bound; empty to read to the end
  * @param limit maximum number of fields in a page
@@ -13,9 +14,7 @@ public record PartRange(PartOrder order, byte[] from, byte[] to, int limit) {
   /** A page is cut short once its fields reach this total size in bytes. */
   public static final int MAX_BYTES = 1 << 20;
 
-  /**
-   * Returns a copy of this range with the given lower bound.
-   */
+  /** Returns a copy of this range with the given lower bound. */
   public PartRange from(byte[] position) {
     return new PartRange(order, position, to, limit);
   }

@@ -6,7 +6,9 @@ import aitta.core.version.ClientContext;
 import java.util.Set;
 
 /**
- * The first phase of a write, in which the coordinator assigns the new version. An overwrite normally skips reading the causal context and is checked afterwards by {@link OverwriteCheck}. If that check cannot pass, this phase first reads the context from the owners.
+ * The first phase of a write, in which the coordinator assigns the new version. An overwrite
+ * normally skips reading the causal context and is checked afterwards by {@link OverwriteCheck}. If
+ * that check cannot pass, this phase first reads the context from the owners.
  */
 final class Preparing extends WritePhase {
   private OverwriteCheck check = OverwriteCheck.passed();
@@ -17,8 +19,11 @@ final class Preparing extends WritePhase {
   }
 
   /**
-   * Asks the coordinator to assign a version. If the overwrite check cannot pass, first asks it to read the causal context.
-   * @param isInformed whether this node's replica can be expected to know all versions that the write must supersede
+   * Asks the coordinator to assign a version. If the overwrite check cannot pass, first asks it to
+   * read the causal context.
+   *
+   * @param isInformed whether this node's replica can be expected to know all versions that the
+   *     write must supersede
    */
   void begin(boolean isInformed) {
     if (write.isReplacingByTime()) {

@@ -138,7 +138,8 @@ public final class ReadRound {
   }
 
   /**
-   * Merges an owner's hints into the result. An owner stores writes as hints while a change of owners is pending. The response from its replica arrives separately.
+   * Merges an owner's hints into the result. An owner stores writes as hints while a change of
+   * owners is pending. The response from its replica arrives separately.
    */
   public void hinted(Siblings siblings) {
     hinted = hinted.join(siblings);
@@ -167,7 +168,11 @@ public final class ReadRound {
   }
 
   /**
-   * Returns the next action, given all responses so far. Each request is returned only once. <p>An owner that is catching up may still hold deleted versions whose tombstones were garbage-collected elsewhere. Its response therefore counts only if fewer than r caught-up owners can be reached.
+   * Returns the next action, given all responses so far. Each request is returned only once.
+   *
+   * <p>An owner that is catching up may still hold deleted versions whose tombstones were
+   * garbage-collected elsewhere. Its response therefore counts only if fewer than r caught-up
+   * owners can be reached.
    */
   public Step step() {
     boolean enoughCaughtUp = plan.strict() || ownersAnswered(false) >= plan.r();
@@ -310,7 +315,11 @@ public final class ReadRound {
   }
 
   /**
-   * Returns the owners that need read repair. <p>A replica that is catching up may still hold deleted versions whose tombstones were garbage-collected elsewhere. Read repair would resurrect those versions, so it is skipped if only such a replica has some version. Anti-entropy repairs the key instead.
+   * Returns the owners that need read repair.
+   *
+   * <p>A replica that is catching up may still hold deleted versions whose tombstones were
+   * garbage-collected elsewhere. Read repair would resurrect those versions, so it is skipped if
+   * only such a replica has some version. Anti-entropy repairs the key instead.
    */
   private List<NodeId> repairs(Siblings merged) {
     boolean allCaughtUp = slots.values().stream().noneMatch(slot -> slot.catchingUp);

@@ -6,7 +6,11 @@ import aitta.core.version.ClientContext;
 import aitta.core.version.Context;
 
 /**
- * The second phase of a write. The version has been sent to the owners, and the client waits until it is durable on w nodes. <p>An owner may report an older write that the version failed to supersede. The coordinator then assigns a follow-up version, which is replicated by a new instance of this class.
+ * The second phase of a write. The version has been sent to the owners, and the client waits until
+ * it is durable on w nodes.
+ *
+ * <p>An owner may report an older write that the version failed to supersede. The coordinator then
+ * assigns a follow-up version, which is replicated by a new instance of this class.
  */
 final class Replicating extends WritePhase {
   /** What the write waits for, in addition to acknowledgements. */
@@ -156,7 +160,8 @@ final class Replicating extends WritePhase {
   }
 
   /**
-   * Resends the version. If the owners have changed, replication starts from scratch, because acknowledgements from the old and the new owners cannot be combined into one quorum.
+   * Resends the version. If the owners have changed, replication starts from scratch, because
+   * acknowledgements from the old and the new owners cannot be combined into one quorum.
    */
   private void sendAgain(Route present) {
     write.route = present;
@@ -177,7 +182,9 @@ final class Replicating extends WritePhase {
   }
 
   /**
-   * Responds to the client if the outcome is decided. The write succeeds once its version is durable on w nodes and has passed the {@link OverwriteCheck}; no other method reports success. The write fails as soon as w acknowledgements become impossible.
+   * Responds to the client if the outcome is decided. The write succeeds once its version is
+   * durable on w nodes and has passed the {@link OverwriteCheck}; no other method reports success.
+   * The write fails as soon as w acknowledgements become impossible.
    */
   private void respondIfDecided() {
     if (next == Next.VERSION || !check.isPassed()) {

@@ -26,7 +26,9 @@ public sealed interface Request {
   }
 
   /**
-   * Returns whether only a strong bucket can execute this request. An eventual bucket supports only reads, unconditional writes and deletes of whole values; for anything else the outcome is {@link Outcome.StrongBucketRequired}.
+   * Returns whether only a strong bucket can execute this request. An eventual bucket supports only
+   * reads, unconditional writes and deletes of whole values; for anything else the outcome is
+   * {@link Outcome.StrongBucketRequired}.
    */
   default boolean needsStrongBucket() {
     if (key().isPart()) {
@@ -270,9 +272,7 @@ public sealed interface Request {
     public enum Use {
       /** The write stores the given value. */
       GIVEN,
-      /**
-       * The write keeps the current value and changes only its expiry.
-       */
+      /** The write keeps the current value and changes only its expiry. */
       PRESENT
     }
 
@@ -282,6 +282,7 @@ public sealed interface Request {
 
     /**
      * Creates content that keeps the key's current value and changes only its expiry.
+     *
      * @param expiresAtMillis new expiry in ms since 1970; 0 if the value never expires
      */
     public static Content present(long expiresAtMillis) {
@@ -306,9 +307,7 @@ public sealed interface Request {
       return ttlMillis == 0 ? this : withTtl(Duration.ofMillis(ttlMillis), nowMillis);
     }
 
-    /**
-     * Returns whether the write keeps the key's current value and changes only its expiry.
-     */
+    /** Returns whether the write keeps the key's current value and changes only its expiry. */
     public boolean isPresent() {
       return use == Use.PRESENT;
     }
@@ -332,7 +331,10 @@ public sealed interface Request {
     record Exactly(ClientContext seen) implements Supersedes {}
 
     /**
-     * The write restores a value from a backup into a strong bucket and replaces the current version. If the key does not exist yet, the restored version keeps the dot and modification time from the backup.
+     * The write restores a value from a backup into a strong bucket and replaces the current
+     * version. If the key does not exist yet, the restored version keeps the dot and modification
+     * time from the backup.
+     *
      * @param millis modification time, in ms since 1970
      */
     record Restored(Dot dot, long millis) implements Supersedes {}

@@ -5,7 +5,8 @@ import aitta.core.version.AssignedVersion;
 import aitta.core.version.ClientContext;
 
 /**
- * One phase of an {@link EventualWrite}. The coordinator reports events by calling these methods. A phase ignores events that it does not wait for, because they are outdated.
+ * One phase of an {@link EventualWrite}. The coordinator reports events by calling these methods. A
+ * phase ignores events that it does not wait for, because they are outdated.
  */
 public abstract sealed class WritePhase permits Preparing, Replicating, Responded {
   final EventualWrite write;

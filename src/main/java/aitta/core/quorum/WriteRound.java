@@ -13,7 +13,14 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Tracks the replication of one version: which owners it was sent to, which owners have it on disk, and which nodes hold a hint for an owner. Dynamo, SOSP 2007, sections 4.5 and 4.6. Not thread-safe. <p>A hint counts towards w only if its target owner is not already counted. Suppose that B is slow, so D gets a hint for B, and then both acknowledge. D deletes its hint as soon as it has delivered it, so B and D count as one copy. If the write still needs a copy, D is asked to hold a hint for an owner that has neither the version nor a hint.
+ * Tracks the replication of one version: which owners it was sent to, which owners have it on disk,
+ * and which nodes hold a hint for an owner. Dynamo, SOSP 2007, sections 4.5 and 4.6. Not
+ * thread-safe.
+ *
+ * <p>A hint counts towards w only if its target owner is not already counted. Suppose that B is
+ * slow, so D gets a hint for B, and then both acknowledge. D deletes its hint as soon as it has
+ * delivered it, so B and D count as one copy. If the write still needs a copy, D is asked to hold a
+ * hint for an owner that has neither the version nor a hint.
  */
 public final class WriteRound {
   /** A message that the coordinator must send to a node. */
@@ -25,7 +32,8 @@ public final class WriteRound {
   public record SendStore(NodeId to) implements Send {}
 
   /**
-   * Asks a node to store the version as a hint for the owners in {@code targets}. The node is a fallback node, the coordinator itself, or an owner whose replica is {@linkplain Sealed sealed}.
+   * Asks a node to store the version as a hint for the owners in {@code targets}. The node is a
+   * fallback node, the coordinator itself, or an owner whose replica is {@linkplain Sealed sealed}.
    */
   public record SendHint(NodeId to, Set<NodeId> targets) implements Send {
     public SendHint {
@@ -230,7 +238,8 @@ public final class WriteRound {
   }
 
   /**
-   * Handles an owner whose replica rejects writes during a change of owners. That owner is asked to store a hint for itself, because no fallback node may be available.
+   * Handles an owner whose replica rejects writes during a change of owners. That owner is asked to
+   * store a hint for itself, because no fallback node may be available.
    */
   private void sealed(NodeId owner, List<Send> sends) {
     storing.remove(owner);
@@ -338,7 +347,9 @@ public final class WriteRound {
   }
 
   /**
-   * Computes a maximum bipartite matching between the owners that lack the version and the nodes that hold hints for them. An owner that holds a hint for itself is matched with itself.
+   * Computes a maximum bipartite matching between the owners that lack the version and the nodes
+   * that hold hints for them. An owner that holds a hint for itself is matched with itself.
+   *
    * @param hints for each node that holds hints, the owners for which it holds them
    * @return for each matched owner, the node whose hint counts for it
    */
@@ -359,7 +370,8 @@ public final class WriteRound {
   }
 
   /**
-   * Searches for an augmenting path: matches a hint holder with one of the owners for which it has a hint, and rematches other holders if necessary.
+   * Searches for an augmenting path: matches a hint holder with one of the owners for which it has
+   * a hint, and rematches other holders if necessary.
    */
   private boolean pair(
       NodeId holder,

@@ -5,9 +5,7 @@ import aitta.core.version.AssignedVersion;
 import aitta.core.version.ClientContext;
 import java.util.Set;
 
-/**
- * An action that the coordinator of an {@link EventualWrite} must take next.
- */
+/** An action that the coordinator of an {@link EventualWrite} must take next. */
 public sealed interface WriteStep
     permits WriteRound.Send,
         WriteStep.ReadContext,

@@ -4,11 +4,18 @@ import aitta.core.model.NodeId;
 import java.util.List;
 
 /**
- * The actions that the caller of {@link RaftProtocol#on} (the shell) must carry out. The messages may be sent before the write completes, because the protocol itself holds back every message that depends on the write.
- * @param write the state to persist, or null. No further write is requested until this one is reported as persisted
- * @param committed newly committed entries, to be applied in order and exactly once. Their effects must be persisted together with {@code write} or earlier, because that write may compact the entries
+ * The actions that the caller of {@link RaftProtocol#on} (the shell) must carry out. The messages
+ * may be sent before the write completes, because the protocol itself holds back every message that
+ * depends on the write.
+ *
+ * @param write the state to persist, or null. No further write is requested until this one is
+ *     reported as persisted
+ * @param committed newly committed entries, to be applied in order and exactly once. Their effects
+ *     must be persisted together with {@code write} or earlier, because that write may compact the
+ *     entries
  * @param notifications notifications to handle after {@code committed} has been applied
- * @param wakeAtMillis time of the next {@link Fact.Signal#TICK}, or {@link RaftProtocol#NEVER}; it replaces any earlier timer
+ * @param wakeAtMillis time of the next {@link Fact.Signal#TICK}, or {@link RaftProtocol#NEVER}; it
+ *     replaces any earlier timer
  */
 public record Effects(
     Write write,
@@ -25,7 +32,9 @@ public record Effects(
   public record OutgoingMessage(NodeId to, Message message) {}
 
   /**
-   * A notification for the caller of {@link RaftProtocol} about a proposal, a read or the state machine. A successful proposal has no notification: its entry appears among the committed entries.
+   * A notification for the caller of {@link RaftProtocol} about a proposal, a read or the state
+   * machine. A successful proposal has no notification: its entry appears among the committed
+   * entries.
    */
   public sealed interface Notification {}
 
@@ -53,12 +62,14 @@ public record Effects(
   public record ReadRejected(long number) implements Notification {}
 
   /**
-   * The caller must replace its state machine with a snapshot from {@code leader}, and then report {@link Fact.SnapshotInstalled}.
+   * The caller must replace its state machine with a snapshot from {@code leader}, and then report
+   * {@link Fact.SnapshotInstalled}.
    */
   public record FetchSnapshot(NodeId leader) implements Notification {}
 
   /**
-   * The range has moved to other owners, which no longer need this replica. The caller may delete the replica's data.
+   * The range has moved to other owners, which no longer need this replica. The caller may delete
+   * the replica's data.
    */
   public record OwnershipEnded() implements Notification {}
 }

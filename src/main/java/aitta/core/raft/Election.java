@@ -142,7 +142,9 @@ final class Election {
   }
 
   /**
-   * Returns whether this replica may grant a pre-vote, which it does only if it knows of no leader. Otherwise it pings its leader. If the leader does not respond, this replica grants the next pre-vote request.
+   * Returns whether this replica may grant a pre-vote, which it does only if it knows of no leader.
+   * Otherwise it pings its leader. If the leader does not respond, this replica grants the next
+   * pre-vote request.
    */
   private static boolean mayGrantPreVote(RaftProtocol raft, NodeId candidate) {
     if (raft.role instanceof Leader leader) {

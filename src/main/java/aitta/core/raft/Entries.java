@@ -4,7 +4,11 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The in-memory Raft log: the consecutive entries that follow the last compacted entry (the base). <p>Instances are immutable. To make appends cheap, they share one backing list. An instance appends in place only if its last entry is the last element of that list; otherwise it copies the list first.
+ * The in-memory Raft log: the consecutive entries that follow the last compacted entry (the base).
+ *
+ * <p>Instances are immutable. To make appends cheap, they share one backing list. An instance
+ * appends in place only if its last entry is the last element of that list; otherwise it copies the
+ * list first.
  */
 final class Entries {
   private final Position base;
@@ -26,7 +30,8 @@ final class Entries {
   }
 
   /**
-   * Returns the log position of the last compacted entry, which directly precedes the first entry in memory. All entries up to that position are committed.
+   * Returns the log position of the last compacted entry, which directly precedes the first entry
+   * in memory. All entries up to that position are committed.
    */
   Position base() {
     return base;
@@ -37,7 +42,8 @@ final class Entries {
   }
 
   /**
-   * Returns the log position of the last entry at or before index {@code upTo} that is not a no-op, or {@link #base} if there is no such entry.
+   * Returns the log position of the last entry at or before index {@code upTo} that is not a no-op,
+   * or {@link #base} if there is no such entry.
    */
   Position lastWithContent(long upTo) {
     long index = upTo;
@@ -69,7 +75,8 @@ final class Entries {
   }
 
   /**
-   * Returns whether an entry in memory, or the last compacted entry, has the given epoch, term and index.
+   * Returns whether an entry in memory, or the last compacted entry, has the given epoch, term and
+   * index.
    */
   boolean has(Position position) {
     long index = position.index();
@@ -98,7 +105,8 @@ final class Entries {
 
   Entries with(Entry entry) {
     if (entry.at().index() != lastIndex() + 1) {
-      throw new IllegalArgumentException("cannot append entry " + entry + ": it does not follow the last entry " + last());
+      throw new IllegalArgumentException(
+          "cannot append entry " + entry + ": it does not follow the last entry " + last());
     }
     Entries own = to == shared.size() ? this : copy(from, to, base);
     own.shared.add(entry);

@@ -1,7 +1,8 @@
 package aitta.core.raft;
 
 /**
- * An entry of a range's Raft log. Two entries with the same epoch, term and index always have the same content.
+ * An entry of a range's Raft log. Two entries with the same epoch, term and index always have the
+ * same content.
  */
 public record Entry(Position at, Content content) {
   /**

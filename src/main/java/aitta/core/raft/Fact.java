@@ -54,7 +54,8 @@ public sealed interface Fact {
     /** This node can write again, so it may become the leader again. */
     MAY_LEAD,
     /**
-     * An operator has accepted the loss of committed entries. A replica that was waiting for those entries may resume without them.
+     * An operator has accepted the loss of committed entries. A replica that was waiting for those
+     * entries may resume without them.
      */
     LOSS_ACCEPTED
   }

@@ -13,8 +13,10 @@ import java.util.stream.Stream;
 
 /**
  * The follower role.
+ *
  * @param leader the current leader, or null if it is unknown
- * @param isInstallingSnapshot whether a {@link Effects.FetchSnapshot} for this leader has already been emitted
+ * @param isInstallingSnapshot whether a {@link Effects.FetchSnapshot} for this leader has already
+ *     been emitted
  */
 record Follower(NodeId leader, boolean isInstallingSnapshot) implements RaftRole {
   static final Follower WITHOUT_LEADER = new Follower(null, false);
@@ -137,7 +139,8 @@ record Follower(NodeId leader, boolean isInstallingSnapshot) implements RaftRole
     }
     if (index <= raft.entries.lastIndex()) {
       if (index <= raft.commitIndex) {
-        throw new IllegalStateException("entry " + entry + " would overwrite a committed entry of replica " + raft);
+        throw new IllegalStateException(
+            "entry " + entry + " would overwrite a committed entry of replica " + raft);
       }
       raft.entries = raft.entries.upTo(index - 1);
       raft.disk = raft.disk.truncated(index - 1);

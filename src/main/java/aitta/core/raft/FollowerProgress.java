@@ -2,9 +2,11 @@ package aitta.core.raft;
 
 /**
  * The leader's replication state for one follower.
+ *
  * @param matchIndex highest index that the follower is known to have on disk (Raft's matchIndex)
  * @param nextIndex index of the next entry to send (Raft's nextIndex)
- * @param isAwaitingResponse whether an append is unacknowledged; no further entries are sent until the follower responds
+ * @param isAwaitingResponse whether an append is unacknowledged; no further entries are sent until
+ *     the follower responds
  * @param misses number of consecutive timer ticks without the expected response
  * @param isInstallingSnapshot whether the follower is installing a snapshot and accepts no entries
  * @param wasOffered whether the leader has tried to transfer leadership to this follower
@@ -65,7 +67,9 @@ record FollowerProgress(
   }
 
   /**
-   * Returns whether the follower counts as unresponsive. A follower that is installing a snapshot never counts as unresponsive. Otherwise the leader might step down, and the snapshot transfer would have to start over.
+   * Returns whether the follower counts as unresponsive. A follower that is installing a snapshot
+   * never counts as unresponsive. Otherwise the leader might step down, and the snapshot transfer
+   * would have to start over.
    */
   boolean isSilent() {
     return misses >= MAX_MISSES && !isInstallingSnapshot;

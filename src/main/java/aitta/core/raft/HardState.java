@@ -14,9 +14,7 @@ import aitta.core.model.NodeId;
  */
 public record HardState(
     int epoch, long term, NodeId vote, Position floor, Table table, boolean isLost) {
-  /**
-   * Whether the replica's state machine is complete or is being replaced by a snapshot.
-   */
+  /** Whether the replica's state machine is complete or is being replaced by a snapshot. */
   public enum Table {
     /** The state machine reflects all committed entries up to some index. */
     WHOLE,
@@ -60,7 +58,8 @@ public record HardState(
   }
 
   /**
-   * Returns a copy with the given term, vote, {@link #floor} and state machine condition, and with the data-loss flag cleared.
+   * Returns a copy with the given term, vote, {@link #floor} and state machine condition, and with
+   * the data-loss flag cleared.
    */
   HardState recovered(long in, NodeId candidate, Position newest, Table now) {
     return new HardState(epoch, in, candidate, newest, now, false);

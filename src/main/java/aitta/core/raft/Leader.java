@@ -74,9 +74,7 @@ record Leader(
     return transferTarget == null && isReady(raft) && raft.lastApplied == raft.entries.lastIndex();
   }
 
-  /**
-   * Returns whether a follower or a former owner is known to have all committed data.
-   */
+  /** Returns whether a follower or a former owner is known to have all committed data. */
   boolean isReplicated(RaftProtocol raft) {
     return peers.values().stream()
             .anyMatch(peer -> !peer.isInstallingSnapshot() && peer.matchIndex() >= raft.commitIndex)
@@ -84,7 +82,14 @@ record Leader(
   }
 
   /**
-   * Returns whether a reachable former owner still holds all committed data. <p>For example, the owners {A,B,C} became {A,B} while B was lagging. Nothing more is committed until B has installed a snapshot from A. Until then C keeps its data, so A does not hold the only copy. <p>C is not required to have A's uncommitted entries. Those entries can be committed only with B, and B can never catch up if A's state machine is unreadable.
+   * Returns whether a reachable former owner still holds all committed data.
+   *
+   * <p>For example, the owners {A,B,C} became {A,B} while B was lagging. Nothing more is committed
+   * until B has installed a snapshot from A. Until then C keeps its data, so A does not hold the
+   * only copy.
+   *
+   * <p>C is not required to have A's uncommitted entries. Those entries can be committed only with
+   * B, and B can never catch up if A's state machine is unreadable.
    */
   private static boolean isWithFormerOwner(RaftProtocol raft) {
     return raft.members.owners().size() > 1
@@ -139,7 +144,8 @@ record Leader(
       }
       now(raft).probe(raft, from);
     } else if (body.isFromLeader()) {
-      throw new IllegalStateException("two leaders in one term: node " + from + " and replica " + raft);
+      throw new IllegalStateException(
+          "two leaders in one term: node " + from + " and replica " + raft);
     }
   }
 
@@ -260,10 +266,8 @@ record Leader(
         return;
       }
     }
-    transferLeadership(
-        // If this leader no longer owns the range, it repeats the transfer, because messages may be
-        // lost.
-        raft);
+    // A leader that no longer owns the range repeats the transfer, because messages may be lost.
+    transferLeadership(raft);
   }
 
   private void offer(RaftProtocol raft, NodeId id) {
@@ -273,7 +277,8 @@ record Leader(
   }
 
   /**
-   * Starts a leadership transfer to the most up-to-date follower that has not been tried yet. If that follower declines, later calls try the other followers.
+   * Starts a leadership transfer to the most up-to-date follower that has not been tried yet. If
+   * that follower declines, later calls try the other followers.
    */
   void transferLeadership(RaftProtocol raft) {
     List<NodeId> reachable =
@@ -356,7 +361,8 @@ record Leader(
   }
 
   /**
-   * Reports the pending proposal as uncertain and the pending reads as rejected. Called when this leader steps down.
+   * Reports the pending proposal as uncertain and the pending reads as rejected. Called when this
+   * leader steps down.
    */
   void end(RaftProtocol raft) {
     Position last = raft.entries.last();

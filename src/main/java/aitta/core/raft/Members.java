@@ -7,10 +7,23 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * The voting configuration of a Raft group in one epoch. Each change of the range's owners starts a new epoch. <p>A replica with an entry of the current epoch has everything that was committed earlier. A candidate without such an entry also needs at least one vote from every possible majority of the previous owners. For example, {A,B,C} becomes {A,B,D} while the last entry is only on A and C. B and D alone would lose that entry, so B also needs the vote of A or C. C may lead until a current owner has caught up. <p>With an even number of owners, half of them already intersect every majority: when {A,B} becomes {B}, B has every committed entry. An epoch removes at most one owner, so the remaining owners can always elect a leader without the removed one.
+ * The voting configuration of a Raft group in one epoch. Each change of the range's owners starts a
+ * new epoch.
+ *
+ * <p>A replica with an entry of the current epoch has everything that was committed earlier. A
+ * candidate without such an entry also needs at least one vote from every possible majority of the
+ * previous owners. For example, {A,B,C} becomes {A,B,D} while the last entry is only on A and C. B
+ * and D alone would lose that entry, so B also needs the vote of A or C. C may lead until a current
+ * owner has caught up.
+ *
+ * <p>With an even number of owners, half of them already intersect every majority: when {A,B}
+ * becomes {B}, B has every committed entry. An epoch removes at most one owner, so the remaining
+ * owners can always elect a leader without the removed one.
+ *
  * @param owners the current owners, in order of preference for leadership
  * @param previousOwners the owners of the previous epoch; empty in the first epoch
- * @param departed the previous owners that have left the cluster. Unlike a node that is down, they will never report their logs. This set may change within an epoch.
+ * @param departed the previous owners that have left the cluster. Unlike a node that is down, they
+ *     will never report their logs. This set may change within an epoch.
  */
 public record Members(
     int epoch, List<NodeId> owners, List<NodeId> previousOwners, Set<NodeId> departed) {

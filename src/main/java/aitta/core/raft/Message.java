@@ -124,7 +124,8 @@ public record Message(int epoch, long term, Body body) {
   /** Messages that carry no data other than the epoch and term. */
   public enum Signal implements Body {
     /**
-     * Rejects a request from an older term. A replica also sends this message if its Raft log contains a newer epoch than its node's ring does.
+     * Rejects a request from an older term. A replica also sends this message if its Raft log
+     * contains a newer epoch than its node's ring does.
      */
     NEWER_TERM,
     /** Asks the receiver to respond if it is the leader. */

@@ -35,7 +35,8 @@ public record PersistentState(
     promises = Map.copyOf(promises);
     if (applied < base.index() || applied > base.index() + entries.size()) {
       throw new IllegalArgumentException(
-          "the applied index %s is outside the stored Raft log (base=%s, entries=%s)".formatted(applied, base, entries));
+          "the applied index %s is outside the stored Raft log (base=%s, entries=%s)"
+              .formatted(applied, base, entries));
     }
   }
 }

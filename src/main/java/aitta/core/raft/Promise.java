@@ -6,15 +6,16 @@ import java.util.Map;
 import java.util.function.UnaryOperator;
 
 /**
- * The vote and the acknowledgements that a peer has given this replica in one term. If the peer restarts with a stale disk, this record reveals that the peer has lost data.
- * @param index index of the last entry of that term that the peer is known to have stored; 0 if there is none
+ * The vote and the acknowledgements that a peer has given this replica in one term. If the peer
+ * restarts with a stale disk, this record reveals that the peer has lost data.
+ *
+ * @param index index of the last entry of that term that the peer is known to have stored; 0 if
+ *     there is none
  */
 public record Promise(long term, boolean isVote, long index) {
   static final Promise NONE = new Promise(0, false, 0);
 
-  /**
-   * Updates the record of the vote and acknowledgements that the peer {@code from} has given.
-   */
+  /** Updates the record of the vote and acknowledgements that the peer {@code from} has given. */
   static void note(RaftProtocol raft, NodeId from, UnaryOperator<Promise> more) {
     Promise known = raft.promises.getOrDefault(from, NONE);
     Promise now = more.apply(known);
@@ -41,6 +42,7 @@ public record Promise(long term, boolean isVote, long index) {
 
   /**
    * Returns whether a restarted peer still has the vote and the entries that are recorded here.
+   *
    * @param peerTerm the peer's current term
    * @param hasVoted whether the peer has voted in that term
    * @param newest the newest entry that the peer has, or may have had

@@ -71,12 +71,17 @@ public final class RaftProtocol {
 
   /**
    * Creates a replica from its persisted state.
+   *
    * @param members the configuration of the newest epoch that the caller knows
    * @param random randomizes election timeouts
    */
   public RaftProtocol(NodeId self, Members members, PersistentState saved, RandomGenerator random) {
     if (members.epoch() < saved.state().epoch()) {
-      throw new IllegalArgumentException("the persisted state " + saved.state() + " has a newer epoch than the configuration " + members);
+      throw new IllegalArgumentException(
+          "the persisted state "
+              + saved.state()
+              + " has a newer epoch than the configuration "
+              + members);
     }
     this.self = self;
     this.members = members;
@@ -126,14 +131,17 @@ public final class RaftProtocol {
   }
 
   /**
-   * Returns the votes and acknowledgements that peers have given this replica. The caller must persist them, so that this replica can inform a peer that has lost its disk of the loss.
+   * Returns the votes and acknowledgements that peers have given this replica. The caller must
+   * persist them, so that this replica can inform a peer that has lost its disk of the loss.
    */
   public Map<NodeId, Promise> promises() {
     return promises;
   }
 
   /**
-   * Returns whether this replica cannot continue because data may have been lost. Either the replica has lost data itself, or too many nodes that may have had the last entry have left the cluster. It stays blocked until its peers supply the data or an operator accepts the loss.
+   * Returns whether this replica cannot continue because data may have been lost. Either the
+   * replica has lost data itself, or too many nodes that may have had the last entry have left the
+   * cluster. It stays blocked until its peers supply the data or an operator accepts the loss.
    */
   public boolean isBlockedByDataLoss() {
     boolean isOwner = members.owners().contains(self);
@@ -178,6 +186,7 @@ public final class RaftProtocol {
 
   /**
    * Processes one input and returns the actions that the caller must carry out.
+   *
    * @param nowMillis the current time on a monotonic clock
    */
   public Effects on(Fact fact, long nowMillis) {
@@ -278,7 +287,8 @@ public final class RaftProtocol {
   // ---- Operations used by the roles
 
   /**
-   * Removes nodes that are no longer voters from the unreachable set, because no {@link Fact.PeerBack} would ever arrive for them.
+   * Removes nodes that are no longer voters from the unreachable set, because no {@link
+   * Fact.PeerBack} would ever arrive for them.
    */
   void forgetNonVoters() {
     unreachable =

@@ -9,7 +9,8 @@ final class Reconfiguration {
   private Reconfiguration() {}
 
   /**
-   * Switches to a new configuration. A new epoch triggers an election, in which the voters must also intersect every majority of the previous owners; see {@link Members}.
+   * Switches to a new configuration. A new epoch triggers an election, in which the voters must
+   * also intersect every majority of the previous owners; see {@link Members}.
    */
   static void learn(RaftProtocol raft, Members next) {
     if (next.epoch() > raft.state.epoch()) {
@@ -35,7 +36,9 @@ final class Reconfiguration {
   }
 
   /**
-   * Returns the recorded votes and acknowledgements of the nodes that are still voters. The records of other nodes are dropped. Otherwise a node that deletes its replica and later becomes an owner again would seem to have lost data.
+   * Returns the recorded votes and acknowledgements of the nodes that are still voters. The records
+   * of other nodes are dropped. Otherwise a node that deletes its replica and later becomes an
+   * owner again would seem to have lost data.
    */
   private static Map<NodeId, Promise> ofVoters(RaftProtocol raft, Members next) {
     Map<NodeId, Promise> kept = new HashMap<>(raft.promises);

@@ -33,7 +33,12 @@ import java.util.stream.Collectors;
 record Recovering(long id, Map<NodeId, PeerReport> responses, int rounds, boolean isAccepted)
     implements RaftRole {
   /**
-   * The number of low bits of a term that count elections. The higher bits count how often an operator has accepted data loss. <p>After an accepted loss, the term therefore exceeds any term that an offline owner can have reached. When that owner returns, it must follow the new leader even if it still holds the lost entries.
+   * The number of low bits of a term that count elections. The higher bits count how often an
+   * operator has accepted data loss.
+   *
+   * <p>After an accepted loss, the term therefore exceeds any term that an offline owner can have
+   * reached. When that owner returns, it must follow the new leader even if it still holds the lost
+   * entries.
    */
   private static final int TERM_BITS = 40;
 
@@ -74,7 +79,8 @@ record Recovering(long id, Map<NodeId, PeerReport> responses, int rounds, boolea
   }
 
   /**
-   * Handles an operator's acceptance of data loss. If the loss blocks this replica, recovery restarts and uses whatever data is still reachable.
+   * Handles an operator's acceptance of data loss. If the loss blocks this replica, recovery
+   * restarts and uses whatever data is still reachable.
    */
   static void lossAccepted(RaftProtocol raft) {
     if (raft.isBlockedByDataLoss()) {
@@ -90,7 +96,9 @@ record Recovering(long id, Map<NodeId, PeerReport> responses, int rounds, boolea
   }
 
   /**
-   * Repeats the recovery request if the sender is a leader whose last response showed no entry of the current epoch. The leader has such an entry by now. Once it reports that entry, this replica need not wait for former owners, which may have left the cluster.
+   * Repeats the recovery request if the sender is a leader whose last response showed no entry of
+   * the current epoch. The leader has such an entry by now. Once it reports that entry, this
+   * replica need not wait for former owners, which may have left the cluster.
    */
   @Override
   public void received(RaftProtocol raft, NodeId from, Message.Body body) {
@@ -165,7 +173,9 @@ record Recovering(long id, Map<NodeId, PeerReport> responses, int rounds, boolea
   }
 
   /**
-   * Returns the peers that must respond if they are reachable. Former owners are included if they may be the only nodes that know of an entry. For example, {A,B} becomes {A,C} and A loses its disk; or {A,B,C} becomes {A,B,D} and A loses an entry that B never received.
+   * Returns the peers that must respond if they are reachable. Former owners are included if they
+   * may be the only nodes that know of an entry. For example, {A,B} becomes {A,C} and A loses its
+   * disk; or {A,B,C} becomes {A,B,D} and A loses an entry that B never received.
    */
   private static List<NodeId> awaited(RaftProtocol raft) {
     Members members = raft.members;
@@ -198,7 +208,9 @@ record Recovering(long id, Map<NodeId, PeerReport> responses, int rounds, boolea
   }
 
   /**
-   * Returns whether the responses show that no data is missing, although so many replicas suspect a loss that none can recover from the others. That happens if all data directories of a cluster were copied, or if the range never had a Raft log.
+   * Returns whether the responses show that no data is missing, although so many replicas suspect a
+   * loss that none can recover from the others. That happens if all data directories of a cluster
+   * were copied, or if the range never had a Raft log.
    */
   private boolean isNothingMissing(RaftProtocol raft) {
     boolean isEmpty = raft.newest().equals(Position.START);
@@ -212,7 +224,9 @@ record Recovering(long id, Map<NodeId, PeerReport> responses, int rounds, boolea
   }
 
   /**
-   * Completes recovery after a data loss. The replica may have voted in the newest term and forgotten it, so it records a vote for itself to avoid voting twice. If some peer has not reported its term, the replica skips ahead to a term that no peer can have reached.
+   * Completes recovery after a data loss. The replica may have voted in the newest term and
+   * forgotten it, so it records a vote for itself to avoid voting twice. If some peer has not
+   * reported its term, the replica skips ahead to a term that no peer can have reached.
    */
   private void recall(RaftProtocol raft) {
     Position newest = raft.newest();

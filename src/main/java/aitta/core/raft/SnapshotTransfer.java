@@ -30,7 +30,8 @@ final class SnapshotTransfer {
   }
 
   /**
-   * Emits a request to fetch a snapshot from {@code leader}, unless that transfer is already running.
+   * Emits a request to fetch a snapshot from {@code leader}, unless that transfer is already
+   * running.
    */
   static void from(RaftProtocol raft, NodeId leader) {
     raft.sendAfterPersist(leader, Signal.COPYING);
@@ -47,7 +48,8 @@ final class SnapshotTransfer {
    */
   static void end(RaftProtocol raft, Position at) {
     if (raft.isWhole()) {
-      throw new IllegalStateException("a snapshot at " + at + " was installed, but the replica did not expect one: " + raft);
+      throw new IllegalStateException(
+          "a snapshot at " + at + " was installed, but the replica did not expect one: " + raft);
     }
     raft.state = raft.state.table(HardState.Table.WHOLE);
     raft.entries = Entries.after(at);

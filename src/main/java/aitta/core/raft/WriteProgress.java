@@ -21,7 +21,8 @@ record WriteProgress(
 
   WriteProgress persisted(long reported) {
     if (!isBusy || reported != number) {
-      throw new IllegalStateException("write " + reported + " was reported as persisted, but it is not in flight: " + this);
+      throw new IllegalStateException(
+          "write " + reported + " was reported as persisted, but it is not in flight: " + this);
     }
     return new WriteProgress(number, false, state, submittedIndex, submittedIndex);
   }

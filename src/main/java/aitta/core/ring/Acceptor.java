@@ -40,7 +40,8 @@ public record Acceptor(
   public record Decided(ReplicaSet replicaSet) implements Reply {}
 
   /**
-   * The node cannot vote, because it does not know the requested epoch, is not an owner in that epoch, or has lost data.
+   * The node cannot vote, because it does not know the requested epoch, is not an owner in that
+   * epoch, or has lost data.
    */
   public record Unaware(int epoch) implements Reply {}
 
@@ -117,7 +118,8 @@ public record Acceptor(
   }
 
   /**
-   * Switches to a decided replica set if it is newer than the known one. The owner can then serve reads and writes again.
+   * Switches to a decided replica set if it is newer than the known one. The owner can then serve
+   * reads and writes again.
    */
   public Acceptor learn(ReplicaSet decided) {
     return decided.epoch() > replicaSet.epoch() ? of(decided) : this;

@@ -4,7 +4,11 @@ import java.util.Comparator;
 import java.util.stream.Stream;
 
 /**
- * What an owner has promised and accepted in the Paxos vote on the next replica set. <p>An owner that has lost this state rebuilds it by merging the states of all other owners. That is safe because every majority includes at least one of the other owners.
+ * What an owner has promised and accepted in the Paxos vote on the next replica set.
+ *
+ * <p>An owner that has lost this state rebuilds it by merging the states of all other owners. That
+ * is safe because every majority includes at least one of the other owners.
+ *
  * @param promised the highest promised proposal, below which proposals are rejected, or null
  * @param accepted the most recently accepted next replica set, or null
  */
@@ -15,7 +19,11 @@ public record AcceptorState(ProposalNumber promised, AcceptedReplicaSet accepted
       Comparator.comparing(AcceptedReplicaSet::proposal);
 
   /**
-   * Merges two states by taking the higher promise and the higher accepted proposal. <p>It is safe to take over a proposal P that another owner accepted. If a lower proposal was decided, Paxos guarantees that P has the same value. If a higher proposal was decided, later proposers find that proposal and prefer it to P.
+   * Merges two states by taking the higher promise and the higher accepted proposal.
+   *
+   * <p>It is safe to take over a proposal P that another owner accepted. If a lower proposal was
+   * decided, Paxos guarantees that P has the same value. If a higher proposal was decided, later
+   * proposers find that proposal and prefer it to P.
    */
   AcceptorState join(AcceptorState other) {
     return new AcceptorState(

@@ -34,10 +34,12 @@ final class BoundedMatching {
 
   /**
    * Creates a matching problem.
+   *
    * @param wanted the number of owners per range
    * @param extras the number of owners per range minus the number of zones that they must span
    * @param zones the zone of each node
-   * @param bounds the maximum number of ranges of each node, which must suffice to place all ranges under the zone constraints
+   * @param bounds the maximum number of ranges of each node, which must suffice to place all ranges
+   *     under the zone constraints
    * @param candidates the candidate nodes of each range, nearest first
    * @param distances the distance from each range to each of its candidates
    * @param beyond whether a range that runs out of candidates may be assigned to any other node
@@ -157,7 +159,12 @@ final class BoundedMatching {
   }
 
   /**
-   * Finds one more owner for {@code range} along an augmenting path. If a candidate node is below its load bound, it takes the range. Otherwise a full node takes the range and passes one of its other ranges on, and so on until a node has room. <p>The search is breadth-first. A path may change the same range twice, and only a shortest path is then guaranteed to respect that range's zone constraints.
+   * Finds one more owner for {@code range} along an augmenting path. If a candidate node is below
+   * its load bound, it takes the range. Otherwise a full node takes the range and passes one of its
+   * other ranges on, and so on until a node has room.
+   *
+   * <p>The search is breadth-first. A path may change the same range twice, and only a shortest
+   * path is then guaranteed to respect that range's zone constraints.
    */
   private void augment(int range) {
     int nodes = bounds.length;

@@ -22,7 +22,9 @@ final class Candidates {
 
   /**
    * Computes the candidates of all ranges.
-   * @param rates the placement rate of each node, see {@link PlacementRates}; the rates add up to at least {@code wanted}
+   *
+   * @param rates the placement rate of each node, see {@link PlacementRates}; the rates add up to
+   *     at least {@code wanted}
    * @param wanted the number of owners per range
    * @param extras the number of owners per range minus the number of zones that they must span
    */
@@ -77,7 +79,8 @@ final class Candidates {
   }
 
   /**
-   * Returns the distance from each range to each of its candidates, indexed like {@link #nodes}. The array of a range may have unused trailing elements.
+   * Returns the distance from each range to each of its candidates, indexed like {@link #nodes}.
+   * The array of a range may have unused trailing elements.
    */
   double[][] distances() {
     return distances;

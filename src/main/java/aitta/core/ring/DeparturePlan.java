@@ -69,7 +69,13 @@ public final class DeparturePlan {
   }
 
   /**
-   * Re-checks a granted departure against the current ring, and reverts it if it is no longer allowed. <p>Two nodes may each grant a departure without knowing of the other departure, which could leave too few nodes. Both nodes therefore check again after gossip has spread, and at least one of them then sees both departures.
+   * Re-checks a granted departure against the current ring, and reverts it if it is no longer
+   * allowed.
+   *
+   * <p>Two nodes may each grant a departure without knowing of the other departure, which could
+   * leave too few nodes. Both nodes therefore check again after gossip has spread, and at least one
+   * of them then sees both departures.
+   *
    * @param current the current ring
    * @param before the ring in which the departure was granted without force
    */
@@ -134,7 +140,14 @@ public final class DeparturePlan {
   }
 
   /**
-   * Returns the ring with {@code node} removed, and with a forced reconfiguration of each range that has lost a majority of its owners. Such a range keeps its surviving owners. If none survive, it gets the owners that {@link Ring#target} computes. Writes that only the lost owners had are abandoned once an operator accepts the loss. <p>A forced reconfiguration skips {@value #FORCED_EPOCH_GAP} epochs. The lost owners may have decided further epochs without this node's knowledge, and may still do so if they are in fact alive.
+   * Returns the ring with {@code node} removed, and with a forced reconfiguration of each range
+   * that has lost a majority of its owners. Such a range keeps its surviving owners. If none
+   * survive, it gets the owners that {@link Ring#target} computes. Writes that only the lost owners
+   * had are abandoned once an operator accepts the loss.
+   *
+   * <p>A forced reconfiguration skips {@value #FORCED_EPOCH_GAP} epochs. The lost owners may have
+   * decided further epochs without this node's knowledge, and may still do so if they are in fact
+   * alive.
    */
   public static Ring removedByForce(Ring ring, NodeId node) {
     Ring next = ring.withoutMember(node);

@@ -5,7 +5,24 @@ import java.util.function.DoubleUnaryOperator;
 import java.util.stream.IntStream;
 
 /**
- * Computes how many replicas each node should hold (its share) and may hold at most (its bound). <p>A ring of Q ranges has Q × n replicas, where n = min(N, number of nodes). A node's fair share is proportional to its weight but capped at Q, and any excess is distributed over the other nodes by weight. <p>Zone constraints can make fair shares impossible. With at least n zones, no zone may hold a range twice. With fewer zones, every zone must hold every range. Replicas are therefore first divided among the zones within these limits, and then within each zone by weight. <p>Availability takes precedence over balance, so the bound is the first of these that satisfies the zone constraints: <ol> <li>1.05 × the fair share; <li>1.06 × the fair share, but at least the fair share plus one range; <li>1.05 × the share that results from dividing the replicas by zone. </ol>
+ * Computes how many replicas each node should hold (its share) and may hold at most (its bound).
+ *
+ * <p>A ring of Q ranges has Q × n replicas, where n = min(N, number of nodes). A node's fair share
+ * is proportional to its weight but capped at Q, and any excess is distributed over the other nodes
+ * by weight.
+ *
+ * <p>Zone constraints can make fair shares impossible. With at least n zones, no zone may hold a
+ * range twice. With fewer zones, every zone must hold every range. Replicas are therefore first
+ * divided among the zones within these limits, and then within each zone by weight.
+ *
+ * <p>Availability takes precedence over balance, so the bound is the first of these that satisfies
+ * the zone constraints:
+ *
+ * <ol>
+ *   <li>1.05 × the fair share;
+ *   <li>1.06 × the fair share, but at least the fair share plus one range;
+ *   <li>1.05 × the share that results from dividing the replicas by zone.
+ * </ol>
  */
 final class FairShares {
   /** Tolerance for rounding errors in a sum of shares. */
@@ -38,7 +55,8 @@ final class FairShares {
   }
 
   /**
-   * Returns the number of owners per range minus the number of zones that they must span. For example, three owners in two zones give 1. With enough zones the result is 0.
+   * Returns the number of owners per range minus the number of zones that they must span. For
+   * example, three owners in two zones give 1. With enough zones the result is 0.
    */
   int extras() {
     return extras;
@@ -127,7 +145,12 @@ final class FairShares {
   }
 
   /**
-   * Returns whether the nodes' load bounds suffice to place all ranges under the zone constraints. <p>It is enough to check the sum of the bounds in each zone. Placement is a flow problem in which all ranges have the same constraints. Spreading each zone's capacity evenly over the ranges gives a fractional solution, and by the integral flow theorem an integer solution then exists too.
+   * Returns whether the nodes' load bounds suffice to place all ranges under the zone constraints.
+   *
+   * <p>It is enough to check the sum of the bounds in each zone. Placement is a flow problem in
+   * which all ranges have the same constraints. Spreading each zone's capacity evenly over the
+   * ranges gives a fractional solution, and by the integral flow theorem an integer solution then
+   * exists too.
    */
   private boolean suffice(int[] bounds) {
     long[] perZone = new long[zoneShares.length];

@@ -15,7 +15,13 @@ public final class NextReplicaSet {
   private NextReplicaSet() {}
 
   /**
-   * Computes the next replica set on the way to the target. <p>Changes are made in this order: replace owners that were removed from the ring, add missing owners, replace owners that are not in the target, drop surplus owners, and reorder the owners. Until the last step, a new owner stays at the end of the list, so that it does not become the primary before it has the data.
+   * Computes the next replica set on the way to the target.
+   *
+   * <p>Changes are made in this order: replace owners that were removed from the ring, add missing
+   * owners, replace owners that are not in the target, drop surplus owners, and reorder the owners.
+   * Until the last step, a new owner stays at the end of the list, so that it does not become the
+   * primary before it has the data.
+   *
    * @param target the target owners in preference order
    * @param gone the nodes that are no longer members
    * @return the next replica set, or empty if the range has reached its target
@@ -44,7 +50,9 @@ public final class NextReplicaSet {
   }
 
   /**
-   * Returns a replica set with the next epoch and the same owners. Owners stop serving requests while a change of owners is unfinished. Deciding this replica set ends such a change, so that they serve requests again.
+   * Returns a replica set with the next epoch and the same owners. Owners stop serving requests
+   * while a change of owners is unfinished. Deciding this replica set ends such a change, so that
+   * they serve requests again.
    */
   public static ReplicaSet unchanged(ReplicaSet replicaSet) {
     return successor(replicaSet, replicaSet.owners());

@@ -6,7 +6,12 @@ import aitta.core.model.Token;
 import java.nio.charset.StandardCharsets;
 
 /**
- * The tokens (virtual nodes) of one node. The node has one token on each range, and ranks its tokens in a pseudo-random order derived from its id. It is most likely to own the ranges on which its rank is low. Ranks do not change when other nodes join or leave. <p>The ranks are a permutation, so every node has the same number of low-ranked tokens. Independent random tokens would vary in density, and so would the load.
+ * The tokens (virtual nodes) of one node. The node has one token on each range, and ranks its
+ * tokens in a pseudo-random order derived from its id. It is most likely to own the ranges on which
+ * its rank is low. Ranks do not change when other nodes join or leave.
+ *
+ * <p>The ranks are a permutation, so every node has the same number of low-ranked tokens.
+ * Independent random tokens would vary in density, and so would the load.
  */
 final class NodeTokens {
   private static final int ROUNDS = 4;
@@ -59,11 +64,14 @@ final class NodeTokens {
   }
 
   /**
-   * Returns the distance from a range to a token. Distances are exponentially distributed, so each node is the nearest one with a probability proportional to its {@code rate}.
+   * Returns the distance from a range to a token. Distances are exponentially distributed, so each
+   * node is the nearest one with a probability proportional to its {@code rate}.
+   *
    * @param normalizedRank the rank of the token between 0 and 1, from {@link #scaledRank}
    */
   static double distance(double normalizedRank, double rate) {
-    return -StrictMath.log1p(-normalizedRank) / rate; // StrictMath gives identical results on every machine.
+    return -StrictMath.log1p(-normalizedRank)
+        / rate; // StrictMath gives identical results on every machine.
   }
 
   private static Token md5(NodeId id) {

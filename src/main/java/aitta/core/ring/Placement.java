@@ -85,7 +85,10 @@ public final class Placement {
   }
 
   /**
-   * Puts the owners of each range into preference order. The owners are first sorted by their {@linkplain NodeTokens token rank}, divided by the number of ranges that they should own. Then one owner is moved to the front as the primary. It is chosen so that every node is the primary of about 1/n of the ranges that it owns.
+   * Puts the owners of each range into preference order. The owners are first sorted by their
+   * {@linkplain NodeTokens token rank}, divided by the number of ranges that they should own. Then
+   * one owner is moved to the front as the primary. It is chosen so that every node is the primary
+   * of about 1/n of the ranges that it owns.
    */
   private void putInOrder(int[][] owners) {
     if (wanted < 2) {

@@ -1,19 +1,28 @@
 package aitta.core.ring;
 
 /**
- * Computes the placement rate of each node. The distance from a range to a node is an exponentially distributed pseudo-random number with the node's rate as its parameter. The nearest nodes become the owners, so a higher rate gives a node more ranges. <p>The rates are chosen so that each node gets about its fair share of the ranges even without load bounds. The bounds then seldom apply. That matters because enforcing a bound moves ranges between nodes that neither join nor leave.
+ * Computes the placement rate of each node. The distance from a range to a node is an exponentially
+ * distributed pseudo-random number with the node's rate as its parameter. The nearest nodes become
+ * the owners, so a higher rate gives a node more ranges.
+ *
+ * <p>The rates are chosen so that each node gets about its fair share of the ranges even without
+ * load bounds. The bounds then seldom apply. That matters because enforcing a bound moves ranges
+ * between nodes that neither join nor leave.
  */
 final class PlacementRates {
   /** The cap on probabilities. A probability of exactly 1 would need an infinite rate. */
   private static final double CERTAIN = 1 - 0x1p-20;
 
   /**
-   * A zone that holds more than this fraction of all ranges is ignored when the rate corrections of the zones are averaged.
+   * A zone that holds more than this fraction of all ranges is ignored when the rate corrections of
+   * the zones are averaged.
    */
   private static final double FULL = 0.97;
 
   /**
-   * How far a zone's rate correction may deviate from the average, on a logarithmic scale, before the deviation is applied. Smaller imbalances are left to the load bounds. Exact corrections would change every node's rate whenever a node joins, and move about 50 % more replicas.
+   * How far a zone's rate correction may deviate from the average, on a logarithmic scale, before
+   * the deviation is applied. Smaller imbalances are left to the load bounds. Exact corrections
+   * would change every node's rate whenever a node joins, and move about 50 % more replicas.
    */
   private static final double IGNORED = 0.1;
 
@@ -39,14 +48,17 @@ final class PlacementRates {
   }
 
   /**
-   * Returns the placement rate that makes a node an owner of a range with the given probability. With one owner per range, the probability is proportional to the rate. With several, it is about 1 − e^-rate.
+   * Returns the placement rate that makes a node an owner of a range with the given probability.
+   * With one owner per range, the probability is proportional to the rate. With several, it is
+   * about 1 − e^-rate.
    */
   private static double toWin(double probability, int wanted) {
     return wanted == 1 ? probability : -StrictMath.log1p(-Math.min(probability, CERTAIN));
   }
 
   /**
-   * Adjusts the rates for the case that a range has at most one owner per zone. Each zone then gets its fair number of ranges, and so does each node within its zone.
+   * Adjusts the rates for the case that a range has at most one owner per zone. Each zone then gets
+   * its fair number of ranges, and so does each node within its zone.
    */
   private static void raceByZone(double[] rates, double[] share, int[] zones, int wanted) {
     double[] uncorrected = sums(rates, zones);

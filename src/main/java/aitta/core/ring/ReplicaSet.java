@@ -5,11 +5,16 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * The owners of one range during one epoch. Each change of owners starts a new epoch and needs the votes of a majority of the current owners. A range and an epoch therefore identify exactly one replica set.
+ * The owners of one range during one epoch. Each change of owners starts a new epoch and needs the
+ * votes of a majority of the current owners. A range and an epoch therefore identify exactly one
+ * replica set.
+ *
  * @param range the index of the range, starting at 0
  * @param epoch the sequence number of this replica set within its range, starting at 1
- * @param owners 1 to 16 distinct nodes in preference order, the primary first. Quorum sizes are computed from their number
- * @param before the owners of the previous epoch (after a forced reconfiguration, only the surviving ones), or an empty list. The epoch determines them, so {@code equals} ignores them
+ * @param owners 1 to 16 distinct nodes in preference order, the primary first. Quorum sizes are
+ *     computed from their number
+ * @param before the owners of the previous epoch (after a forced reconfiguration, only the
+ *     surviving ones), or an empty list. The epoch determines them, so {@code equals} ignores them
  */
 public record ReplicaSet(int range, int epoch, List<NodeId> owners, List<NodeId> before) {
   private static final Comparator<ReplicaSet> ORDER =

@@ -204,7 +204,12 @@ public final class Ring {
   }
 
   /**
-   * Returns the members on which ranges are placed, normally those that are not leaving. <p>If fewer than N members are staying, leaving nodes are included to make up N, and must wait for another node to join. Otherwise two nodes that leave on different sides of a network partition could shrink the ring below N nodes. A node that leaves by force is not held back in this way.
+   * Returns the members on which ranges are placed, normally those that are not leaving.
+   *
+   * <p>If fewer than N members are staying, leaving nodes are included to make up N, and must wait
+   * for another node to join. Otherwise two nodes that leave on different sides of a network
+   * partition could shrink the ring below N nodes. A node that leaves by force is not held back in
+   * this way.
    */
   public Collection<RingMember> placed() {
     List<RingEntry> staying = entries.values().stream().filter(RingEntry::isPresent).toList();
@@ -285,7 +290,8 @@ public final class Ring {
   }
 
   /**
-   * Reuses the cached placement and fallback order of {@code other} if both rings have the same membership entries.
+   * Reuses the cached placement and fallback order of {@code other} if both rings have the same
+   * membership entries.
    */
   private Ring placedAs(Ring other) {
     if (entries.equals(other.entries)) {

@@ -85,7 +85,8 @@ public final class RingFormat {
   }
 
   /**
-   * Writes the list of node ids and returns the index of each id. The list includes owners whose membership entry has not arrived by gossip yet.
+   * Writes the list of node ids and returns the index of each id. The list includes owners whose
+   * membership entry has not arrived by gossip yet.
    */
   private static Map<NodeId, Integer> writeNodes(Ring ring, Output out) {
     List<NodeId> nodes =

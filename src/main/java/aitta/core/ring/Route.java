@@ -32,7 +32,10 @@ public record Route(
   }
 
   /**
-   * Returns the owner that the coordinator {@code node} contacts first. A coordinator that is an owner picks the next owner in the list. Any other coordinator picks an owner by the hash of its own id. Each coordinator thus uses the same owner for all keys of a range and can batch requests, while different coordinators spread the load.
+   * Returns the owner that the coordinator {@code node} contacts first. A coordinator that is an
+   * owner picks the next owner in the list. Any other coordinator picks an owner by the hash of its
+   * own id. Each coordinator thus uses the same owner for all keys of a range and can batch
+   * requests, while different coordinators spread the load.
    */
   public NodeId first(NodeId node) {
     int own = owners.indexOf(node);

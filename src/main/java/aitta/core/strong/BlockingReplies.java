@@ -6,7 +6,11 @@ import aitta.core.strong.row.Layout;
 import aitta.core.strong.row.Transaction;
 
 /**
- * Stores the last reply to each client that uses blocking commands such as BLPOP. Such a client has one request in flight, and the request is retried if no reply arrives. A retry gets the stored reply, so a popped element reaches the client even after a leader failover, and no second element is popped. This guarantee holds unless the leaders' clocks differ by more than {@link #KEPT_MILLIS}.
+ * Stores the last reply to each client that uses blocking commands such as BLPOP. Such a client has
+ * one request in flight, and the request is retried if no reply arrives. A retry gets the stored
+ * reply, so a popped element reaches the client even after a leader failover, and no second element
+ * is popped. This guarantee holds unless the leaders' clocks differ by more than {@link
+ * #KEPT_MILLIS}.
  */
 public final class BlockingReplies {
   /** Minimum time for which a reply is retained. It covers several leader elections. */

@@ -62,8 +62,10 @@ public final class Bucket {
 
   /**
    * Deletes the objects whose names start with a prefix.
+   *
    * @param prefix empty to match all objects
-   * @param max the maximum number of objects to delete. The call also stops when the Raft log entry has reached half of its size limit, unless {@code max} is {@link Integer#MAX_VALUE}
+   * @param max the maximum number of objects to delete. The call also stops when the Raft log entry
+   *     has reached half of its size limit, unless {@code max} is {@link Integer#MAX_VALUE}
    * @return whether matching objects may remain
    */
   public boolean delete(byte[] prefix, int max) {

@@ -135,7 +135,12 @@ public final class ChangeIndex {
   }
 
   /**
-   * Records that a Raft log entry holds the first changes of a new leader. <p>Change ids can be reused after a rollback or an accepted data loss. A change feed cursor therefore also names the leader that made the change, so that a cursor into the discarded history is detected.
+   * Records that a Raft log entry holds the first changes of a new leader.
+   *
+   * <p>Change ids can be reused after a rollback or an accepted data loss. A change feed cursor
+   * therefore also names the leader that made the change, so that a cursor into the discarded
+   * history is detected.
+   *
    * @param leader a fresh random id for the leader's term
    */
   public static void begin(Transaction entry, long leader) {
@@ -152,7 +157,10 @@ public final class ChangeIndex {
   }
 
   /**
-   * Returns the id that follows the range's last change. The Raft log index cannot serve this purpose: it also grows with the no-op entries of elections, which would hide that a rollback has removed changes.
+   * Returns the id that follows the range's last change. The Raft log index cannot serve this
+   * purpose: it also grows with the no-op entries of elections, which would hide that a rollback
+   * has removed changes.
+   *
    * @param otherwise returned if no entry has called {@link #end} yet
    */
   public static long next(Rows rows, long otherwise) {
@@ -161,7 +169,8 @@ public final class ChangeIndex {
   }
 
   /**
-   * Returns a database row that invalidates all change feed cursors from before the given change. Clients with such a cursor must read the feed from the beginning.
+   * Returns a database row that invalidates all change feed cursors from before the given change.
+   * Clients with such a cursor must read the feed from the beginning.
    */
   public static Row forgetBefore(long change) {
     return new Row(Layout.PLACES, UNCHANGED.withCollectedTombstone(change - 1).encode());

@@ -61,7 +61,8 @@ public final class ConsumerGroup {
   }
 
   /**
-   * Records that the group has delivered its first {@link #undelivered} entry, which has the given id.
+   * Records that the group has delivered its first {@link #undelivered} entry, which has the given
+   * id.
    */
   public void advanceTo(StreamId id) {
     long read = state().entriesRead();
@@ -98,7 +99,8 @@ public final class ConsumerGroup {
   }
 
   /**
-   * Returns how many entries were ever added with this id or a lower one. That can be derived only for an id at either end of the stream; otherwise the result is {@link Group#UNKNOWN}.
+   * Returns how many entries were ever added with this id or a lower one. That can be derived only
+   * for an id at either end of the stream; otherwise the result is {@link Group#UNKNOWN}.
    */
   private long entriesUpTo(StreamId id) {
     StreamHead head = stream.head();
@@ -236,7 +238,8 @@ public final class ConsumerGroup {
   }
 
   /**
-   * Returns the count and the lowest id of the pending entries after one of them was removed. The removed entry's row under {@code prefix} must already be deleted.
+   * Returns the count and the lowest id of the pending entries after one of them was removed. The
+   * removed entry's row under {@code prefix} must already be deleted.
    */
   private Backlog minus(Backlog backlog, StreamId id, byte[] prefix) {
     if (backlog.count() == 1) {

@@ -147,7 +147,8 @@ public final class ConsumerGroups {
   }
 
   /**
-   * Stops a scan after {@code count} rows. Otherwise the scan would search through all the deleted rows that follow before it found its end.
+   * Stops a scan after {@code count} rows. Otherwise the scan would search through all the deleted
+   * rows that follow before it found its end.
    */
   static <T> Iterable<T> limit(long count, Iterable<T> scan) {
     return () ->

@@ -11,7 +11,10 @@ import java.util.List;
 import java.util.random.RandomGenerator;
 
 /**
- * The fields of a map, or the members of a set or {@link StoredSortedSet}, in the order of their {@linkplain FieldNames sort keys}. The object is created with its first field and deleted with its last. Unless stated otherwise, a call reads and writes only a few rows, regardless of the number of fields.
+ * The fields of a map, or the members of a set or {@link StoredSortedSet}, in the order of their
+ * {@linkplain FieldNames sort keys}. The object is created with its first field and deleted with
+ * its last. Unless stated otherwise, a call reads and writes only a few rows, regardless of the
+ * number of fields.
  */
 public class Fields {
 

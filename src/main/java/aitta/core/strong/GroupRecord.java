@@ -6,7 +6,15 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 
 /**
- * One database row of a {@link ConsumerGroup}: the group itself, a consumer, or a pending entry. <p>These rows are stored with the entries of their stream, so copying, backing up or deleting the stream includes them. Their names start with the highest possible entry id and therefore sort after all entries. <p>A group's row sorts before its pending entries, so an export reads the last delivered id first. If consumers are active during the export, a restored group may therefore deliver an entry again, but it never skips one.
+ * One database row of a {@link ConsumerGroup}: the group itself, a consumer, or a pending entry.
+ *
+ * <p>These rows are stored with the entries of their stream, so copying, backing up or deleting the
+ * stream includes them. Their names start with the highest possible entry id and therefore sort
+ * after all entries.
+ *
+ * <p>A group's row sorts before its pending entries, so an export reads the last delivered id
+ * first. If consumers are active during the export, a restored group may therefore deliver an entry
+ * again, but it never skips one.
  */
 public sealed interface GroupRecord {
   /** Maximum length of a group or consumer name. Both names together must fit into one row name. */
@@ -46,14 +54,17 @@ public sealed interface GroupRecord {
 
   /**
    * A consumer group and its delivery progress in the stream.
-   * @param entriesRead number of entries ever added up to {@code lastDelivered}, or {@link #UNKNOWN}
+   *
+   * @param entriesRead number of entries ever added up to {@code lastDelivered}, or {@link
+   *     #UNKNOWN}
    * @param consumers number of consumers
    */
   record Group(
       byte[] group, StreamId lastDelivered, long entriesRead, long consumers, Backlog pending)
       implements GroupRecord {
     /**
-     * The value of {@code entriesRead} if that number cannot be derived because entries were deleted.
+     * The value of {@code entriesRead} if that number cannot be derived because entries were
+     * deleted.
      */
     public static final long UNKNOWN = -1;
 
@@ -96,7 +107,9 @@ public sealed interface GroupRecord {
 
   /**
    * A consumer of a group.
-   * @param seenMillis when the consumer last read or claimed entries, in epoch milliseconds on the clock of the Raft log
+   *
+   * @param seenMillis when the consumer last read or claimed entries, in epoch milliseconds on the
+   *     clock of the Raft log
    */
   record Consumer(byte[] group, byte[] name, long seenMillis, Backlog pending)
       implements GroupRecord {
@@ -128,8 +141,11 @@ public sealed interface GroupRecord {
   }
 
   /**
-   * A stream entry that was delivered and has not been acknowledged. It stays pending even if it is deleted from the stream.
-   * @param deliveredMillis the time of the last delivery, in epoch milliseconds on the clock of the Raft log
+   * A stream entry that was delivered and has not been acknowledged. It stays pending even if it is
+   * deleted from the stream.
+   *
+   * @param deliveredMillis the time of the last delivery, in epoch milliseconds on the clock of the
+   *     Raft log
    */
   record Pending(byte[] group, StreamId id, byte[] consumer, long deliveredMillis, long deliveries)
       implements GroupRecord {
@@ -166,7 +182,9 @@ public sealed interface GroupRecord {
 
     /**
      * Returns the name of this entry's row in the index of pending entries by consumer.
-     * @param generation the {@linkplain StoredObject#generation id} under which the stream's rows are stored
+     *
+     * @param generation the {@linkplain StoredObject#generation id} under which the stream's rows
+     *     are stored
      */
     byte[] indexRow(long generation) {
       byte[] name = Layout.joined(indexPrefix(group, consumer), id.bytes());
@@ -202,7 +220,9 @@ public sealed interface GroupRecord {
           new Consumer(sized(name), rest(name), in.getLong(), Backlog.readFrom(in));
       case Pending.TAG ->
           new Pending(sized(name), StreamId.readFrom(name), sized(in), in.getLong(), in.getLong());
-      default -> throw new MalformedException("a stored consumer group row has the unknown type code " + tag);
+      default ->
+          throw new MalformedException(
+              "a stored consumer group row has the unknown type code " + tag);
     };
   }
 

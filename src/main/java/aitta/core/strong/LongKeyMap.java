@@ -13,7 +13,24 @@ import java.util.Iterator;
 import java.util.NoSuchElementException;
 
 /**
- * A sorted map whose keys may have any length, stored in database rows whose names have a bounded length. It keeps a sorted set in the exact order of score and member, even if members have very long common prefixes. <p>The map is a trie that splits keys into chunks of {@link #CHUNK_BYTES}. A trie node consists of all rows whose names have a certain prefix. Each of its rows is one of three kinds: <ul> <li>A <em>plain row</em> holds a key that ends within the current chunk, so short keys cost nothing extra. <li>A <em>leaf link</em> represents the only longer key that starts with its chunk, and holds the value. The rest of the key is in a separate row, which need not be read to count keys. <li>A <em>branch link</em> represents all longer keys that start with its chunk. They continue in a child node, which is named by the hash of the link. </ul> <p>A link's name is its chunk followed by a zero byte, so the link sorts where its keys belong. An operation accesses at most a few rows per chunk of its key, regardless of the number of keys.
+ * A sorted map whose keys may have any length, stored in database rows whose names have a bounded
+ * length. It keeps a sorted set in the exact order of score and member, even if members have very
+ * long common prefixes.
+ *
+ * <p>The map is a trie that splits keys into chunks of {@link #CHUNK_BYTES}. A trie node consists
+ * of all rows whose names have a certain prefix. Each of its rows is one of three kinds:
+ *
+ * <ul>
+ *   <li>A <em>plain row</em> holds a key that ends within the current chunk, so short keys cost
+ *       nothing extra.
+ *   <li>A <em>leaf link</em> represents the only longer key that starts with its chunk, and holds
+ *       the value. The rest of the key is in a separate row, which need not be read to count keys.
+ *   <li>A <em>branch link</em> represents all longer keys that start with its chunk. They continue
+ *       in a child node, which is named by the hash of the link.
+ * </ul>
+ *
+ * <p>A link's name is its chunk followed by a zero byte, so the link sorts where its keys belong.
+ * An operation accesses at most a few rows per chunk of its key, regardless of the number of keys.
  */
 final class LongKeyMap {
   static final int CHUNK_BYTES = 1024;
@@ -63,7 +80,8 @@ final class LongKeyMap {
   }
 
   /**
-   * Turns a trie leaf into a chain of branches, one for each chunk that the leaf's key has in common with a new key, and inserts both keys below them.
+   * Turns a trie leaf into a chain of branches, one for each chunk that the leaf's key has in
+   * common with a new key, and inserts both keys below them.
    */
   private void split(byte[] leaf, byte[] oldRest, byte[] oldValue, byte[] rest, byte[] value) {
     byte[] node = child(leaf);
@@ -120,7 +138,8 @@ final class LongKeyMap {
   }
 
   /**
-   * Returns the name of the row in a trie node that holds the chunk of {@code key} at {@code offset}. A zero byte is appended if the key continues after that chunk.
+   * Returns the name of the row in a trie node that holds the chunk of {@code key} at {@code
+   * offset}. A zero byte is appended if the key continues after that chunk.
    */
   private static byte[] rowName(byte[] node, byte[] key, int offset) {
     int length = Math.min(CHUNK_BYTES, key.length - offset);
@@ -131,7 +150,10 @@ final class LongKeyMap {
   }
 
   /**
-   * Returns the name of the data that a link in the trie points to: the child node of a branch link, or the row with the rest of a leaf link's key. The name contains a hash of the link. The object's {@linkplain StoredObject#generation generation} is not hashed, so a copy of the object needs no new hashes.
+   * Returns the name of the data that a link in the trie points to: the child node of a branch
+   * link, or the row with the rest of a leaf link's key. The name contains a hash of the link. The
+   * object's {@linkplain StoredObject#generation generation} is not hashed, so a copy of the object
+   * needs no new hashes.
    */
   private byte[] child(byte[] link) {
     byte[] withoutGeneration = link.clone();

@@ -60,7 +60,8 @@ public final class ObjectStore {
   }
 
   /**
-   * Returns a counter that increases with each change, including changes that are rolled back later.
+   * Returns a counter that increases with each change, including changes that are rolled back
+   * later.
    */
   public long changes() {
     return rows.lastChange();
@@ -120,7 +121,9 @@ public final class ObjectStore {
   }
 
   /**
-   * Runs {@code work} and rolls back its changes if it throws. Calls may be nested. Expired objects that {@code work} deleted are not restored, because the failure may have depended on their absence.
+   * Runs {@code work} and rolls back its changes if it throws. Calls may be nested. Expired objects
+   * that {@code work} deleted are not restored, because the failure may have depended on their
+   * absence.
    */
   public <T> T atomically(Supplier<T> work) {
     int endedBefore = ended.size();
@@ -362,7 +365,9 @@ public final class ObjectStore {
   }
 
   /**
-   * Gives the value or field that was just written the dot and modification time that it had in a backup. When a field is restored, its enclosing map, set or list keeps its new dot, because a partly restored object is a state that no client has seen before.
+   * Gives the value or field that was just written the dot and modification time that it had in a
+   * backup. When a field is restored, its enclosing map, set or list keeps its new dot, because a
+   * partly restored object is a state that no client has seen before.
    */
   public void restoreVersion(Key key, Dot dot, long millis) {
     StoredObject object = find(key.object());
@@ -422,9 +427,7 @@ public final class ObjectStore {
     }
   }
 
-  /**
-   * Like {@link #replace}, but does not wake the clients that are blocked on the key.
-   */
+  /** Like {@link #replace}, but does not wake the clients that are blocked on the key. */
   void replaceWithoutWaking(StoredObject before, StoredObject after) {
     boolean wasChanged = changed.contains(after.key());
     replace(before, after);

@@ -31,7 +31,8 @@ public enum ObjectType {
   }
 
   /**
-   * Returns the {@link PartKind} in the keys of this type's fields or elements, or null for a plain value.
+   * Returns the {@link PartKind} in the keys of this type's fields or elements, or null for a plain
+   * value.
    */
   public PartKind part() {
     return part;

@@ -19,7 +19,10 @@ final class RandomRow {
   private RandomRow() {}
 
   /**
-   * Picks one of the {@link #WINDOW_ROWS} rows that follow a random starting row, wrapping around at the end. With at most that many rows, the choice is exactly uniform. With more, no row has a probability above 1 / {@link #WINDOW_ROWS}, however the row names are distributed.
+   * Picks one of the {@link #WINDOW_ROWS} rows that follow a random starting row, wrapping around
+   * at the end. With at most that many rows, the choice is exactly uniform. With more, no row has a
+   * probability above 1 / {@link #WINDOW_ROWS}, however the row names are distributed.
+   *
    * @param count the number of rows with the prefix
    * @return null if there are no such rows
    */
@@ -37,7 +40,9 @@ final class RandomRow {
   }
 
   /**
-   * Picks a starting row by building its name from left to right. Wherever the remaining row names differ, the next byte is chosen at random. The choice is uniform for evenly distributed names, such as names that end in numbers or random letters.
+   * Picks a starting row by building its name from left to right. Wherever the remaining row names
+   * differ, the next byte is chosen at random. The choice is uniform for evenly distributed names,
+   * such as names that end in numbers or random letters.
    */
   private static Row randomStart(Rows rows, byte[] prefix, RandomGenerator random) {
     byte[] at = prefix;

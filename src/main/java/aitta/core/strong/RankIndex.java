@@ -8,7 +8,13 @@ import aitta.core.strong.row.Transaction;
 import java.util.Iterator;
 
 /**
- * Finds ranks in a large sorted set without reading all preceding members. The index divides the set into consecutive segments and stores the number of members in each. With a million members, a lookup reads about 2,000 rows. <p>A member's <em>position</em> is its {@linkplain StoredSortedSet#position key in the score index}. Each segment starts at a position and extends to the start of the next segment. The first segment starts at the empty byte string.
+ * Finds ranks in a large sorted set without reading all preceding members. The index divides the
+ * set into consecutive segments and stores the number of members in each. With a million members, a
+ * lookup reads about 2,000 rows.
+ *
+ * <p>A member's <em>position</em> is its {@linkplain StoredSortedSet#position key in the score
+ * index}. Each segment starts at a position and extends to the start of the next segment. The first
+ * segment starts at the empty byte string.
  */
 final class RankIndex {
   /** Maximum number of members in a segment. A sorted set that was never larger has no segments. */
@@ -62,9 +68,7 @@ final class RankIndex {
     }
   }
 
-  /**
-   * Counts the members that sort before the given key of the score index.
-   */
+  /** Counts the members that sort before the given key of the score index. */
   long before(byte[] position) {
     long rank = 0;
     Entry last = null;
@@ -79,7 +83,8 @@ final class RankIndex {
   }
 
   /**
-   * Returns the score index key of the member with the given rank. The rank must be less than the number of members.
+   * Returns the score index key of the member with the given rank. The rank must be less than the
+   * number of members.
    */
   byte[] at(long rank) {
     long left = rank;

@@ -9,12 +9,13 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
 /**
- * Stores the replies that deduplicate retried writes. A node retries a write after a failover, because it cannot know whether the old leader committed it. The last reply is kept for each of the node's request slots ({@link DedupId}). Several slots are packed into one database row and most replies are short, so this costs about four bytes per write under load.
+ * Stores the replies that deduplicate retried writes. A node retries a write after a failover,
+ * because it cannot know whether the old leader committed it. The last reply is kept for each of
+ * the node's request slots ({@link DedupId}). Several slots are packed into one database row and
+ * most replies are short, so this costs about four bytes per write under load.
  */
 public final class RetryReplies {
-  /**
-   * A placeholder that means that the write was applied, but its reply was too long to store.
-   */
+  /** A placeholder that means that the write was applied, but its reply was too long to store. */
   public static final byte[] FORGOTTEN = new byte[0];
 
   /**
@@ -30,7 +31,8 @@ public final class RetryReplies {
   public static final int MAX_STORED_BYTES = 2 << 20;
 
   /**
-   * Maximum length of a reply that is stored in one row with the replies of other request slots. A longer reply gets its own row, so that the combined rows stay small.
+   * Maximum length of a reply that is stored in one row with the replies of other request slots. A
+   * longer reply gets its own row, so that the combined rows stay small.
    */
   private static final int MAX_SHARED_BYTES = 100;
 

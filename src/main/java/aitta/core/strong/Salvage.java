@@ -16,7 +16,12 @@ import java.util.List;
 import java.util.function.Predicate;
 
 /**
- * Copies the readable objects out of a damaged database table and rebuilds their indexes. Each object is copied completely or not at all. <p>A scan stops at the first unreadable row. To find as many keys as possible, both the object rows and the change index are scanned from both ends. Objects that are already in the copy are skipped, so an interrupted salvage can be restarted. Not thread-safe.
+ * Copies the readable objects out of a damaged database table and rebuilds their indexes. Each
+ * object is copied completely or not at all.
+ *
+ * <p>A scan stops at the first unreadable row. To find as many keys as possible, both the object
+ * rows and the change index are scanned from both ends. Objects that are already in the copy are
+ * skipped, so an interrupted salvage can be restarted. Not thread-safe.
  */
 public final class Salvage {
   private static final int BATCH_STEPS = 1_000;

@@ -79,7 +79,13 @@ public final class SavedObjects {
   }
 
   /**
-   * Exports an object so that its states from different incremental backups can be merged. <p>The object's own key is visited first, even if the object is a collection or was deleted. The causal contexts of the object and of all its fields contain the id of the object's last change. If a field from an earlier backup has a lower id than its object, that field has since been deleted.
+   * Exports an object so that its states from different incremental backups can be merged.
+   *
+   * <p>The object's own key is visited first, even if the object is a collection or was deleted.
+   * The causal contexts of the object and of all its fields contain the id of the object's last
+   * change. If a field from an earlier backup has a lower id than its object, that field has since
+   * been deleted.
+   *
    * @param object the key of a changed object; see {@link ChangeIndex}
    */
   public static <E extends Exception> void visitForJoin(Rows rows, Key object, Visitor<E> visitor)
@@ -121,7 +127,9 @@ public final class SavedObjects {
   }
 
   /**
-   * Returns the newer of two states that {@link #visitForJoin} exported for the same key. {@link Siblings#join} cannot be used, because different states may have the same dot: a list element keeps its dot when its index changes, and a field keeps its dot when the expiry changes.
+   * Returns the newer of two states that {@link #visitForJoin} exported for the same key. {@link
+   * Siblings#join} cannot be used, because different states may have the same dot: a list element
+   * keeps its dot when its index changes, and a field keeps its dot when the expiry changes.
    */
   public static Siblings newer(Siblings one, Siblings other) {
     return lastChange(one) > lastChange(other) ? one : other;

@@ -11,11 +11,19 @@ import java.util.SortedSet;
 import java.util.stream.LongStream;
 
 /**
- * A list whose elements are indexed from 0. The object is created with its first element and deleted with its last. Unless stated otherwise, a call reads and writes only a few rows, regardless of the list's length. <p>Each element is stored in a row that is named by a 64-bit number, its <em>position</em>. Positions are contiguous, and the object stores the position of the first element. No call therefore has to search for the head or tail, which would scan the deleted rows of all elements popped earlier.
+ * A list whose elements are indexed from 0. The object is created with its first element and
+ * deleted with its last. Unless stated otherwise, a call reads and writes only a few rows,
+ * regardless of the list's length.
+ *
+ * <p>Each element is stored in a row that is named by a 64-bit number, its <em>position</em>.
+ * Positions are contiguous, and the object stores the position of the first element. No call
+ * therefore has to search for the head or tail, which would scan the deleted rows of all elements
+ * popped earlier.
  */
 public final class StoredList {
   /**
-   * The number that names the row of a new list's first element. It leaves room for 2^62 elements on either side.
+   * The number that names the row of a new list's first element. It leaves room for 2^62 elements
+   * on either side.
    */
   private static final long START = 1L << 62;
 
@@ -272,7 +280,8 @@ public final class StoredList {
   }
 
   /**
-   * Converts the number that names an element's row into the element's index in the list. Both are encoded as 8 bytes.
+   * Converts the number that names an element's row into the element's index in the list. Both are
+   * encoded as 8 bytes.
    */
   static byte[] indexOf(StoredObject list, byte[] position) {
     return encoded(ByteBuffer.wrap(position).getLong() - first(list));

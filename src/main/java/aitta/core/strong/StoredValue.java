@@ -57,7 +57,9 @@ public record StoredValue(
     long counter = in.getVarint();
     in.endRecord();
     if (change < 1 || counter < 0) {
-      throw new MalformedException("invalid stored value: the change id must be positive and the counter must not be negative (change=%s, counter=%s)".formatted(change, counter));
+      throw new MalformedException(
+          "invalid stored value: the change id must be positive and the counter must not be negative (change=%s, counter=%s)"
+              .formatted(change, counter));
     }
     Dot dot = new Dot(writer, counter == 0 ? change : counter);
     return new StoredValue(

@@ -90,7 +90,9 @@ public final class Context {
   }
 
   /**
-   * Returns whether this context contains everything in {@code other}. A vector entry of {@code other} is never considered covered by single dots, because it is unknown which counters the writer has used for this key.
+   * Returns whether this context contains everything in {@code other}. A vector entry of {@code
+   * other} is never considered covered by single dots, because it is unknown which counters the
+   * writer has used for this key.
    */
   public boolean covers(Context other) {
     if (this == other) {

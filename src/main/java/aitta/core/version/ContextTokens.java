@@ -68,7 +68,11 @@ public final class ContextTokens {
   public ClientContext decode(Key key, String text) throws InvalidContextException {
     if (text.length() > maxCharacters) {
       throw new InvalidContextException(
-          "the context has " + text.length() + " characters; at most " + maxCharacters + " are allowed");
+          "the context has "
+              + text.length()
+              + " characters; at most "
+              + maxCharacters
+              + " are allowed");
     }
     byte[] bytes;
     try {
@@ -91,7 +95,8 @@ public final class ContextTokens {
         return read(content);
       }
     }
-    throw new InvalidContextException("the context is damaged, or was issued for another key or another store");
+    throw new InvalidContextException(
+        "the context is damaged, or was issued for another key or another store");
   }
 
   private static String text(byte[] bytes) {
@@ -131,9 +136,7 @@ public final class ContextTokens {
     mac.update(name);
   }
 
-  /**
-   * Thrown when a context token is corrupt, or was not issued by this cluster for this key.
-   */
+  /** Thrown when a context token is corrupt, or was not issued by this cluster for this key. */
   public static final class InvalidContextException extends Exception {
 
     public InvalidContextException(String message) {

@@ -22,7 +22,8 @@ public record Digest(Context context, List<Dot> dots, Newest newest) {
   }
 
   /**
-   * Returns whether this replica is at least as up to date as the one that {@code other} describes, so that merging the other replica's siblings would change nothing.
+   * Returns whether this replica is at least as up to date as the one that {@code other} describes,
+   * so that merging the other replica's siblings would change nothing.
    */
   public boolean includes(Digest other) {
     if (!newest.isAtLeast(other.newest) || !context.covers(other.context)) {

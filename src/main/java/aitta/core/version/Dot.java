@@ -8,14 +8,22 @@ import java.util.List;
 import java.util.random.RandomGenerator;
 
 /**
- * The unique id of one write, consisting of a writer id and a counter. Preguiça et al., <em>Dotted Version Vectors</em>, 2012, section 4. <p>A replica uses one counter for all its keys, so the counters of one key have gaps. A dot is never reused, because a replica draws a new writer id whenever it restarts, and a Raft leader draws one for each term.
+ * The unique id of one write, consisting of a writer id and a counter. Preguiça et al., <em>Dotted
+ * Version Vectors</em>, 2012, section 4.
+ *
+ * <p>A replica uses one counter for all its keys, so the counters of one key have gaps. A dot is
+ * never reused, because a replica draws a new writer id whenever it restarts, and a Raft leader
+ * draws one for each term.
+ *
  * @param writer 64 random bits, or {@link #DECIDED}
  * @param counter the writer's sequence number, starting at 1
  */
 public record Dot(long writer, long counter) implements Comparable<Dot> {
 
   /**
-   * A reserved writer id for backups of strong buckets. The counter of such a dot is the id of a change in the range's Raft log. Clients never see this writer id, because change ids start over in a new cluster. Their versions carry the random writer id of a leader instead.
+   * A reserved writer id for backups of strong buckets. The counter of such a dot is the id of a
+   * change in the range's Raft log. Clients never see this writer id, because change ids start over
+   * in a new cluster. Their versions carry the random writer id of a leader instead.
    */
   public static final long DECIDED = 2;
 

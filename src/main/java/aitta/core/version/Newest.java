@@ -5,7 +5,14 @@ import aitta.core.codec.MalformedException;
 import aitta.core.codec.Output;
 
 /**
- * Identifies the newest last-write-wins ({@code latest}) version of a key that a replica has ever seen. Older last-write-wins versions are dropped. <p>This record is stored in {@link Siblings}, because the result of merges would otherwise depend on their order. For example, A writes a1, B later writes b1, and C replaces only b1. Without this record, a1 would survive if it were merged with C's state first, but not if it were merged with B's first.
+ * Identifies the newest last-write-wins ({@code latest}) version of a key that a replica has ever
+ * seen. Older last-write-wins versions are dropped.
+ *
+ * <p>This record is stored in {@link Siblings}, because the result of merges would otherwise depend
+ * on their order. For example, A writes a1, B later writes b1, and C replaces only b1. Without this
+ * record, a1 would survive if it were merged with C's state first, but not if it were merged with
+ * B's first.
+ *
  * @param timestamp the version's hybrid logical time, or 0 if there is no such version
  * @param dot the version's dot, which breaks ties, or null if there is no such version
  */

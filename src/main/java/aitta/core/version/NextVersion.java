@@ -12,7 +12,8 @@ public sealed interface NextVersion permits AssignedVersion, NextVersion.Rejecte
   record TooMany(int count, long bytes) implements Rejected {}
 
   /**
-   * The write's context names a version that this replica supposedly created, but the replica's counter has not reached that value.
+   * The write's context names a version that this replica supposedly created, but the replica's
+   * counter has not reached that value.
    */
   record NeverAssigned(long counter, long assigned) implements Rejected {}
 }

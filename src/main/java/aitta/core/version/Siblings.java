@@ -65,10 +65,15 @@ public record Siblings(Context context, List<Version> versions, Newest newest) {
   }
 
   /**
-   * Returns the state after a write. This state must include all earlier writes to the key by the same writer, because the new context covers all their dots.
-   * @param seen the context that the write supersedes, which may contain dots unknown to this replica
-   * @param version the new version, with the writer's next dot and a timestamp above those of all versions that {@code seen} covers
-   * @throws IllegalArgumentException if {@code version} would lose under last-write-wins to a superseded version, because neither version would then remain
+   * Returns the state after a write. This state must include all earlier writes to the key by the
+   * same writer, because the new context covers all their dots.
+   *
+   * @param seen the context that the write supersedes, which may contain dots unknown to this
+   *     replica
+   * @param version the new version, with the writer's next dot and a timestamp above those of all
+   *     versions that {@code seen} covers
+   * @throws IllegalArgumentException if {@code version} would lose under last-write-wins to a
+   *     superseded version, because neither version would then remain
    */
   public Siblings write(Context seen, Version version) {
     Newest after = version.latest() ? newest.max(Newest.of(version)) : newest;
@@ -93,7 +98,11 @@ public record Siblings(Context context, List<Version> versions, Newest newest) {
   }
 
   /**
-   * Drops the versions that another replica's digest shows to be superseded. <p>Nothing changes if the digest lists versions that are unknown here. Merging the digest's context would record those versions as already seen, so they would be discarded when their values arrive.
+   * Drops the versions that another replica's digest shows to be superseded.
+   *
+   * <p>Nothing changes if the digest lists versions that are unknown here. Merging the digest's
+   * context would record those versions as already seen, so they would be discarded when their
+   * values arrive.
    */
   public Siblings informedBy(Digest other) {
     Digest own = digest();
@@ -134,9 +143,7 @@ public record Siblings(Context context, List<Version> versions, Newest newest) {
     return versions.isEmpty() && context.isEmpty();
   }
 
-  /**
-   * Returns whether merging {@code other} into this state would change nothing.
-   */
+  /** Returns whether merging {@code other} into this state would change nothing. */
   public boolean includes(Siblings other) {
     return digest().includes(other.digest());
   }
@@ -149,7 +156,10 @@ public record Siblings(Context context, List<Version> versions, Newest newest) {
   }
 
   /**
-   * Returns the timestamp that a writer's next last-write-wins version must exceed in order to win against these siblings. That is normally their highest timestamp. It is one higher if the writer's previous version had the same timestamp as the winner and lost the tie-break by dot.
+   * Returns the timestamp that a writer's next last-write-wins version must exceed in order to win
+   * against these siblings. That is normally their highest timestamp. It is one higher if the
+   * writer's previous version had the same timestamp as the winner and lost the tie-break by dot.
+   *
    * @param written the writer's own siblings, which have already been merged into these
    */
   public long timestampToExceed(Siblings written) {
@@ -195,7 +205,9 @@ public record Siblings(Context context, List<Version> versions, Newest newest) {
   }
 
   /**
-   * Returns a context that covers all current versions but omits the writers of superseded versions. It has one entry per writer of a current version, regardless of how many writers the key has had.
+   * Returns a context that covers all current versions but omits the writers of superseded
+   * versions. It has one entry per writer of a current version, regardless of how many writers the
+   * key has had.
    */
   public ClientContext abbreviated() {
     Context shown = Context.EMPTY;

@@ -24,7 +24,9 @@ import java.util.List;
  *   varint   length of the value, followed by the value
  * </pre>
  *
- * <p>This format cannot be extended by appending fields, because an older node would drop them when it merges siblings. A change needs a new format number and a new {@link aitta.core.codec.FeatureLevel}.
+ * <p>This format cannot be extended by appending fields, because an older node would drop them when
+ * it merges siblings. A change needs a new format number and a new {@link
+ * aitta.core.codec.FeatureLevel}.
  */
 public final class SiblingsFormat {
   private static final int FORMAT = 3;

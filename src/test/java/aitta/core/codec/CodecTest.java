@@ -9,7 +9,8 @@ import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
 /**
- * Checks that reusing a thread's cached {@link Output} buffer never changes bytes that were returned earlier.
+ * Checks that reusing a thread's cached {@link Output} buffer never changes bytes that were
+ * returned earlier.
  */
 class CodecTest {
   @Test

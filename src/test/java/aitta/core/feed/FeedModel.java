@@ -7,7 +7,12 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /**
- * A model of the change feed of one range. The owners accept writes, run anti-entropy, lose journal events and garbage-collect tombstones. Meanwhile one client (the reader) follows the feed at any owner, even a stale one. <p>Everything else about a replica is omitted. The state of a key is a number, and the higher number wins. An odd number represents a delete.
+ * A model of the change feed of one range. The owners accept writes, run anti-entropy, lose journal
+ * events and garbage-collect tombstones. Meanwhile one client (the reader) follows the feed at any
+ * owner, even a stale one.
+ *
+ * <p>Everything else about a replica is omitted. The state of a key is a number, and the higher
+ * number wins. An odd number represents a delete.
  */
 final class FeedModel {
   /** Bugs that can be planted in the model. The search must detect each of them. */
@@ -165,7 +170,8 @@ final class FeedModel {
   }
 
   /**
-   * Appends an event to an owner's journal. The event also persists the owner's {@link KnownFeedPositions}.
+   * Appends an event to an owner's journal. The event also persists the owner's {@link
+   * KnownFeedPositions}.
    */
   private void append(int at, int forgotten, Consumer<Map<Integer, Row>> change) {
     Owner owner = owners[at];
@@ -228,7 +234,8 @@ final class FeedModel {
   }
 
   /**
-   * Brings two owners to the same round of tombstone garbage collection. An owner that is more than one round behind discards its data and starts from scratch.
+   * Brings two owners to the same round of tombstone garbage collection. An owner that is more than
+   * one round behind discards its data and starts from scratch.
    */
   private boolean catchUpForgetting(int one, int other) {
     int ahead = owners[one].now().forgotten() - owners[other].now().forgotten();
@@ -292,7 +299,8 @@ final class FeedModel {
   }
 
   /**
-   * Drops an owner's last journal event, as a power failure would. This step is allowed only if another owner has the same data, which is always true of acknowledged writes.
+   * Drops an owner's last journal event, as a power failure would. This step is allowed only if
+   * another owner has the same data, which is always true of acknowledged writes.
    */
   private boolean crash(int at) {
     List<Saved> events = owners[at].events();
@@ -326,7 +334,8 @@ final class FeedModel {
   }
 
   /**
-   * Wipes an owner's disk. This step is not allowed if the disk holds the only copy of a change that the feed client has received, because a feed cannot retract a change.
+   * Wipes an owner's disk. This step is not allowed if the disk holds the only copy of a change
+   * that the feed client has received, because a feed cannot retract a change.
    */
   private boolean loseOnlyDisk(int at) {
     boolean isUntold =
@@ -374,7 +383,8 @@ final class FeedModel {
   // ---- Actions of the change feed client
 
   /**
-   * Gives the feed client a snapshot of an owner's current data, and lets it follow only later changes.
+   * Gives the feed client a snapshot of an owner's current data, and lets it follow only later
+   * changes.
    */
   private boolean follow(int at) {
     position = owners[at].places().resumePosition(BUCKET, FeedPosition.NOW, owners[at].next());
@@ -414,7 +424,9 @@ final class FeedModel {
   }
 
   /**
-   * Lets all owners converge, reads the feed of owner {@code last} to the end, and compares the keys that the client has received with that owner's keys.
+   * Lets all owners converge, reads the feed of owner {@code last} to the end, and compares the
+   * keys that the client has received with that owner's keys.
+   *
    * @return a description of the first difference, or an empty string if there is none
    */
   String wrong(int last) {
@@ -441,7 +453,8 @@ final class FeedModel {
       int known = rest.delivered.getOrDefault(key, 0);
       boolean isRight = state == known || isGone(state) && isGone(known);
       if (!isRight) {
-        return "key %s has state %s on owner %s, but the client has state %s".formatted(key, state, last, known);
+        return "key %s has state %s on owner %s, but the client has state %s"
+            .formatted(key, state, last, known);
       }
     }
     return "";

@@ -69,8 +69,7 @@ class KnownFeedPositionsTest {
     assertThat(begun).isEqualTo(new FeedPosition(OWN, 0, 100));
     assertThat(known.resumePosition(BARN, begun.movedTo(20), 120))
         .isEqualTo(new FeedPosition(OWN, 20, 100));
-    assertThat(
-            known.withCollectedTombstone(BARN, 110).resumePosition(BARN, begun.movedTo(20), 120))
+    assertThat(known.withCollectedTombstone(BARN, 110).resumePosition(BARN, begun.movedTo(20), 120))
         .isNull();
     assertThat(begun.movedTo(100)).isEqualTo(new FeedPosition(OWN, 100));
     assertThat(known.resumePosition(BARN, new FeedPosition(OWN, 50), 100)).isNull();

@@ -17,7 +17,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * Searches for histories in which a change feed client silently misses a change. In each history, owners write, crash and garbage-collect tombstones while the client switches between them.
+ * Searches for histories in which a change feed client silently misses a change. In each history,
+ * owners write, crash and garbage-collect tombstones while the client switches between them.
  */
 class ReaderSearchTest {
   private static final int STATES = Integer.getInteger("aitta.feed.states", 20_000);

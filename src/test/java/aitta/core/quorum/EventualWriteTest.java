@@ -38,7 +38,8 @@ class EventualWriteTest {
       ClientContext.of(Context.ofDot(new Dot(2, 1)));
 
   /**
-   * The expected request for a follow-up version. That version supersedes A1 and the version of the earlier attempt, and its timestamp must exceed 7.
+   * The expected request for a follow-up version. That version supersedes A1 and the version of the
+   * earlier attempt, and its timestamp must exceed 7.
    */
   private static final WriteStep NEWER_ATTEMPT =
       new WriteStep.Assign(new ClientContext(EARLIER_ATTEMPT.context().with(A1.dot()), 7));
@@ -92,7 +93,8 @@ class EventualWriteTest {
   }
 
   /**
-   * Returns a strict delete that has sent its first version. No owner responded when the delete read the causal context.
+   * Returns a strict delete that has sent its first version. No owner responded when the delete
+   * read the causal context.
    */
   private static EventualWrite deleteWithoutQuorum(boolean latest) {
     EventualWrite delete =
@@ -143,7 +145,8 @@ class EventualWriteTest {
   }
 
   /**
-   * Owner a has missed version b1, which owners b and c hold. The first version that a assigns therefore does not supersede b1.
+   * Owner a has missed version b1, which owners b and c hold. The first version that a assigns
+   * therefore does not supersede b1.
    */
   @Test
   void overwriteAssignsASecondVersionWhenOwnersReportSiblings() {
@@ -193,7 +196,8 @@ class EventualWriteTest {
   }
 
   /**
-   * Owner b has a version that was written before the bucket switched to last-write-wins. A higher timestamp does not replace such a version; only a causal context does.
+   * Owner b has a version that was written before the bucket switched to last-write-wins. A higher
+   * timestamp does not replace such a version; only a causal context does.
    */
   @Test
   void lastWriteWinsWriteReadsContextOnlyIfAnOwnerReportsASibling() {
@@ -227,7 +231,9 @@ class EventualWriteTest {
   }
 
   /**
-   * The first attempt ran on owner b and may have superseded versions that owner a never saw. Owner b no longer reports those as siblings, so owner a must read the causal context before it writes.
+   * The first attempt ran on owner b and may have superseded versions that owner a never saw. Owner
+   * b no longer reports those as siblings, so owner a must read the causal context before it
+   * writes.
    */
   @Test
   void overwriteRetriedOnASecondOwnerReadsTheContextFirst() {

@@ -83,7 +83,8 @@ class ReadRoundTest {
   }
 
   /**
-   * Read repair must not resurrect deleted versions whose tombstones were garbage-collected while the lagging replica was down.
+   * Read repair must not resurrect deleted versions whose tombstones were garbage-collected while
+   * the lagging replica was down.
    */
   @Test
   void readRepairSkipsVersionsKnownOnlyToAReplicaThatIsCatchingUp() {
@@ -101,7 +102,8 @@ class ReadRoundTest {
   }
 
   /**
-   * A version that only the lagging replica has may have been deleted, and its tombstone already garbage-collected on the other owners.
+   * A version that only the lagging replica has may have been deleted, and its tombstone already
+   * garbage-collected on the other owners.
    */
   @Test
   void ignoresAReplicaThatIsCatchingUpWhenEnoughOtherOwnersRespond() {
@@ -222,7 +224,9 @@ class ReadRoundTest {
   @Test
   void fallbackNodesCountWhileOwnersAreDown() {
     ReadRound round = round(2, nodes("a"), nodes("b", "c"), nodes("x"));
-    assertThat(requests(round)).extracting(ReplicaRequest::node).containsExactly(node("a"), node("x"));
+    assertThat(requests(round))
+        .extracting(ReplicaRequest::node)
+        .containsExactly(node("a"), node("x"));
     round.replied(node("a"), OLD, true);
     round.replied(node("x"), NEW, true);
     assertThat(round.step()).isEqualTo(new Respond(NEW, 2, nodes("a")));
@@ -251,7 +255,9 @@ class ReadRoundTest {
   @Test
   void asksUnreachableOwnersOnlyAsALastResort() {
     ReadRound round = round(2, nodes("a"), nodes("b", "c"), List.of());
-    assertThat(requests(round)).extracting(ReplicaRequest::node).containsExactly(node("a"), node("b"));
+    assertThat(requests(round))
+        .extracting(ReplicaRequest::node)
+        .containsExactly(node("a"), node("b"));
     round.replied(node("a"), NEW, true);
     assertThat(requests(round)).isEmpty();
     round.slow();

@@ -251,7 +251,8 @@ class WriteRoundTest {
   }
 
   /**
-   * Feeds random replies and timeouts to a round. The round must count exactly the durable copies. It must report that it is settled if and only if every owner has the version or a stored hint.
+   * Feeds random replies and timeouts to a round. The round must count exactly the durable copies.
+   * It must report that it is settled if and only if every owner has the version or a stored hint.
    */
   @ParameterizedTest
   @ValueSource(longs = {11, 12, 13, 14})

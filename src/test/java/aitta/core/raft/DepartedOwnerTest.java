@@ -30,7 +30,8 @@ class DepartedOwnerTest {
   private long wakeAt;
 
   /**
-   * A and C may have committed entries while B was partitioned from them, so the empty logs of B and D prove nothing.
+   * A and C may have committed entries while B was partitioned from them, so the empty logs of B
+   * and D prove nothing.
    */
   @Test
   void ownersWithEmptyLogsDoNotElectALeaderByThemselves() {

@@ -1,7 +1,8 @@
 package aitta.core.raft;
 
 /**
- * Hooks for injecting a deliberate bug into a Raft replica, its storage or a client. This base class injects no bug.
+ * Hooks for injecting a deliberate bug into a Raft replica, its storage or a client. This base
+ * class injects no bug.
  */
 class Flaw {
   static final Flaw NONE = new Flaw();

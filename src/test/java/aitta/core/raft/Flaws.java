@@ -111,7 +111,11 @@ final class Flaws {
                         message.epoch(),
                         message.term(),
                         new Message.RecoveryResponse(
-                            response.id(), response.newest(), response.has(), false, response.isLost())))
+                            response.id(),
+                            response.newest(),
+                            response.has(),
+                            false,
+                            response.isLost())))
                 : sending);
       }
       return new Effects(

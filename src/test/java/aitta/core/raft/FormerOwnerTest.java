@@ -41,9 +41,7 @@ class FormerOwnerTest {
         .containsExactly(new Effects.FetchSnapshot(A));
   }
 
-  /**
-   * Replicas ignore messages from a non-owner, so a search for the leader would never end.
-   */
+  /** Replicas ignore messages from a non-owner, so a search for the leader would never end. */
   @Test
   void doesNotSearchForALeaderWhileItIsNotAnOwner() {
     start(new Members(17, List.of(A), List.of(A)));

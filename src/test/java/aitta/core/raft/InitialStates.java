@@ -53,8 +53,11 @@ final class InitialStates {
   }
 
   /**
-   * Returns a cluster in the middle of a reconfiguration. A leads {A,B,C}, B has missed an entry, and D replaces C.
-   * @param isDecided if false, the entry is still in flight to C. If true, A and C have committed it, and E then also replaces A if the protocol allows that
+   * Returns a cluster in the middle of a reconfiguration. A leads {A,B,C}, B has missed an entry,
+   * and D replaces C.
+   *
+   * @param isDecided if false, the entry is still in flight to C. If true, A and C have committed
+   *     it, and E then also replaces A if the protocol allows that
    */
   static RaftModel newOwners(boolean isDecided, Flaw flaw, RandomGenerator random) {
     RaftModel world = lead(begin(3, 5, flaw, random));

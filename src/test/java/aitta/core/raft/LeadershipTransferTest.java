@@ -57,7 +57,8 @@ class LeadershipTransferTest {
   }
 
   /**
-   * A has lost its data. B and D responded to its recovery request before the new epoch had an entry, so A also needed a response from C. But C has since left the cluster.
+   * A has lost its data. B and D responded to its recovery request before the new epoch had an
+   * entry, so A also needed a response from C. But C has since left the cluster.
    */
   @Test
   void replicaThatLostItsDataRecoversFromTheLeaderWithoutTheFormerOwner() {

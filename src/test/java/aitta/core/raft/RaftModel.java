@@ -123,9 +123,7 @@ final class RaftModel {
     return node.value().charAt(0) - 'A';
   }
 
-  /**
-   * Returns whether the node is running, has not lost data, and has finished recovery.
-   */
+  /** Returns whether the node is running, has not lost data, and has finished recovery. */
   boolean isSound(int node) {
     return logs[node] != null
         && logs[node].canLead()
@@ -161,9 +159,7 @@ final class RaftModel {
     };
   }
 
-  /**
-   * Returns whether the node is a former owner that has discarded its state machine.
-   */
+  /** Returns whether the node is a former owner that has discarded its state machine. */
   private boolean hasLeft(int node) {
     return !newest.owners().contains(name(node))
         && disks[node].state().epoch() == newest.epoch()
@@ -227,7 +223,8 @@ final class RaftModel {
   }
 
   /**
-   * Restarts a node from a backup of its disk. The disk is flagged as possibly stale, unless every peer can detect the loss from the votes and acknowledgements that it has recorded.
+   * Restarts a node from a backup of its disk. The disk is flagged as possibly stale, unless every
+   * peer can detect the loss from the votes and acknowledgements that it has recorded.
    */
   private void restoreDisk(int node) {
     stop(node);
@@ -307,7 +304,8 @@ final class RaftModel {
 
   private void start(int node) {
     int number = ++starts;
-    RandomGenerator nodeRandom = () -> random.nextLong() ^ number; // each start draws different numbers
+    RandomGenerator nodeRandom =
+        () -> random.nextLong() ^ number; // each start draws different numbers
     copying[node] = -1;
     StoredLog disk = flaw.found(this, disks[node]);
     logs[node] = new RaftProtocol(name(node), flaw.learnt(known[node]), disk.saved(), nodeRandom);
@@ -356,7 +354,8 @@ final class RaftModel {
       reads.removeIf(read -> read.node() == node && read.number() <= not.number());
     } else if (notification instanceof Effects.FetchSnapshot from) {
       copying[node] = number(from.leader());
-    } else if (notification instanceof Effects.ProposalRejected not && not.at().equals(proposed[node])
+    } else if (notification instanceof Effects.ProposalRejected not
+            && not.at().equals(proposed[node])
         || notification instanceof Effects.ProposalUncertain) {
       if (flaw.isSentAgain(notification)) {
         unsent.add(contents[node]);

@@ -55,7 +55,11 @@ final class RaftSafetyChecker {
     int index = (int) entry.at().index();
     expect(index <= chain.size() + 1, "%s was applied before %s", entry, chain.size() + 1);
     if (index <= chain.size()) {
-      expect(chain.get(index - 1).equals(entry), "%s was applied where another replica applied %s", entry, chain.get(index - 1));
+      expect(
+          chain.get(index - 1).equals(entry),
+          "%s was applied where another replica applied %s",
+          entry,
+          chain.get(index - 1));
       return;
     }
     Position read = shown.getOrDefault(entry.at().index(), entry.at());
@@ -108,7 +112,8 @@ final class RaftSafetyChecker {
     long low = Math.max(one.base().index(), other.base().index());
     for (long i = Math.min(one.lastIndex(), other.lastIndex()); i >= low; i--) {
       boolean matches = one.at(i).equals(other.at(i));
-      expect(matches || !isSame, "logs %s and %s differ at index %s but match later", one, other, i);
+      expect(
+          matches || !isSame, "logs %s and %s differ at index %s but match later", one, other, i);
       isSame |= matches;
     }
   }

@@ -12,7 +12,9 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 /**
- * Tests {@link RaftProtocol#isReplicated}, which determines whether a leader may discard its damaged state machine. A has committed nine entries with C, which is no longer an owner. B, if it is an owner, has six entries. A restarts and is elected.
+ * Tests {@link RaftProtocol#isReplicated}, which determines whether a leader may discard its
+ * damaged state machine. A has committed nine entries with C, which is no longer an owner. B, if it
+ * is an owner, has six entries. A restarts and is elected.
  */
 class ReplicatedTest {
   private static final NodeId A = new NodeId("a");

@@ -5,9 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/**
- * An in-memory model of the Raft state on a replica's disk.
- */
+/** An in-memory model of the Raft state on a replica's disk. */
 record StoredLog(
     HardState state,
     Position base,

@@ -102,7 +102,8 @@ final class TranscriptInterpreter {
         yield restart(node, disks.get(node));
       }
       case "loses" -> restart(node, StoredLog.LOST);
-      case "copies" -> input(node, new Fact.SnapshotInstalled(logs.get(new NodeId(last)).applied()));
+      case "copies" ->
+          input(node, new Fact.SnapshotInstalled(logs.get(new NodeId(last)).applied()));
       case "replaces" -> replace(node, new NodeId(last));
       case "leaves" -> leave(node);
       case "gives" -> input(node, Fact.Signal.HAND_OVER);

@@ -70,7 +70,8 @@ record PlacementCase(
   }
 
   /**
-   * Returns whether any placement can satisfy both the nodes' load bounds and the zone constraints. This uses Hall's theorem as a shortcut, which is tested against {@link MaxFlowReference}.
+   * Returns whether any placement can satisfy both the nodes' load bounds and the zone constraints.
+   * This uses Hall's theorem as a shortcut, which is tested against {@link MaxFlowReference}.
    */
   boolean boundsCanBeKept() {
     int[] bounds = bounds();

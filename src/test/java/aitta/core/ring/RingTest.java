@@ -114,7 +114,8 @@ class RingTest {
   }
 
   /**
-   * Two nodes were allowed to leave concurrently, because neither decision took the other into account.
+   * Two nodes were allowed to leave concurrently, because neither decision took the other into
+   * account.
    */
   @Test
   void leavingNodeKeepsItsRangesWhileFewerThanNNodesWouldRemain() {

@@ -76,9 +76,7 @@ class ChangeIndexTest {
     return ChangeIndex.places(decided).highestFloor();
   }
 
-  /**
-   * An entry is lost in a rollback, and the new leader's first entry reuses its log index.
-   */
+  /** An entry is lost in a rollback, and the new leader's first entry reuses its log index. */
   @Test
   void feedPositionAfterALostLogEntryIsInvalid() {
     lead(7);

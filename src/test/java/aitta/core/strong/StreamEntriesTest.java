@@ -36,7 +36,8 @@ class StreamEntriesTest {
   }
 
   /**
-   * The cost must also stay constant after many entries were trimmed. It would grow if finding the first entry required a scan over the deleted rows.
+   * The cost must also stay constant after many entries were trimmed. It would grow if finding the
+   * first entry required a scan over the deleted rows.
    */
   @Test
   void appendAndTrimCostDoesNotGrowWithStreamLength() {

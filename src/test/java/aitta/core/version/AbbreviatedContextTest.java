@@ -110,7 +110,9 @@ class AbbreviatedContextTest {
   }
 
   /**
-   * The owners restart one at a time. Each restarted owner has missed the previous write and coordinates the next write. The client sends the context token from either the previous write or a read.
+   * The owners restart one at a time. Each restarted owner has missed the previous write and
+   * coordinates the next write. The client sends the context token from either the previous write
+   * or a read.
    */
   @ParameterizedTest
   @ValueSource(booleans = {false, true})

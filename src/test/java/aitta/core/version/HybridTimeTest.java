@@ -24,7 +24,9 @@ class HybridTimeTest {
       assertThat(next).isGreaterThan(last);
       last = next;
     }
-    assertThat(HybridTime.millis(last)).as("the hybrid clock stays close to the wall clock").isBetween(NOW, NOW + 20);
+    assertThat(HybridTime.millis(last))
+        .as("the hybrid clock stays close to the wall clock")
+        .isBetween(NOW, NOW + 20);
   }
 
   @Test

@@ -24,7 +24,8 @@ import java.util.stream.Stream;
  */
 final class ReachableStates {
   /**
-   * The situations that the generated histories must include, so that a test can verify the generator's coverage.
+   * The situations that the generated histories must include, so that a test can verify the
+   * generator's coverage.
    */
   enum Case {
     OVERWRITE,
@@ -53,7 +54,8 @@ final class ReachableStates {
   private record Token(ClientContext seen, Case origin) {}
 
   /**
-   * A version that an owner has assigned for a forwarded write but not stored yet. The owner is waiting for the forwarding node to confirm the write.
+   * A version that an owner has assigned for a forwarded write but not stored yet. The owner is
+   * waiting for the forwarding node to confirm the write.
    */
   private record Prepared(Request.Write write, AssignedVersion version) {}
 
@@ -226,7 +228,8 @@ final class ReachableStates {
   }
 
   /**
-   * Garbage-collects a tombstone. Unlike the production code, this method does not wait for the other owners.
+   * Garbage-collects a tombstone. Unlike the production code, this method does not wait for the
+   * other owners.
    */
   private void collectTombstone(Owner owner) {
     if (!owner.held.isEmpty() && !owner.held.hasLive(now)) {

@@ -5,6 +5,7 @@ import java.util.Set;
 
 /**
  * A slow but simple reference model of {@link Siblings}, built from grow-only sets of dots.
+ *
  * @param known every dot ever seen
  * @param removed the dots that a write has superseded
  * @param met the dots of all last-write-wins versions that this state has ever held

@@ -17,7 +17,11 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * Reads pages of the fields of an object, in each {@link PartOrder}. <p>A page boundary contains a field's {@linkplain FieldNames sort key} instead of its full name, so that it fits into a URL. In score order, a boundary consists of the encoded score followed by the sort key. Descending order inverts only the bits of the score.
+ * Reads pages of the fields of an object, in each {@link PartOrder}.
+ *
+ * <p>A page boundary contains a field's {@linkplain FieldNames sort key} instead of its full name,
+ * so that it fits into a URL. In score order, a boundary consists of the encoded score followed by
+ * the sort key. Descending order inverts only the bits of the score.
  */
 final class FieldPages {
   private static final byte[] NOTHING = new byte[0];
@@ -90,8 +94,13 @@ final class FieldPages {
   }
 
   /**
-   * Converts a page boundary into a bound for the score index. A boundary contains only the {@linkplain FieldNames sort key} of a long member name, whereas the index needs the full name. If that member has been removed, the bound widens to all members with the same score and name prefix. The next page may then repeat some members, but misses none.
-   * @param isLower whether the result is a lower bound, which sorts directly after the member; an upper bound equals the member's index key
+   * Converts a page boundary into a bound for the score index. A boundary contains only the
+   * {@linkplain FieldNames sort key} of a long member name, whereas the index needs the full name.
+   * If that member has been removed, the bound widens to all members with the same score and name
+   * prefix. The next page may then repeat some members, but misses none.
+   *
+   * @param isLower whether the result is a lower bound, which sorts directly after the member; an
+   *     upper bound equals the member's index key
    */
   private static byte[] withFullName(StoredSortedSet members, byte[] bound, boolean isLower) {
     int end = Long.BYTES + FieldNames.LONG_SORT_KEY_BYTES;
@@ -108,8 +117,11 @@ final class FieldPages {
   }
 
   /**
-   * Converts the start of a page in descending score order into an exclusive upper bound in the ascending score index.
-   * @param from either an encoded score, or the {@linkplain PartOrder#next successor} of the previous page's last position
+   * Converts the start of a page in descending score order into an exclusive upper bound in the
+   * ascending score index.
+   *
+   * @param from either an encoded score, or the {@linkplain PartOrder#next successor} of the
+   *     previous page's last position
    */
   private static byte[] endOfLowest(byte[] from) {
 

@@ -212,7 +212,9 @@ public record ObjectRequestExecutor(ObjectStore objects, int n) {
   }
 
   /**
-   * Returns whether a write from a backup replaces a different version or a recent delete. If so, the write gets a new dot and timestamp instead of those from the backup, so that the key's modification time does not move backwards.
+   * Returns whether a write from a backup replaces a different version or a recent delete. If so,
+   * the write gets a new dot and timestamp instead of those from the backup, so that the key's
+   * modification time does not move backwards.
    */
   private boolean hasOtherHistory(Request.Write write, StoredObject object, Siblings present) {
     if (!(write.supersedes() instanceof Request.Supersedes.Restored saved)) {

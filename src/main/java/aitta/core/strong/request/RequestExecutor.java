@@ -20,7 +20,9 @@ public interface RequestExecutor {
   Duration MAX_RUN_TIME = Duration.ofSeconds(5);
 
   /**
-   * Executes a request. The result may depend only on the stored objects and on {@link ObjectStore#millis}.
+   * Executes a request. The result may depend only on the stored objects and on {@link
+   * ObjectStore#millis}.
+   *
    * @param n the number of owners of the range
    * @return the response, which is sent once all changes that it depends on are committed
    * @throws SlowRequestException if the request must be run with {@link #runOnWorker} instead
@@ -28,7 +30,10 @@ public interface RequestExecutor {
   Outcome run(Request request, ObjectStore objects, int n);
 
   /**
-   * Splits a pipeline of Redis commands into one request per command. The leader runs as many of them as fit into one Raft log entry, in order, and responds with their concatenated replies. {@link #run} and {@link #runOnWorker} run only the first command of a pipeline.
+   * Splits a pipeline of Redis commands into one request per command. The leader runs as many of
+   * them as fit into one Raft log entry, in order, and responds with their concatenated replies.
+   * {@link #run} and {@link #runOnWorker} run only the first command of a pipeline.
+   *
    * @return at least one request; just {@code request} if it is not a pipeline
    */
   default List<Request> split(Request request) {

@@ -11,26 +11,40 @@ import java.util.List;
 /**
  * Defines the names (keys) of the database rows in which strong buckets are stored.
  *
- * <p>Every name starts with a zero byte and the letter S, which no other row in a replica's table does. The third byte is a letter that gives the type of the row. Below, numbers in parentheses are lengths in bytes, and \0 is a zero byte. A <em>generation</em> is the unique id under which an object's fields are stored.
+ * <p>Every name starts with a zero byte and the letter S, which no other row in a replica's table
+ * does. The third byte is a letter that gives the type of the row. Below, numbers in parentheses
+ * are lengths in bytes, and \0 is a zero byte. A <em>generation</em> is the unique id under which
+ * an object's fields are stored.
  *
  * <ul>
- * <li>{@code b bucket \0} holds the number and size of the bucket's objects.
- * <li>{@code c generation(8) score member} holds the size of the sorted set segment that starts at this member; see {@link aitta.core.strong.RankIndex}.
- * <li>{@code d bucket \0 name} holds the id of the change that deleted the object; see {@link aitta.core.strong.ChangeIndex}.
- * <li>{@code e changeId(8)} holds the time and key of a deletion.
- * <li>{@code f generation(8) sortKey} holds the value of a field, followed by the {@linkplain FieldNames suffix} of a long field name. For a list element, the sort key is an 8-byte number. For a stream, it is the entry's 16-byte id or the name of a {@link aitta.core.strong.GroupRecord}.
- * <li>{@code g generation(8)} records that the fields of this generation are garbage.
- * <li>{@code k bucket \0 changeId(8)} holds the name of the object whose last change has this id.
- * <li>{@code l generation(8) hash(32) chunk} continues a c or n row whose member name is too long for one row; see {@code LongKeyMap}.
- * <li>{@code n generation(8) score member} indexes a sorted set in {@link aitta.core.quorum.PartOrder#LOWEST} order. For a stream, n rows index the pending entries by group and consumer.
- * <li>{@code o bucket \0 name} holds an object.
- * <li>{@code p nodeId(8) block} holds the replies to the node's last writes, for one block of request slots; see {@link aitta.core.strong.RetryReplies}.
- * <li>{@code q requestId key} holds the response to an idempotent write.
- * <li>{@code t time(8) rowName} records that the named row expires at this time.
- * <li>{@code w clientId(8)} holds the reply to the client's last blocking command; see {@link aitta.core.strong.BlockingReplies}.
- * <li>{@code x} holds the number of d rows.
- * <li>{@code y} holds the history against which change feed cursors are validated.
- * <li>{@code z} holds the id that follows the last change; see {@link aitta.core.strong.ChangeIndex#next}.
+ *   <li>{@code b bucket \0} holds the number and size of the bucket's objects.
+ *   <li>{@code c generation(8) score member} holds the size of the sorted set segment that starts
+ *       at this member; see {@link aitta.core.strong.RankIndex}.
+ *   <li>{@code d bucket \0 name} holds the id of the change that deleted the object; see {@link
+ *       aitta.core.strong.ChangeIndex}.
+ *   <li>{@code e changeId(8)} holds the time and key of a deletion.
+ *   <li>{@code f generation(8) sortKey} holds the value of a field, followed by the {@linkplain
+ *       FieldNames suffix} of a long field name. For a list element, the sort key is an 8-byte
+ *       number. For a stream, it is the entry's 16-byte id or the name of a {@link
+ *       aitta.core.strong.GroupRecord}.
+ *   <li>{@code g generation(8)} records that the fields of this generation are garbage.
+ *   <li>{@code k bucket \0 changeId(8)} holds the name of the object whose last change has this id.
+ *   <li>{@code l generation(8) hash(32) chunk} continues a c or n row whose member name is too long
+ *       for one row; see {@code LongKeyMap}.
+ *   <li>{@code n generation(8) score member} indexes a sorted set in {@link
+ *       aitta.core.quorum.PartOrder#LOWEST} order. For a stream, n rows index the pending entries
+ *       by group and consumer.
+ *   <li>{@code o bucket \0 name} holds an object.
+ *   <li>{@code p nodeId(8) block} holds the replies to the node's last writes, for one block of
+ *       request slots; see {@link aitta.core.strong.RetryReplies}.
+ *   <li>{@code q requestId key} holds the response to an idempotent write.
+ *   <li>{@code t time(8) rowName} records that the named row expires at this time.
+ *   <li>{@code w clientId(8)} holds the reply to the client's last blocking command; see {@link
+ *       aitta.core.strong.BlockingReplies}.
+ *   <li>{@code x} holds the number of d rows.
+ *   <li>{@code y} holds the history against which change feed cursors are validated.
+ *   <li>{@code z} holds the id that follows the last change; see {@link
+ *       aitta.core.strong.ChangeIndex#next}.
  * </ul>
  *
  * <p>A row format that earlier versions of Aitta cannot read must get a new letter.
@@ -55,7 +69,9 @@ public final class Layout {
   public static final byte[] WAITERS = {0, 'S', 'w'};
 
   /**
-   * The prefixes of the rows that hold an object's fields and indexes. In the names of these rows, the object's {@linkplain aitta.core.strong.StoredObject#generation generation} follows the prefix.
+   * The prefixes of the rows that hold an object's fields and indexes. In the names of these rows,
+   * the object's {@linkplain aitta.core.strong.StoredObject#generation generation} follows the
+   * prefix.
    */
   public static final List<byte[]> OF_GENERATIONS = List.of(FIELDS, NUMBERS, COUNTS, TRIE_NODES);
 

@@ -121,7 +121,8 @@ public final class Overlay implements Rows {
     private final TreeMap<byte[], byte[]> ends = new TreeMap<>(Arrays::compareUnsigned);
 
     /**
-     * Returns the end of the known empty key range that contains {@code row}, or {@code row} itself if there is no such range.
+     * Returns the end of the known empty key range that contains {@code row}, or {@code row} itself
+     * if there is no such range.
      */
     byte[] skip(byte[] row) {
       Map.Entry<byte[], byte[]> gap = ends.floorEntry(row);
@@ -129,7 +130,8 @@ public final class Overlay implements Rows {
     }
 
     /**
-     * Lowers an exclusive upper bound past a known empty key range that directly precedes it, if there is one.
+     * Lowers an exclusive upper bound past a known empty key range that directly precedes it, if
+     * there is one.
      */
     byte[] skipBack(byte[] row) {
       Map.Entry<byte[], byte[]> gap = ends.lowerEntry(row);
@@ -145,7 +147,8 @@ public final class Overlay implements Rows {
     }
 
     /**
-     * Removes a row that was just written from the known empty key ranges, splitting the range that contained it.
+     * Removes a row that was just written from the known empty key ranges, splitting the range that
+     * contained it.
      */
     void fill(byte[] row) {
       byte[] end = skip(row);

@@ -32,7 +32,8 @@ public final class Transaction implements Rows {
   private boolean isLimited = true;
 
   /**
-   * Creates a transaction with a reserved writer id. Use it only if clients never see the versions that the transaction creates.
+   * Creates a transaction with a reserved writer id. Use it only if clients never see the versions
+   * that the transaction creates.
    */
   public Transaction(Rows committed, long entry, long millis) {
     this(committed, entry, millis, Dot.DECIDED);
@@ -40,10 +41,14 @@ public final class Transaction implements Rows {
 
   /**
    * Starts the transaction for one Raft log entry.
-   * @param committed the rows after all earlier entries were applied. They must not change during the transaction
+   *
+   * @param committed the rows after all earlier entries were applied. They must not change during
+   *     the transaction
    * @param entry the entry's number, which is higher than all earlier ones and below 2^43
-   * @param millis the entry's timestamp in epoch milliseconds, not lower than that of an earlier entry
-   * @param writer the writer id for new versions, unique to this range and leader term. It keeps dots unique when entry numbers are reused, as in a restored cluster
+   * @param millis the entry's timestamp in epoch milliseconds, not lower than that of an earlier
+   *     entry
+   * @param writer the writer id for new versions, unique to this range and leader term. It keeps
+   *     dots unique when entry numbers are reused, as in a restored cluster
    */
   public Transaction(Rows committed, long entry, long millis, long writer) {
     this.rows = new Overlay(committed);

@@ -12,7 +12,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A test helper that lists the keys of a range through a transaction. It mirrors how a node lists the rows of its replica.
+ * A test helper that lists the keys of a range through a transaction. It mirrors how a node lists
+ * the rows of its replica.
  */
 public final class RangePages {
   /** Maximum number of bytes read for one page. Values count even if only names are requested. */

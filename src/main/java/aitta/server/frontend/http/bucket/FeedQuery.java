@@ -104,7 +104,7 @@ record FeedQuery(
     } catch (InvalidCursorException e) {
       throw Refusal.invalid(
           what
-              + " "
+              + ": "
               + e.getMessage()
               + "; use a cursor from this feed, 'now' for new changes only, or '0' for all"
               + " keys");

@@ -52,7 +52,7 @@ final class OutcomeResponses {
                   + " bytes of values; nothing was done. Read it in a separate request"));
     }
     if (outcome instanceof Outcome.InvalidContext invalid) {
-      return WriteConditions.invalidContext(invalid.detail());
+      return WriteConditions.invalidContext("the context " + invalid.detail());
     }
     if (outcome instanceof Outcome.Overloaded overloaded) {
       return InFlightRequests.overloaded(overloaded.detail());

@@ -70,11 +70,11 @@ record WriteConditions(Supersedes supersedes, Precondition precondition) {
   /**
    * Returns the 400 error for an invalid context token.
    *
-   * @param what the rest of a sentence that starts with "the context", such as "is truncated"
+   * @param what a description of the problem, such as "the context is truncated"
    */
   static Refusal invalidContext(String what) {
     return Refusal.invalid(
-        "header Aitta-Context: the context "
+        "header Aitta-Context: "
             + what
             + "; send the Aitta-Context from an earlier response for this key, or omit the"
             + " header");
