@@ -60,7 +60,10 @@ public final class ReplicaRouter implements VersionAssigner, LocalReplicas {
     return statistics;
   }
 
-  /** Returns the latest sequence numbers that the other owners' replicas have reported. */
+  /**
+   * Returns the latest event journal sequence numbers that the other owners have reported for their
+   * replicas.
+   */
   public PeerPositions peerPositions() {
     return peerPositions;
   }
@@ -77,11 +80,11 @@ public final class ReplicaRouter implements VersionAssigner, LocalReplicas {
    * The request is refused if this node has no replica of the range.
    */
   public void ask(int range, ReplicaGuardian.HandleReplicaRequest message) {
-    PeerMessage.PeerResponse answer = reads.tryRead(range, message);
-    if (answer != null) {
-      message.replyTo().tell(answer);
+    PeerMessage.PeerResponse cached = reads.tryRead(range, message);
+    if (cached != null) {
+      message.replyTo().tell(cached);
     } else if (!tell(range, message)) {
-      message.replyTo().tell(noReplica(range, message.question()));
+      message.replyTo().tell(noReplica(range, message.request()));
     }
   }
 
@@ -93,14 +96,14 @@ public final class ReplicaRouter implements VersionAssigner, LocalReplicas {
     return replica != null;
   }
 
-  private PeerMessage.PeerResponse noReplica(int range, PeerMessage.PeerRequest question) {
+  private PeerMessage.PeerResponse noReplica(int range, PeerMessage.PeerRequest request) {
     ReplicaSet replicaSet = owners.replicaSet(range);
     boolean isOld =
-        question instanceof PeerMessage.ReplicaRequest ofReplica
+        request instanceof PeerMessage.ReplicaRequest ofReplica
             && ofReplica.epoch() < replicaSet.epoch();
     return isOld
-        ? new OwnerMessage.NewerReplicaSet(question.id(), replicaSet)
-        : new PeerMessage.Refused(question.id(), PeerMessage.Reason.NOT_OWNER, noReplicaOf(range));
+        ? new OwnerMessage.NewerReplicaSet(request.id(), replicaSet)
+        : new PeerMessage.Refused(request.id(), PeerMessage.Reason.NOT_OWNER, noReplicaOf(range));
   }
 
   private String noReplicaOf(int range) {
@@ -116,7 +119,9 @@ public final class ReplicaRouter implements VersionAssigner, LocalReplicas {
         .filter(
             replica ->
                 replica.recovery()
-                    // Peers must not record the sequence number of an unverified replica.
+                    // A restarted replica reports no sequence number until the other owners have
+                    // confirmed that it lost no writes. Otherwise, its new writes could hide the
+                    // loss.
                     != RecoveryState.UNVERIFIED)
         .map(ReplicaStatistics.ReplicaSummary::status)
         .orElse(ReplicaStatus.NONE);
@@ -190,8 +195,8 @@ public final class ReplicaRouter implements VersionAssigner, LocalReplicas {
   }
 
   @Override
-  public void orphan(int range, long incarnation, long mark) {
-    tell(range, new RangeReplica.Rebuild(incarnation, mark));
+  public void orphan(int range, long incarnation, long collections) {
+    tell(range, new RangeReplica.Rebuild(incarnation, collections));
   }
 
   @Override

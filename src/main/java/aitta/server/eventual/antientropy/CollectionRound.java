@@ -10,18 +10,20 @@ import java.util.function.LongSupplier;
 import java.util.stream.IntStream;
 
 /**
- * The state machine of one tombstone garbage collection in a range. Not thread-safe.
+ * The state machine of one round of tombstone garbage collection in a range. Not thread-safe.
  *
- * <p>A key is collected only when no message in flight can resurrect it. First, every owner must be
- * caught up and hold the same state of the key. Then, after the settle time, no member of the ring
- * may hold a hint for the key, and every owner must still hold that state. A failure before {@link
- * Apply} changes nothing, and a later round tries again. An owner that misses {@link Apply} learns
- * of the collection in its next anti-entropy exchange.
+ * <p>A deleted key is removed only when no message in flight can resurrect it. First, every owner
+ * must be caught up and hold the same versions of the key. The round then waits for in-flight
+ * messages to arrive (the settle time). After that, no member of the ring may hold a hint for the
+ * key, and every owner must still hold the same versions.
+ *
+ * <p>A failure before {@link Apply} changes nothing, and a later round tries again. An owner that
+ * misses {@link Apply} removes the keys in its next anti-entropy exchange.
  */
 final class CollectionRound {
   sealed interface Step {}
 
-  /** Asks every owner which of these keys it holds in exactly this state. */
+  /** Asks every owner for which of these deleted keys it holds exactly the listed versions. */
   record Approve(long number, long proposal, List<DeadKey> keys) implements Step {}
 
   /**
@@ -32,16 +34,16 @@ final class CollectionRound {
     INSTANCE
   }
 
-  /** Asks every member of the ring for which of these keys it holds hints. */
+  /** Asks every member of the ring whether it holds hints for any of these keys. */
   record AskHints(List<DeadKey> keys) implements Step {}
 
   /** Instructs every owner to remove these keys and their tombstones. */
   record Apply(long number, long proposal, List<DeadKey> keys) implements Step {}
 
   /**
-   * The round has finished.
+   * The round of tombstone garbage collection has finished.
    *
-   * @param keys number of keys collected
+   * @param keys number of keys removed
    * @param why reason for the failure; null on success
    */
   record End(int keys, String why) implements Step {}
@@ -63,8 +65,8 @@ final class CollectionRound {
   }
 
   /**
-   * The maximum number of approval phases in one round. If keys are still changing after that, they
-   * are left for a later round.
+   * The maximum number of times that one round asks the owners for approval. If keys are still
+   * being written after that, their tombstones are left for a later round.
    */
   private static final int MAX_APPROVALS = 4;
 
@@ -75,14 +77,16 @@ final class CollectionRound {
   private final Set<NodeId> awaited = new HashSet<>();
   private Phase phase = Phase.FIRST;
   private List<DeadKey> keys;
-  private BitSet candidates = new BitSet(); // indexes of the keys to which no node has objected
+  // The indexes in keys of those keys to which no node has objected.
+  private BitSet candidates = new BitSet();
   private long proposal;
   private int approvals;
 
   /**
-   * Creates a round, which begins with {@link #start}.
+   * Creates a round of tombstone garbage collection, which begins with {@link #start}.
    *
-   * @param number sequence number of this collection, one higher than the range's last one
+   * @param number sequence number of this round, one higher than that of the range's last
+   *     successful round
    * @param proposals source of random proposal ids
    * @param owners all owners of the range
    * @param members all members of the ring
@@ -111,7 +115,7 @@ final class CollectionRound {
       return end(
           keys.isEmpty()
               ? "no key is deleted or expired on all owners"
-              : "keys are still being written");
+              : "the deleted keys kept receiving new writes during the round");
     }
     proposal = proposals.getAsLong();
     expect(owners);
@@ -153,7 +157,9 @@ final class CollectionRound {
       return Settle.INSTANCE;
     }
     if (!all) {
-      return approve(); // an owner applies only the exact list of keys that it approved
+      // Some keys have dropped out, so the owners must approve the shorter list before it is
+      // applied.
+      return approve();
     }
     phase = Phase.APPLYING;
     expect(owners);
@@ -192,8 +198,8 @@ final class CollectionRound {
   }
 
   /**
-   * Handles an owner's response to {@link Apply}. An owner that missed the request learns of the
-   * collection in its next anti-entropy exchange.
+   * Handles an owner's response to {@link Apply}. An owner that missed the request removes the keys
+   * in its next anti-entropy exchange.
    */
   Step applied(NodeId from) {
     if (phase != Phase.APPLYING || !awaited.remove(from) || !awaited.isEmpty()) {
@@ -212,8 +218,8 @@ final class CollectionRound {
   }
 
   /**
-   * Handles the timeout of the current phase. The round fails unless the collection is already
-   * being applied.
+   * Handles the timeout of the current phase. The round fails, unless the owners have already been
+   * instructed to remove the keys.
    */
   Step late() {
     if (phase == Phase.APPLYING) {

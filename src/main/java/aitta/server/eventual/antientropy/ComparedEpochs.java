@@ -11,22 +11,23 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 
 /**
- * Records, for each range and peer, the epoch in which the last anti-entropy exchange completed.
- * The record is reset when the peer becomes unreachable. The next replica set may be proposed only
- * after all owners have been compared in the current epoch. This class is thread-safe.
+ * Records, for each range and peer, the replica set epoch in which the last anti-entropy exchange
+ * with that peer completed. The record is reset when the peer becomes unreachable. A change of
+ * owners may be proposed only after all owners have completed exchanges in the current epoch. This
+ * class is thread-safe.
  */
 public final class ComparedEpochs {
   /**
    * Stored in place of an epoch after a peer was seen unreachable, because either replica may have
    * missed writes since then.
    */
-  private static final int AWAY = -1;
+  private static final int UNREACHABLE = -1;
 
   /**
-   * Stored in place of an epoch once an exchange has started with a peer that was unreachable,
-   * until an exchange completes.
+   * Stored in place of an epoch while the first exchange with a previously unreachable peer is
+   * running.
    */
-  private static final int BACK = 0;
+  private static final int RETURNED = 0;
 
   private final Map<Integer, Map<NodeId, Integer>> epochs = new ConcurrentHashMap<>();
 
@@ -36,12 +37,12 @@ public final class ComparedEpochs {
 
   /** Records that a peer is unreachable, which invalidates earlier exchanges with it. */
   void markUnreachable(NodeId peer, Collection<Integer> ranges) {
-    ranges.forEach(range -> of(range).put(peer, AWAY));
+    ranges.forEach(range -> of(range).put(peer, UNREACHABLE));
   }
 
   /** Records that an exchange with {@code peer} has started. */
   void begins(int range, NodeId peer) {
-    of(range).replace(peer, AWAY, BACK);
+    of(range).replace(peer, UNREACHABLE, RETURNED);
   }
 
   /**
@@ -49,15 +50,21 @@ public final class ComparedEpochs {
    * exchange does not count if the peer was unreachable while it ran.
    */
   void compared(int range, NodeId peer, int epoch) {
-    of(range).merge(peer, epoch, (under, now) -> under == AWAY ? AWAY : Math.max(under, now));
+    of(range)
+        .merge(
+            peer,
+            epoch,
+            (recorded, now) -> recorded == UNREACHABLE ? UNREACHABLE : Math.max(recorded, now));
   }
 
   /**
-   * Returns the exchanges that this node must start with owners that are new or reachable again.
+   * Returns the anti-entropy exchanges that this node must start with owners that are new or
+   * reachable again.
    *
-   * <p>Any node that saw an owner as unreachable starts an exchange, because that owner may be
-   * unaware of its absence, for example if its VM was paused with all its clocks. Exchanges that
-   * the peer would normally start come last, since the peer may already have done the work.
+   * <p>Normally, the owner that comes first in the replica set starts an exchange. After an outage,
+   * however, any node that saw an owner as unreachable starts one. The returning owner may not know
+   * that it was unreachable, for example if its VM was paused. Exchanges that the peer would
+   * normally start come last in the result, since the peer may already have run them.
    */
   List<Task> due(Owners owners, Collection<Integer> ranges) {
     List<Task> due = new ArrayList<>();
@@ -67,8 +74,8 @@ public final class ComparedEpochs {
       List<NodeId> partners = owners.partnersIn(range);
       for (NodeId other : owners.owns(range) ? owners.othersOf(range) : List.<NodeId>of()) {
         boolean isPartner = partners.contains(other);
-        int under = of(range).getOrDefault(other, isPartner ? BACK : epoch);
-        if (owners.isReachable(other) && under < (isPartner ? epoch : 1)) {
+        int recorded = of(range).getOrDefault(other, isPartner ? RETURNED : epoch);
+        if (owners.isReachable(other) && recorded < (isPartner ? epoch : 1)) {
           (isPartner ? due : last).add(new Task(range, other, false));
         }
       }
@@ -89,8 +96,8 @@ public final class ComparedEpochs {
     epochs
         .getOrDefault(range, Map.of())
         .forEach(
-            (peer, under) -> {
-              if (under == epoch) {
+            (peer, recorded) -> {
+              if (recorded == epoch) {
                 peers.add(peer);
               }
             });

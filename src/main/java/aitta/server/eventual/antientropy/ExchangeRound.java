@@ -16,25 +16,26 @@ import java.util.stream.IntStream;
  * roots of their Merkle trees, then branches, leaves and keys, and repairs the keys that differ.
  * Dynamo, SOSP 2007, section 4.7. Not thread-safe.
  *
- * <p>The local replica gets the same requests as the peer's. Concurrent writes to either replica
- * are harmless, because an exchange only ever merges versions.
+ * <p>The local replica is queried with the same requests as the peer's replica. Concurrent writes
+ * to either replica are harmless, because an exchange only ever merges versions.
  */
 public final class ExchangeRound {
   /**
-   * The number of differing keys that are collected before they are repaired. This bounds the
-   * memory of an exchange.
+   * The number of differing keys that are buffered before they are repaired. This bounds the memory
+   * of an exchange.
    */
   private static final int MAX_DIFFERENCES = 4096;
 
   /**
-   * The number of leaves whose keys are listed in one request. Leaves hold few keys, so one request
-   * per leaf would be mostly overhead.
+   * The number of Merkle tree leaves whose keys are listed in one request. Leaves hold few keys, so
+   * one request per leaf would be mostly overhead.
    */
   private static final int LEAVES_AT_ONCE = 128;
 
   /**
-   * The maximum number of root comparisons in one exchange. Each concurrent tombstone collection
-   * forces another comparison, so the exchange fails at this limit.
+   * The maximum number of Merkle root comparisons in one exchange. Each concurrent round of
+   * tombstone garbage collection forces another comparison. The exchange fails when it exceeds this
+   * limit.
    */
   private static final int MAX_COMPARISONS = 4;
 
@@ -43,10 +44,15 @@ public final class ExchangeRound {
   private ReplicaStatus own;
   private ReplicaStatus peer;
   private long[] ownBranches;
-  private long ownIncarnation; // of the local replica when the tree walk began
-  private FeedPosition ownAt; // local replica's position at the last root comparison
-  private FeedPosition ownAtWalkStart; // local replica's position when the tree walk began
-  private FeedPosition peerAtWalkStart; // peer replica's position when the tree walk began
+  // The local replica's incarnation when the walk of the Merkle trees began. It changes if the
+  // replica loses data.
+  private long ownIncarnation;
+  // The local replica's change feed position at the last comparison of Merkle roots.
+  private FeedPosition ownAt;
+  // The local replica's change feed position when the walk of the Merkle trees began.
+  private FeedPosition ownAtWalkStart;
+  // The peer replica's change feed position when the walk of the Merkle trees began.
+  private FeedPosition peerAtWalkStart;
   private int comparisons;
   private boolean walked;
   private LeafSearch search;
@@ -93,7 +99,7 @@ public final class ExchangeRound {
     if (comparisons > MAX_COMPARISONS) {
       requests.end(
           new ExchangeStep.Failed(
-              "concurrent tombstone collections restarted the comparison too often"));
+              "tombstone garbage collection kept restarting the comparison of the replicas"));
       return;
     }
     requests.request(
@@ -154,7 +160,7 @@ public final class ExchangeRound {
       complete(true, theirs.at(), ownAt);
     } else if (walked) {
       boolean isSame = theirs.at().start() == peerAtWalkStart.start();
-      // writes arrived during the walk
+      // The Merkle roots still differ, because writes arrived during the exchange.
       complete(false, theirs.at(), isSame ? ownAtWalkStart : FeedPosition.BEGINNING);
     } else {
       walked = true;
@@ -166,9 +172,10 @@ public final class ExchangeRound {
   }
 
   /**
-   * Completes the exchange. The local replica first records how much of its data the peer now has;
-   * the peer's replica learned the equivalent from the last comparison. If the local replica may
-   * have lost its Paxos promises about the next replica set, it also adopts the peer's.
+   * Completes the exchange with a last request to the local replica. That request carries the
+   * peer's change feed position, so that feed cursors can fail over from the peer. It also carries
+   * the peer's Paxos promises about the next replica set, which the local replica copies if it may
+   * have lost its own.
    */
   private void complete(boolean same, FeedPosition peerAt, FeedPosition had) {
     ExchangeStep.End end = new ExchangeStep.Completed(own, peer, same);
@@ -185,7 +192,10 @@ public final class ExchangeRound {
         side, old.incarnation(), Math.max(own.collections(), peer.collections()));
   }
 
-  /** Fetches the last tombstone collection from one replica and applies it to the other replica. */
+  /**
+   * Fetches the last round of tombstone garbage collection from one replica, and applies it to the
+   * other replica.
+   */
   private void sendCollection(ExchangeSide from) {
     requests.request(
         from,
@@ -227,7 +237,7 @@ public final class ExchangeRound {
                   + " branches, expected "
                   + mine.length));
     } else if (differing.length == 0) {
-      compare(); // the replicas converged while the request was in flight
+      compare(); // The replicas converged while the request was in flight.
     } else {
       fetchLeaves(differing);
     }

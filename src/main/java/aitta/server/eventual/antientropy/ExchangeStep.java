@@ -19,8 +19,8 @@ public sealed interface ExchangeStep {
   sealed interface End extends ExchangeStep {}
 
   /**
-   * The exchange succeeded: each replica has everything that the other one had when they were
-   * compared.
+   * The exchange succeeded: each replica now has all versions that the other replica had at the
+   * start.
    *
    * @param own status of this node's replica at the start
    * @param peer status of the peer's replica at the start
@@ -29,11 +29,12 @@ public sealed interface ExchangeStep {
   record Completed(ReplicaStatus own, ReplicaStatus peer, boolean inSync) implements End {}
 
   /**
-   * Nothing was merged, because the replica on this side missed tombstone collections and could
-   * resurrect deleted keys. That replica must be dropped and rebuilt.
+   * The exchange merged nothing, because one replica has missed rounds of tombstone garbage
+   * collection and could resurrect deleted keys. That replica must be dropped and rebuilt.
    *
+   * @param side identifies the outdated replica
    * @param incarnation incarnation of the outdated replica
-   * @param collections number of the last collection that the other replica applied
+   * @param collections number of the last round that the other replica has applied
    */
   record OldReplica(ExchangeSide side, long incarnation, long collections) implements End {}
 

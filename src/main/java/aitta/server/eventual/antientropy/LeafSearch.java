@@ -17,8 +17,8 @@ import java.util.stream.Stream;
  */
 final class LeafSearch {
   /**
-   * The number of concurrent walks. With two, the waits for the local replica and for the peer
-   * overlap.
+   * The number of {@link LeafWalk}s that run concurrently. With two, one can wait for the local
+   * replica while the other waits for the peer.
    */
   private static final int WINDOW = 2;
 
@@ -28,7 +28,7 @@ final class LeafSearch {
   private final Consumer<List<KeyDifference>> found;
   private final Deque<LeafWalk> waiting;
   private final List<LeafWalk> active = new ArrayList<>();
-  // walks whose differences are not yet reported
+  // The walks whose differences have not been reported yet.
   private final List<LeafWalk> finished = new ArrayList<>();
   private final Set<LeafWalk> asking = new HashSet<>();
   private long compared;

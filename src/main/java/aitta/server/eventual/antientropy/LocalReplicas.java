@@ -8,7 +8,10 @@ import org.apache.pekko.actor.typed.ActorRef;
 
 /**
  * Gives recovery and anti-entropy access to this node's replicas. Implementations are thread-safe
- * and never block on disk I/O. A call that names an earlier incarnation of a replica has no effect.
+ * and never block on disk I/O.
+ *
+ * <p>A replica's <em>incarnation</em> is a random id that changes whenever the replica may have
+ * lost data. A call that passes an earlier incarnation has no effect.
  */
 public interface LocalReplicas {
   /** Returns the ranges of which this node has a replica. */
@@ -36,16 +39,16 @@ public interface LocalReplicas {
   void caughtUp(int range, long incarnation);
 
   /**
-   * Lets a replica resume service with the data that it has, because an operator has accepted the
-   * loss of the rest.
+   * Marks a replica as caught up although it may lack writes, because an operator has accepted
+   * their loss.
    */
   void acceptLoss(int range);
 
   /**
-   * Replaces a replica that missed too many tombstone collections with an empty replica.
+   * Replaces a replica with an empty one, because it has missed rounds of tombstone garbage
+   * collection and could resurrect deleted keys.
    *
-   * @param collections number of the last collection, which the empty replica treats as already
-   *     applied
+   * @param collections number of the last round, which the empty replica treats as already applied
    */
   void orphan(int range, long incarnation, long collections);
 

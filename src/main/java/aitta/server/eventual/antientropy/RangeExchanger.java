@@ -51,8 +51,8 @@ public final class RangeExchanger extends AbstractBehavior<RangeExchanger.Event>
   private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(10);
 
   /**
-   * The pause before a request to an overloaded replica is retried. With {@link #MAX_RETRIES}, the
-   * exchange fails after 5 s of such pauses.
+   * The pause before a request to an overloaded replica is retried. The exchange fails after {@link
+   * #MAX_RETRIES} such pauses, 5 s in total.
    */
   private static final Duration RETRY = Duration.ofMillis(250);
 
@@ -64,7 +64,8 @@ public final class RangeExchanger extends AbstractBehavior<RangeExchanger.Event>
   private final TimerScheduler<Event> timers;
   private final ActorRef<Ended> replyTo;
   private final ExchangeRound round;
-  private final Map<Integer, Long> open = new HashMap<>(); // tag -> request id
+  // Maps the tag of each outstanding request to its request id.
+  private final Map<Integer, Long> open = new HashMap<>();
   private final Map<Integer, ExchangeStep.SendRequest> asked = new HashMap<>();
   private int delayed;
   private int retries;
@@ -138,8 +139,9 @@ public final class RangeExchanger extends AbstractBehavior<RangeExchanger.Event>
   }
 
   /**
-   * Returns whether a message counts against the rate limit. Local messages and root comparisons
-   * are exempt: comparisons are small, and most exchanges need nothing else.
+   * Returns whether a message counts against the rate limit. Messages to the local replica are
+   * exempt. Comparisons of Merkle roots are exempt too, because they are small and most exchanges
+   * need nothing else.
    */
   private static boolean isRateLimited(ExchangeStep.SendRequest ask, PeerMessage message) {
     return ask.side() == ExchangeSide.PEER
@@ -167,10 +169,10 @@ public final class RangeExchanger extends AbstractBehavior<RangeExchanger.Event>
     long id = shared.peers().open(self, (from, reply) -> new Replied(ask.tag(), reply));
     open.put(ask.tag(), id);
     asked.put(ask.tag(), ask);
-    PeerMessage.PeerRequest question = ask.request().apply(id);
+    PeerMessage.PeerRequest request = ask.request().apply(id);
     NodeId to = ask.side() == ExchangeSide.OWN ? shared.peers().self() : task.peer();
-    chargeRateLimit(ask, question);
-    shared.peers().ask(to, question, (int) RESPONSE_TIMEOUT.toMillis());
+    chargeRateLimit(ask, request);
+    shared.peers().ask(to, request, (int) RESPONSE_TIMEOUT.toMillis());
   }
 
   private void chargeRateLimit(ExchangeStep.SendRequest ask, PeerMessage message) {

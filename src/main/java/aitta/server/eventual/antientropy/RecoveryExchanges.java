@@ -16,19 +16,24 @@ import java.util.function.Predicate;
  * Decides which anti-entropy exchanges each recovering replica needs before it has caught up. Not
  * thread-safe.
  *
- * <p>A replica normally needs exchanges with n − w + 1 other caught-up owners, where w is a
- * majority, because every acknowledged write is on at least one of them. There are three special
- * cases:
+ * <p>A replica normally needs exchanges with n − w + 1 other caught-up owners, where n is the
+ * number of owners and w is a majority. Every acknowledged write is on at least one of those
+ * owners. There are three special cases:
  *
  * <ul>
- *   <li>A replica that replaced a former owner may catch up from that predecessor only.
- *   <li>If an owner may just have left without a successor, that node is included as well.
- *   <li>A replica in a copied data directory, with no known data loss, may instead exchange with
- *       all other owners, caught up or not. If all directories were copied, no owner has caught up.
+ *   <li>If this node has replaced a former owner, an exchange with that predecessor is enough.
+ *   <li>If an owner may just have left without a successor, an exchange with that node is required
+ *       as well.
+ *   <li>If the data directory is a copy and no data loss is known, exchanges with all other owners
+ *       are enough, even if those owners have not caught up. This lets a cluster recover after all
+ *       its directories were copied.
  * </ul>
  */
 final class RecoveryExchanges {
-  /** An exchange that one incarnation of a replica must run with a peer. */
+  /**
+   * An anti-entropy exchange that a recovering replica must run with a peer. The result is ignored
+   * if the replica's incarnation has changed in the meantime.
+   */
   record Attempt(int range, long incarnation, NodeId peer) {}
 
   /**
@@ -43,8 +48,8 @@ final class RecoveryExchanges {
      */
     ALL,
     /**
-     * This replica has all of the peer's data, and the peer's replica has restarted and awaits
-     * verification.
+     * This replica has all of the peer's data. The peer has restarted, and the other owners have
+     * not yet confirmed that it lost no writes.
      */
     ALL_OF_UNVERIFIED,
     /** This replica has all of the peer's data, and the peer's replica was caught up. */
@@ -83,8 +88,11 @@ final class RecoveryExchanges {
 
   private static final class Replica {
     private final Needs needs;
-    private final Set<NodeId> caughtUp = new HashSet<>(); // completed peers that were caught up
-    private final Set<NodeId> unverified = new HashSet<>(); // completed peers that were unverified
+    // Peers that were caught up when an exchange with them completed.
+    private final Set<NodeId> caughtUp = new HashSet<>();
+    // Peers that had restarted and were not yet checked for lost writes when an exchange with them
+    // completed.
+    private final Set<NodeId> unverified = new HashSet<>();
     private final Set<NodeId> completed = new HashSet<>();
     private final Map<NodeId, Peer> peers = new HashMap<>();
 
@@ -115,12 +123,12 @@ final class RecoveryExchanges {
     }
 
     /**
-     * Returns whether this replica has the data of its caught-up predecessor, or of all former
-     * owners.
+     * Returns whether this replica has the data of the caught-up owner that it replaced, or the
+     * data of all former owners.
      *
-     * <p>Suppose that owners [A, B] became [A, C], and then both A and B restarted. No node
-     * verifies B, and C cannot verify A. But every earlier write was on both A and B, so C is
-     * complete once it has the data of both.
+     * <p>Suppose that owners [A, B] became [A, C], and then both A and B restarted. Neither A nor B
+     * counts as caught up, because no node can confirm that they lost no writes. But every earlier
+     * write was on both A and B, so C is complete once it has the data of both.
      */
     private boolean hasAllOfFormerOwners() {
       return caughtUp.contains(needs.predecessor()) || unverified.containsAll(helpers());
@@ -159,7 +167,10 @@ final class RecoveryExchanges {
     add(range, new Needs(incarnation, others, List.of(), predecessor, false));
   }
 
-  /** Adds an unverified replica that is stored in a copied data directory. */
+  /**
+   * Adds a replica whose data directory is a copy, and which the other owners have not yet checked
+   * for lost writes.
+   */
   void addCopied(int range, long incarnation, List<NodeId> others) {
     add(range, new Needs(incarnation, others, List.of(), null, true));
   }
@@ -215,7 +226,7 @@ final class RecoveryExchanges {
     }
     Peer peer = replica.peers.get(attempt.peer());
     if (peer == null) {
-      return; // the exchange was started for an earlier replica set
+      return; // The exchange was started for an earlier replica set.
     }
     peer.running = false;
     peer.notBefore = nowMillis + peer.pause;

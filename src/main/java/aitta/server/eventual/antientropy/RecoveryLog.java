@@ -37,11 +37,11 @@ final class RecoveryLog {
       if (isLogged) {
         log.info("All {} replicas have caught up; anti-entropy repaired {} keys", ranges, keys);
       }
-      boolean news = !allCaughtUp;
+      boolean hasJustCaughtUp = !allCaughtUp;
       allCaughtUp = true;
       isLogged = false;
       keys = 0;
-      return news;
+      return hasJustCaughtUp;
     }
     if (allCaughtUp) {
       allCaughtUp = false;

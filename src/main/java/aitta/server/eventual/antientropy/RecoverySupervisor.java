@@ -34,8 +34,8 @@ import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 
 /**
  * The actor that drives the recovery of this node's replicas until they are caught up. It asks the
- * other owners to verify restarted replicas, and schedules anti-entropy exchanges for replicas that
- * have lost data. Each node has one.
+ * other owners to confirm that restarted replicas have lost no writes, and schedules anti-entropy
+ * exchanges for replicas that have lost data. Each node runs one such actor.
  */
 public final class RecoverySupervisor extends AbstractBehavior<RecoverySupervisor.Command> {
   public sealed interface Command {}
@@ -51,13 +51,13 @@ public final class RecoverySupervisor extends AbstractBehavior<RecoverySuperviso
   /**
    * The dependencies of the recovery supervisor.
    *
-   * @param suspect whether replicas may have lost the last writes that they acknowledged; false
-   *     once all have caught up
-   * @param copied whether the data directory is a copy of another one, which may have been used
-   *     since; false once all replicas have caught up
-   * @param repairs the actor that runs the exchanges
-   * @param allCaughtUp called whenever all replicas become caught up, and once at startup if they
-   *     already are
+   * @param suspect whether this node's replicas may have lost the last writes that they
+   *     acknowledged; false once all replicas have caught up
+   * @param copied whether the data directory is a copy, so that the original may have newer data;
+   *     false once all replicas have caught up
+   * @param repairs the actor that runs the anti-entropy exchanges
+   * @param allCaughtUp called whenever the last replica catches up, and once at startup if all
+   *     replicas are already caught up
    */
   public record Setup(
       LocalReplicas replicas,
@@ -87,7 +87,7 @@ public final class RecoverySupervisor extends AbstractBehavior<RecoverySuperviso
   private final Map<NodeId, Long> askedNanos = new HashMap<>();
   private final Map<Task, Attempt> attempts = new HashMap<>();
   private final RecoveryLog log;
-  private boolean wasIdle; // whether there was nothing to do at the previous tick
+  private boolean wasIdle; // True if no replica was recovering at the previous tick.
 
   private RecoverySupervisor(
       ActorContext<Command> context,
@@ -172,8 +172,8 @@ public final class RecoverySupervisor extends AbstractBehavior<RecoverySuperviso
   }
 
   /**
-   * Returns the ranges that this node owns. Its replicas of other ranges are pending or retiring,
-   * and serve no reads.
+   * Returns the ranges that this node owns. The node may also have replicas of ranges that are
+   * moving to or from it, but those replicas serve no reads.
    */
   private Set<Integer> ownedRanges() {
     return replicas.ranges().stream().filter(owners::owns).collect(Collectors.toSet());
@@ -258,7 +258,9 @@ public final class RecoverySupervisor extends AbstractBehavior<RecoverySuperviso
         (range, replica) -> {
           switch (verification.verdict(range, owners::isReachable)) {
             case CONFIRMED:
-              if (!setup.copied().getAsBoolean()) { // a copied replica also needs exchanges
+              // A replica in a copied data directory must also complete anti-entropy exchanges
+              // first.
+              if (!setup.copied().getAsBoolean()) {
                 replicas.confirmed(range, replica.incarnation());
               }
               break;
@@ -272,7 +274,7 @@ public final class RecoverySupervisor extends AbstractBehavior<RecoverySuperviso
                       range);
               replicas.denied(range, replica.incarnation());
               break;
-            default: // undecided: wait for more responses
+            default: // The verdict is still open, so wait for more responses.
           }
         });
   }
@@ -342,8 +344,9 @@ public final class RecoverySupervisor extends AbstractBehavior<RecoverySuperviso
   }
 
   /**
-   * Returns whether the exchange ran on the incarnation for which it was started. An unverified
-   * replica reports incarnation 0, which also matches.
+   * Returns whether the replica still had the expected incarnation during the exchange, which means
+   * that it was not replaced. A restarted replica reports incarnation 0 until it has been checked
+   * for lost writes, so 0 matches too.
    */
   private static boolean isOf(Attempt attempt, long incarnation) {
     return incarnation == attempt.incarnation() || incarnation == 0;

@@ -17,8 +17,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Repairs a batch of differing keys. It fetches their siblings from both replicas, merges them, and
- * sends the result only to a replica that lacks part of it.
+ * Repairs a batch of keys that differ between two replicas. It fetches each key's siblings from
+ * both replicas and merges them. The merged siblings are sent only to a replica that lacks some of
+ * them.
  */
 final class RepairBatch {
   /**
@@ -111,7 +112,7 @@ final class RepairBatch {
       }
       repaired += changes ? 1 : 0;
     }
-    storing = 1; // keeps the count above zero until all requests are queued
+    storing = 1; // The extra count keeps the batch from completing before all requests are queued.
     lacking.forEach(this::store);
     stored();
   }

@@ -28,8 +28,8 @@ import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 
 /**
  * The actor that runs this node's anti-entropy exchanges, a few at a time, and records their
- * results. Exchanges start on request, or automatically when the steward (the sharded scheduler) of
- * a range has requested none for too long.
+ * results. Exchanges are normally requested by the range's steward, a scheduler that runs on
+ * Cluster Sharding. If the steward sends no request for too long, this actor starts them itself.
  */
 public final class RepairScheduler extends AbstractBehavior<RepairScheduler.Command> {
   public sealed interface Command {}
@@ -70,7 +70,7 @@ public final class RepairScheduler extends AbstractBehavior<RepairScheduler.Comm
   }
 
   /**
-   * The rate and concurrency limits for one class of exchanges.
+   * The rate and concurrency limits for one queue of anti-entropy exchanges.
    *
    * @param concurrency maximum number of concurrent exchanges; read on every use, so it may change
    */
@@ -89,8 +89,8 @@ public final class RepairScheduler extends AbstractBehavior<RepairScheduler.Comm
       Lane owned, Lane moving, LocalReplicas replicas, ComparedEpochs epochs, Duration interval) {}
 
   /**
-   * If a range's steward sends no request for this many intervals, the owners start the work
-   * themselves, once per interval.
+   * The number of intervals without a request from a range's scheduler (its steward) after which
+   * the owners start anti-entropy and tombstone garbage collection themselves.
    */
   static final int SILENT_INTERVALS = 3;
 
@@ -101,7 +101,7 @@ public final class RepairScheduler extends AbstractBehavior<RepairScheduler.Comm
   private final ExchangeQueue owned;
   private final ExchangeQueue moving;
   private final Map<Integer, RepairProgress> progress = new HashMap<>();
-  // time of the last request, by range
+  // For each range, the monotonic time at which an exchange was last requested.
   private final Map<Integer, Long> requestedNanos = new HashMap<>();
   private final Map<Task, List<ActorRef<Ended>>> callers = new HashMap<>();
   private final long startNanos;

@@ -14,9 +14,10 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 
 /**
- * Decides whether restarted replicas have lost writes, by checking that no other owner has seen a
- * later state of them. Each caught-up owner confirms or denies a replica's position, and other
- * owners abstain. Not thread-safe.
+ * Decides whether restarted replicas have lost writes. A replica presents its incarnation and its
+ * last event sequence number to the other owners. Each caught-up owner confirms the replica if it
+ * has never seen a later state, and denies it otherwise. Owners that are catching up abstain. Not
+ * thread-safe.
  */
 final class ReplicaVerification {
   enum Verdict {
@@ -49,16 +50,17 @@ final class ReplicaVerification {
   /**
    * Creates a verification that tracks no replicas yet.
    *
-   * @param suspect whether replicas may have lost the last writes that they acknowledged; if so,
-   *     the confirming owners must intersect every quorum
+   * @param suspect whether this node's replicas may have lost the last writes that they
+   *     acknowledged. If so, a replica needs confirmations from enough owners to intersect every
+   *     write quorum.
    */
   ReplicaVerification(BooleanSupplier suspect) {
     this.suspect = suspect;
   }
 
   /**
-   * Adds a replica to verify. Adding it again with the same arguments keeps the responses received
-   * so far.
+   * Adds a restarted replica that must be checked for lost writes. Adding it again with the same
+   * arguments keeps the responses received so far.
    *
    * @param position the replica's incarnation and sequence number at startup
    * @param others the other owners of the range
@@ -80,8 +82,8 @@ final class ReplicaVerification {
   }
 
   /**
-   * Returns, for each reachable owner, the replica positions that it has not confirmed yet. They
-   * are sent in one request per owner.
+   * Returns, for each reachable owner, the restarted replicas that it has not confirmed yet. The
+   * caller sends one request per owner.
    */
   Map<NodeId, List<RangeIncarnation>> pendingRequests(Predicate<NodeId> reachable) {
     Map<NodeId, List<RangeIncarnation>> asks = new HashMap<>();
@@ -96,9 +98,10 @@ final class ReplicaVerification {
   }
 
   /**
-   * Records an owner's response to a verification request.
+   * Records which restarted replicas an owner has confirmed or denied.
    *
-   * @param asked the positions in that request
+   * @param asked the replicas that the request listed, each with its incarnation and sequence
+   *     number
    */
   void onResponse(
       NodeId from, List<RangeIncarnation> asked, Set<Integer> confirmed, Set<Integer> denied) {

@@ -33,18 +33,18 @@ import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 
 /**
  * The actor that garbage-collects deleted and expired keys in the ranges whose first owner is this
- * node. It runs at most one {@link CollectionRound} per range at a time. The steward of a range
- * requests the rounds. If the steward sends no request for three intervals, the collector starts
- * them itself.
+ * node. It runs at most one {@link CollectionRound} per range at a time. The range's scheduler (its
+ * steward) normally requests the rounds. If no request arrives for three intervals, this actor
+ * starts them itself.
  *
  * <p>No round starts while a member of the ring is unreachable, because any member may hold a hint.
- * A range never has two collections within the settle time, because a replica that misses two is
- * dropped and rebuilt.
+ * Two rounds of a range are always at least the settle time apart, because a replica that misses
+ * two rounds must be dropped and rebuilt.
  */
 public final class TombstoneCollector extends AbstractBehavior<TombstoneCollector.Command> {
   public sealed interface Command {}
 
-  /** Requests the collection of the tombstones that are due in a range. */
+  /** Requests garbage collection of a range's tombstones that are older than the grace period. */
   public record Collect(int range) implements Command {}
 
   private enum CheckStewards implements Command {
@@ -61,11 +61,12 @@ public final class TombstoneCollector extends AbstractBehavior<TombstoneCollecto
   private record Late(int range) implements Command {}
 
   /**
-   * A collection round in progress, with the ids of the outstanding requests of its current step.
+   * A round of tombstone garbage collection that is in progress, with the ids of its outstanding
+   * requests.
    */
   private static final class Running {
     private final CollectionRound round;
-    private final int epoch; // epoch in which the round started
+    private final int epoch; // The replica set epoch in which the round started.
     private final Set<NodeId> members;
     private final Set<Long> open = new HashSet<>();
     private long proposal;
@@ -78,14 +79,14 @@ public final class TombstoneCollector extends AbstractBehavior<TombstoneCollecto
   }
 
   /**
-   * The maximum number of keys per round. Each owner looks them all up at once, and client requests
-   * wait meanwhile.
+   * The maximum number of keys per round of tombstone garbage collection. Each owner looks them all
+   * up at once, and client requests wait meanwhile.
    */
   private static final int MAX_KEYS = 1024;
 
   /**
-   * The maximum number of concurrent rounds. This bounds memory, since a full round takes about 300
-   * KB.
+   * The maximum number of concurrent rounds of tombstone garbage collection. This bounds memory,
+   * since a full round takes about 300 KB.
    */
   private static final int MAX_ROUNDS = 64;
 
@@ -100,11 +101,11 @@ public final class TombstoneCollector extends AbstractBehavior<TombstoneCollecto
   private final TimerScheduler<Command> timers;
   private final ActorRef<RangeReplica.DeadKeys> deadKeys;
   private final Map<Integer, Running> running = new HashMap<>();
-  // time of the last request, by range
+  // For each range, the monotonic time at which garbage collection was last requested.
   private final Map<Integer, Long> requestedNanos = new HashMap<>();
   private final long startNanos;
   private final Set<Integer> looking = new HashSet<>();
-  // ranges to check for tombstones, in FIFO order
+  // The ranges to check for tombstones, in FIFO order.
   private final Set<Integer> due = new LinkedHashSet<>();
 
   private TombstoneCollector(
@@ -136,8 +137,8 @@ public final class TombstoneCollector extends AbstractBehavior<TombstoneCollecto
   }
 
   /**
-   * Returns the interval between collections of a range: a quarter of the grace period, but at
-   * least 1 s and at most 60 s.
+   * Returns the interval between rounds of tombstone garbage collection in a range: a quarter of
+   * the grace period, but at least 1 s and at most 60 s.
    */
   public static Duration interval(Duration grace) {
     Duration quarter = grace.dividedBy(4);
@@ -194,8 +195,8 @@ public final class TombstoneCollector extends AbstractBehavior<TombstoneCollecto
   private void findDeadKeys(int range) {
     boolean first = owners.of(range).get(0).equals(owners.self());
     boolean caughtUp = caughtUpReplica(range) != null;
-    // Skip ranges that are moving: a future owner that misses two collections during its transfer
-    // must start from scratch.
+    // Skip ranges that are moving to a new owner. If that node missed two rounds of garbage
+    // collection, its transfer would have to start from scratch.
     boolean isMoving = !owners.of(range).containsAll(owners.ring().target().get(range));
     if (first && caughtUp && !isMoving && !running.containsKey(range) && looking.add(range)) {
       replicas.deadKeys(range, MAX_KEYS, deadKeys);
@@ -234,7 +235,10 @@ public final class TombstoneCollector extends AbstractBehavior<TombstoneCollecto
     }
     close(one);
     if (!(step instanceof CollectionRound.End) && hasChanged(range, one)) {
-      ended(range, new CollectionRound.End(0, "owners or members have changed"));
+      ended(
+          range,
+          new CollectionRound.End(
+              0, "the range's owners or the ring's members changed during the round"));
     } else if (step instanceof CollectionRound.Approve approve) {
       one.proposal = approve.proposal();
       ask(
@@ -273,7 +277,7 @@ public final class TombstoneCollector extends AbstractBehavior<TombstoneCollecto
     timers.cancel(new Late(range));
     if (end.why() == null) {
       getContext().getLog().debug("range {}: {} deleted keys collected", range, end.keys());
-      due.add(range); // the range may have more tombstones, so queue it again
+      due.add(range); // The range may have more tombstones, so queue it again.
     } else {
       getContext().getLog().debug("range {}: no tombstones collected, {}", range, end.why());
     }

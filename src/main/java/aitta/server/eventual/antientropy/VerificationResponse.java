@@ -8,21 +8,23 @@ import java.util.function.Function;
 
 /**
  * The response to a restarted node that asks whether this node has ever seen a later state of its
- * replicas.
+ * replicas. A later state would prove that the restarted node has lost writes.
  *
  * <p>This node abstains for a range if its own replica is catching up or still loading, because it
- * may have lost what it knew. The exception is a new owner that was added to a single owner and has
- * lost nothing since, because no other node could verify that owner.
+ * may have lost its record of the other owners' sequence numbers. There is one exception: this node
+ * does respond if it was added as the second owner of a range and has lost nothing since. No other
+ * node could confirm the first owner.
  *
  * @param confirmed ranges for which this node has seen no later state
  * @param denied ranges for which this node has seen a later state
  */
 public record VerificationResponse(int[] confirmed, int[] denied) {
   /**
-   * Checks the positions that a restarted node reports against those that this node has recorded.
+   * Compares the incarnations and sequence numbers that a restarted node reports with those that
+   * this node has recorded for it.
    *
-   * @param seen returns, for a range, the latest known position of the requesting node's replica,
-   *     or null
+   * @param seen returns what this node has recorded for the restarted node's replica of a range, or
+   *     null
    */
   public static VerificationResponse to(
       List<RangeIncarnation> positions,

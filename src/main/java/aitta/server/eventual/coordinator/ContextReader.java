@@ -25,23 +25,25 @@ final class ContextReader {
   private final int range;
   private final int epoch;
   private final RunningRequest running;
-  private final long id; // request id shared by all of this reader's requests
+  private final long id; // All requests of this context read share this id.
   private final boolean isStrict;
   private final long latestNanos;
   private final Runnable slow;
-  private final boolean owner; // whether this node acts as an owner
+  private final boolean owner; // True if this node coordinates as an owner of the key.
   private final ContextRound round;
-  // send time of each outstanding request
+  // The monotonic time at which each outstanding request was sent.
   private final Map<NodeId, Long> askedNanos = new HashMap<>();
-  private long untilNanos; // when to stop waiting; 0 until a response is overdue
+  // The monotonic time at which to stop waiting for owners. It is 0 until a response is overdue.
+  private long waitUntilNanos;
   private boolean isOver;
 
   /**
-   * Creates the reader and sends its first requests.
+   * Starts to read the causal context, by sending the first requests to the owners.
    *
-   * @param write if it needs a strict quorum, the reader retries owners that are starting or
-   *     catching up, because one of them may be the only reachable owner with the newest version
-   * @param latestNanos monotonic time by which the version must be assigned
+   * @param write the write that needs the context. If it requires a strict quorum, owners that are
+   *     starting or catching up are asked again, because such an owner may be the only reachable
+   *     node with the newest version.
+   * @param latestNanos monotonic time by which the write's version must be assigned
    * @param slow called once, when responses first become overdue
    */
   ContextReader(
@@ -97,8 +99,9 @@ final class ContextReader {
   }
 
   /**
-   * Handles an owner that refused because a change of owners is pending. If the owner has a
-   * replica, the request is repeated without an epoch, which a sealed replica accepts.
+   * Handles an owner that refused because a change of owners is pending. If that owner has a
+   * replica, the request is repeated with {@code ANY_EPOCH}. A replica serves such reads even while
+   * it is sealed (blocked until the change is decided).
    */
   void sealed(NodeId from, PeerMessage.PeerResponse refusal) {
     if (Retry.hasReplica(refusal)) {
@@ -110,7 +113,7 @@ final class ContextReader {
 
   void replied(NodeId from, PeerMessage.PeerResponse reply) {
     if (isStrict && isTransient(reply)) {
-      return; // ignore the refusal; the timer repeats the request
+      return; // Ignore the refusal. The timer will repeat the request.
     }
     Long asked = askedNanos.remove(from);
     if (asked != null) {
@@ -144,18 +147,20 @@ final class ContextReader {
    * Handles overdue responses. Asks all remaining owners, and retries those that have not responded
    * or were catching up.
    *
-   * <p>After half of the write's time, the version is assigned without the silent owners, and
-   * versions that only they know become siblings. A strict write instead waits until a quorum has
-   * responded, because it must supersede earlier strict writes. It also waits briefly for owners
-   * that are catching up.
+   * <p>Once half of the write's remaining time has passed, the write continues without the
+   * unresponsive owners. Versions that only those owners know then become siblings of the new
+   * version.
+   *
+   * <p>A strict write instead waits until a quorum has responded, because it must supersede earlier
+   * strict writes. A strict write also waits briefly for owners that are catching up.
    */
   void wake() {
     long now = shared.clock().nanos();
-    if (untilNanos == 0) {
-      untilNanos = now + (latestNanos - now) / 2;
+    if (waitUntilNanos == 0) {
+      waitUntilNanos = now + (latestNanos - now) / 2;
       slow.run();
     }
-    long left = (isStrict && !round.hasQuorum() ? latestNanos : untilNanos) - now;
+    long left = (isStrict && !round.hasQuorum() ? latestNanos : waitUntilNanos) - now;
     isOver = left <= 0;
     if (isOver) {
       return;

@@ -18,11 +18,12 @@ import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 
 /**
  * Coordinates reads and writes of eventual buckets. The actor fans each request out to the replicas
- * of its key, and responds once r or w replicas have responded. Dynamo, SOSP 2007, section 4.5.
+ * of its key, and responds once the read quorum (r) or write quorum (w) is reached. Dynamo, SOSP
+ * 2007, section 4.5.
  *
- * <p>A node has a small pool of these actors, and each runs many requests. The fan-out of a read is
- * {@link ReadCoordinator#ask}, and that of a write is {@link WriteCoordinator#send}. In addition to
- * the commands of a {@link RequestActor}, this actor accepts writes that other nodes have
+ * <p>A node has a small pool of these actors, and each actor runs many requests concurrently.
+ * {@link ReadCoordinator} handles a read, and {@link WriteCoordinator} handles a write. In addition
+ * to the commands of a {@link RequestActor}, this actor accepts writes that other nodes have
  * forwarded.
  */
 public final class CoordinatorActor extends RequestActor {

@@ -23,11 +23,19 @@ import java.util.concurrent.TimeUnit;
  */
 final class ForwardedWrite extends WriteCoordinator {
   private final CoordinatorActor.Accept origin;
-  private final long assignUntil; // after this time the forwarding node tries another owner
-  // id of the last approval request, so that a duplicate cannot approve a later version
+  // The monotonic time after which the forwarding node gives up on this node and tries another
+  // owner.
+  private final long assignUntil;
+
+  /**
+   * The id of the latest approval request. Each request gets a new id, so that a duplicated
+   * approval cannot apply to a later version.
+   */
   private long id;
-  private AssignedVersion prepared; // version that awaits approval, or null
-  private AssignedVersion approved; // version that the forwarding node approved, or null
+
+  // The version that is waiting for the forwarding node's approval, or null.
+  private AssignedVersion prepared;
+  private AssignedVersion approved; // The version that the forwarding node has approved, or null.
 
   private ForwardedWrite(
       CoordinatorContext shared,
@@ -59,8 +67,9 @@ final class ForwardedWrite extends WriteCoordinator {
   }
 
   /**
-   * Returns the write to the forwarding node with a refusal. That node knows which versions were
-   * created here, and makes the next coordinator supersede them.
+   * Refuses the forwarded write, so that the forwarding node tries another owner. The forwarding
+   * node knows which versions this node has created for the write, and has the next owner supersede
+   * them.
    */
   private static Coordinator handBack(
       CoordinatorActor.Accept origin, VersionRequester.Refused refused) {

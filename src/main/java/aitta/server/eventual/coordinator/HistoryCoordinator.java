@@ -11,13 +11,16 @@ import aitta.server.cluster.request.RunningRequest;
 import java.util.List;
 
 /**
- * Completes an abbreviated causal context before a write. It fetches the digests that {@link
- * HistoryRound} selects, and then starts the write with the completed context. This step never
- * fails the write: if the owners are slow, the write starts with the history found so far.
+ * Completes a client's abbreviated causal context before a write. An abbreviated context omits some
+ * entries to limit its size. This class restores them from the owners' digests, as {@link
+ * HistoryRound} directs, and then starts the write.
+ *
+ * <p>This step never fails the write. If the owners are slow, the write starts with the entries
+ * found so far.
  */
 final class HistoryCoordinator implements Coordinator {
   /** The history lookup may use at most one quarter of the write's remaining time. */
-  private static final int SHARE_OF_TIME = 4;
+  private static final int TIMEOUT_DIVISOR = 4;
 
   private final CoordinatorContext shared;
   private final Request.Write write;
@@ -39,8 +42,8 @@ final class HistoryCoordinator implements Coordinator {
   static Coordinator create(
       CoordinatorContext shared, Request.Write write, RunningRequest running) {
     long now = shared.clock().nanos();
-    long share = (running.deadlineNanos() - now) / SHARE_OF_TIME;
-    running.wakeAt(now + Math.min(share, shared.fallbackAfter().toNanos()));
+    long lookupNanos = (running.deadlineNanos() - now) / TIMEOUT_DIVISOR;
+    running.wakeAt(now + Math.min(lookupNanos, shared.fallbackAfter().toNanos()));
     return new HistoryCoordinator(shared, write, running).follow();
   }
 

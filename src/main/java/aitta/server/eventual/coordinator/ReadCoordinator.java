@@ -22,9 +22,10 @@ import java.util.concurrent.TimeUnit;
  * Coordinates one read. It sends the requests that {@link ReadRound} selects, responds to the
  * client, and then performs read repair on stale owners.
  *
- * <p>If an owner stays sealed for a change of owners, a sloppy read fetches that owner's hints
- * first and its replica second. In this order the read cannot miss a version that is being moved
- * from the hints to the replica.
+ * <p>While a change of owners is pending, a replica is sealed, and its node stores new writes as
+ * hints. If an owner stays sealed, a sloppy read fetches that owner's hints first and its replica
+ * second. In this order, the read cannot miss a version that is being moved from the hints to the
+ * replica.
  */
 final class ReadCoordinator implements Coordinator {
   private static final int REPAIR_BUDGET_MILLIS = 5_000;
@@ -42,10 +43,13 @@ final class ReadCoordinator implements Coordinator {
   private final Map<NodeId, PeerMessage.Reason> refusals = new LinkedHashMap<>();
   private final ReadMemory memory;
   private final List<ReadRound.ReplicaRequest> waiting =
-      new ArrayList<>(); // requests that wait for memory
+      // Requests that have not been sent because no memory was available for their responses.
+      new ArrayList<>();
 
-  private final Set<NodeId> sealed = new HashSet<>(); // sealed owners, read without an epoch check
-  private long hintsId; // request id for the hints of sealed owners; 0 until needed
+  // Owners that are sealed for a pending change of owners. They are read without an epoch check.
+  private final Set<NodeId> sealed = new HashSet<>();
+  // The id of the requests for the hints of sealed owners. It is 0 until the first such request.
+  private long hintsId;
 
   private ReadCoordinator(CoordinatorContext shared, Request.Read request, RunningRequest running) {
     this.shared = shared;
@@ -63,12 +67,12 @@ final class ReadCoordinator implements Coordinator {
   }
 
   private ReadRound.Plan plan() {
-    List<NodeId> here = new ArrayList<>();
-    List<NodeId> away = new ArrayList<>();
-    route.owners().forEach(o -> (route.reachable().contains(o) ? here : away).add(o));
-    List<NodeId> order = shared.health().order(here, shared.self(), shared.clock().nanos());
+    List<NodeId> reachable = new ArrayList<>();
+    List<NodeId> unreachable = new ArrayList<>();
+    route.owners().forEach(o -> (route.reachable().contains(o) ? reachable : unreachable).add(o));
+    List<NodeId> order = shared.health().order(reachable, shared.self(), shared.clock().nanos());
     int r = request.r().of(route.owners().size());
-    return new ReadRound.Plan(order, away, fallbacks(), r, request.strict());
+    return new ReadRound.Plan(order, unreachable, fallbacks(), r, request.strict());
   }
 
   /**
@@ -161,7 +165,8 @@ final class ReadCoordinator implements Coordinator {
     long least = shared.hedgeAfterMin().toNanos();
     askedNanos.forEach(
         (node, asked) -> {
-          if (now - asked >= least) { // a shorter wait is no evidence that the node is slow
+          // A node that has had less time than this to respond is not recorded as slow.
+          if (now - asked >= least) {
             shared.health().silent(node, now);
           }
         });
@@ -193,8 +198,9 @@ final class ReadCoordinator implements Coordinator {
   }
 
   /**
-   * Sets the timer for the next hedged request, or for the deadline if that comes first. Even for
-   * owners that are usually slow, the timer leaves half of the remaining time for other nodes.
+   * Sets the timer for the next hedged request, or for the deadline if that comes first. The
+   * hedging delay follows the usual latency of the owners that were asked. It is capped at half of
+   * the remaining time, so that other nodes can still respond.
    */
   private void setTimer() {
     long now = shared.clock().nanos();
@@ -217,9 +223,10 @@ final class ReadCoordinator implements Coordinator {
       running.answer(
           new Outcome.ReadDone(answer.merged(), answer.answered(), route.owners().size(), false));
       if (sealed.isEmpty() && shared.clock().nanos() - running.deadlineNanos() < 0) {
-        // Read repair is skipped if a replica is sealed, because it accepts no writes. It is also
-        // skipped after the deadline: this process may have been paused, and a repair could
-        // resurrect values whose tombstones were collected meanwhile.
+        // Read repair is skipped if a replica is sealed for a change of owners, because such a
+        // replica accepts no writes. Read repair is also skipped after the deadline: this process
+        // may have been paused, and a repair could resurrect values whose tombstones were
+        // garbage-collected meanwhile.
         answer.repairs().forEach(stale -> repair(stale, answer.merged()));
       }
     } else {

@@ -17,8 +17,10 @@ public final class ReadMemory {
   /**
    * The memory budgets that all reads of a node share.
    *
-   * @param first budget for initial requests; when it is exhausted, they get a smaller size limit
-   * @param more budget for requests with a raised size limit; when it is exhausted, they wait
+   * @param first budget for the initial requests of reads; when it is exhausted, new requests use a
+   *     smaller size limit
+   * @param more budget for requests that are repeated with a larger size limit; when it is
+   *     exhausted, these requests wait
    */
   public record Budgets(ByteBudget first, ByteBudget more) {
     /** Creates the two budgets, each with half of {@code bytes}. */
@@ -31,8 +33,8 @@ public final class ReadMemory {
   static final int FIRST = 1 << 20;
 
   /**
-   * The size limit for an initial request when the budget is exhausted. This memory is not
-   * reserved.
+   * The size limit, in bytes, for the response to an initial request when the memory budget is
+   * exhausted. Such a small response needs no reservation.
    */
   static final int SMALL = 64 << 10;
 
@@ -50,12 +52,12 @@ public final class ReadMemory {
    *
    * @param budget null if nothing is reserved
    */
-  private record Share(int maxBytes, ByteBudget budget, long bytes) {
+  private record Reservation(int maxBytes, ByteBudget budget, long bytes) {
     /** Shrinks the reservation to the actual size of the response, and releases the rest. */
-    Share shrunk(long size) {
+    Reservation shrunk(long size) {
       long kept = budget == null ? 0 : Math.min(size, bytes);
       release(bytes - kept);
-      return new Share(maxBytes, budget, kept);
+      return new Reservation(maxBytes, budget, kept);
     }
 
     void release(long some) {
@@ -66,8 +68,8 @@ public final class ReadMemory {
   }
 
   private final Budgets budgets;
-  private final Map<NodeId, Share> shares = new HashMap<>();
-  private int exceededBytes; // largest size limit that a value has exceeded
+  private final Map<NodeId, Reservation> reservations = new HashMap<>();
+  private int exceededBytes; // The largest size limit that a value has exceeded in this read, or 0.
 
   ReadMemory(Budgets budgets) {
     this.budgets = budgets;
@@ -79,10 +81,13 @@ public final class ReadMemory {
    * @return the size limit for the response in bytes, or 0 if not enough memory is available now
    */
   int reserve(NodeId node) {
-    Share share;
+    Reservation reservation;
     if (exceededBytes == 0) {
       boolean hasRoom = budgets.first().reserve(FIRST);
-      share = hasRoom ? new Share(FIRST, budgets.first(), FIRST) : new Share(SMALL, null, 0);
+      reservation =
+          hasRoom
+              ? new Reservation(FIRST, budgets.first(), FIRST)
+              : new Reservation(SMALL, null, 0);
     } else {
       boolean isLast = exceededBytes >= LARGEST_STEP;
       int most = isLast ? Integer.MAX_VALUE : Math.min(LARGEST_STEP, exceededBytes * STEP);
@@ -90,13 +95,13 @@ public final class ReadMemory {
       if (!budgets.more().reserve(room)) {
         return 0;
       }
-      share = new Share(most, budgets.more(), room);
+      reservation = new Reservation(most, budgets.more(), room);
     }
-    Share before = shares.put(node, share);
+    Reservation before = reservations.put(node, reservation);
     if (before != null) {
       before.release(before.bytes());
     }
-    return share.maxBytes();
+    return reservation.maxBytes();
   }
 
   /**
@@ -104,12 +109,12 @@ public final class ReadMemory {
    * exceeded the size limit.
    */
   void replied(NodeId from, PeerMessage.PeerResponse reply) {
-    Share share = shares.get(from);
-    if (share != null) {
+    Reservation reservation = reservations.get(from);
+    if (reservation != null) {
       long size = reply instanceof PeerMessage.DataReply data ? data.siblings().valueBytes() : 0;
-      shares.put(from, share.shrunk(size));
+      reservations.put(from, reservation.shrunk(size));
       if (reply instanceof PeerMessage.DigestReply || isTooLarge(reply)) {
-        exceededBytes = Math.max(exceededBytes, share.maxBytes());
+        exceededBytes = Math.max(exceededBytes, reservation.maxBytes());
       }
     }
   }
@@ -122,7 +127,7 @@ public final class ReadMemory {
 
   /** Releases all memory that this read has reserved. This method is idempotent. */
   void releaseAll() {
-    shares.values().forEach(share -> share.release(share.bytes()));
-    shares.clear();
+    reservations.values().forEach(reservation -> reservation.release(reservation.bytes()));
+    reservations.clear();
   }
 }

@@ -21,9 +21,10 @@ final class Retry implements Coordinator {
   }
 
   /**
-   * Returns a coordinator that only waits for the pause to end.
+   * Returns a coordinator that does nothing but wait for {@link #PAUSE}, and then restarts the
+   * request.
    *
-   * @param next creates the coordinator after the pause, for the owners at that time
+   * @param next creates the coordinator of the next attempt, which looks up the owners again
    */
   static Coordinator create(
       CoordinatorContext shared, RunningRequest running, Supplier<Coordinator> next) {
@@ -57,7 +58,7 @@ final class Retry implements Coordinator {
   /**
    * Returns whether a sloppy request must stop waiting for a change of owners. The change usually
    * takes milliseconds, but a partition can delay it indefinitely. A sloppy request therefore waits
-   * for a sealed owner only as long as for an unresponsive one.
+   * for the change only as long as it would wait for an unresponsive owner.
    */
   static boolean hasWaitedEnough(
       CoordinatorContext shared, Request request, RunningRequest running) {
@@ -76,8 +77,8 @@ final class Retry implements Coordinator {
   }
 
   /**
-   * Returns whether an owner that refused because of a change of owners has a replica. Such a
-   * replica still serves reads that specify no epoch.
+   * Returns whether an owner that refused because of a change of owners still has a replica of the
+   * range. Such a replica serves reads that are sent with {@code ANY_EPOCH}.
    */
   static boolean hasReplica(PeerMessage.PeerResponse refusal) {
     return ((PeerMessage.Refused) refusal).reason() != PeerMessage.Reason.NOT_OWNER;

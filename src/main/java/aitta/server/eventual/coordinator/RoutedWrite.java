@@ -12,10 +12,10 @@ import aitta.server.eventual.replica.VersionRequester;
  * write.
  *
  * <p>Suppose that A, B and C own the key. If the write arrives at A, a {@link WriteCoordinator}
- * runs there. If it arrives at D, a {@link WriteForwarder} sends it to A, where it runs as a {@link
- * ForwardedWrite}, and tries B and C if A fails. If no owner accepts the write, D coordinates it as
- * a fallback node. A also acts as a fallback node for a sloppy write if its own replica stays
- * sealed.
+ * runs there. If the write arrives at D, a {@link WriteForwarder} sends it to A, which runs a
+ * {@link ForwardedWrite}. If A fails, D tries B and C. If no owner accepts the write, D coordinates
+ * it as a fallback node. An owner also acts as a fallback node for a sloppy write if a pending
+ * change of owners blocks its replica for too long.
  *
  * @param earlierAttempts versions that earlier attempts at this write may have created, which the
  *     next attempt supersedes
@@ -68,8 +68,8 @@ record RoutedWrite(Request.Write request, ClientContext earlierAttempts, Route r
   }
 
   /**
-   * Returns whether an earlier attempt may have stored the write. If so, an error must not tell the
-   * client that nothing was done.
+   * Returns whether an earlier attempt may have stored the write. If so, an error response must not
+   * claim that the write had no effect.
    */
   boolean mayBeStored() {
     return !earlierAttempts.context().isEmpty();

@@ -23,10 +23,12 @@ public interface VersionAssigner {
   ReplicaStatus ownReplica(int range);
 
   /**
-   * Records the sequence number that a peer's replica has reached, so that data loss can be
-   * detected after the peer restarts. Has no effect unless this node is an owner too.
+   * Records the event sequence number that a peer's replica has reached, so that data loss can be
+   * detected after the peer restarts. Has no effect unless this node also has a replica of the
+   * range.
    *
-   * @param incarnation incarnation of the peer's replica; 0 if unknown
+   * @param incarnation the random id of the peer's replica, which changes whenever that replica may
+   *     have lost data; 0 if unknown
    */
   void recordPosition(int range, NodeId peer, long incarnation, long seqNr);
 

@@ -35,10 +35,14 @@ import aitta.server.eventual.replica.VersionRequester;
  * #executeSteps}.
  */
 class WriteCoordinator implements Coordinator {
-  /** Continues the request elsewhere or later, because this node cannot assign a version now. */
+  /**
+   * Decides how a write continues when this node refuses to assign a version: on another owner, or
+   * after a pause.
+   */
   interface OnRefusal {
     /**
-     * Returns the next coordinator, whose version must replace the earlier attempts of the write.
+     * Returns the coordinator that takes over the write. Its version must supersede any versions
+     * that earlier attempts have created.
      */
     Coordinator apply(RoutedWrite write, VersionRequester.Refused refused);
   }
@@ -49,8 +53,8 @@ class WriteCoordinator implements Coordinator {
    * @param own status of this node's replica, which is reported to the other owners
    * @param storeId id of the requests to owners
    * @param hintId id of the requests to fallback nodes
-   * @param localId id of the request that assigned and stored the version on this node; 0 if the
-   *     version is sent to this node like to any other
+   * @param localId id of the request that assigned and stored the version on this node; 0 if this
+   *     node instead receives the version in an ordinary store request
    */
   private record Sent(
       AssignedVersion version,
@@ -68,15 +72,16 @@ class WriteCoordinator implements Coordinator {
   private final OnRefusal onRefusal;
   private final long assignUntil;
   private final EventualWrite write;
-  private ClientContext earlierAttempts; // versions of this write that may be stored somewhere
-  private long assignId; // id of the last request to assign a version
-  private Sent sent; // the newest version; null before the first
-  private ContextReader reader; // null unless the context is being read
+  // The versions that earlier attempts at this write may have stored on some node.
+  private ClientContext earlierAttempts;
+  private long assignId; // The id of the last request to assign a version.
+  private Sent sent; // The version that is being replicated, or null until one is assigned.
+  private ContextReader reader; // Null unless the causal context is being read from the owners.
 
   /**
    * Creates the coordinator. The caller starts it with {@link #executeSteps}.
    *
-   * @param assignUntil monotonic time, in ns, from which no version is assigned
+   * @param assignUntil the deadline for assigning a version, in ns on the monotonic clock
    */
   WriteCoordinator(
       CoordinatorContext shared,
@@ -112,8 +117,8 @@ class WriteCoordinator implements Coordinator {
   }
 
   /**
-   * Starts to coordinate a sloppy write on an owner whose replica is sealed. The node acts as a
-   * fallback node and stores the version as a hint.
+   * Starts to coordinate a sloppy write on an owner whose replica is sealed (blocked by a pending
+   * change of owners). The node acts as a fallback node and stores the version as a hint.
    */
   static Coordinator createAtSealedOwner(
       CoordinatorContext shared, RoutedWrite task, RunningRequest running, OnRefusal onRefusal) {
@@ -191,8 +196,8 @@ class WriteCoordinator implements Coordinator {
   }
 
   /**
-   * Returns whether an owner refused because of a pending change of owners for which the write has
-   * already waited long enough.
+   * Returns whether an owner refused because a change of owners is pending, and the write must stop
+   * waiting for that change.
    */
   private boolean isSealedForTooLong(PeerMessage.PeerResponse reply) {
     return Retry.awaitsDecision(reply) && Retry.hasWaitedEnough(shared, request, running);
@@ -278,7 +283,9 @@ class WriteCoordinator implements Coordinator {
     return executeSteps();
   }
 
-  /** Handles a newly assigned version that this node is already storing. */
+  /**
+   * Starts to replicate a newly assigned version. This node has already begun to store the version.
+   */
   Coordinator assigned(AssignedVersion version) {
     return assigned(version, true);
   }

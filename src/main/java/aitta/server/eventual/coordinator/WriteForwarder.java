@@ -27,9 +27,10 @@ import java.util.concurrent.TimeUnit;
  */
 final class WriteForwarder implements Coordinator {
   /**
-   * Factor by which the timeout grows once an owner has reported progress, up to three quarters of
-   * the remaining time. Switching to another owner would create a second version of the write, but
-   * a stalled owner must not use up the whole timeout.
+   * Once an owner has reported progress on a forwarded write, this node waits up to this many times
+   * longer for it. The longer wait avoids switching to another owner, which would create a second
+   * version of the write. The wait is capped at three quarters of the remaining time, so that a
+   * stalled owner cannot use up the whole timeout.
    */
   private static final int WORK_TIMEOUT_FACTOR = 6;
 
@@ -58,7 +59,8 @@ final class WriteForwarder implements Coordinator {
 
   private final CoordinatorContext shared;
   private final Request.Write write;
-  private RoutedWrite task; // includes the versions that earlier attempts may have created
+  // The write, including the versions that earlier attempts may have created.
+  private RoutedWrite task;
   private final Route route;
   private final long deadlineNanos;
   private final RequestTrace trace;
@@ -66,10 +68,10 @@ final class WriteForwarder implements Coordinator {
   private final long id;
   private final Deque<NodeId> candidates;
   private ForwardAttempt asked;
-  private Outcome settled; // outcome reported by the owner of an earlier attempt, or null
-  private NodeId lastApproved; // last owner whose version was approved, or null
+  private Outcome settled; // The outcome that an owner has already reported, or null.
+  private NodeId lastApproved; // The last owner whose version this node approved, or null.
   private final Set<NodeId> waiting =
-      new HashSet<>(); // owners that were asked and have not refused
+      new HashSet<>(); // The owners that were sent the write and have not refused it.
   private Outcome lastRefusal;
   private final Map<NodeId, PeerMessage.Reason> refusals = new LinkedHashMap<>();
 
@@ -113,9 +115,9 @@ final class WriteForwarder implements Coordinator {
 
   /** Returns the other reachable owners, in the order in which to try them. */
   private List<NodeId> candidates() {
-    List<NodeId> here = new ArrayList<>(route.owners());
-    here.removeIf(node -> node.equals(shared.self()) || !route.reachable().contains(node));
-    return shared.health().order(here, route.first(shared.self()), shared.clock().nanos());
+    List<NodeId> reachable = new ArrayList<>(route.owners());
+    reachable.removeIf(node -> node.equals(shared.self()) || !route.reachable().contains(node));
+    return shared.health().order(reachable, route.first(shared.self()), shared.clock().nanos());
   }
 
   private Coordinator next() {
@@ -144,12 +146,12 @@ final class WriteForwarder implements Coordinator {
   }
 
   /**
-   * Returns how long to wait for an owner's first response. This leaves the same time for each
-   * remaining owner, and twice that time for the write itself.
+   * Returns how long to wait for an owner's first response. The remaining time is divided so that
+   * each owner gets an equal wait, and two such waits are left for the write itself.
    */
   private int firstResponseTimeoutMillis(int left) {
-    int share = left / (candidates.size() + 3);
-    return Math.max(1, (int) Math.min(share, shared.fallbackAfter().toMillis()));
+    int perOwnerMillis = left / (candidates.size() + 3);
+    return Math.max(1, (int) Math.min(perOwnerMillis, shared.fallbackAfter().toMillis()));
   }
 
   private int workTimeoutMillis(int left, int firstResponseTimeout) {
@@ -189,9 +191,9 @@ final class WriteForwarder implements Coordinator {
   }
 
   /**
-   * Returns whether the write certainly had no effect, so that the client may get a refusal. That
-   * requires that no unresponsive owner can still be writing, and that no earlier attempt stored a
-   * version.
+   * Returns whether the write certainly had no effect, so that the client may get a refusal. This
+   * is the case if every owner that was sent the write has refused it, and no earlier attempt may
+   * have stored a version.
    */
   private boolean nothingDone() {
     return waiting.isEmpty() && !task.mayBeStored();
@@ -206,8 +208,8 @@ final class WriteForwarder implements Coordinator {
   @Override
   public Coordinator onResponse(NodeId from, PeerMessage.PeerResponse reply) {
     trace.add("answer of", from);
-    if (reply instanceof PeerMessage.InProgress underway) {
-      return from.equals(asked.owner()) && settled == null ? onProgress(underway) : this;
+    if (reply instanceof PeerMessage.InProgress progress) {
+      return from.equals(asked.owner()) && settled == null ? onProgress(progress) : this;
     }
     if (reply instanceof PeerMessage.Forwarded forwarded) {
       Outcome outcome = forwarded.outcome();
@@ -220,7 +222,8 @@ final class WriteForwarder implements Coordinator {
     } else if (reply instanceof PeerMessage.Refused refused) {
       refused(from, refused.reason(), refused.detail());
       if (refused.reason() == PeerMessage.Reason.OVERLOADED && from.equals(asked.owner())) {
-        task = asked.before(); // an overloaded owner never stores the version that it prepared
+        // An overloaded owner never stores the version that it prepared, so forget that version.
+        task = asked.before();
       }
     }
     if (settled != null) {
@@ -237,12 +240,14 @@ final class WriteForwarder implements Coordinator {
   }
 
   /**
-   * Handles the outcome that an owner reports. If another owner has been tried since, the response
-   * waits for that owner or its timeout, because it may still assign a version that would become a
-   * sibling of the client's next write.
+   * Handles the outcome that an owner reports. If a second owner has been tried in the meantime,
+   * the client gets its response only when that second owner has responded or timed out. Otherwise,
+   * the second owner could still assign a version that becomes a sibling of the client's next
+   * write.
    *
-   * <p>A success stands, whatever the other owner reports. A refusal does not: A is slow, B is
-   * approved and writes, and only then does A report too many siblings.
+   * <p>A reported success is final, but a reported refusal is not. Suppose that A is slow, so this
+   * node approves B's version, and B stores it. If A then reports too many siblings, the client
+   * must not get that refusal.
    */
   private Coordinator settle(NodeId by, Outcome outcome) {
     boolean isDone = settled instanceof Outcome.WriteDone;
@@ -266,13 +271,14 @@ final class WriteForwarder implements Coordinator {
   }
 
   /**
-   * Handles an owner's progress report by extending its timeout. If the owner asks for approval of
-   * a version, grants it unless the client has disconnected. The owner has already fixed which
-   * versions the write supersedes, so it cannot overwrite later writes.
+   * Handles an owner's progress report by extending the timeout for that owner. If the owner asks
+   * for approval of a version, this method approves it unless the client has disconnected. The
+   * owner has already determined which versions the write supersedes, so an approved write cannot
+   * overwrite later writes.
    */
-  private Coordinator onProgress(PeerMessage.InProgress underway) {
+  private Coordinator onProgress(PeerMessage.InProgress progress) {
     asked = asked.working(shared.clock().nanos());
-    if (underway.proceedId() != 0) {
+    if (progress.proceedId() != 0) {
       if (!running.isWanted()) {
         boolean mayBeDone = lastApproved != null || task.mayBeStored();
         return end(
@@ -280,9 +286,9 @@ final class WriteForwarder implements Coordinator {
                 ? WriteOutcomes.unanswered(route, write, lastApproved)
                 : WriteOutcomes.CLIENT_DISCONNECTED);
       }
-      task = task.after(underway.made());
+      task = task.after(progress.made());
       lastApproved = asked.owner();
-      shared.peers().tell(asked.owner(), new PeerMessage.Proceed(underway.proceedId()));
+      shared.peers().tell(asked.owner(), new PeerMessage.Proceed(progress.proceedId()));
     }
     wakeBy(asked.untilNanos());
     return this;

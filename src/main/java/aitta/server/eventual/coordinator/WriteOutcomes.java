@@ -36,9 +36,10 @@ final class WriteOutcomes {
   }
 
   /**
-   * Returns the outcome of a write that fewer than w nodes acknowledged.
+   * Returns the outcome of a write that did not reach its write quorum.
    *
-   * @param catchingUp owners that stored the version but did not count
+   * @param catchingUp owners that stored the version, but did not count towards the quorum because
+   *     they are still recovering
    */
   static Outcome notMet(
       Route route, Request.Write write, int received, Collection<NodeId> catchingUp) {

@@ -18,17 +18,21 @@
  *       guarantee).
  * </ul>
  *
- * <p>An overwrite without a context first replaces the versions that the coordinating replica
- * knows. If a quorum does not confirm that these were all, the coordinator reads the other versions
- * and assigns a second version that replaces them too. If a change of owners prevents either
- * assignment, the write starts over and also replaces what it has already sent.
+ * <p>An overwrite without a causal context first replaces the versions that the coordinating
+ * replica knows. If a quorum does not confirm that no other versions exist, the coordinator reads
+ * the other versions and assigns a second version that replaces them too. If a change of owners
+ * prevents either assignment, the write starts over and also replaces the versions that it has
+ * already sent.
  *
- * <p>If the owner to which a write was forwarded does not respond, the next owner receives the
- * write together with the dot that the first may have assigned, and replaces that version too.
+ * <p>If owner A does not respond to a forwarded write, the write is forwarded to owner B together
+ * with the dot that A may have assigned. B's version then replaces A's.
  *
- * <p>An owner and the hint for it count as one copy, because delivery deletes the hint. A sloppy
- * request waits for a sealed owner only for {@code aitta.request.fallback-after}. The owner then
- * stores a write as a hint for itself, which counts towards w, and serves a read from its replica
- * and its hints.
+ * <p>An owner's copy and a hint for that owner count only once towards the write quorum, because
+ * the hint is deleted on delivery.
+ *
+ * <p>A replica is <em>sealed</em> while a change of owners is being decided. A sloppy request waits
+ * for a sealed owner only for {@code aitta.request.fallback-after}. After that time, the owner
+ * stores each write as a hint for itself, which counts towards the write quorum, and serves reads
+ * from both its replica and its hints.
  */
 package aitta.server.eventual.coordinator;

@@ -24,7 +24,7 @@ final class HintDeliveries {
   private final ActorRef<DeliveryReplied> replyTo;
   private final BiConsumer<NodeId, Duration> scheduleResume;
   private final Map<NodeId, HintDelivery> deliveries = new HashMap<>();
-  // Former members whose departure has been logged.
+  // The former members whose departure has already been logged.
   private final Set<NodeId> departed = new HashSet<>();
 
   /**

@@ -43,12 +43,14 @@ public final class HintDelivery {
   private final RateLimiter limiter;
   private final ActorRef<DeliveryReplied> replyTo;
   private final Map<Long, Sent> open = new HashMap<>();
-  private byte[] after = START; // The last row of the previous batch.
+  private byte[] after = START; // The name of the last row that the previous batch sent.
   private long sentBytes; // The size of the most recent batch.
   private long deadlineNanos;
   private boolean refused; // A node declined to take over a hint during this pass.
-  private boolean mayDeliver = true; // False if the last pass delivered nothing.
-  private int recipientIndex; // Selects among alternative recipients, round-robin.
+  // False if the last pass over the hints delivered none of them.
+  private boolean mayDeliver = true;
+  // Rotates through the nodes that can receive hints in place of the target.
+  private int recipientIndex;
 
   /**
    * Creates the delivery state for one target.
@@ -124,7 +126,7 @@ public final class HintDelivery {
     }
     byte[] prefix = HintId.prefix(target);
     byte[] end = Arrays.copyOf(prefix, prefix.length + 1);
-    // No bucket name starts with this byte, so it bounds the target's rows.
+    // No bucket name starts with 0xff, so this name sorts after all rows of the target.
     end[prefix.length] = (byte) 0xff;
     sentBytes = 0;
     mayDeliver &= isUnderWay();
@@ -160,10 +162,10 @@ public final class HintDelivery {
   }
 
   /**
-   * Chooses the node to which a hint is sent. Normally that is the hint's target. If the target no
-   * longer owns the range, it is a current owner. If this node is leaving and the target is
-   * unreachable, another node takes over the hint, preferably a non-owner, because an owner's disk
-   * may already hold the same version.
+   * Chooses the node to which a hint is sent. Normally, the recipient is the hint's target. If the
+   * target no longer owns the range, the recipient is a current owner. If this node is leaving and
+   * the target is unreachable, another node takes over the hint. A non-owner is preferred then,
+   * because an owner's disk may already hold the same version.
    */
   private NodeId recipient(Key key, ReplicaSet replicaSet) {
     boolean stays = !setup.targets().isLeaving();

@@ -12,9 +12,11 @@ import org.apache.pekko.actor.typed.ActorRef;
 
 /**
  * Finds hints that exceed the maximum age, and asks the owners of their range whether they have the
- * hinted versions. A hint is dropped once a majority of the owners has them, or this node has them
- * as an owner; anti-entropy then spreads them to the rest. One other owner is not enough, because
- * the hint may have counted towards the write quorum. Used by {@link HintedHandoff}.
+ * hinted versions. Used by {@link HintedHandoff}.
+ *
+ * <p>A hint is dropped once its versions are on a majority of the owners, or in this node's own
+ * replica. Anti-entropy then spreads the versions to the remaining owners. One other owner is not
+ * enough, because the hint may have counted towards the write quorum.
  */
 final class HintExpiry {
   /**

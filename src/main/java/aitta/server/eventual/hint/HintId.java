@@ -6,7 +6,10 @@ import aitta.server.eventual.replica.table.RowNames;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
-/** Identifies a hint by its target node and key. The rows of one target's hints are adjacent. */
+/**
+ * Identifies a hint by its target node and key. Row names start with the target, so all hints for
+ * one target are stored next to each other.
+ */
 public record HintId(NodeId target, Key key) {
   /**
    * Returns the hint's row name: the length of the target's name (one byte), the target's name, and

@@ -14,7 +14,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Function;
 
-/** Looks up the committed hints of a table. */
+/** Looks up committed hints in the RocksDB table that stores them. */
 record HintLookup(RowStore store, TableId table) {
 
   /** Returns the committed hint, or null if there is none. */
@@ -60,8 +60,8 @@ record HintLookup(RowStore store, TableId table) {
   }
 
   /**
-   * Returns the size of a hint, or 0 if there is none. A damaged hint counts as none, so that it
-   * cannot keep later events from being replayed.
+   * Returns the size of a hint in bytes, or 0 if there is none. A damaged hint also yields 0, so
+   * that the damage cannot stop a replay of the event journal.
    */
   long sizeOf(HintId id) {
     try {

@@ -27,8 +27,8 @@ final class HintRows {
   private static final int MAX_REPORTED = 1000;
 
   /**
-   * The maximum length, in bytes, of the row names that are probed to get past a damaged block.
-   * Longer names skip fewer intact rows.
+   * The maximum length, in bytes, of the row names that the search for the end of a damaged block
+   * tries. With longer names, the search is more precise and skips fewer intact rows.
    */
   private static final int MAX_DEPTH = 96;
 
@@ -38,7 +38,7 @@ final class HintRows {
   private final Set<String> reported = new HashSet<>();
 
   /**
-   * Creates a reader.
+   * Creates an iterator over hints.
    *
    * @param table supplies the table that is currently in use
    * @param onUnreadable called once for each row or block that cannot be read
@@ -162,9 +162,9 @@ final class HintRows {
     return name;
   }
 
-  private void report(String place, RuntimeException e) {
-    if (reported.size() < MAX_REPORTED && reported.add(place)) {
-      onUnreadable.accept(place + ": " + e.getMessage());
+  private void report(String location, RuntimeException e) {
+    if (reported.size() < MAX_REPORTED && reported.add(location)) {
+      onUnreadable.accept(location + ": " + e.getMessage());
     }
   }
 }

@@ -36,13 +36,16 @@ public record HintSetup(
   public record Limits(SiblingLimits ofKey, long maxBytes, Duration maxAge) {}
 
   /**
-   * Identifies hints that tombstone collection did not see, because they were in a copied directory
-   * or a damaged table. Suppose A is restored from a copy with a hint x = 1 for C, and x has been
-   * deleted and its tombstone collected since. Delivering the hint would bring x back.
+   * Identifies hints that could resurrect deleted keys. Tombstone garbage collection checks for
+   * hints first, but it cannot see hints in a copied data directory or a damaged table.
    *
-   * @param isCopied whether the directory was copied or has lost data, so that outdated hints are
-   *     dropped at the start
-   * @param beforeMillis the start of the tombstones' grace period, in ms since 1970
+   * <p>Suppose that A is restored from a copy that holds the hint x = 1 for C. Since the copy was
+   * made, x has been deleted and its tombstone removed. Delivering the hint would bring x back.
+   *
+   * @param isCopied whether the directory was copied or has lost data; if so, outdated hints are
+   *     dropped at startup
+   * @param beforeMillis hints created before this time, in ms since 1970, are outdated; it is the
+   *     current time minus the tombstone grace period
    */
   public record Outdated(boolean isCopied, LongSupplier beforeMillis) {
     boolean includes(Hint hint) {

@@ -116,7 +116,8 @@ public final class HintStore
    * owner. Responds with {@link VersionRequester.Assigned} at once, and with {@link
    * VersionRequester.Stored} when the hints are durable.
    *
-   * @param replaced what the version supersedes, in addition to what the hints here contain
+   * @param replaced the causal context of further versions to supersede, which this node's hints
+   *     may not contain
    */
   public record AssignVersion(
       List<NodeId> owners, Request.Write write, ClientContext replaced, VersionRequester requester)
@@ -165,7 +166,10 @@ public final class HintStore
 
   sealed interface Report extends HintedHandoff.Command {}
 
-  /** The store has recovered or has completed a flush, and is ready for more commands. */
+  /**
+   * Reports that the store has replayed its journal or completed a flush, and is ready for more
+   * commands.
+   */
   enum Ready implements Report {
     INSTANCE
   }
@@ -312,7 +316,8 @@ public final class HintStore
 
   private void onRecoveryCompleted() {
     rows.finishReplay(lastSequenceNumber(context));
-    // Report this before the slow count below, which startup need not wait for.
+    // Report the completed replay first, so that node startup does not wait for the slow count of
+    // hints below.
     setup.statistics().replayed(true);
     HintRows all =
         new HintRows(
@@ -379,8 +384,8 @@ public final class HintStore
    */
   private Effect<Event, State> ifAdmitted(State state, Write write, Runnable handler) {
     long held = state.bytes() + pending.growth();
-    // A leaving node that is cleared to stop has already checked that it holds no hints, so it must
-    // not accept new ones.
+    // A decommissioned node may stop at any moment, because it has already checked that it holds no
+    // hints. It must not accept new hints.
     Reason refusal = setup.targets().mayStop() ? Reason.LEAVING : setup.disk().refusal();
     if (refusal == null && held >= setup.limits().maxBytes()) {
       refusal = Reason.OVERLOADED;
@@ -511,7 +516,8 @@ public final class HintStore
       if (Damage.isDamage(e)) {
         parent.tell(new Damaged(e.getMessage()));
       }
-      throw new StorageException("cannot move salvaged hints into " + rows.id(), e);
+      throw new StorageException(
+          "cannot copy the readable hints of a damaged table into the new table " + rows.id(), e);
     }
     return flush(state);
   }
@@ -525,7 +531,8 @@ public final class HintStore
   // Group commit
 
   private Effect<Event, State> flush(State state) {
-    // The counts include pending hints, so that a node does not leave while it is accepting one.
+    // The published counts include hints that are not durable yet. Otherwise, a leaving node could
+    // see a count of zero and stop while it is accepting a hint.
     setup.statistics().update(pending.counts(), Math.max(0, state.bytes() + pending.growth()));
     List<Event> events = rows.hasUncommittedEvents() ? List.of() : pending.takeEvents();
     return Effect().persist(events).thenRun(this::onPersisted);
@@ -537,7 +544,8 @@ public final class HintStore
         rows.commit(state);
       }
     } catch (DiskFullException e) {
-      // The events are safe in the journal, and the parent keeps serving reads.
+      // The disk is full, so retry the commit later. The events are safe in the journal, and the
+      // parent actor keeps serving reads.
       timers.startSingleTimer(Flush.INSTANCE, EventSourcedTable.RETRY_DELAY);
       return;
     }
@@ -549,10 +557,7 @@ public final class HintStore
     }
   }
 
-  /**
-   * Applies the events in a journal that is no longer open for writing to a hint table, without
-   * starting the actor.
-   */
+  /** Replays the events of an offline journal into a hint table, without starting the actor. */
   public static void replay(OfflineJournal journal, TableId id, RowStore store)
       throws InterruptedException {
     EventSourcedTable<State> rows =

@@ -14,8 +14,8 @@ import java.util.List;
 
 /**
  * Serializes the events of the {@link HintStore} for the journal, and its state for the table.
- * Manifests and formats are stable. A reader ignores trailing bytes, so that later versions can
- * append components.
+ * Manifests and formats are stable. Decoding ignores trailing bytes, so that later releases can
+ * append fields.
  */
 public final class HintStoreSerializer extends ManifestSerializer {
   private static final int FORMAT = 1;

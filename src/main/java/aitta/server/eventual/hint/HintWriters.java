@@ -14,9 +14,10 @@ final class HintWriters {
   private final Map<Key, Dot> lastDots = new HashMap<>();
 
   /**
-   * Returns the writer id for a key's next version. The previous id is reused if the local hints
-   * include all of its dots; otherwise the result is {@code fresh}. Dots can be missing after a
-   * change of owners.
+   * Returns the writer id for a key's next version. The key's previous writer id is reused if this
+   * node's hints still contain every dot issued under that id. Otherwise, the result is {@code
+   * fresh}. Dots can be missing after a change of owners, because only the hints for the current
+   * owners are read.
    *
    * @param current the key's merged siblings from the hints for the current owners
    */

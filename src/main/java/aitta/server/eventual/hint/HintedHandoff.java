@@ -46,7 +46,7 @@ import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
  *   <li>It serves lookups from the committed rows.
  *   <li>It queues commands while the store persists, and then passes them on together with one
  *       flush. It refuses writes immediately if the store is starting or the queue is full.
- *   <li>It replaces a damaged table, which needs a child with a new persistence id.
+ *   <li>It replaces a damaged table by starting a new child with a new persistence id.
  * </ul>
  *
  * <p>Both actors may block on RocksDB, so they run on the storage dispatcher.
@@ -65,16 +65,16 @@ public final class HintedHandoff extends AbstractBehavior<HintedHandoff.Command>
   /**
    * A request from a coordinator or a tombstone collector, on this node or another.
    *
-   * @param question a {@link PeerMessage.HintRequest} or {@link RangeMessage.FindHints}
+   * @param request a {@link PeerMessage.HintRequest} or {@link RangeMessage.FindHints}
    * @param deadlineNanos when the sender stops waiting, on this node's monotonic clock
    */
   public record HandleHintRequest(
-      PeerMessage.PeerRequest question, long deadlineNanos, ActorRef<PeerResponse> replyTo)
+      PeerMessage.PeerRequest request, long deadlineNanos, ActorRef<PeerResponse> replyTo)
       implements Command {}
 
   /**
-   * Asks whether any hint holds a live value in a bucket. The response is also true if the store
-   * cannot determine that.
+   * Asks whether any hint holds a live value in a bucket. If the hints cannot be read, the response
+   * is true.
    */
   public record FindLive(String bucket, ActorRef<Boolean> replyTo) implements Command {}
 
@@ -192,11 +192,11 @@ public final class HintedHandoff extends AbstractBehavior<HintedHandoff.Command>
         .build();
   }
 
-  private Behavior<Command> onPeerRequest(HandleHintRequest request) {
-    if (request.question() instanceof PeerMessage.StoreHint hint) {
-      return onWrite(new HintStore.Put(hint, request.deadlineNanos(), request.replyTo()));
+  private Behavior<Command> onPeerRequest(HandleHintRequest message) {
+    if (message.request() instanceof PeerMessage.StoreHint hint) {
+      return onWrite(new HintStore.Put(hint, message.deadlineNanos(), message.replyTo()));
     }
-    request.replyTo().tell(read(request.question(), request.deadlineNanos()));
+    message.replyTo().tell(read(message.request(), message.deadlineNanos()));
     return this;
   }
 
@@ -351,11 +351,11 @@ public final class HintedHandoff extends AbstractBehavior<HintedHandoff.Command>
 
   private Behavior<Command> onDeliveryReplied(DeliveryReplied message) {
     // A node that is leaving passes its hints on to another node, which responds with HintStored.
-    boolean isTaken =
+    boolean isAccepted =
         message.reply() instanceof PeerMessage.Stored
             || message.reply() instanceof PeerMessage.HintStored;
-    HintDelivery.Sent sent = deliveries.replied(message.target(), message.reply().id(), isTaken);
-    if (sent != null && isTaken) {
+    HintDelivery.Sent sent = deliveries.replied(message.target(), message.reply().id(), isAccepted);
+    if (sent != null && isAccepted) {
       setup.statistics().delivered(message.target());
       delete(sent.id(), sent.siblings(), false);
     }
@@ -400,8 +400,8 @@ public final class HintedHandoff extends AbstractBehavior<HintedHandoff.Command>
   private Behavior<Command> onRestarting(HintStore.Restarting report) {
     refuseQueued(write -> true, Reason.DISK);
     phase = Phase.STARTING;
-    // After a replay timeout, the journal may still deliver events. Use a new actor, so that they
-    // cannot reach the next replay.
+    // After a replay timeout, the journal may still deliver events from that replay. Start a new
+    // actor, so that those events cannot mix with the next replay.
     return report.hasReplayTimedOut() ? replaceStore() : this;
   }
 

@@ -50,7 +50,7 @@ final class PendingHints {
    * Creates an empty batch.
    *
    * @param stored the number of committed hints for each target
-   * @param budget is charged with the size of the pending hints until they are durable
+   * @param budget the memory budget against which pending hints count until they are durable
    */
   PendingHints(Map<NodeId, Long> stored, ByteBudget budget) {
     this.counts = new HashMap<>(stored);
@@ -113,7 +113,10 @@ final class PendingHints {
     return !changes.isEmpty();
   }
 
-  /** Removes the oldest changes, and returns the events of one atomic write for them. */
+  /**
+   * Removes the oldest changes, as many as fit into one atomic journal write, and returns them as
+   * events.
+   */
   List<Event> takeEvents() {
     List<StoredHint> stored = new ArrayList<>();
     List<HintId> deleted = new ArrayList<>();
@@ -161,7 +164,7 @@ final class PendingHints {
    */
   void fail() {
     for (Response response : release()) {
-      String detail = "the journal or the table of hints has failed";
+      String detail = "this node could not write the hint to disk; check its log for disk errors";
       response.send().accept(new PeerMessage.Refused(response.reply().id(), Reason.DISK, detail));
     }
   }

@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.BiConsumer;
 
-/** Reads hints from a checkpoint. */
+/** Reads hints from a RocksDB checkpoint. */
 public final class SavedHints {
   /** Receives the key and siblings of each hint. */
   public interface Visitor<E extends Exception> {

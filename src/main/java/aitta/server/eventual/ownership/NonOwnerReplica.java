@@ -17,8 +17,8 @@ import java.util.function.Predicate;
  *
  * <p>A <em>pending</em> replica belongs to a future owner and is being filled from the current
  * owners. A <em>retiring</em> replica belongs to a former owner, and is kept until the current
- * owners have all of its data. Otherwise, writes that it acknowledged would be on fewer disks than
- * promised.
+ * owners have all of its data. Dropping it earlier would leave acknowledged writes on fewer disks
+ * than their write quorum requires.
  */
 final class NonOwnerReplica {
   /**
@@ -30,8 +30,8 @@ final class NonOwnerReplica {
   private record HandedOff(int epoch, boolean caughtUp) {}
 
   /**
-   * Matches any incarnation. It is used for an unverified replica, which does not report its
-   * incarnation.
+   * A wildcard that matches any incarnation. It is used for a restarted replica, which reports no
+   * incarnation until it has been checked for lost writes.
    */
   static final long ANY_INCARNATION = -1;
 
@@ -40,24 +40,28 @@ final class NonOwnerReplica {
   private static final long UNWANTED_MILLIS = 60_000;
 
   /**
-   * How long a retiring replica waits for the remaining owners once a quorum has its data. Those
-   * owners may have a full disk or be unable to catch up.
+   * How long a former owner's replica waits for the remaining owners once a quorum has its data.
+   * The wait is bounded because those owners may have a full disk or be unable to catch up.
    */
   private static final long LAST_OWNER_MILLIS = 20_000;
 
-  /** How long a pending replica is kept when the ring no longer assigns its range to this node. */
+  /**
+   * How long the replica of a future owner is kept after the ring has stopped assigning its range
+   * to this node.
+   */
   private static final long UNPLACED_MILLIS = 10_000;
 
   private final boolean pending;
   private final Set<NodeId> running = new HashSet<>();
   private final Map<NodeId, Long> notBefore = new HashMap<>();
-  // owners with which the current incarnation has completed an exchange
+  // The owners with which this replica has completed an exchange since it was last emptied.
   private final Set<NodeId> exchanged = new HashSet<>();
   private ReplicaSet replicaSet;
   private long incarnation;
   private long wantedMillis;
   private final Map<NodeId, HandedOff> handedOff = new HashMap<>();
-  private long quorumMillis; // when a quorum of owners first had all of this replica's data
+  // The time at which a quorum of owners first had all of this replica's data.
+  private long quorumMillis;
   private boolean placed = true;
   private boolean tooOld;
 
@@ -77,7 +81,7 @@ final class NonOwnerReplica {
     return pending;
   }
 
-  /** Adopts the given replica set if its epoch is newer than the current one. */
+  /** Switches to the given replica set if its epoch is higher than the current epoch. */
   void learn(ReplicaSet newest) {
     replicaSet = newest.epoch() > replicaSet.epoch() ? newest : replicaSet;
   }
@@ -91,8 +95,9 @@ final class NonOwnerReplica {
   }
 
   /**
-   * Keeps a pending replica alive while an owner is unreachable. The owners cannot change during
-   * that time, so no request would renew the replica.
+   * Postpones dropping a future owner's replica while a current owner is unreachable. No change of
+   * owners can proceed during that time, so the requests that normally keep the replica do not
+   * arrive.
    */
   void keepWhileOwnerUnreachable(long nowMillis, Predicate<NodeId> reachable) {
     if (pending && placed && !replicaSet.owners().stream().allMatch(reachable)) {
@@ -106,8 +111,8 @@ final class NonOwnerReplica {
   }
 
   /**
-   * Records the replica's current incarnation. A new incarnation is empty, so earlier exchanges no
-   * longer count.
+   * Records the replica's current incarnation, a random id that changes when the replica loses its
+   * data. After such a change, earlier exchanges no longer count.
    */
   void setIncarnation(long newest) {
     if (newest != incarnation) {
@@ -131,9 +136,9 @@ final class NonOwnerReplica {
   }
 
   /**
-   * Returns whether to run only one exchange at a time. That suffices for a retiring replica,
-   * because the owners also repair each other, and for an empty replica, because every owner would
-   * send it the same data.
+   * Returns whether to run only one anti-entropy exchange at a time. That is enough for a former
+   * owner's replica, because the current owners also repair each other. It is also enough for an
+   * empty replica, to which every owner would send the same data.
    */
   private boolean isOneEnough() {
     return !pending || exchanged.isEmpty();
@@ -186,16 +191,16 @@ final class NonOwnerReplica {
   }
 
   /**
-   * Records that this replica has missed tombstone collections. A retiring replica can then be
-   * dropped, because its data can no longer be merged.
+   * Records that this replica has missed rounds of tombstone garbage collection. A former owner's
+   * replica can then be dropped, because merging its data could resurrect deleted keys.
    */
   void tooOld() {
     tooOld |= !pending;
   }
 
   /**
-   * Returns whether a pending replica has every write that a quorum had acknowledged when the
-   * replica was started.
+   * Returns whether this replica of a future owner has received every write that a quorum had
+   * acknowledged before the transfer began.
    */
   boolean isFilled() {
     long of = exchanged.stream().filter(replicaSet::isOwner).count();

@@ -12,12 +12,13 @@ import java.util.function.IntPredicate;
 import org.apache.pekko.actor.typed.ActorRef;
 
 /**
- * Handles those requests from other nodes about range ownership that do not go through a replica
- * actor. This class is thread-safe.
+ * Handles requests from other nodes about range ownership, except for those that a replica actor
+ * serves. This class is thread-safe.
  *
- * @param epochs the epochs in which this node's replicas completed their exchanges
- * @param supervisor the actor that fills pending replicas
- * @param isLogSettled tests whether this node has a range's strong objects, if there may be any
+ * @param epochs the epochs in which this node's replicas completed their anti-entropy exchanges
+ * @param supervisor the actor that transfers ranges to this node
+ * @param isLogSettled tests whether this node has all data of strong buckets that a range may
+ *     contain
  */
 public record OwnershipRequestHandler(
     Owners owners,
@@ -38,14 +39,14 @@ public record OwnershipRequestHandler(
     } else if (request instanceof OwnerMessage.Fill fill) {
       supervisor.tell(new ReplicaSupervisor.Fill(fill, replyTo));
     } else if (request instanceof OwnerMessage.FetchOwnerState ask) {
-      replyTo.tell(stands(ask));
+      replyTo.tell(ownerState(ask));
     } else {
       return false;
     }
     return true;
   }
 
-  private PeerMessage.PeerResponse stands(OwnerMessage.FetchOwnerState ask) {
+  private PeerMessage.PeerResponse ownerState(OwnerMessage.FetchOwnerState ask) {
     ReplicaStatistics.ReplicaSummary replica = statistics.of(ask.range()).orElse(null);
     if (replica == null) {
       boolean starting = replicas.containsKey(ask.range());

@@ -41,13 +41,14 @@ import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 
 /**
  * The actor that starts and stops this node's replicas as owners change. It notifies the replicas
- * of new replica sets, and manages each {@link NonOwnerReplica}. Each node has one.
+ * of new replica sets, and manages each {@link NonOwnerReplica}. Each node runs one such actor.
  */
 public final class ReplicaSupervisor extends AbstractBehavior<ReplicaSupervisor.Command> {
   public sealed interface Command {}
 
   /**
-   * Starts to fill a pending replica if necessary, and responds with whether it is filled.
+   * Starts to transfer a range's data to this node, a future owner, unless the transfer is already
+   * running. The response states whether the transfer is complete.
    *
    * @param replyTo receives exactly one response
    */
@@ -81,7 +82,7 @@ public final class ReplicaSupervisor extends AbstractBehavior<ReplicaSupervisor.
       IntSupplier concurrency,
       Consumer<List<RangeTransfer>> published) {}
 
-  /** The transfer progress of a pending replica, for status reports. */
+  /** The progress of a range transfer to this node, for status reports. */
   private static final class Progress {
     private final NodeId source;
     private final long startMillis;
@@ -94,14 +95,14 @@ public final class ReplicaSupervisor extends AbstractBehavior<ReplicaSupervisor.
   }
 
   /**
-   * The polling interval while this node has pending or retiring replicas. On average, a new
-   * pending replica waits half an interval for its first exchange.
+   * The polling interval while ranges are moving to or from this node. On average, a new transfer
+   * waits half an interval before it starts.
    */
   private static final Duration INTERVAL = Duration.ofMillis(50);
 
   /**
-   * The interval at which the ring is checked for changes while this node has no pending or
-   * retiring replicas.
+   * The interval at which the ring is checked for changes while no range is moving to or from this
+   * node.
    */
   private static final Duration LONG_INTERVAL = Duration.ofMillis(250);
 
@@ -113,7 +114,7 @@ public final class ReplicaSupervisor extends AbstractBehavior<ReplicaSupervisor.
   private final Map<Integer, NonOwnerReplica> nonOwnerReplicas = new TreeMap<>();
   private final Map<Integer, Progress> progress = new HashMap<>();
   private Ring seenRing;
-  private long seenNews = -1;
+  private long seenLearnedCount = -1;
 
   private ReplicaSupervisor(
       ActorContext<Command> context,
@@ -159,10 +160,10 @@ public final class ReplicaSupervisor extends AbstractBehavior<ReplicaSupervisor.
 
   private Behavior<Command> onTick() {
     Ring ring = owners.ring();
-    long news = owners.learnedCount();
-    if (ring != seenRing || news != seenNews) {
+    long learnedCount = owners.learnedCount();
+    if (ring != seenRing || learnedCount != seenLearnedCount) {
       seenRing = ring;
-      seenNews = news;
+      seenLearnedCount = learnedCount;
       for (int range = 0; range < owners.ranges(); range++) {
         follow(owners.replicaSet(range));
       }
@@ -171,7 +172,7 @@ public final class ReplicaSupervisor extends AbstractBehavior<ReplicaSupervisor.
       List.copyOf(nonOwnerReplicas.keySet()).forEach(this::advanceNonOwner);
       publish();
     }
-    boolean isIdle = nonOwnerReplicas.isEmpty() && seenNews != -1;
+    boolean isIdle = nonOwnerReplicas.isEmpty() && seenLearnedCount != -1;
     timers.startSingleTimer(Tick.INSTANCE, isIdle ? LONG_INTERVAL : INTERVAL);
     return this;
   }
@@ -207,8 +208,8 @@ public final class ReplicaSupervisor extends AbstractBehavior<ReplicaSupervisor.
   }
 
   /**
-   * Returns a randomized table id, so that a new replica does not find the rows of one that was
-   * dropped in the same epoch.
+   * Returns a randomized table id, so that a new replica does not inherit the rows of a replica
+   * that was dropped in the same epoch.
    */
   private TableId newTable(int range, int epoch) {
     TableId first = TableId.inEpoch(range, epoch);
@@ -228,7 +229,7 @@ public final class ReplicaSupervisor extends AbstractBehavior<ReplicaSupervisor.
     } else if (nonOwner != null) {
       nonOwner.learn(replicaSet);
     } else {
-      seenNews = -1; // the replica is still loading, so check again at the next tick
+      seenLearnedCount = -1; // The replica is still loading, so check again at the next tick.
     }
   }
 
@@ -286,7 +287,9 @@ public final class ReplicaSupervisor extends AbstractBehavior<ReplicaSupervisor.
       begin(range, newTable(range, replicaSet.epoch() + 1));
     }
     if (nonOwner == null || !nonOwner.isPending()) {
-      return false; // a retiring replica must be dropped before a pending one can start
+      // No transfer can start yet: either this node has no capacity, or its old replica of the
+      // range must be dropped first.
+      return false;
     }
     nonOwner.wanted(millis());
     progress.computeIfAbsent(range, r -> new Progress(fill.giver(), millis())).total = fill.bytes();
@@ -305,7 +308,7 @@ public final class ReplicaSupervisor extends AbstractBehavior<ReplicaSupervisor.
     NonOwnerReplica nonOwner = nonOwnerReplicas.get(range);
     ReplicaStatistics.ReplicaSummary replica = setup.statistics().of(range).orElse(null);
     if (replica == null) {
-      return; // the replica is still loading from disk
+      return; // The replica is still loading from disk.
     }
     nonOwner.setIncarnation(replica.status().incarnation());
     nonOwner.placedHere(owners.ring().target().get(range).contains(owners.self()));
@@ -354,8 +357,8 @@ public final class ReplicaSupervisor extends AbstractBehavior<ReplicaSupervisor.
   }
 
   /**
-   * Returns the incarnation of this node's replica, or a wildcard if the replica is unverified and
-   * reports none.
+   * Returns the incarnation of this node's replica. Returns a wildcard if the replica reports none
+   * because it has restarted and has not been checked for lost writes.
    */
   private static long incarnationOf(ReplicaStatus own) {
     return own.incarnation() == 0 ? NonOwnerReplica.ANY_INCARNATION : own.incarnation();

@@ -45,7 +45,7 @@ final class ChangeFeed {
   private final ReplicaEpoch epoch;
   private final int range;
   private final long start;
-  private KnownFeedPositions places;
+  private KnownFeedPositions positions;
   private long next; // The number that the next change will get.
   private boolean isStartDurable;
   private boolean isCompared; // True after a Merkle tree comparison with a caught-up owner.
@@ -69,10 +69,11 @@ final class ChangeFeed {
     this.range = table.id().range();
     this.start = setup.starts().next(range);
     this.next = table.seqNr() == 0 ? 0 : FeedPosition.firstNumberAfter(table.seqNr());
-    this.places = table.places().started(start, next);
+    this.positions = table.places().started(start, next);
     if (origin == null) {
       if (setup.directory().isCopied().getAsBoolean()) {
-        // A copied data directory may be older than what feed readers have already received.
+        // A copied data directory may lack changes that clients have already received, so expire
+        // all cursors.
         missedDeletes();
       }
     } else if (origin.fresh()) {
@@ -87,41 +88,42 @@ final class ChangeFeed {
    * Returns the feed positions that the next flush must persist, or empty if they are unchanged.
    */
   Optional<KnownFeedPositions> unsavedPlaces() {
-    return places == table.places() ? Optional.empty() : Optional.of(places);
+    return positions == table.places() ? Optional.empty() : Optional.of(positions);
   }
 
   /**
-   * Advances the feed after a commit. The end position moves only if keys have changed, so that
-   * cursors and recorded matches stay valid while the range is idle. The end position also moves
+   * Advances the end of the change feed after a commit. The end moves only if keys have changed, so
+   * that cursors and {@link FeedSyncPoint}s stay valid while the range is idle. The end also moves
    * past garbage-collected deletes, because otherwise even an up-to-date cursor would count as
    * expired.
    */
   void committed(boolean hasChangedKeys) {
-    places = table.places();
+    positions = table.places();
     isStartDurable = true;
-    if (hasChangedKeys || places.highestFloor() > next) {
+    if (hasChangedKeys || positions.highestFloor() > next) {
       next = FeedPosition.firstNumberAfter(table.seqNr());
     }
   }
 
-  /** Returns the position after the last committed change. */
+  /** Returns the change feed position after the last committed change. */
   FeedPosition end() {
     return new FeedPosition(start, next);
   }
 
   /**
-   * Records a pair of equivalent feed positions, which lets a cursor fail over from another owner
-   * to this replica. Suppose anti-entropy shows that A at its change 40 has everything that B had
-   * at its change 70. A reader whose cursor is at 70 of B can then resume at 40 of A.
+   * Records a pair of equivalent change feed positions, which lets a cursor fail over from another
+   * owner to this replica. Suppose anti-entropy shows that B, at its change 70, had everything that
+   * A had at its change 40. A client whose cursor is at change 70 of B can then resume at change 40
+   * of A.
    *
-   * @param own this replica's position; the match is ignored if that position predates a restart
+   * @param own this replica's position; the pair is ignored if that position predates a restart
    * @param isPeerCaughtUp if false, the peer may lack the same changes as this replica
    */
   void matched(FeedPosition peer, FeedPosition own, boolean isPeerCaughtUp) {
     if (peer.start() != 0 && own.start() == start) {
       isCompared |= isPeerCaughtUp;
-      places = places.with(new FeedSyncPoint(peer, own.number()));
-      if (places != table.places()) {
+      positions = positions.with(new FeedSyncPoint(peer, own.number()));
+      if (positions != table.places()) {
         pending.markChanged();
       }
     }
@@ -132,7 +134,7 @@ final class ChangeFeed {
    * tombstone on this replica, so that the feed cannot report those deletes.
    */
   void missedDeletes() {
-    places = places.withCollectedTombstone(next);
+    positions = positions.withCollectedTombstone(next);
   }
 
   /**
@@ -156,7 +158,8 @@ final class ChangeFeed {
       return page(fetch);
     }
     if (isOnlyOwner) {
-      pending.markChanged(); // Force a flush, so that the record of this restart becomes durable.
+      // Force a flush, because the feed may not be served until this restart is recorded on disk.
+      pending.markChanged();
     } else if (!isCompared) {
       requestComparison();
     }
@@ -165,12 +168,12 @@ final class ChangeFeed {
   }
 
   /**
-   * Returns whether the table was rolled back to before a cursor position that this node has
-   * issued. A table that has never been restarted does not count as rolled back: it replaces a lost
-   * table and gets its data from the other owners.
+   * Returns whether this node once issued a cursor for a change that the replica no longer has,
+   * which means that its disk was rolled back. A replica that has never restarted does not count as
+   * rolled back: it replaces a lost replica, and gets its data from the other owners.
    */
   private boolean isRolledBack(FeedPosition own) {
-    return places.hasRestarted() && !places.contains(own, next);
+    return positions.hasRestarted() && !positions.contains(own, next);
   }
 
   private void requestComparison() {
@@ -183,7 +186,7 @@ final class ChangeFeed {
   }
 
   private PeerResponse page(RangeMessage.FetchChanges fetch) {
-    FeedPosition from = places.resumePosition(fetch.bucket(), fetch.after(), next);
+    FeedPosition from = positions.resumePosition(fetch.bucket(), fetch.after(), next);
     if (from == null) {
       return new PeerMessage.Refused(
           fetch.id(),

@@ -40,8 +40,8 @@ public final class EventualLiveReplica implements LiveReplica {
   /**
    * Opens a replica's table for a backup.
    *
-   * @param saved the position up to which the range is already backed up, or null if it has no
-   *     backup
+   * @param saved the change feed position up to which the range is already backed up, or null if it
+   *     has no backup
    * @return null if the replica has not changed since {@code saved}
    */
   public static EventualLiveReplica open(

@@ -9,24 +9,24 @@ import aitta.server.support.clock.NodeClock;
  * Serves reads from the row cache on the caller's thread. A round trip to the {@link
  * ReplicaGuardian} costs more than the read itself, and that actor may be blocked on the disk.
  *
- * <p>The responses are the same as the actor's: {@link RowCache} serves only caught-up replicas,
- * under their current epoch, and holds each write before the write is acknowledged. All other reads
- * go to the actor. This class is thread-safe.
+ * <p>The responses are the same as the actor's, for two reasons. {@link RowCache} serves a read
+ * only if the replica is caught up and the request has the current epoch. And every write reaches
+ * the cache before it is acknowledged. All other reads go to the actor. This class is thread-safe.
  */
 public record MemoryReads(RowCache cache, NodeClock clock) {
   /**
    * Returns the response from the cache, or null if the request must be sent to the replica actor.
    */
   public PeerMessage.PeerResponse tryRead(int range, ReplicaGuardian.HandleReplicaRequest message) {
-    if (!(message.question() instanceof PeerMessage.ReplicaRequest question)
+    if (!(message.request() instanceof PeerMessage.ReplicaRequest request)
         || message.deadlineNanos() - clock.nanos() < 0) {
       return null;
     }
-    if (question instanceof PeerMessage.Fetch fetch) {
+    if (request instanceof PeerMessage.Fetch fetch) {
       Siblings stored = cache.published(range, fetch.epoch(), fetch.key());
       return stored == null ? null : fetch.toResponse(stored, true);
     }
-    if (question instanceof PeerMessage.FetchContext fetch) {
+    if (request instanceof PeerMessage.FetchContext fetch) {
       Siblings stored = cache.published(range, fetch.epoch(), fetch.key());
       return stored == null ? null : fetch.toResponse(stored, true);
     }

@@ -11,10 +11,11 @@ import java.util.concurrent.ConcurrentHashMap;
 /**
  * Tracks, for each range, the highest event sequence number that each other owner has reported. The
  * numbers reveal a replica that has lost writes: if A has acknowledged event 90 to B and then
- * restarts with only 80 events, B refuses to verify A.
+ * restarts with only 80 events, B detects the loss.
  *
- * <p>Each replica persists the positions with its next event, or immediately if a peer has a new
- * incarnation. {@link PeerPositionsFile} also saves them for all ranges. This class is thread-safe.
+ * <p>Each replica persists these numbers with its next event, or immediately if a peer's replica
+ * has been replaced. {@link PeerPositionsFile} also saves them for all ranges. This class is
+ * thread-safe.
  */
 public final class PeerPositions {
   private final Map<Integer, Map<NodeId, PeerPosition>> byRange = new ConcurrentHashMap<>();
@@ -41,8 +42,8 @@ public final class PeerPositions {
   }
 
   /**
-   * Merges a newly reported position into the known one. Within one incarnation, the higher
-   * sequence number wins, because two threads may report concurrently.
+   * Merges a peer's newly reported sequence number into the recorded one. Within one incarnation,
+   * the higher number wins, because two threads may report concurrently.
    */
   private static PeerPosition after(PeerPosition one, PeerPosition now) {
     return one.incarnation() == now.incarnation()
@@ -51,18 +52,21 @@ public final class PeerPositions {
         : new PeerPosition(now.incarnation(), now.seqNr(), one.incarnationCount() + 1);
   }
 
-  /** Returns the known positions of a range's owners. */
+  /** Returns the last known incarnation and sequence number of each other owner of a range. */
   public Map<NodeId, PeerPosition> of(int range) {
     Map<NodeId, PeerPosition> peers = byRange.get(range);
     return peers == null ? Map.of() : Map.copyOf(peers);
   }
 
-  /** Returns the last known position of {@code peer} in a range, or null if there is none. */
+  /**
+   * Returns the last known incarnation and sequence number of a peer's replica of a range, or null
+   * if none is known.
+   */
   public PeerPosition of(int range, NodeId peer) {
     return byRange.getOrDefault(range, Map.of()).get(peer);
   }
 
-  /** Restores a saved position, unless a later one is known. */
+  /** Restores a peer's saved incarnation and sequence number, unless later ones are known. */
   void restore(int range, NodeId peer, PeerPosition position) {
     byRange
         .computeIfAbsent(range, r -> new ConcurrentHashMap<>())
@@ -74,7 +78,7 @@ public final class PeerPositions {
       return one.incarnationCount() > other.incarnationCount() ? one : other;
     }
     if (one.incarnation() != other.incarnation()) {
-      // It is unknown which incarnation is newer, so return a position that confirms neither.
+      // It is unknown which incarnation is newer, so return incarnation 0, which matches neither.
       return new PeerPosition(0, 0, one.incarnationCount());
     }
     return one.seqNr() > other.seqNr() ? one : other;
@@ -83,7 +87,7 @@ public final class PeerPositions {
   private record Saved(SortedMap<Integer, SortedMap<NodeId, PeerPosition>> ranges) {}
 
   /**
-   * Restores positions that {@link #encode} saved.
+   * Restores the peers' sequence numbers from the output of {@link #encode}.
    *
    * @throws MalformedException if the bytes are malformed
    */

@@ -19,7 +19,10 @@ public final class PeerPositionsFile {
   private byte[] stored = new byte[0];
   private boolean isFailing; // Prevents logging the same failure repeatedly.
 
-  /** Loads the saved positions into {@code positions}. An unreadable file is logged and ignored. */
+  /**
+   * Loads the peers' saved sequence numbers into {@code positions}. An unreadable file is logged
+   * and ignored.
+   */
   public PeerPositionsFile(DataDirectory directory, PeerPositions positions) {
     this.directory = directory;
     this.positions = positions;
@@ -32,7 +35,10 @@ public final class PeerPositionsFile {
     }
   }
 
-  /** Writes the positions to the file if they have changed. This method blocks on disk I/O. */
+  /**
+   * Writes the peers' sequence numbers to the file if they have changed. This method blocks on disk
+   * I/O.
+   */
   public synchronized void save() {
     byte[] now = positions.encode();
     if (Arrays.equals(now, stored)) {

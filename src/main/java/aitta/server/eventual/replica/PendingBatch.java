@@ -30,7 +30,10 @@ import org.jspecify.annotations.Nullable;
  * responses to send once those changes are durable. Not thread-safe.
  */
 final class PendingBatch {
-  /** The size at which an event is split. The siblings of a single key may be larger. */
+  /**
+   * The size in bytes above which a batch is split into several events. An event exceeds this size
+   * only if it holds a single large key.
+   */
   static final long MAX_EVENT_BYTES = 4L << 20;
 
   private sealed interface Change {}
@@ -53,14 +56,17 @@ final class PendingBatch {
   /**
    * Creates an empty batch.
    *
-   * @param budget is charged with the size of the pending siblings until they are durable
+   * @param budget the memory budget against which pending siblings count until they are durable
    */
   PendingBatch(ReplicaTable table, ByteBudget budget) {
     this.table = table;
     this.budget = budget;
   }
 
-  /** Returns the newest siblings of a key that is about to be written, pending or committed. */
+  /**
+   * Returns the newest siblings of a key, from this batch or else from the committed rows. Call
+   * this method before writing the key.
+   */
   Siblings newest(Key key) {
     Siblings siblings = newest.get(key);
     return siblings != null ? siblings : table.readBeforeWrite(key);
@@ -106,10 +112,9 @@ final class PendingBatch {
   }
 
   /**
-   * Adds a tombstone garbage collection to the batch.
+   * Adds a round of tombstone garbage collection to the batch.
    *
-   * @param deleted the keys that the collection removes, which are those without newer versions on
-   *     this replica
+   * @param deleted the keys to remove; this excludes keys that have newer versions on this replica
    */
   void collect(TombstoneCollection collection, List<Key> deleted) {
     changes.add(new Collected(collection));
@@ -117,8 +122,9 @@ final class PendingBatch {
   }
 
   /**
-   * Adds the Paxos acceptor state after a vote on the next replica set. The state is persisted
-   * last, so that all earlier writes are durable by the time an accepted proposal is.
+   * Adds the Paxos acceptor state after a vote on the next replica set. This state is persisted
+   * after all other changes, so an accepted proposal is never durable before the writes that
+   * preceded it.
    */
   void putAcceptor(Acceptor voted) {
     acceptor = voted;
@@ -138,8 +144,9 @@ final class PendingBatch {
   }
 
   /**
-   * Removes the oldest changes and returns their events. At most one of the events changes keys, so
-   * the event handler finds the previous siblings of each key in the committed rows.
+   * Removes the oldest changes and returns their events. At most one of these events changes keys,
+   * because the event handler reads each key's previous siblings from the committed rows and would
+   * not see an uncommitted change.
    */
   List<Event> takeEvents(Map<NodeId, PeerPosition> peerPositions) {
     List<Event> events = new ArrayList<>(2);

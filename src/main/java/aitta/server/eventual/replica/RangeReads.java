@@ -22,21 +22,21 @@ import java.util.function.Predicate;
 import java.util.stream.IntStream;
 
 /**
- * Serves anti-entropy and tombstone collection requests from a replica's Merkle tree and committed
- * rows. Each request reads at most one page.
+ * Serves the requests of anti-entropy and tombstone garbage collection from a replica's Merkle tree
+ * and committed rows. Each request reads at most one page of results.
  */
 public record RangeReads(TableId table, RowStore store, MerkleTree tree) {
   private static final byte[] NONE = new byte[0];
 
   /**
-   * The maximum total size of the siblings in one tombstone collection. Every owner reads them in
-   * one step, which blocks the replica's other requests.
+   * The maximum total size of the siblings in one round of tombstone garbage collection. Every
+   * owner reads them in one step, which blocks the replica's other requests.
    */
   private static final long MAX_DEAD_READ_BYTES = 32L << 20;
 
   /**
-   * The maximum total size of the keys in one tombstone collection, so that the collection fits
-   * into one message.
+   * The maximum total size of the keys in one round of tombstone garbage collection, so that the
+   * list of keys fits into one message.
    */
   private static final long MAX_DEAD_KEY_BYTES = Chunk.BYTES / 2;
 
@@ -44,7 +44,7 @@ public record RangeReads(TableId table, RowStore store, MerkleTree tree) {
    * Compares a peer's Merkle root with the local one. If the roots differ, the response includes
    * the branch hashes.
    *
-   * @param at the change feed position after the last change that the tree reflects
+   * @param at the change feed position after the last change that the Merkle tree reflects
    */
   RangeMessage.Compared compare(
       RangeMessage.Compare compare, ReplicaStatus status, long keys, FeedPosition at) {
@@ -169,8 +169,8 @@ public record RangeReads(TableId table, RowStore store, MerkleTree tree) {
   }
 
   /**
-   * Approves a proposed tombstone collection key by key. A key is approved if this replica has
-   * exactly the proposed versions and no pending write to the key.
+   * Decides which keys of a proposed round of tombstone garbage collection may be removed. A key is
+   * approved if this replica has exactly the proposed versions and no pending write to the key.
    *
    * @param deadBefore every version must have been deleted or have expired by this time, in ms on
    *     this node's clock
@@ -193,8 +193,8 @@ public record RangeReads(TableId table, RowStore store, MerkleTree tree) {
 
   /**
    * Lists the keys that were deleted or expired before the time {@code before}, oldest first. The
-   * list is limited to what fits into one message and can be read in one step, but the size limits
-   * never exclude the first key.
+   * list is limited to what fits into one message and can be read in one step. The first key is
+   * included even if it exceeds these size limits.
    */
   public List<DeadKey> deadKeys(long before, int max) {
     if (before < 0) {

@@ -125,11 +125,12 @@ public final class RangeReplica
   }
 
   /**
-   * Creates the next version of a key, for the write that this node coordinates. Responds with
-   * {@link VersionRequester.Assigned} at once, and with {@link VersionRequester.Stored} when it is
-   * durable.
+   * Creates the next version of a key, for a write that this node coordinates. Responds with {@link
+   * VersionRequester.Assigned} at once, and with {@link VersionRequester.Stored} when the version
+   * is durable.
    *
-   * @param replaced what the version supersedes, in addition to the client's context
+   * @param replaced the causal context of further versions to supersede, in addition to the
+   *     client's context
    */
   public record AssignVersion(
       int epoch, Request.Write write, ClientContext replaced, Mode mode, VersionRequester requester)
@@ -181,8 +182,8 @@ public final class RangeReplica
       implements PeerCommand {}
 
   /**
-   * A request about the whole range, for anti-entropy, tombstone collection or a change feed; see
-   * {@link RangeRequests}.
+   * A request about the whole range, for anti-entropy, tombstone garbage collection or a change
+   * feed; see {@link RangeRequests}.
    */
   record RangeRequest(
       NodeId from,
@@ -228,11 +229,15 @@ public final class RangeReplica
 
   /**
    * Changes the replica's {@link RecoveryState}. The command is ignored if the replica's
-   * incarnation has changed since the verdict was reached.
+   * incarnation has changed, because the verdict then concerns data that the replica may no longer
+   * have.
    */
   public record ApplyVerdict(Verdict verdict, long incarnation) implements Command {}
 
-  /** The result of verifying or repairing a replica that is not caught up. */
+  /**
+   * The result of checking a restarted replica for lost writes, or of repairing a replica that has
+   * lost writes.
+   */
   public enum Verdict {
     /**
      * No other owner has seen the replica at a higher sequence number, so it has lost no writes.
@@ -247,15 +252,15 @@ public final class RangeReplica
   }
 
   /**
-   * Discards the data of a replica that has missed a tombstone collection.
+   * Discards the data of a replica that has missed a round of tombstone garbage collection.
    *
-   * @param collections the number of the last collection that the rebuilt replica treats as applied
+   * @param collections the number of the last round, which the rebuilt replica treats as applied
    */
   public record Rebuild(long incarnation, long collections) implements Command {}
 
   /**
-   * Persists newly seen incarnation ids of the other owners' replicas immediately, instead of with
-   * the next write.
+   * Persists the incarnations (random ids) of the other owners' replicas immediately if any of them
+   * has changed. Otherwise, they would be persisted only with the next write.
    */
   public enum SaveIncarnations implements Command {
     INSTANCE
@@ -273,7 +278,10 @@ public final class RangeReplica
 
   sealed interface Report extends ReplicaGuardian.Command {}
 
-  /** The replica has recovered or has completed a flush, and is ready for more commands. */
+  /**
+   * Reports that the replica has replayed its journal or completed a flush, and is ready for more
+   * commands.
+   */
   record Ready(boolean isCaughtUp) implements Report {}
 
   /** The journal or the table has failed, and Pekko will restart the replica. */
@@ -285,7 +293,10 @@ public final class RangeReplica
   /** The table or its events are damaged. Its readable keys can be salvaged. */
   record Damaged(String why) implements Unusable {}
 
-  /** The table has missed a tombstone collection, so its keys could bring deleted data back. */
+  /**
+   * The replica has missed a round of tombstone garbage collection, so its rows could resurrect
+   * deleted keys.
+   */
   record Outdated(long collections) implements Unusable {}
 
   // Events
@@ -293,7 +304,7 @@ public final class RangeReplica
   public sealed interface Event {}
 
   /**
-   * Keys were written.
+   * Records that keys were written.
    *
    * @param keys all siblings of each changed key, after the change
    * @param peerPositions the same data as in {@link PeerPositionsRecorded}; included here to avoid
@@ -303,14 +314,14 @@ public final class RangeReplica
       implements Event {}
 
   /**
-   * The listed keys were removed together with their causal history, except for keys that had newer
-   * versions.
+   * Records a round of tombstone garbage collection. The listed keys were removed together with
+   * their causal history, except for keys that had newer versions.
    */
   public record TombstonesCollected(TombstoneCollection collection) implements Event {}
 
   /**
-   * Tombstone collections up to {@code number} are treated as applied, because the replica holds no
-   * data that they could have deleted.
+   * The rounds of tombstone garbage collection up to {@code number} are treated as applied, because
+   * the replica holds no data that they could have removed.
    */
   public record CollectionsSkipped(long number) implements Event {}
 
@@ -351,7 +362,8 @@ public final class RangeReplica
    *     before the first event
    * @param unverifiedSeqNr the sequence number that the other owners have yet to confirm after a
    *     restart, or 0 if there is none
-   * @param collections the number of the last tombstone collection that was applied
+   * @param collections the number of the last round of tombstone garbage collection that was
+   *     applied
    */
   public record State(
       RangeStatistics statistics,
@@ -399,8 +411,8 @@ public final class RangeReplica
   private final ReplicaTable table;
   private final PendingBatch pending;
 
-  // These objects already reflect the pending batch, so they are ahead of the persisted state. They
-  // are recreated after each recovery.
+  // The following objects include the changes in the pending batch, so they are ahead of the
+  // persisted state. They are recreated after each journal replay.
   private ReplicaWriter writer;
   private ReplicaEpoch epoch;
   private RecoveryTracker tracker;
@@ -551,8 +563,10 @@ public final class RangeReplica
   private void onRecoveryCompleted(State state) {
     rows.finishReplay(lastSequenceNumber(context));
     table.requireCurrentIndexes();
-    table.tree(); // Reading the tree now detects damage before the replica serves requests.
-    // Peers may have dots that this replica has lost, so each start needs a fresh writer id.
+    // Load the Merkle tree now, so that any damage to it is detected before the replica serves
+    // requests.
+    table.tree();
+    // Peers may have dots that this replica has lost, so every restart needs fresh writer ids.
     writer = new ReplicaWriter(setup.limits(), () -> Dot.drawWriter(setup.random()));
     ReplicaSet newest = setup.ownership().replicaSets().apply(range);
     epoch = new ReplicaEpoch(setup.self(), table.acceptor(), newest);
@@ -699,7 +713,8 @@ public final class RangeReplica
     Acceptor.Reply decision = epoch.vote(vote.request(), mayVote);
     PeerResponse response = new OwnerMessage.Voted(vote.request().id(), decision);
     if (decision instanceof Acceptor.Promised || decision instanceof Acceptor.Sealed) {
-      // If this vote seals the replica, reads must stop before the proposer sees the vote.
+      // If this vote accepts a new replica set, the replica must stop serving reads before the
+      // proposer sees the vote.
       publish(state);
       pending.putAcceptor(epoch.acceptor());
       pending.respondWhenDurable(response, vote.replyTo()::tell);
@@ -762,8 +777,9 @@ public final class RangeReplica
   }
 
   /**
-   * Schedules a flush if a peer's incarnation differs from the persisted one. With outdated
-   * incarnations on disk, replicas that crash at the same time could not verify each other.
+   * Schedules a flush if a peer's replica has a new incarnation that is not yet on disk. If both
+   * nodes crashed now, this node would compare the peer with its old incarnation, and wrongly
+   * conclude that the peer has lost writes.
    */
   private void saveIfNew(State state, NodeId peer, long incarnation) {
     PeerPosition saved = state.peerPositions().get(peer);
@@ -777,7 +793,8 @@ public final class RangeReplica
       command.keys().forEach(key -> pending.merge(key.key(), key.siblings(), SiblingLimits.NONE));
     } catch (StorageException | MalformedException e) {
       reportReadFailure(e);
-      throw new StorageException("cannot move salvaged keys into " + rows.id(), e);
+      throw new StorageException(
+          "cannot copy the readable keys of a damaged table into the new table " + rows.id(), e);
     }
     return flush(state);
   }
@@ -789,7 +806,10 @@ public final class RangeReplica
     return Effect().persist(hasEvents ? takeEvents(state) : List.of()).thenRun(this::onPersisted);
   }
 
-  /** Takes the events of one atomic write from the pending batch. A large batch needs several. */
+  /**
+   * Takes the events for one atomic journal write from the pending batch. A large batch needs
+   * several such writes.
+   */
   private List<Event> takeEvents(State state) {
     List<Event> events = new ArrayList<>();
     tracker.takeChange().ifPresent(events::add);
@@ -822,14 +842,15 @@ public final class RangeReplica
         setup.store().flush();
       }
     } catch (DiskFullException e) {
-      // The events are safe in the journal, and the parent keeps serving reads.
+      // The disk is full, so retry the commit later. The events are safe in the journal, and the
+      // parent actor keeps serving reads.
       timers.startSingleTimer(Flush.INSTANCE, EventSourcedTable.RETRY_DELAY);
       return;
     }
     isStarting = false;
     tracker.persisted();
-    // Notify the parent first, so that it accepts requests from any thread that has seen the
-    // published state.
+    // Notify the parent actor before publishing the state. A thread that sees the published state
+    // can then be sure that the parent accepts its requests.
     parent.tell(new Ready(tracker.isCaughtUp()));
     publish(state);
     pending.complete(tracker.incarnationForPeers(), rows.seqNr());
@@ -864,8 +885,7 @@ public final class RangeReplica
   }
 
   /**
-   * Applies the events in a journal that is no longer open for writing to a replica's table,
-   * without starting the actor.
+   * Replays the events of an offline journal into a replica's table, without starting the actor.
    *
    * @param ranges the number of ranges in the ring
    */

@@ -34,8 +34,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Serializes the events of a {@link RangeReplica} for the journal, and its state for the table.
- * Manifests and formats are stable. A reader ignores trailing bytes, so that later versions can
- * append components.
+ * Manifests and formats are stable. Decoding ignores trailing bytes, so that later releases can
+ * append fields.
  */
 public final class RangeReplicaSerializer extends ManifestSerializer {
   private static final int FORMAT = 1;

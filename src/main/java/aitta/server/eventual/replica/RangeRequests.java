@@ -21,11 +21,11 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Handles the requests about a whole range for a {@link RangeReplica}: anti-entropy, tombstone
- * collection and change feeds. Not thread-safe.
+ * garbage collection and change feeds. Not thread-safe.
  *
- * <p>The owners of a range number their tombstone collections and apply them in order. If A and B
- * have applied number 7, and C only 5, then C may still have values whose tombstones are gone
- * everywhere else. C is outdated, and its table is replaced.
+ * <p>The owners of a range number their rounds of garbage collection and apply them in order. If A
+ * and B have applied round 7, and C only round 5, then C may still have values whose tombstones are
+ * gone everywhere else. C is outdated, and its table is replaced.
  */
 final class RangeRequests {
   private final ReplicaSetup setup;
@@ -40,9 +40,10 @@ final class RangeRequests {
   private long skippedCollections;
 
   /**
-   * Creates the handler for a replica that has just recovered.
+   * Creates the handler for a replica that has just replayed its journal.
    *
-   * @param collections the number of the last tombstone collection that the replica has applied
+   * @param collections the number of the last round of tombstone garbage collection that the
+   *     replica has applied
    */
   RangeRequests(
       ReplicaSetup setup,
@@ -75,7 +76,7 @@ final class RangeRequests {
     return request instanceof RangeMessage.StoreSiblings store ? store.mine() : null;
   }
 
-  /** Returns the status of this replica under the given incarnation. */
+  /** Returns the status of this replica, in which it reports the given incarnation. */
   ReplicaStatus status(long incarnation) {
     return new ReplicaStatus(
         incarnation,
@@ -116,7 +117,8 @@ final class RangeRequests {
     ReplicaStatus status = status(tracker.incarnationForPeers());
     RangeMessage.Compared compared = reads.compare(compare, status, statistics.keys(), feed.end());
     long theirs = compare.mine().collections();
-    // A replica that is only one collection behind can still fetch that collection.
+    // A replica that has missed only one round of garbage collection can still fetch that round
+    // from the peer.
     if (theirs > collections + 1) {
       missedCollections(theirs);
       replyTo.tell(compared);
@@ -124,13 +126,13 @@ final class RangeRequests {
     }
     boolean isSame = compared.branches().length == 0 && theirs == collections;
     feed.matched(compare.at(), isSame ? feed.end() : compare.had(), compare.mine().caughtUp());
-    // Respond only once the peer's incarnation is durable here, because the response may let the
-    // peer count towards quorums.
+    // The response may let the peer count as caught up, so send it only once this replica has
+    // persisted the peer's incarnation.
     pending.respondWhenDurable(compared, replyTo::tell);
   }
 
   /**
-   * Adopts another owner's Paxos acceptor state if this replica is not caught up and may therefore
+   * Copies another owner's Paxos acceptor state if this replica is not caught up and may therefore
    * have lost its own votes.
    */
   private void adoptVotes(ReplicaStatus other) {
@@ -174,7 +176,7 @@ final class RangeRequests {
         new PeerMessage.Stored(id, 0, tracker.isCaughtUp(), false, 0, 0), replyTo::tell);
   }
 
-  // Tombstone collection
+  // Tombstone garbage collection
 
   /**
    * Lists keys that were deleted or expired longer ago than the grace period; see {@link
@@ -210,15 +212,16 @@ final class RangeRequests {
       return;
     }
     replyTo.tell(otherCollections(apply.id()));
-    // If the sender is this node's own collector, the collector requests the rebuild.
+    // Rebuild the replica, unless the request came from this node. In that case, the sender
+    // requests the rebuild itself.
     if (!from.equals(setup.self())) {
       missedCollections(apply.number());
     }
   }
 
   /**
-   * Adds a tombstone collection to the pending batch. Returns false, and changes nothing, if this
-   * replica has missed a write to one of the collected keys.
+   * Adds a round of tombstone garbage collection to the pending batch. Returns false, and changes
+   * nothing, if this replica has missed a write to one of the keys to be removed.
    */
   private boolean collect(RangeMessage.ApplyCollection apply) {
     List<Key> deleted = new ArrayList<>();
@@ -242,9 +245,9 @@ final class RangeRequests {
   }
 
   /**
-   * Called when other owners have applied tombstone collections up to {@code theirs} and this
-   * replica has not. A replica that holds only writes made after its creation skips those
-   * collections. Any other replica is reported as outdated.
+   * Handles the discovery that this replica has missed rounds of tombstone garbage collection, up
+   * to round {@code theirs}. A replica that holds only writes made after its creation skips those
+   * rounds. Any other replica is reported as outdated, and is then rebuilt.
    */
   void missedCollections(long theirs) {
     if (tracker.hasOnlyNewWrites()) {
@@ -258,8 +261,8 @@ final class RangeRequests {
   }
 
   /**
-   * Returns the number of the last tombstone collection that is treated as applied although it was
-   * skipped.
+   * Returns the number of the last round of tombstone garbage collection that this replica skipped
+   * and treats as applied.
    */
   long skippedCollections() {
     return skippedCollections;
@@ -267,7 +270,9 @@ final class RangeRequests {
 
   private PeerResponse otherCollections(long id) {
     String detail =
-        "the last tombstone collection applied to range " + table.id().range() + " is number ";
+        "the replicas of range "
+            + table.id().range()
+            + " have applied different rounds of tombstone garbage collection; this replica's last round is ";
     return new PeerMessage.Refused(id, Reason.OTHER_COLLECTIONS, detail + collections);
   }
 }

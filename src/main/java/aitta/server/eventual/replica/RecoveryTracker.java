@@ -16,10 +16,12 @@ import org.jspecify.annotations.Nullable;
  * Tracks a replica's {@link RecoveryState}, incarnation and {@link RecoverySources}. The next flush
  * persists any changes. Not thread-safe.
  *
- * <p>A replica that was caught up before a restart is unverified until the other owners confirm
- * that they never saw it at a higher sequence number. It accepts writes meanwhile. Suppose B saw A
- * at event 90, but A restarts at 80, writes up to 95, and restarts again. A must still present 80,
- * or B would confirm it. An unverified replica therefore persists the 80 with its first new event.
+ * <p>After a restart, a replica is <em>unverified</em> until the other owners confirm that they
+ * never saw it at a higher event sequence number. It accepts writes meanwhile.
+ *
+ * <p>Suppose that B saw A at event 90. A loses writes, restarts at event 80, writes up to event 95,
+ * and restarts again. A must still report 80, or B would miss the loss. An unverified replica
+ * therefore persists the number to report together with its first new event.
  */
 final class RecoveryTracker {
   private static final long VERIFIED = 0;
@@ -108,8 +110,9 @@ final class RecoveryTracker {
   }
 
   /**
-   * Returns the incarnation to report to peers, or 0 while the replica is unverified. Peers ignore
-   * sequence numbers that come with 0, so new writes cannot hide that earlier ones were lost.
+   * Returns the incarnation to report to peers, or 0 until they have confirmed that this replica
+   * lost no writes in its restart. Peers ignore sequence numbers that come with incarnation 0, so
+   * new writes cannot hide the loss of earlier writes.
    */
   long incarnationForPeers() {
     return recovery == RecoveryState.UNVERIFIED ? 0 : incarnation;
@@ -154,9 +157,9 @@ final class RecoveryTracker {
   }
 
   /**
-   * Marks a confirmed replica as caught up, but only after its unverified sequence number has been
-   * cleared on disk. Otherwise the replica would present that old number after a restart, and fail
-   * verification although it has lost nothing.
+   * Marks a restarted replica as caught up once the other owners have confirmed it and that
+   * confirmation is on disk. If the confirmation were lost in another restart, the replica would
+   * report its old sequence number again, and would appear to have lost writes.
    */
   private void finishVerification() {
     if (recovery == RecoveryState.UNVERIFIED
@@ -166,7 +169,10 @@ final class RecoveryTracker {
     }
   }
 
-  /** Returns the event for what has changed since the last call. The caller must persist it. */
+  /**
+   * Returns an event with the current recovery state, or empty if that state has not changed since
+   * the last call. The caller must persist the event.
+   */
   Optional<RecoveryStateChanged> takeChange() {
     RecoveryStateChanged current = event(awaitsVerdict ? seqNrToVerify : VERIFIED);
     boolean hasChanged = !current.equals(saved);
@@ -189,9 +195,9 @@ final class RecoveryTracker {
   }
 
   /**
-   * Adopts a new replica set. A forced replica set means that a quorum of the previous owners is
-   * permanently lost, possibly with acknowledged writes. This replica then stops counting as caught
-   * up until an operator accepts the loss.
+   * Switches to a new replica set. A forced replica set means that a quorum of the previous owners
+   * is permanently lost, possibly with acknowledged writes. This replica then stops counting as
+   * caught up until an operator accepts the loss.
    */
   void learn(ReplicaSet next, boolean isForced) {
     replicaSet = next;

@@ -11,8 +11,8 @@ import aitta.server.cluster.peer.message.PeerMessage.Reason;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Holds the replica set under which a replica serves requests, and the replica's Paxos votes on the
- * next replica set. Not thread-safe.
+ * Holds a replica's current replica set, whose epoch each request must match, and the replica's
+ * Paxos votes on the next replica set. Not thread-safe.
  */
 final class ReplicaEpoch {
   private final NodeId self;
@@ -41,14 +41,17 @@ final class ReplicaEpoch {
     return acceptor.isSealed();
   }
 
-  /** Adopts a decided replica set, and returns whether it was new. */
+  /** Switches to a newly decided replica set. Returns false if the replica already knew it. */
   boolean learn(ReplicaSet replicaSet) {
     Acceptor before = acceptor;
     acceptor = acceptor.learn(replicaSet);
     return acceptor != before;
   }
 
-  /** Adopts another owner's votes in the given epoch, and returns whether they were new. */
+  /**
+   * Merges another owner's Paxos votes for the given epoch into this replica's votes. Returns
+   * whether anything changed.
+   */
   boolean adopt(int epoch, AcceptorState state) {
     Acceptor before = acceptor;
     acceptor = acceptor.adopt(epoch, state);
@@ -76,14 +79,17 @@ final class ReplicaEpoch {
     return answered.reply();
   }
 
-  /** Returns the refusal of request {@code id}, or null if the replica serves that epoch. */
+  /**
+   * Returns the refusal to send for a request with the given epoch, or null if the replica may
+   * serve the request.
+   */
   @Nullable PeerResponse refusal(long id, int epoch) {
     return refusal(self, replicaSet(), isSealed(), id, epoch);
   }
 
   /**
-   * Returns the refusal of request {@code id}, or null if a replica with the given replica set may
-   * serve requests for {@code epoch}.
+   * Returns the refusal to send for a request with the given epoch, or null if a replica in the
+   * given state may serve the request.
    */
   static @Nullable PeerResponse refusal(
       NodeId self, ReplicaSet replicaSet, boolean isSealed, long id, int epoch) {

@@ -41,9 +41,9 @@ import org.jspecify.annotations.Nullable;
  * <ul>
  *   <li>It serves reads of single keys from the replica's committed rows.
  *   <li>It queues the other commands while the replica persists, and then passes them on together
- *       with one flush. The replica's stash stays empty, so Pekko cannot drop anything from it.
+ *       with one flush. The replica's stash therefore stays empty and cannot overflow.
  *   <li>It refuses requests immediately if the replica is starting or the queue is full.
- *   <li>It replaces a damaged or outdated table, which needs a child with a new persistence id.
+ *   <li>It replaces a damaged or outdated table by starting a new child with a new persistence id.
  * </ul>
  *
  * <p>Both actors may block on RocksDB, so they run on the storage dispatcher.
@@ -59,14 +59,14 @@ public final class ReplicaGuardian extends AbstractBehavior<ReplicaGuardian.Comm
   /**
    * A request from a coordinator or another owner, on this node or another.
    *
-   * @param question a {@link PeerMessage.ReplicaRequest}, {@link
+   * @param request a {@link PeerMessage.ReplicaRequest}, {@link
    *     RangeMessage.RangeMaintenanceRequest}, {@link OwnerMessage.Prepare} or {@link
    *     OwnerMessage.Accept}
    * @param deadlineNanos when the sender stops waiting, on this node's monotonic clock
    */
   public record HandleReplicaRequest(
       NodeId from,
-      PeerMessage.PeerRequest question,
+      PeerMessage.PeerRequest request,
       long deadlineNanos,
       ActorRef<PeerResponse> replyTo)
       implements Command {}
@@ -162,22 +162,22 @@ public final class ReplicaGuardian extends AbstractBehavior<ReplicaGuardian.Comm
         .build();
   }
 
-  private Behavior<Command> onPeerRequest(HandleReplicaRequest request) {
-    PeerMessage.PeerRequest question = request.question();
-    long deadline = request.deadlineNanos();
-    ActorRef<PeerResponse> replyTo = request.replyTo();
-    if (question instanceof PeerMessage.Store store) {
-      return submit(new RangeReplica.Put(request.from(), store, deadline, replyTo));
+  private Behavior<Command> onPeerRequest(HandleReplicaRequest message) {
+    PeerMessage.PeerRequest request = message.request();
+    long deadline = message.deadlineNanos();
+    ActorRef<PeerResponse> replyTo = message.replyTo();
+    if (request instanceof PeerMessage.Store store) {
+      return submit(new RangeReplica.Put(message.from(), store, deadline, replyTo));
     }
-    if (question instanceof PeerMessage.ReplicaRequest read) {
+    if (request instanceof PeerMessage.ReplicaRequest read) {
       replyTo.tell(read(read, deadline));
       return this;
     }
-    if (question instanceof OwnerMessage.OwnershipRequest vote) {
+    if (request instanceof OwnerMessage.OwnershipRequest vote) {
       return submit(new RangeReplica.Vote(vote, deadline, replyTo));
     }
-    RangeMessage.RangeMaintenanceRequest ofRange = (RangeMessage.RangeMaintenanceRequest) question;
-    return submit(new RangeReplica.RangeRequest(request.from(), ofRange, deadline, replyTo));
+    RangeMessage.RangeMaintenanceRequest ofRange = (RangeMessage.RangeMaintenanceRequest) request;
+    return submit(new RangeReplica.RangeRequest(message.from(), ofRange, deadline, replyTo));
   }
 
   // Reads
@@ -232,7 +232,8 @@ public final class ReplicaGuardian extends AbstractBehavior<ReplicaGuardian.Comm
     StoredSiblings stored = cache.get(key);
     if (stored == null) {
       stored = StoredSiblings.decode(setup.store().get(tables.inUse(), RowNames.of(key)));
-      // During a flush, the child may cache a newer row, which this one must not overwrite.
+      // During a flush, the child actor may cache a newer row. The row that was read here must not
+      // overwrite it.
       if (phase == Phase.IDLE) {
         cache.put(key, stored);
       }
@@ -275,8 +276,8 @@ public final class ReplicaGuardian extends AbstractBehavior<ReplicaGuardian.Comm
   }
 
   private @Nullable Reason refusal(RangeReplica.Refusable request, long bytes) {
-    // No tombstone collection may start during a salvage, because the damaged table would then
-    // count as outdated.
+    // No tombstone garbage collection may start while keys are being copied from a damaged table.
+    // The remaining keys of that table would then be outdated and have to be dropped.
     if (!isServing() || request instanceof RangeReplica.FindDeadKeys && tables.salvage() != null) {
       return Reason.STARTING;
     }
@@ -374,8 +375,8 @@ public final class ReplicaGuardian extends AbstractBehavior<ReplicaGuardian.Comm
   private Behavior<Command> onRestarting(RangeReplica.Restarting report) {
     refuseQueued(request -> true, Reason.DISK);
     phase = Phase.STARTING;
-    // After a replay timeout, the journal may still deliver events. Use a new actor, so that they
-    // cannot reach the next replay.
+    // After a replay timeout, the journal may still deliver events from that replay. Start a new
+    // actor, so that those events cannot mix with the next replay.
     return unusable != null || report.hasReplayTimedOut() ? stopReplica(Phase.REPLACING) : this;
   }
 
@@ -446,7 +447,10 @@ public final class ReplicaGuardian extends AbstractBehavior<ReplicaGuardian.Comm
     if (salvage.isFinished()) {
       getContext()
           .getLog()
-          .info("Range {}: finished salvaging a damaged table: {}", range, salvage);
+          .info(
+              "Range {}: finished copying the readable keys of a damaged table: {}",
+              range,
+              salvage);
       tables.endSalvage();
     } else if (setup.disk().refusal() == null) {
       return new RangeReplica.SalvageAndFlush(salvage.next());

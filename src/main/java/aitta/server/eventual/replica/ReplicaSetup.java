@@ -20,7 +20,7 @@ import java.util.random.RandomGenerator;
  * Settings and dependencies that all replicas of a node share.
  *
  * @param grace the minimum time to keep a deleted or expired key before it is garbage-collected
- * @param starts generates an id for each start of a replica, for use in change feed cursors
+ * @param starts generates a new id each time a replica starts; change feed cursors contain this id
  */
 public record ReplicaSetup(
     LocalDisk disk,

@@ -19,11 +19,12 @@ public final class ReplicaStatistics {
    * The state that a replica published most recently.
    *
    * @param table the table that holds the replica's rows
-   * @param seqNrToVerify the sequence number that the other owners must confirm; see {@link
-   *     RecoveryTracker}
+   * @param seqNrToVerify the sequence number that the other owners must confirm after a restart;
+   *     see {@link RecoveryTracker}
    * @param replicaSet the newest replica set that the replica knows
    * @param sealed whether the replica has accepted a proposal for the next replica set
-   * @param canVerifyPeer whether the replica may verify the other owner although it is catching up
+   * @param canVerifyPeer whether this replica, even while catching up, may confirm that the range's
+   *     other owner lost no writes in a restart
    * @param predecessor a former owner that has all writes this replica may lack, or null
    */
   public record ReplicaSummary(

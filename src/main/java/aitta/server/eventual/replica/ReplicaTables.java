@@ -20,7 +20,8 @@ final class ReplicaTables {
    *
    * @param fresh whether the table was created at ring bootstrap, when the range had no data
    * @param salvaged whether the table will receive the readable keys of a damaged table
-   * @param collections the number of the last tombstone collection to treat as applied
+   * @param collections the number of the last round of tombstone garbage collection to treat as
+   *     applied
    */
   record Origin(boolean fresh, boolean salvaged, long collections) {}
 
@@ -28,16 +29,16 @@ final class ReplicaTables {
 
   private final ReplicaSetup shared;
   private final List<TableId> replaced;
-  // The first table is the one being read.
+  // The damaged tables whose readable keys are still to be copied. The first of them is being read.
   private final List<TableId> toSalvage = new ArrayList<>();
   private TableId inUse;
   private Origin origin;
-  private TableSalvage salvage; // Null unless a salvage is running.
+  private TableSalvage salvage; // Null unless keys are being copied from a damaged table.
 
   /**
-   * Takes over the tables found on disk. If this node is the range's only owner, a salvage that a
-   * restart interrupted is resumed, because no other node has those keys. Tables that missed a
-   * tombstone collection are not salvaged, since they could resurrect deleted keys.
+   * Takes over the tables found on disk. If this node is the range's only owner, it resumes copying
+   * keys from damaged tables, because no other node has those keys. A table that missed a round of
+   * tombstone garbage collection is not copied, since it could resurrect deleted keys.
    *
    * @param tables all tables, oldest first; the last one is in use
    * @param fresh whether the range has never had data; used only if the last table has no events
@@ -78,12 +79,14 @@ final class ReplicaTables {
   }
 
   /**
-   * Replaces the current table with an empty one that treats tombstone collections up to {@code
-   * collections} as applied.
+   * Replaces the current table with an empty table, which treats the rounds of tombstone garbage
+   * collection up to {@code collections} as applied.
    */
   void replaceOutdated(long collections) {
     toSalvage.clear();
-    replace("it missed a tombstone collection", new Origin(false, false, collections));
+    replace(
+        "the replica could resurrect deleted keys, because it missed a tombstone collection",
+        new Origin(false, false, collections));
   }
 
   private void replace(String why, Origin next) {
@@ -98,8 +101,8 @@ final class ReplicaTables {
   }
 
   /**
-   * Restarts the salvage from the first key, because a replica that failed may have lost the keys
-   * that were copied last.
+   * Restarts copying the damaged table from its first key, because a failure of the replica may
+   * have lost the keys that were copied last.
    */
   void restartSalvage() {
     salvage =
@@ -109,8 +112,8 @@ final class ReplicaTables {
   }
 
   /**
-   * Returns the number of the last tombstone collection applied to a table, ignoring events that
-   * are only in the journal.
+   * Returns the number of the last round of tombstone garbage collection applied to a table. Events
+   * that are only in the journal are ignored.
    */
   private long collectionsOnDisk(TableId table) {
     try {
@@ -120,12 +123,16 @@ final class ReplicaTables {
           .map(mark -> RangeReplicaSerializer.decodeState(mark.note()).collections())
           .orElse(0L);
     } catch (StorageException | MalformedException e) {
-      // With 0, the salvaged data is dropped if other owners have collected any tombstones.
+      // Assume that no round was applied. The keys copied from this table are then dropped if other
+      // owners have garbage-collected any tombstones.
       return 0;
     }
   }
 
-  /** Returns the running salvage, or null if there is none. */
+  /**
+   * Returns the task that is copying the readable keys of a damaged table, or null if none is
+   * running.
+   */
   TableSalvage salvage() {
     return salvage;
   }

@@ -13,10 +13,11 @@ import java.util.function.LongSupplier;
  * Creates new versions for a replica and issues their dots (writer id and counter). Not
  * thread-safe.
  *
- * <p>A replica has two writer ids, which share one counter. A context entry covers all earlier dots
- * of its writer, including those of versions that were only prepared and may be stored later. That
- * is correct for plain overwrites, each of which supersedes the earlier ones. A write with a
- * client's context must not supersede them, so such writes use the other id.
+ * <p>A replica has two writer ids, which share one counter. Overwrites without a causal context use
+ * the first id, and writes with a client's context use the second. The reason is that a context
+ * entry covers all earlier dots of its writer, including dots of versions that are prepared but not
+ * yet stored. An overwrite may supersede such versions, but a write with a client's context must
+ * not.
  */
 public final class ReplicaWriter {
   private final SiblingLimits limits;
@@ -42,7 +43,11 @@ public final class ReplicaWriter {
   void renew() {
     long fresh = freshWriterId.getAsLong();
     if (Long.compareUnsigned(fresh, Dot.FIRST_RANDOM) < 0) {
-      throw new IllegalArgumentException("writer id " + fresh + " is reserved");
+      throw new IllegalArgumentException(
+          "writer id "
+              + fresh
+              + " is reserved; a random writer id must be at least "
+              + Dot.FIRST_RANDOM);
     }
     overwriteWriterId = fresh;
     contextWriterId = fresh ^ 1;
@@ -55,7 +60,8 @@ public final class ReplicaWriter {
    * @param current the newest siblings of the key, pending or committed
    * @param base the subset of {@code current} that may be sent to other nodes; must include the
    *     siblings sent with this writer's last version
-   * @param read the context that was read from other owners, which a plain overwrite supersedes
+   * @param read the causal context that was read from other owners; an overwrite without a client's
+   *     context supersedes it
    * @param above an exclusive lower bound for the version's timestamp
    * @param nowMillis the wall-clock time
    */

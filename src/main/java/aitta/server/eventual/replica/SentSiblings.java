@@ -7,11 +7,14 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Remembers the siblings that a replica has sent to other nodes since it started, while it is not
- * caught up. New versions build on these siblings instead of the rows on disk, because the other
- * owners may have deleted and garbage-collected those rows, and sending them would resurrect them.
- * The rows on disk are shared only through anti-entropy, which first checks that both replicas have
- * applied the same tombstone collections.
+ * Remembers the siblings that a replica has sent to other nodes since it started. This class is
+ * used only while the replica is not caught up.
+ *
+ * <p>Such a replica must not send its rows on disk along with a new version. The other owners may
+ * have deleted and garbage-collected those rows, and sending them would resurrect them. New
+ * versions therefore build on the siblings remembered here. The rows on disk are sent only by
+ * anti-entropy, which first checks that both replicas have applied the same rounds of tombstone
+ * garbage collection.
  *
  * <p>The remembered siblings must include every dot that the current writer id has issued for the
  * key. When the memory limit is reached, all entries are therefore dropped, and the replica must

@@ -7,11 +7,11 @@ import aitta.server.cluster.request.LocalResponse;
 import org.apache.pekko.actor.typed.ActorRef;
 
 /**
- * The requester's side of an {@code AssignVersion} command: it tells a replica or the hint store
- * where to send its responses, and whether the client is still waiting for the write.
+ * The sender of an {@code AssignVersion} command. A replica or the hint store uses this record to
+ * send its responses, and to check whether the client is still waiting for the write.
  *
  * @param id the request id, which is repeated in the responses
- * @param deadlineNanos the deadline on the monotonic clock, from which no version may be assigned
+ * @param deadlineNanos the deadline for assigning a version, on the monotonic clock
  * @param caller the client's cancellation token
  */
 public record VersionRequester(

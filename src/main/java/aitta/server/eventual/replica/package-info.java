@@ -1,6 +1,6 @@
 /**
- * Replicas of key ranges: one owner's data of a range, with its reads, writes and votes. Dynamo,
- * SOSP 2007, section 4.3.
+ * Replicas of key ranges: one owner's data of a range, with its reads, writes and Paxos votes on
+ * changes of owners. Dynamo, SOSP 2007, section 4.3.
  *
  * <p>Start with {@link aitta.server.eventual.replica.RangeReplica}, the event-sourced actor. Its
  * parent, {@link aitta.server.eventual.replica.ReplicaGuardian}, serves reads and queues commands
@@ -11,16 +11,17 @@
  *
  * <ul>
  *   <li>Reads return only what the journal has confirmed. {@link
- *       aitta.server.eventual.replica.MemoryReads} serves cached siblings without any actor, and
- *       only from caught-up replicas under their current epoch.
+ *       aitta.server.eventual.replica.MemoryReads} serves cached siblings without any actor, but
+ *       only if the replica is caught up and the request has the current epoch.
  *   <li>Rows are derived from the events and the earlier rows only, so a replay derives the same
  *       rows.
- *   <li>Each start of a replica assigns versions under fresh writer ids, because peers may have
- *       dots that this replica has lost.
+ *   <li>A replica uses fresh writer ids after every restart, because peers may have dots that this
+ *       replica has lost.
  *   <li>A new version is sent with all siblings, durable or not, since a context entry {@code i:n}
  *       covers every earlier dot of writer i on that key. A replica that is not caught up sends
- *       only siblings from after its start ({@link aitta.server.eventual.replica.SentSiblings}),
- *       because older ones may have been deleted and their tombstones collected.
+ *       only siblings created since it started ({@link
+ *       aitta.server.eventual.replica.SentSiblings}), because older siblings may have been deleted
+ *       and their tombstones garbage-collected.
  * </ul>
  *
  * <p>Unlike in the paper, replicas exchange all siblings of a key instead of single versions, since

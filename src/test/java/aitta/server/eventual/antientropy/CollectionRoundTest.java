@@ -63,7 +63,7 @@ class CollectionRoundTest {
   }
 
   @Test
-  void keepsAKeyThatChangedDuringTheRoundAndReapprovesTheRest() {
+  void keyThatChangesDuringTheRoundIsExcludedFromGarbageCollection() {
     round.start();
     allApprove(0, 1, 2, 3);
     round.settled();
@@ -122,7 +122,7 @@ class CollectionRoundTest {
   }
 
   @Test
-  void collectionSucceedsEvenIfOneOwnerMissesTheApplyRequest() {
+  void roundSucceedsEvenIfOneOwnerMissesTheRequestToRemoveTheKeys() {
     round.start();
     allApprove(0, 1, 2, 3);
     round.settled();

@@ -37,7 +37,7 @@ final class ExchangeDriver {
     take(round.start());
     while (end == null) {
       if (waiting.isEmpty()) {
-        take(round.abort("nothing is left to come"));
+        take(round.abort("all outstanding responses were lost"));
       } else {
         Waiting one = waiting.remove(random.nextInt(waiting.size()));
         meanwhile.run();

@@ -37,7 +37,7 @@ class ExchangeRoundTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void bothReplicasLearnEachOthersProgressDespiteConcurrentWrites(boolean more) {
+  void replicasLearnEachOthersChangeFeedPositionsDespiteConcurrentWrites(boolean more) {
     own.join(key(1), Writes.set(8, 1, "only here"));
     peer.join(key(2), Writes.set(8, 2, "only there"));
     ExchangeDriver driver = driver();
@@ -51,7 +51,7 @@ class ExchangeRoundTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void replicaThatIsCatchingUpAdoptsThePeersPaxosPromises(boolean caughtUp) {
+  void replicaThatIsCatchingUpCopiesThePeersPaxosPromises(boolean caughtUp) {
     fillAlike(KEYS);
     own.caughtUp = caughtUp;
     peer.state = new AcceptorState(new ProposalNumber(5, new NodeId("peer")), null);
@@ -119,7 +119,7 @@ class ExchangeRoundTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void appliesAMissedTombstoneCollectionBeforeMerging(boolean ownMissedIt) {
+  void appliesAMissedRoundOfTombstoneGarbageCollectionBeforeMerging(boolean ownMissedIt) {
     fillAlike(KEYS);
     List<Key> dead = List.of(key(3), key(4));
     dead.forEach(key -> deleteEverywhere(key));
@@ -148,7 +148,7 @@ class ExchangeRoundTest {
   }
 
   @Test
-  void replicaThatMissedTwoTombstoneCollectionsIsOutdated() {
+  void replicaThatMissedTwoRoundsOfTombstoneGarbageCollectionIsOutdated() {
     fillAlike(KEYS);
     peer.collections = 5;
     own.collections = 3;

@@ -20,8 +20,8 @@ import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 
 /**
- * A simulated cluster of nodes {@code n1}, {@code n2} and so on in one process, which own every
- * range in that order. Time advances only when a test calls {@link #pass}.
+ * A simulated cluster of nodes {@code n1}, {@code n2} and so on in one process. Every range has all
+ * nodes as its owners, in that order. Time advances only when a test calls {@link #pass}.
  */
 final class ExchangingCluster implements AutoCloseable {
   private final ActorTestKit kit =
@@ -30,7 +30,8 @@ final class ExchangingCluster implements AutoCloseable {
               .withFallback(ConfigFactory.parseString("pekko.loglevel = WARNING"))
               .withFallback(ConfigFactory.load()));
   private final VirtualTime time = VirtualTime.of(kit.system());
-  private final AtomicLong wallMillis = new AtomicLong(10_000_000); // wall-clock time at the start
+  // The wall-clock time at the start of the test.
+  private final AtomicLong wallMillis = new AtomicLong(10_000_000);
   private final NodeClock clock =
       new NodeClock(
           () -> wallMillis.get() + TimeUnit.NANOSECONDS.toMillis(time.nanos()),

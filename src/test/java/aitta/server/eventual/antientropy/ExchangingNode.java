@@ -39,7 +39,7 @@ import org.apache.pekko.actor.typed.ActorRef;
 final class ExchangingNode implements LocalHandlers {
   static final int RANGE = SimulatedReplica.RANGE;
   static final int RANGES = 128;
-  static final int FIRST_EPOCH = 2; // higher than the epoch of a new ring
+  static final int FIRST_EPOCH = 2; // This is higher than the epoch of a new ring.
 
   private final ExchangingCluster cluster;
   private final NodeId id;
@@ -95,15 +95,16 @@ final class ExchangingNode implements LocalHandlers {
   final Queue<String> events = new ConcurrentLinkedQueue<>();
   final ConcurrentMap<Integer, ReplicaStatistics.ReplicaSummary> replicas =
       new ConcurrentHashMap<>();
-  // known positions of the requesting node, by range
+  // For each range, the last sequence number that this node has seen of the restarted node's
+  // replica.
   final Map<Integer, PeerPosition> seen = new HashMap<>();
   final Set<NodeId> unreachable = ConcurrentHashMap.newKeySet();
   final Set<Integer> notOwned = ConcurrentHashMap.newKeySet(); // ranges that this node does not own
   volatile List<DeadKey> dead = List.of();
   volatile int[] hints = new int[0];
-  private Ring ring; // cached until the epoch changes
+  private Ring ring; // The ring is cached until the epoch changes.
   volatile boolean silent;
-  volatile int epoch = FIRST_EPOCH; // the same for every range
+  volatile int epoch = FIRST_EPOCH; // All ranges have the same epoch.
   volatile int busy; // number of requests to refuse as overloaded
 
   ExchangingNode(ExchangingCluster cluster, NodeId id, NodeClock clock) {
@@ -127,8 +128,8 @@ final class ExchangingNode implements LocalHandlers {
     be(range, recovery, false);
   }
 
-  void be(int range, RecoveryState recovery, boolean vouches) {
-    replicas.put(range, KnownReplicas.replica(replica.incarnation, 10, recovery, vouches));
+  void be(int range, RecoveryState recovery, boolean canVerifyPeer) {
+    replicas.put(range, KnownReplicas.replica(replica.incarnation, 10, recovery, canVerifyPeer));
     replica.caughtUp = recovery == RecoveryState.CAUGHT_UP;
   }
 
@@ -143,32 +144,32 @@ final class ExchangingNode implements LocalHandlers {
   @Override
   public void answer(
       NodeId from,
-      PeerMessage.PeerRequest question,
+      PeerMessage.PeerRequest request,
       long deadlineNanos,
       ActorRef<PeerMessage.PeerResponse> reply) {
-    asked.add(question);
+    asked.add(request);
     if (silent) {
       return;
     }
     if (busy > 0) {
       busy--;
-      reply.tell(new PeerMessage.Refused(question.id(), Reason.OVERLOADED, "busy"));
-    } else if (question instanceof RangeMessage.Confirm confirm) {
+      reply.tell(new PeerMessage.Refused(request.id(), Reason.OVERLOADED, "busy"));
+    } else if (request instanceof RangeMessage.Confirm confirm) {
       VerificationResponse answer = VerificationResponse.to(confirm.incarnations(), own, seen::get);
       reply.tell(new RangeMessage.Confirmed(confirm.id(), answer.confirmed(), answer.denied()));
-    } else if (question instanceof RangeMessage.ApproveCollection approve) {
+    } else if (request instanceof RangeMessage.ApproveCollection approve) {
       reply.tell(
           new RangeMessage.Approved(
               approve.id(),
               IntStream.range(0, approve.keys().size())
                   .filter(i -> holds(approve.keys().get(i)))
                   .toArray()));
-    } else if (question instanceof RangeMessage.FindHints about) {
+    } else if (request instanceof RangeMessage.FindHints about) {
       reply.tell(new RangeMessage.HeldHints(about.id(), hints));
-    } else if (!(question instanceof RangeMessage.StartRepair
-        || question instanceof RangeMessage.StartCollection)) {
+    } else if (!(request instanceof RangeMessage.StartRepair
+        || request instanceof RangeMessage.StartCollection)) {
       synchronized (replica) {
-        reply.tell(replica.answer(question));
+        reply.tell(replica.answer(request));
       }
     }
   }

@@ -40,7 +40,7 @@ class RangeExchangerTest {
   }
 
   @Test
-  void exchangeMakesReplicasEqualAndLeavesNoRequestOpen() {
+  void exchangeMakesBothReplicasEqual() {
     fill(peer, 30);
     fill(own, 3);
     start(TASK, 1 << 30);
@@ -57,7 +57,8 @@ class RangeExchangerTest {
     start(TASK, 1 << 30);
     cluster.pass(Duration.ofSeconds(9));
     expectNoEnd();
-    passUntilEnded(); // the timeout starts at the last response, which is the local replica's
+    // The timeout counts from the last response, which came from the local replica.
+    passUntilEnded();
     assertThat(end().end()).isEqualTo(new ExchangeStep.Failed("no response within 10 s"));
     assertThat(own.peers().openCount()).isZero();
   }
@@ -86,7 +87,8 @@ class RangeExchangerTest {
 
   @Test
   void exchangeRespectsTheRateLimit() {
-    fill(peer, 12); // a simulated replica sends three keys at a time
+    // A simulated replica sends three keys per response, so this takes four requests.
+    fill(peer, 12);
     start(TASK, 10_000);
     expectNoEnd();
     long fetches = fetches();
@@ -102,7 +104,8 @@ class RangeExchangerTest {
     AtomicLong rate = new AtomicLong(1);
     cluster.spawn(RangeExchanger.create(own.shared(), cluster.throttling(rate::get), TASK, ended));
     for (int second = 0; second < 30; second++) {
-      cluster.pass(Duration.ofSeconds(1)); // far less than the rate limit requires
+      // At one byte per second, the exchange needs far more time than this.
+      cluster.pass(Duration.ofSeconds(1));
     }
     expectNoEnd();
     assertThat(fetches()).isLessThan(2);

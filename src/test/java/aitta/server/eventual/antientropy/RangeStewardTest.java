@@ -21,7 +21,7 @@ class RangeStewardTest {
   }
 
   @Test
-  void asksEveryOwnerExceptTheLastToStartRepairOncePerInterval() {
+  void requestsAntiEntropyFromAllButTheLastOwnerOncePerInterval() {
     start(7);
     passIntervals(4);
     await()
@@ -32,7 +32,7 @@ class RangeStewardTest {
             });
     assertThat(asked("n3")).isZero();
     assertThat(cluster.node("n1").asked)
-        .allMatch(question -> ((RangeMessage.RangeMaintenanceRequest) question).range() == 7);
+        .allMatch(request -> ((RangeMessage.RangeMaintenanceRequest) request).range() == 7);
   }
 
   @Test

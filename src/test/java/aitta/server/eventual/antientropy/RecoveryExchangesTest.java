@@ -20,8 +20,8 @@ class RecoveryExchangesTest {
   private final RecoveryExchanges exchanges = new RecoveryExchanges();
 
   /**
-   * Checks that the number is minimal. With one owner fewer, this replica and the owners that were
-   * not asked could form a quorum that acknowledged a write.
+   * Also checks that no fewer owners would do. With one exchange fewer, this replica and the owners
+   * that it did not contact could form a quorum that acknowledged a write.
    */
   @ParameterizedTest
   @CsvSource({"1,0", "2,1", "3,2", "4,2", "5,3", "6,3", "7,4"})
@@ -37,7 +37,7 @@ class RecoveryExchangesTest {
   }
 
   @Test
-  void ownerCountsOnceAndOnlyIfItHasCaughtUp() {
+  void onlyDistinctCaughtUpOwnersCountTowardsRecovery() {
     exchanges.add(7, 70, List.of(N2, N3), null);
     exchanges.begin(0, ALL);
     exchanges.ended(new Attempt(7, 70, N2), Gain.ALL_OF_CAUGHT_UP, 0);
@@ -47,7 +47,7 @@ class RecoveryExchangesTest {
   }
 
   @Test
-  void copiedReplicaNeedsAllOtherOwnersWhenNoneHasCaughtUp() {
+  void replicaInCopiedDirectoryMustSyncWithAllOwnersIfNoneHasCaughtUp() {
     exchanges.addCopied(7, 70, List.of(N2, N3));
     exchanges.begin(0, ALL);
     exchanges.ended(new Attempt(7, 70, N2), Gain.ALL, 0);
@@ -114,7 +114,7 @@ class RecoveryExchangesTest {
     assertThat(exchanges.hasCaughtUp(7)).isFalse();
     exchanges.ended(new Attempt(7, 70, N3), Gain.ALL_OF_CAUGHT_UP, 0);
     assertThat(exchanges.hasCaughtUp(7)).isTrue();
-    exchanges.add(7, 70, List.of(N2), null); // the owners have changed again
+    exchanges.add(7, 70, List.of(N2), null); // The owners have changed again.
     assertThat(exchanges.hasCaughtUp(7)).isFalse();
   }
 
@@ -133,7 +133,7 @@ class RecoveryExchangesTest {
       exchanges.ended(attempt, attempt.peer().equals(N2) ? ofOwner : ofPredecessor, 0);
     }
     assertThat(exchanges.hasCaughtUp(7)).isEqualTo(isEnough);
-    assertThat(exchanges.hasCaughtUp(8)).as("with three owners").isFalse();
+    assertThat(exchanges.hasCaughtUp(8)).as("caught up in a range with three owners").isFalse();
   }
 
   @Test
@@ -143,7 +143,7 @@ class RecoveryExchangesTest {
   }
 
   @Test
-  void newIncarnationDiscardsEarlierExchanges() {
+  void earlierExchangesNoLongerCountAfterTheReplicaIsRebuilt() {
     exchanges.add(7, 70, List.of(N2, N3), null);
     exchanges.begin(0, ALL);
     exchanges.ended(new Attempt(7, 70, N2), Gain.ALL_OF_CAUGHT_UP, 0);

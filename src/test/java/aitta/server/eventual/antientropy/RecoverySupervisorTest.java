@@ -58,7 +58,7 @@ class RecoverySupervisorTest {
               return compared("n2") >= 1 && compared("n3") >= 3;
             });
     assertThat(own.events).isEmpty();
-    assertThat(compared("n2")).as("exchanges with the one that counted").isEqualTo(1);
+    assertThat(compared("n2")).as("exchanges with the caught-up owner n2").isEqualTo(1);
   }
 
   @Test

@@ -44,7 +44,7 @@ class RepairSchedulerTest {
   }
 
   @Test
-  void unreachableOwnersAreLeftOut() {
+  void startsNoExchangeWithAnUnreachableOwner() {
     cluster.node("n1").unreachable.add(new NodeId("n2"));
     ActorRef<RepairScheduler.Command> scheduler = start("n1");
     scheduler.tell(new RepairScheduler.Begin(-1));
@@ -91,13 +91,13 @@ class RepairSchedulerTest {
   }
 
   private void compareReturned(ActorRef<RepairScheduler.Command> scheduler) {
-    cluster.settle(); // an exchange that is still running would be scheduled again
+    cluster.settle(); // Let running exchanges finish first, or they would be scheduled again.
     scheduler.tell(new RepairScheduler.CompareReturned(Set.of()));
     cluster.settle();
   }
 
   @Test
-  void reportCountsRepairedKeysSinceTheStart() {
+  void reportAccumulatesRepairedKeysAcrossExchanges() {
     cluster.node("n2").replica.join(Key.of("b", "k"), Writes.set(9, 1, "v"));
     ActorRef<RepairScheduler.Command> scheduler = start("n1");
     scheduler.tell(new RepairScheduler.Begin(RANGE));
@@ -105,7 +105,8 @@ class RepairSchedulerTest {
         .until(
             () -> {
               cluster.pass(Duration.ofMillis(500));
-              return report(scheduler).keysRepaired() == 2; // once on n1, and then on n3
+              // The key is repaired once on n1, and then on n3.
+              return report(scheduler).keysRepaired() == 2;
             });
     long compared = report(scheduler).keysCompared();
     scheduler.tell(new RepairScheduler.Begin(RANGE));
@@ -116,9 +117,9 @@ class RepairSchedulerTest {
   }
 
   @Test
-  void startsExchangesItselfAfterThreeIntervalsWithoutAStewardRequest() {
+  void startsExchangesItselfAfterThreeIntervalsWithoutARequest() {
     ActorRef<RepairScheduler.Command> scheduler = start("n1");
-    report(scheduler); // waits until the actor has started its timer
+    report(scheduler); // This waits until the actor has started its timer.
     cluster.pass(INTERVAL);
     cluster.pass(INTERVAL);
     cluster.settle();
@@ -135,7 +136,7 @@ class RepairSchedulerTest {
   }
 
   @Test
-  void startsNoExtraExchangesWhileTheStewardSendsRequests() {
+  void startsNoExtraExchangesWhileRequestsArriveRegularly() {
     ActorRef<RepairScheduler.Command> scheduler = start("n1");
     for (int i = 1; i <= 4; i++) {
       int begun = i;
@@ -148,7 +149,7 @@ class RepairSchedulerTest {
   }
 
   @Test
-  void replicaThatMissedTombstoneCollectionsIsReplaced() {
+  void replicaThatMissedTombstoneGarbageCollectionIsReplaced() {
     cluster.node("n2").replica.collections = 7;
     start("n1").tell(new RepairScheduler.Begin(RANGE));
     await().until(() -> cluster.node("n1").events.contains("orphaned 3 at 7"));
@@ -157,18 +158,19 @@ class RepairSchedulerTest {
   }
 
   @Test
-  void pendingReplicaDoesNotWaitForOtherExchanges() {
+  void rangeTransferDoesNotWaitForRoutineExchanges() {
     cluster.node("n1").notOwned.add(RANGE + 1);
     cluster.node("n2").silent = true;
     ActorRef<RepairScheduler.Command> scheduler = start("n1");
     scheduler.tell(new RepairScheduler.Begin(RANGE));
-    await().until(() -> compared("n2") == 1); // this exchange occupies the only slot
+    // This exchange uses up the concurrency limit of 1 for routine exchanges.
+    await().until(() -> compared("n2") == 1);
     TestProbe<RangeExchanger.Ended> ended = cluster.kit().createTestProbe();
     RangeExchanger.Task fill = new RangeExchanger.Task(RANGE + 1, new NodeId("n3"), true);
     scheduler.tell(new RepairScheduler.CatchUp(fill, ended.ref()));
     assertThat(ended.receiveMessage().end()).isInstanceOf(ExchangeStep.Completed.class);
     assertThat(cluster.node("n3").asked)
-        .filteredOn(question -> question instanceof RangeMessage.Compare)
+        .filteredOn(request -> request instanceof RangeMessage.Compare)
         .hasSize(1);
   }
 
@@ -181,15 +183,15 @@ class RepairSchedulerTest {
   private long compared(String node) {
     return cluster.node(node).asked.stream()
         .filter(
-            question ->
-                question instanceof RangeMessage.Compare compare
+            request ->
+                request instanceof RangeMessage.Compare compare
                     && compare.mine().incarnation() != 0)
         .count();
   }
 
   /**
-   * A caller requests its next exchange only after the previous one has finished, so it would
-   * otherwise wait forever.
+   * A caller requests its next exchange only after the previous exchange has finished. Without a
+   * failure report, the caller would wait forever.
    */
   @Test
   void reportsFailureToWaitingCallersWhenTheSchedulerRestarts() {
@@ -214,12 +216,12 @@ class RepairSchedulerTest {
     return cluster.spawn(scheduler(node, 1));
   }
 
-  private Behavior<RepairScheduler.Command> scheduler(String node, int atOnce) {
+  private Behavior<RepairScheduler.Command> scheduler(String node, int concurrency) {
     return RepairScheduler.create(
         cluster.node(node).shared(),
         new RepairScheduler.Setup(
-            new RepairScheduler.Lane(cluster.throttling(1 << 30), () -> atOnce),
-            new RepairScheduler.Lane(cluster.throttling(1 << 30), () -> atOnce),
+            new RepairScheduler.Lane(cluster.throttling(1 << 30), () -> concurrency),
+            new RepairScheduler.Lane(cluster.throttling(1 << 30), () -> concurrency),
             cluster.node(node).replicas(),
             new ComparedEpochs(),
             INTERVAL));

@@ -36,7 +36,7 @@ class ReplicaVerificationTest {
   }
 
   @Test
-  void ownerThatIsCatchingUpNeitherBlocksNorCounts() {
+  void ownerThatAbstainsDoesNotAffectTheVerdict() {
     verification.add(POSITION, List.of(N2, N3));
     abstain(N2);
     abstain(N3);
@@ -46,11 +46,11 @@ class ReplicaVerificationTest {
   }
 
   /**
-   * Whichever quorum acknowledged a write, at least one of the confirming owners was in that
-   * quorum.
+   * The confirming owners must intersect every write quorum, so that at least one of them has seen
+   * each acknowledged write.
    */
   @Test
-  void replicaThatMayHaveLostWritesNeedsAConfirmationFromEveryQuorum() {
+  void suspectedDataLossRequiresConfirmationsThatIntersectEveryQuorum() {
     ReplicaVerification suspect = new ReplicaVerification(() -> true);
     suspect.add(POSITION, List.of(N2, N3));
     suspect.onResponse(N2, List.of(POSITION), Set.of(7), Set.of());
@@ -58,7 +58,9 @@ class ReplicaVerificationTest {
     suspect.onResponse(N3, List.of(POSITION), Set.of(7), Set.of());
     assertThat(suspect.verdict(7, ALL)).isEqualTo(Verdict.CONFIRMED);
     suspect.add(POSITION, List.of());
-    assertThat(suspect.verdict(7, ALL)).as("without any other owner").isEqualTo(Verdict.CONFIRMED);
+    assertThat(suspect.verdict(7, ALL))
+        .as("verdict for a range with no other owner")
+        .isEqualTo(Verdict.CONFIRMED);
   }
 
   @Test

@@ -29,8 +29,8 @@ final class SimulatedReplica {
   static final int RANGE = 3;
   private static final int BRANCHES = 4;
   private static final int FAN_OUT = 4;
-  private static final int HASHES_A_PAGE = 5;
-  private static final int KEYS_A_PAGE = 3;
+  private static final int HASHES_PER_PAGE = 5;
+  private static final int KEYS_PER_PAGE = 3;
   private static final int MAX_INCARNATIONS = 1000;
   // all instances, in order of creation
   private static final List<SimulatedReplica> ALL = new CopyOnWriteArrayList<>();
@@ -44,7 +44,7 @@ final class SimulatedReplica {
   final List<AcceptorState> heard = new ArrayList<>();
   final Set<Key> stored = new TreeSet<>();
   int matches;
-  // snapshots of the contents, indexed by position
+  // Snapshots of the contents, indexed by change feed position.
   private final List<Map<Key, Siblings>> history = new ArrayList<>();
   private final long number;
 
@@ -65,7 +65,7 @@ final class SimulatedReplica {
     return contents.getOrDefault(key, Siblings.EMPTY);
   }
 
-  /** Removes these keys and records them as the next tombstone collection. */
+  /** Removes these keys and records them as the next round of tombstone garbage collection. */
   void collection(List<Key> keys) {
     List<RangeMessage.DeadKey> dead =
         keys.stream().map(key -> new RangeMessage.DeadKey(key, get(key).digest())).toList();
@@ -74,9 +74,9 @@ final class SimulatedReplica {
     keys.forEach(contents::remove);
   }
 
-  PeerMessage.PeerResponse answer(PeerMessage.PeerRequest question) {
-    long id = question.id();
-    if (question instanceof RangeMessage.Compare compare) {
+  PeerMessage.PeerResponse answer(PeerMessage.PeerRequest request) {
+    long id = request.id();
+    if (request instanceof RangeMessage.Compare compare) {
       if (!caughtUp) {
         heard.add(compare.mine().acceptorState());
       }
@@ -89,7 +89,7 @@ final class SimulatedReplica {
       return new RangeMessage.Compared(
           id, status(), contents.size(), same || none ? new long[0] : branches, now);
     }
-    if (question instanceof RangeMessage.FetchLeaves fetch) {
+    if (request instanceof RangeMessage.FetchLeaves fetch) {
       long[] leaves = leaves();
       return new RangeMessage.Leaves(
           id,
@@ -98,38 +98,41 @@ final class SimulatedReplica {
               .flatMapToLong(b -> Arrays.stream(leaves, b * FAN_OUT, (b + 1) * FAN_OUT))
               .toArray());
     }
-    if (question instanceof RangeMessage.ListKeys list) {
+    if (request instanceof RangeMessage.ListKeys list) {
       return list(id, list);
     }
-    if (question instanceof RangeMessage.FetchSiblings fetch) {
+    if (request instanceof RangeMessage.FetchSiblings fetch) {
       return new RangeMessage.SiblingsPage(
           id,
           fetch.keys().stream()
-              .limit(KEYS_A_PAGE)
+              .limit(KEYS_PER_PAGE)
               .map(key -> new RangeMessage.KeySiblings(key, get(key)))
               .toList());
     }
-    if (question instanceof RangeMessage.StoreSiblings store) {
+    if (request instanceof RangeMessage.StoreSiblings store) {
       store.siblings().forEach(set -> join(set.key(), set.siblings()));
       store.siblings().forEach(set -> stored.add(set.key()));
       return new PeerMessage.Stored(id, 0);
     }
-    if (question instanceof RangeMessage.FetchCollection) {
+    if (request instanceof RangeMessage.FetchCollection) {
       return new RangeMessage.LastCollection(
           id, collections, 7, collected.getOrDefault(collections, List.of()));
     }
-    return apply(id, (RangeMessage.ApplyCollection) question);
+    return apply(id, (RangeMessage.ApplyCollection) request);
   }
 
-  /** Takes a snapshot of the current contents, and returns its position. */
+  /**
+   * Takes a snapshot of the current contents, and returns the change feed position that identifies
+   * it.
+   */
   private FeedPosition here() {
     history.add(new TreeMap<>(contents));
     return new FeedPosition(start(), history.size() - 1L);
   }
 
   /**
-   * Asserts that the other replica, at position {@code other}, had everything that this replica had
-   * at position {@code own}.
+   * Asserts that the other replica, at change feed position {@code other}, had everything that this
+   * replica had at position {@code own}.
    */
   private void match(FeedPosition other, FeedPosition own) {
     if (other.start() != 0 && own.start() == start()) {
@@ -144,7 +147,13 @@ final class SimulatedReplica {
                         .flatMap(List::stream)
                         .anyMatch(dead -> dead.key().equals(key));
                 if (!isCollected && !there.getOrDefault(key, Siblings.EMPTY).includes(held)) {
-                  throw new AssertionError("no match: " + other + " lacks " + key + " of " + own);
+                  throw new AssertionError(
+                      "the peer at feed position "
+                          + other
+                          + " lacks versions of "
+                          + key
+                          + " that this replica had at "
+                          + own);
                 }
               });
       matches++;
@@ -183,8 +192,8 @@ final class SimulatedReplica {
         }
       }
     }
-    boolean more = found.size() > HASHES_A_PAGE;
-    return new RangeMessage.KeyList(id, more ? found.subList(0, HASHES_A_PAGE) : found, more);
+    boolean more = found.size() > HASHES_PER_PAGE;
+    return new RangeMessage.KeyList(id, more ? found.subList(0, HASHES_PER_PAGE) : found, more);
   }
 
   private long[] branches() {

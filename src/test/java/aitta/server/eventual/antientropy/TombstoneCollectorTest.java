@@ -31,7 +31,7 @@ class TombstoneCollectorTest {
   }
 
   @Test
-  void allOwnersRemoveADeletedKeyAfterTheSettleTime() {
+  void allOwnersRemoveADeletedKeyAfterWaitingForInFlightMessages() {
     holdEverywhere();
     start("n1").tell(new TombstoneCollector.Collect(ExchangingNode.RANGE));
     await().until(() -> approvals() == 3);
@@ -44,7 +44,7 @@ class TombstoneCollectorTest {
   }
 
   @Test
-  void startsCollectionItselfAfterThreeIntervalsWithoutAStewardRequest() {
+  void startsGarbageCollectionItselfAfterThreeIntervalsWithoutARequest() {
     holdEverywhere();
     start("n1");
     pass(2);
@@ -55,7 +55,7 @@ class TombstoneCollectorTest {
   }
 
   @Test
-  void startsNoCollectionItselfAfterARecentStewardRequest() {
+  void startsNoGarbageCollectionItselfAfterARecentRequest() {
     ActorRef<TombstoneCollector.Command> collector = start("n1");
     pass(2);
     collector.tell(new TombstoneCollector.Collect(ExchangingNode.RANGE));
@@ -67,7 +67,7 @@ class TombstoneCollectorTest {
   }
 
   @Test
-  void onlyTheFirstOwnerCollects() {
+  void onlyTheFirstOwnerStartsGarbageCollection() {
     holdEverywhere();
     cluster.node("n2").dead = first.dead;
     start("n2");
@@ -103,7 +103,8 @@ class TombstoneCollectorTest {
 
   @Test
   void rangeWithEndlessTombstonesDoesNotStarveOtherRanges() {
-    first.dead = List.of(new DeadKey(KEY, Digest.EMPTY)); // every round finds this key again
+    // Every round of garbage collection finds this key again.
+    first.dead = List.of(new DeadKey(KEY, Digest.EMPTY));
     Set<Integer> ranges = IntStream.range(0, 100).boxed().collect(Collectors.toSet());
     ranges.forEach(range -> first.be(range, RecoveryState.CAUGHT_UP));
     start("n1");
@@ -118,7 +119,7 @@ class TombstoneCollectorTest {
   private Set<Integer> approvedRanges() {
     return first.asked.stream()
         .filter(RangeMessage.ApproveCollection.class::isInstance)
-        .map(question -> ((RangeMessage.ApproveCollection) question).range())
+        .map(request -> ((RangeMessage.ApproveCollection) request).range())
         .collect(Collectors.toSet());
   }
 
@@ -137,7 +138,7 @@ class TombstoneCollectorTest {
   }
 
   @Test
-  void nothingIsCollectedWhileAnOwnerIsSilent() {
+  void noTombstoneIsRemovedWhileAnOwnerIsUnresponsive() {
     holdEverywhere();
     cluster.node("n3").silent = true;
     start("n1");
@@ -168,10 +169,10 @@ class TombstoneCollectorTest {
     return asked(RangeMessage.ApproveCollection.class);
   }
 
-  private long asked(Class<?> question) {
+  private long asked(Class<?> request) {
     return List.of("n1", "n2", "n3").stream()
         .flatMap(node -> cluster.node(node).asked.stream())
-        .filter(question::isInstance)
+        .filter(request::isInstance)
         .count();
   }
 

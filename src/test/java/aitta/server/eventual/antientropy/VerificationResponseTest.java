@@ -48,7 +48,7 @@ class VerificationResponseTest {
   }
 
   @Test
-  void newOwnerWithoutDataLossVerifiesPeersWhileCatchingUp() {
+  void newOwnerChecksItsPeerForLostWritesEvenWhileCatchingUp() {
     node.be(3, RecoveryState.CATCHING_UP, true);
     expect(null, true);
     expect(new PeerPosition(70, 12, 1), true);

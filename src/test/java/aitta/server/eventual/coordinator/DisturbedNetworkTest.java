@@ -24,7 +24,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class DisturbedNetworkTest {
   @ParameterizedTest
   @ValueSource(longs = {11, 12, 13, 14})
-  void everyRequestGetsOneOutcomeAndNoAcknowledgedWriteIsLost(long seed) {
+  void acknowledgedWritesSurviveLostAndDelayedMessages(long seed) {
     try (FakeReplicas cluster = new FakeReplicas(5, 3, seed, 1000)) {
       Random random = new Random(seed);
       cluster.network.disturb(0.15, 5000);
@@ -51,7 +51,7 @@ class DisturbedNetworkTest {
     Duration timeout = Duration.ofMillis(50 + random.nextInt(600));
     switch (random.nextInt(6)) {
       case 0:
-        return within(addSibling("beside " + number), timeout);
+        return within(addSibling("sibling " + number), timeout);
       case 1:
         return within(latest("latest " + number), timeout);
       case 2:

@@ -43,8 +43,8 @@ final class FakeHints {
   }
 
   synchronized void answer(
-      PeerMessage.HintRequest question, ActorRef<PeerMessage.PeerResponse> reply) {
-    if (question instanceof PeerMessage.FetchHint fetch) {
+      PeerMessage.HintRequest request, ActorRef<PeerMessage.PeerResponse> reply) {
+    if (request instanceof PeerMessage.FetchHint fetch) {
       Siblings known = known(fetch.key(), fetch.owners());
       reply.tell(
           fetch.full()
@@ -52,7 +52,7 @@ final class FakeHints {
               : new PeerMessage.DigestReply(fetch.id(), known.digest(), true));
       return;
     }
-    PeerMessage.StoreHint storeHint = (PeerMessage.StoreHint) question;
+    PeerMessage.StoreHint storeHint = (PeerMessage.StoreHint) request;
     if (full) {
       reply.tell(new PeerMessage.Refused(storeHint.id(), Reason.OVERLOADED, "full"));
     } else {

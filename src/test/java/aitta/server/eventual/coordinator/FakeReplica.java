@@ -33,16 +33,16 @@ final class FakeReplica {
   private record Acknowledgement(Runnable stored, Runnable failed) {}
 
   private final NodeClock clock;
-  private final Consumer<Runnable> disk; // runs a callback when a disk write completes
+  private final Consumer<Runnable> disk; // Runs a callback when a simulated disk write completes.
   private final RandomGenerator random;
   private final Map<Key, Siblings> stored = new HashMap<>();
   private ReplicaWriter writer;
   private Map<Key, Siblings> nextBatch;
-  private Map<Key, Siblings> batch; // the batch being written; empty if the disk is idle
+  private Map<Key, Siblings> batch; // The batch that is being written; empty if the disk is idle.
   private List<Acknowledgement> waiting = new ArrayList<>();
   private List<Acknowledgement> writing = new ArrayList<>();
   private int starts;
-  private Reason refusal; // reason with which all requests are refused, or null
+  private Reason refusal; // The reason with which all requests are refused, or null.
   private boolean caughtUp = true;
 
   FakeReplica(NodeClock clock, Consumer<Runnable> disk, RandomGenerator random) {
@@ -87,19 +87,19 @@ final class FakeReplica {
   }
 
   synchronized void answer(
-      PeerMessage.ReplicaRequest question,
+      PeerMessage.ReplicaRequest request,
       long deadlineNanos,
       ActorRef<PeerMessage.PeerResponse> reply) {
     Reason reason = deadlineNanos - clock.nanos() < 0 ? Reason.LATE : refusal;
     if (reason != null) {
-      reply.tell(new PeerMessage.Refused(question.id(), reason, "fake"));
-    } else if (question instanceof PeerMessage.Fetch fetch) {
+      reply.tell(new PeerMessage.Refused(request.id(), reason, "fake"));
+    } else if (request instanceof PeerMessage.Fetch fetch) {
       Siblings found = stored(fetch.key());
       reply.tell(fetch.toResponse(found, caughtUp));
-    } else if (question instanceof PeerMessage.FetchContext fetch) {
+    } else if (request instanceof PeerMessage.FetchContext fetch) {
       reply.tell(fetch.toResponse(stored(fetch.key()), caughtUp));
     } else {
-      PeerMessage.Store store = (PeerMessage.Store) question;
+      PeerMessage.Store store = (PeerMessage.Store) request;
       join(store.key(), store.siblings(), store.id(), reply);
     }
   }

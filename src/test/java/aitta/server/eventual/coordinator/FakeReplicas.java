@@ -54,14 +54,15 @@ import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.apache.pekko.actor.typed.ActorRef;
 
 /**
- * A simulated cluster of nodes a, b, c and so on in one JVM, with a single range that the first
- * nodes own. Time advances and messages arrive only while a test waits in one of this class's
- * methods.
+ * A simulated cluster of nodes a, b, c and so on in one JVM. It has a single range, whose owners
+ * are the first few nodes. Time advances and messages arrive only while a test waits in one of this
+ * class's methods.
  */
 final class FakeReplicas implements AutoCloseable {
   static final Key KEY = Key.of("bucket", "key");
   static final Key STRONG_KEY = Key.of("redis-0", "key");
-  static final Duration TIMEOUT = Duration.ofSeconds(20); // for requests that should succeed
+  // A generous timeout for requests that should succeed.
+  static final Duration TIMEOUT = Duration.ofSeconds(20);
 
   /** The outcome that the fake leader returns for every request on a strong bucket. */
   static final Outcome LEADERS_OUTCOME = new Outcome.PreconditionFailed(Siblings.EMPTY);
@@ -75,9 +76,10 @@ final class FakeReplicas implements AutoCloseable {
     final FakeReplica replica;
     final FakeHints hints;
     final Set<NodeId> unreachable = ConcurrentHashMap.newKeySet();
-    volatile ReplicaSet replicaSet; // the newest replica set that this node knows
+    volatile ReplicaSet replicaSet; // The newest replica set that this node knows.
     volatile boolean sealed;
-    volatile boolean isOpen = true; // false while buckets move between the engines
+    // False while a bucket is switching between eventual and strong consistency.
+    volatile boolean isOpen = true;
     private int healths;
     volatile ActorRef<RequestActor.Command> coordinators;
     volatile ActorRef<RequestActor.Command> leaderRouter;
@@ -177,7 +179,10 @@ final class FakeReplicas implements AutoCloseable {
       return new Route(0, now.owners(), now.epoch(), Set.copyOf(reachable), fallbacks);
     }
 
-    /** Adopts the given replica set if it is newer, which also unseals the replica. */
+    /**
+     * Switches to the given replica set if it is newer. The replica then serves requests again if
+     * the pending change had blocked it.
+     */
     synchronized void learn(ReplicaSet newer) {
       if (newer.epoch() > replicaSet.epoch()) {
         replicaSet = newer;
@@ -186,8 +191,9 @@ final class FakeReplicas implements AutoCloseable {
     }
 
     /**
-     * Returns the refusal that a real replica would send if it is sealed, not an owner or in
-     * another epoch. Returns null if the request is acceptable.
+     * Returns the refusal that a real replica would send during a change of owners, on a node that
+     * is not an owner, or for a request with the wrong epoch. Returns null if the request is
+     * acceptable.
      */
     private PeerMessage.PeerResponse refusal(long id, int version) {
       ReplicaSet now = replicaSet;
@@ -206,17 +212,17 @@ final class FakeReplicas implements AutoCloseable {
     @Override
     public void answer(
         NodeId from,
-        PeerMessage.PeerRequest question,
+        PeerMessage.PeerRequest request,
         long deadlineNanos,
         ActorRef<PeerMessage.PeerResponse> reply) {
-      if (question instanceof PeerMessage.ReplicaRequest ofReplica) {
-        PeerMessage.PeerResponse refusal = refusal(question.id(), ofReplica.epoch());
+      if (request instanceof PeerMessage.ReplicaRequest ofReplica) {
+        PeerMessage.PeerResponse refusal = refusal(request.id(), ofReplica.epoch());
         if (refusal != null) {
           reply.tell(refusal);
         } else {
           replica.answer(ofReplica, deadlineNanos, reply);
         }
-      } else if (question instanceof PeerMessage.ForwardToLeader ask) {
+      } else if (request instanceof PeerMessage.ForwardToLeader ask) {
         if (id.equals(leader)) {
           executedBy.add(id.value());
           leadersReplyTo = reply;
@@ -224,12 +230,12 @@ final class FakeReplicas implements AutoCloseable {
         } else {
           reply.tell(new PeerMessage.LeaderHint(ask.id(), Stream.ofNullable(leader).toList()));
         }
-      } else if (question instanceof PeerMessage.HintRequest ofHints) {
+      } else if (request instanceof PeerMessage.HintRequest ofHints) {
         hints.answer(ofHints, reply);
-      } else if (question instanceof PeerMessage.Forward forward) {
+      } else if (request instanceof PeerMessage.Forward forward) {
         coordinators.tell(new CoordinatorActor.Accept(forward, deadlineNanos, reply));
       } else {
-        reply.tell(new PeerMessage.Refused(question.id(), PeerMessage.Reason.NOT_OWNER, "fake"));
+        reply.tell(new PeerMessage.Refused(request.id(), PeerMessage.Reason.NOT_OWNER, "fake"));
       }
     }
 
@@ -240,7 +246,7 @@ final class FakeReplicas implements AutoCloseable {
 
     @Override
     public void recordPosition(int range, NodeId peer, long incarnation, long seqNr) {
-      // These tests do not use replica positions.
+      // These tests do not track the sequence numbers of peers.
     }
 
     @Override
@@ -277,8 +283,8 @@ final class FakeReplicas implements AutoCloseable {
     /**
      * Submits a request to this node.
      *
-     * @param caller its trace records each response when the coordinator handles it, which is later
-     *     than the write appears on the sender's disk
+     * @param caller the client, whose trace lets a test wait until the coordinator has handled a
+     *     node's response. That happens later than the write appears on that node's disk.
      */
     CompletableFuture<Outcome> submit(Request request, Caller caller) {
       CompletableFuture<Outcome> outcome = new CompletableFuture<>();
@@ -313,11 +319,15 @@ final class FakeReplicas implements AutoCloseable {
   final Map<NodeId, Node> nodes = new LinkedHashMap<>();
   final FakeNetwork network;
   final AtomicInteger asked = new AtomicInteger();
-  final AtomicInteger answers = new AtomicInteger(); // number of outcomes delivered
-  // the executing leader of each strong request
+  // The number of outcomes that the nodes have delivered to their clients so far, across all
+  // requests.
+  final AtomicInteger answers = new AtomicInteger();
+
+  /** The name of the leader that executed each request on a strong bucket. */
   final List<String> executedBy = new CopyOnWriteArrayList<>();
+
   volatile ActorRef<PeerMessage.PeerResponse>
-      leadersReplyTo; // reply address of the last strong request
+      leadersReplyTo; // The reply address of the last request that a leader executed.
   private final AtomicLong skippedNanos = new AtomicLong();
   private final int maxRunning;
   private final Duration fallbackAfter;

@@ -77,8 +77,8 @@ class HistoryCoordinatorTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"a, new", "a,", "d, new", "d,"}) // a missing value means a delete
-  void aStaleOwnerThatCoordinatesTheWriteKeepsNoFalseSibling(String through, String value) {
+  @CsvSource({"a, new", "a,", "d, new", "d,"}) // A missing value means a delete.
+  void staleCoordinatorDoesNotKeepASupersededValueAsASibling(String through, String value) {
     cluster.network.holdWhere(
         (to, envelope) -> envelope.message() instanceof PeerMessage.Forward && !to.equals(A));
     Siblings written = write(through, after(value, seen));
@@ -92,7 +92,7 @@ class HistoryCoordinatorTest {
   }
 
   @Test
-  void anOwnerThatHasTheHistoryAsksNoOtherNode() {
+  void ownerThatCanCompleteTheContextItselfContactsNoOtherNode() {
     cluster.network.holdWhere((to, envelope) -> envelope.message() instanceof PeerMessage.Fetch);
     assertThat(valuesOf(write("b", after("new", seen)))).containsExactly("new");
     assertThat(cluster.network.heldCount()).isZero();
@@ -107,7 +107,7 @@ class HistoryCoordinatorTest {
   }
 
   @Test
-  void theWriteSucceedsWhenTheOtherOwnersAreSilent() {
+  void theWriteSucceedsWhenTheOtherOwnersAreUnresponsive() {
     cluster.network.silence(cluster.node("b").id);
     cluster.network.silence(cluster.node("c").id);
     assertThat(valuesOf(write("a", within(after("new", seen), Duration.ofMillis(400)))))
@@ -137,7 +137,10 @@ class HistoryCoordinatorTest {
     assertThat(valuesOf(hint.join(storedAt("a")).join(storedAt("b")))).containsExactly("new");
   }
 
-  /** All digests are already queued when the first one completes the context. */
+  /**
+   * The coordinator needs only the first digest to complete the context. The other digests are
+   * still in its mailbox when it forwards the write.
+   */
   @Test
   void aLateDigestIsNotMistakenForARefusalOfTheForwardedWrite() {
     write("a", putAt("everywhere", ConsistencyLevel.ALL, true));
@@ -151,7 +154,8 @@ class HistoryCoordinatorTest {
     cluster.passUntil(() -> digests.size() == cluster.owners.size());
 
     d.coordinators.tell(digests.get(0));
-    digests.forEach(d.coordinators::tell); // includes a duplicate, so every owner has a late digest
+    // This sends the first digest again, so that a late digest arrives from every owner.
+    digests.forEach(d.coordinators::tell);
 
     assertThat(cluster.get(outcome)).isInstanceOf(Outcome.WriteDone.class);
     assertThat(d.shared.statistics().forwards()).isOne();

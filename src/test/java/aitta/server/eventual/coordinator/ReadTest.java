@@ -34,7 +34,7 @@ class ReadTest {
   }
 
   @Test
-  void readCompletesOnceROwnersHaveResponded() {
+  void readCompletesOnceTheRequestedNumberOfOwnersHasResponded() {
     cluster.node("a").ask(putAt("v", ConsistencyLevel.ALL, true));
     for (ConsistencyLevel r :
         List.of(ConsistencyLevel.ONE, ConsistencyLevel.QUORUM, ConsistencyLevel.ALL)) {
@@ -47,7 +47,7 @@ class ReadTest {
   }
 
   @Test
-  void aReadMergesTheOwnersSiblingsAndRepairsThem() {
+  void readRepairSendsTheMergedSiblingsToAllOwners() {
     cluster.network.silence(C);
     cluster.node("a").ask(putAt("one", ConsistencyLevel.QUORUM, true));
     cluster.network.wake(C);
@@ -65,7 +65,7 @@ class ReadTest {
   }
 
   @Test
-  void readOfLargeSiblingsWaitsForMemoryOrFailsAsOverloaded() {
+  void readOfLargeSiblingsWaitsForMemoryUntilItsDeadline() {
     for (char c : new char[] {'x', 'y', 'z'}) {
       cluster.node("a").ask(addSibling(String.valueOf(c).repeat(3 << 20)));
     }
@@ -84,7 +84,7 @@ class ReadTest {
   }
 
   @Test
-  void aReadAsksAnotherOwnerIfOneIsSilent() {
+  void readFallsBackToAnotherOwnerIfOneIsUnresponsive() {
     cluster.node("a").ask(putAt("v", ConsistencyLevel.ALL, true));
     cluster.network.silence(B);
     assertThat(cluster.readAt("a")).containsExactly("v");
@@ -101,7 +101,7 @@ class ReadTest {
       health.answered(B, Duration.ofMinutes(1).toNanos() / 1000);
     }
     health.silent(
-        // makes the read prefer b over c
+        // Mark c as unresponsive, so that the read prefers b.
         C, cluster.node("a").clock.nanos() + Duration.ofMinutes(1).toNanos());
     cluster.network.silence(B);
     RequestTrace trace = RequestTrace.begin();
@@ -115,14 +115,14 @@ class ReadTest {
   }
 
   @Test
-  void anOwnerThatRefusesIsReplacedByAnother() {
+  void readFallsBackToAnotherOwnerAfterARefusal() {
     cluster.node("a").ask(putAt("v", ConsistencyLevel.ALL, true));
     cluster.node("a").replica.refuse(Reason.STARTING);
     assertThat(cluster.readAt("a")).containsExactly("v");
   }
 
   @Test
-  void fallbackNodesCountWhileOwnersAreDown() {
+  void fallbackNodesCountTowardsASloppyQuorumWhileOwnersAreDown() {
     List.of("a", "b", "c").forEach(cluster::takeAway);
     cluster.node("d").ask(put("v"));
     assertThat(cluster.readAt("e")).containsExactly("v");
@@ -160,7 +160,7 @@ class ReadTest {
   }
 
   @Test
-  void strictReadExcludesOwnersThatAreCatchingUpAndNamesThemInTheError() {
+  void strictReadDoesNotCountOwnersThatAreCatchingUp() {
     cluster.node("a").ask(putAt("v", ConsistencyLevel.ALL, true));
     cluster.node("b").replica.wipe();
     for (String through : List.of("a", "b", "e")) {
@@ -168,7 +168,7 @@ class ReadTest {
           (Outcome.ReadDone) cluster.node(through).ask(read(ConsistencyLevel.QUORUM, true));
       assertThat(valuesOf(found.siblings())).containsExactly("v");
       assertThat(found.answered()).isEqualTo(2);
-      cluster.node("b").replica.wipe(); // undoes the read repair
+      cluster.node("b").replica.wipe(); // Undo the read repair.
     }
     cluster.node("c").replica.setCaughtUp(false);
     var missed = (Outcome.QuorumNotMet) cluster.node("e").ask(read(ConsistencyLevel.QUORUM, true));

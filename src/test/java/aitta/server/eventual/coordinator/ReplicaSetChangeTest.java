@@ -87,7 +87,7 @@ class ReplicaSetChangeTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"a", "b", "c", "d"})
-  void overwritesReachTheCurrentOwnersAndSupersedeTheOldValue(String through) {
+  void overwriteReplacesTheOldValueOnAllCurrentOwners(String through) {
     cluster.node("a").ask(putAt("old", ConsistencyLevel.ALL, true));
     change(FIRST_REPLACED, "b", "c", "d");
     assertThat(cluster.node(through).ask(put("new"))).isInstanceOf(Outcome.WriteDone.class);
@@ -97,11 +97,15 @@ class ReplicaSetChangeTest {
     }
   }
 
-  /** Acknowledgements of two epochs do not add up to a quorum of either. */
+  /**
+   * Acknowledgements from the old and the new replica set must not be added together to form a
+   * quorum.
+   */
   @Test
-  void aVersionAssignedInTheOldEpochIsSentToAllOwnersOfTheNewOne() {
+  void writeStartedBeforeAChangeOfOwnersReachesAllNewOwners() {
     change(LAST_REPLACED, "b", "d");
-    cluster.node("c").sealed = true; // a change of owners seals a majority of the old owners
+    // A change of owners blocks a majority of the old owners until they learn its result.
+    cluster.node("c").sealed = true;
     Outcome outcome = cluster.node("a").ask(addSibling("value"));
     assertThat(((Outcome.WriteDone) outcome).siblings().versions()).hasSize(1);
     cluster.settle();
@@ -113,11 +117,11 @@ class ReplicaSetChangeTest {
   }
 
   /**
-   * The new owners have a newer version, so the write needs a second version. Its coordinator is no
-   * longer an owner and must not assign one.
+   * The new owners hold a version with a later timestamp, so the write must be assigned a second
+   * version. The original coordinator is no longer an owner and must leave that to another node.
    */
   @Test
-  void formerOwnerStopsCoordinatingAWriteAfterHandingItBack() {
+  void formerOwnerReturnsAnUnfinishedWriteToTheForwardingNode() {
     AtomicReference<NodeId> before = new AtomicReference<>();
     cluster.network.holdWhere(
         (to, envelope) -> {
@@ -164,7 +168,7 @@ class ReplicaSetChangeTest {
   }
 
   @Test
-  void strictRequestsTimeOutWhileReplicasStaySealed() {
+  void strictRequestsTimeOutWhileAChangeOfOwnersIsUndecided() {
     seal(true);
     Request.Write write =
         within(putAt("value", ConsistencyLevel.QUORUM, true), Duration.ofMillis(150));
@@ -177,11 +181,13 @@ class ReplicaSetChangeTest {
   }
 
   /**
-   * Only two nodes are reachable, so both must count towards the quorum even if they are sealed.
+   * Only two nodes are reachable, so both must count towards the quorum even while a pending change
+   * of owners blocks (seals) their replicas.
    */
   @ParameterizedTest
   @CsvSource({"a, b, ab", "a, b, a", "a, b, b", "d, a, a", "a, d, a"})
-  void sloppyRequestsSucceedWhileReplicasStaySealed(String through, String other, String sealed) {
+  void sloppyRequestsSucceedWhileAChangeOfOwnersIsUndecided(
+      String through, String other, String sealed) {
     cluster.node("a").ask(putAt("old", ConsistencyLevel.ALL, true));
     Stream.of("a", "b", "c", "d")
         .filter(node -> !node.equals(through) && !node.equals(other))
@@ -206,12 +212,12 @@ class ReplicaSetChangeTest {
 
   /**
    * The coordinating owner has missed the value that the overwrite must replace, so the write needs
-   * a second version. The owner is sealed before it can assign that version.
+   * a second version. A pending change of owners blocks (seals) the replica before it can assign
+   * that version.
    */
   @ParameterizedTest
   @CsvSource({"a, true", "a, false", "d, true", "d, false"})
-  void anOverwriteSucceedsIfItsCoordinatorIsSealedBetweenTwoVersions(
-      String through, boolean lasts) {
+  void overwriteSucceedsIfAChangeOfOwnersInterruptsItsCoordinator(String through, boolean lasts) {
     cluster.takeAway("a");
     cluster.node("b").ask(put("missed"));
     cluster.settle();
@@ -236,7 +242,7 @@ class ReplicaSetChangeTest {
   }
 
   @Test
-  void aSealedOwnerCountsOnceTowardsW() {
+  void ownerCountsOnceTowardsTheWriteQuorumDuringAChangeOfOwners() {
     Stream.of("b", "c", "d").forEach(cluster::takeAway);
     seal(true);
 
@@ -246,7 +252,7 @@ class ReplicaSetChangeTest {
   }
 
   @Test
-  void aSealedOwnerThatRefusesTheHintDoesNotCount() {
+  void blockedOwnerThatRefusesTheHintDoesNotCountTowardsTheWriteQuorum() {
     Stream.of("c", "d").forEach(cluster::takeAway);
     cluster.node("b").sealed = true;
     cluster.node("b").hints.setFull(true);

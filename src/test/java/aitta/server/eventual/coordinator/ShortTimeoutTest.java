@@ -69,7 +69,7 @@ class ShortTimeoutTest {
 
   /** The write is repeated so that the owners are tried in different orders. */
   @Test
-  void aForwardedWriteSkipsSilentOwners() {
+  void forwardedWriteSkipsUnresponsiveOwners() {
     cluster.node("e").ask(put("first"));
     cluster.network.silence(cluster.node("a").id);
     cluster.network.silence(cluster.node("b").id);
@@ -95,8 +95,8 @@ class ShortTimeoutTest {
   }
 
   /**
-   * The leader may have popped an element for the blocked client, and only the response may have
-   * been lost.
+   * The leader may already have popped a list element for the blocked client. The coordinator
+   * cannot know whether the request or only the response was lost.
    */
   @Test
   void timedOutBlockingCommandReportsThatItMayHaveTakenEffect() {

@@ -81,7 +81,7 @@ class StrongBucketTest {
   }
 
   @Test
-  void theCurrentLeaderExecutesAWriteOnceThroughAnyNode() {
+  void writeSentToAnyNodeIsExecutedOnceByTheCurrentLeader() {
     for (String leader : List.of("b", "c", "a")) {
       cluster.elect(leader);
       for (FakeReplicas.Node through : cluster.nodes.values()) {
@@ -138,7 +138,7 @@ class StrongBucketTest {
   }
 
   @Test
-  void withoutALeaderAWriteFailsAndReportsThatNothingWasDone() {
+  void writeWithoutALeaderReportsThatItHadNoEffect() {
     cluster.elect(null);
     Outcome outcome = d.ask(WRITE.within(Duration.ofMillis(300)));
     assertThat(((Outcome.QuorumNotMet) outcome).detail())
@@ -158,7 +158,7 @@ class StrongBucketTest {
   }
 
   @Test
-  void aWriteThatALeaderMayHaveExecutedIsNeverSentToAnother() {
+  void writeThatMayHaveBeenExecutedIsNeverResentToANewLeader() {
     assertThat(((Outcome.QuorumNotMet) failOverDuring(WRITE)).detail())
         .endsWith("it may have been done");
     assertThat(cluster.executedBy).containsExactly("a");
@@ -170,7 +170,7 @@ class StrongBucketTest {
     assertThat(cluster.executedBy).containsExactly("a", "b");
   }
 
-  /** Otherwise, a leader that is merely slow would receive every request twice. */
+  /** Without the longer wait, a leader that is merely slow would receive every request twice. */
   @ParameterizedTest
   @CsvSource({"2, 10", "20, 20"})
   void waitsLongerBeforeResendingToALeaderThatRespondsToOtherRequests(
@@ -183,7 +183,7 @@ class StrongBucketTest {
       d.shared.health().answeredAsLeader(cluster.node("a").id, d.clock.nanos());
       cluster.pass(Duration.ofMillis(100));
       if (tenths == tenthsWaited - 2) {
-        assertThat(cluster.network.heldCount()).as("requests").isOne();
+        assertThat(cluster.network.heldCount()).as("requests sent before the retry is due").isOne();
       }
     }
     assertThat(cluster.network.heldCount())

@@ -53,7 +53,7 @@ class WriteTest {
   }
 
   @Test
-  void writeIsDurableOnWOwnersBeforeItIsAcknowledged() {
+  void writeIsDurableOnAWriteQuorumBeforeItIsAcknowledged() {
     for (ConsistencyLevel w :
         List.of(ConsistencyLevel.ONE, ConsistencyLevel.QUORUM, ConsistencyLevel.ALL)) {
       Outcome.WriteDone written = done(cluster.node("b").ask(putAt(w.toString(), w, true)));
@@ -84,9 +84,12 @@ class WriteTest {
     }
   }
 
-  /** The client may have retried the write through another node, and written newer values since. */
+  /**
+   * A late write is dangerous because the client may have retried it through another node, and
+   * written newer values since.
+   */
   @ParameterizedTest
-  @ValueSource(strings = {"a", "d"}) // an owner and a non-owner
+  @ValueSource(strings = {"a", "d"}) // Node a is an owner, and d is not.
   void writeIsNotAppliedAfterItsClientDisconnects(String node) {
     done(cluster.node("b").ask(put("newer")));
     Caller gone = new Caller(RequestTrace.NONE, () -> false);
@@ -97,7 +100,10 @@ class WriteTest {
     assertThat(cluster.readAt("c")).containsExactly("newer");
   }
 
-  /** The delay is invisible to every clock, as when a whole VM is paused. */
+  /**
+   * The write is delayed while no clock advances, as when a whole VM is paused. Its deadline
+   * therefore cannot reject it.
+   */
   @Test
   void delayedForwardedWriteIsNotAppliedAfterItsClientDisconnects() {
     for (Request.Write late : List.of(put("late"), latest("late"), addSibling("late"))) {
@@ -131,7 +137,7 @@ class WriteTest {
   }
 
   @Test
-  void delayedApprovedWriteBecomesASiblingOfNewerWrites() {
+  void forwardedWriteDelayedAfterApprovalBecomesASiblingOfNewerWrites() {
     AtomicReference<NodeId> working = holdConfirmations();
     AtomicBoolean waits = new AtomicBoolean(true);
     CompletableFuture<Outcome> late =
@@ -165,11 +171,11 @@ class WriteTest {
   }
 
   /**
-   * Each version's context must account for the versions stored before it, or storing it would drop
-   * them.
+   * The causal context of each new version must reflect the versions stored before it. Otherwise,
+   * storing the new version would drop them.
    */
   @Test
-  void concurrentWritesWithContextsThroughAnotherNodeAreAllKept() {
+  void concurrentForwardedWritesWithCausalContextsAreAllKept() {
     cluster.network.disturb(0, 5000);
     List<CompletableFuture<Outcome>> all =
         IntStream.range(0, 40)
@@ -255,7 +261,7 @@ class WriteTest {
   }
 
   @Test
-  void aContextSupersedesWhatItCoversAndNothingElse() {
+  void writeSupersedesOnlyTheVersionsInItsCausalContext() {
     Outcome.WriteDone first = done(cluster.node("a").ask(put("first")));
     Outcome.WriteDone second = done(cluster.node("b").ask(addSibling("second")));
     assertThat(cluster.readAt("c")).containsExactly("first", "second");
@@ -268,7 +274,7 @@ class WriteTest {
   @Test
   void lastWriteWinsEvenIfAnEarlierWriteHasAFutureTimestamp() {
     cluster.node("b").wallOffsetMillis.set(3_600_000);
-    cluster.network.silence(A); // keeps a from learning the future timestamp
+    cluster.network.silence(A); // This keeps node a from learning the future timestamp.
     done(cluster.node("b").ask(latest("from the future")));
     cluster.network.wake(A);
     Outcome.WriteDone written = done(cluster.node("a").ask(latest("now")));
@@ -277,14 +283,14 @@ class WriteTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"a", "d"}) // the stale owner, and a node that forwards the delete
+  @ValueSource(strings = {"a", "d"}) // Node a is the stale owner, and d forwards the delete to a.
   void lastWriteWinsDeleteRemovesAnAcknowledgedValueWithAFutureTimestamp(String through) {
     cluster.node("b").wallOffsetMillis.set(3_600_000);
     cluster.network.silence(A);
     Outcome.WriteDone value = done(cluster.node("b").ask(latest("from the future")));
     cluster.settle();
     cluster.network.wake(A);
-    cluster.node("d").unreachable.addAll(List.of(B, C)); // makes d forward the delete to a
+    cluster.node("d").unreachable.addAll(List.of(B, C)); // This makes d forward the delete to a.
     Outcome.WriteDone deleted = done(cluster.node(through).ask(latest(null)));
     assertThat(deleted.siblings().highestTimestamp())
         .isGreaterThan(value.siblings().highestTimestamp());
@@ -306,8 +312,8 @@ class WriteTest {
   }
 
   /**
-   * Leaves a version with a future timestamp on only owner c: b has lost its data, and a never
-   * received the version.
+   * Writes a version with a future timestamp that only owner c keeps. Owner b loses its data, and
+   * owner a never receives the version.
    */
   private void leaveTheNewestToOneOwner() {
     cluster.node("c").wallOffsetMillis.set(3_600_000);
@@ -359,23 +365,24 @@ class WriteTest {
   }
 
   /**
-   * The write is resent repeatedly to owners that are catching up, and the last resend may be just
-   * before the deadline.
+   * The coordinator keeps resending the write to owners that are catching up. The error must name
+   * them even if the last resend is still unanswered at the deadline.
    */
   @Test
   void failedStrictLastWriteWinsWriteNamesOwnersThatAreCatchingUp() {
-    // so the write is resent only after half of its timeout
+    // With this long fallback delay, the write is resent only after half of its timeout.
     Duration rarely = Duration.ofMinutes(1);
     cluster.close();
     cluster = new FakeReplicas(5, 3, 1, 1000, rarely);
     cluster.takeAway("c");
-    cluster.node("a").replica.wipe(); // the coordinator's own replica must be caught up too
+    // The coordinator's own replica also counts only once it has caught up.
+    cluster.node("a").replica.wipe();
     RequestTrace trace = RequestTrace.begin();
     CompletableFuture<Outcome> outcome =
         cluster.node("a").submit(strictLatest("v"), new Caller(trace, () -> true));
     cluster.passUntil(() -> has(trace, "answer of b") && has(trace, "on disk of a"));
     cluster.skip(FakeReplicas.TIMEOUT.dividedBy(2));
-    cluster.passUntil(() -> has(trace, "answer of a")); // the version has been resent
+    cluster.passUntil(() -> has(trace, "answer of a")); // Wait until the version has been resent.
     cluster.skip(FakeReplicas.TIMEOUT);
     assertThat(cluster.get(outcome))
         .isInstanceOfSatisfying(
@@ -398,7 +405,7 @@ class WriteTest {
   }
 
   @Test
-  void forwardingSkipsOwnersThatAreSilentOrRefuse() {
+  void forwardingSkipsUnresponsiveAndRefusingOwners() {
     cluster.network.silence(A);
     cluster.node("b").replica.refuse(Reason.STARTING);
     done(cluster.node("e").ask(put("v")));
@@ -440,7 +447,8 @@ class WriteTest {
   }
 
   /**
-   * The first owner finds too many siblings, but they are merged before the second owner is tried.
+   * The first owner refuses the write because the key has too many siblings. Another write merges
+   * the siblings before the second owner is tried.
    */
   @Test
   void aLateRefusalIsNotReturnedOnceAnotherOwnerMayHaveWritten() {
@@ -475,15 +483,15 @@ class WriteTest {
   }
 
   @Test
-  void aFallbackNodeCoordinatesIfAllOwnersAreSilent() {
+  void aFallbackNodeCoordinatesIfAllOwnersAreUnresponsive() {
     cluster.owners.forEach(cluster.network::silence);
     done(cluster.node("d").ask(put("v")));
     assertThat(valuesOf(cluster.node("d").hints.heldFor(C, KEY))).containsExactly("v");
   }
 
   /**
-   * The owners never receive the forwarded write, but they do return their contexts and store the
-   * version.
+   * The owners never receive the forwarded write, so node d coordinates it. The owners do respond
+   * to d's reads of the causal context, and they store d's version.
    */
   @Test
   void fallbackCoordinatorSupersedesVersionsKnownToAQuorumOfOwners() {
@@ -495,7 +503,7 @@ class WriteTest {
   }
 
   @Test
-  void hintForAnUnreachableOwnerCountsTowardsW() {
+  void hintForAnUnreachableOwnerCountsTowardsTheWriteQuorum() {
     cluster.takeAway("c");
     done(cluster.node("a").ask(putAt("v", ConsistencyLevel.ALL, false)));
     assertThat(valuesOf(cluster.node("d").hints.heldFor(C, KEY))).containsExactly("v");
@@ -509,7 +517,7 @@ class WriteTest {
   }
 
   @Test
-  void isolatedCoordinatorStoresHintsItselfAndCountsOnce() {
+  void hintsOnTheCoordinatingOwnerDoNotCountTowardsTheWriteQuorum() {
     cluster.takeAway("b");
     cluster.takeAway("c");
     cluster.takeAway("d");
@@ -523,7 +531,7 @@ class WriteTest {
   }
 
   @Test
-  void strictWritesCountOnlyOwnersAndFailBeforeTheTimeout() {
+  void strictWriteFailsEarlyIfTooFewOwnersAreReachable() {
     cluster.takeAway("c");
     long began = cluster.node("a").clock.nanos();
     Outcome outcome = cluster.node("a").ask(putAt("v", ConsistencyLevel.ALL, true));
@@ -538,7 +546,8 @@ class WriteTest {
     cluster.nodes.values().forEach(node -> node.hints.setFull(true));
     Outcome.WriteDone written = done(cluster.node("a").ask(put("v")));
     assertThat(written.answered()).isEqualTo(2);
-    cluster.passUntil(() -> cluster.node("a").peers.openCount() == 0); // without skipping time
+    // The write must finish without waiting for its timeout.
+    cluster.passUntil(() -> cluster.node("a").peers.openCount() == 0);
   }
 
   @Test
@@ -566,7 +575,7 @@ class WriteTest {
   }
 
   @Test
-  void reportsOverloadWhenOwnersRefuseAfterTheirVersionWasApproved() {
+  void reportsOverloadWhenOwnersRefuseAnApprovedForwardedWrite() {
     cluster.node("a").replica.refuse(Reason.OVERLOADED);
     cluster.network.holdWhere(
         (to, envelope) -> {
@@ -621,7 +630,7 @@ class WriteTest {
 
   /** The owners' responses are delayed for most of the timeout, but arrive before the deadline. */
   @Test
-  void aStrictWriteSupersedesEarlierOnesHoweverLongOwnersAreSilent() {
+  void strictWriteSupersedesEarlierWritesEvenIfOwnersRespondVeryLate() {
     cluster.network.silence(A);
     done(cluster.node("b").ask(putAt("newer", ConsistencyLevel.QUORUM, true)));
     cluster.network.wake(A);
@@ -664,9 +673,12 @@ class WriteTest {
     assertThat(cluster.readAt("c")).containsExactly("newest");
   }
 
-  /** The version to supersede may have been acknowledged just before that owner joined. */
+  /**
+   * The write must wait for the new owner to catch up, because the version to supersede may have
+   * been acknowledged just before that node became an owner.
+   */
   @Test
-  void aStrictWriteWaitsForANewOwnerIfNoOtherCanBeReached() {
+  void strictWriteWaitsForTheOnlyReachablePeerToCatchUp() {
     cluster.network.silence(A);
     done(cluster.node("b").ask(putAt("newer", ConsistencyLevel.QUORUM, true)));
     cluster.network.wake(A);
@@ -699,7 +711,7 @@ class WriteTest {
     done(
         cluster
             .node("a")
-            // the second write does not wait again
+            // The second write does not wait again.
             .ask(putAt("two", ConsistencyLevel.QUORUM, true)));
     assertThat(cluster.readAt("a")).containsExactly("two");
   }
@@ -753,7 +765,7 @@ class WriteTest {
   }
 
   /**
-   * Such writes have already been acknowledged to their clients, so they must not count against the
+   * Writes that are still replicating after their acknowledgement must not count against the
    * admission limit.
    */
   @Test
@@ -769,7 +781,8 @@ class WriteTest {
   /** A coordinator that has lost its disk does not know which versions the write must supersede. */
   @Test
   void aCoordinatorThatIsCatchingUpReadsTheContextFromAQuorumOfOthers() {
-    for (int i = 0; i < 5; i++) { // covers both orders of the other owners
+    // Repeat the test, so that the other two owners are asked in both orders.
+    for (int i = 0; i < 5; i++) {
       cluster.network.silence(B);
       done(cluster.node("c").ask(putAt("newer " + i, ConsistencyLevel.QUORUM, true)));
       cluster.network.wake(B);
@@ -777,7 +790,7 @@ class WriteTest {
       cluster.node("a").forgetHealth();
       done(cluster.node("a").ask(putAt("newest " + i, ConsistencyLevel.ALL, true)));
       assertThat(cluster.readAt("c")).containsExactly("newest " + i);
-      // otherwise the next write would wait for a to catch up
+      // Without this, the next write would wait for node a to catch up.
       cluster.node("a").replica.setCaughtUp(true);
     }
   }

@@ -44,11 +44,11 @@ final class FakeTargets implements PeerTransport, HintTargets {
   private List<NodeId> hintHolders = List.of();
   private final Set<NodeId> full = new HashSet<>();
   private boolean leaving;
-  private boolean over;
+  private boolean hasLeft;
   private List<NodeId> owners = List.of(new NodeId("a"), new NodeId("b"));
-  private NodeId stranger;
+  private NodeId formerMember;
   private boolean caughtUp = true;
-  private ResponseMode manner = ResponseMode.STORE;
+  private ResponseMode responseMode = ResponseMode.STORE;
   private Duration interval = Duration.ofMillis(50);
   private Peers peers;
 
@@ -83,12 +83,12 @@ final class FakeTargets implements PeerTransport, HintTargets {
 
   /** Makes a node cease to be a member of the ring. */
   synchronized void removeMember(NodeId node) {
-    stranger = node;
+    formerMember = node;
   }
 
   @Override
   public synchronized boolean isMember(NodeId node) {
-    return !node.equals(stranger);
+    return !node.equals(formerMember);
   }
 
   @Override
@@ -122,12 +122,12 @@ final class FakeTargets implements PeerTransport, HintTargets {
 
   /** Simulates that the node under test has finished leaving and may stop at any moment. */
   synchronized void finishLeaving() {
-    over = true;
+    hasLeft = true;
   }
 
   @Override
   public synchronized boolean mayStop() {
-    return over;
+    return hasLeft;
   }
 
   /** Returns the hints that were handed over to a node. */
@@ -155,7 +155,7 @@ final class FakeTargets implements PeerTransport, HintTargets {
   }
 
   synchronized void setResponseMode(ResponseMode next) {
-    manner = next;
+    responseMode = next;
   }
 
   @Override
@@ -195,13 +195,13 @@ final class FakeTargets implements PeerTransport, HintTargets {
   private synchronized PeerMessage.PeerResponse received(Sent message) {
     sent.add(message);
     long id = message.store().id();
-    if (manner == ResponseMode.REFUSE) {
+    if (responseMode == ResponseMode.REFUSE) {
       return new PeerMessage.Refused(id, PeerMessage.Reason.STARTING, "not yet");
     }
     replicas
         .computeIfAbsent(message.to(), node -> new HashMap<>())
         .merge(message.store().key(), message.store().siblings(), Siblings::join);
-    if (manner == ResponseMode.STORE_AND_WAIT) {
+    if (responseMode == ResponseMode.STORE_AND_WAIT) {
       unanswered.add(message);
       return null;
     }

@@ -56,7 +56,7 @@ class HintDeliveryTest {
         new Peers(
             new NodeId("self"),
             clock,
-            (from, question, deadline, reply) -> {},
+            (from, requestId, deadline, reply) -> {},
             targets,
             DirectRef::of);
     targets.respondTo(peers);
@@ -96,7 +96,7 @@ class HintDeliveryTest {
   }
 
   private void takeReplies(HintDelivery delivery) {
-    replied.forEach(question -> delivery.replied(question, true));
+    replied.forEach(requestId -> delivery.replied(requestId, true));
     replied.clear();
   }
 
@@ -107,7 +107,7 @@ class HintDeliveryTest {
     assertThat(targets.sent()).isEqualTo(3);
     takeReplies(delivery);
     assertThat(delivery.isIdle()).isTrue();
-    // The result is the same if the call is repeated.
+    // A repeated call returns the same wait time.
     assertThat(delivery.advance()).isEqualTo(SECOND);
     nanos.addAndGet(SECOND + SECOND / 2);
     assertThat(delivery.advance()).isEqualTo(SECOND);
@@ -159,7 +159,7 @@ class HintDeliveryTest {
     assertThat(delivery.mayDeliver()).isTrue();
     nanos.addAndGet(3 * SECOND);
     delivery.advance();
-    replied.forEach(question -> delivery.replied(question, false));
+    replied.forEach(requestId -> delivery.replied(requestId, false));
     assertThat(delivery.mayDeliver()).isFalse();
     delivery.tryAgain();
     assertThat(delivery.mayDeliver()).isTrue();
@@ -191,7 +191,7 @@ class HintDeliveryTest {
         HintStore.TABLE, 2, List.of(RowChange.put(damaged.row(), new byte[] {99})), new byte[0]);
     for (int walk = 0; walk < 3; walk++) {
       delivery.advance();
-      assertThat(replied).as("walk " + walk).hasSize(2);
+      assertThat(replied).as("hints sent in delivery pass " + walk).hasSize(2);
       takeReplies(delivery);
       nanos.addAndGet(4 * SECOND);
     }

@@ -87,7 +87,7 @@ class HintStoreDeliveryTest {
   }
 
   @Test
-  void hintsForAFormerOwnerGoToACurrentOne() {
+  void hintsForAFormerOwnerGoToACurrentOwner() {
     storeMany(A);
     targets.setOwners(B);
     targets.reach(B);
@@ -107,7 +107,10 @@ class HintStoreDeliveryTest {
     assertThat(targets.siblings(B, key(0))).isEqualTo(Siblings.EMPTY);
   }
 
-  /** An owner would keep its own copy and the hint on the same disk, which reduces redundancy. */
+  /**
+   * If an owner took over the hints, its replica and the hints would share one disk, which reduces
+   * redundancy.
+   */
   @Test
   void aLeavingNodePrefersNonOwnersForItsHints() {
     NodeId other = new NodeId("other");
@@ -181,7 +184,7 @@ class HintStoreDeliveryTest {
   }
 
   @Test
-  void restartDuringDeliveryLosesNoHintsAndCreatesNoSiblings() {
+  void allHintsAreDeliveredDespiteARestartDuringDelivery() {
     targets.setResponseMode(ResponseMode.STORE_AND_WAIT);
     storeMany(A);
     targets.reach(A);

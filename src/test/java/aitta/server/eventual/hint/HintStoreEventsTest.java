@@ -66,7 +66,9 @@ class HintStoreEventsTest {
         new HintSetup(
             new LocalDisk(system.store(), new ByteBudget(1 << 20), () -> false, table -> {}),
             clock,
-            null, // Only the parent contacts peers and throttles deliveries.
+            // The store needs no peers and no throttling, because only its parent actor delivers
+            // hints.
+            null,
             new SecureRandom(),
             new HintSetup.Limits(Writes.NO_LIMITS, 1 << 20, Duration.ofDays(1)),
             new HintSetup.Outdated(false, () -> 0),
@@ -120,7 +122,7 @@ class HintStoreEventsTest {
   }
 
   @Test
-  void knownAndEmptySiblingsPersistNothing() {
+  void hintThatAddsNoVersionsPersistsNoEvent() {
     put(ONE, A);
     flush();
 
@@ -132,7 +134,7 @@ class HintStoreEventsTest {
   }
 
   @Test
-  void aDeliveredHintIsDeletedOnceAndFreesItsBytes() {
+  void duplicateDeliveryDeletesAHintOnlyOnce() {
     put(ONE, A, B);
     flush();
 

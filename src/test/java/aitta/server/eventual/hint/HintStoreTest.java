@@ -51,7 +51,7 @@ class HintStoreTest {
   }
 
   @Test
-  void keysWithAHintForAnyTargetAreReported() {
+  void lookupFindsKeysThatHaveAHintForAnyNode() {
     HintsUnderTest hints = HintsUnderTest.ready(system, targets);
     Key other = Key.of("bucket", "other");
     Key waiting = Key.of("bucket", "waiting");
@@ -91,7 +91,7 @@ class HintStoreTest {
   }
 
   @Test
-  void aHintIsAcknowledgedAndReadOnceItIsOnDisk() {
+  void hintIsAcknowledgedOnlyOnceItIsOnDisk() {
     HintsUnderTest hints = HintsUnderTest.ready(system, targets);
     Siblings siblings = Writes.set(PEER, 1, "value");
     journal.hold();
@@ -110,7 +110,7 @@ class HintStoreTest {
   }
 
   @Test
-  void hintsAreMergedPerKeyAndCountedPerTarget() {
+  void hintsForTheSameKeyAndTargetAreMerged() {
     HintsUnderTest hints = HintsUnderTest.ready(system, targets);
     get(hints.store(KEY, Writes.set(PEER, 1, "one"), A, B));
     get(hints.store(KEY, Writes.set(PEER + 1, 1, "two"), A));
@@ -121,7 +121,7 @@ class HintStoreTest {
   }
 
   @Test
-  void fullStoreRefusesNewHintsAndKeepsExistingOnes() {
+  void fullStoreRefusesNewHints() {
     HintsUnderTest hints = HintsUnderTest.ready(system, targets, 1000);
     Siblings large = Writes.set(PEER, 1, "x".repeat(1000));
     get(hints.store(KEY, large, A));
@@ -137,7 +137,7 @@ class HintStoreTest {
   }
 
   @Test
-  void decommissionedNodeRefusesNewHintsAndDeliversExistingOnes() {
+  void decommissionedNodeRefusesNewHints() {
     HintsUnderTest hints = HintsUnderTest.ready(system, targets);
     get(hints.store(KEY, Writes.set(PEER, 1, "value"), A));
     targets.finishLeaving();
@@ -149,7 +149,7 @@ class HintStoreTest {
   }
 
   @Test
-  void fullDiskServesHintReadsAndRefusesNewHints() {
+  void hintStoreIsReadOnlyWhileTheDiskIsFull() {
     HintsUnderTest hints = HintsUnderTest.ready(system, targets);
     Siblings siblings = Writes.set(PEER, 1, "value");
     get(hints.store(KEY, siblings, A));
@@ -181,7 +181,7 @@ class HintStoreTest {
   }
 
   @Test
-  void aFallbackNodeHasOneWriterIdUntilItsHintsAreDelivered() {
+  void fallbackNodeReusesAKeysWriterIdUntilAHintIsDelivered() {
     HintsUnderTest hints = HintsUnderTest.ready(system, targets);
     NewVersion first = hints.assign(Writes.add(KEY, "first"), A, B);
     NewVersion second = hints.assign(Writes.add(KEY, "second"), A, B);
@@ -201,7 +201,7 @@ class HintStoreTest {
   }
 
   @Test
-  void aFallbackNodeHasAFreshWriterIdForOwnersWithoutHints() {
+  void fallbackNodeUsesAFreshWriterIdAfterTheOwnersChange() {
     HintsUnderTest hints = HintsUnderTest.ready(system, targets);
     NewVersion first = hints.assign(Writes.add(KEY, "first"), A);
     NewVersion second = hints.assign(Writes.add(KEY, "second"), B);
@@ -209,7 +209,7 @@ class HintStoreTest {
   }
 
   @Test
-  void aRestartedFallbackNodeHasAFreshWriterIdAndAllItsHints() {
+  void fallbackNodeUsesAFreshWriterIdAfterARestart() {
     HintsUnderTest hints = HintsUnderTest.ready(system, targets);
     NewVersion first = hints.assign(Writes.add(KEY, "first"), A);
     get(first.stored());
@@ -223,7 +223,7 @@ class HintStoreTest {
 
   @ParameterizedTest
   @EnumSource
-  void aFailedPersistFailsWaitingWritesAndTheStoreRecovers(TestJournal.FailureMode how) {
+  void storeRecoversFromAFailedJournalWrite(TestJournal.FailureMode how) {
     HintsUnderTest hints = HintsUnderTest.ready(system, targets);
     Siblings durable = Writes.set(PEER, 1, "durable");
     get(hints.store(KEY, durable, B));
@@ -233,7 +233,8 @@ class HintStoreTest {
     awaitHeld();
     CompletableFuture<PeerMessage.PeerResponse> behind =
         hints.store(KEY, Writes.set(PEER, 2, "behind"), B);
-    hints.fetch(KEY, A); // This read returns after the earlier requests were received.
+    // This read returns only after the actor has received the earlier requests.
+    hints.fetch(KEY, A);
     journal.failNext(how);
     journal.release();
     requireRefused(get(assign.stored()), Reason.DISK);

@@ -70,9 +70,12 @@ class HintTableReplacementTest {
     expectDelivered(EARLY);
   }
 
-  /** Such a hint may already have been delivered, and its key may have been deleted since. */
+  /**
+   * An old hint in a damaged table may already have been delivered, and its key may have been
+   * deleted since. Delivering it again would resurrect the key.
+   */
   @Test
-  void hintsOlderThanTombstoneGracePeriodAreNotSalvaged() {
+  void hintsOlderThanTombstoneGracePeriodAreNotCopiedFromADamagedTable() {
     long later;
     try (TestSystem system = TestSystem.with(journal, dir)) {
       HintsUnderTest hints = HintsUnderTest.ready(system, targets);

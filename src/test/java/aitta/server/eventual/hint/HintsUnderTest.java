@@ -58,8 +58,8 @@ final class HintsUnderTest {
         new Peers(
             SELF,
             clock,
-            (from, question, deadline, reply) ->
-                reply.tell(targets.digest(SELF, (PeerMessage.Fetch) question)),
+            (from, request, deadline, reply) ->
+                reply.tell(targets.digest(SELF, (PeerMessage.Fetch) request)),
             targets,
             DirectRef::of);
     targets.respondTo(peers);
@@ -127,7 +127,10 @@ final class HintsUnderTest {
     return hints;
   }
 
-  /** Starts a hint store whose tombstone grace period begins at {@code millis}. */
+  /**
+   * Starts a hint store that treats hints created before {@code millis} as older than the tombstone
+   * grace period.
+   */
   static HintsUnderTest rememberingSince(TestSystem system, FakeTargets targets, long millis) {
     HintsUnderTest hints =
         new HintsUnderTest(system, targets, 1 << 20, Duration.ofDays(1), false, millis);
@@ -175,11 +178,10 @@ final class HintsUnderTest {
   }
 
   CompletableFuture<PeerMessage.PeerResponse> ask(
-      PeerMessage.HintRequest question, long deadlineNanos) {
+      PeerMessage.HintRequest request, long deadlineNanos) {
     CompletableFuture<PeerMessage.PeerResponse> reply = new CompletableFuture<>();
     actor.tell(
-        new HintedHandoff.HandleHintRequest(
-            question, deadlineNanos, DirectRef.of(reply::complete)));
+        new HintedHandoff.HandleHintRequest(request, deadlineNanos, DirectRef.of(reply::complete)));
     return reply;
   }
 

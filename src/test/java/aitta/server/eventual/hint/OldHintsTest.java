@@ -67,7 +67,8 @@ class OldHintsTest {
   }
 
   /**
-   * The recent write may have counted the hint towards its write quorum, however old the hint is.
+   * A recent write that was merged into an old hint may have counted that hint towards its write
+   * quorum.
    */
   @Test
   void oldHintIsKeptWhileItsNewestVersionIsRecent() {

@@ -21,17 +21,17 @@ class NonOwnerReplicaTest {
   private final NonOwnerReplica retiring = new NonOwnerReplica(OWNERS, false, 0);
 
   @Test
-  void pendingReplicaIsDroppedSoonAfterTheRingReassignsItsRange() {
+  void futureOwnerDropsItsReplicaSoonAfterTheRingReassignsTheRange() {
     assertThat(pending.canBeDropped(15_000, ALL)).isFalse();
     pending.placedHere(false);
     assertThat(pending.canBeDropped(5_000, ALL)).isFalse();
     assertThat(pending.canBeDropped(15_000, ALL)).isTrue();
-    pending.wanted(14_000); // requested by a rebalancer with an outdated ring
+    pending.wanted(14_000); // A rebalancer with an outdated ring still requests the replica.
     assertThat(pending.canBeDropped(15_000, ALL)).isFalse();
   }
 
   @Test
-  void pendingReplicaIsFilledOnceItsSourcesIntersectEveryQuorum() {
+  void transferIsCompleteOnceItsSourcesIntersectEveryQuorum() {
     pending.setIncarnation(INCARNATION);
     assertThat(pending.begin(0, ALL))
         .as("an empty replica is filled from one owner first")
@@ -47,7 +47,7 @@ class NonOwnerReplicaTest {
   }
 
   @Test
-  void replicaThatWaitsForUnreachableOwnersDoesNotCountAsBeingFilled() {
+  void transferThatWaitsForUnreachableOwnersDoesNotCountAsActive() {
     pending.setIncarnation(INCARNATION);
     assertThat(pending.isBeingFilled(A::equals)).isTrue();
     pending.begin(0, A::equals);
@@ -60,7 +60,7 @@ class NonOwnerReplicaTest {
   }
 
   @Test
-  void fillsFromTheNextOwnerWhenTheFirstFails() {
+  void transferFailsOverToTheNextOwner() {
     pending.setIncarnation(INCARNATION);
     assertThat(pending.begin(0, ALL)).containsExactly(A);
     pending.ended(A, 0, 0, true, 10);
@@ -68,14 +68,14 @@ class NonOwnerReplicaTest {
   }
 
   @Test
-  void rangesAreFilledByDifferentOwners() {
+  void differentRangesAreTransferredFromDifferentOwners() {
     NonOwnerReplica next = new NonOwnerReplica(new ReplicaSet(7, 3, List.of(A, B, C)), true, 0);
     next.setIncarnation(INCARNATION);
     assertThat(next.begin(0, ALL)).containsExactly(B);
   }
 
   @Test
-  void oneExchangeFillsAPendingReplicaOfASingleOwnerRange() {
+  void oneExchangeCompletesTheTransferOfARangeWithASingleOwner() {
     NonOwnerReplica replica = new NonOwnerReplica(new ReplicaSet(7, 1, List.of(A)), true, 0);
     replica.setIncarnation(INCARNATION);
     replica.begin(0, ALL);
@@ -84,19 +84,20 @@ class NonOwnerReplicaTest {
   }
 
   @Test
-  void newIncarnationMustBeFilledFromScratch() {
+  void transferRestartsFromScratchAfterTheReplicaLosesItsData() {
     pending.setIncarnation(INCARNATION);
     pending.begin(0, ALL);
     pending.ended(A, INCARNATION, 3, true, 1);
     pending.ended(B, INCARNATION, 3, true, 1);
     pending.setIncarnation(INCARNATION + 1);
     assertThat(pending.isFilled()).isFalse();
-    pending.ended(C, INCARNATION, 3, true, 1); // this exchange was with the previous incarnation
+    // This exchange began before the replica lost its data.
+    pending.ended(C, INCARNATION, 3, true, 1);
     assertThat(pending.isFilled()).isFalse();
   }
 
   @Test
-  void filledReplicaKeepsRunningPeriodicExchanges() {
+  void antiEntropyKeepsRunningAfterTheTransferIsComplete() {
     pending.setIncarnation(INCARNATION);
     pending.begin(0, ALL);
     pending.ended(A, INCARNATION, 3, true, 100);
@@ -122,13 +123,15 @@ class NonOwnerReplicaTest {
   }
 
   @Test
-  void retiringReplicaIsDroppedOnceAllReachableOwnersHaveItsDataInTheNewestEpoch() {
+  void formerOwnerDropsItsReplicaOnceAllReachableOwnersHaveItsData() {
     retiring.setIncarnation(INCARNATION);
     assertThat(retiring.begin(0, node -> node != A))
         .as("only one exchange runs at a time")
         .containsExactly(B);
     retiring.ended(B, INCARNATION, 2, true, 10);
-    assertThat(retiring.canBeDropped(10, ALL)).as("that owner knew an older epoch").isFalse();
+    assertThat(retiring.canBeDropped(10, ALL))
+        .as("B received the data in an older epoch")
+        .isFalse();
     assertThat(retiring.begin(600, ALL)).hasSize(1);
     retiring.ended(A, INCARNATION, 3, true, 700);
     assertThat(retiring.canBeDropped(700, ALL)).as("only one owner has the data").isFalse();
@@ -142,7 +145,10 @@ class NonOwnerReplicaTest {
     assertThat(retiring.canBeDropped(1_410, ALL)).isTrue();
   }
 
-  /** Owners that have just crashed may need the replica when they restart. */
+  /**
+   * Owners that have just crashed may need the former owner's replica to catch up when they
+   * restart.
+   */
   @Test
   void retiringReplicaWaitsTwentySecondsForAQuorumOfReachableOwners() {
     retiring.setIncarnation(INCARNATION);
@@ -163,7 +169,7 @@ class NonOwnerReplicaTest {
     retiring.ended(B, INCARNATION, 3, true, 140_000);
     retiring.ended(C, 0, 0, true, 140_100);
     assertThat(retiring.canBeDropped(160_000, ALL)).isFalse();
-    // a repeated handoff does not restart the wait
+    // A repeated handoff does not restart the wait.
     retiring.ended(B, INCARNATION, 3, true, 160_000);
     assertThat(retiring.canBeDropped(160_001, ALL)).isTrue();
   }
@@ -181,7 +187,7 @@ class NonOwnerReplicaTest {
   }
 
   @Test
-  void retiringReplicaRepeatsTheHandoffInANewEpoch() {
+  void formerOwnerRepeatsTheHandoffAfterTheOwnersChangeAgain() {
     retiring.setIncarnation(INCARNATION);
     retiring.begin(0, ALL);
     retiring.ended(A, INCARNATION, 3, true, 10);
@@ -194,11 +200,11 @@ class NonOwnerReplicaTest {
   }
 
   /**
-   * No node verifies the replica of a former owner, but the replica must still be dropped
-   * eventually.
+   * No node checks a former owner's replica for lost writes after a restart, so the replica stays
+   * unverified. It must still be dropped eventually.
    */
   @Test
-  void unverifiedRetiringReplicaIsDroppedAfterHandoff() {
+  void restartedFormerOwnerStillDropsItsReplicaAfterHandoff() {
     retiring.setIncarnation(INCARNATION);
     retiring.begin(0, ALL);
     retiring.ended(A, NonOwnerReplica.ANY_INCARNATION, 3, true, 10);
@@ -218,7 +224,7 @@ class NonOwnerReplicaTest {
   }
 
   @Test
-  void retiringReplicaThatMissedTombstoneCollectionsIsDropped() {
+  void formerOwnerDropsAReplicaThatMissedTombstoneGarbageCollection() {
     retiring.tooOld();
     assertThat(retiring.canBeDropped(1, ALL)).isTrue();
     pending.tooOld();

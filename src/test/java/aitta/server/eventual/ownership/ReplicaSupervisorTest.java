@@ -77,13 +77,14 @@ class ReplicaSupervisorTest {
     TestProbe<PeerMessage.PeerResponse> heard = kit.createTestProbe();
     supervisor.tell(
         new ReplicaSupervisor.Fill(new OwnerMessage.Fill(1, notOwned, OTHER, 0), heard.ref()));
-    heard.receiveMessage(); // proves that the supervisor has also processed the failure
+    // The response proves that the supervisor has also processed the earlier failure.
+    heard.receiveMessage();
     wallMillis.addAndGet(-Duration.ofHours(1).toMillis());
     repairs.expectMessageClass(RepairScheduler.CatchUp.class, Duration.ofSeconds(2));
   }
 
   @Test
-  void nodeWithAFullDiskRefusesToFillAPendingReplica() {
+  void nodeWithAFullDiskRefusesAnIncomingRangeTransfer() {
     ReplicaSet notOwned = new ReplicaSet(3, 2, List.of(OTHER));
     ring = ring.withReplicaSets(notOwned);
     diskFull = true;

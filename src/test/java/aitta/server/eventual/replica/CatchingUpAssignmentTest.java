@@ -11,7 +11,10 @@ import aitta.server.eventual.replica.table.RecoveryState;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Tests which siblings a restarted, still unverified replica sends along with a new version. */
+/**
+ * Tests which siblings a restarted replica sends along with a new version, before the other owners
+ * have confirmed that it lost no writes.
+ */
 class CatchingUpAssignmentTest extends ReplicaFixture {
   private static final Key KEY = Key.of("bucket", "key");
   private static final long PEER = 1L << 20;
@@ -34,7 +37,7 @@ class CatchingUpAssignmentTest extends ReplicaFixture {
   }
 
   @Test
-  void unverifiedReplicaDoesNotSendSiblingsFromBeforeRestart() {
+  void newVersionIsSentWithoutSiblingsFromBeforeTheRestart() {
     Siblings sent = addSibling("new");
     assertThat(Writes.values(sent)).containsExactly("new");
     assertThat(sent.context().counterOf(PEER)).isZero();
@@ -59,7 +62,7 @@ class CatchingUpAssignmentTest extends ReplicaFixture {
   }
 
   @Test
-  void aPlainOverwriteSupersedesSiblingsOnDisk() {
+  void overwriteWithoutAContextSupersedesSiblingsOnDisk() {
     Siblings sent = replica.assign(Writes.put(KEY, "new")).outcome().siblings();
     assertThat(Writes.values(sent.join(OLD))).containsExactly("new");
     assertThat(held()).isEqualTo(sent);

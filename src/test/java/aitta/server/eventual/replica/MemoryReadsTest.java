@@ -37,13 +37,13 @@ class MemoryReadsTest extends ReplicaFixture {
     return read(new PeerMessage.Fetch(3, KEY, true, epoch), TimeUnit.MINUTES.toNanos(1));
   }
 
-  private PeerMessage.PeerResponse read(PeerMessage.PeerRequest question, long nanosLeft) {
+  private PeerMessage.PeerResponse read(PeerMessage.PeerRequest request, long nanosLeft) {
     long deadline = replica.clock.nanos() + nanosLeft;
     return new MemoryReads(replica.cache, replica.clock)
         .tryRead(
             RANGE,
             new ReplicaGuardian.HandleReplicaRequest(
-                PEER, question, deadline, DirectRef.of(reply -> {})));
+                PEER, request, deadline, DirectRef.of(reply -> {})));
   }
 
   @Test
@@ -56,8 +56,8 @@ class MemoryReadsTest extends ReplicaFixture {
   }
 
   /**
-   * The coordinator needs this timestamp to give an overwrite a higher one, even if its own clock
-   * is behind.
+   * The coordinator needs the highest timestamp so that it can give an overwrite a higher
+   * timestamp, even if its own clock is behind.
    */
   @Test
   void cacheAndActorBothReturnContextWithHighestTimestamp() {
@@ -84,7 +84,7 @@ class MemoryReadsTest extends ReplicaFixture {
   }
 
   @Test
-  void servesOnlyCurrentEpochAndNothingDuringChangeOfOwners() {
+  void cacheServesReadsOnlyWhileTheirEpochIsActive() {
     write(1);
     assertThat(read(2)).isNull();
     assertThat(read(PeerMessage.ReplicaRequest.ANY_EPOCH)).isNull();

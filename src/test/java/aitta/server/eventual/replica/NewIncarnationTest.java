@@ -16,9 +16,9 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /**
- * Tests that a replica persists a peer's new incarnation before it responds to that peer.
- * Otherwise, after all nodes crash, the rebuilt peer would be verified against the sequence number
- * of its old incarnation.
+ * Tests that a replica persists a peer's new incarnation (the id of a rebuilt replica) before it
+ * responds to that peer. Otherwise, after all nodes crash, the rebuilt peer would be compared with
+ * its old incarnation and would appear to have lost writes.
  */
 class NewIncarnationTest extends ReplicaFixture {
   private static final int RANGE = ReplicaUnderTest.TABLE.range();
@@ -45,7 +45,7 @@ class NewIncarnationTest extends ReplicaFixture {
   }
 
   @Test
-  void aComparisonIsAnsweredOnceThePeersIncarnationIsOnDisk() {
+  void antiEntropyResponseWaitsUntilThePeersIncarnationIsOnDisk() {
     journal.hold();
     CompletableFuture<PeerMessage.PeerResponse> compared = compare(77, 3);
     await().until(() -> journal.held() == 1);

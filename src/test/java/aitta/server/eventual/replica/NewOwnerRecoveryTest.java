@@ -19,13 +19,13 @@ import org.junit.jupiter.api.Test;
 class NewOwnerRecoveryTest extends ReplicaFixture {
   private static final int RANGE = ReplicaUnderTest.TABLE.range();
   private static final NodeId OTHER = new NodeId("other");
-  private static final ReplicaSet ALONE = list(7, PEER);
+  private static final ReplicaSet SINGLE_OWNER = list(7, PEER);
   private static final ReplicaSet BOTH = list(8, PEER, SELF);
   private static final String HERE = "directory-1";
 
   @Override
   ReplicaUnderTest firstReplica() {
-    return ReplicaUnderTest.withReplicaSet(system, HERE, ALONE);
+    return ReplicaUnderTest.withReplicaSet(system, HERE, SINGLE_OWNER);
   }
 
   private static ReplicaSet list(int version, NodeId... owners) {
@@ -49,7 +49,7 @@ class NewOwnerRecoveryTest extends ReplicaFixture {
   }
 
   @Test
-  void secondOwnerCanVerifyFirstWhileCatchingUp() {
+  void newSecondOwnerCanCheckTheFirstOwnerForLostWrites() {
     assertCanVerifyPeer(false);
     learn(BOTH);
     assertCanVerifyPeer(true);
@@ -57,20 +57,20 @@ class NewOwnerRecoveryTest extends ReplicaFixture {
   }
 
   @Test
-  void canStillVerifyPeerAfterRestart() {
+  void canStillCheckPeerForLostWritesAfterRestart() {
     learn(BOTH);
     startAgain(HERE, BOTH);
     assertCanVerifyPeer(true);
   }
 
   @Test
-  void canVerifyPeerIfOwnershipIsDiscoveredAtRestart() {
+  void canCheckPeerForLostWritesIfOwnershipIsDiscoveredAtRestart() {
     startAgain(HERE, BOTH);
     assertCanVerifyPeer(true);
   }
 
   @Test
-  void canStillVerifyPeerInNewEpochWithSameOwners() {
+  void canCheckPeerForLostWritesInALaterEpochWithTheSameOwners() {
     learn(BOTH);
     learn(list(9, SELF, PEER));
     assertCanVerifyPeer(true);
@@ -79,7 +79,7 @@ class NewOwnerRecoveryTest extends ReplicaFixture {
   }
 
   @Test
-  void cannotVerifyPeerAfterMissingAnEpoch() {
+  void cannotCheckPeerForLostWritesAfterMissingAnEpoch() {
     learn(list(9, PEER, SELF));
     assertCanVerifyPeer(false);
     learn(list(10, PEER, SELF));
@@ -87,7 +87,7 @@ class NewOwnerRecoveryTest extends ReplicaFixture {
   }
 
   @Test
-  void cannotVerifyPeerOnceRangeHasHadThreeOwners() {
+  void cannotCheckPeerForLostWritesOnceRangeHasHadThreeOwners() {
     learn(list(8, PEER, OTHER, SELF));
     assertCanVerifyPeer(false);
     startAgain(HERE, list(9, PEER, SELF));
@@ -95,21 +95,21 @@ class NewOwnerRecoveryTest extends ReplicaFixture {
   }
 
   @Test
-  void ownerThatLostItsDiskCannotVerifyPeer() {
+  void ownerThatLostItsDiskCannotCheckPeerForLostWrites() {
     reopenEmpty();
     replica = ReplicaUnderTest.withReplicaSet(system, HERE, BOTH);
     assertCanVerifyPeer(false);
   }
 
   @Test
-  void replicaInCopiedDirectoryCannotVerifyPeer() {
+  void replicaInCopiedDirectoryCannotCheckPeerForLostWrites() {
     learn(BOTH);
     startAgain("directory-2", BOTH);
     assertCanVerifyPeer(false);
   }
 
   @Test
-  void recoverySourcesAreClearedOnceCaughtUp() {
+  void forgetsTheFormerOwnersOnceCaughtUp() {
     learn(BOTH);
     replica.applyVerdict(RangeReplica.Verdict.CAUGHT_UP);
     replica.awaitCaughtUp(); // This also waits until the state change is durable.
@@ -144,7 +144,7 @@ class NewOwnerRecoveryTest extends ReplicaFixture {
   }
 
   @Test
-  void eitherOfTwoOwnersCanBeReplaced() {
+  void canCatchUpFromTheReplacedOwnerEvenIfItWasThePrimary() {
     startAsPendingReplicaOfTwoOwners();
     learn(list(8, SELF, OTHER));
     requirePredecessor(PEER);

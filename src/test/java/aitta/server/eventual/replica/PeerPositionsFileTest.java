@@ -16,7 +16,7 @@ class PeerPositionsFileTest {
   @TempDir Path folder;
 
   @Test
-  void positionsReceivedAfterTheLastEventOfARangeSurviveARestart() throws IOException {
+  void savedPeerSequenceNumbersSurviveARestart() throws IOException {
     try (DataDirectory directory = open()) {
       PeerPositions positions = new PeerPositions();
       PeerPositionsFile file = new PeerPositionsFile(directory, positions);

@@ -15,7 +15,7 @@ class PeerPositionsTest {
   private final PeerPositions positions = new PeerPositions();
 
   @Test
-  void allPositionsAreRestored() {
+  void sequenceNumbersOfAllPeersSurviveEncodingAndDecoding() {
     positions.record(3, A, 11, 5);
     positions.record(3, B, 12, 1L << 40);
     positions.record(200, A, -13, 7);
@@ -36,7 +36,10 @@ class PeerPositionsTest {
     assertThat(positions.of(3, A)).isEqualTo(new PeerPosition(11, 9, 2));
   }
 
-  /** Restoring the older incarnation could wrongly verify a replica that has lost writes. */
+  /**
+   * If the older incarnation were restored, this node could wrongly confirm a replica that has lost
+   * writes.
+   */
   @Test
   void neitherIncarnationIsRestoredIfTheirOrderIsUnknown() {
     positions.restore(3, A, new PeerPosition(11, 5, 2));

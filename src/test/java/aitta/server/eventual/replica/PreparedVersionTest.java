@@ -37,7 +37,7 @@ class PreparedVersionTest extends ReplicaFixture {
   }
 
   @Test
-  void preparingStoresNothing() {
+  void preparingAVersionDoesNotStoreIt() {
     assertThat(Writes.values(prepare(WRITE).siblings())).containsExactly("mine");
     assertThat(stored()).isEqualTo(Siblings.EMPTY);
   }
@@ -57,7 +57,7 @@ class PreparedVersionTest extends ReplicaFixture {
   }
 
   @Test
-  void approvedVersionReplacesItsContextAndKeepsOlderSiblingsThatArrivedMeanwhile() {
+  void approvedVersionKeepsSiblingsThatArrivedAfterItWasPrepared() {
     Siblings seen = Writes.set(PEER, 1, "seen");
     get(replica.store(KEY, seen));
     Request.Write write = Writes.put(KEY, "mine", seen.seen());

@@ -145,7 +145,7 @@ class RangeReplicaEventsTest {
   }
 
   @Test
-  void putsBeforeAFlushBecomeOneEventAndAreAcknowledgedAfterIt() {
+  void flushPersistsAllPendingWritesAsOneEvent() {
     Siblings rye = Writes.set(WRITER, 1, "one");
     Siblings more = Writes.set(WRITER + 1, 1, "two");
     Siblings oats = Writes.set(WRITER, 2, "three");
@@ -176,7 +176,7 @@ class RangeReplicaEventsTest {
   }
 
   @Test
-  void largeBatchIsSplitAndAcceptedProposalIsPersistedLast() {
+  void acceptedPaxosProposalIsPersistedAfterAllPendingWrites() {
     String large = "x".repeat((int) PendingBatch.MAX_EVENT_BYTES * 2 / 3);
     put(RYE, Writes.set(WRITER, 1, large));
     put(OATS, Writes.set(WRITER, 2, large));
@@ -201,7 +201,7 @@ class RangeReplicaEventsTest {
   }
 
   @Test
-  void writeAfterTombstoneCollectionInSameBatchRecreatesTheKey() {
+  void writeRecreatesAKeyThatWasGarbageCollectedInTheSameBatch() {
     Siblings old = Writes.set(WRITER, 1, "old");
     put(RYE, old);
     collect(RYE, old);

@@ -46,7 +46,7 @@ class RangeReplicaPersistTest {
   }
 
   @Test
-  void readsDoNotWaitForAPersistAndShowOnlyDurableWrites() {
+  void readDuringAJournalWriteReturnsOnlyDurableVersions() {
     ReplicaUnderTest replica = onlyOwner();
     Siblings durable = Writes.set(PEER, 1, "durable");
     get(replica.store(KEY, durable));
@@ -75,7 +75,7 @@ class RangeReplicaPersistTest {
     CompletableFuture<PeerMessage.PeerResponse> first = replica.store(KEY, siblings);
     awaitHeld();
     CompletableFuture<PeerMessage.PeerResponse> again = replica.store(KEY, siblings);
-    // This read returns after the earlier requests were received.
+    // This read returns only after the actor has received the earlier requests.
     assertThat(replica.fetch(KEY)).isEqualTo(Siblings.EMPTY);
     assertThat(List.of(first, again)).noneMatch(CompletableFuture::isDone);
     journal.release();
@@ -103,7 +103,7 @@ class RangeReplicaPersistTest {
     for (int i = 0; i < 20; i++) {
       replies.add(replica.store(Key.of("bucket", "key-" + i), Writes.set(PEER, i + 2, "v" + i)));
     }
-    replica.fetch(KEY); // This read returns after the earlier requests were received.
+    replica.fetch(KEY); // This read returns only after the actor has received the earlier requests.
     journal.release();
     replies.forEach(ReplicaUnderTest::get);
     assertThat(journal.events(RangeReplica.VersionsStored.class))
@@ -113,7 +113,7 @@ class RangeReplicaPersistTest {
 
   @ParameterizedTest
   @EnumSource
-  void aFailedPersistFailsWaitingWritesAndRenewsTheWriterId(TestJournal.FailureMode how) {
+  void replicaRecoversFromAFailedJournalWriteWithAFreshWriterId(TestJournal.FailureMode how) {
     ReplicaUnderTest replica = ReplicaUnderTest.ready(system);
     Siblings durable = Writes.set(PEER, 1, "durable");
     get(replica.store(OTHER, durable));
@@ -123,7 +123,7 @@ class RangeReplicaPersistTest {
     awaitHeld();
     CompletableFuture<PeerMessage.PeerResponse> behind =
         replica.store(OTHER, Writes.set(PEER, 2, "x"));
-    replica.fetch(KEY); // This read returns after the earlier requests were received.
+    replica.fetch(KEY); // This read returns only after the actor has received the earlier requests.
     journal.failNext(how);
     journal.release();
     for (CompletableFuture<PeerMessage.PeerResponse> reply : List.of(assign.stored(), behind)) {
@@ -233,7 +233,7 @@ class RangeReplicaPersistTest {
   }
 
   @Test
-  void fullDiskDelaysJournaledWriteWhileReadsContinue() {
+  void writeIsAcknowledgedOnlyOnceTheFullDiskHasSpaceAgain() {
     ReplicaUnderTest replica = ReplicaUnderTest.ready(system);
     Siblings first = Writes.set(PEER, 1, "first");
     Siblings both = Writes.plus(first, PEER, 2, "second");

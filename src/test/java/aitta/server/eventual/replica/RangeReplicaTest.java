@@ -44,7 +44,7 @@ class RangeReplicaTest extends ReplicaFixture {
 
   /** During a partition, each of three owners may have filled the key up to the size limit. */
   @Test
-  void mergesSiblingsUpToThreeTimesTheSizeLimitAndRefusesMore() {
+  void mergedSiblingsAreCappedAtThreeTimesTheSizeLimit() {
     // This is the highest limit that the settings allow for this journal's segment size.
     int limit = 56 << 10;
     system.stop(replica.actor);
@@ -68,7 +68,7 @@ class RangeReplicaTest extends ReplicaFixture {
   }
 
   @Test
-  void anUnknownKeyIsEmpty() {
+  void readOfAnUnknownKeyReturnsNoSiblings() {
     assertThat(replica.fetch(KEY)).isEqualTo(Siblings.EMPTY);
     assertThat(get(replica.ask(new PeerMessage.Fetch(9, KEY, false))))
         .isEqualTo(new PeerMessage.DigestReply(9, Digest.EMPTY, true));
@@ -91,7 +91,7 @@ class RangeReplicaTest extends ReplicaFixture {
   }
 
   @Test
-  void acknowledgedWritesSurviveARestartAndTheWriterIdDoesNot() {
+  void acknowledgedWritesSurviveARestart() {
     List<CompletableFuture<PeerMessage.PeerResponse>> replies = new ArrayList<>();
     for (int i = 0; i < 50; i++) {
       replies.add(replica.store(key(i), Writes.set(PEER, i + 1, "value " + i)));
@@ -179,7 +179,7 @@ class RangeReplicaTest extends ReplicaFixture {
   }
 
   @Test
-  void aRestartedReplicaHasAnotherWriterIdAndAllItsSiblings() {
+  void restartedReplicaUsesAFreshWriterId() {
     NewVersion assign = replica.assign(Writes.put(KEY, "first"));
     long writer = assign.writer();
     get(assign.stored());
@@ -202,8 +202,8 @@ class RangeReplicaTest extends ReplicaFixture {
   }
 
   /**
-   * A version that arrives after the check that the client is still waiting is newer than the
-   * write, and must survive.
+   * The replica checks that the client is still waiting before it assigns a version. A version that
+   * arrives after this check is newer than the write, and must survive.
    */
   @Test
   void overwriteKeepsVersionsThatArriveAfterTheCancellationCheck() {
@@ -244,7 +244,7 @@ class RangeReplicaTest extends ReplicaFixture {
   }
 
   @Test
-  void fullDiskServesReadsAndRefusesWrites() {
+  void replicaIsReadOnlyWhileTheDiskIsFull() {
     Siblings siblings = Writes.set(PEER, 1, "value");
     get(replica.store(KEY, siblings));
     replica.diskFull.set(true);

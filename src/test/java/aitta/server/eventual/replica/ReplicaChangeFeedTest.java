@@ -32,7 +32,8 @@ class ReplicaChangeFeedTest extends ReplicaFixture {
   private static final Key OATS = Key.of("barn", "oats");
   private static final ReplicaStatus ELSEWHERE =
       new ReplicaStatus(77, 9, 0, true, 1, AcceptorState.NONE);
-  private static final long START = -9; // The start id in the other replica's feed positions.
+  // The id that identifies the other replica in change feed positions.
+  private static final long START = -9;
 
   @AfterEach
   void indexAgreesWithTheKeys() {
@@ -109,12 +110,12 @@ class ReplicaChangeFeedTest extends ReplicaFixture {
     get(replica.ask(new RangeMessage.StoreSiblings(1, RANGE, ELSEWHERE, keys)));
 
     List<String> all = new ArrayList<>();
-    FeedPosition place = FeedPosition.BEGINNING;
+    FeedPosition cursor = FeedPosition.BEGINNING;
     RangeMessage.Changes page;
     do {
-      page = (RangeMessage.Changes) ask(place, "", 3);
+      page = (RangeMessage.Changes) ask(cursor, "", 3);
       all.addAll(names(page));
-      place = page.at();
+      cursor = page.at();
     } while (page.more());
     assertThat(all).hasSize(20).doesNotHaveDuplicates();
   }
@@ -122,17 +123,17 @@ class ReplicaChangeFeedTest extends ReplicaFixture {
   @Test
   void cursorResumesAfterRestartOnceAntiEntropyHasRun() {
     put(RYE, "1");
-    FeedPosition place = changes(FeedPosition.BEGINNING).at();
+    FeedPosition cursor = changes(FeedPosition.BEGINNING).at();
     restart();
-    assertThat(ask(place, "", 9))
+    assertThat(ask(cursor, "", 9))
         .isInstanceOfSatisfying(
             PeerMessage.Refused.class,
             refused -> assertThat(refused.reason()).isEqualTo(Reason.NOT_CAUGHT_UP));
     assertThat(replica.compared).contains(RANGE);
     compare(40);
-    assertThat(names(changes(place))).isEmpty();
+    assertThat(names(changes(cursor))).isEmpty();
     put(OATS, "1");
-    assertThat(names(changes(place))).containsExactly("oats");
+    assertThat(names(changes(cursor))).containsExactly("oats");
   }
 
   @Test
@@ -146,8 +147,8 @@ class ReplicaChangeFeedTest extends ReplicaFixture {
   }
 
   /**
-   * The two rejected cursors simulate positions that the node issued before it was restored from
-   * the snapshot.
+   * The two rejected cursors simulate cursors that the node issued after the snapshot was taken and
+   * before the snapshot was restored.
    */
   @Test
   void cursorNewerThanRestoredSnapshotIsRejected() {
@@ -171,9 +172,9 @@ class ReplicaChangeFeedTest extends ReplicaFixture {
   @Test
   void lostDiskIsNotReportedAsRollback() {
     put(RYE, "1");
-    FeedPosition place = changes(FeedPosition.BEGINNING).at();
+    FeedPosition cursor = changes(FeedPosition.BEGINNING).at();
     loseDisk();
-    requireRefused(ask(place, "", 9), Reason.NOT_CAUGHT_UP);
+    requireRefused(ask(cursor, "", 9), Reason.NOT_CAUGHT_UP);
   }
 
   @Test
@@ -211,13 +212,13 @@ class ReplicaChangeFeedTest extends ReplicaFixture {
   }
 
   @Test
-  void cursorsExpireWhenReplicaNeverSawACollectedKey() {
+  void cursorsExpireWhenReplicaNeverSawAGarbageCollectedKey() {
     put(OATS, "1");
-    FeedPosition place = changes(FeedPosition.BEGINNING).at();
+    FeedPosition cursor = changes(FeedPosition.BEGINNING).at();
     Digest gone = Writes.set(1L << 20, 1, "v").digest();
     List<DeadKey> dead = List.of(new DeadKey(RYE, gone));
     get(replica.ask(new RangeMessage.ApplyCollection(1, RANGE, 1, 5, dead)));
-    assertThat(ask(place, "", 9)).isInstanceOf(PeerMessage.Refused.class);
+    assertThat(ask(cursor, "", 9)).isInstanceOf(PeerMessage.Refused.class);
     assertThat(names(changes(changes(FeedPosition.BEGINNING).at()))).isEmpty();
   }
 

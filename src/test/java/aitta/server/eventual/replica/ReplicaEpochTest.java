@@ -52,8 +52,8 @@ class ReplicaEpochTest extends ReplicaFixture {
     return vote(new OwnerMessage.Accept(9, proposal, next));
   }
 
-  private Acceptor.Reply vote(PeerMessage.PeerRequest question) {
-    return ((OwnerMessage.Voted) get(replica.ask(question))).reply();
+  private Acceptor.Reply vote(PeerMessage.PeerRequest request) {
+    return ((OwnerMessage.Voted) get(replica.ask(request))).reply();
   }
 
   private void learn(ReplicaSet replicaSet) {
@@ -92,7 +92,7 @@ class ReplicaEpochTest extends ReplicaFixture {
   }
 
   @Test
-  void tombstoneCollectionIsRefusedDuringChangeOfOwnersAndByFormerOwner() {
+  void refusesTombstoneGarbageCollectionOnceAChangeOfOwnersBegins() {
     RangeMessage.ApproveCollection collection =
         new RangeMessage.ApproveCollection(9, RANGE, 1, 5, List.of());
     assertThat(get(replica.ask(collection))).isInstanceOf(RangeMessage.Approved.class);
@@ -104,7 +104,7 @@ class ReplicaEpochTest extends ReplicaFixture {
   }
 
   @Test
-  void replicaThatLostItsDiskVotesOnlyAfterAdoptingPeersAcceptorState() {
+  void replicaThatLostItsDiskVotesOnlyAfterCopyingPaxosStateFromPeers() {
     prepare(LOW);
     accept(LOW, WITH_NEWCOMER);
     loseDisk();
@@ -121,7 +121,7 @@ class ReplicaEpochTest extends ReplicaFixture {
   }
 
   @Test
-  void votesOfAnotherEpochAreNotAdopted() {
+  void ignoresAPeersPaxosVotesFromAnotherEpoch() {
     loseDisk();
     get(replica.ask(compare(2, new AcceptorState(HIGH, null))));
     replica.applyVerdict(RangeReplica.Verdict.CAUGHT_UP);

@@ -51,13 +51,16 @@ public abstract class ReplicaFixture {
     system = openSystem();
   }
 
-  /** Restarts the replica and marks it as verified, as the other owners would. */
+  /** Restarts the replica and confirms that it has lost no writes, as the other owners would. */
   public final void restart() {
     reopen();
     replica = ReplicaUnderTest.ready(system);
   }
 
-  /** Restarts the replica and leaves it unverified. */
+  /**
+   * Restarts the replica without confirming that it has lost no writes, so that it does not count
+   * as caught up.
+   */
   public final void restartUnverified() {
     reopen();
     replica = ReplicaUnderTest.starting(system);

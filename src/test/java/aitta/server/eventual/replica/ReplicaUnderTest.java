@@ -129,7 +129,7 @@ public final class ReplicaUnderTest {
     return new ReplicaUnderTest(system, 1 << 20, true);
   }
 
-  /** Starts a replica, waits for its journal replay, and marks it as verified. */
+  /** Starts a replica, waits for its journal replay, and confirms that it has lost no writes. */
   static ReplicaUnderTest ready(TestSystem system) {
     return ready(system, 1 << 20);
   }
@@ -183,8 +183,10 @@ public final class ReplicaUnderTest {
   }
 
   /**
-   * Starts a replica with the given directory id and replica set, and optionally marks that replica
-   * set as forced.
+   * Starts a replica with the given directory id and replica set.
+   *
+   * @param forced whether the replica set results from a change of owners that an operator has
+   *     forced
    */
   static ReplicaUnderTest forced(
       TestSystem system, String directoryId, ReplicaSet replicaSet, boolean forced) {
@@ -250,16 +252,16 @@ public final class ReplicaUnderTest {
     return ((PeerMessage.DataReply) reply).siblings();
   }
 
-  public CompletableFuture<PeerMessage.PeerResponse> ask(PeerMessage.PeerRequest question) {
-    return ask(question, clock.nanos() + TIMEOUT.toNanos());
+  public CompletableFuture<PeerMessage.PeerResponse> ask(PeerMessage.PeerRequest request) {
+    return ask(request, clock.nanos() + TIMEOUT.toNanos());
   }
 
   CompletableFuture<PeerMessage.PeerResponse> ask(
-      PeerMessage.PeerRequest question, long deadlineNanos) {
+      PeerMessage.PeerRequest request, long deadlineNanos) {
     CompletableFuture<PeerMessage.PeerResponse> reply = new CompletableFuture<>();
     requests.tell(
         new ReplicaGuardian.HandleReplicaRequest(
-            PEER, question, deadlineNanos, DirectRef.of(reply::complete)));
+            PEER, request, deadlineNanos, DirectRef.of(reply::complete)));
     return reply;
   }
 

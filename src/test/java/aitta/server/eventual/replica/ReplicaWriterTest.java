@@ -39,7 +39,7 @@ class ReplicaWriterTest {
   }
 
   @Test
-  void plainOverwriteSupersedesLocalSiblingsAndContextFromOtherOwners() {
+  void overwriteWithoutAContextSupersedesVersionsOnAllOwners() {
     Siblings current = Writes.set(PEER, 1, "here");
     Siblings elsewhere = Writes.set(PEER + 1, 7, "elsewhere");
     AssignedVersion assigned =
@@ -67,7 +67,7 @@ class ReplicaWriterTest {
   }
 
   @Test
-  void lastWriteWinsSupersedesValuesWrittenUnderEarlierPolicy() {
+  void writeSupersedesValuesFromBeforeTheSwitchToLastWriteWins() {
     Siblings before = Writes.set(PEER, 1, "before");
     Request.Write write = Writes.latest(Writes.add(KEY, "new"));
     AssignedVersion assigned = assigned(before, write, Context.EMPTY, 0, NOW);
@@ -75,7 +75,7 @@ class ReplicaWriterTest {
   }
 
   @Test
-  void keyIsDeadOnceItsLastVersionIsDeletedOrExpired() {
+  void keyCanBeGarbageCollectedOnceItsLastVersionIsDeletedOrExpired() {
     Siblings deleted =
         assigned(Siblings.EMPTY, Writes.delete(KEY), Context.EMPTY, 0, NOW).siblings();
     assertThat(KeyIndex.deadFrom(deleted)).isEqualTo(NOW);
@@ -105,7 +105,7 @@ class ReplicaWriterTest {
    * supersede it.
    */
   @Test
-  void onlyPlainOverwritesSupersedePreparedVersions() {
+  void onlyOverwritesWithoutAContextSupersedeVersionsNotYetStored() {
     NextVersion outcome =
         writer.prepare(
             Siblings.EMPTY,
@@ -116,9 +116,9 @@ class ReplicaWriterTest {
             NOW);
     Siblings prepared = ((AssignedVersion) outcome).siblings();
     Siblings sibling =
-        assigned(Siblings.EMPTY, Writes.add(KEY, "beside"), Context.EMPTY, 0, NOW).siblings();
+        assigned(Siblings.EMPTY, Writes.add(KEY, "sibling"), Context.EMPTY, 0, NOW).siblings();
     assertThat(Writes.values(sibling.join(prepared)))
-        .containsExactlyInAnyOrder("prepared", "beside");
+        .containsExactlyInAnyOrder("prepared", "sibling");
     Siblings plain = assigned(sibling, Writes.put(KEY, "new"), Context.EMPTY, 0, NOW).siblings();
     assertThat(Writes.values(plain.join(prepared).join(sibling))).containsExactly("new");
   }

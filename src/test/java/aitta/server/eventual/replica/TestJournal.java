@@ -49,7 +49,7 @@ public final class TestJournal extends Setup {
   private Runnable rest = () -> {}; // Delivers the remaining events of a paused replay.
   private FailureMode next;
 
-  /** Makes writes and recoveries wait for {@link #release}. */
+  /** Blocks all journal writes and replays until {@link #release} is called. */
   public synchronized void hold() {
     holding = true;
   }
@@ -61,7 +61,7 @@ public final class TestJournal extends Setup {
     }
   }
 
-  /** Returns the number of waiting writes and recoveries. */
+  /** Returns the number of journal writes and replays that are blocked. */
   public synchronized int held() {
     return held.size();
   }
@@ -156,7 +156,7 @@ public final class TestJournal extends Setup {
               .toList();
       promise.success(written);
     } else {
-      promise.failure(new IllegalStateException("the disk of this test is broken"));
+      promise.failure(new IllegalStateException("simulated failure of a journal write"));
     }
   }
 

@@ -68,7 +68,7 @@ class VerifiedReplicaTest extends ReplicaFixture {
   }
 
   @Test
-  void writesWhileUnverifiedDoNotAdvanceTheSequenceNumberToVerify() {
+  void writesBeforePeersConfirmARestartDoNotAdvanceTheReportedSequenceNumber() {
     startAgain();
     assertThat(write().incarnation()).isZero();
     write();
@@ -80,7 +80,7 @@ class VerifiedReplicaTest extends ReplicaFixture {
   }
 
   @Test
-  void confirmationAdvancesTheSequenceNumberToVerify() {
+  void confirmationByPeersAdvancesTheSequenceNumberReportedAfterRestart() {
     startAgain();
     write();
     confirm();
@@ -111,7 +111,7 @@ class VerifiedReplicaTest extends ReplicaFixture {
   }
 
   @Test
-  void failedVerificationForcesCatchUpUnderNewIncarnation() {
+  void replicaMustCatchUpIfPeersDetectLostWrites() {
     startAgain();
     write();
     long incarnation = replica.replica().status().incarnation();

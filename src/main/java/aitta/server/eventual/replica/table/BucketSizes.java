@@ -12,18 +12,20 @@ import java.util.Map;
 
 /**
  * Counts the keys and value bytes of each bucket. Keys with a time to live are counted in one row
- * per rounded expiry time. Readers skip the rows whose time has passed, so an expired key stops
- * counting before it is garbage-collected. Not thread-safe.
+ * per rounded expiry time. A query for the bucket's size skips the rows whose time has passed, so
+ * an expired key stops counting before it is garbage-collected. Not thread-safe.
  */
 final class BucketSizes {
-  /** The maximum number of size rows cached across all replicas of a node (about 5 MB). */
+  /**
+   * The maximum number of bucket size counters cached across all replicas of a node (about 5 MB).
+   */
   private static final int MAX_CACHED = 1 << 15;
 
   /** Rounding moves an expiry time by at most 1/32 of the time to live. */
   private static final int PRECISION = 32;
 
   private final EventSourcedTable<?> rows;
-  // A cache of the size rows, as of the last event.
+  // Caches the rows that hold the bucket size counters, including the changes of the last event.
   private final Map<String, RangeStatistics> sizes;
 
   /**
@@ -37,8 +39,8 @@ final class BucketSizes {
   }
 
   /**
-   * Stages the size rows that result from one event's key changes. Earlier events must already be
-   * committed.
+   * Updates the bucket size counters for the keys that one event changes, and stages their rows for
+   * the next commit. Earlier events must already be committed.
    */
   void stage(List<KeyChange> changes) {
     Map<String, RangeStatistics> growth = new HashMap<>();

@@ -9,14 +9,17 @@ import org.jspecify.annotations.Nullable;
  * RecoveryState} at startup.
  */
 public sealed interface Completeness {
-  /** The replica was caught up in this data directory, under this epoch. */
+  /**
+   * The replica was caught up when it ran in the data directory with this id, while its replica set
+   * had this epoch.
+   */
   record CaughtUp(String directoryId, int epoch) implements Completeness {}
 
   /** The table may lack acknowledged writes, so the replica must catch up. */
   enum Partial implements Completeness {
     /**
-     * The table was created empty and has received only new writes since, so it contains nothing
-     * that an earlier tombstone collection deleted.
+     * The table was created empty and has received only new writes since. It therefore holds no key
+     * that an earlier round of tombstone garbage collection removed.
      */
     ONLY_NEW_WRITES,
     /** The table may have data from another replica or from a damaged table. */
@@ -48,7 +51,10 @@ public sealed interface Completeness {
     try {
       return new CaughtUp(text.substring(0, at), Integer.parseInt(text.substring(at + 1)));
     } catch (NumberFormatException | IndexOutOfBoundsException e) {
-      throw new MalformedException("expected directory@epoch, but found '" + text + "'");
+      throw new MalformedException(
+          "the replica's stored recovery state is malformed: expected directory@epoch, but found '"
+              + text
+              + "'");
     }
   }
 }

@@ -24,7 +24,7 @@ import java.util.function.LongSupplier;
  * replica actors.
  *
  * @param tables returns the table of a range, or null while the replica must not be listed
- * @param millis the wall clock, by which values expire
+ * @param millis the wall clock, which determines whether a value has expired
  */
 public record EventualListing(RowStore store, IntFunction<TableId> tables, LongSupplier millis)
     implements ListingSource {
@@ -118,8 +118,9 @@ public record EventualListing(RowStore store, IntFunction<TableId> tables, LongS
     }
 
     /**
-     * Reads the current size row, which counts the bucket's objects that share an expiry time. If
-     * that time has passed, skips all expired rows and returns null.
+     * Reads the bucket size counter at the scan's current row. Each counter covers the objects that
+     * expire at about the same time. If that time has passed, this method skips all expired
+     * counters and returns null.
      */
     private ListEntry size() {
       String expiry = text(rows.row()).substring(index.length() + name.length());

@@ -15,8 +15,8 @@ record KeyChange(Key key, byte[] row, Previous before, StoredSiblings after) {
   /**
    * The committed state of a key before a change, as needed to update the indexes.
    *
-   * @param siblings the siblings; large values are omitted, because those of many keys could fill
-   *     the heap
+   * @param siblings the siblings, without their values if those are large; an event with many keys
+   *     could otherwise fill the heap
    * @param change the key's number in the change index
    */
   record Previous(Siblings siblings, long valueBytes, long change) {

@@ -51,7 +51,7 @@ public final class KeyIndex {
     return tree;
   }
 
-  /** Stages the index rows for the changes of one event, and updates the tree. */
+  /** Stages the index rows for the changes of one event, and updates the Merkle tree. */
   void stage(List<KeyChange> changes, EventSourcedTable<?> rows) {
     Map<Integer, Long> leaves = new HashMap<>();
     for (KeyChange change : changes) {

@@ -8,13 +8,14 @@ import aitta.core.ring.ReplicaSet;
 import aitta.server.persistence.state.table.RowChange;
 
 /**
- * The former owners that a catching-up replica can rely on, in ranges with one or two owners.
- * Without this record, two owners could deadlock after a crash, one waiting to be verified and the
- * other waiting to catch up.
+ * Records which former owners can help a new owner to recover, in ranges with one or two owners.
+ * Without this record, two owners could deadlock after a crash. The old owner would wait for
+ * confirmation that it lost no writes, while the new owner would wait for a caught-up owner to copy
+ * from.
  *
- * <p><em>[A] becomes [A, B]:</em> B can verify A after a restart, although B is catching up. Since
- * B was added, every quorum has included both nodes. B has therefore acknowledged each of those
- * writes and knows A's sequence number.
+ * <p><em>[A] becomes [A, B]:</em> B can confirm that A lost no writes in a restart, although B is
+ * catching up. Since B was added, every quorum has included both nodes. B has therefore
+ * acknowledged each of those writes and knows A's sequence number.
  *
  * <p><em>[A, B] becomes [A, C]:</em> C can catch up from B. B has all writes that were acknowledged
  * before the change, when a quorum was A and B. C has acknowledged the later writes itself.
@@ -27,7 +28,9 @@ public record RecoverySources(NodeId staying, NodeId replaced, int upToEpoch) {
   public static final RecoverySources NONE = new RecoverySources(null, null, 0);
   private static final int FORMAT = 1;
 
-  /** Returns the sources under a new replica set, for a replica that is still catching up. */
+  /**
+   * Returns this record updated for a new replica set. The local replica must still be catching up.
+   */
   public RecoverySources under(ReplicaSet replicaSet, NodeId self) {
     if (replicaSet.n() <= 2
         // A replica that is not yet an owner has not acknowledged any write.
@@ -40,7 +43,8 @@ public record RecoverySources(NodeId staying, NodeId replaced, int upToEpoch) {
     boolean none =
         staying == null
             || self.equals(staying)
-            || replicaSet.epoch() > upToEpoch + 1; // The owners in the skipped epochs are unknown.
+            // If this replica has missed an epoch, it cannot know who the owners were in between.
+            || replicaSet.epoch() > upToEpoch + 1;
     if (none || replicaSet.n() != 2 || !replicaSet.isOwner(self)) {
       return NONE;
     }

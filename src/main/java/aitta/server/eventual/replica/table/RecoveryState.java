@@ -2,11 +2,14 @@ package aitta.server.eventual.replica.table;
 
 /**
  * Describes whether a replica's data can be trusted after startup. A replica that is not caught up
- * accepts writes, but does not count towards strict reads, reads of causal contexts, or votes on
- * the next replica set.
+ * accepts writes. It does not count towards the quorum of a strict read or of a read of causal
+ * contexts, and it does not vote on the next replica set.
  */
 public enum RecoveryState {
-  /** The replica has every acknowledged write that quorum reads rely on it to have. */
+  /**
+   * The replica has not lost any write that it acknowledged, or has recovered such writes from
+   * other owners. It counts towards all quorums.
+   */
   CAUGHT_UP,
 
   /**

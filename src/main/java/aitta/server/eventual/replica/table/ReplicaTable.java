@@ -27,9 +27,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The part of a replica's state that is stored in RocksDB. The event handler calls the {@code
- * store} and {@code collect} methods, which derive rows from an event and the committed rows, and
- * stage them. These methods use no clock and no randomness, so a replay derives the same rows.
- * {@link RowNames} describes the rows. Not thread-safe.
+ * store} and {@code collect} methods. They derive new rows from an event and the committed rows,
+ * and stage the new rows for the next commit. These methods use no clock and no randomness, so a
+ * replay derives the same rows. {@link RowNames} describes the rows. Not thread-safe.
  */
 public final class ReplicaTable {
   private static final int MAX_REMEMBERED_READS = 4096;
@@ -74,21 +74,22 @@ public final class ReplicaTable {
   }
 
   /**
-   * Deletes the keys of a tombstone collection, except those with newer versions. Returns the
-   * change in the range's key count and size.
+   * Deletes the keys listed in a round of tombstone garbage collection, except those with newer
+   * versions. Returns the change in the range's key count and size.
    */
   public RangeStatistics collectTombstones(TombstoneCollection collection) {
     try {
       return stageCollection(collection);
     } catch (StorageException | MalformedException e) {
-      return stageForSalvage(List.of(), e); // Keeping the tombstones is safe.
+      return stageForSalvage(List.of(), e); // The tombstones stay in the table, which is safe.
     }
   }
 
   /**
-   * Lets a replay continue although an earlier row is damaged, because the journal may hold the
-   * only copy of the remaining events. Stages just the rows that a salvage reads, and marks the
-   * table so that it is never served again, even after a crash.
+   * Lets a journal replay continue although a row of the table is damaged, because the journal may
+   * hold the only copy of the remaining events. This method stages only the rows that are needed to
+   * copy the keys into a new table later. It also flags the table as damaged, so that the table
+   * never serves requests again, even after a crash.
    *
    * @param failure why the indexes could not be updated; rethrown unless a replay has found damage
    */
@@ -167,7 +168,7 @@ public final class ReplicaTable {
     keyIndex().stage(changes, rows);
     sizes.stage(changes);
     if (rows.isReplaying()) {
-      // The cache survives a restart and may be stale.
+      // The cache survives a restart of the actor and may be stale.
       changes.forEach(change -> cache.remove(change.key()));
     } else {
       uncommitted = changes;
@@ -276,7 +277,10 @@ public final class ReplicaTable {
     return places;
   }
 
-  /** Returns the replica's last vote, or null if it has never voted. */
+  /**
+   * Returns the replica's Paxos acceptor state for the next replica set, or null if it has never
+   * voted.
+   */
   public @Nullable Acceptor acceptor() {
     byte[] row = rows.get(RowNames.ACCEPTOR);
     return row == null ? null : ColdFormat.RECORDS.decode(row, Acceptor.class);

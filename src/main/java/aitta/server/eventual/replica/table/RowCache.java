@@ -35,9 +35,9 @@ public final class RowCache {
   }
 
   /**
-   * A replica whose cache entries any thread may read.
+   * Identifies the replica of a range whose cache entries other threads may currently read.
    *
-   * @param epoch the epoch of the replica set under which the replica serves requests
+   * @param epoch the epoch of the replica's current replica set, which a read must match
    */
   private record Published(OfReplica replica, int epoch) {}
 
@@ -84,7 +84,7 @@ public final class RowCache {
 
     private OfReplica(int range) {
       this.range = range;
-      // Remove any registration left by this range's previous replica actor.
+      // Other threads must no longer read the entries of this range's previous replica actor.
       published.remove(range);
     }
 
@@ -113,8 +113,8 @@ public final class RowCache {
     /**
      * Enables or disables reads of these entries by other threads.
      *
-     * @param epoch the epoch of the replica set under which the replica serves requests, or 0 to
-     *     disable reads
+     * @param epoch the epoch of the replica's current replica set, which a read must match; 0
+     *     disables reads
      */
     public void publish(int epoch) {
       Published now = published.get(range);

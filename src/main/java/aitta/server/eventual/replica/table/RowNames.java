@@ -8,25 +8,32 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
 /**
- * Defines the row names (RocksDB keys) in a replica's table. The row of a key is named by its
- * bucket, a zero byte and its name, so that the keys of a bucket are adjacent. All other rows begin
- * with a zero byte and sort first. Numbers in parentheses are lengths in bytes:
+ * Defines the row names (RocksDB keys) in a replica's table.
+ *
+ * <p>The row of a key is named by its bucket, a zero byte and its name, so that the keys of a
+ * bucket are adjacent. The name of every other row consists of a zero byte, a letter for the kind
+ * of row, and an optional suffix. These rows sort before all keys. Times and change numbers take 8
+ * bytes, and leaf numbers take 2 bytes.
  *
  * <ul>
- *   <li>0, b, bucket, 0: the number and size of the bucket's objects; if a time (8) follows, of the
- *       objects that expire at about that time
- *   <li>0, d, time (8), key row: a key that has no live version from that time on
- *   <li>0, f: the directory id and the epoch in which the replica was caught up
- *   <li>0, k, leaf (2), key row: a key that belongs to a leaf of the Merkle tree
- *   <li>0, m, leaf (2): the hash of a leaf, unless it is 0
- *   <li>0, n, bucket, 0, number (8): the key whose newest change has this number
- *   <li>0, o: the Paxos acceptor state for the replica set
- *   <li>0, p: the positions at which change feed cursors can resume
- *   <li>0, r: the last applied tombstone collection
- *   <li>0, s, key row: a key with several siblings
- *   <li>0, w: the recovery sources
- *   <li>0, x: present if a replay found damage and could not update the indexes
- *   <li>0, S: all rows of strong buckets; see {@link aitta.core.strong}
+ *   <li>{@code b} counts a bucket's objects and their size. The suffix is the bucket and a zero
+ *       byte. If a time follows, the row counts only the objects that expire at about that time.
+ *   <li>{@code d} lists a deleted or expiring key. The suffix is the time from which the key has no
+ *       live version, followed by the key's row name.
+ *   <li>{@code f} holds the directory id and the epoch in which the replica was caught up.
+ *   <li>{@code k} lists a key under its Merkle tree leaf. The suffix is the leaf number, followed
+ *       by the key's row name.
+ *   <li>{@code m} holds the hash of a Merkle tree leaf, unless the hash is 0. The suffix is the
+ *       leaf number.
+ *   <li>{@code n} is an entry of the change index, and holds a key's row name. The suffix is the
+ *       bucket, a zero byte and the number of the key's newest change.
+ *   <li>{@code o} holds the Paxos acceptor state for the next replica set.
+ *   <li>{@code p} holds the positions at which change feed cursors can resume.
+ *   <li>{@code r} holds the last applied round of tombstone garbage collection.
+ *   <li>{@code s} lists a key that has several siblings. The suffix is the key's row name.
+ *   <li>{@code w} holds the {@link RecoverySources}.
+ *   <li>{@code x} is present if a journal replay found damage and could not update the indexes.
+ *   <li>{@code S} starts all rows of strong buckets; see {@link aitta.core.strong}.
  * </ul>
  */
 public final class RowNames {
@@ -63,13 +70,15 @@ public final class RowNames {
   /**
    * Returns the name of a key's row.
    *
-   * @throws IllegalArgumentException if the key refers to a field of an object; fields exist only
-   *     in strong buckets
+   * @throws IllegalArgumentException if the key refers to a field of a map or set; such fields
+   *     exist only in strong buckets
    */
   public static byte[] of(Key key) {
     if (key.isPart()) {
       throw new IllegalArgumentException(
-          "a replica of eventual buckets has no row for the field " + key);
+          "the key "
+              + key
+              + " names a field of a map or set, but such fields exist only in strong buckets");
     }
     byte[] bucket = key.bucket().getBytes(StandardCharsets.US_ASCII);
     byte[] row = new byte[bucket.length + 1 + key.name().length];
@@ -121,8 +130,8 @@ public final class RowNames {
   }
 
   /**
-   * Returns the name, without the prefix that {@link #size} adds, of the row that counts a bucket's
-   * objects with the given expiry time.
+   * Returns the name of the row that counts a bucket's objects with the given expiry time. The
+   * result lacks the prefix that {@link #size} adds.
    *
    * @param end the expiry time in ms since 1970, or 0 for objects that never expire
    */

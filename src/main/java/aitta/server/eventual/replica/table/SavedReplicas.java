@@ -19,15 +19,16 @@ public final class SavedReplicas {
   private SavedReplicas() {}
 
   /**
-   * Returns the name of the row that holds the last tombstone collection; see {@link #collection}.
+   * Returns the name of the row that holds the last round of tombstone garbage collection; see
+   * {@link #collection}.
    */
   public static byte[] collectionRow() {
     return RowNames.COLLECTION.clone();
   }
 
   /**
-   * Returns the keys that tombstone collection {@code number} deleted, or an empty list if that is
-   * not the table's last collection.
+   * Returns the keys that round {@code number} of tombstone garbage collection removed, or an empty
+   * list if that is not the last round applied to the table.
    *
    * @param row the value of the row named by {@link #collectionRow}
    */
@@ -46,8 +47,8 @@ public final class SavedReplicas {
   }
 
   /**
-   * Returns the sorted row names of the keys that have changed since an earlier position of the
-   * same table.
+   * Returns the sorted row names of the keys that have changed since an earlier change feed
+   * position of the same table.
    *
    * @param after a position returned by {@link #placeOf}
    * @param rows a scan of the whole table
@@ -66,7 +67,8 @@ public final class SavedReplicas {
     rows.seek(RowNames.CHANGES);
     while (rows.next() && RowNames.isChange(rows.row())) {
       if (RowNames.numberOf(rows.row()) < from) {
-        rows.seek(RowNames.change(rows.row(), from)); // This may land in the next bucket's rows.
+        // Skip this bucket's older changes. The seek may reach the next bucket's rows.
+        rows.seek(RowNames.change(rows.row(), from));
       } else if (changed.size() == max) {
         return null;
       } else {

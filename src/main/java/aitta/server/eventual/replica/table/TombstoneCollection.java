@@ -21,7 +21,7 @@ public record TombstoneCollection(long number, long proposal, List<DeadKey> keys
     return ColdFormat.RECORDS.encode(this, TombstoneCollection.class);
   }
 
-  /** Decodes a stored collection. A null row yields {@link #NONE}. */
+  /** Decodes a stored round of tombstone garbage collection. A null row yields {@link #NONE}. */
   public static TombstoneCollection decode(byte[] row) {
     return row == null ? NONE : ColdFormat.RECORDS.decode(row, TombstoneCollection.class);
   }

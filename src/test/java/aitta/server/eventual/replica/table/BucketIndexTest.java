@@ -36,7 +36,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class BucketIndexTest {
   private static final int KEYS = 200;
   private static final int BUCKETS = 40;
-  // With this many ranges, a replica caches only 8 size rows.
+  // With this many ranges, a replica caches only 8 bucket size counters.
   private static final int RANGES = 1 << 12;
 
   private static final int LEAVES = MerkleTree.leavesFor(RANGES);
@@ -63,8 +63,8 @@ class BucketIndexTest {
           RangeStatistics size = RangeStatistics.decode(scan.value());
           sizes.merge(row.substring(0, row.indexOf('\0', 1) + 1), size, RangeStatistics::plus);
         } else {
-          // ReplicaChangeFeedTest checks the change index, and WholeRangeTest checks the last
-          // tombstone collection.
+          // Skip the change feed rows (n, p) and the last garbage collection (r).
+          // ReplicaChangeFeedTest and WholeRangeTest check those.
           if ("npr".indexOf(row.charAt(1)) < 0) {
             found.put(row, text(scan.value()));
           }

@@ -26,7 +26,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests the limits on how many deleted or expired keys go into one tombstone collection. */
+/**
+ * Tests the limits on how many deleted or expired keys go into one round of tombstone garbage
+ * collection.
+ */
 class DeadKeysTest {
   private static final int MAX = 1024;
 
@@ -45,7 +48,7 @@ class DeadKeysTest {
   }
 
   @Test
-  void largeKeysAreLimitedBySizeAndListedOldestFirst() {
+  void listOfExpiredKeysIsLimitedByTotalValueSize() {
     for (int i = 0; i < 40; i++) {
       expired(i, "large-" + i, 1 << 20);
     }
@@ -70,7 +73,7 @@ class DeadKeysTest {
   }
 
   @Test
-  void collectionOfLongKeyNamesFitsIntoOneMessage() {
+  void garbageCollectionRequestWithLongKeysFitsIntoOneMessage() {
     for (int i = 0; i < MAX; i++) {
       expired(i, "n".repeat(1000) + i, 1);
     }

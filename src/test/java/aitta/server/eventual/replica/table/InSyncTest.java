@@ -32,7 +32,7 @@ class InSyncTest extends ReplicaFixture {
       new ReplicaStatus(77, 9, 0, true, 1, AcceptorState.NONE);
 
   @Test
-  void comparisonTakesOneSmallRoundTripAndReadsNoRows() {
+  void comparingIdenticalReplicasReadsNoRows() {
     fill();
     MerkleTree tree = new MerkleTree(LEAVES);
     for (int i = 0; i < KEYS; i++) {
@@ -44,7 +44,9 @@ class InSyncTest extends ReplicaFixture {
     PeerMessage.PeerRequest compare =
         new RangeMessage.Compare(1, TABLE.range(), PEERS, tree.root());
     PeerMessage.PeerResponse reply = get(replica.ask(compare));
-    assertThat(((RangeMessage.Compared) reply).branches()).as("in sync").isEmpty();
+    assertThat(((RangeMessage.Compared) reply).branches())
+        .as("differing Merkle tree branches")
+        .isEmpty();
     assertThat(((RangeMessage.Compared) reply).keys()).isEqualTo(KEYS);
     assertThat(replica.rows.read()).isEqualTo(before);
     assertThat(List.of(bytes(compare), bytes(reply))).allMatch(bytes -> bytes < SMALL);

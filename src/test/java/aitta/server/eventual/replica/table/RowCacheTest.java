@@ -30,7 +30,7 @@ class RowCacheTest {
   }
 
   @Test
-  void aReplicaReadsItsEntries() {
+  void returnsTheSiblingsThatAReplicaHasCached() {
     RowCache.OfReplica copy = cache.ofReplica(RANGE);
     assertThat(copy.get(KEY)).isNull();
     StoredSiblings set = set(10);
@@ -64,7 +64,7 @@ class RowCacheTest {
   }
 
   @Test
-  void otherThreadsReadEntriesOnlyUnderThePublishedEpoch() {
+  void readsByOtherThreadsMustMatchTheReplicasCurrentEpoch() {
     RowCache.OfReplica copy = cache.ofReplica(RANGE);
     StoredSiblings set = set(10);
     copy.put(KEY, set);

@@ -45,7 +45,7 @@ class RowNamesTest {
   }
 
   @Test
-  void indexRowsComeBeforeTheKeysAndCanBeDecoded() {
+  void indexRowsSortBeforeKeyRows() {
     byte[] key = RowNames.of(KEYS.get(4));
     assertThat(RowNames.keyRowOfLeafIndexRow(RowNames.leafIndexRow(1023, key))).isEqualTo(key);
     assertThat(RowNames.keyRowOfDead(RowNames.dead(1L << 40, key))).isEqualTo(key);

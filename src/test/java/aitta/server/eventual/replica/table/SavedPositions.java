@@ -5,12 +5,14 @@ import aitta.server.eventual.replica.PeerPositions.PeerPosition;
 import aitta.server.eventual.replica.RangeReplicaSerializer;
 import java.util.Map;
 
-/** Lets tests in other packages read the peer positions from a replica's persisted state. */
+/**
+ * Lets tests in other packages read the peers' sequence numbers from a replica's persisted state.
+ */
 public final class SavedPositions {
   private SavedPositions() {}
 
   /**
-   * Decodes the peer positions.
+   * Decodes the last known sequence number of each peer.
    *
    * @param note the encoded replica state that is stored with the table
    */

@@ -44,8 +44,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Tests operations on a whole replica: anti-entropy, recovery, tombstone collection and the salvage
- * of damaged tables.
+ * Tests operations on a whole replica: anti-entropy, recovery, tombstone garbage collection, and
+ * copying the readable keys of damaged tables.
  */
 class WholeRangeTest extends ReplicaFixture {
   private static final long PEER = 1L << 20;
@@ -70,7 +70,7 @@ class WholeRangeTest extends ReplicaFixture {
   }
 
   @Test
-  void differentKeysAreFoundThroughBranchesAndLeaves() {
+  void differingKeysAreFoundByDescendingTheMerkleTree() {
     Siblings siblings = Writes.set(PEER, 1, "value");
     get(replica.store(KEY, siblings));
     RangeMessage.Compared compared = compare(ELSEWHERE, 0);
@@ -100,7 +100,7 @@ class WholeRangeTest extends ReplicaFixture {
   }
 
   @Test
-  void merkleTreeIsIndependentOfWriteOrderAndSurvivesRestart() {
+  void merkleTreeIsIndependentOfWriteOrder() {
     List<KeySiblings> sets = new ArrayList<>();
     for (int i = 0; i < 40; i++) {
       sets.add(new KeySiblings(Key.of("bucket", "key-" + i), Writes.set(PEER, i + 1, "v")));
@@ -121,7 +121,7 @@ class WholeRangeTest extends ReplicaFixture {
   }
 
   @Test
-  void siblingsFromPeerAreMergedAndAcknowledgedWithSequenceNumber() {
+  void siblingsFromAntiEntropyAreMergedIntoTheReplica() {
     get(replica.store(KEY, Writes.set(PEER, 1, "here")));
     PeerMessage.PeerResponse reply =
         storeSets(
@@ -139,7 +139,7 @@ class WholeRangeTest extends ReplicaFixture {
   }
 
   @Test
-  void peerPositionsSurviveARestart() {
+  void peerSequenceNumbersSurviveARestart() {
     storeSets(ELSEWHERE, new KeySiblings(KEY, Writes.set(PEER, 1, "x")));
     restart();
     assertThat(replica.peerPositions.of(RANGE, ReplicaUnderTest.PEER))
@@ -147,7 +147,7 @@ class WholeRangeTest extends ReplicaFixture {
   }
 
   @Test
-  void siblingsAreRefusedFromPeerWithDifferentTombstoneCollections() {
+  void refusesSiblingsFromAPeerThatIsAheadInTombstoneGarbageCollection() {
     ReplicaStatus ahead = new ReplicaStatus(77, 9, 1, true, 1, AcceptorState.NONE);
     requireRefused(
         storeSets(ahead, new KeySiblings(KEY, Writes.set(PEER, 1, "x"))), Reason.OTHER_COLLECTIONS);
@@ -163,7 +163,8 @@ class WholeRangeTest extends ReplicaFixture {
         .isFalse();
     assertThat(full().caughtUp()).isFalse();
     assertThat(replica.replica().recovery()).isEqualTo(RecoveryState.CATCHING_UP);
-    // A confirmation has no effect on a replica that lost its disk.
+    // A replica that lost its disk must catch up even if the other owners confirm its sequence
+    // number.
     replica.applyVerdict(RangeReplica.Verdict.CONFIRMED);
     assertThat(full().caughtUp()).isFalse();
     replica.applyVerdict(RangeReplica.Verdict.CAUGHT_UP);
@@ -194,7 +195,7 @@ class WholeRangeTest extends ReplicaFixture {
   }
 
   @Test
-  void replicaThatFailsVerificationCatchesUpUnderNewIncarnation() {
+  void replicaWithLostWritesIsStillCatchingUpAfterAnotherRestart() {
     get(replica.store(KEY, Writes.set(PEER, 1, "value")));
     long incarnation = replica.replica().status().incarnation();
     restartUnverified();
@@ -215,7 +216,7 @@ class WholeRangeTest extends ReplicaFixture {
   }
 
   @Test
-  void deletedKeysAreGarbageCollectedDurablyAndIdempotently() {
+  void garbageCollectionRemovesADeletedKeyPermanently() {
     get(replica.assign(Writes.put(KEY, "x")).stored());
     get(replica.assign(Writes.delete(KEY)).stored());
     List<DeadKey> dead = awaitDead();
@@ -237,7 +238,7 @@ class WholeRangeTest extends ReplicaFixture {
         (RangeMessage.LastCollection) get(replica.ask(new RangeMessage.FetchCollection(8, RANGE)));
     assertThat(last.number()).isEqualTo(1);
     assertThat(last.keys()).isEqualTo(dead);
-    // Applying a collection is idempotent.
+    // Applying the same round of garbage collection again succeeds.
     assertThat(apply(1, dead)).isInstanceOf(PeerMessage.Stored.class);
   }
 
@@ -252,7 +253,7 @@ class WholeRangeTest extends ReplicaFixture {
   }
 
   @Test
-  void replicaThatMissedATombstoneCollectionIsRebuilt() {
+  void replicaThatMissedTombstoneGarbageCollectionIsRebuilt() {
     get(replica.store(KEY, Writes.set(PEER, 1, "old")));
     long incarnation = replica.replica().status().incarnation();
     Siblings old = Writes.set(PEER, 1, "old");
@@ -282,7 +283,7 @@ class WholeRangeTest extends ReplicaFixture {
   }
 
   @Test
-  void newReplicaSkipsEarlierTombstoneCollectionsAndKeepsItsWrites() {
+  void newReplicaSkipsEarlierRoundsOfTombstoneGarbageCollection() {
     loseDisk();
     long incarnation = replica.replica().status().incarnation();
     get(replica.store(KEY, Writes.set(PEER, 1, "since")));
@@ -294,7 +295,7 @@ class WholeRangeTest extends ReplicaFixture {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void partlyRepairedReplicaIsRebuiltAfterMissingATombstoneCollection(boolean restarted) {
+  void partlyRepairedReplicaIsRebuiltAfterMissingTombstoneGarbageCollection(boolean restarted) {
     loseDisk();
     compare(statusWithCollections(5), 0);
     storeSets(statusWithCollections(5), new KeySiblings(KEY, Writes.set(PEER, 1, "deleted since")));
@@ -338,7 +339,7 @@ class WholeRangeTest extends ReplicaFixture {
   }
 
   @Test
-  void salvageResumesWithinALeafThatHoldsMoreThanOneBatch() throws IOException {
+  void salvagesAllKeysOfAMerkleLeafThatExceedsOneBatch() throws IOException {
 
     List<Key> keys =
         Stream.iterate(0, i -> i + 1)
@@ -395,7 +396,7 @@ class WholeRangeTest extends ReplicaFixture {
   }
 
   @Test
-  void damagedRowIsNotServedAndIntactRowsAreSalvaged() {
+  void intactRowsOfADamagedTableAreCopiedToANewTable() {
     Key other = Key.of("bucket", "other");
     get(replica.store(other, Writes.set(PEER, 1, "whole")));
     long incarnation = replica.replica().status().incarnation();
@@ -416,9 +417,9 @@ class WholeRangeTest extends ReplicaFixture {
   @Test
   void soleOwnerResumesSalvageAfterRestart() {
     get(replica.store(OTHER, Writes.set(PEER, 1, "whole")));
-    replica.diskFull.set(true); // A full disk pauses the salvage.
+    replica.diskFull.set(true); // A full disk pauses the copying of keys from the damaged table.
     damage(TABLE);
-    restartAlone();
+    restartAsSoleOwner();
     await().until(() -> replica.discarded.equals(List.of(TABLE)));
     assertThat(Writes.values(replica.fetch(OTHER))).containsExactly("whole");
   }
@@ -436,18 +437,18 @@ class WholeRangeTest extends ReplicaFixture {
   }
 
   @Test
-  void soleOwnerDoesNotSalvageTableThatMissedATombstoneCollection() {
+  void soleOwnerDoesNotSalvageATableThatMissedTombstoneGarbageCollection() {
     get(replica.store(KEY, Writes.set(PEER, 1, "deleted since")));
     long incarnation = replica.replica().status().incarnation();
     get(replica.ask(new RangeMessage.Compare(1, RANGE, statusWithCollections(2), 0)));
     awaitOtherIncarnation(incarnation);
-    restartAlone();
+    restartAsSoleOwner();
     await().until(() -> replica.discarded.equals(List.of(TABLE)));
     assertThat(replica.fetch(KEY)).isEqualTo(Siblings.EMPTY);
   }
 
   @Test
-  void noTombstoneIsOfferedForCollectionDuringASalvage() {
+  void tombstoneGarbageCollectionWaitsWhileADamagedTableIsSalvaged() {
     get(replica.assign(Writes.delete(OTHER)).stored());
     awaitDead();
     for (int batch = 0; batch < 50; batch++) {
@@ -478,7 +479,7 @@ class WholeRangeTest extends ReplicaFixture {
     awaitOtherIncarnation(incarnation);
   }
 
-  private void restartAlone() {
+  private void restartAsSoleOwner() {
     reopen();
     ReplicaSet alone = new ReplicaSet(RANGE, 2, List.of(ReplicaUnderTest.SELF));
     replica = ReplicaUnderTest.withReplicaSet(system, "directory-1", alone);
@@ -493,7 +494,7 @@ class WholeRangeTest extends ReplicaFixture {
     return get(found);
   }
 
-  /** Waits until the replica offers keys for tombstone collection, and returns them. */
+  /** Waits until the replica offers keys for tombstone garbage collection, and returns them. */
   private List<DeadKey> awaitDead() {
     await().until(() -> !dead().isEmpty());
     return dead();
