@@ -20,8 +20,8 @@ public final class ByteBudget {
 
   /**
    * Adds bytes to the usage without checking the limit, or releases them if {@code bytes} is
-   * negative. The usage may exceed the limit by the siblings of one key, whose size is not known in
-   * advance.
+   * negative. The usage can therefore exceed the limit, for example when a read learns the size of
+   * a key's values only after loading them.
    */
   public void use(long bytes) {
     used.addAndGet(bytes);

@@ -12,8 +12,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Keeps the event journal below a size limit. When the journal exceeds the limit, the checkpointer
- * flushes all tables to disk and then deletes the flushed events from the journal. Writes continue
- * during a checkpoint.
+ * flushes the RocksDB tables to disk and then deletes the events that those tables have applied
+ * from the journal. Writes continue during a checkpoint.
  */
 public final class Checkpointer {
   private static final Logger LOG = LoggerFactory.getLogger(Checkpointer.class);

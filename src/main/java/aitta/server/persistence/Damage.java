@@ -27,7 +27,9 @@ public final class Damage {
   private static boolean isDamage(@Nullable Throwable failure, boolean includesMalformed) {
     for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
       if (cause instanceof CorruptionException corruption) {
-        return !corruption.stopsWrites(); // The table may be intact once the store is reopened.
+        // Corruption that stops writes was found by compaction and may be in another table. This
+        // table may be intact once the store is reopened.
+        return !corruption.stopsWrites();
       }
       if (includesMalformed && cause instanceof MalformedException
           || cause instanceof JournalCorruptException) {

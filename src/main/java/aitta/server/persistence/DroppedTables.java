@@ -16,9 +16,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Drops tables and then deletes their events from the journal. The drop must be on disk first;
- * otherwise the table could reappear after a crash without its events. This class is thread-safe,
- * and its methods block on disk I/O.
+ * Drops RocksDB tables and then deletes their events from the event journal. The drop must reach
+ * the disk first; otherwise the table could reappear after a crash without its events. This class
+ * is thread-safe, and its methods block on disk I/O.
  */
 public final class DroppedTables {
   private static final Logger LOG = LoggerFactory.getLogger(DroppedTables.class);
@@ -43,13 +43,13 @@ public final class DroppedTables {
   }
 
   /**
-   * Schedules the deletion of journal events whose table no longer exists. Corruption, or a crash
-   * between dropping a table and deleting its events, leaves such events behind. Call this after
-   * all replicas have recovered.
+   * Schedules the deletion of journal events whose table no longer exists. Such events are left
+   * behind by corruption, or by a crash between dropping a table and deleting its events. Call this
+   * after all replicas have recovered.
    *
    * @param found the persistence ids that had events at startup, each with the sequence number up
-   *     to which its events were deleted. Deleted events exist only in the table, so the later
-   *     events are useless without the table.
+   *     to which its events were deleted. If that number is above 0, the remaining events cannot
+   *     rebuild a missing table.
    */
   public void collectOrphanedEvents(Map<String, Long> found) {
     NavigableSet<TableId> kept = new TreeSet<>(store.tables());

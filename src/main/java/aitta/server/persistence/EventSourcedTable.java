@@ -35,7 +35,10 @@ import org.jspecify.annotations.Nullable;
  * @param <S> the actor's in-memory state
  */
 public final class EventSourcedTable<S> {
-  /** The snapshot plugin that offers a table's last commit to Pekko as a snapshot. */
+  /**
+   * The id of the Pekko snapshot plugin that returns a table's last committed state as the actor's
+   * snapshot.
+   */
   public static final String SNAPSHOT_PLUGIN = "aitta.state-snapshots";
 
   /** The pause before an actor restarts, or retries a commit that found the disk full. */
@@ -148,8 +151,9 @@ public final class EventSourcedTable<S> {
   }
 
   /**
-   * Brings the table of an orphaned data directory up to date with its journal, without an actor.
-   * The replay ends at a gap, since the events after it belong to a table that was dropped.
+   * Applies the remaining journal events to the table without running an actor. This is used for
+   * data that was set aside when the node was removed from its ring. The replay stops at a gap in
+   * the sequence numbers, because the events after the gap belong to a table that was dropped.
    */
   public <E> void replay(
       OfflineJournal journal, S restored, Class<E> type, EventHandler<S, E> handler)
@@ -181,7 +185,7 @@ public final class EventSourcedTable<S> {
     }
   }
 
-  /** Adds a row change to the next commit. No reader sees it before then. */
+  /** Adds a row change to the next commit. The change is not visible to reads until that commit. */
   public void stage(RowChange change) {
     staged.add(change);
   }

@@ -6,11 +6,12 @@ import org.junit.jupiter.api.Test;
 
 class ByteBudgetTest {
   @Test
-  void isExhaustedAtItsLimitUntilBytesAreReturned() {
+  void budgetAboveItsLimitIsExhaustedUntilBytesAreReleased() {
     ByteBudget budget = new ByteBudget(100);
     budget.use(99);
     assertThat(budget.isExhausted()).isFalse();
-    budget.use(500); // The siblings of one key may exceed the limit.
+    // A single large use, such as loading all values of one key, may exceed the limit.
+    budget.use(500);
     assertThat(budget.isExhausted()).isTrue();
     budget.use(-500);
     assertThat(budget.isExhausted()).isFalse();

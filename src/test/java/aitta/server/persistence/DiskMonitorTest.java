@@ -23,10 +23,10 @@ class DiskMonitorTest {
           });
 
   private int checksUntilReopen() {
-    for (int looks = 1; looks <= 100; looks++) {
+    for (int checks = 1; checks <= 100; checks++) {
       disk.checkFreeSpace();
       if (disk.needsReopen()) {
-        return looks;
+        return checks;
       }
     }
     return 0;

@@ -27,14 +27,16 @@ class DroppedTablesTest {
       DroppedTables dropped = new DroppedTables(store);
       dropped.collectOrphanedEvents(
           Map.of(
-              FIRST.persistenceId(), 0L, // replaced by a newer table
-              FIRST.next().persistenceId(), 7L, // The table exists.
-              FIRST.next().next().persistenceId(), 0L, // The table may never have been dropped.
-              // Its earlier events existed only in the missing table.
+              FIRST.persistenceId(), 0L, // Deleted: a newer table has replaced this table.
+              FIRST.next().persistenceId(), 7L, // Kept: the table exists.
+              // Kept: the store has no newer table, so this table may simply not have been written
+              // yet.
+              FIRST.next().next().persistenceId(), 0L,
+              // Deleted: the table is missing, and the journal no longer has its first 7 events.
               ELSEWHERE.persistenceId(), 7L,
               ELSEWHERE.next().persistenceId(), 0L,
               TableId.hints(0).persistenceId(), 0L,
-              // The hint store may be about to recover these events.
+              // Kept: the hint store may be about to recover these events.
               TableId.hints(2).persistenceId(), 7L));
       assertThat(dropped.pending()).containsExactlyInAnyOrder(FIRST, ELSEWHERE, TableId.hints(0));
     }

@@ -53,7 +53,7 @@ class EventSourcedTableTest {
   }
 
   @Test
-  void replayThatHitsFullDiskIsRetriedAfterJournalFinishesSendingEvents() {
+  void replayInterruptedByAFullDiskIsRetried() {
     writeThreeEventsAndLoseTheTable();
     journal.pauseReplayAfter(2);
 
@@ -61,7 +61,8 @@ class EventSourcedTableTest {
       AtomicInteger commits = new AtomicInteger();
       RowWriter writer = new RowWriter(system, TABLE, fullAtSecondCommit(system.store(), commits));
       await().until(() -> commits.get() == 2);
-      new RowWriter(system, TableId.range(4, 1)).awaitReady(); // This resumes the paused replay.
+      // The test journal resumes the paused replay when another actor starts to recover.
+      new RowWriter(system, TableId.range(4, 1)).awaitReady();
 
       assertThat(Damage.isDamage(writer.awaitFailure())).isFalse();
       writer.awaitReady();

@@ -60,7 +60,7 @@ final class RowWriter {
     actor.tell(value);
   }
 
-  /** Waits for the next commit, and checks how many rows there are then. */
+  /** Waits for the actor's next commit, and checks that the table then has {@code count} rows. */
   void awaitRows(int count) {
     assertThat(reports.receiveMessage(TIMEOUT)).isEqualTo(count);
   }

@@ -31,9 +31,9 @@ public final class ChangeSignals {
 
   /** Notifies the listener, if any, that a change of {@code key} is now readable. */
   public void changed(int range, Key key) {
-    Listener told = listener;
-    if (told != null) {
-      told.changed(range, key);
+    Listener current = listener;
+    if (current != null) {
+      current.changed(range, key);
     }
   }
 }

@@ -7,14 +7,17 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Assigns an id to each start of a replica or Raft log, for use in change feed cursors. A cursor
- * holds one position per range. To keep cursors short, ranges that have been started equally often
- * in this process get the same id. This class is thread-safe.
+ * Generates an id each time a replica or Raft replica of a range starts. Change feed cursors
+ * contain these "start ids", to identify the run of the replica that numbered the changes.
+ *
+ * <p>A cursor holds an entry for every range. To keep cursors short, ranges whose replicas have
+ * started equally often in this process get the same id. This class is thread-safe.
  */
 public final class LogStarts {
   private final long first;
-  private final long firstWriter; // unlike a start id, this keeps all random bits
-  // The last start id of each range.
+  // The random number from which nextWriter() derives the ids of Raft leaders.
+  private final long firstWriter;
+  // The id that was assigned to each range's replica when it last started.
   private final Map<Integer, Long> last = new ConcurrentHashMap<>();
   private final AtomicLong writers = new AtomicLong();
 
@@ -28,14 +31,17 @@ public final class LogStarts {
     this.firstWriter = random;
   }
 
-  /** Returns a start id that no earlier start of the range has had on any node. */
+  /**
+   * Returns the id for a replica of the range that is starting now. No replica of this range has
+   * used that id before, on any node.
+   */
   public long next(int range) {
     return last.merge(range, first, (before, any) -> before + 1);
   }
 
   /**
-   * Returns a writer id for a Raft leader's term. The id is unique across all terms, ranges and
-   * nodes.
+   * Returns the id under which a Raft leader creates versions during its term. The id is unique
+   * across all terms, ranges and nodes.
    */
   public long nextWriter() {
     return firstWriter + (writers.incrementAndGet() << Integer.SIZE);

@@ -72,6 +72,9 @@ public final class ControlPlane implements ControlRequests {
         .peers()
         .request(node, id -> new ControlMessage.ControlRequest(id, topic, document), millis)
         .thenApply(
-            reply -> reply instanceof ControlMessage.ControlResponse told ? told.document() : null);
+            reply ->
+                reply instanceof ControlMessage.ControlResponse response
+                    ? response.document()
+                    : null);
   }
 }

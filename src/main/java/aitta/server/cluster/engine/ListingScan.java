@@ -32,12 +32,15 @@ public interface ListingScan extends AutoCloseable {
         public void close() {}
       };
 
-  /** Moves to the next row and returns its name, one character per byte, or null at the end. */
+  /**
+   * Moves to the next row and returns its key, or null at the end. Each character of the string
+   * represents one byte of the key.
+   */
   String next();
 
   /**
-   * Reads the current row. Returns null if it is not to be listed, for example because it was
-   * deleted.
+   * Reads the current row. Returns null if the listing must skip the row, for example because its
+   * key was deleted.
    */
   ListEntry entry();
 

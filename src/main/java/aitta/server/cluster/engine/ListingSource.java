@@ -4,8 +4,8 @@ import aitta.server.cluster.peer.message.ListingMessage.ListRows;
 import java.util.Optional;
 
 /**
- * Gives key listings access to the rows that one engine stores on this node. Implementations are
- * thread-safe.
+ * Reads the rows that one storage engine holds on this node, in order to list keys. Implementations
+ * are thread-safe.
  */
 public interface ListingSource {
   /**

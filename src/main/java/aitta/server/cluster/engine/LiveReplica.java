@@ -15,14 +15,18 @@ public interface LiveReplica extends AutoCloseable {
     void visit(byte[] row, Siblings siblings) throws IOException;
   }
 
-  /** Returns the position just after the last change that this snapshot contains. */
+  /**
+   * Returns the point in the replica's change history just after the last change that this snapshot
+   * contains.
+   */
   SavedPosition position();
 
   /** Returns the keys that the replica's last tombstone garbage collection deleted. */
   List<DeadKey> collectedKeys();
 
   /**
-   * Returns the sorted row names of all keys that have changed since the given position.
+   * Returns the sorted row keys of all keys that have changed since the backup reached {@code
+   * place}.
    *
    * @return null if there are too many changes, or if the replica no longer has that history
    */

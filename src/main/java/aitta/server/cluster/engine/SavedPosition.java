@@ -1,18 +1,20 @@
 package aitta.server.cluster.engine;
 
 /**
- * The position up to which a continuous backup has saved a replica.
+ * The point in a replica's change history up to which a continuous backup has saved the replica.
  *
- * @param part identifies the range and the engine; see {@link #part(int, boolean)}
- * @param taken identifies the table; see {@link aitta.server.persistence.state.table.TableId}
- * @param start the id of the replica start that numbered the changes
+ * @param part identifies the range and the storage engine; see {@link #part(int, boolean)}
+ * @param taken identifies the replica's table; see {@link
+ *     aitta.server.persistence.state.table.TableId}
+ * @param start identifies the run of the replica, between two restarts, that numbered the changes
  * @param next the sequence number of the next change to save
- * @param collections the number of tombstone collections that the replica had applied
+ * @param collections the number of rounds of tombstone garbage collection that the replica had
+ *     applied
  */
 public record SavedPosition(int part, int taken, long start, long next, long collections) {
   /**
-   * Returns the part number for one engine's data in one range. Backup files store their parts in
-   * this order.
+   * Combines a range and a storage engine into one number. A backup file has one section ("part")
+   * per range and engine, sorted by this number.
    */
   public static int part(int range, boolean isStrong) {
     return 2 * range + (isStrong ? 1 : 0);

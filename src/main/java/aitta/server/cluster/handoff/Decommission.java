@@ -80,13 +80,13 @@ public final class Decommission {
       return;
     }
     warnIfHeldBack(ring, view.self());
-    boolean isHeard = canNotifyRemainingMember(ring, view.self(), view::isDirect);
-    if (isHeard && ring.isRemoved(view.self())) {
+    boolean canNotify = canNotifyRemainingMember(ring, view.self(), view::isDirect);
+    if (canNotify && ring.isRemoved(view.self())) {
       departing = true;
       end(hasStartedDeparture ? LEFT : ExitReason.removed("this node itself"));
       return;
     }
-    if (!isHeard || !DeparturePlan.canShutDown(ring, view.self())) {
+    if (!canNotify || !DeparturePlan.canShutDown(ring, view.self())) {
       emptyChecks = 0;
       return;
     }
@@ -101,16 +101,16 @@ public final class Decommission {
 
   /**
    * Replicates the ring before leaving, because this may be the only node that knows the newest
-   * replica sets. All reachable nodes must acknowledge the ring, since a node that does not may
-   * have crashed before storing it. Unreachable nodes get the ring from the others later.
+   * replica sets. All reachable nodes must acknowledge the ring, because a node that stays silent
+   * may have crashed before storing it. Unreachable nodes get the ring from the other nodes later.
    */
   private void spreadRing(NodeId self) {
     AskPattern.<RingKeeper.Command, RingKeeper.SpreadResult>ask(
             context.keeper(), RingKeeper.Spread::new, SPREAD_TIMEOUT, system.scheduler())
         .whenComplete(
-            (heard, failure) -> {
-              if (heard == RingKeeper.SpreadResult.ALL
-                  || heard == RingKeeper.SpreadResult.SOME && isAnyPeerUnreachable()) {
+            (result, failure) -> {
+              if (result == RingKeeper.SpreadResult.ALL
+                  || result == RingKeeper.SpreadResult.SOME && isAnyPeerUnreachable()) {
                 leaveRing(self);
               } else {
                 LOG.info(
@@ -121,8 +121,8 @@ public final class Decommission {
   }
 
   /**
-   * Returns whether any peer is not directly reachable. Peers outside the ring count too, because
-   * they also prevent an acknowledgement from all nodes.
+   * Returns whether any peer is not directly reachable. This includes cluster members outside the
+   * ring, because replicating the ring also waits for their acknowledgements.
    */
   private boolean isAnyPeerUnreachable() {
     ClusterView view = context.view().get();

@@ -28,8 +28,8 @@ final class HandoffReadiness {
   /**
    * Starts tracking one change of a replica set.
    *
-   * @param replicaSet the newest decided replica set
-   * @param wanted its successor, or empty if the range already has its target owners
+   * @param replicaSet the range's current replica set
+   * @param wanted the next replica set, or empty if the range already has its target owners
    * @param gone the owners that are no longer members of the ring
    */
   HandoffReadiness(ReplicaSet replicaSet, Optional<ReplicaSet> wanted, Set<NodeId> gone) {
@@ -59,9 +59,10 @@ final class HandoffReadiness {
   }
 
   /**
-   * Returns the owners that must respond before the change can proceed. With two owners, both must
-   * respond even if one has left the ring, because both must vote: after {A,B,C} has become {A,B},
-   * only B may have the writes that B and C acknowledged.
+   * Returns the owners that must respond before the change can proceed. Owners that have left the
+   * ring are normally skipped. However, if the replica set has only two owners, Paxos needs both
+   * votes. For example, after {A,B,C} has become {A,B}, B may be the only owner with the writes
+   * that B and C acknowledged.
    */
   List<NodeId> owners() {
     return replicaSet.owners().stream()
@@ -109,8 +110,9 @@ final class HandoffReadiness {
   }
 
   /**
-   * Returns the owners that must start anti-entropy: the first of each pair of owners that has not
-   * yet synchronized in this epoch.
+   * Returns the owners that must start anti-entropy. For each pair of owners that have not yet
+   * synchronized with each other in this epoch, the result contains the one that comes first in the
+   * replica set.
    */
   Set<NodeId> toCompare() {
     Set<NodeId> first = new TreeSet<>();
@@ -148,7 +150,7 @@ final class HandoffReadiness {
     if (wanted.isEmpty()) {
       return Optional.of("the range already has its target owners");
     } else if (!silent.isEmpty()) {
-      return Optional.of("no answer from " + silent);
+      return Optional.of("there is no answer from the owners " + silent);
     } else if (!unaware.isEmpty()) {
       return Optional.of(unaware + " are in another epoch of the replica set");
     } else if (!catchingUp.isEmpty()) {
@@ -200,8 +202,9 @@ final class HandoffReadiness {
 
   /**
    * Returns the replica set to propose now, or empty if the change must wait. This is normally the
-   * next step towards the target. If an unfinished proposal has sealed an owner, the current owners
-   * are proposed again to unseal it.
+   * next step towards the target owners. An owner that accepted an unfinished proposal is sealed,
+   * which means that it rejects writes. In that case, the current owners are proposed again, so
+   * that a decision releases the sealed owner.
    */
   Optional<ReplicaSet> proposal() {
     if (missing().isEmpty()) {

@@ -13,14 +13,19 @@ import java.util.Map;
  * outstanding requests.
  */
 final class RangeChange {
-  /** After this long without progress, a change gives up its slot to another change. */
+  /**
+   * The rebalancer runs a limited number of changes at once. A change that makes no progress for
+   * this long may be suspended in favor of another change.
+   */
   private static final long HELD_UP_NANOS = Duration.ofSeconds(5).toNanos();
 
   final HandoffReadiness readiness;
   // The target node of each outstanding request, keyed by request id.
   final Map<Long, NodeId> open = new HashMap<>();
   final long startNanos;
-  boolean sealed; // whether an unfinished proposal has sealed this node's replica
+  // Whether this node's replica rejects writes because it accepted a proposal that was never
+  // decided.
+  boolean sealed;
   boolean filling; // whether the new owner has been asked to copy the range
   long lastProgressNanos; // when the change was last seen making progress
   ReconfigurationRound round; // null unless a Paxos round is in progress

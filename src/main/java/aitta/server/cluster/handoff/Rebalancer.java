@@ -34,8 +34,8 @@ import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
  * ranges for which that node is the first reachable owner. It polls the current owners and the new
  * owner, and starts a Paxos round for the next replica set when {@link HandoffReadiness} allows it.
  *
- * <p>The number of concurrent changes is bounded, and a stalled change gives up its slot. The actor
- * stores nothing on disk, so another owner can take over at any point.
+ * <p>The number of concurrent changes is bounded, and a stalled change is suspended so that another
+ * change can run. The actor stores nothing on disk, so another owner can take over at any point.
  */
 public final class Rebalancer extends AbstractBehavior<Rebalancer.Command> {
   public sealed interface Command {}
@@ -67,13 +67,14 @@ public final class Rebalancer extends AbstractBehavior<Rebalancer.Command> {
   private static final long SLOW_CHANGE_NANOS = Duration.ofSeconds(60).toNanos();
 
   /**
-   * If a replica stays sealed for this long, the proposal that sealed it is considered abandoned.
+   * If a replica has accepted a proposal for the next replica set and no decision follows within
+   * this time, the proposal is considered abandoned.
    */
   private static final long SEAL_NANOS = Duration.ofSeconds(1).toNanos();
 
   /**
-   * The maximum number of changes that one node drives concurrently. Changes that unseal a replica
-   * do not count.
+   * The maximum number of ranges that one node moves concurrently. Paxos rounds that only resolve
+   * an abandoned proposal do not count.
    */
   private static final int MAX_RUNNING = 32;
 
@@ -82,7 +83,7 @@ public final class Rebalancer extends AbstractBehavior<Rebalancer.Command> {
   private final Owners owners;
   private final IntPredicate isSealed;
   private final Map<Integer, RangeChange> running = new HashMap<>();
-  // Stalled changes that gave up their slot to other changes.
+  // Stalled changes that were suspended so that other changes can run, keyed by range.
   private final Map<Integer, RangeChange> suspended = new HashMap<>();
   private final Map<Integer, Long> sealedSince = new HashMap<>();
   private Ring targetRing;
@@ -155,7 +156,7 @@ public final class Rebalancer extends AbstractBehavior<Rebalancer.Command> {
     int range = replicaSet.range();
     boolean sealed = isLeftSealed(replicaSet, now);
     if (!sealed && !isFirst(replicaSet)) {
-      forget(range); // another node drives this range, which is the common case
+      forget(range); // Another node is responsible for this range, which is the common case.
       return;
     }
     Set<NodeId> gone = targetRing.removedOwnersOf(replicaSet);
@@ -187,8 +188,8 @@ public final class Rebalancer extends AbstractBehavior<Rebalancer.Command> {
   }
 
   /**
-   * Returns whether a slot is available for the change, evicting a stalled change if necessary. A
-   * change that needs an unreachable node never evicts another.
+   * Returns whether the change may start without exceeding {@link #MAX_RUNNING}. At the limit, a
+   * stalled change is suspended to make room, unless the new change needs an unreachable node.
    */
   private boolean acquireSlot(HandoffReadiness readiness, long now) {
     if (running.values().stream().filter(change -> !change.sealed).count() < MAX_RUNNING) {
@@ -202,7 +203,8 @@ public final class Rebalancer extends AbstractBehavior<Rebalancer.Command> {
     RangeChange change = running.remove(heldUp.get());
     change.close(shared.peers());
     change.filling = false;
-    change.readiness.filled(false); // the pending replica may be dropped during the pause
+    // The new owner may discard its copy of the range while the change is suspended.
+    change.readiness.filled(false);
     suspended.put(heldUp.get(), change);
     return true;
   }
@@ -221,8 +223,9 @@ public final class Rebalancer extends AbstractBehavior<Rebalancer.Command> {
   }
 
   /**
-   * Returns whether this node's replica has been sealed for so long that this node should start a
-   * Paxos round to unseal it.
+   * Returns whether this node's replica accepted a proposal so long ago that the proposal counts as
+   * abandoned. This node must then start a new Paxos round, because the replica rejects writes
+   * until there is a decision.
    */
   private boolean isLeftSealed(ReplicaSet replicaSet, long now) {
     int range = replicaSet.range();
@@ -313,9 +316,9 @@ public final class Rebalancer extends AbstractBehavior<Rebalancer.Command> {
       followRound(message.range(), change);
       return this;
     }
-    if (message.reply() instanceof OwnerMessage.OwnerState stands) {
-      owners.learn(stands.replicaSet());
-      change.readiness.stands(from, stands);
+    if (message.reply() instanceof OwnerMessage.OwnerState ownerState) {
+      owners.learn(ownerState.replicaSet());
+      change.readiness.stands(from, ownerState);
     } else if (message.reply() instanceof OwnerMessage.FillStatus fill) {
       change.readiness.filled(fill.filled());
     } else {
@@ -356,7 +359,7 @@ public final class Rebalancer extends AbstractBehavior<Rebalancer.Command> {
       getContext()
           .getLog()
           .warn(
-              "range {}: has been moving from {} to {} for {} s: {}",
+              "Range {} has been moving from {} to {} for {} s and is still waiting: {}",
               range,
               change.readiness.replicaSet(),
               target.get(range),
@@ -369,7 +372,7 @@ public final class Rebalancer extends AbstractBehavior<Rebalancer.Command> {
 
   private void propose(int range, RangeChange change, ReplicaSet wanted) {
     change.close(shared.peers());
-    // Random, so that no two proposals of this node share a number, not even after a restart.
+    // The proposal number is random, so that this node never reuses a number, even after a restart.
     long above = change.highest == null ? 0 : change.highest.round();
     long number = above + 1 + shared.random().nextInt(1 << 30);
     change.round =

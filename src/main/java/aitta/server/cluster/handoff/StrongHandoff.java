@@ -17,9 +17,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Checks whether the current owners have the strong objects of the ranges that this node has handed
- * off. This node's own Raft replicas cannot determine that: after {A,B,C} has become {A,B,D}, C
- * drops its table as soon as A and B have everything, while D may need much longer to copy it.
+ * Checks, before this node leaves, whether the new owners of its ranges have copied the data of
+ * strongly consistent buckets. This node's own Raft replicas cannot determine that: after {A,B,C}
+ * has become {A,B,D}, C deletes its data as soon as A and B have everything, while D may need much
+ * longer to copy it.
  */
 public final class StrongHandoff {
   private static final Logger LOG = LoggerFactory.getLogger(StrongHandoff.class);
@@ -27,8 +28,8 @@ public final class StrongHandoff {
   private static final int TIMEOUT_MILLIS = 5_000;
 
   /**
-   * The number of unsuccessful checks after which the pending owners are logged. During the first
-   * checks, their responses are still in flight.
+   * The number of unsuccessful checks after which a warning names the owners that have not
+   * confirmed. An earlier warning would be premature, because the responses may still be in flight.
    */
   private static final int WARN_AFTER_CHECKS = 5;
 
@@ -51,9 +52,9 @@ public final class StrongHandoff {
   }
 
   /**
-   * Returns whether all reachable owners, and at least a majority, have reported that they have
-   * caught up. The method polls the remaining owners and logs them once. It must not be called
-   * concurrently.
+   * Returns whether, for each range, all reachable owners have reported that they have caught up,
+   * and these owners form a majority. The method polls the owners that have not reported yet, and
+   * logs one warning if they take too long. It must not be called concurrently.
    *
    * @param ranges the ranges for which this node has a Raft log
    */
@@ -64,14 +65,18 @@ public final class StrongHandoff {
     for (int range : ranges) {
       ReplicaSet set = owners.replicaSet(range);
       if (!set.before().contains(owners.self())) {
-        continue; // The replica set has changed again, which required its owners to have all data.
+        // The replica set has changed again since this node left it. That change was possible only
+        // because the owners had all data.
+        continue;
       }
-      List<NodeId> there = set.owners().stream().filter(owners::isReachable).toList();
-      if (there.size() <= set.n() / 2) {
+      List<NodeId> reachableOwners = set.owners().stream().filter(owners::isReachable).toList();
+      if (reachableOwners.size() <= set.n() / 2) {
         isDone = false;
-        set.owners().stream().filter(owner -> !there.contains(owner)).forEach(awaited::add);
+        set.owners().stream()
+            .filter(owner -> !reachableOwners.contains(owner))
+            .forEach(awaited::add);
       }
-      for (NodeId owner : there) {
+      for (NodeId owner : reachableOwners) {
         Replica replica = new Replica(range, set.epoch(), owner);
         if (!caughtUp.contains(replica)) {
           isDone = false;
@@ -100,9 +105,9 @@ public final class StrongHandoff {
             TIMEOUT_MILLIS)
         .thenAccept(
             reply -> {
-              if (reply instanceof OwnerMessage.OwnerState stands && stands.caughtUp()) {
+              if (reply instanceof OwnerMessage.OwnerState ownerState && ownerState.caughtUp()) {
                 caughtUp.add(
-                    new Replica(replica.range(), stands.replicaSet().epoch(), replica.owner()));
+                    new Replica(replica.range(), ownerState.replicaSet().epoch(), replica.owner()));
               }
             });
   }

@@ -29,9 +29,10 @@ public final class BootstrapVote {
   /**
    * Decides how {@code self} votes on a ring that {@code proposer} proposes.
    *
-   * <p>An earlier vote is binding until its proposal is known to be abandoned. That is the case if
-   * the same proposer makes a new proposal, or has itself voted for the new one. A node that voted
-   * for itself abandons its proposal in favor of a proposer with a lower id.
+   * <p>A node that has already voted may vote again only if the earlier proposal was abandoned.
+   * That is the case if the earlier proposer has made a new proposal, or has voted for this
+   * proposal. A node that voted for its own proposal abandons it in favor of a proposer with a
+   * lower id.
    *
    * @param members the members of the proposed ring
    * @param granted the nodes that have voted for this proposal so far

@@ -8,20 +8,21 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
- * Decides which members this node reaches directly. Not thread-safe.
+ * Decides which cluster members this node can reach directly. Not thread-safe.
  *
- * <p>Pekko considers a member unreachable as long as any observer reports it. Such a report says
- * little about this node's own link: if the link between A and C fails, A reports C and C reports
- * A, although B reaches both. The observer may also be overloaded or dead. A member that responds
- * to this node's heartbeats is therefore reachable, regardless of gossip. For all other members,
- * gossip decides; it includes this node's own reports.
+ * <p>Pekko considers a member unreachable as long as any other member reports it as unreachable.
+ * Such a report says little about this node's own link: if the link between A and C fails, A
+ * reports C and C reports A, although B reaches both. The reporting member may also be overloaded
+ * or dead. A member that responds to this node's heartbeats therefore counts as reachable,
+ * regardless of gossip. Any other member counts as unreachable if gossip reports it so.
  *
- * @param <A> identifies one incarnation of a member
+ * @param <A> identifies a member's actor system; a restarted node has a new identifier
  */
 public final class Heartbeats<A> {
   /**
-   * How long a member must be monitored before its heartbeats are trusted. Pekko's failure detector
-   * assumes an initial response, so even a dead member appears alive for up to four seconds.
+   * How long the failure detector must monitor a member before its verdict is trusted. Pekko's
+   * detector starts by assuming that a heartbeat has arrived, so even a dead member appears alive
+   * for up to four seconds.
    */
   private static final Duration TRUSTED_AFTER = Duration.ofSeconds(5);
 

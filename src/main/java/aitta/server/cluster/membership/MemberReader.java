@@ -20,8 +20,8 @@ import org.apache.pekko.remote.FailureDetectorRegistry;
 /** Reads {@link ObservedMember}s from Pekko's cluster state. Not thread-safe. */
 final class MemberReader {
   /**
-   * Maps Pekko's member statuses to ours. Members with any other status are removed or in a full
-   * cluster shutdown, which Aitta never requests.
+   * Maps Pekko's member statuses to {@link MemberStage}. The unmapped statuses mean that the member
+   * was removed, or that the whole cluster is shutting down, which Aitta never requests.
    */
   private static final Map<MemberStatus, MemberStage> STAGES =
       Map.of(
@@ -45,7 +45,10 @@ final class MemberReader {
     this.detector = detector;
   }
 
-  /** Reads all members that carry the roles of an Aitta node. */
+  /**
+   * Returns the members of the Pekko cluster, skipping any member without valid {@link
+   * MemberRoles}.
+   */
   List<ObservedMember> read(CurrentClusterState state) {
     Set<UniqueAddress> reachable =
         heartbeats.reachable(

@@ -54,7 +54,7 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
   public sealed interface Command {}
 
   /**
-   * Requests the status of a node. The response is an {@link StatusResponse} with the same nonce.
+   * Requests the status of a node. The response is a {@link StatusResponse} with the same nonce.
    */
   public record Probe(long nonce, NodeStatus from) implements Command, RemoteMessage {}
 
@@ -63,7 +63,7 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
   /** Reports this node's ring, when it is first known and after each change. */
   public record RingUpdated(RingState state, List<byte[]> secrets) implements Command {}
 
-  /** Reports that all members of the ring have stored the ring on disk. */
+  /** Reports that all initial members of a new ring have stored that ring on disk. */
   public enum Settled implements Command {
     INSTANCE
   }
@@ -78,7 +78,7 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
    */
   public record Terminate(ExitReason reason) implements Command {}
 
-  /** Subscribes to the cluster view: the watcher gets the current one and each new one. */
+  /** Subscribes to the cluster view. The watcher receives the current view and every later view. */
   public record Watch(ActorRef<ClusterView> watcher) implements Command {}
 
   public record Unwatch(ActorRef<ClusterView> watcher) implements Command {}
@@ -88,7 +88,8 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
 
   /**
    * Announces to the peers that this actor system is shutting down, so that they need not wait for
-   * the failure detector. The response is sent once the reachable peers know.
+   * the failure detector. The response is sent once the reachable peers have received the
+   * announcement.
    */
   public record AnnounceShutdown(ActorRef<Done> replyTo) implements Command {}
 
@@ -98,7 +99,9 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
     INSTANCE
   }
 
-  /** Reports that a member's process has exited, or has turned out to be alive after all. */
+  /**
+   * Reports that a member's process has exited, or that a process reported as exited is running.
+   */
   private enum ProcessChanged implements Command {
     INSTANCE
   }
@@ -197,7 +200,7 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
         .onMessageEquals(ProcessChanged.INSTANCE, this::onChanged)
         .onMessage(RelayedChanged.class, this::onRelayedChanged)
         .onMessage(Probe.class, this::onProbe)
-        .onMessage(StatusResponse.class, this::onAnswer)
+        .onMessage(StatusResponse.class, this::onStatusResponse)
         .onMessage(RingUpdated.class, this::onRingIs)
         .onMessageEquals(Settled.INSTANCE, this::onSettled)
         .onMessage(RegisterRingActors.class, this::onInform)
@@ -252,14 +255,14 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
     return this;
   }
 
-  private Behavior<Command> onAnswer(StatusResponse message) {
+  private Behavior<Command> onStatusResponse(StatusResponse message) {
     Optional<NodeStatus> accepted = probes.accept(message, nowMillis());
     accepted.ifPresent(this::noteRing);
     accepted
         .flatMap(
             from ->
                 JoinPlan.findDuplicateId(self.node(), self.roles().directory(), self.at(), from))
-        .ifPresent(namesake -> probes.addCandidate(namesake.at()));
+        .ifPresent(duplicate -> probes.addCandidate(duplicate.at()));
     if (accepted.isPresent() && watch.isUp()) {
       watch.directory().provenOver(accepted.get()).forEach(this::down);
       follow(split.onProbeResponse(status(), accepted.get()));
@@ -267,7 +270,10 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
     return this;
   }
 
-  /** Remembers that a ring exists, so that this node does not bootstrap another. */
+  /**
+   * Records that a compatible peer already has a ring, so that this node does not create a second
+   * ring.
+   */
   private void noteRing(NodeStatus from) {
     if (!ringExists && from.hasRing() && from.compat().refusals(self.compat()).isEmpty()) {
       ringExists = true;
@@ -280,7 +286,7 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
   private void maintainMembership() {
     watch.directory().superseded().forEach(this::down);
     state.ifPresent(known -> watch.directory().removedFrom(known.ring()).forEach(this::down));
-    watch.idConflict().ifPresent(rival -> end(ExitReason.idInUse(self.node(), rival.at())));
+    watch.idConflict().ifPresent(holder -> end(ExitReason.idInUse(self.node(), holder.at())));
     probes.askAbsent(watch.directory(), status(), nowMillis());
   }
 

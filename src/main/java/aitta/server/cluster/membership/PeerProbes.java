@@ -23,7 +23,7 @@ final class PeerProbes {
   /** The maximum number of addresses probed in one round. */
   private static final int MAX_PROBES = 64;
 
-  /** The maximum number of addresses that are remembered only because a probe came from them. */
+  /** The maximum number of addresses that this node learns from incoming probes. */
   private static final int MAX_DISCOVERED = 64;
 
   private final ActorSystem<?> system;
@@ -65,14 +65,14 @@ final class PeerProbes {
       return all;
     }
     List<HostPort> order = new ArrayList<>(all);
-    Collections.shuffle(order); // so that every address is probed eventually
+    Collections.shuffle(order); // Shuffle, so that every address is probed eventually.
     return new LinkedHashSet<>(order.subList(0, MAX_PROBES));
   }
 
   /** Remembers the address of a node that may belong to this cluster. */
-  void addCandidate(HostPort stranger) {
+  void addCandidate(HostPort address) {
     if (discovered.size() < MAX_DISCOVERED) {
-      discovered.add(stranger);
+      discovered.add(address);
     }
   }
 

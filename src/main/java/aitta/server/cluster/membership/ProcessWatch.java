@@ -44,8 +44,9 @@ final class ProcessWatch {
   private static final Duration RECONNECT_BACKOFF = Duration.ofMillis(300);
 
   /**
-   * How long a closed port must be open again before the member counts as alive. If the listener is
-   * a new process, the failure detector has noticed the death of the old one by then.
+   * How long a port must accept connections again before its member counts as alive. The listener
+   * may be a new process; this delay gives the failure detector time to notice that the old process
+   * has died.
    */
   private static final Duration REOPEN_GRACE_PERIOD = Duration.ofSeconds(5);
 

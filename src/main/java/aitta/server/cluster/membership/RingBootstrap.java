@@ -43,8 +43,8 @@ public final class RingBootstrap extends AbstractBehavior<RingBootstrap.Command>
   private static final Duration TICK = Duration.ofMillis(500);
 
   /**
-   * The number of ticks after which this node assumes that all members have stored the ring, even
-   * without confirmation from the proposer.
+   * The number of timer ticks after which this node assumes that all members have stored the ring,
+   * even if the node that proposed the ring has not confirmed it.
    */
   private static final int SETTLED_AFTER_TICKS = 20;
 
@@ -66,7 +66,7 @@ public final class RingBootstrap extends AbstractBehavior<RingBootstrap.Command>
       implements Command, RemoteMessage {}
 
   /**
-   * Delivers a decided ring to a node.
+   * Delivers an existing or newly agreed ring to a node.
    *
    * @param at the address to which the receiver sends {@link RingStored}
    * @param settled whether all members have stored the ring on disk
@@ -176,7 +176,8 @@ public final class RingBootstrap extends AbstractBehavior<RingBootstrap.Command>
   private Behavior<Command> onSurroundings(MembershipUpdate message) {
     members = message.members();
     ringExists = message.ringExists();
-    // An empty ring is ignored: this actor may have its ring before Membership does.
+    // Ignore an update without a ring, because this actor may have obtained the ring before the
+    // Membership actor learns of it.
     if (message.ring().isPresent()) {
       ring = message.ring();
       secrets = message.secrets();
@@ -212,9 +213,9 @@ public final class RingBootstrap extends AbstractBehavior<RingBootstrap.Command>
   }
 
   /**
-   * Updates this node's zone and weight in the ring if their configuration has changed. The update
-   * waits until a majority of members is present, so that a removed node learns of its removal
-   * first.
+   * Updates this node's zone and weight in the ring if they differ from its configuration. The
+   * update waits until a majority of the ring's members is reachable. If this node was removed
+   * while it was down, it then learns of the removal before it changes the ring.
    */
   private void keepOwnEntry() {
     Ring now = ring.orElseThrow().ring();
@@ -308,7 +309,9 @@ public final class RingBootstrap extends AbstractBehavior<RingBootstrap.Command>
     return this;
   }
 
-  /** Adopts the ring that this node proposed, now that all members have voted for it. */
+  /**
+   * Stores and starts using the ring that this node proposed, once all members have voted for it.
+   */
   private void adopt() {
     adopt(new RingState(proposal.ring(), DirectoryClaims.NONE), proposal.secrets(), false);
   }
@@ -347,7 +350,9 @@ public final class RingBootstrap extends AbstractBehavior<RingBootstrap.Command>
     if (!message.result().problem().isEmpty()) {
       getContext()
           .getLog()
-          .error("Cannot adopt the ring; retrying: {}", message.result().problem());
+          .error(
+              "Cannot store the cluster's ring on this node; retrying: {}",
+              message.result().problem());
       return this;
     }
     String id = message.result().state().ring().id();

@@ -8,7 +8,7 @@ import java.util.Set;
 
 /**
  * A change that {@link RingKeeper} applies to its latest ring. Each change checks its precondition
- * again, because that ring may be newer than the one the sender saw.
+ * again, because the ring may have changed since the sender checked it.
  */
 public sealed interface RingChange {
   /** Returns the changed ring, or the same ring if the change is not allowed or not needed. */

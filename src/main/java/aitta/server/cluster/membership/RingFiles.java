@@ -45,8 +45,8 @@ final class RingFiles {
   }
 
   /**
-   * Adds this data directory's claim to the node id to the known claims. Each directory makes its
-   * claim only once.
+   * Returns the known {@link DirectoryClaims}, extended with the claim that this data directory
+   * holds this node's id. A directory creates its claim only once.
    */
   private DirectoryClaims claimed(DirectoryClaims known) throws IOException {
     if (directory.hasClaimed()) {
@@ -60,13 +60,13 @@ final class RingFiles {
   /**
    * Stores this node's first ring.
    *
-   * @param taken whether the node takes over data that is older than its data directory, so that
-   *     its replicas must catch up
-   * @return the ring, including this directory's claim
+   * @param taken whether the ring held data before this node joined it, so that the node's replicas
+   *     must catch up
+   * @return the ring, with the claim that this data directory holds this node's id
    */
   RingState adopt(RingState given, List<byte[]> itsSecrets, boolean taken) throws IOException {
-    // The order of these writes matters. After a crash, there must be no ring without secrets, and
-    // no empty directory that is considered complete.
+    // The order of these writes matters. A crash must not leave a ring without its secrets, or an
+    // empty directory that is assumed to hold all of the node's data.
     directory.keepSecrets(itsSecrets);
     secrets = itsSecrets;
     if (taken) {

@@ -45,8 +45,8 @@ public final class RingKeeper extends AbstractBehavior<RingKeeper.Command> {
   private static final Duration CONFIRM_TIMEOUT = Duration.ofSeconds(2);
 
   /**
-   * The timeout for requests to the local Distributed Data replicator. It is generous, because the
-   * actor fails when it expires.
+   * The timeout for requests to the local Distributed Data replicator. It is long, because a
+   * timeout makes this actor fail.
    */
   private static final Duration REPLICATOR_TIMEOUT = Duration.ofMinutes(10);
 
@@ -55,8 +55,8 @@ public final class RingKeeper extends AbstractBehavior<RingKeeper.Command> {
   /**
    * Gives a ring to a node that has none. The ring is stored on disk before the response is sent.
    *
-   * @param taken whether the node takes over data that is older than its data directory, so that
-   *     its replicas must catch up
+   * @param taken whether the ring held data before this node joined it, so that the node's replicas
+   *     must catch up
    */
   record Adopt(RingState given, List<byte[]> secrets, boolean taken, ActorRef<Adopted> replyTo)
       implements Command {}
@@ -69,15 +69,15 @@ public final class RingKeeper extends AbstractBehavior<RingKeeper.Command> {
   record Adopted(RingState state, String problem) {}
 
   /**
-   * Records a decided replica set in the ring. Decisions are batched briefly and then gossiped to
-   * all nodes. The affected replicas are notified separately.
+   * Records in the ring that a range's owners have agreed on a new replica set. These updates are
+   * batched briefly and then gossiped to all nodes. The affected replicas are notified separately.
    */
   public record Decided(ReplicaSet replicaSet) implements Command {}
 
   /**
    * Changes the ring. The response is sent after the change is on this node's disk and all
-   * reachable nodes know it; a node without a ring does not respond. If two connected nodes make
-   * concurrent changes, at least one of the two responses contains both changes.
+   * reachable nodes have received it. A node without a ring does not respond. If two connected
+   * nodes change the ring concurrently, at least one of the two responses contains both changes.
    */
   public record Change(RingChange change, ActorRef<ChangeResult> replyTo) implements Command {}
 
@@ -146,8 +146,9 @@ public final class RingKeeper extends AbstractBehavior<RingKeeper.Command> {
   /**
    * Reports the result of one attempt to replicate the ring.
    *
-   * @param attempted how many nodes the attempt required to acknowledge
-   * @param confirmed whether that many nodes did
+   * @param attempted whether the attempt needed acknowledgements from all other nodes or only from
+   *     some
+   * @param confirmed whether the needed acknowledgements arrived
    */
   private record SpreadEnded(
       SpreadResult attempted, boolean confirmed, ActorRef<SpreadResult> replyTo)
@@ -160,6 +161,7 @@ public final class RingKeeper extends AbstractBehavior<RingKeeper.Command> {
   private final ReplicatorMessageAdapter<Command, RingRegistry> replicator;
   private final NodeId self;
   private RingState state; // null until this node has a ring
+
   // Replica sets that are decided but not yet merged into the ring, keyed by range.
   private final Map<Integer, ReplicaSet> decided = new HashMap<>();
   private boolean unsaved;
@@ -247,8 +249,8 @@ public final class RingKeeper extends AbstractBehavior<RingKeeper.Command> {
   }
 
   /**
-   * Batches decisions briefly, because building a new ring takes time proportional to the number of
-   * ranges.
+   * Collects new replica sets briefly before merging them into the ring, because building a ring
+   * takes time proportional to the number of ranges.
    */
   private Behavior<Command> onDecided(Decided message) {
     ReplicaSet replicaSet = message.replicaSet();
@@ -334,7 +336,8 @@ public final class RingKeeper extends AbstractBehavior<RingKeeper.Command> {
     if (message.confirmed()) {
       message.replyTo().tell(message.attempted());
     } else if (message.attempted() == SpreadResult.ALL) {
-      // Settle for one other node. WriteTo counts the local node, hence 2.
+      // Not all nodes acknowledged, so retry with just one other node. The argument is 2 because
+      // WriteTo counts the local node.
       spread(new Replicator.WriteTo(2, CONFIRM_TIMEOUT), SpreadResult.SOME, message.replyTo());
     } else {
       message.replyTo().tell(SpreadResult.NONE);
@@ -415,7 +418,7 @@ public final class RingKeeper extends AbstractBehavior<RingKeeper.Command> {
     try {
       directory.keepPeers(message.peers());
     } catch (IOException e) {
-      // The next change writes the addresses again. Until then, the older ones remain on disk.
+      // The previous addresses remain on disk. The write is repeated when an address next changes.
       getContext().getLog().error("Cannot store the addresses of the peers", e);
     }
     return this;
@@ -435,7 +438,7 @@ public final class RingKeeper extends AbstractBehavior<RingKeeper.Command> {
     }
   }
 
-  /** Merges another node's ring into this one. Returns whether anything has changed. */
+  /** Merges another node's ring into this node's ring. Returns whether anything has changed. */
   private boolean merge(RingState other) {
     if (!state.ring().isSameRing(other.ring())) {
       return false;

@@ -15,15 +15,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Periodically closes the connections to unresponsive members, so that Artery keeps trying new
- * ones.
+ * Periodically closes the connections to unresponsive members, so that Artery (Pekko's remote
+ * transport) opens new connections.
  *
  * <p>TCP retransmits with an exponential backoff of up to two minutes (RFC 6298, section 5.5).
  * After a one-minute partition, an old connection may therefore stay silent for another minute,
- * whereas a new one works within seconds.
+ * whereas a new connection works within seconds.
  *
- * <p>Heartbeats prevent Artery from considering such a connection idle, so this class marks it as
- * idle every ten seconds.
+ * <p>Artery closes only idle connections, and heartbeats keep a connection from becoming idle. This
+ * class therefore marks the connection as idle every ten seconds.
  */
 public final class StuckConnections {
   private static final Logger LOG = LoggerFactory.getLogger(StuckConnections.class);
@@ -72,7 +72,8 @@ public final class StuckConnections {
 
   private void giveUp(Address address, long nowNanos) {
     long since = silentSince.computeIfAbsent(address, first -> nowNanos);
-    // Pekko checks for idle connections twice within the idle timeout.
+    // Keep the connection marked as idle for a whole idle timeout. Pekko checks twice in that time,
+    // so it cannot miss the idle state.
     if ((nowNanos - since) % ROUND_NANOS < idleNanos) {
       outbound.markIdle(address);
     }

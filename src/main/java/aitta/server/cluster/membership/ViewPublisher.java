@@ -75,7 +75,8 @@ final class ViewPublisher {
   }
 
   /**
-   * Raises the feature level once every member of the ring has announced support for a higher one.
+   * Raises the cluster's feature level once every member of the ring has announced that it supports
+   * a higher level.
    */
   private void raiseLevel(MemberDirectory members, RingState known) {
     FeatureLevel all =

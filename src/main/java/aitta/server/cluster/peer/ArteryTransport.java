@@ -19,8 +19,8 @@ import org.apache.pekko.actor.typed.ActorSystem;
  */
 public final class ArteryTransport implements PeerTransport {
   /**
-   * The size limit for a message that is sent whole; larger messages are split into {@link Chunk}s.
-   * A frame on Artery's ordinary channel holds 256 KiB.
+   * The maximum size of a message that is sent in one piece; larger messages are split into {@link
+   * Chunk}s. The limit is half the frame size of Artery's ordinary channel.
    */
   private static final int MAX_WHOLE_BYTES = 128 * 1024;
 

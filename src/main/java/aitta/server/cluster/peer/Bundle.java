@@ -10,7 +10,8 @@ import java.util.List;
  * A batch of messages for one node. The receiver decodes each message separately, so a corrupt
  * message does not affect the others.
  *
- * <p>Format 1: a version byte, the number of messages, and each message prefixed with its length.
+ * <p>In format 1, the encoding starts with a version byte and the number of messages. Each message
+ * follows, prefixed with its length.
  *
  * @param messages the messages, encoded by {@link PeerFormat}
  */

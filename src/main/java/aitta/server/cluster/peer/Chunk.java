@@ -24,8 +24,8 @@ public record Chunk(NodeId from, long transfer, int index, int count, byte[] byt
   public static final int BYTES = 256 * 1024;
 
   /**
-   * The maximum number of chunks per message. It is enough for all siblings that three owners can
-   * accept for a key during a partition.
+   * The maximum number of chunks per message. The largest expected message holds all the siblings
+   * of one key that three owners can accept during a partition, and it fits within this limit.
    */
   public static final int MAX_COUNT = 1024;
 
@@ -55,7 +55,9 @@ public record Chunk(NodeId from, long transfer, int index, int count, byte[] byt
     boolean possible = index >= 0 && index < count && count <= MAX_COUNT;
     if (!possible || !NodeId.isLegal(from)) {
       throw new MalformedException(
-          "invalid chunk " + index + " of " + count + " from '" + from + "'");
+          String.format(
+              "a message chunk has an invalid header (index=%d, count=%d, sender='%s')",
+              index, count, from));
     }
     return new Chunk(new NodeId(from), transfer, (int) index, (int) count, bytes);
   }

@@ -29,9 +29,9 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Encodes infrequent messages, and small rows on disk, as {@link Cbor}. This covers messages about
- * ranges, replica sets and listings, forwarded writes, and administrative requests. Each type has a
- * fixed wire name that does not depend on its class name.
+ * Encodes infrequent ("cold") messages as {@link Cbor}: messages about ranges, replica sets and
+ * listings, forwarded writes, and administrative requests. Small records on disk use the same
+ * codec. Each type has a fixed wire name that does not depend on its class name.
  */
 public final class ColdFormat {
   private static final Map<String, Class<?>> MESSAGES =

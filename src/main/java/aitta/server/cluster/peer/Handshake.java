@@ -6,24 +6,24 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Measures the clock offset to a restarted peer, so that the delay of its first messages can be
- * estimated. Comparing those messages with each other is not enough, because a broken link may have
- * delayed all of them equally. The handshake messages also carry each node's feature level.
+ * Measures the clock offset to a restarted peer, so that the delay of the peer's first messages can
+ * be estimated. Comparing those messages with each other is not enough, because a broken link may
+ * have delayed all of them equally. The handshake messages also carry each node's feature level.
  *
- * <p>This node sends a handshake request and buffers the peer's own requests until the response
- * arrives. The response was sent after the request, which bounds the clock offset: a delay may be
- * overestimated, but never underestimated. The request is repeated until a round trip is fast,
- * which makes the bound tight.
+ * <p>This node sends a handshake request, and buffers incoming requests from the peer until the
+ * response arrives. The peer must have sent its response after this node sent the request, which
+ * gives a lower bound on the clock offset. With that bound, a delay may be overestimated but never
+ * underestimated. The request is repeated until a round trip is fast, which makes the bound tight.
  *
- * <p>The handshake is repeated when messages appear late, because the peer's clock may have stopped
- * while its virtual machine was paused. Not thread-safe.
+ * <p>The handshake is repeated when messages appear to be late, because the peer's clock may have
+ * stopped while its virtual machine was paused. Not thread-safe.
  */
 final class Handshake {
   private static final int INTERVAL_MILLIS = 100;
 
   /**
-   * A round trip at most this long bounds the clock offset tightly enough to complete the
-   * handshake.
+   * The handshake completes when a round trip takes at most this long, because the clock offset is
+   * then known precisely enough.
    */
   private static final int QUICK_MILLIS = 5;
 
@@ -46,7 +46,7 @@ final class Handshake {
   private final Map<Long, Long> askedMillis = new LinkedHashMap<>();
   private long waitingBytes;
   private long nextMillis = Long.MIN_VALUE;
-  private long answeredMillis;
+  private long firstResponseMillis;
   private int replies;
   private boolean isAnswered;
   private boolean isComplete;
@@ -74,14 +74,18 @@ final class Handshake {
   }
 
   /**
-   * Returns the clock offset bound computed from only the last response, or {@link Long#MIN_VALUE}
-   * if that response did not belong to this handshake.
+   * Returns the lower bound on the clock offset that follows from the peer's most recent response,
+   * ignoring earlier responses. Returns {@link Long#MIN_VALUE} if that response was not for a
+   * handshake request.
    */
   long lastClockOffset() {
     return lastClockOffset;
   }
 
-  /** Restarts a completed handshake. The peer's requests are not buffered during the repetition. */
+  /**
+   * Restarts a completed handshake. Unlike in the first handshake, incoming requests from the peer
+   * are not buffered.
+   */
   void renew() {
     if (isComplete) {
       isComplete = false;
@@ -129,9 +133,10 @@ final class Handshake {
     minClockOffset = Math.max(minClockOffset, lastClockOffset);
     if (!isAnswered) {
       isAnswered = true;
-      answeredMillis = nowMillis;
-      // Earlier requests do not count, because a broken link may have delayed them.
-    } else if (asked >= answeredMillis) {
+      firstResponseMillis = nowMillis;
+      // Count only requests sent after the first response arrived, because a broken link may have
+      // delayed the earlier requests.
+    } else if (asked >= firstResponseMillis) {
       replies++;
     }
     isComplete = nowMillis - asked <= QUICK_MILLIS || replies == MAX_RESPONSES;

@@ -6,12 +6,12 @@ import java.util.Map;
 
 /**
  * Estimates the delay of a peer's messages without synchronized clocks. The fastest recent message
- * is the baseline with zero delay, and other messages are measured against it. This detects
+ * is assumed to have no delay, and other messages are measured against this baseline. This detects
  * messages that were stuck in a paused process or a full queue. For a peer that has just started,
  * the {@link Handshake} provides the baseline. Not thread-safe.
  *
- * <p>Each incarnation of a peer has its own history, because its clock may have been adjusted
- * between restarts.
+ * <p>A new history begins each time the peer restarts, because its clock may have been adjusted in
+ * between.
  */
 public final class MessageDelayEstimate {
   /**
@@ -23,8 +23,8 @@ public final class MessageDelayEstimate {
   private static final int MAX_STARTS = 4;
 
   /**
-   * A delay of at least this much repeats the handshake, to check whether the peer's clock was
-   * paused.
+   * If a message appears to be delayed by at least this much, the handshake is repeated to check
+   * whether the peer's clock was paused.
    */
   private static final long SUSPICIOUS_MILLIS = 100;
 
@@ -49,9 +49,9 @@ public final class MessageDelayEstimate {
     }
 
     /**
-     * Applies a lower bound on the clock offset from the handshake. If earlier messages showed a
-     * smaller offset, the peer's clock has been paused since. The bound then becomes the baseline
-     * for messages sent from now on.
+     * Applies the lower bound on the clock offset that the handshake has measured. If earlier
+     * messages showed a smaller offset, the peer's clock must have been paused since they were
+     * sent. In that case, the delay of all later messages is measured against the bound.
      */
     private void atLeast(long bound, long sentMillis, long receivedMillis) {
       long none = Math.min(quickest, quickestBefore);
@@ -66,7 +66,7 @@ public final class MessageDelayEstimate {
 
     private long of(long difference, long sentMillis, long receivedMillis) {
       if (sentMillis < resumedMillis) {
-        // Clamped to 0, because this node's clock may also have been paused.
+        // Clamp the delay to 0, because this node's clock may also have been paused.
         return Math.max(0, difference - quickestUntilThen);
       }
       if (receivedMillis - windowStart > WINDOW_MILLIS || receivedMillis < windowStart) {
@@ -77,7 +77,8 @@ public final class MessageDelayEstimate {
       quickest = Math.min(quickest, difference);
       boolean isNew = handshake.isAnswered() && receivedMillis - firstMillis <= 2 * WINDOW_MILLIS;
       long none = Math.min(quickest, quickestBefore);
-      // If a clock has jumped since the handshake, newer messages give a lower baseline.
+      // Use the smaller of the two clock offsets. If a clock has jumped since the handshake, recent
+      // messages may show a smaller offset than the handshake did.
       return difference - (isNew ? Math.min(handshake.minClockOffset(), none) : none);
     }
   }
@@ -85,8 +86,8 @@ public final class MessageDelayEstimate {
   private final Map<Long, History> starts = BoundedMap.ofLastUsed(MAX_STARTS);
 
   /**
-   * Returns the handshake with the peer incarnation that started at {@code startMillis}. A message
-   * from that incarnation must have been received.
+   * Returns the handshake with the run of the peer that started at {@code startMillis}. A message
+   * from that run must already have been passed to {@link #of}.
    */
   Handshake handshake(long startMillis) {
     return starts.get(startMillis).handshake;

@@ -22,12 +22,20 @@ import java.util.Map;
  * Encodes and decodes {@link Envelope}s. Messages that read and write objects have a compact
  * format; all others use {@link ColdFormat}.
  *
- * <p>Format 2: a version byte; the sender; start time, send time and timeout as varints; a kind
- * byte; the request id; and the message's fields. Kinds from 64 upwards are responses. Required
- * fields come first, and optional fields may be missing at the end; see {@link aitta.core.codec}.
+ * <p>In format 2, an envelope consists of:
  *
- * <p>The id is therefore readable even if this node does not know the kind. An unknown request is
- * refused with a typed response, and an unknown response is treated as a refusal.
+ * <ol>
+ *   <li>a version byte and the sender's node id;
+ *   <li>the sender's startup time, the send time and the timeout, as varints;
+ *   <li>a byte for the kind of message, where 64 and above are responses;
+ *   <li>the request id;
+ *   <li>the message's required fields, followed by optional fields that an older sender may omit;
+ *       see {@link aitta.core.codec}.
+ * </ol>
+ *
+ * <p>The request id precedes the fields, so it is readable even if this node does not know the
+ * kind. An unknown request is refused with a typed response, and an unknown response is treated as
+ * a refusal.
  */
 public final class PeerFormat {
   private static final int FORMAT = 2;
@@ -90,8 +98,8 @@ public final class PeerFormat {
       out.putByte(fetch.full() ? 1 : 0);
     } else if (message instanceof PeerMessage.ForwardToLeader ask) {
       RequestFormat.write(ask.request(), start(out, 8, ask).putVarint(ask.range()));
-    } else if (message instanceof PeerMessage.RaftPayload ofLog) {
-      start(out, 9, ofLog).putVarint(ofLog.range()).putBytes(ofLog.message());
+    } else if (message instanceof PeerMessage.RaftPayload raftPayload) {
+      start(out, 9, raftPayload).putVarint(raftPayload.range()).putBytes(raftPayload.message());
     } else {
       PeerMessage.StoreHint hint = (PeerMessage.StoreHint) message;
       writeNodes(hint.targets(), writeKey(hint.key(), start(out, 6, hint)));
@@ -120,8 +128,8 @@ public final class PeerFormat {
       writeNodes(stored.targets(), start(out, 68, stored));
     } else if (message instanceof PeerMessage.Refused refused) {
       start(out, 70, refused).putByte(refused.reason().ordinal()).putString(refused.detail());
-    } else if (message instanceof PeerMessage.InProgress underway) {
-      writeContext(underway.made(), start(out, 72, underway).putVarint(underway.proceedId()));
+    } else if (message instanceof PeerMessage.InProgress inProgress) {
+      writeContext(inProgress.made(), start(out, 72, inProgress).putVarint(inProgress.proceedId()));
     } else {
       start(out, 71, message); // PeerMessage.Proceed, which has only an id
     }
@@ -237,7 +245,8 @@ public final class PeerFormat {
   private static int intOf(Input in) {
     long value = in.getVarint();
     if (value < 0 || value > Integer.MAX_VALUE) {
-      throw new MalformedException("number out of range: " + Long.toUnsignedString(value));
+      throw new MalformedException(
+          "a message field must fit in a non-negative int, but is " + Long.toUnsignedString(value));
     }
     return (int) value;
   }

@@ -36,10 +36,16 @@ public final class Peers {
 
   private static final Logger LOG = LoggerFactory.getLogger(Peers.class);
 
-  /** The timeout that applies to requests whose sender expects no response. */
+  /**
+   * The timeout for executing a received request if its sender expects no response and has
+   * therefore set no timeout.
+   */
   private static final int NO_DEADLINE_MILLIS = 10_000;
 
-  /** The upper bound of the random first request id. It keeps encoded ids within seven bytes. */
+  /**
+   * The upper bound for the first request id, which is chosen at random. The bound keeps encoded
+   * ids within seven bytes.
+   */
   private static final long MAX_FIRST_ID = 1L << 48;
 
   private final NodeId self;
@@ -116,7 +122,8 @@ public final class Peers {
 
   /**
    * Allocates a request id whose responses go to {@code handler} until {@link #close} is called.
-   * Use this in callers that are not actors and for which {@link #request} is not enough.
+   * This method is for callers that are not actors; use {@link #request} instead if only one
+   * response is expected.
    */
   public long open(Handler handler) {
     long id = lastId.incrementAndGet();
@@ -323,8 +330,9 @@ public final class Peers {
   }
 
   /**
-   * Returns the local deadline of a received request. A request that was sent before this node
-   * started has always expired, because it cannot reflect what happened while the node was down.
+   * Converts the timeout of a received request to a deadline on this node's clock. A request that
+   * was sent before this node started is always treated as expired, because the data may have
+   * changed while the node was down.
    */
   private long deadline(int budgetMillis, long lateMillis) {
     if (lateMillis > upMillis()) {

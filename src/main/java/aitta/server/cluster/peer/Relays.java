@@ -61,12 +61,12 @@ public final class Relays implements PeerTransport {
   private static final long REPLACE_NANOS = Duration.ofMillis(1_500).toNanos();
 
   /**
-   * A relayed path is dropped after this long without a successful probe, in line with the failure
-   * detector.
+   * A relayed path is dropped after this long without a successful probe. The value is similar to
+   * the failure detector's timeout for direct links.
    */
   private static final long EXPIRE_NANOS = Duration.ofSeconds(3).toNanos();
 
-  /** The number of relays that each round probes in addition to the current one. */
+  /** The number of alternative relays to probe in each round, in addition to the relay in use. */
   private static final int CANDIDATES = 3;
 
   private static final Logger LOG = LoggerFactory.getLogger(Relays.class);
@@ -209,8 +209,8 @@ public final class Relays implements PeerTransport {
   }
 
   /**
-   * Sends a relay message over a direct link. Its envelope needs no timestamps, because it never
-   * reaches {@link Peers}.
+   * Sends a relay message over a direct link. The envelope's timestamps are 0, because only {@link
+   * Peers} reads them, and relay messages are not passed to that class.
    */
   private boolean sendTo(NodeId neighbour, RelayMessage message) {
     return direct.send(neighbour, new Envelope(self, 0, 0, 0, message));

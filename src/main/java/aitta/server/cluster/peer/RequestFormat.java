@@ -19,9 +19,10 @@ final class RequestFormat {
       List.of(Request.Read.class, Request.ReadParts.class, Request.Write.class);
 
   private static final int COMMANDS = 16;
-  private static final int SEVERAL = 17;
-  private static final int WAITING = 18; // Redis commands of a client that may block
-  private static final int PLACED = 19; // Redis commands that may be retried
+  private static final int BATCH = 17;
+  private static final int BLOCKING = 18; // Redis commands that may block, such as BLPOP
+  // The request kind for Redis commands that carry a deduplication id, so that they can be retried.
+  private static final int RETRIABLE = 19;
 
   // Whether the commands write, only read, or are a retry of a write.
   private static final int CHANGE = 0;
@@ -32,8 +33,8 @@ final class RequestFormat {
 
   static void write(Request request, Output out) {
     if (request instanceof Request.RunCommands run) {
-      int kind = run.waiter() != null ? WAITING : run.dedupId() != null ? PLACED : COMMANDS;
-      boolean isRepeated = kind == PLACED && run.dedupId().isRepeated();
+      int kind = run.waiter() != null ? BLOCKING : run.dedupId() != null ? RETRIABLE : COMMANDS;
+      boolean isRepeated = kind == RETRIABLE && run.dedupId().isRepeated();
       PeerFormat.writeKey(run.key(), out.putByte(kind))
           .putBytes(run.commands())
           .putByte(run.isRead() ? READ : isRepeated ? REPEATED : CHANGE)
@@ -45,7 +46,7 @@ final class RequestFormat {
         out.putVarint(run.dedupId().sequence());
       }
     } else if (request instanceof Request.Batch several) {
-      out.putByte(SEVERAL).putVarint(several.timeout().toMillis());
+      out.putByte(BATCH).putVarint(several.timeout().toMillis());
       out.putVarint(several.requests().size());
       several.requests().forEach(one -> write(one, out));
     } else {
@@ -56,20 +57,20 @@ final class RequestFormat {
 
   static Request read(Input in) {
     int kind = in.getByte();
-    if (kind == COMMANDS || kind == WAITING || kind == PLACED) {
+    if (kind == COMMANDS || kind == BLOCKING || kind == RETRIABLE) {
       Key key = PeerFormat.readKey(in);
       byte[] commands = in.getBytes();
       int what = in.getByte();
       Duration timeout = Duration.ofMillis(in.getVarint());
-      Request.Waiter waiter = kind == WAITING ? readWaiter(in) : null;
-      Request.DedupId place =
-          kind == PLACED
+      Request.Waiter waiter = kind == BLOCKING ? readWaiter(in) : null;
+      Request.DedupId dedupId =
+          kind == RETRIABLE
               ? new Request.DedupId(
                   in.getLong(), (int) in.getVarint(), in.getVarint(), what == REPEATED)
               : null;
-      return new Request.RunCommands(key, commands, what == READ, timeout, waiter, place);
+      return new Request.RunCommands(key, commands, what == READ, timeout, waiter, dedupId);
     }
-    if (kind == SEVERAL) {
+    if (kind == BATCH) {
       Duration timeout = Duration.ofMillis(in.getVarint());
       List<Request> requests = new ArrayList<>();
       for (int left = in.getCount(2); left > 0; left--) {

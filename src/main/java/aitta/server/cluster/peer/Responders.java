@@ -11,12 +11,11 @@ import org.apache.pekko.actor.typed.Props;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 
 /**
- * Starts responders: local actors that represent another node as the {@code replyTo} of that node's
- * requests.
+ * Starts responders. A responder is a local actor that serves as the {@code replyTo} for all
+ * requests from one peer, and forwards each response to that peer.
  *
- * <p>A request between nodes carries an id instead of an actor path. The id is shorter and stays
- * valid when a relay is used. The receiving node has one long-lived responder per peer, which
- * forwards every message it receives to that peer.
+ * <p>Responders are needed because a request between nodes carries an id instead of an actor path.
+ * The id is shorter, and it stays valid when the message passes through a relay.
  */
 @FunctionalInterface
 public interface Responders {

@@ -2,7 +2,10 @@ package aitta.server.cluster.request;
 
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** Limits the number of requests in progress on a node, for both engines together. Thread-safe. */
+/**
+ * Limits the number of client requests in progress on a node. The eventual and the strong storage
+ * engine share one limit. This class is thread-safe.
+ */
 public final class Admission {
   private final int max;
   private final AtomicInteger running = new AtomicInteger();

@@ -7,12 +7,12 @@ import java.util.function.BooleanSupplier;
 /**
  * The client that sent a request.
  *
- * @param isWaiting whether the client is still waiting for the outcome. A coordinator checks this
- *     after it has determined which versions a write replaces, so that an abandoned write never
- *     replaces newer data. It may be called on any thread and must not block.
+ * @param isWaiting returns whether the client is still waiting for the outcome; may be called on
+ *     any thread and must not block. A coordinator checks this after determining which versions a
+ *     write replaces, so that a write that the client has abandoned never replaces newer data.
  */
 public record Caller(RequestTrace trace, BooleanSupplier isWaiting) {
-  /** The caller of internal requests, which this node never abandons. */
+  /** The caller of requests that this node issues itself. It always waits for the outcome. */
   public static final Caller THIS_NODE = new Caller(RequestTrace.NONE, () -> true);
 
   /**
@@ -23,7 +23,7 @@ public record Caller(RequestTrace trace, BooleanSupplier isWaiting) {
     private static final int MAX_STEPS = 48;
     private static final int FIRST_ROOM = 8;
 
-    /** Trace that records nothing. */
+    /** A trace that records nothing. */
     public static final RequestTrace NONE = new RequestTrace(0);
 
     private final long startNanos;

@@ -4,8 +4,9 @@ import aitta.core.model.NodeId;
 import aitta.server.cluster.peer.message.PeerMessage;
 
 /**
- * State machine that runs one request, or one phase of it, inside a {@link RequestActor}. Each
- * handler returns the coordinator that continues the request: this one, another, or {@link #ENDED}.
+ * A state machine that runs one request, or one phase of a request, inside a {@link RequestActor}.
+ * Each handler returns the coordinator for the next event: {@code this}, the coordinator of the
+ * next phase, or {@link #ENDED}.
  */
 public interface Coordinator {
   /** The coordinator of a completed request. It ignores all events. */

@@ -29,7 +29,7 @@ public final class HotKeys {
   /** Only every 16th request is counted, to keep the overhead low. */
   static final int SAMPLE = 16;
 
-  /** A key with a lower request rate is never reported as hot, whatever its share. */
+  /** The minimum request rate at which a key can be reported as hot. */
   private static final long MIN_PER_SECOND = 200;
 
   private static final double MIN_SHARE = 0.2;
@@ -47,7 +47,8 @@ public final class HotKeys {
   /**
    * Counts a request for {@code key}.
    *
-   * @return the hot key of the previous window if this call closed that window; otherwise empty
+   * @return the hot key of the time window that has just elapsed, if this call starts a new window
+   *     and the old window had a hot key; otherwise empty
    */
   Optional<Hot> recordRequest(Key key, long nowNanos) {
     if (recordRequest.incrementAndGet() % SAMPLE != 0) {
@@ -82,10 +83,10 @@ public final class HotKeys {
   private Optional<Hot> endWindow(long nowNanos, long length) {
     Hot most = null;
     for (Map.Entry<Key, long[]> one : counts.entrySet()) {
-      double part = (double) one.getValue()[0] / total;
-      if (most == null || part > most.share()) {
+      double fraction = (double) one.getValue()[0] / total;
+      if (most == null || fraction > most.share()) {
         double seconds = length / (double) TimeUnit.SECONDS.toNanos(1);
-        most = new Hot(one.getKey(), part, (long) (one.getValue()[0] * SAMPLE / seconds));
+        most = new Hot(one.getKey(), fraction, (long) (one.getValue()[0] * SAMPLE / seconds));
       }
     }
     counts.clear();

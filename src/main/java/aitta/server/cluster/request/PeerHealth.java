@@ -12,9 +12,10 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.random.RandomGenerator;
 
 /**
- * Tracks the recent response times of other nodes. A node that missed a response is contacted last
- * until it responds again, except that one request per second still probes it. This reacts within
- * one request, whereas the failure detector needs seconds. This class is thread-safe.
+ * Tracks the recent response times of other nodes. A node that failed to respond in time is
+ * contacted last until it responds again, although one request per second still probes it. A single
+ * slow request therefore changes the routing, whereas the failure detector needs seconds. This
+ * class is thread-safe.
  */
 public final class PeerHealth {
   private static final class Peer {
@@ -25,7 +26,7 @@ public final class PeerHealth {
   }
 
   /**
-   * Records since when a range has had too few caught-up owners.
+   * The time since which a range has had too few caught-up owners to form a read quorum.
    *
    * @param epoch the epoch of the range's replica set at that time
    */
@@ -129,9 +130,10 @@ public final class PeerHealth {
   }
 
   /**
-   * Returns whether it is worth waiting for the owners of a range to catch up. A new owner lacks
-   * little data and needs less than a second, but an owner that lost its disk may need hours. The
-   * result is therefore true only for two seconds after the first call for an epoch.
+   * Returns whether a request should wait for the owners of a range to catch up on missed writes.
+   * After a handoff, the new owner needs less than a second, but an owner that lost its disk may
+   * need hours. This method therefore returns true only during the first two seconds after it is
+   * first called for the range and replica set epoch.
    */
   public boolean mayCatchUpSoon(int range, int epoch, long nowNanos) {
     CatchingUp first =

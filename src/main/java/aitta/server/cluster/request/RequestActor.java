@@ -30,11 +30,12 @@ import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 
 /**
  * Runs many client requests concurrently, each as a {@link Coordinator} state machine. The actor
- * admits a request, routes responses to it by request id, and fires its timer. Each engine has a
- * subclass that defines how a request starts.
+ * admits a request, routes responses to it by request id, and fires its timer. Each storage engine
+ * has a subclass that defines how a request starts.
  *
- * <p>Spawning one actor per request took a sixth of the CPU time of a read. A Pekko timer per
- * request would also be costly, so a periodic sweep checks the timers of all requests.
+ * <p>Requests share an actor because spawning one actor per request took a sixth of the CPU time of
+ * a read. A Pekko timer per request would also be costly, so the actor periodically checks the
+ * timers of all requests.
  */
 public abstract class RequestActor extends AbstractBehavior<RequestActor.Command> {
   /**
@@ -87,9 +88,9 @@ public abstract class RequestActor extends AbstractBehavior<RequestActor.Command
   private static final long MAX_SWEEP_NANOS = Duration.ofSeconds(1).toNanos();
 
   /**
-   * The maximum number of acknowledged writes that may keep waiting for a slow owner. Beyond it, a
-   * write stops waiting as soon as it is acknowledged, and anti-entropy delivers the version to
-   * that owner.
+   * The maximum number of writes that were already acknowledged to the client but are still waiting
+   * for a slow owner. Above this limit, a write stops waiting as soon as it is acknowledged, and
+   * anti-entropy later delivers the data to the slow owner.
    */
   private static final int MAX_LINGERING = 512;
 
@@ -237,7 +238,8 @@ public abstract class RequestActor extends AbstractBehavior<RequestActor.Command
   private void abort(RunningRequest request) {
     request.end();
     request.answer(aborted(setup.peers().self()));
-    // A coordinator that failed in its constructor cannot close its ids.
+    // If a coordinator's constructor threw, no coordinator exists to close the request ids that it
+    // had opened, so close them here.
     List.copyOf(byOpenId.keySet()).stream()
         .filter(id -> byOpenId.get(id) == request)
         .forEach(this::close);

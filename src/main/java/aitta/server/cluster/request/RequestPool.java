@@ -8,9 +8,9 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
 
 /**
- * The {@link RequestActor}s of one engine. Each actor serves a contiguous part of the ring, so
- * requests for one range stay in order while other ranges run in parallel. The sender selects the
- * actor, which saves a hop through a router.
+ * The {@link RequestActor}s of one storage engine. Each actor serves a contiguous interval of the
+ * ring, so requests for one range stay in order while other ranges run in parallel. The sender
+ * selects the actor, which saves a hop through a router.
  */
 public record RequestPool(List<ActorRef<RequestActor.Command>> actors) {
   private static final int SLICES = 1 << 16;

@@ -9,9 +9,9 @@ import java.util.function.UnaryOperator;
 import org.apache.pekko.actor.typed.ActorRef;
 
 /**
- * A request in progress. It gives its {@link Coordinator} access to the client, the deadline, a
- * timer and messaging to other nodes. Only the {@link RequestActor} that runs the request may use
- * it.
+ * A client request in progress. A {@link Coordinator} uses this object to respond to the client,
+ * read the deadline, set a timer and send messages to other nodes. Only the {@link RequestActor}
+ * that runs the request may access it.
  */
 public final class RunningRequest {
   static final long NEVER = Long.MAX_VALUE;
@@ -119,8 +119,8 @@ public final class RunningRequest {
   }
 
   /**
-   * Passes an event to the current coordinator. If the handler returns another coordinator, that
-   * one takes over the request.
+   * Passes an event to the current coordinator. If the handler returns a different coordinator, the
+   * current one is closed and replaced.
    */
   void advance(UnaryOperator<Coordinator> event) {
     Coordinator next = event.apply(coordinator);

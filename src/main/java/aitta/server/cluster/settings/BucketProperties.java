@@ -22,7 +22,8 @@ public record BucketProperties(Map<BucketProperty, Object> changed) {
   public static final String REDIS_CLUSTER_BUCKET = "redis-cluster";
 
   private static final Pattern NUMBERED = Pattern.compile("redis-[0-9]{1,9}");
-  // Cached, because most Redis databases have no custom properties.
+  // The properties of a numbered Redis database without custom properties. They are cached, because
+  // most databases have none.
   private static final BucketProperties DATABASE = ofRedis(DEFAULT, true);
 
   /**
@@ -42,8 +43,9 @@ public record BucketProperties(Map<BucketProperty, Object> changed) {
   }
 
   /**
-   * Returns a bucket's effective properties, including the fixed ones of Redis databases. Every
-   * Redis database is a strong bucket, and all keys of a numbered database are stored in one range.
+   * Returns a bucket's effective properties. A bucket that holds a Redis database has fixed
+   * properties: it is always strongly consistent, and a numbered database (such as {@code redis-0})
+   * stores all its keys in one range.
    *
    * @param set the properties that were explicitly set on the bucket
    */
@@ -107,9 +109,9 @@ public record BucketProperties(Map<BucketProperty, Object> changed) {
   }
 
   /**
-   * Returns the time against which this node checks the values in a response for expiry. For a
-   * strong bucket it returns 0, so nothing counts as expired, because the leader has already
-   * applied expiry by the Raft log's clock.
+   * Returns the time that this node uses to filter expired values out of a response. For a strongly
+   * consistent bucket, the result is 0, so nothing is filtered: the Raft leader has already removed
+   * expired values, using the Raft log's clock.
    */
   public long expiryMillis(long nowMillis) {
     return strong() ? 0 : nowMillis;
@@ -125,7 +127,8 @@ public record BucketProperties(Map<BucketProperty, Object> changed) {
   public Map<String, Object> json() {
     Map<String, Object> json = new LinkedHashMap<>();
     for (BucketProperty one : BucketProperty.values()) {
-      if (one != BucketProperty.TOGETHER || strong()) { // Only strong buckets use "together".
+      // The property "together" applies only to strongly consistent buckets.
+      if (one != BucketProperty.TOGETHER || strong()) {
         json.put(one.label(), one.json(get(one)));
       }
     }

@@ -49,7 +49,7 @@ public record BucketRegistry(
   }
 
   /**
-   * Merges another node's settings for a bucket into this node's table.
+   * Merges another node's settings for a bucket into this node's {@link SettingsTable}.
    *
    * @return this node's settings for the bucket, once they are on disk and in effect
    */

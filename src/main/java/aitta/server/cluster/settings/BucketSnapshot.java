@@ -9,13 +9,14 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 
 /**
- * Holds the current properties of all buckets that have custom ones, and tracks which buckets are
- * closed for a consistency change. This class is thread-safe.
+ * Holds the current properties of all buckets that have custom properties. It also tracks which
+ * buckets are closed, that is, reject requests while their consistency model is being changed. This
+ * class is thread-safe.
  */
 public final class BucketSnapshot {
   /**
-   * The name prefix of the marker that closes a bucket. The rest of the name is the id of the node
-   * that set the marker.
+   * The name prefix of the setting that makes a bucket reject requests while its consistency model
+   * is being changed. The rest of the name is the id of the node that closed the bucket.
    */
   static final String CLOSED_BY = "closed-by:";
 
@@ -46,14 +47,18 @@ public final class BucketSnapshot {
     return Collections.unmodifiableMap(properties);
   }
 
-  /** Returns each closed bucket with the nodes that have closed it. */
+  /**
+   * Returns the buckets that reject requests during a change of their consistency model, each with
+   * the nodes that closed it.
+   */
   public Map<String, List<NodeId>> closed() {
     return Collections.unmodifiableMap(closed);
   }
 
   /**
-   * Replaces a bucket's properties and closed markers. Concurrent readers see the bucket close
-   * before its properties change, and reopen only afterwards.
+   * Replaces a bucket's properties and its {@link #CLOSED_BY} settings. If the bucket is being
+   * closed, concurrent readers see it closed before they see the new properties. If it is being
+   * reopened, they see the new properties first.
    *
    * @param values the text values by name, as in {@link BucketProperties#of}
    */

@@ -27,8 +27,8 @@ public record BucketUpdate(Map<String, String> changes) {
   }
 
   /**
-   * Returns an update that sets or removes a node's closed marker. While a bucket has such a
-   * marker, all nodes reject requests to it.
+   * Returns an update that closes or reopens a bucket on behalf of {@code node}. While any node has
+   * closed a bucket, all nodes reject requests to that bucket.
    */
   public static BucketUpdate closedBy(NodeId node, boolean isClosed) {
     return new BucketUpdate(Map.of(BucketSnapshot.CLOSED_BY + node, isClosed ? "true" : ""));
@@ -54,8 +54,8 @@ public record BucketUpdate(Map<String, String> changes) {
   }
 
   /**
-   * Returns a property that this update would change although it is fixed for the bucket, as for a
-   * Redis database. Returns null if there is no such property.
+   * Returns a property that this update tries to change although the bucket does not allow it, such
+   * as the consistency of a Redis database. Returns null if there is no such property.
    */
   public BucketProperty fixedIn(String bucket) {
     return BucketProperties.of(bucket, BucketProperties.DEFAULT).changed().entrySet().stream()

@@ -34,7 +34,10 @@ public final class SettingsKeeper extends AbstractBehavior<SettingsKeeper.Comman
    */
   public static final int MAX_BUCKETS = 10_000;
 
-  /** The maximum number of distinct runtime settings that can ever be changed. */
+  /**
+   * The maximum number of distinct runtime settings that can be overridden. Overrides that were
+   * removed still count.
+   */
   static final int MAX_SETTINGS = 100;
 
   private static final Duration COALESCE = Duration.ofMillis(100);
@@ -117,8 +120,8 @@ public final class SettingsKeeper extends AbstractBehavior<SettingsKeeper.Comman
   /**
    * Returns the actor's behavior.
    *
-   * @param maxSkew timestamps that are further ahead of the clock than this do not advance the
-   *     actor's hybrid clock
+   * @param maxSkew the tolerated clock skew; a received timestamp that is further in the future
+   *     does not advance the actor's hybrid logical clock
    */
   public static Behavior<Command> create(
       DataDirectory directory, Listener listener, Clock clock, Duration maxSkew) {
@@ -150,8 +153,7 @@ public final class SettingsKeeper extends AbstractBehavior<SettingsKeeper.Comman
             context,
             DistributedData.get(context.getSystem()).replicator(),
             Duration.ofMinutes(
-                // The actor fails on this timeout, so it must be long enough for a very slow
-                // machine.
+                // A timeout makes the actor fail, so allow enough time for a very slow machine.
                 10));
     table.scopes().forEach(this::adopt);
     IntStream.range(0, SettingsTable.PARTS)
@@ -171,7 +173,10 @@ public final class SettingsKeeper extends AbstractBehavior<SettingsKeeper.Comman
     }
   }
 
-  /** Publishes one part of the settings that were loaded from disk to Distributed Data. */
+  /**
+   * Publishes the settings that were loaded from disk to Distributed Data, for one of the {@link
+   * SettingsTable#PARTS} partitions.
+   */
   private void restore(int part) {
     SettingsTable saved = table.part(part);
     if (!saved.scopes().isEmpty()) {

@@ -14,14 +14,15 @@ import org.apache.pekko.cluster.ddata.AbstractReplicatedData;
 import org.apache.pekko.cluster.ddata.ReplicatedDataSerialization;
 
 /**
- * A CRDT that holds the settings changed at runtime, grouped into scopes: one for each bucket's
- * properties, and one for the cluster-wide settings. Each value is a last-writer-wins register, so
- * concurrent changes of different values are all preserved. Pekko Distributed Data replicates the
- * table. It does not refer to Pekko nodes, so it needs no pruning when a node is removed.
+ * A CRDT that holds the settings changed at runtime. The settings are grouped into scopes: one
+ * scope for each bucket's properties, and one for the cluster-wide settings. Each value is a
+ * last-writer-wins register, so concurrent changes of different values are all preserved. Pekko
+ * Distributed Data replicates the table. The table does not refer to Pekko nodes, so it needs no
+ * pruning when a node is removed.
  *
  * <p>A removed value remains as a tombstone (an empty string), because a returning node could
- * otherwise resurrect the old value. A scope that holds only tombstones is discarded once {@link
- * #MAX_EMPTIED} newer ones exist.
+ * otherwise resurrect the old value. A scope that holds only tombstones is discarded once there are
+ * {@link #MAX_EMPTIED} newer scopes of that kind.
  */
 public final class SettingsTable extends AbstractReplicatedData<SettingsTable>
     implements ReplicatedDataSerialization {
@@ -31,14 +32,14 @@ public final class SettingsTable extends AbstractReplicatedData<SettingsTable>
   public static final SettingsTable EMPTY = new SettingsTable(Collections.emptySortedMap());
 
   /**
-   * The number of Distributed Data keys that the scopes are partitioned over. A change replicates
-   * only one of these parts.
+   * The number of partitions into which the settings are split by bucket name. Each partition has
+   * its own Distributed Data key, so a change replicates only one partition.
    */
   static final int PARTS = 16;
 
   /**
-   * The maximum number of scopes per part that hold only tombstones. It keeps each part small
-   * enough for one message.
+   * The maximum number of buckets per partition whose settings have all been removed, leaving only
+   * tombstones. The limit keeps each partition small enough for one message.
    */
   static final int MAX_EMPTIED = 300;
 
@@ -121,7 +122,10 @@ public final class SettingsTable extends AbstractReplicatedData<SettingsTable>
     return Math.floorMod(scope.hashCode(), PARTS);
   }
 
-  /** Returns a table with only the scopes that hash to the given part. */
+  /**
+   * Returns a table with only the scopes (buckets or cluster-wide settings) that hash to the given
+   * partition.
+   */
   SettingsTable part(int part) {
     SortedMap<String, SortedMap<String, Entry>> some = new TreeMap<>(scopes);
     some.keySet().removeIf(scope -> partOf(scope) != part);

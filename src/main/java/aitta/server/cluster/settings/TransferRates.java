@@ -32,7 +32,8 @@ public final class TransferRates {
     this.handoff = rateOf(probe, RuntimeSetting.HANDOFF_RATE);
     this.repair = rateOf(probe, RuntimeSetting.REPAIR_RATE);
     this.hints = rateOf(probe, RuntimeSetting.HINT_RATE);
-    // The requesting node enforces its own configured rate. This node only delays its responses.
+    // A node that fetches data enforces its own configured rate. The node that serves the data only
+    // delays its responses while it is busy.
     Rate given =
         probe.throttling(
             () ->

@@ -39,7 +39,8 @@ final class ActiveSegment {
   private SegmentWriter writer;
   // True while records are waiting for the next periodic fsync.
   private boolean dirty;
-  // True if neither a later record nor the durable mark has recorded the last fsync yet.
+  // True if the file does not yet record the offset of the last fsync, either in a later record's
+  // header or in the DurableMark field.
   private boolean markDue;
   private long lastForce = System.nanoTime();
   private JournalException failure;
@@ -111,7 +112,8 @@ final class ActiveSegment {
   }
 
   /**
-   * Runs the periodic fsync or writes the durable mark, if either is due.
+   * Runs the periodic fsync if it is due. Otherwise, an idle writer stores the offset of the last
+   * fsync in the segment file; see {@link aitta.server.persistence.journal.segment.DurableMark}.
    *
    * @param idle whether the writer's last iteration wrote no records
    */
@@ -134,8 +136,9 @@ final class ActiveSegment {
   }
 
   /**
-   * Rolls over to a new segment. No records may be staged. If the disk has no space for a new
-   * segment, the current one stays active so that deletion records can still be written.
+   * Rolls over to a new segment. All appended records must have been committed first. If the disk
+   * has no space for a new segment, the current segment stays active so that deletion records can
+   * still be written.
    *
    * @throws JournalException if the new segment cannot be created
    */
@@ -148,8 +151,8 @@ final class ActiveSegment {
         segments.extents().stream().filter(each -> !droppable.contains(each.generation())).toList();
     try {
       SegmentOpener.Prepared next = opener.prepare(inUse, forDeletion || !droppable.isEmpty());
-      // The new segment's head fixes where the old one ends, so recovery would discard later
-      // appends.
+      // Close the old segment now. The new segment records the old segment's end offset, so
+      // recovery would ignore anything appended after that offset.
       sealActive();
       begin(opener.publish(next));
     } catch (IOException e) {
@@ -187,7 +190,10 @@ final class ActiveSegment {
     segments.grow(next.generation(), next.position());
   }
 
-  /** Frees the unused space of the previous segment if a failure or a shutdown sealed it early. */
+  /**
+   * Frees the unused space of the previous segment, if a failure or a shutdown closed that segment
+   * before it was full.
+   */
   private void trimNewest(List<Segments.Extent> old) {
     if (!old.isEmpty()) {
       Segments.Extent newest = old.get(old.size() - 1);
@@ -202,7 +208,9 @@ final class ActiveSegment {
     List<Long> droppable = segments.droppable();
     byte[] body = SegmentHead.dropped(droppable);
     if (droppable.isEmpty() || !hasRoom(RecordHeader.FIXED_BYTES + body.length)) {
-      return; // The next segment's head will omit these segments instead.
+      // No record is needed: the next segment will omit these segments from its list of segments in
+      // use.
+      return;
     }
     writer.append(RecordHeader.control(RecordType.DROPPED, body, writer.durable()), body);
     force();
@@ -211,8 +219,7 @@ final class ActiveSegment {
   }
 
   /**
-   * Seals the segment after an I/O failure. It ends after the last record that is visible to
-   * replays.
+   * Closes the segment after an I/O failure. The segment then ends after the last committed record.
    */
   void abandon(JournalException cause) {
     log.error(
@@ -223,7 +230,9 @@ final class ActiveSegment {
     sealActive();
   }
 
-  /** Fsyncs the remaining records, writes the durable mark and closes the segment. */
+  /**
+   * Fsyncs the remaining records, stores the fsynced offset in the file, and closes the segment.
+   */
   void close() {
     if (writer != null) {
       try {

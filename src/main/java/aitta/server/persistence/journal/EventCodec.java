@@ -15,8 +15,9 @@ import org.apache.pekko.serialization.SerializationExtension;
 import scala.jdk.javaapi.CollectionConverters;
 
 /**
- * Converts Pekko's atomic writes to record bodies and back. For each event, a body contains the
- * length as an int, followed by the event as serialized by Pekko Persistence.
+ * Converts Pekko's atomic writes to the bodies of journal records and back. A body is a sequence of
+ * events. Each event consists of a 4-byte length, followed by the event as serialized by Pekko
+ * Persistence.
  */
 final class EventCodec {
   private final Serialization serialization;

@@ -21,10 +21,10 @@ import org.slf4j.LoggerFactory;
  * The writer never delays a group to let it grow.
  *
  * <p>After a failed write or fsync, the file's contents are unknown, and a second fsync could
- * falsely report success. The writer therefore seals the segment at its last successful fsync and
- * fails the later writes. The head of a new segment records where the old one ends, so the failed
- * writes cannot reappear. They can reappear only if that head cannot be written either and the
- * process then crashes.
+ * falsely report success. The writer therefore ends the segment at its last successful fsync and
+ * fails all later writes. It then creates a new segment that records the old segment's end offset,
+ * so that recovery ignores the failed writes. Failed writes can reappear only if the new segment
+ * cannot be created either and the process then crashes.
  */
 final class GroupWriter implements Runnable {
   private static final Logger log = LoggerFactory.getLogger(GroupWriter.class);
@@ -154,10 +154,10 @@ final class GroupWriter implements Runnable {
   }
 
   /**
-   * Rolls over to a new segment if the active one has fewer than {@code bytes} bytes free.
+   * Rolls over to a new segment if the active segment has fewer than {@code bytes} bytes free.
    *
-   * @throws JournalException if the disk is full, or if previously staged records were lost,
-   *     because a multi-record write must not continue after a lost record
+   * @throws JournalException if the disk is full, or if the records appended so far could not be
+   *     committed. A write with several records must not continue after one of them was lost.
    */
   private void ensureCapacity(int bytes, boolean forDeletion) {
     if (active.hasRoom(bytes)) {
@@ -200,8 +200,8 @@ final class GroupWriter implements Runnable {
   }
 
   /**
-   * Fails all staged records after an I/O error. It first tries to record on disk where the segment
-   * ends, so that the failed records cannot reappear.
+   * Fails all uncommitted records after an I/O error. The method first tries to store the segment's
+   * end offset on disk, so that the failed records cannot reappear after a crash.
    */
   private JournalException failStagedRecords(IOException e) {
     JournalException why = JournalException.ofWrite(settings.dir(), settings.segmentBytes(), e);

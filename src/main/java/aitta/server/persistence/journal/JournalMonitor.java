@@ -119,9 +119,10 @@ public final class JournalMonitor implements Extension {
   }
 
   /**
-   * Deletes the events of a persistence id up to a sequence number. Call this only after their rows
-   * have been flushed to disk. Pekko's own deletion API would need a recovered actor or a snapshot.
-   * On failure, the result completes with a {@link JournalException}.
+   * Deletes the events of a persistence id up to a sequence number. Call this only after the
+   * RocksDB rows derived from these events have been flushed to disk. Pekko's own deletion API is
+   * not used, because it needs a recovered actor or a snapshot. On failure, the result completes
+   * with a {@link JournalException}.
    *
    * @param toSeqNr the last sequence number to delete
    */

@@ -209,8 +209,8 @@ final class JournalStore implements AutoCloseable {
   }
 
   /**
-   * Closes the journal after all earlier submissions have completed, waiting at most one minute for
-   * them.
+   * Closes the journal after all queued writes and deletions have completed, waiting at most one
+   * minute for them.
    */
   @Override
   public void close() {

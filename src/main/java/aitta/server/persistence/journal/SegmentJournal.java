@@ -51,7 +51,7 @@ public final class SegmentJournal extends AsyncWriteJournal {
   private final Map<String, ActorRef> recovering = new ConcurrentHashMap<>();
   private JournalStore store;
   private JournalException unavailable;
-  private boolean isEndLost;
+  private boolean tailLost;
 
   public SegmentJournal(Config config, String pluginId) {
     this.pluginId = pluginId;
@@ -67,7 +67,7 @@ public final class SegmentJournal extends AsyncWriteJournal {
     super.preStart();
     try {
       store = blocking(() -> JournalStore.open(settings, new FileDisk(), context().dispatcher()));
-      isEndLost =
+      tailLost =
           context()
               .system()
               .settings()
@@ -75,7 +75,7 @@ public final class SegmentJournal extends AsyncWriteJournal {
               .get(JournalExpectation.class)
               .map(store::isTailLost)
               .orElse(false);
-      monitor.opened(pluginId, store, isEndLost);
+      monitor.opened(pluginId, store, tailLost);
     } catch (JournalException e) {
       log.error("Cannot open the event journal: {}", e.getMessage());
       unavailable = e;
@@ -101,7 +101,10 @@ public final class SegmentJournal extends AsyncWriteJournal {
     return package$.MODULE$.blocking(work);
   }
 
-  /** Leaves a request pending. Unlike a failure, this cannot be mistaken for damaged events. */
+  /**
+   * Returns a future that never completes. A failed future is not used, because the caller could
+   * mistake the failure for corrupt events.
+   */
   private static <T> Future<T> noResponse() {
     return Futures.<T>promise().future();
   }
@@ -116,7 +119,7 @@ public final class SegmentJournal extends AsyncWriteJournal {
   @Override
   public Future<Iterable<Optional<Exception>>> doAsyncWriteMessages(
       Iterable<AtomicWrite> messages) {
-    if (isEndLost) {
+    if (tailLost) {
       return noResponse();
     }
 
@@ -166,7 +169,7 @@ public final class SegmentJournal extends AsyncWriteJournal {
 
   @Override
   public Future<Void> doAsyncDeleteMessagesTo(String persistenceId, long toSequenceNr) {
-    if (isEndLost) {
+    if (tailLost) {
       return noResponse();
     }
 
@@ -184,12 +187,12 @@ public final class SegmentJournal extends AsyncWriteJournal {
    */
   @Override
   public Future<Long> doAsyncReadHighestSequenceNr(String persistenceId, long fromSequenceNr) {
-    if (isEndLost) {
+    if (tailLost) {
       return noResponse();
     }
     JournalStore journal = store();
     // Every recovery starts with this call, and the sender of the current message is the recovering
-    // actor.
+    // actor. Remember that actor, so that the replay can be throttled to its speed.
     recovering.put(persistenceId, context().sender());
     Promise<Long> promise = Futures.promise();
     journal.submit(

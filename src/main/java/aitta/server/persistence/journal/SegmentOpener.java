@@ -53,8 +53,8 @@ final class SegmentOpener {
   }
 
   /**
-   * A new segment whose head is on disk, but whose file still has a temporary name that recovery
-   * ignores.
+   * A new segment whose initial records are on disk, but whose file still has a temporary name that
+   * recovery ignores.
    */
   record Prepared(Path path, SegmentWriter writer) {}
 
@@ -75,14 +75,16 @@ final class SegmentOpener {
                   + " the limit is %s: raise segment-size",
               index.count(), files.dir(), headBytes, settings.maxHeadBytes()));
     }
-    long generation = nextGeneration++; // never reused, even if this attempt fails
+    // A segment number is never reused, even if this attempt fails.
+    long generation = nextGeneration++;
     Path path = spares.take(lastResort);
     Disk.Handle file = null;
     try {
       file = disk.write(path);
       return new Prepared(path, writeHead(generation, file, SegmentHead.segments(alive), marks));
     } catch (IOException e) {
-      buffer.clear(); // The active segment shares this buffer and continues to use it.
+      // Discard the partial write, because the active segment continues to use this buffer.
+      buffer.clear();
       if (file != null) {
         file.close();
       }

@@ -16,12 +16,12 @@ sealed interface Submission {
 
   Outcome outcome();
 
-  /** Returns the memory that this submission counts against the queue's size limit. */
+  /** Returns the number of bytes that this submission counts against the queue's size limit. */
   default int bytes() {
     return 0;
   }
 
-  /** Events of one atomic write, encoded as the body of a record. */
+  /** The events of one atomic write, encoded as the body of a journal record. */
   record Events(String id, int count, long firstSeqNr, long lastSeqNr, byte[] body, int bodyCrc) {}
 
   /**
@@ -41,6 +41,9 @@ sealed interface Submission {
 
   record Delete(String id, long toSeqNr, Outcome outcome) implements Submission {}
 
-  /** Completes once everything submitted before it has succeeded or failed. */
+  /**
+   * A request that writes nothing. It completes once everything submitted before it has succeeded
+   * or failed.
+   */
   record Barrier(Outcome outcome) implements Submission {}
 }

@@ -12,10 +12,12 @@ import org.rocksdb.WriteBatch;
 import org.rocksdb.WriteOptions;
 
 /**
- * Writes rows and their table's {@link TableMark} in one atomic batch, without RocksDB's
- * write-ahead log. The caller keeps the database open and holds the table's lock.
+ * Writes a table's rows and its {@link TableMark} (the sequence number of the last applied event)
+ * in one atomic batch, without RocksDB's write-ahead log. The caller must keep the database open
+ * and hold the table's lock.
  *
- * @param heldWeight total weight of the rows that all tables buffer in memory
+ * @param heldWeight the total size of the rows that all tables buffer in memory; see {@link
+ *     BufferedRows}
  */
 record BatchWriter(
     RocksDB rocks,
@@ -34,8 +36,9 @@ record BatchWriter(
       throws RocksDBException {
     BufferedRows all = state.buffered().with(changes);
     if (!mayHold(table, state, all, tables)) {
-      // Write the buffered rows first, in a separate batch. During a combined write, a reader could
-      // see some of the event's rows in RocksDB and older values of its other rows in the buffer.
+      // Write the previously buffered rows first, in a separate batch. If they were written
+      // together with this event's rows, a concurrent read could get some new rows from RocksDB and
+      // stale values for other rows from the buffer.
       writeBuffered(table, state);
       all = BufferedRows.NONE.with(changes);
     }
@@ -88,7 +91,7 @@ record BatchWriter(
     }
   }
 
-  /** Deletes all rows of the table and its mark. */
+  /** Deletes all rows of the table and its {@link TableMark}. */
   void drop(TableId table, TableState state) throws RocksDBException {
     rocks.deleteRange(family, withoutLog, RowKeys.start(table), RowKeys.end(table));
     heldWeight.addAndGet(-state.buffered().weight());

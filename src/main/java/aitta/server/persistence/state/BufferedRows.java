@@ -8,32 +8,38 @@ import java.util.List;
 
 /**
  * An immutable write buffer with the row changes of a table's latest events, which are later
- * written to RocksDB in one batch. Readers check this buffer before RocksDB. A crash loses the
- * buffer just like RocksDB's memtable, and the journal replay restores it.
+ * written to RocksDB in one batch. Reads check this buffer before RocksDB. A crash loses the
+ * buffer, like RocksDB's memtable, and replaying the event journal restores the rows.
  *
- * <p>Writes are spread over all ranges, so most events change a single key. A sorted batch of a
- * dozen events shares one native call, one update of the table's mark, and the search for the
- * insert position in the memtable.
+ * <p>Writes are spread over all ranges, so most events change a single key. Writing a dozen events
+ * as one sorted batch needs only one native call, one update of the {@code TableMark}, and one
+ * search for the insert position in the memtable.
  */
 final class BufferedRows {
   static final BufferedRows NONE = new BufferedRows(List.of(), null, 0);
 
   /**
-   * The weight of a row in addition to its bytes. It is far more than the row's heap overhead,
-   * because every read searches all buffered rows.
+   * The number of bytes that each row counts towards the buffer limits ("weight"), in addition to
+   * its actual size. The value is far above the heap overhead of a row, to limit the number of
+   * rows: every read searches all of them.
    */
   private static final int ROW_WEIGHT = 256;
 
-  /** The maximum weight per table: 128 small rows, or the rows of 15 writes of 1 KiB. */
+  /**
+   * The size limit of one table's buffer, including {@link #ROW_WEIGHT}. It fits 128 small rows, or
+   * the rows of 15 writes of 1 KiB.
+   */
   private static final int MAX_WEIGHT = 32 << 10;
 
   /**
-   * The approximate maximum weight of all tables together. Raft log tables may use the same amount
-   * again.
+   * The approximate size limit for the buffers of all tables together. The buffers of Raft logs may
+   * use the same amount in addition.
    */
   private static final int MAX_STORE_WEIGHT = 16 << 20;
 
-  /** The maximum weight for a Raft log table. See {@link #fitsRaftLogLimit}. */
+  /**
+   * The size limit for the buffer of a table that stores a Raft log. See {@link #fitsRaftLogLimit}.
+   */
   private static final int MAX_LOG_WEIGHT = 1 << 20;
 
   private static final int MAX_LOG_ROWS = 512;
@@ -42,7 +48,7 @@ final class BufferedRows {
       (one, other) -> Arrays.compareUnsigned(one.row(), other.row());
 
   private final List<RowChange> newest;
-  private final int[] hashes; // hash codes of the row keys in newest
+  private final int[] hashes; // The hash codes of the row keys in the list above.
   private final BufferedRows earlier;
   private final int rows;
   private final long weight;
@@ -66,20 +72,20 @@ final class BufferedRows {
   }
 
   /**
-   * Returns whether this buffer exceeds one table's share in a store with the given number of
-   * tables.
+   * Returns whether this buffer is too large for one table. The memory limit of the store is
+   * divided equally among its {@code tables} tables.
    */
   boolean exceedsLimit(int tables) {
     return weight > Math.min(MAX_WEIGHT, MAX_STORE_WEIGHT / tables);
   }
 
   /**
-   * Returns whether a Raft log table may keep this buffer even though it exceeds the normal limit.
-   * A busy Raft log deletes an entry a few events after writing it, so a buffered entry never has
-   * to reach RocksDB. Small rows do not qualify: they are cheap to write, and every scan has to
-   * search the whole buffer.
+   * Returns whether a table that stores a Raft log may keep this buffer even though it exceeds the
+   * normal limit. A busy Raft log deletes an entry a few events after writing it, so a buffered
+   * entry never has to reach RocksDB. The exception does not apply to small rows, because they are
+   * cheap to write and every scan has to search the whole buffer.
    *
-   * @param others total weight of the rows that all other tables buffer
+   * @param others the total size of the buffers of all other tables
    */
   boolean fitsRaftLogLimit(long others) {
     return rows <= MAX_LOG_ROWS

@@ -130,7 +130,10 @@ public final class CheckpointReader implements TableRows, AutoCloseable {
     }
   }
 
-  /** Verifies the checksums of all table files. Large values are only checked when read. */
+  /**
+   * Verifies the checksums of all SST files. Large values are stored in blob files, which are
+   * checked only when they are read.
+   */
   public void verify() {
     long stamp = guard.enter();
     try {

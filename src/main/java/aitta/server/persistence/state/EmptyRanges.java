@@ -9,17 +9,18 @@ import java.util.List;
 /**
  * A bounded, immutable set of key ranges of one table that are known to contain no live row.
  *
- * <p>Writing a row cuts the range that contains it in two, and deleting the row joins the halves
- * again. A burst of writes leaves many inner pieces, which have a written row on both sides. Inner
- * and outer pieces are evicted separately, oldest first, so that a burst cannot evict the range in
- * front of a queue's head.
+ * <p>Writing a row splits the range that contains it in two, and deleting the row merges the halves
+ * again. A burst of writes creates many "inner" ranges, which lie between two written rows. Inner
+ * ranges have their own size limit, so that a burst cannot evict the other ranges, such as the
+ * range of deleted rows before the head of a queue. Within each limit, the oldest range is evicted
+ * first.
  */
 final class EmptyRanges {
   static final EmptyRanges NONE = new EmptyRanges(List.of(), 0);
 
   /**
-   * The maximum number of ranges of each kind: those with a written row on both sides, and all
-   * others.
+   * The maximum number of empty ranges that lie between two written rows. The same limit applies
+   * separately to all other empty ranges.
    */
   static final int MAX_OF_EACH = 128;
 
@@ -30,7 +31,8 @@ final class EmptyRanges {
     }
   }
 
-  private final List<Range> ranges; // sorted; ranges neither overlap nor touch
+  // The ranges are sorted, and no two of them overlap or are adjacent.
+  private final List<Range> ranges;
   private final long version;
 
   private EmptyRanges(List<Range> ranges, long version) {
@@ -43,7 +45,10 @@ final class EmptyRanges {
     return Arrays.copyOf(row, row.length + 1);
   }
 
-  /** Returns the end of the range that contains {@code from}, or {@code from} if there is none. */
+  /**
+   * Returns the end of the empty range that contains {@code from}, or {@code from} itself if no
+   * empty range contains it.
+   */
   byte[] skipForward(byte[] from) {
     int index = firstAfter(from) - 1;
     return index >= 0 && compareUnsigned(from, ranges.get(index).to) < 0
@@ -51,7 +56,10 @@ final class EmptyRanges {
         : from;
   }
 
-  /** Returns the start of the range that covers the keys just below {@code to}, or {@code to}. */
+  /**
+   * Returns the start of the empty range that covers the keys just below {@code to}, or {@code to}
+   * itself if there is no such range.
+   */
   byte[] skipBackward(byte[] to) {
     int index = firstAfter(to) - 1;
     return index >= 0 && compareUnsigned(to, ranges.get(index).to) <= 0
@@ -67,7 +75,9 @@ final class EmptyRanges {
         : limit;
   }
 
-  /** Returns the end of the last range that starts before {@code key}, but at least the limit. */
+  /**
+   * Returns the end of the last range that starts before {@code key}, but at least {@code limit}.
+   */
   byte[] previousEnd(byte[] key, byte[] limit) {
     int index = firstAfter(key) - 1;
     if (index >= 0 && Arrays.equals(ranges.get(index).from, key)) {
@@ -78,7 +88,7 @@ final class EmptyRanges {
         : limit;
   }
 
-  /** Adds a range, and merges it with those that it overlaps or touches. */
+  /** Adds an empty range, and merges it with overlapping and adjacent ranges. */
   EmptyRanges with(byte[] from, byte[] to) {
     if (compareUnsigned(from, to) >= 0) {
       return this;
@@ -112,7 +122,10 @@ final class EmptyRanges {
         new Range(successor(row), cut.to, true, cut.cutAtTo, version));
   }
 
-  /** Joins the ranges on both sides of {@code row}, if it was the only row between them. */
+  /**
+   * Records that {@code row} was deleted. If it was the only key between two empty ranges, they are
+   * merged.
+   */
   EmptyRanges afterDelete(byte[] row) {
     int index = firstAfter(row);
     boolean separated =

@@ -11,7 +11,7 @@ import org.rocksdb.RocksDB;
 final class LiveFiles {
   private LiveFiles() {}
 
-  /** Returns the tables that contain the smallest key of some SST file. */
+  /** Returns, for each SST file, the table to which the file's smallest key belongs. */
   static Set<TableId> firstTables(RocksDB rocks) {
     Set<TableId> found = new TreeSet<>();
     rocks.getLiveFilesMetaData().forEach(live -> found.add(RowKeys.table(live.smallestKey())));
@@ -27,8 +27,8 @@ final class LiveFiles {
     Set<TableId> found = new TreeSet<>();
     for (LiveFileMetaData live : rocks.getLiveFilesMetaData()) {
       if (file != null && live.fileName().endsWith(file)) {
-        // A table with a corrupt mark is missing from `known`, so take the first and last table
-        // from RocksDB's file metadata.
+        // A table whose TableMark is corrupt is missing from `known`, so take the first and last
+        // table from RocksDB's file metadata.
         TableId first = RowKeys.table(live.smallestKey());
         TableId last = RowKeys.table(live.largestKey());
         found.add(first);

@@ -11,7 +11,8 @@ import java.nio.file.Path;
  */
 final class ManifestCheck {
   private static final int BLOCK = 32 * 1024;
-  private static final int HEADER = 7; // checksum, length, type: 4, 2, 1 bytes
+  // A manifest record's header has a 4-byte checksum, a 2-byte length and a 1-byte type.
+  private static final int HEADER = 7;
 
   private ManifestCheck() {}
 

@@ -21,8 +21,8 @@ final class MarkLoader {
   private MarkLoader() {}
 
   /**
-   * Loads all readable table marks. Unreadable marks are omitted; a later attempt to read one of
-   * them directly throws an exception.
+   * Loads the {@link TableMark} of every table. A table whose metadata cannot be read is omitted; a
+   * later call to {@link StateStore#mark} for that table throws an exception.
    */
   static NavigableMap<TableId, TableMark> load(RocksDB rocks) {
     NavigableMap<TableId, TableMark> marks = new TreeMap<>();
@@ -43,8 +43,8 @@ final class MarkLoader {
   }
 
   /**
-   * Reads the table mark at the iterator's position and seeks to the next table. Returns the table
-   * that was read, or null if there are no more tables.
+   * Reads the {@link TableMark} at the iterator's position and seeks to the next table. Returns the
+   * table that was read, or null if there are no more tables.
    */
   private static TableId next(RocksIterator keys, NavigableMap<TableId, TableMark> marks)
       throws RocksDBException {
@@ -76,8 +76,8 @@ final class MarkLoader {
   }
 
   /**
-   * Moves the iterator to the first readable table after a corrupt region, by trying each range in
-   * order. Returns null if there is none.
+   * Moves the iterator to the first readable table after a corrupt region, by seeking to the tables
+   * of each following ring range in turn. Returns null if no readable table follows.
    */
   private static TableId skipCorruption(RocksIterator keys, TableId from) {
     TableId next = from;

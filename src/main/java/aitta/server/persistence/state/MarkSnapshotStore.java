@@ -13,12 +13,13 @@ import org.apache.pekko.persistence.snapshot.japi.SnapshotStore;
 import scala.concurrent.Future;
 
 /**
- * A Pekko snapshot store that presents a table's rows as its actor's snapshot. The actor recovers
- * from its {@link TableMark}, and Pekko replays only the later events.
+ * A Pekko snapshot store that presents a RocksDB table as the snapshot of the actor that owns it.
+ * The table's {@link TableMark} holds the sequence number of the last applied event and the actor's
+ * in-memory state, so Pekko replays only the later events.
  *
  * <p>The plugin is named {@code aitta.state-snapshots} and gets the store from {@link
- * StorageSetup}. The actor's {@code snapshotAdapter} restores its in-memory state from the mark.
- * Actors never save snapshots, because every {@link RowStore#apply} advances the mark.
+ * StorageSetup}. The actor's {@code snapshotAdapter} decodes the in-memory state. Actors never save
+ * snapshots, because every {@link RowStore#apply} updates the {@code TableMark}.
  */
 public final class MarkSnapshotStore extends SnapshotStore {
   private final StorageSetup setup;
@@ -43,9 +44,9 @@ public final class MarkSnapshotStore extends SnapshotStore {
   }
 
   /**
-   * Loads the table's mark as its only snapshot, or returns empty if the mark does not match {@code
-   * criteria}. The future fails if {@link StateStore#mark} throws or {@code persistenceId} is not a
-   * table name.
+   * Returns the table's {@link TableMark} as its only snapshot, or empty if that snapshot does not
+   * match {@code criteria}. The future fails if {@link StateStore#mark} throws or {@code
+   * persistenceId} is not a table name.
    */
   @Override
   public Future<Optional<SelectedSnapshot>> doLoadAsync(
@@ -95,7 +96,7 @@ public final class MarkSnapshotStore extends SnapshotStore {
   }
 
   private static SelectedSnapshot snapshot(String persistenceId, TableMark mark) {
-    // A table mark has no timestamp. The value 0 matches the default selection criteria.
+    // A TableMark has no timestamp, so use 0, which matches Pekko's default selection criteria.
     return SelectedSnapshot.create(new SnapshotMetadata(persistenceId, mark.seqNr(), 0L), mark);
   }
 }

@@ -117,9 +117,10 @@ final class RocksOptions implements AutoCloseable {
   }
 
   /**
-   * Compacts files that contain a long, dense run of tombstones, as a mass delete leaves them. The
-   * threshold is above what a memtable of ordinary overwrites contains, because compacting after
-   * every flush would multiply the write amplification.
+   * Configures RocksDB to compact files that contain a long, dense run of tombstones, as happens
+   * after a mass delete. The threshold is higher than the number of tombstones that ordinary writes
+   * leave in one memtable, because compacting after every flush would multiply the write
+   * amplification.
    */
   private void tombstones() {
     options.setTablePropertiesCollectorFactory(

@@ -7,9 +7,10 @@ import java.nio.ByteBuffer;
 /**
  * Encodes the RocksDB keys of tables and rows.
  *
- * <p>A key consists of the {@link TableId} (kind: 1 byte, range: 4 bytes, taken: 4 bytes), a
- * section byte and the row key. Numbers are big-endian and never negative, so each table is
- * contiguous and tables are sorted. A table has two sections: its {@code TableMark} and its rows.
+ * <p>A key starts with the three components of the {@link TableId}: {@code kind} (1 byte), {@code
+ * range} (4 bytes) and {@code taken} (4 bytes). Numbers are big-endian and never negative, so each
+ * table is contiguous and tables are sorted. The next byte selects one of the table's two sections:
+ * its metadata ({@code TableMark}) or its rows. In the rows section, the row key follows.
  */
 public final class RowKeys {
   static final int TABLE_BYTES = 9;
@@ -22,7 +23,8 @@ public final class RowKeys {
   private RowKeys() {}
 
   /**
-   * Returns the first key of a table's section. For the {@code MARK} section, this is the only key.
+   * Returns the first key of a section of a table. The metadata section, {@code MARK}, has only
+   * this key.
    */
   static byte[] section(TableId table, byte section) {
     byte[] key = new byte[PREFIX_BYTES];

@@ -6,8 +6,8 @@ import java.util.concurrent.locks.ReentrantLock;
 /**
  * Coalesces concurrent flush requests into one flush.
  *
- * <p>A flush in progress may have started before a caller's last write, so callers that arrive
- * during a flush share the next one.
+ * <p>A flush in progress may have started before a caller's last write. Callers that arrive during
+ * a flush therefore wait together for the next flush.
  */
 final class SharedFlush {
   private final Runnable flush;

@@ -16,16 +16,16 @@ import org.rocksdb.Status;
 
 /**
  * Finds the first or last row of a key range in a RocksDB snapshot, at a cost that does not depend
- * on the rows that were deleted nearby.
+ * on the number of deleted rows nearby.
  *
- * <p>Most searches use one long-lived iterator, which gives up after {@link #MAX_SKIPPED} deleted
- * or overwritten entries. The search is then repeated with iterators that are limited to the
- * requested range and leave out what the {@link TombstoneCache} knows to be empty, and its result
- * extends the cache. A long run of tombstones is therefore read once, and only by a search within
- * that run.
+ * <p>Most searches use one long-lived iterator, which gives up after skipping {@link #MAX_SKIPPED}
+ * deleted or overwritten entries. The search is then repeated with temporary iterators. These are
+ * limited to the requested range, and skip the key ranges that the {@link TombstoneCache} knows to
+ * be empty. Any empty range that they find is added to the cache. A long run of tombstones is
+ * therefore read only once, and only by a search within that run.
  *
- * <p>Consecutive searches in one direction step the iterator instead of seeking. A cursor is used
- * by one thread at a time, which keeps the database open.
+ * <p>Consecutive searches in one direction step the iterator instead of seeking. Only one thread
+ * may use a cursor at a time, and that thread must keep the database open.
  */
 final class SnapshotCursor {
   /** An upper bound that is greater than every row. */
@@ -45,8 +45,8 @@ final class SnapshotCursor {
   private final Snapshot snapshot;
   private final BoundedIterator main;
 
-  // The result of the last search (null if it found nothing) and the searched range, which contains
-  // no other row.
+  // The cached result of the last search: the row found (or null), and the key range searched. That
+  // range contains no other row.
   private byte[] row;
   private byte[] searchedFrom = START;
   private byte[] searchedTo = START;
@@ -188,7 +188,8 @@ final class SnapshotCursor {
 
   private byte[] search(byte[] from, byte[] to, boolean forward) throws RocksDBException {
     try (BoundedIterator unlimited = new BoundedIterator(from, to, 0)) {
-      if (tombstones.isTableDropped()) { // A snapshot does not keep the files of a dropped table.
+      // Dropping a table deletes its files even if a RocksDB snapshot still refers to them.
+      if (tombstones.isTableDropped()) {
         throw new StorageException(table + " was dropped during a scan; restart the scan", null);
       }
       if (forward) {
@@ -221,7 +222,8 @@ final class SnapshotCursor {
     BoundedIterator(byte[] from, byte[] to, int maxSkipped) {
       lower = new Slice(key(from));
       upper = new Slice(key(to));
-      // Scanned rows are seldom read again and should not displace others in the cache.
+      // Bypass the block cache, because scanned rows are seldom read again and would evict more
+      // useful blocks.
       options =
           new ReadOptions()
               .setSnapshot(snapshot)

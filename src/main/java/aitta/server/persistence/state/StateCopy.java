@@ -10,14 +10,15 @@ import org.rocksdb.RocksIterator;
 import org.rocksdb.WriteOptions;
 
 /**
- * Copies a store row by row. Unlike compaction, this reads very little of the files of dropped
- * tables, which may be corrupt.
+ * Copies a store row by row, to get rid of corrupt files that belong to dropped tables. Compaction
+ * would fail on such files, whereas this copy reads very little of them.
  */
 final class StateCopy {
   private StateCopy() {}
 
   /**
-   * Copies all rows and table marks of a closed store to a new store, and flushes the copy to disk.
+   * Copies all rows and table metadata of a closed store to a new store, and flushes the copy to
+   * disk.
    *
    * @throws RocksDBException if a row cannot be read or the disk is full
    */

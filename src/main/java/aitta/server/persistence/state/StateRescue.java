@@ -154,8 +154,8 @@ public final class StateRescue {
   }
 
   /**
-   * Returns the corrupt stores that were moved aside earlier. They could fill the disk unless they
-   * are deleted.
+   * Returns the directories of corrupt stores that were moved aside earlier. They could fill the
+   * disk unless they are deleted.
    */
   private static List<Path> earlier(Path directory) throws IOException {
     String prefix = directory.getFileName() + DAMAGED;

@@ -32,9 +32,9 @@ import org.rocksdb.WriteOptions;
  * log.
  *
  * <p>Rows written by {@link #apply} are readable immediately, and durable after {@link #flush}. A
- * crash may roll a table back to an earlier event, and the table's {@link #mark} always identifies
- * that event. Each table has one writer; any thread may read. All calls block. Arrays are shared,
- * not copied.
+ * crash may roll a table back to its state after an earlier event; {@link #mark} returns the
+ * sequence number of that event. Each table has one writer; any thread may read. All calls block.
+ * Arrays are shared, not copied.
  *
  * <p>Every method may throw {@link aitta.server.persistence.state.table.StoreClosedException}, or
  * another {@link StorageException} if the disk fails.
@@ -157,15 +157,15 @@ public final class StateStore implements RowStore, AutoCloseable {
   }
 
   /**
-   * Atomically applies an event's row changes and advances the table's mark. They are durable after
-   * the next {@link #flush}.
+   * Atomically applies an event's row changes and stores the event's sequence number in the table's
+   * {@link TableMark}. Both are durable after the next {@link #flush}.
    *
    * <p>This call blocks while RocksDB's flushes or compactions are falling behind.
    *
    * @param seqNr the event's sequence number, which must be higher than all earlier ones; 0 for the
    *     initial rows of a new table
    * @param changes the changes in order; the last change of a row wins
-   * @param note see {@link TableMark#note}
+   * @param note the encoded in-memory state of the table's actor; see {@link TableMark#note}
    * @throws IllegalArgumentException if {@code seqNr} was already applied
    * @throws IllegalStateException if the table was dropped
    * @throws aitta.server.persistence.state.table.DiskFullException if the disk is full; nothing was
@@ -207,8 +207,9 @@ public final class StateStore implements RowStore, AutoCloseable {
   }
 
   /**
-   * Returns the {@link TableMark} of every table. Tables whose mark was unreadable when the store
-   * was opened are omitted; {@link #mark} throws for them.
+   * Returns the {@link TableMark} (the last applied sequence number) of every table. Tables whose
+   * metadata was unreadable when the store was opened are omitted; {@link #mark} throws for those
+   * tables.
    */
   public SortedMap<TableId, TableMark> marks() {
     guard.leave(guard.enter());
@@ -245,8 +246,8 @@ public final class StateStore implements RowStore, AutoCloseable {
   }
 
   /**
-   * Deletes all rows of a table and its mark. The deletion is durable after the next {@link
-   * #flush}, which also frees the table's files.
+   * Deletes all rows of a table and its {@link TableMark}. The deletion is durable after the next
+   * {@link #flush}, which also frees the table's files.
    *
    * <p>After a crash before that flush, the table may reappear, whole or in part, and must be
    * dropped again. A dropped table accepts no more writes; a range that returns to this node gets a
@@ -365,8 +366,8 @@ public final class StateStore implements RowStore, AutoCloseable {
   }
 
   /**
-   * Drops the tables that still have an SST file but no mark. They were dropped before, but
-   * corruption prevented their files from being freed.
+   * Drops the tables that still have an SST file but no {@link TableMark}. These tables were
+   * already dropped once, but corruption prevented their files from being deleted.
    */
   void dropLeftovers() {
     for (TableId table : LiveFiles.firstTables(rocks)) {
@@ -375,7 +376,7 @@ public final class StateStore implements RowStore, AutoCloseable {
           drop(table);
         }
       } catch (CorruptionException e) {
-        // The mark is unreadable, so the table may still be in use. Keep it.
+        // The table's metadata is unreadable, so the table may still be in use. Keep it.
       }
     }
   }
@@ -437,8 +438,8 @@ public final class StateStore implements RowStore, AutoCloseable {
   }
 
   /**
-   * Frees the native objects: first the scans, then the options, then the database, because each
-   * uses the next.
+   * Frees the native objects. Scans are closed before the database that they read, and the database
+   * is closed before its options.
    */
   private void free() {
     scans.forEach(TableScan::free);

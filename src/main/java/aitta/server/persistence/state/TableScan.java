@@ -23,8 +23,10 @@ public final class TableScan implements RowScan {
   private final NativeGuard guard;
   private final Set<TableScan> open;
   private final BufferedRows held;
-  private final List<RowChange> heldWithin; // the buffered changes within the scan's bounds, sorted
-  private final List<byte[]> heldNames; // the row keys of heldWithin
+  // The buffered changes within the scan's bounds, sorted by row key.
+  private final List<RowChange> heldWithin;
+  // The row keys of those buffered changes, in the same order.
+  private final List<byte[]> heldNames;
   private final byte[] start;
   private final byte[] end;
   private final SnapshotCursor stored;
@@ -32,7 +34,10 @@ public final class TableScan implements RowScan {
   private boolean isAtRow;
   private RowChange heldRow; // The current row if it comes from the write buffer, otherwise null.
 
-  /** Opens the scan. The caller is inside {@code guard} and holds the lock of {@code state}. */
+  /**
+   * Opens the scan. The caller must have entered {@code guard} and must hold the lock of {@code
+   * state}.
+   */
   TableScan(
       TableId table,
       byte[] from,

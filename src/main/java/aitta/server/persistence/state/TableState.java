@@ -20,7 +20,7 @@ final class TableState {
   /**
    * Creates the state of a table with an empty write buffer.
    *
-   * @param stored the table's mark on disk, or null for a new table
+   * @param stored the table's metadata as read from disk, or null for a new table
    */
   TableState(TableMark stored) {
     mark = stored;
@@ -44,7 +44,8 @@ final class TableState {
   /**
    * Checks that an event may be applied.
    *
-   * @throws IllegalArgumentException unless {@code seqNr} is higher than all before
+   * @throws IllegalArgumentException unless {@code seqNr} is higher than that of the last applied
+   *     event
    * @throws IllegalStateException if the table was dropped
    */
   void check(TableId table, long seqNr) {
@@ -68,8 +69,9 @@ final class TableState {
   }
 
   /**
-   * Records that the table has advanced to the mark {@code now}.
+   * Records that an event has been applied to the table.
    *
+   * @param now the event's sequence number and the actor's state after the event
    * @param unwritten the applied row changes that have not been written to RocksDB yet
    */
   void applied(TableMark now, BufferedRows unwritten) {

@@ -28,14 +28,17 @@ final class TombstoneCache {
   private EmptyRanges current = EmptyRanges.NONE;
   private volatile boolean dropped;
 
-  /** Returns the empty ranges for a snapshot that is taken now. The caller must close the view. */
+  /**
+   * Returns the key ranges that are known to be empty, for use with a RocksDB snapshot that is
+   * taken now. The caller must close the returned view.
+   */
   synchronized View open() {
     View view = new View(current);
     views.add(view);
     return view;
   }
 
-  /** Records a batch that RocksDB has accepted. */
+  /** Updates the cache after RocksDB has accepted a batch of row changes. */
   synchronized void written(List<RowChange> changes) {
     for (RowChange change : changes) {
       if (change.isDelete()) {
@@ -52,9 +55,13 @@ final class TombstoneCache {
     dropped = true;
   }
 
-  /** The empty ranges of one snapshot. It is used by one thread at a time. */
+  /**
+   * The key ranges that are known to be empty in one RocksDB snapshot. Only one thread may use a
+   * view at a time.
+   */
   final class View {
-    private final List<byte[]> putsSinceSnapshot = new ArrayList<>(); // guarded by the cache
+    // Guarded by the lock of the enclosing TombstoneCache.
+    private final List<byte[]> putsSinceSnapshot = new ArrayList<>();
     private EmptyRanges ranges;
 
     private View(EmptyRanges ranges) {
@@ -70,8 +77,8 @@ final class TombstoneCache {
     }
 
     /**
-     * Records that the snapshot has no row in a range, and adds the parts of that range that are
-     * still empty to the shared cache.
+     * Records that the snapshot has no row from {@code from} to {@code to}. The key range is also
+     * added to the shared cache, except for rows that were written after the snapshot.
      */
     void foundEmpty(byte[] from, byte[] to) {
       ranges = ranges.with(from, to);

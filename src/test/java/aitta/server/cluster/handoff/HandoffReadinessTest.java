@@ -21,15 +21,15 @@ class HandoffReadinessTest {
 
   private HandoffReadiness readiness = new HandoffReadiness(CURRENT, Optional.of(NEXT), Set.of());
 
-  private static OwnerState stands(
+  private static OwnerState ownerState(
       ReplicaSet list, boolean sealed, boolean caughtUp, NodeId... compared) {
     return new OwnerState(1, list, sealed, caughtUp, 10, 1000, List.of(compared));
   }
 
   private void allAreCompared() {
-    readiness.stands(A, stands(CURRENT, false, true, B, C));
-    readiness.stands(B, stands(CURRENT, false, true, C));
-    readiness.stands(C, stands(CURRENT, false, true));
+    readiness.stands(A, ownerState(CURRENT, false, true, B, C));
+    readiness.stands(B, ownerState(CURRENT, false, true, C));
+    readiness.stands(C, ownerState(CURRENT, false, true));
   }
 
   @Test
@@ -50,10 +50,11 @@ class HandoffReadinessTest {
   void unsynchronizedPairOfOwnersBlocksTheProposal() {
     readiness.filled(true);
     allAreCompared();
-    readiness.stands(B, stands(CURRENT, false, true));
+    readiness.stands(B, ownerState(CURRENT, false, true));
     assertThat(readiness.toCompare()).containsExactly(B);
     assertThat(readiness.proposal()).isEmpty();
-    readiness.stands(C, stands(CURRENT, false, true, B)); // either owner of the pair may report it
+    // It is enough that one of the two owners reports the synchronization.
+    readiness.stands(C, ownerState(CURRENT, false, true, B));
     assertThat(readiness.proposal()).contains(NEXT);
   }
 
@@ -64,10 +65,10 @@ class HandoffReadinessTest {
     readiness.silent(C);
     assertThat(readiness.missing())
         .hasValueSatisfying(why -> assertThat(why).contains("no answer"));
-    readiness.stands(C, stands(CURRENT, false, false));
+    readiness.stands(C, ownerState(CURRENT, false, false));
     assertThat(readiness.missing())
         .hasValueSatisfying(why -> assertThat(why).contains("caught up"));
-    readiness.stands(C, stands(new ReplicaSet(7, 2, List.of(A, B, C)), false, true));
+    readiness.stands(C, ownerState(new ReplicaSet(7, 2, List.of(A, B, C)), false, true));
     assertThat(readiness.missing())
         .hasValueSatisfying(why -> assertThat(why).contains("another epoch"));
     assertThat(readiness.proposal()).isEmpty();
@@ -77,25 +78,27 @@ class HandoffReadinessTest {
   void ownersThatHaveLeftTheRingAreNotWaitedFor() {
     readiness = new HandoffReadiness(CURRENT, Optional.of(NEXT), Set.of(C));
     readiness.filled(true);
-    readiness.stands(A, stands(CURRENT, false, true, B));
-    readiness.stands(B, stands(CURRENT, false, true));
+    readiness.stands(A, ownerState(CURRENT, false, true, B));
+    readiness.stands(B, ownerState(CURRENT, false, true));
     assertThat(readiness.owners()).containsExactly(A, B);
     assertThat(readiness.proposal()).contains(NEXT);
   }
 
   @Test
-  void abandonedProposalIsResolvedByProposingTheCurrentOwners() {
-    readiness.stands(A, stands(CURRENT, true, true));
+  void abandonedProposalIsResolvedByReproposingTheCurrentOwners() {
+    readiness.stands(A, ownerState(CURRENT, true, true));
     assertThat(readiness.proposal()).contains(NextReplicaSet.unchanged(CURRENT));
     readiness = new HandoffReadiness(CURRENT, Optional.empty(), Set.of());
     allAreCompared();
-    assertThat(readiness.proposal()).as("nothing is to be changed").isEmpty();
-    readiness.stands(C, stands(CURRENT, true, true));
+    assertThat(readiness.proposal())
+        .as("proposal for a range that already has its target owners")
+        .isEmpty();
+    readiness.stands(C, ownerState(CURRENT, true, true));
     assertThat(readiness.proposal()).contains(NextReplicaSet.unchanged(CURRENT));
   }
 
   @Test
-  void growingReplicaSetHasNoFormerOwner() {
+  void addingAnOwnerToTheReplicaSetRemovesNoOwner() {
     readiness =
         new HandoffReadiness(
             new ReplicaSet(7, 1, List.of(A)),
@@ -104,21 +107,21 @@ class HandoffReadinessTest {
     assertThat(readiness.newOwner()).contains(D);
     assertThat(readiness.formerOwner()).isEmpty();
     readiness.filled(true);
-    readiness.stands(A, stands(new ReplicaSet(7, 1, List.of(A)), false, true));
+    readiness.stands(A, ownerState(new ReplicaSet(7, 1, List.of(A)), false, true));
     assertThat(readiness.proposal()).isPresent();
   }
 
   @Test
   void detectsWhenOnlyTheCopyToTheNewOwnerIsPending() {
     assertThat(readiness.isOnlyBeingFilled()).isFalse(); // no owner has responded yet
-    readiness.stands(A, stands(CURRENT, false, true, B, C));
-    readiness.stands(B, stands(CURRENT, false, true, C));
+    readiness.stands(A, ownerState(CURRENT, false, true, B, C));
+    readiness.stands(B, ownerState(CURRENT, false, true, C));
     assertThat(readiness.isOnlyBeingFilled()).isFalse();
-    readiness.stands(C, stands(CURRENT, false, true));
+    readiness.stands(C, ownerState(CURRENT, false, true));
     assertThat(readiness.isOnlyBeingFilled()).isTrue();
-    readiness.stands(C, stands(CURRENT, false, false));
+    readiness.stands(C, ownerState(CURRENT, false, false));
     assertThat(readiness.isOnlyBeingFilled()).isFalse();
-    readiness.stands(C, stands(CURRENT, true, true));
+    readiness.stands(C, ownerState(CURRENT, true, true));
     assertThat(readiness.isOnlyBeingFilled()).isFalse();
     allAreCompared();
     readiness.filled(true);

@@ -67,7 +67,7 @@ class RebalancerTest {
   }
 
   @Test
-  void changesThatWaitForAnUnreachableNodeDoNotHoldUpOthers() {
+  void rangesMovingToAnUnreachableNodeDoNotBlockOtherRanges() {
     away.add(B);
     silent.add(B);
     start();
@@ -79,7 +79,7 @@ class RebalancerTest {
   }
 
   @Test
-  void changesThatWaitForAFullDiskDoNotHoldUpOthers() {
+  void rangesMovingToANodeWithAFullDiskDoNotBlockOtherRanges() {
     full.add(B);
     start();
     passUntilAllHaveChanged(rangesFor(C));
@@ -88,7 +88,7 @@ class RebalancerTest {
   }
 
   @Test
-  void abandonedProposalIsResolvedEvenAtTheConcurrencyLimit() {
+  void abandonedPaxosProposalIsResolvedEvenAtTheConcurrencyLimit() {
     full.addAll(List.of(B, C));
     start();
     pass(Duration.ofMillis(500));

@@ -41,7 +41,7 @@ class StrongHandoffTest {
       new Peers(
           C,
           new NodeClock(() -> 1, () -> 1, Duration.ofDays(1)),
-          (from, question, deadline, reply) -> {},
+          (from, peerRequest, deadline, reply) -> {},
           this::answer,
           DirectRef::of);
   private final StrongHandoff handoff =
@@ -49,10 +49,10 @@ class StrongHandoffTest {
 
   private boolean answer(NodeId owner, Envelope envelope) {
     if (envelope.message() instanceof OwnerMessage.FetchOwnerState ask) {
-      OwnerMessage.OwnerState stands =
+      OwnerMessage.OwnerState ownerState =
           new OwnerMessage.OwnerState(
               ask.id(), SET, false, caughtUp.contains(owner), 0, 0, List.of());
-      peers.received(new Envelope(owner, 1, 1, 0, stands));
+      peers.received(new Envelope(owner, 1, 1, 0, ownerState));
     }
     return true;
   }
@@ -63,7 +63,7 @@ class StrongHandoffTest {
   }
 
   @Test
-  void waitsWhileTheNewOwnerCopies() {
+  void handoffIsNotDoneUntilTheNewOwnerHasCaughtUp() {
     assertThat(isDone()).isFalse();
     caughtUp.add(D);
     assertThat(isDone()).isTrue();
@@ -95,7 +95,7 @@ class StrongHandoffTest {
   }
 
   @Test
-  void logsThePendingOwnersOnce() {
+  void logsOneWarningThatNamesTheOwnersStillCatchingUp() {
     assertThat(logMessagesAfter(30)).singleElement().asString().contains("[d]", "strong objects");
     caughtUp.add(D);
     assertThat(logMessagesAfter(30)).isEmpty();

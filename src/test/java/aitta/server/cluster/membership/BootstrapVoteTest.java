@@ -17,15 +17,15 @@ import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
 class BootstrapVoteTest {
-  private static VoteResult judge(int self, RingVote vote, int proposer, Set<NodeId> granted) {
+  private static VoteResult voteOf(int self, RingVote vote, int proposer, Set<NodeId> granted) {
     return BootstrapVote.decideVote(
         id(self), false, Optional.ofNullable(vote), id(proposer), ids(1, 2, 3), granted);
   }
 
   @Test
-  void nodeGrantsItsFirstVoteOnlyToARingThatIncludesIt() {
-    assertThat(judge(3, null, 1, Set.of())).isEqualTo(VoteResult.GRANTED);
-    assertThat(judge(4, null, 1, Set.of())).isEqualTo(VoteResult.NOT_MEANT);
+  void nodeVotesOnlyForARingThatIncludesIt() {
+    assertThat(voteOf(3, null, 1, Set.of())).isEqualTo(VoteResult.GRANTED);
+    assertThat(voteOf(4, null, 1, Set.of())).isEqualTo(VoteResult.NOT_MEANT);
   }
 
   @Test
@@ -38,19 +38,19 @@ class BootstrapVoteTest {
   @Test
   void nodeThatHasVotedAcceptsProposalsOnlyFromTheSameProposer() {
     RingVote vote = new RingVote(id(2), "a");
-    assertThat(judge(3, vote, 1, ids(1))).isEqualTo(VoteResult.BOUND);
-    assertThat(judge(3, vote, 2, Set.of())).isEqualTo(VoteResult.GRANTED);
+    assertThat(voteOf(3, vote, 1, ids(1))).isEqualTo(VoteResult.BOUND);
+    assertThat(voteOf(3, vote, 2, Set.of())).isEqualTo(VoteResult.GRANTED);
   }
 
   @Test
-  void voteIsReleasedOnceItsProposerVotesForAnotherRing() {
-    assertThat(judge(3, new RingVote(id(2), "a"), 1, ids(1, 2))).isEqualTo(VoteResult.GRANTED);
+  void nodeMayVoteAgainOnceTheEarlierProposerSupportsTheNewRing() {
+    assertThat(voteOf(3, new RingVote(id(2), "a"), 1, ids(1, 2))).isEqualTo(VoteResult.GRANTED);
   }
 
   @Test
   void proposerYieldsOnlyToALowerNodeId() {
-    assertThat(judge(2, new RingVote(id(2), "a"), 1, Set.of())).isEqualTo(VoteResult.GRANTED);
-    assertThat(judge(2, new RingVote(id(2), "a"), 3, Set.of())).isEqualTo(VoteResult.BOUND);
+    assertThat(voteOf(2, new RingVote(id(2), "a"), 1, Set.of())).isEqualTo(VoteResult.GRANTED);
+    assertThat(voteOf(2, new RingVote(id(2), "a"), 3, Set.of())).isEqualTo(VoteResult.BOUND);
   }
 
   @Test
@@ -115,7 +115,8 @@ class BootstrapVoteTest {
       }
       bootstrapped += rings.isEmpty() ? 0 : 1;
     }
-    // Proposers may deadlock. That must stay rare, or the test would check nothing.
+    // Competing proposers may deadlock. Most runs must still create a ring, or the test would check
+    // nothing.
     assertThat(bootstrapped).isGreaterThan(270);
   }
 

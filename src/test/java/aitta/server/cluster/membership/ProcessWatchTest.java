@@ -46,7 +46,8 @@ class ProcessWatchTest {
         peer.shutdownOutput();
         expectEnd(peer);
       }
-      server.accept().close(); // a live process may close a connection
+      // A process that closes a connection but still accepts new connections is alive.
+      server.accept().close();
       assertThat(watch.hasExited(at)).isFalse();
     }
     await().until(() -> watch.hasExited(at));

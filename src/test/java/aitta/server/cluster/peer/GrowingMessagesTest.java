@@ -95,7 +95,7 @@ class GrowingMessagesTest {
 
   /** Simulates an older sender, whose messages lack the most recently added field. */
   @Test
-  void missingLastFieldGetsItsDefaultOrTheMessageIsRejected() throws IOException {
+  void missingLastFieldGetsItsDefaultValueIfItHasOne() throws IOException {
     for (Map.Entry<String, Envelope> sample : samples.entrySet()) {
       PeerMessage message = sample.getValue().message();
       RecordComponent[] components = message.getClass().getRecordComponents();
@@ -117,7 +117,7 @@ class GrowingMessagesTest {
 
   /** Truncates each message at every byte. Each decoded field must be either unchanged or empty. */
   @Test
-  void truncatedMessageIsRejectedOrHasEmptyTrailingFields() {
+  void truncatedMessageNeverDecodesToWrongFieldValues() {
     samples.forEach(
         (name, sent) -> {
           byte[] bytes = PeerFormat.encode(sent);
@@ -148,7 +148,8 @@ class GrowingMessagesTest {
   }
 
   private static void assertSameButMissing(String name, PeerMessage sent, PeerMessage read) {
-    // A refusal may be the decoder's report of an unreadable message.
+    // Skip the comparison for refusals, because the decoder also returns a refusal in place of an
+    // unreadable response.
     boolean isRefusal = read instanceof PeerMessage.Refused;
     for (RecordComponent component : sent.getClass().getRecordComponents()) {
       Object value = valueOf(component, read);

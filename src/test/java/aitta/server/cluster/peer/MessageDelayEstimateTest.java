@@ -22,7 +22,7 @@ class MessageDelayEstimateTest {
   }
 
   @Test
-  void estimateAdaptsToAClockJumpWithinTwoWindows() {
+  void estimateAdaptsToAClockJumpWithinTwoMeasurementWindows() {
     delay.of(0, 0, 0);
     assertThat(delay.of(0, 1_000, 11_000)).isEqualTo(10_000);
     delay.of(0, 60_000, 70_000);
@@ -32,7 +32,7 @@ class MessageDelayEstimateTest {
 
   /** The peer's clock was an hour ahead, and was corrected before the peer restarted. */
   @Test
-  void restartedPeerGetsANewClockBaseline() {
+  void clockOffsetIsMeasuredAgainAfterThePeerRestarts() {
     delay.of(3_600_000, 1_000, 1_000);
     assertThat(delay.of(500, 2_000, 2_500)).isZero();
     assertThat(delay.of(3_600_000, 1_100, 2_600))

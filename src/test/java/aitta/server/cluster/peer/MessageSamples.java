@@ -341,8 +341,8 @@ final class MessageSamples {
   }
 
   /**
-   * Returns a write with a value. It is separate from the other samples, because its byte array has
-   * no value equality.
+   * Returns a sample write that has a value. It is kept apart from the other samples, because its
+   * byte array cannot be compared with {@code equals}.
    */
   static Request.Write writeWithContent() {
     Request.Content content = new Request.Content(bytes("value"), "a/b", "br", 17);

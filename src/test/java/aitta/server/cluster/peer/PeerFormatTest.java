@@ -76,23 +76,24 @@ class PeerFormatTest {
 
   @Test
   void unknownMessageTypesDecodeToRefusalsWithTheSameId() {
-    byte[] question = PeerFormat.encode(samples.get("fetch"));
+    byte[] request = PeerFormat.encode(samples.get("fetch"));
     byte[] reply = PeerFormat.encode(samples.get("full"));
     byte[] cold = PeerFormat.encode(samples.get("ask"));
-    // This message ends with one byte each for kind and id.
+    // Find the offset of the kind byte. This sample has no fields, so it ends with the kind byte
+    // and a one-byte request id.
     int kindAt = PeerFormat.encode(samples.get("go-on")).length - 2;
-    question[kindAt] = 63;
+    request[kindAt] = 63;
     reply[kindAt] = 127;
     cold[kindAt + 6] = 'x'; // corrupts the type name
-    PeerMessage asked = PeerFormat.decode(question).message();
-    PeerMessage told = PeerFormat.decode(reply).message();
-    assertThat(asked).isInstanceOf(PeerMessage.Unreadable.class);
-    assertThat(asked.id()).isEqualTo(samples.get("fetch").message().id());
-    assertThat(told)
+    PeerMessage decodedRequest = PeerFormat.decode(request).message();
+    PeerMessage decodedResponse = PeerFormat.decode(reply).message();
+    assertThat(decodedRequest).isInstanceOf(PeerMessage.Unreadable.class);
+    assertThat(decodedRequest.id()).isEqualTo(samples.get("fetch").message().id());
+    assertThat(decodedResponse)
         .isInstanceOfSatisfying(
             PeerMessage.Refused.class,
             one -> assertThat(one.reason()).isEqualTo(PeerMessage.Reason.NOT_UNDERSTOOD));
-    assertThat(told.id()).isEqualTo(samples.get("full").message().id());
+    assertThat(decodedResponse.id()).isEqualTo(samples.get("full").message().id());
     assertThat(PeerFormat.decode(cold).message()).isInstanceOf(PeerMessage.Unreadable.class);
   }
 
@@ -123,7 +124,7 @@ class PeerFormatTest {
 
   /** The samples are messages in format 2. Changing their bytes requires a new format version. */
   @Test
-  void goldenFileDecodesToTheSampleMessages() throws IOException {
+  void storedSampleBytesDecodeToTheExpectedMessages() throws IOException {
     Map<String, Envelope> read = new LinkedHashMap<>();
     golden().forEach((name, bytes) -> read.put(name, PeerFormat.decode(bytes)));
     assertThat(read).usingRecursiveComparison().isEqualTo(samples);

@@ -52,7 +52,7 @@ class PeersTest {
   }
 
   @Test
-  void repliesReachTheirHandlerUntilItIsClosed() {
+  void responsesReachTheirHandlerUntilTheRequestIdIsClosed() {
     List<PeerMessage.PeerResponse> first = new ArrayList<>();
     List<PeerMessage.PeerResponse> second = new ArrayList<>();
     long one = peers.open((from, reply) -> first.add(reply));
@@ -199,7 +199,7 @@ class PeersTest {
 
   /** Until a handshake round trip is fast, delays may be overestimated but never underestimated. */
   @Test
-  void slowHandshakeIsRepeatedAndNeverUnderestimatesDelay() {
+  void slowHandshakeIsRepeatedUntilARoundTripIsFast() {
     peers.received(new Envelope(B, 7, 0, 100, forward(1)));
     nanos += TimeUnit.MILLISECONDS.toNanos(400);
     long asked = sent.get(0).message().id();

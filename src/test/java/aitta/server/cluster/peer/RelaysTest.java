@@ -89,7 +89,7 @@ class RelaysTest {
   }
 
   @Test
-  void messageIsRelayedAroundAFailedLinkOnceAndUnchanged() {
+  void messageIsRelayedAroundAFailedLink() {
     cut(A, C);
     probe(1);
 
@@ -100,7 +100,7 @@ class RelaysTest {
   }
 
   @Test
-  void findsAndKeepsTheOnlyRelayThatReachesBothNodes() {
+  void messagesKeepUsingTheOnlyRelayThatReachesBothNodes() {
     NODES.stream().filter(node -> !Set.of(C, LAST).contains(node)).forEach(node -> cut(node, C));
     probe(2);
 
@@ -111,7 +111,7 @@ class RelaysTest {
   }
 
   @Test
-  void replacesARelayThatStopsForwardingBeforeTheNodeCountsAsUnreachable() {
+  void targetStaysReachableWhileAFailedRelayIsReplaced() {
     cut(A, C);
     probe(1);
     failed.add(Set.of(B, C));
@@ -124,7 +124,7 @@ class RelaysTest {
   }
 
   @Test
-  void relayedPathToADeadNodeExpiresBeforeRelaysDetectTheFailure() {
+  void relayedPathExpiresWhenItsTargetStopsRespondingToProbes() {
     cut(A, C);
     probe(1);
     NODES.stream().filter(node -> !node.equals(C)).forEach(node -> failed.add(Set.of(node, C)));

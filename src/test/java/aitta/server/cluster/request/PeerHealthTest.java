@@ -34,7 +34,8 @@ class PeerHealthTest {
   }
 
   /**
-   * A node prefers its own replica, and one slow read must not disable that preference permanently.
+   * A node normally reads from its own replica first. One slow read must not make it avoid that
+   * replica forever.
    */
   @Test
   void unresponsiveNodeIsRetriedOncePerSecond() {

@@ -36,17 +36,18 @@ class SettingsTableTest {
   }
 
   @Test
-  void removedValueStaysRemoved() {
+  void mergeWithAnOlderTableDoesNotResurrectARemovedValue() {
     SettingsTable back = SettingsTable.EMPTY.with(CARTS, Map.of("r", ""), 9);
     assertThat(back.mergeData(two).values(CARTS)).isEqualTo(Map.of("ttl", "1h"));
     assertThat(back.timestamp(CARTS)).isEqualTo(9);
   }
 
   @Test
-  void resetBucketsAreNotCountedAndTheOldestAreDiscardedAtTheLimit() {
+  void oldestTombstonesOfResetBucketsAreDiscardedAtTheLimit() {
     List<String> names =
         IntStream.iterate(0, i -> i + SettingsTable.PARTS)
-            .mapToObj(Character::toString) // These names all hash to the same part.
+            // These bucket names all hash to the same partition of the table.
+            .mapToObj(Character::toString)
             .skip(1)
             .limit(SettingsTable.MAX_EMPTIED + 1)
             .toList();

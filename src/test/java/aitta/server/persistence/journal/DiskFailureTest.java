@@ -31,7 +31,7 @@ class DiskFailureTest {
   private final FaultyDisk disk = new FaultyDisk();
 
   @Test
-  void aFailedFsyncFailsTheWriteAndTheJournalContinues() {
+  void journalAcceptsWritesAgainAfterAFailedFsync() {
     try (OpenJournal journal = OpenJournal.in(dir, disk)) {
       journal.write("a", 1, "one");
       disk.forceFailure = BROKEN;
@@ -116,7 +116,7 @@ class DiskFailureTest {
   }
 
   @Test
-  void aFullDiskIsReportedAndTheJournalContinuesOnceThereIsRoom() {
+  void journalAcceptsWritesAgainOnceAFullDiskHasFreeSpace() {
     String text = "x".repeat(1000);
     try (OpenJournal journal = OpenJournal.in(dir, disk)) {
       journal.write("a", 1, text);
@@ -171,7 +171,7 @@ class DiskFailureTest {
   }
 
   @Test
-  void aFailedWriteFailsAllLaterOnesSubmittedWithIt() {
+  void failedWriteAlsoFailsTheLaterWritesOfItsBatch() {
     String text = "x".repeat(OpenJournal.SEGMENT_BYTES / 3);
     try (OpenJournal journal = OpenJournal.in(dir, disk)) {
       journal.write("a", 1, "one");
@@ -192,7 +192,7 @@ class DiskFailureTest {
   }
 
   @Test
-  void failedDirectoryFsyncFailsTheWriteAndRetrySucceeds() {
+  void writeCanBeRetriedAfterAFailedDirectoryFsync() {
     try (OpenJournal journal = OpenJournal.in(dir, disk)) {
       disk.directoryFailure = BROKEN;
       assertThatThrownBy(() -> journal.write("a", 1, "one")).hasMessageContaining("check the disk");
@@ -205,7 +205,7 @@ class DiskFailureTest {
   }
 
   @Test
-  void failedPeriodicFsyncRollsToNewSegmentAndKeepsEvents() {
+  void eventsSurviveAFailedPeriodicFsync() {
     JournalPluginSettings settings = OpenJournal.periodic(dir, Duration.ofMillis(50));
     try (OpenJournal journal = new OpenJournal(settings, disk)) {
       journal.write("a", 1, "one");
@@ -223,7 +223,10 @@ class DiskFailureTest {
     }
   }
 
-  /** Injects failures at each disk call of a journal's lifetime, one run per call. */
+  /**
+   * Runs a workload repeatedly, failing a different disk call in each run, until every call has
+   * been covered.
+   */
   @ParameterizedTest
   @ValueSource(ints = {1, 3})
   void acknowledgedWritesSurviveFailureOfAnyDiskCall(int failures) {

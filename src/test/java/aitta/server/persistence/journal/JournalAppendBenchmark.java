@@ -24,8 +24,8 @@ import org.openjdk.jmh.annotations.Threads;
 import org.openjdk.jmh.annotations.Warmup;
 
 /**
- * Measures appending events of 1 KiB until they are on disk, with 1 writer and with 32 that share
- * fsyncs.
+ * Measures how long it takes to append a 1 KiB event and fsync it, with one writer and with 32
+ * concurrent writers that share fsyncs.
  */
 @State(Scope.Benchmark)
 @BenchmarkMode({Mode.Throughput, Mode.AverageTime})

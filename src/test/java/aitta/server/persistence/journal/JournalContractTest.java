@@ -33,9 +33,9 @@ import org.junit.jupiter.api.io.TempDir;
 import scala.jdk.javaapi.CollectionConverters;
 
 /**
- * Tests what Pekko requires of a journal plugin: the cases of {@code JournalSpec} in its
- * persistence TCK, ported to JUnit, with all options on. Five events are written before each case,
- * the last two as one atomic write.
+ * Tests what Pekko requires of a journal plugin. The cases are those of {@code JournalSpec} in the
+ * Pekko Persistence TCK, ported to JUnit, with all optional capabilities enabled. Five events are
+ * written before each case, the last two as one atomic write.
  */
 class JournalContractTest {
   private static final long ALL = Long.MAX_VALUE;
@@ -131,13 +131,13 @@ class JournalContractTest {
   }
 
   @Test
-  void replaysFromALowerBound() {
+  void replayStartsAtTheGivenSequenceNumber() {
     replay(3, ALL, ALL);
     expectReplay(5, 3, 4, 5);
   }
 
   @Test
-  void replaysUpToAnUpperBound() {
+  void replayStopsAtTheGivenSequenceNumber() {
     replay(1, 3, ALL);
     expectReplay(5, 1, 2, 3);
   }
@@ -149,7 +149,7 @@ class JournalContractTest {
   }
 
   @Test
-  void replaysBetweenTwoBounds() {
+  void replaysOnlyEventsBetweenTwoSequenceNumbers() {
     replay(2, 3, ALL);
     expectReplay(5, 2, 3);
   }
@@ -224,7 +224,7 @@ class JournalContractTest {
   }
 
   @Test
-  void rejectsAnEventThatCannotBeSerializedAndStoresTheOthers() {
+  void rejectsOnlyTheUnserializableEventOfABatch() {
     Object notSerializable = new Object();
     LoggingTestKit.error(NotSerializableException.class)
         .expect(

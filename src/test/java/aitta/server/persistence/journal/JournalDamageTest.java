@@ -241,7 +241,7 @@ class JournalDamageTest {
   }
 
   @Test
-  void lostDeletionRecordIsRecoveredFromLaterRecords() throws IOException {
+  void deletedEventsStayDeletedIfTheDeletionRecordIsCorrupt() throws IOException {
     try (OpenJournal journal = OpenJournal.in(dir)) {
       journal.write("a", 1, "a-one");
       journal.write("a", 2, "a-two");
@@ -272,7 +272,7 @@ class JournalDamageTest {
   }
 
   @Test
-  void segmentInNewerFormatIsRejectedAndLeftUnchanged() throws IOException {
+  void segmentInNewerFormatIsRejectedWithoutBeingModified() throws IOException {
     try (OpenJournal journal = OpenJournal.in(dir)) {
       journal.write("a", 1, "a-one");
     }

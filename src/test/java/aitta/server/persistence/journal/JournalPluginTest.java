@@ -34,7 +34,7 @@ class JournalPluginTest {
   @TempDir Path dir;
   private ActorSystem system;
 
-  /** Actor that remembers the last text and the total length of all texts. */
+  /** An actor that remembers the last text and the total length of all texts. */
   static final class Tape extends EventSourcedBehavior<Tape.Command, String, Tape.State> {
     sealed interface Command {}
 
@@ -136,7 +136,10 @@ class JournalPluginTest {
     assertThat(ask(spawn("tape"))).isEqualTo(new Tape.State(4_000_000, text));
   }
 
-  /** The journal learns which actor to wait for from the sender of the recovery request. */
+  /**
+   * This also checks that the journal identifies the recovering actor correctly, from the sender of
+   * the recovery request.
+   */
   @Test
   void aReplayPausesWhileTheRecoveringActorIsBusy() {
     start(ConfigFactory.empty());
@@ -189,7 +192,7 @@ class JournalPluginTest {
   }
 
   @Test
-  void onlyActorWithCorruptEventsFailsRecoveryUntilTheyAreDiscarded() throws IOException {
+  void actorWithCorruptEventsRecoversOnlyAfterTheyAreDiscarded() throws IOException {
     start(ConfigFactory.empty());
     append(spawn("good"), "fine");
     append(spawn("bad"), "the damaged one");
@@ -206,9 +209,12 @@ class JournalPluginTest {
     append(rebuilt, "fresh");
   }
 
-  /** Otherwise, a Raft replica that has lost its last vote could recover and vote again. */
+  /**
+   * If the journal served actors after losing events, a Raft replica could forget its last vote and
+   * vote twice in one term.
+   */
   @Test
-  void journalMissingExpectedEventsIgnoresRequestsUntilReopened() {
+  void journalThatLostItsNewestEventsIgnoresRequestsUntilReopened() {
     start(ConfigFactory.empty());
     append(spawn("tape"), "kept");
     stop();

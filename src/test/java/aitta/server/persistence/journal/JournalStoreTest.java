@@ -147,7 +147,7 @@ class JournalStoreTest {
   }
 
   @Test
-  void rejectsWritesWhenPersistenceIdsExceedSegmentMetadataLimit() {
+  void rejectsWritesWhenThereAreTooManyPersistenceIdsForTheSegmentSize() {
     try (OpenJournal journal = OpenJournal.in(dir)) {
       assertThatThrownBy(
               () -> {

@@ -67,8 +67,8 @@ class KilledProcessTest {
       for (int i = 0; i < ACKNOWLEDGED_BEFORE_KILL; i++) {
         note(lines.readLine());
       }
-      // Unlike Process.destroyForcibly, this leaves the pipe open. The remaining output counts too,
-      // except for a truncated line.
+      // Kill the child through its handle, which unlike Process.destroyForcibly leaves the output
+      // pipe open. Then record the remaining output, except for a truncated last line.
       child.toHandle().destroyForcibly();
       for (String line = lines.readLine(); line != null; line = lines.readLine()) {
         if (line.endsWith(".")) {

@@ -99,7 +99,7 @@ final class OpenJournal implements AutoCloseable {
     return future;
   }
 
-  /** Waits for the result; throws the exception of a failed write unwrapped. */
+  /** Waits for the future. If the write failed, throws its {@link JournalException} directly. */
   static void await(CompletableFuture<Void> future) {
     try {
       future.orTimeout(30, TimeUnit.SECONDS).join();

@@ -80,7 +80,7 @@ class SegmentReuseTest {
   }
 
   @Test
-  void segmentFilesAreReusedAndSpareFileCountIsBounded() throws IOException {
+  void numberOfFilesStaysBoundedWhileSegmentsAreReused() throws IOException {
     try (OpenJournal journal = OpenJournal.in(dir)) {
       long last = 0;
       for (int round = 0; round < 4; round++) {
@@ -154,7 +154,7 @@ class SegmentReuseTest {
   }
 
   @Test
-  void leftoverSegmentNotListedByNewestSegmentIsDeleted() throws IOException {
+  void obsoleteSegmentFileIsDeletedAtStartup() throws IOException {
     Path old;
     byte[] content;
     try (OpenJournal journal = OpenJournal.in(dir)) {

@@ -25,14 +25,14 @@ class BufferedRowsTest {
   }
 
   @Test
-  void perTableLimitShrinksAsTableCountGrows() {
+  void bufferSizeLimitPerTableShrinksAsTableCountGrows() {
     assertThat(eventsThatFit(KIBIBYTE, 128)).isEqualTo(25);
     assertThat(eventsThatFit(KIBIBYTE, 4096)).isEqualTo(3);
     assertThat(eventsThatFit(KIBIBYTE, 65536)).isZero();
   }
 
   @Test
-  void eventsWithoutRowsCountTowardsTheLimit() {
+  void eventsWithoutRowsCountTowardsTheBufferSizeLimit() {
     assertThat(eventsThatFit(List.of(), 1)).isEqualTo(128);
   }
 
@@ -51,7 +51,7 @@ class BufferedRowsTest {
   }
 
   @Test
-  void raftLogsShareOneMemoryLimitAndReleaseTheirShareWhenDropped(@TempDir Path directory) {
+  void droppingARaftLogFreesBufferMemoryForOtherRaftLogs(@TempDir Path directory) {
     List<RowChange> entry = List.of(RowChange.put(row(1), new byte[900 << 10]));
     try (StateStore store = StateStore.open(directory, StateSettings.defaults())) {
       for (int range = 0; range < 20; range++) {

@@ -80,7 +80,7 @@ class CopiedCheckpointTest {
   }
 
   @Test
-  void copyIsCompleteAndTemporaryHardLinksAreDeleted() throws IOException {
+  void successfulCopyLeavesNoTemporaryHardLinks() throws IOException {
     store.copy(target, () -> {});
     assertNoLinksLeft();
     store.close();

@@ -5,8 +5,8 @@ import java.nio.file.Path;
 import org.rocksdb.RocksDB;
 
 /**
- * Simulates the most that can survive a crash of a store: everything written to RocksDB, but no
- * rows from the in-memory write buffers.
+ * Simulates the best case after a crash of a store: everything that was written to RocksDB
+ * survives, but the rows in the in-memory write buffers are lost.
  */
 public final class CrashedStore {
   private CrashedStore() {}

@@ -20,7 +20,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Scans stay correct and cheap among tombstones. Cost is measured in entries that RocksDB skips.
+ * Tests that scans stay correct and cheap when many rows have been deleted. The cost is measured as
+ * the number of entries that RocksDB skips.
  */
 class DeletedRowsTest {
   private static final TableId TABLE = TableId.range(3, 1);
@@ -61,7 +62,7 @@ class DeletedRowsTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  void popCostIsIndependentOfNumberOfEarlierPops(boolean fromFront) {
+  void costOfPoppingFromAQueueDoesNotGrowWithEarlierPops(boolean fromFront) {
     int batch = 200; // more rows than a table's write buffer holds
     for (int popped = 0; popped < DELETED; popped += batch) {
       int first = fromFront ? popped : DELETED - popped - batch;
@@ -75,7 +76,7 @@ class DeletedRowsTest {
   }
 
   @Test
-  void burstOfWritesDoesNotEvictCachedTombstoneRangeBeforeQueueHead() {
+  void searchStillSkipsKnownTombstonesAfterABurstOfWrites() {
     write(IntStream.range(0, DELETED), false);
     search(0, 9 * DELETED, true);
     write(IntStream.range(DELETED, DELETED + 10 * EmptyRanges.MAX_OF_EACH), true);
@@ -84,7 +85,7 @@ class DeletedRowsTest {
   }
 
   @Test
-  void tombstoneRangeCachedByOldSnapshotDoesNotHideNewerRows() {
+  void scanOfAnOldSnapshotDoesNotHideNewerRowsFromLaterScans() {
     write(IntStream.range(0, DELETED), false);
     try (TableScan old = store.scan(TABLE, new byte[0], null)) {
       write(IntStream.range(DELETED - 200, DELETED), true);
@@ -145,7 +146,10 @@ class DeletedRowsTest {
     }
   }
 
-  /** Returns the first or last row of a range, or -1. */
+  /**
+   * Returns the number of the first row (or the last, if searching backward) in the key range, or
+   * -1 if the range is empty.
+   */
   private int search(int from, int to, boolean forward) {
     try (TableScan scan = store.scan(TABLE, new byte[0], null)) {
       boolean found =

@@ -19,7 +19,7 @@ class DiskFullIT {
   @TempDir Path disk;
 
   @Test
-  void storeRefusesWritesOnAFullDiskAndRecoversByItself() throws Exception {
+  void storeAcceptsWritesAgainOnceAFullDiskHasFreeSpace() throws Exception {
     List<String> lines = new ArrayList<>();
     List<String> inNamespace =
         List.of("unshare", "--user", "--map-root-user", "--mount", "sh", "-c", MOUNT_AND_RUN);
@@ -37,13 +37,13 @@ class DiskFullIT {
     }
     assertThat(lines)
         .containsExactly(
-            "full: mark behind by 0",
+            "events missing when the disk filled up: 0",
             "first row kept",
             "flush finds the disk full",
             "last row kept",
             "recovered true",
             "flush succeeds",
-            "kept up to the mark true");
+            "all events survived reopening: true");
   }
 
   private boolean canMount(List<String> inNamespace) throws Exception {

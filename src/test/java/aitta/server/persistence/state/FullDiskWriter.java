@@ -12,8 +12,8 @@ import java.util.List;
 import java.util.Random;
 
 /**
- * Fills a small disk until writes fail, frees space, and waits until they succeed again. Prints
- * each step.
+ * A child process that fills a small disk until writes fail, frees space, and waits until writes
+ * succeed again. It prints the result of each step.
  */
 final class FullDiskWriter {
   private static final TableId TABLE = TableId.range(1, 1);
@@ -38,7 +38,7 @@ final class FullDiskWriter {
           full = true;
         }
       }
-      System.out.println("full: mark behind by " + (applied - markOf(store)));
+      System.out.println("events missing when the disk filled up: " + (applied - markOf(store)));
       System.out.println("first row " + (store.get(TABLE, row(1)) == null ? "lost" : "kept"));
       System.out.println("flush " + flush(store));
       try (TableScan scan = store.scan(TABLE, row(applied % ROWS), null)) {
@@ -55,7 +55,7 @@ final class FullDiskWriter {
       System.out.println("flush " + flush(store));
     }
     try (StateStore store = StateStore.open(disk.resolve("state"), small)) {
-      System.out.println("kept up to the mark " + (markOf(store) == applied + 1));
+      System.out.println("all events survived reopening: " + (markOf(store) == applied + 1));
     }
   }
 

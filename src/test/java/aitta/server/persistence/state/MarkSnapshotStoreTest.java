@@ -97,7 +97,7 @@ class MarkSnapshotStoreTest {
     TestProbe<Long> probe = kit.createTestProbe();
     ActorRef<Add> again = kit.spawn(Writer.create(store, handled, Long.MAX_VALUE));
     again.tell(new Add("ccc", probe.getRef()));
-    // Each event's length was added to the note.
+    // The sum includes the texts from before the restart (1 + 2 + 3 characters).
     assertThat(probe.receiveMessage()).isEqualTo(6);
   }
 

@@ -81,7 +81,7 @@ class StateDamageTest {
   }
 
   @Test
-  void corruptionErrorNamesTableAndFileWhileOtherTablesStayReadable() throws Exception {
+  void corruptFileAffectsOnlyItsOwnTable() throws Exception {
     TableId damaged = TableId.range(1, 1);
     compact();
     String file = fileOf(damaged);
@@ -117,7 +117,9 @@ class StateDamageTest {
     }
   }
 
-  /** Corrupts either the file's first block, which holds the table's mark, or a later block. */
+  /**
+   * Corrupts either the SST file's first block, which holds the table's metadata, or a later block.
+   */
   @ParameterizedTest(name = "byte {0}")
   @ValueSource(longs = {200, 10_000})
   void compactionResumesAfterReopeningWithoutCorruptTables(long at) throws Exception {
@@ -142,11 +144,11 @@ class StateDamageTest {
   }
 
   /**
-   * A flush that fails because of corruption may have persisted the drop without freeing the
-   * table's files.
+   * Simulates a table that was dropped but whose corrupt file still exists. This can happen if the
+   * flush after the drop fails because of the corruption.
    */
   @Test
-  void corruptFileOfDroppedTableDoesNotPreventRewrite() throws Exception {
+  void storeCanBeRewrittenDespiteACorruptFileOfADroppedTable() throws Exception {
     TableId damaged = TableId.range(1, 1);
     compact();
     flip(directory.resolve(fileOf(damaged)), 10);
@@ -196,7 +198,7 @@ class StateDamageTest {
   }
 
   @Test
-  void storeWithoutCurrentFileIsNotTreatedAsNew() throws Exception {
+  void storeWithoutRocksDbCurrentFileIsReportedAsCorrupt() throws Exception {
     Files.delete(directory.resolve("CURRENT"));
     refusesToOpen("CURRENT");
     assertThat(files(directory, ".sst")).isNotEmpty();

@@ -77,7 +77,9 @@ class StateRescueTest {
       int before = losses.get();
       try (StateStore store = rescue()) {
         if (losses.get() == before) {
-          assertThat(store.tables()).as("%s, byte %d: kept", kind, at).isNotEmpty();
+          assertThat(store.tables())
+              .as("tables after corrupting %s at byte %d", kind, at)
+              .isNotEmpty();
         }
       }
       if (losses.get() > before) {

@@ -56,7 +56,9 @@ class StateStoreCrashTest {
       for (int i = 0; i < RandomBatches.TABLES; i++) {
         TableId table = TableId.range(i, 1);
         long mark = store.mark(table).map(TableMark::seqNr).orElse(0L);
-        assertThat(mark).as("mark of %s, %s", table, when).isGreaterThanOrEqualTo(flushed[i]);
+        assertThat(mark)
+            .as("last applied sequence number of %s, %s", table, when)
+            .isGreaterThanOrEqualTo(flushed[i]);
         if (mark > 0) {
           assertThat(store.mark(table).orElseThrow().note()).isEqualTo(RandomBatches.note(mark));
         }

@@ -94,7 +94,7 @@ class StateStoreTest {
   }
 
   @Test
-  void aFailureIsReportedUntilAWriteSucceeds() throws IOException {
+  void flushFailureIsReportedUntilTheStoreIsReopened() throws IOException {
     Path state = directory.resolve("another");
     Path away = directory.resolve("away");
     StateStore other = StateStore.open(state, StateSettings.defaults());
@@ -171,7 +171,7 @@ class StateStoreTest {
   }
 
   @Test
-  void closeLeavesNothingToReplay() {
+  void closeFlushesAllAppliedEvents() {
     store.apply(TABLE, 4, List.of(put("a", "1")), note("n4"));
     store.apply(NEXT, 8, List.of(put("a", "2")), note("n8"));
     reopen();

@@ -64,7 +64,7 @@ class TableScanTest {
   }
 
   @Test
-  void scanStaysWithinBoundsAndTableInBothDirections() {
+  void scanNeverReturnsRowsOutsideItsBounds() {
     apply(1, 1, 2, 3, 5, 90, 91, 200, 254);
     store.apply(TableId.range(3, 0), 1, List.of(put(4, 4)), new byte[0]);
     store.apply(TableId.range(3, 2), 1, List.of(put(4, 4)), new byte[0]);

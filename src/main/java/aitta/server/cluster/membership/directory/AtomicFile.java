@@ -27,12 +27,18 @@ import org.slf4j.LoggerFactory;
 /**
  * A small file that is replaced atomically. After a crash, it has either the old or the new
  * content: the new content is written to a temporary file, fsynced and renamed, and then the
- * directory is fsynced.
+ * directory is fsynced. Writes are synchronized on this object.
  *
- * <p>Format 2: {@code AITTA}, a format byte, the file's name, the content's length as a varint, the
- * content, and a CRC-32C of all preceding bytes. The format byte versions the whole data directory,
- * including these files, the event journal and the tables. The embedded name detects a file that
- * was renamed by mistake. Writes are synchronized on this object.
+ * <p>In format 2, the file consists of:
+ *
+ * <ol>
+ *   <li>the ASCII text {@code AITTA};
+ *   <li>a format byte, which versions the whole data directory, including the event journal and the
+ *       RocksDB store;
+ *   <li>the file's name, which reveals a file that was renamed by mistake;
+ *   <li>the length of the content as a varint, and the content;
+ *   <li>a CRC-32C of all preceding bytes.
+ * </ol>
  */
 final class AtomicFile {
   private static final byte[] MAGIC = "AITTA".getBytes(StandardCharsets.US_ASCII);
@@ -40,7 +46,8 @@ final class AtomicFile {
   private static final Logger LOG = LoggerFactory.getLogger(AtomicFile.class);
   private static final String UNFINISHED = ".new";
   private static final Set<PosixFilePermission> OWNER =
-      PosixFilePermissions.fromString("rw-------"); // owner-only, because some files hold secrets
+      // Only the owner may access these files, because some of them hold secrets.
+      PosixFilePermissions.fromString("rw-------");
   private static final Cbor CBOR =
       new Cbor()
           .compact(
@@ -178,11 +185,11 @@ final class AtomicFile {
 
   private byte[] content(byte[] bytes) throws DataDirectoryException {
     if (bytes.length < MAGIC.length + 1 + Long.BYTES) {
-      throw new MalformedException("only " + bytes.length + " bytes");
+      throw new MalformedException("the file is truncated to " + bytes.length + " bytes");
     }
     Input in = new Input(bytes, 0, bytes.length - Long.BYTES);
     if (!new String(in.getRaw(MAGIC.length), StandardCharsets.US_ASCII).equals("AITTA")) {
-      throw new MalformedException("it does not start with Aitta's file header");
+      throw new MalformedException("the file does not start with Aitta's file header");
     }
     int format = in.getByte();
     if (format > FORMAT) {
@@ -196,9 +203,9 @@ final class AtomicFile {
     }
     byte[] checked = Arrays.copyOf(bytes, bytes.length - Long.BYTES);
     if (new Input(bytes, checked.length, Long.BYTES).getLong() != checksum(checked)) {
-      throw new MalformedException("its checksum is wrong");
+      throw new MalformedException("the file's checksum does not match its content");
     }
-    // Checked after the checksum, so that corruption is not mistaken for an old format.
+    // Check the format after the checksum, so that corruption is not mistaken for an old format.
     if (format < FORMAT) {
       throw new DataDirectoryException(
           String.format(
@@ -209,7 +216,7 @@ final class AtomicFile {
     }
     String written = in.getString();
     if (!written.equals(name)) {
-      throw new MalformedException("it was written as " + written);
+      throw new MalformedException("the file has the wrong name; it was written as " + written);
     }
     return in.getBytes();
   }

@@ -22,7 +22,7 @@ public record ConfigCompatibility(String cluster, int ranges, int replicas, Stri
 
   private static final int WIRE = 3;
 
-  /** Paths of the values in the configuration that Pekko compares when a node joins. */
+  /** The configuration paths of the settings that Pekko compares when a node joins. */
   public static final List<String> PATHS =
       List.of(
           "aitta-compat.cluster",

@@ -23,17 +23,17 @@ import org.slf4j.LoggerFactory;
  */
 public final class DataDirectory implements Closeable {
   /**
-   * The content of the claims file.
+   * The content of the file that stores the {@link DirectoryClaims}.
    *
    * @param directory the id of the data directory that wrote the file
    */
   private record KeptClaims(String directory, DirectoryClaims claims) {}
 
   /**
-   * The ranges whose Raft logs may have been lost.
+   * The ranges whose Raft logs may have lost entries on this node.
    *
-   * @param directory the id of the data directory that lost them
-   * @param loss the number of the latest loss, which the Raft tables also record
+   * @param directory the id of the data directory in which the loss occurred
+   * @param loss identifies the latest loss; each range's Raft state also stores this number
    */
   public record KeptLostLogs(String directory, Set<Integer> ranges, long loss) {}
 
@@ -86,8 +86,8 @@ public final class DataDirectory implements Closeable {
    */
   public static DataDirectory open(Path folder, NodeId node, String cluster) throws IOException {
     Path path = folder.toAbsolutePath().normalize();
-    // Reading the identity rejects an unsupported format before permissions or the lock file
-    // change.
+    // Read the identity file first, so that a directory in an unsupported format is rejected before
+    // its permissions or lock file are changed.
     new AtomicFile(path, IDENTITY).read();
     Folders.create(path);
     if (!Folders.restrictToOwner(path)) {
@@ -100,7 +100,7 @@ public final class DataDirectory implements Closeable {
         DirectoryLock.acquire(path.resolve("lock"), new DirectoryCheck(path)::inUse);
     try {
       DataDirectory directory = new DataDirectory(path, lock);
-      // Checked before reading any file that may need a newer feature level.
+      // Check the feature level before reading any file that only a newer version could decode.
       if (!directory.level().isKnown()) {
         throw new DataDirectoryException(
             "the data directory " + path + " needs " + directory.level().describeRequirement());
@@ -133,8 +133,8 @@ public final class DataDirectory implements Closeable {
       check.isComplete(List.of(ringFile, claimsFile, secretsFile, startFile));
     }
     if (!fingerprint.matches()) {
-      // Write the new id before the fingerprint, so that two directories with the same id are never
-      // both trusted.
+      // This directory is a copy, so give it a new id. Write the id before the fingerprint: in the
+      // opposite order, a crash could leave a copy that passes for the original.
       keepIdentity(
           identity.with(
               newId(),
@@ -155,7 +155,7 @@ public final class DataDirectory implements Closeable {
    * Moves all data into a subdirectory and resets this directory to the state of a new node.
    * Nothing else may use the directory during the call.
    *
-   * @return the subdirectory with the orphaned data
+   * @return the subdirectory that now holds the old data
    */
   public synchronized Path orphan(Instant now) throws IOException {
     DirectoryIdentity old = identity;
@@ -205,8 +205,8 @@ public final class DataDirectory implements Closeable {
   }
 
   /**
-   * Returns whether this directory was empty when its node entered an existing ring, and has not
-   * caught up since.
+   * Returns whether this directory was empty when its node joined an existing ring, and its
+   * replicas have not yet caught up with the other owners.
    */
   public boolean isNew() {
     return identity.trust() == DirectoryIdentity.Trust.NEW;
@@ -218,8 +218,8 @@ public final class DataDirectory implements Closeable {
   }
 
   /**
-   * Records that all replicas have caught up, so that {@link #isTrusted} is true again. It also
-   * marks the initial replicas as created: any replica that is missing from now on was lost.
+   * Records that all replicas have caught up, so that {@link #isTrusted} returns true again. This
+   * also has the effect of {@link #markRangesMade}.
    */
   public synchronized void markTrusted() throws IOException {
     keepIdentity(identity.with(identity.id(), DirectoryIdentity.Trust.OWN).withRangesMade());
@@ -247,8 +247,9 @@ public final class DataDirectory implements Closeable {
   }
 
   /**
-   * Returns the names of damaged tables that must be dropped before the next use. An empty list
-   * means all tables, and an empty optional means none.
+   * Returns the names of the corrupt RocksDB tables that must be dropped before the store is used
+   * again. An empty list means that all tables must be dropped, and an empty optional means that
+   * none must.
    */
   public Optional<List<String>> damagedTables() throws IOException {
     return damagedTablesFile.read(String[].class).map(List::of);
@@ -288,7 +289,10 @@ public final class DataDirectory implements Closeable {
     return claimsFile.read(KeptClaims.class).map(KeptClaims::claims).orElse(DirectoryClaims.NONE);
   }
 
-  /** Returns whether this directory has recorded its own claim to the node id. */
+  /**
+   * Returns whether this directory has recorded in the {@link DirectoryClaims} that it holds this
+   * node's id.
+   */
   public boolean hasClaimed() throws IOException {
     return claimsFile
         .read(KeptClaims.class)
@@ -301,8 +305,8 @@ public final class DataDirectory implements Closeable {
   }
 
   /**
-   * Returns the secrets that sign context tokens, newest first. They are always stored before the
-   * ring.
+   * Returns the secrets that sign causal context tokens, newest first. A directory that has a ring
+   * always has its secrets, because they are written first.
    */
   public List<byte[]> secrets() throws IOException {
     return secretsFile.read(byte[][].class).map(List::of).orElse(List.of());
@@ -382,9 +386,10 @@ public final class DataDirectory implements Closeable {
   }
 
   /**
-   * Returns the last seen positions of other owners' replicas, encoded by {@code
-   * aitta.server.eventual.replica}. A damaged file yields an empty result, because the replicas
-   * also store most of these positions.
+   * Returns how far each replica on the other owners had advanced its event sequence number when
+   * this node last heard from it. The bytes are encoded by {@code aitta.server.eventual.replica}. A
+   * damaged file yields an empty result, because the local replicas also store most of this
+   * information.
    */
   public Optional<byte[]> peerPositions() throws IOException {
     try {

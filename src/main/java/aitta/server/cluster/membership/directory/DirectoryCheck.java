@@ -39,8 +39,8 @@ record DirectoryCheck(Path path) {
   }
 
   /**
-   * Throws if a directory without an identity file has been used before. Aitta never deletes only
-   * the identity file, so such a directory is damaged.
+   * Throws if a directory without an identity file has been used before. Aitta never deletes the
+   * identity file while keeping the other files, so such a directory is damaged.
    *
    * @param others files that exist only in a used directory
    */

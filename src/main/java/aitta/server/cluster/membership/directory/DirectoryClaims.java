@@ -7,11 +7,12 @@ import java.util.TreeMap;
 
 /**
  * Records which data directory holds each node id in the ring. A node that lost its disk rejoins
- * with a new directory. If the old disk reappears later, it must not act as that node, because it
- * lacks the writes acknowledged in the meantime.
+ * with a new directory. If the old disk reappears later, it must not be used for that node, because
+ * it lacks the writes acknowledged in the meantime.
  *
- * <p>Each directory makes one claim, with a number higher than all known claims to that node id.
- * The highest number wins. Claims are merged, gossiped and stored together with the ring.
+ * <p>Each directory claims its node id once, with a number higher than all known claims to that id.
+ * The claim with the highest number wins. Claims are merged, gossiped and stored together with the
+ * ring.
  */
 public record DirectoryClaims(SortedMap<NodeId, Claim> byNode) {
   public static final DirectoryClaims NONE = new DirectoryClaims(new TreeMap<>());
@@ -59,8 +60,8 @@ public record DirectoryClaims(SortedMap<NodeId, Claim> byNode) {
   }
 
   /**
-   * Returns whether {@code directory} holds the node id according to these claims, but {@code
-   * newer} contains a higher claim by another directory.
+   * Returns whether {@code directory} has lost the node id: it holds the id according to these
+   * claims, but {@code newer} contains a higher-numbered claim by another directory.
    */
   public boolean isOvertakenIn(DirectoryClaims newer, NodeId node, String directory) {
     return isHeldBy(node, directory) && !join(newer).isHeldBy(node, directory);

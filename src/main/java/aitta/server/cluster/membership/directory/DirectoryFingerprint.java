@@ -9,11 +9,12 @@ import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.FileTime;
 
 /**
- * A file that contains its own inode number and creation time. A copy of the file has different
- * ones, which reveals that the data directory was copied.
+ * A file that detects whether the data directory was copied. The file contains its own inode number
+ * and creation time, which a copy of the file no longer matches.
  *
- * <p>Where Java cannot read the creation time, it reports the modification time, so that is set to
- * the same value. On file systems without inode numbers, only the times are compared.
+ * <p>On some platforms, Java reports the modification time in place of the creation time, so the
+ * modification time is set to the creation time. On file systems without inode numbers, only the
+ * times are compared.
  */
 final class DirectoryFingerprint {
   /**

@@ -5,11 +5,12 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Stores the sequence number of the last event in each table at the time when the node resumed
- * service after a data loss. The event journal is allowed to lack these events.
+ * Remembers which events are already known to be missing from the event journal, so that one data
+ * loss is reported only once. When the node resumes service after a loss, this file stores the
+ * sequence number of the last event applied to each RocksDB table.
  *
- * <p>For example, suppose that the journal lost event 9 of a table that already contains its rows.
- * Without this file, every start would report another loss until the table is written again.
+ * <p>For example, suppose that a table has applied event 9, but the journal has lost that event.
+ * Without this file, every startup would report a new loss until the table is written again.
  */
 public final class ExcusedMarks {
   private record Kept(Map<String, Long> marks) {}
@@ -30,8 +31,10 @@ public final class ExcusedMarks {
   }
 
   /**
-   * Returns the entries of {@code marks} that were not stored with {@link #keep}. If the file is
-   * damaged, all entries are returned.
+   * Returns those entries of {@code marks} that differ from the sequence numbers stored with {@link
+   * #keep}. If the file is damaged, all entries are returned.
+   *
+   * @param marks the sequence number of each table's last event, keyed by persistence id
    */
   public Map<String, Long> others(Map<String, Long> marks) throws IOException {
     Map<String, Long> others = new HashMap<>(marks);

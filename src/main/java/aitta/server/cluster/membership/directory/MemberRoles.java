@@ -12,8 +12,8 @@ import java.util.TreeSet;
  * The attributes of a node that stay constant while its actor system runs. They are encoded as
  * Pekko member roles of the form {@code name=value}, so every node that sees the member knows them.
  *
- * @param start the number of actor systems started on the node's data directory; the member with
- *     the highest number is the current one
+ * @param start the number of actor systems started on the node's data directory; if a node appears
+ *     as several members, the member with the highest number is current
  * @param ring the id of the node's ring at startup, or empty
  * @param directory the id of the node's data directory
  * @param level the number of the newest {@link aitta.core.codec.FeatureLevel} that the node

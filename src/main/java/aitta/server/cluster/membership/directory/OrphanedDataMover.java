@@ -25,9 +25,9 @@ final class OrphanedDataMover {
   private static final String BEGUN = "setting-aside";
 
   /**
-   * The names of the files to move. They also match with a suffix, as damaged and temporary files
-   * have. Peer addresses, the start counter, backups, the audit log and unknown files are not
-   * moved.
+   * The names of the files to move. A name also matches with a suffix such as {@code .damaged} or
+   * {@code .new}. Peer addresses, the restart counter, backups, the audit log and unknown files
+   * stay in place.
    */
   private static final Set<String> MOVED_NAMES =
       Set.of(
@@ -63,8 +63,8 @@ final class OrphanedDataMover {
   }
 
   /**
-   * Completes a move that a crash interrupted. Returns whether there was a move for which {@link
-   * #end} had not been called.
+   * Completes a move that a crash interrupted. Returns true if a move had begun and {@link #end}
+   * had not been called yet.
    */
   boolean resume() throws IOException {
     Optional<byte[]> name = begun.read();

@@ -11,8 +11,8 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Lists the subdirectories that hold a removed node's orphaned data, and tracks which ones have
- * been re-imported.
+ * Lists the subdirectories that hold the data from before this node was removed from its ring
+ * ("orphaned" data), and tracks which subdirectories have been re-imported into the cluster.
  */
 public final class OrphanedFolders {
   private static final String OFFERED = "offered";
@@ -74,7 +74,8 @@ public final class OrphanedFolders {
   }
 
   /**
-   * Returns the ring of the orphaned data, or empty if its node was in no ring.
+   * Returns the ring to which the node belonged when the data in {@code folder} was set aside, or
+   * empty if it had no ring.
    *
    * @throws DataDirectoryException if the file is damaged or the folder is in another format
    */

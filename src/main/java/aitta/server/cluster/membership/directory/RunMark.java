@@ -6,9 +6,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /**
- * A marker file that detects whether the machine crashed while the data directory was in use. Such
- * a crash loses writes that were acknowledged but not yet fsynced: up to the last second of writes
- * with {@code periodic} durability. A crash of only the process loses nothing.
+ * A marker file that detects whether the machine crashed while the data directory was in use. With
+ * {@code periodic} durability, a machine crash can lose the last second of writes, which were
+ * acknowledged but not yet fsynced. If only the process crashes, nothing is lost.
  *
  * <p>This class is thread-safe.
  */
@@ -38,7 +38,8 @@ public final class RunMark {
   }
 
   /**
-   * Reads how the previous process left the directory, and marks the directory as in use.
+   * Reads from the marker file whether the previous process shut down cleanly, and then records
+   * that the directory is in use.
    *
    * @param periodic whether this process acknowledges writes before they are fsynced
    */
@@ -89,8 +90,8 @@ public final class RunMark {
   }
 
   /**
-   * Clears the suspicion of lost writes. Call this once the replicas are known to have every write
-   * that their peers know of.
+   * Makes {@link #isSuspect} return false again. Call this once the local replicas are known to
+   * have every write that their peers know of.
    */
   public synchronized void clear() throws IOException {
     if (suspect) {
@@ -105,8 +106,8 @@ public final class RunMark {
   }
 
   /**
-   * Writes the marker file. A suspicion of lost writes is preserved across restarts until it is
-   * cleared.
+   * Writes the marker file. While {@link #isSuspect} is true, the file records a possible data
+   * loss, so that a restart does not forget it.
    */
   private void write(Left left) throws IOException {
     file.writeValue(suspect ? new Mark(Left.UNFORCED, "") : new Mark(left, boot));

@@ -232,9 +232,9 @@ public record JoinPlan(
   }
 
   /**
-   * Finds a live member, known to {@code peer}, that has this node's id but another data directory.
-   * That member is probed before this node takes over the id. Otherwise, a node that was started by
-   * mistake would evict the legitimate one.
+   * Finds a live member in the cluster of {@code peer} that has this node's id but a different data
+   * directory. The caller probes that member before taking over the id. Otherwise, a node that was
+   * started by mistake would evict the legitimate node.
    *
    * @param at this node's address; a member at that address is an earlier actor system of this node
    */

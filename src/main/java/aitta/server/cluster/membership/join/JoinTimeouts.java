@@ -31,8 +31,8 @@ public record JoinTimeouts(
     long splitCheckEvery) {
 
   /**
-   * Returns timeouts with which a node becomes ready within 30 seconds without any peer, even if
-   * the process starts slowly.
+   * Returns the default timeouts. They let a ring member become ready within 30 seconds even if no
+   * peer responds and the process starts slowly.
    */
   public static JoinTimeouts of(Duration joinTimeout) {
     return new JoinTimeouts(

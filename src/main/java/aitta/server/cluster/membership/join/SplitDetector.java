@@ -74,16 +74,18 @@ public final class SplitDetector {
   }
 
   /**
-   * Handles two clusters that have different rings. A node whose own seeds lead to another ring has
-   * the wrong settings or the wrong data. The node exits if its cluster is smaller or, at equal
-   * size, has the younger ring. It keeps running if a majority of its ring is present, because a
-   * seed's old address may have been reassigned to another cluster.
+   * Handles a probe response from a cluster that has a different ring. If the responder is one of
+   * this node's seeds, this node probably has the wrong settings or data directory. This node then
+   * exits if its cluster is the smaller one or, at equal size, has the younger ring. However, the
+   * node keeps running if a majority of its ring is reachable, because the seed's address may have
+   * been reassigned to another cluster.
    */
   private Finding foreignRing(
       NodeStatus here, NodeStatus there, SplitMergeRule.Side ours, SplitMergeRule.Side theirs) {
     int size = Integer.compare(ours.nodes().size(), theirs.nodes().size());
     boolean weaker = size < 0 || size == 0 && here.ring().compareTo(there.ring()) > 0;
-    // A ring that never had another member may have been created by mistake.
+    // A ring that has only ever had one member may have been created by mistake, so its majority
+    // does not keep the node running.
     boolean hadOthers = here.ringMembers().size() > 1 || !here.removed().isEmpty();
     boolean serves = hadOthers && 2 * ours.nodes().size() > here.ringMembers().size();
     return new Foreign(

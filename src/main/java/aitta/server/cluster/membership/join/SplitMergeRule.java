@@ -38,9 +38,10 @@ public final class SplitMergeRule {
   }
 
   /**
-   * Returns whether the cluster {@code here} must dissolve and join {@code there}. A side without a
-   * ring loses to a side with one. Otherwise the smaller side loses, and then the side whose first
-   * differing node id is higher. If the sides are equal, neither loses.
+   * Returns whether the cluster {@code here} must dissolve and join {@code there}. A cluster
+   * without a ring loses to a cluster with a ring. Otherwise the smaller cluster loses. At equal
+   * size, the sorted node ids are compared, and the cluster with the higher id at the first
+   * difference loses. If the ids are equal, neither loses.
    */
   public static boolean loses(Side here, Side there) {
     if (here.hasRing() != there.hasRing()) {

@@ -12,8 +12,8 @@ import org.apache.pekko.actor.typed.ActorSystem;
  */
 public final class Addresses {
   /**
-   * The name of every actor system. Clusters are distinguished by {@link ConfigCompatibility}
-   * instead.
+   * The actor system name, which is the same in all clusters. The cluster name in {@link
+   * ConfigCompatibility} keeps different clusters apart.
    */
   public static final String SYSTEM = "aitta";
 

@@ -40,7 +40,7 @@ public record ClusterView(
    * @throws IllegalStateException if the node has no ring yet
    */
   public Ring knownRing() {
-    return ring.orElseThrow(() -> new IllegalStateException("no ring yet"));
+    return ring.orElseThrow(() -> new IllegalStateException("this node has not joined a ring yet"));
   }
 
   /**

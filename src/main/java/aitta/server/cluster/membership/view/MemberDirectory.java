@@ -28,8 +28,8 @@ public record MemberDirectory(
       Comparator.comparingLong(member -> member.roles().start());
 
   /**
-   * Decides which member keeps a contested node id. It prefers reachable members, then older ones;
-   * the directory id breaks ties.
+   * Orders members that have the same node id, so that the greatest keeps the id. Reachable members
+   * are preferred, then older members; the data directory id breaks ties.
    */
   private static final Comparator<ObservedMember> RIGHT_TO_THE_ID =
       Comparator.comparing(ObservedMember::reachable)
@@ -71,8 +71,10 @@ public record MemberDirectory(
   }
 
   /**
-   * Returns the members of this cluster that must be dead, because another cluster contains a newer
-   * incarnation on the same data directory.
+   * Returns the members of this cluster that must be dead, because another cluster reports a more
+   * recently started member with the same node id and data directory.
+   *
+   * @param elsewhere the status of a node in the other cluster
    */
   public List<ObservedMember> provenOver(NodeStatus elsewhere) {
     return current.values().stream()

@@ -69,7 +69,7 @@ public record NodeStatus(
     return !ring.isEmpty();
   }
 
-  /** Whether {@code other} sees this actor system as a member of its cluster. */
+  /** Returns whether {@code other} sees this node's actor system as a member of its cluster. */
   public boolean isMemberOf(NodeStatus other) {
     return other.members.stream().anyMatch(member -> member.isSameSystem(at, uid));
   }

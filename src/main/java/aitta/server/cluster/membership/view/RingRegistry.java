@@ -17,7 +17,10 @@ public final class RingRegistry extends AbstractReplicatedData<RingRegistry>
     implements ReplicatedDataSerialization {
   private static final long serialVersionUID = 1L;
 
-  /** The maximum number of rings in the registry. Only a bug can produce more in one cluster. */
+  /**
+   * The maximum number of rings in the registry. A cluster normally has one ring, so only a bug can
+   * exceed this limit.
+   */
   private static final int MAX_RINGS = 16;
 
   public static final RingRegistry EMPTY = new RingRegistry(Map.of());

@@ -31,8 +31,9 @@ public record RingState(Ring ring, DirectoryClaims claims, FeatureLevel level) {
   }
 
   /**
-   * Merges two states of the same ring. A ring with the same id but a different number of ranges or
-   * replicas is ignored; the compatibility check prevents such nodes from joining.
+   * Merges two states of the same ring. If {@code other} has a different ring id, number of ranges
+   * or number of replicas, it is ignored. Nodes with such settings are rejected when they try to
+   * join.
    */
   public RingState join(RingState other) {
     return ring.isSameRing(other.ring)

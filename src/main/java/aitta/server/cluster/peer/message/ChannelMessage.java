@@ -20,23 +20,25 @@ public final class ChannelMessage {
   }
 
   /**
-   * Announces which published messages the sender wants to receive from now on. The response is an
+   * Announces which pub/sub messages the sender wants to receive from now on. The response is an
    * empty {@link Delivered}.
    *
-   * @param start the number of actor systems started on the sender's data directory
-   * @param version orders the announcements within one start; the highest is current
+   * @param start the sender's restart counter
+   * @param version orders the announcements that have the same {@code start}; the highest is
+   *     current
    * @param slots a bit set of the hash slots in which the sender has subscribed channels
    */
   public record AnnounceSubscriptions(long id, long start, long version, long[] slots)
       implements PubSubRequest {}
 
   /**
-   * Asks which channels or patterns have subscribers on the receiving node.
+   * Asks which channels or patterns have subscribers on the receiving node. In the strings, each
+   * character represents one byte.
    *
-   * @param kind the kind of subscription, as the pub/sub service numbers it
-   * @param names the names to count, one character per byte; empty to count all that match {@code
-   *     pattern}
-   * @param pattern a Redis glob pattern, one character per byte
+   * @param kind the pub/sub service's code for the kind of subscription
+   * @param names the channels or patterns to count; if empty, all that match {@code pattern} are
+   *     counted
+   * @param pattern a Redis glob pattern
    */
   public record CountSubscribers(
       long id, String bucket, int kind, List<String> names, String pattern)

@@ -4,7 +4,10 @@ package aitta.server.cluster.peer.message;
 public final class FeedMessage {
   private FeedMessage() {}
 
-  /** A change feed request that concerns all replicas of the receiving node. */
+  /**
+   * A change feed request that is addressed to a node as a whole, rather than to the replica of one
+   * range.
+   */
   public sealed interface FeedWatchRequest extends PeerMessage.PeerRequest {}
 
   /**

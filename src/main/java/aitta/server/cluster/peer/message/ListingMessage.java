@@ -10,14 +10,15 @@ public final class ListingMessage {
   private ListingMessage() {}
 
   /**
-   * Requests the entries of several ranges, merged in byte order.
+   * Requests the listing entries of several ranges, merged in byte order. In {@code from} and
+   * {@code to}, each character represents one byte of a row key.
    *
-   * @param from the first row, inclusive; one character per byte
-   * @param to the last row, exclusive; one character per byte; empty for no upper bound
+   * @param from the lower bound, inclusive
+   * @param to the upper bound, exclusive; empty for no upper bound
    * @param limit the maximum number of entries in the response
    * @param maxBytes the approximate size limit of the response; one entry is always allowed
-   * @param ledOnly whether the receiver lists only the ranges for which it is the Raft leader,
-   *     including all previously acknowledged writes
+   * @param ledOnly if true, the receiver lists only the ranges for which it is the Raft leader, and
+   *     the result includes all writes acknowledged before the request
    */
   public record ListRows(
       long id,
@@ -62,8 +63,9 @@ public final class ListingMessage {
     }
 
     /**
-     * Returns a copy in which {@code more} is added to the missing ranges and {@code unused}
-     * replaces {@code withoutLog}.
+     * Returns a copy of this response that also reports the ranges in {@code more} as missing.
+     *
+     * @param unused the new value of {@code withoutLog}
      */
     public Rows without(List<Integer> more, List<Integer> unused) {
       List<Integer> all = new ArrayList<>(missing);

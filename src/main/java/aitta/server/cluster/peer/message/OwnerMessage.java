@@ -73,8 +73,9 @@ public final class OwnerMessage {
   }
 
   /**
-   * Asks a future owner to copy the range into a pending replica. The receiver responds immediately
-   * with {@link FillStatus}, and the sender repeats the request until the copy is complete.
+   * Asks a future owner to copy a range's data before it takes over the range. The receiver
+   * responds immediately with {@link FillStatus}, and the sender repeats the request until the copy
+   * is complete.
    *
    * @param replicaSet the current replica set, which does not include the future owner
    * @param giver the owner that is being replaced, or the sender if the replica set grows
@@ -91,8 +92,8 @@ public final class OwnerMessage {
   /**
    * The response to {@link Fill}.
    *
-   * @param filled whether the pending replica has all data that the owners had when it contacted
-   *     them
+   * @param filled whether the future owner has copied all data that the current owners had when it
+   *     last synchronized with them
    */
   public record FillStatus(long id, boolean filled) implements PeerMessage.PeerResponse {}
 

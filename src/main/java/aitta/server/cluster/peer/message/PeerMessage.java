@@ -142,8 +142,8 @@ public sealed interface PeerMessage {
   /**
    * Asks an owner to merge these siblings into its replica.
    *
-   * @param incarnation the incarnation of the sender's own replica of the range; 0 if the sender
-   *     has no replica or does not report it
+   * @param incarnation the random id of the sender's own replica of the range (see {@link
+   *     ReplicaStatus}); 0 if the sender has no replica or does not report it
    * @param seqNr the sequence number of the last durable event of the sender's replica
    */
   record Store(long id, Key key, Siblings siblings, long incarnation, long seqNr, int epoch)
@@ -173,13 +173,13 @@ public sealed interface PeerMessage {
   }
 
   /**
-   * Asks an owner to coordinate a write that a client sent to a non-owner. The write's timeout is
-   * the client's remaining time.
+   * Asks an owner to coordinate a write that a client sent to a node that does not own the key. The
+   * write's timeout is the client's remaining time.
    *
-   * @param extraWaitMillis how much longer the sender waits after it learns that the write is in
-   *     progress, before it tries another owner
-   * @param replaced the versions that previously contacted owners may have created for the same
-   *     write
+   * @param extraWaitMillis how long the sender keeps waiting after an {@link InProgress} response,
+   *     before it tries another owner
+   * @param replaced the versions that owners may have created in earlier attempts of this write;
+   *     this attempt replaces them
    */
   record Forward(long id, Request.Write write, int extraWaitMillis, ClientContext replaced)
       implements PeerRequest {}
@@ -225,11 +225,12 @@ public sealed interface PeerMessage {
   /**
    * Confirms that the siblings are on disk.
    *
-   * @param newestTimestamp the timestamp of the newest version in the replica, for buckets with the
-   *     conflict policy {@code latest}; otherwise 0
+   * @param newestTimestamp the timestamp of the key's newest version, for buckets with the conflict
+   *     policy {@code latest}; otherwise 0
    * @param caughtUp whether the replica had caught up; if not, it may lack a newer version
    * @param concurrent whether the replica now has several versions of the key
-   * @param incarnation the replica's incarnation; 0 in responses from hint stores
+   * @param incarnation the random id of the replica (see {@link ReplicaStatus}); 0 in responses
+   *     from hint stores
    * @param seqNr the sequence number of the event that made the write durable, or of a later event
    */
   record Stored(
@@ -263,9 +264,10 @@ public sealed interface PeerMessage {
   record InProgress(long id, long proceedId, ClientContext made) implements PeerResponse {}
 
   /**
-   * Allows an owner to execute a forwarded write: the client is still waiting, and the write has
-   * not been sent to another owner. The owner requests this confirmation once it knows which
-   * versions the write replaces.
+   * Tells an owner to execute a forwarded write. The forwarding node confirms with this message
+   * that the client is still waiting and that the write has not been sent to another owner. The
+   * owner asks for the confirmation with {@link InProgress}, after determining which versions the
+   * write replaces.
    */
   record Proceed(long id) implements PeerResponse {}
 
@@ -306,7 +308,7 @@ public sealed interface PeerMessage {
   record ObjectsPage(long id, byte[] part) implements PeerResponse {}
 
   /**
-   * Reports that the receiver is not the leader and did not execute the request.
+   * Reports that the responding node is not the Raft leader and did not execute the request.
    *
    * @param leader the current leader, or an empty list if it is unknown
    */
@@ -322,7 +324,7 @@ public sealed interface PeerMessage {
   enum Reason {
     /** The node has no replica of the range. */
     NOT_OWNER,
-    /** The replica is still recovering its state after a start. */
+    /** The replica is starting and has not yet recovered its state. */
     STARTING,
     /** Too many writes are waiting for the disk. */
     OVERLOADED,
@@ -334,7 +336,9 @@ public sealed interface PeerMessage {
     LATE,
     /** The request needs a replica that has caught up, and this replica has not. */
     NOT_CAUGHT_UP,
-    /** The two replicas have applied different numbers of tombstone collections. */
+    /**
+     * The two replicas have applied different numbers of rounds of tombstone garbage collection.
+     */
     OTHER_COLLECTIONS,
     /** The next replica set of the range is being decided. The sender should retry shortly. */
     SEALED,
@@ -351,11 +355,14 @@ public sealed interface PeerMessage {
      */
     NOT_UNDERSTOOD,
     /**
-     * A change feed reader has missed deletes whose tombstones were collected, so it must restart
-     * from scratch.
+     * A change feed consumer has missed deletes whose tombstones have been garbage collected, so it
+     * must restart from scratch.
      */
     FORGOTTEN,
-    /** A feed's position is from a history that was rolled back. No other owner may continue it. */
+    /**
+     * The change feed cursor refers to changes that have since been rolled back. The consumer must
+     * not resume from this cursor on another owner either.
+     */
     ROLLED_BACK
   }
 }

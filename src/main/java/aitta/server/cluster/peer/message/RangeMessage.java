@@ -9,8 +9,8 @@ import java.util.List;
 
 /**
  * Messages between nodes about whole ranges: comparing and repairing replicas, tombstone garbage
- * collection, and verifying a replica after a restart. Dynamo, SOSP 2007, section 4.7. Arrays in
- * messages must not be modified.
+ * collection, and checking that a restarted replica has lost no writes. Dynamo, SOSP 2007, section
+ * 4.7. Arrays in messages must not be modified.
  */
 public final class RangeMessage {
   /**
@@ -43,10 +43,10 @@ public final class RangeMessage {
   /**
    * Compares two replicas of a range by their Merkle tree roots. The response is {@link Compared}.
    *
-   * @param at the change feed position just after the sender's latest change; {@link
+   * @param at the sender's change feed position just after its latest change; {@link
    *     FeedPosition#BEGINNING} if the sender does not report it
-   * @param had a position of the receiver's replica: at {@code at}, the sender has all changes that
-   *     the receiver had at this position
+   * @param had a change feed position of the receiver. The sender's state at {@code at} includes
+   *     all of the receiver's changes up to {@code had}.
    */
   public record Compare(
       long id, int range, ReplicaStatus mine, long root, FeedPosition at, FeedPosition had)
@@ -61,7 +61,7 @@ public final class RangeMessage {
    *
    * @param keys the number of keys in the range
    * @param branches the hashes of the Merkle tree's branches; empty if the roots are equal
-   * @param at the change feed position just after the last change that the tree includes
+   * @param at the change feed position just after the last change that the Merkle tree includes
    */
   public record Compared(long id, ReplicaStatus theirs, long keys, long[] branches, FeedPosition at)
       implements PeerMessage.PeerResponse {}
@@ -136,7 +136,7 @@ public final class RangeMessage {
     }
   }
 
-  /** Requests the last tombstone garbage collection that the replica has applied. */
+  /** Requests the last round of tombstone garbage collection that the replica has applied. */
   public record FetchCollection(long id, int range) implements RangeMaintenanceRequest {}
 
   /**
@@ -148,7 +148,9 @@ public final class RangeMessage {
   /**
    * The response to {@link FetchCollection}.
    *
-   * @param number the sequence number of the tombstone collection, or 0 if there has been none
+   * @param number the sequence number of the last round of tombstone garbage collection, or 0 if
+   *     there has been none
+   * @param keys the keys that this round deleted
    */
   public record LastCollection(long id, long number, long proposal, List<DeadKey> keys)
       implements PeerMessage.PeerResponse {
@@ -158,10 +160,12 @@ public final class RangeMessage {
   }
 
   /**
-   * Asks a replica which of these keys may be garbage collected. It approves a key if its own
-   * digest matches and all versions are deleted or expired by its own clock.
+   * Asks a replica which of these keys may be garbage collected. The replica approves a key if its
+   * digest of the key equals the digest in the request, and all versions are deleted or have
+   * expired by the replica's clock.
    *
-   * @param number the sequence number of the proposed collection, one more than the last
+   * @param number the sequence number of the proposed garbage collection round, one more than the
+   *     last
    * @param proposal the random id of the proposal
    */
   public record ApproveCollection(
@@ -193,13 +197,14 @@ public final class RangeMessage {
   /**
    * Identifies the state from which a replica restarted.
    *
+   * @param incarnation the random id of the replica; see {@link ReplicaStatus}
    * @param seqNr the sequence number of the replica's last event at startup
    */
   public record RangeIncarnation(int range, long incarnation, long seqNr) {}
 
   /**
-   * Asks whether the receiver has ever seen the sender's replicas at a later sequence number, which
-   * would mean that they lost events.
+   * Checks after a restart whether the sender's replicas have lost events. A replica has lost
+   * events if the receiver has ever seen it at a higher sequence number than it has now.
    */
   public record Confirm(long id, List<RangeIncarnation> incarnations)
       implements RangeMaintenanceRequest {
@@ -214,17 +219,17 @@ public final class RangeMessage {
   }
 
   /**
-   * The response to {@link Confirm}. The responder knows nothing about ranges that are in neither
-   * array.
+   * The response to {@link Confirm}. If a range is in neither array, the responding node has no
+   * information about it.
    *
-   * @param confirmed the ranges whose replicas were never seen at a later sequence number
-   * @param denied the ranges whose replicas were seen at a later sequence number and have therefore
-   *     lost events
+   * @param confirmed the ranges whose replicas were never seen at a higher sequence number
+   * @param denied the ranges whose replicas were seen at a higher sequence number and have
+   *     therefore lost events
    */
   public record Confirmed(long id, int[] confirmed, int[] denied)
       implements PeerMessage.PeerResponse {}
 
-  /** Asks the receiver for which of these keys it holds any hint. */
+  /** Asks the receiver to report which of these keys have hints in its hint store. */
   public record FindHints(long id, int range, List<Key> keys) implements RangeMaintenanceRequest {
     public FindHints {
       keys = List.copyOf(keys);
@@ -241,7 +246,10 @@ public final class RangeMessage {
   /** Asks the receiver to run anti-entropy with the other owners of the range now. */
   public record StartRepair(long id, int range) implements RangeMaintenanceRequest {}
 
-  /** Asks the first owner of a range to collect its tombstones now. There is no response. */
+  /**
+   * Asks the first owner in a range's replica set to garbage collect the range's tombstones now.
+   * There is no response.
+   */
   public record StartCollection(long id, int range) implements RangeMaintenanceRequest {}
 
   public record Started(long id) implements PeerMessage.PeerResponse {}
@@ -300,16 +308,16 @@ public final class RangeMessage {
   public static final int MAX_CHANGES_BYTES = 512 * 1024;
 
   /**
-   * Requests the changes of a bucket after a change feed position from an owner. Only the leader
-   * serves a strong bucket.
+   * Asks an owner for the changes of a bucket after a change feed position. For a strongly
+   * consistent bucket, only the Raft leader serves this request.
    *
-   * <p>{@link PeerMessage.Reason#NOT_CAUGHT_UP} means that the reader must try another owner.
-   * {@link PeerMessage.Reason#FORGOTTEN} means that the reader may have missed changes that this
-   * owner no longer has, although another owner may still be able to resume. {@link
-   * PeerMessage.Reason#ROLLED_BACK} is final.
+   * <p>If the owner refuses with {@link PeerMessage.Reason#NOT_CAUGHT_UP}, the requester must try
+   * another owner. {@link PeerMessage.Reason#FORGOTTEN} means that this owner no longer has some of
+   * the requested changes, although another owner may. After {@link
+   * PeerMessage.Reason#ROLLED_BACK}, no owner can resume the feed.
    *
    * @param epoch the replica set epoch, as in {@link PeerMessage.ReplicaRequest}
-   * @param strong whether the bucket is strong
+   * @param strong whether the bucket is strongly consistent
    * @param prefix selects the keys with this prefix; empty for all keys
    * @param after a position that any owner returned, or a constant of {@link FeedPosition}
    * @param max the maximum number of changes in the response
@@ -332,8 +340,9 @@ public final class RangeMessage {
   /**
    * The current state of a key that has changed.
    *
-   * @param entry the key as a listing with metadata shows it. A deleted key has neither versions
-   *     nor a kind, and an object with fields has only its kind.
+   * @param entry the key with its metadata, in the format of a key listing. For a deleted key, the
+   *     entry has no versions and its kind is null. For an object with fields, such as a map or
+   *     set, it has a kind but no versions.
    */
   public record Changed(Key key, ListEntry entry) {
     public boolean isDeleted() {

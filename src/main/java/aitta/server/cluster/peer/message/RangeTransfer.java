@@ -5,9 +5,9 @@ import com.fasterxml.jackson.annotation.JsonSetter;
 import com.fasterxml.jackson.annotation.Nulls;
 
 /**
- * The progress of a range transfer to the reporting node.
+ * The progress of a range that is being copied to the node that sends the {@link NodeReport}.
  *
- * @param from the sending node, or null if several owners send parts
+ * @param from the source node, or null if the data comes from several owners
  * @param etaSeconds the estimated time remaining, or -1 if unknown
  */
 public record RangeTransfer(

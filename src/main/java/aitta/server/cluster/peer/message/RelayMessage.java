@@ -18,7 +18,8 @@ public sealed interface RelayMessage extends PeerMessage.PeerRequest {
   record Probe(long id, NodeId origin, NodeId target, long sentNanos) implements RelayMessage {}
 
   /**
-   * Response of {@code origin} to a probe from {@code target}.
+   * The response to a {@link Probe}. It travels from {@code origin}, the probed node, back to
+   * {@code target}, which sent the probe.
    *
    * @param sentNanos copied from the probe
    */

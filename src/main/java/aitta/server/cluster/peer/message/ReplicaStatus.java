@@ -5,14 +5,16 @@ import aitta.core.ring.AcceptorState;
 /**
  * The status that a replica reports to the other owners of its range.
  *
- * @param incarnation a random id, chosen when the replica is created or has lost events; 0 while
- *     the replica is unverified, so that no peer records its position
+ * @param incarnation a random id, chosen when the replica is created and again whenever it has lost
+ *     events. It is 0 while a restarted replica is still checking for lost events, so that no peer
+ *     records its sequence number.
  * @param seqNr the sequence number of the replica's last durable event
- * @param collections the number of the last tombstone collection that the replica has applied
+ * @param collections the number of the last round of tombstone garbage collection that the replica
+ *     has applied
  * @param caughtUp whether the replica counts towards strict reads
  * @param epoch the newest replica set epoch that the replica knows, or 0
- * @param acceptorState the replica's Paxos state for the next replica set; other owners adopt it,
- *     so that a lost replica can recover it
+ * @param acceptorState the replica's Paxos state for the next replica set. The other owners copy
+ *     this state, so that it can be recovered if the replica is lost.
  */
 public record ReplicaStatus(
     long incarnation,

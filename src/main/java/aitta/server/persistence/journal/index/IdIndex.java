@@ -6,12 +6,13 @@ import java.util.List;
 
 /**
  * The in-memory index of one persistence id: where its records are stored, and up to which sequence
- * number its events are deleted. Committed state is guarded by this object's monitor; only the
- * writer thread accesses staged state.
+ * number its events are deleted. Committed state is guarded by this object's monitor. Only the
+ * writer thread accesses the staged state, which also covers records that are not yet committed.
  */
 public final class IdIndex {
   /**
-   * The high-water marks of a persistence id, which are repeated at the start of every segment.
+   * The two sequence numbers that the journal keeps for each persistence id. They are repeated at
+   * the start of every segment.
    *
    * @param highest the highest sequence number ever written
    * @param deletedTo the sequence number up to which events are deleted, inclusive
@@ -70,8 +71,8 @@ public final class IdIndex {
   }
 
   /**
-   * Raises the highest and the deleted sequence number to the values that recovery has read from
-   * disk.
+   * Raises this id's highest sequence number, and the sequence number up to which its events are
+   * deleted, to the values that recovery has read from disk.
    */
   synchronized void advanceTo(Marks marks, Released released) {
     highest = Math.max(highest, marks.highest());

@@ -4,8 +4,9 @@ import java.util.Map;
 import org.apache.pekko.actor.setup.Setup;
 
 /**
- * The sequence numbers that the journal must have reached, according to the tables on disk. A
- * journal that falls short has lost its newest segments, which it cannot detect by itself.
+ * The sequence numbers that the event journal must have reached, because the RocksDB tables have
+ * already applied those events. If the journal's numbers are lower, it has lost its newest
+ * segments. The journal cannot detect that loss by itself.
  *
  * @param atLeast the last sequence number applied to each table, by persistence id
  */

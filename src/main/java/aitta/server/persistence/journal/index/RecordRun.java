@@ -3,11 +3,12 @@ package aitta.server.persistence.journal.index;
 import java.util.Arrays;
 
 /**
- * The positions of one persistence id's records within one segment, ordered by sequence number.
- * Each record takes three ints.
+ * The file offsets of one persistence id's records within one segment, ordered by sequence number.
+ * Each record takes three ints: its relative sequence number, its offset and its length.
  *
- * <p>A run is guarded by the lock of its {@link IdIndex}. A {@link View} needs no lock, because new
- * entries are only appended after the ones that it covers, and the array is copied when it grows.
+ * <p>This object is guarded by the lock of its {@link IdIndex}. A {@link View} needs no lock,
+ * because the entries that it covers are never modified: new entries are appended, and the array is
+ * copied when it grows.
  */
 final class RecordRun {
   private static final int INTS = 3;
@@ -23,7 +24,7 @@ final class RecordRun {
     this.baseSeqNr = baseSeqNr;
   }
 
-  /** Consecutive records of a run, at index {@code from} to {@code to - 1}. */
+  /** An immutable view of the consecutive records at indexes {@code from} to {@code to - 1}. */
   record View(long generation, long baseSeqNr, int[] entries, int from, int to) {
     long lastSeqNr(int index) {
       return baseSeqNr + entries[index * INTS];
@@ -69,7 +70,10 @@ final class RecordRun {
     return baseSeqNr + entries[(to - 1) * INTS];
   }
 
-  /** Removes the records whose last event is at most {@code seqNr}; returns their number. */
+  /**
+   * Removes the records whose last sequence number is at most {@code seqNr}, and returns how many
+   * were removed.
+   */
   int dropUpTo(long seqNr) {
     int first = firstAfter(seqNr);
     int dropped = first - from;

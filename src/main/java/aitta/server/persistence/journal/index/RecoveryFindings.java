@@ -35,8 +35,9 @@ final class RecoveryFindings implements SegmentScan.Visitor {
   void enter(Path file, long generation) {
     this.file = file;
     this.generation = generation;
-    // Each segment repeats the highest sequence number of every id, so losses in earlier segments
-    // are detectable.
+    // Each segment starts with the highest sequence number of every persistence id. Events lost
+    // from earlier segments therefore show up as gaps, and only the newest segment can lose events
+    // unnoticed.
     endIsLost = false;
   }
 

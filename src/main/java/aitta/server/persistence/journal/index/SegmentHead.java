@@ -10,9 +10,10 @@ import java.util.List;
 import java.util.function.BiConsumer;
 
 /**
- * Encodes the head of a segment: the initial records that list the older segments in use and, for
- * every persistence id, the highest and the deleted sequence number. Because each segment repeats
- * this information, older segments can be deleted in any order.
+ * Encodes the head of a segment, which consists of its initial records. These list the older
+ * segments in use and, for every persistence id, the highest sequence number and the sequence
+ * number up to which events are deleted. Because each segment repeats this information, older
+ * segments can be deleted in any order.
  */
 public final class SegmentHead {
   /** The maximum body size of one {@link RecordType#MARKS} record. */
@@ -24,7 +25,8 @@ public final class SegmentHead {
   private SegmentHead() {}
 
   /**
-   * Encodes the body of a {@link RecordType#SEGMENTS} record: {@code (long generation, int end)*}.
+   * Encodes the body of a {@link RecordType#SEGMENTS} record. For each segment, the body contains
+   * the segment number (8 bytes) and the end offset (4 bytes).
    */
   public static byte[] segments(List<Segments.Extent> extents) {
     ByteBuffer body = ByteBuffer.allocate(extents.size() * EXTENT_BYTES);
@@ -41,7 +43,10 @@ public final class SegmentHead {
     return extents;
   }
 
-  /** Encodes the body of a {@link RecordType#DROPPED} record: {@code (long generation)*}. */
+  /**
+   * Encodes the body of a {@link RecordType#DROPPED} record, which is a sequence of 8-byte segment
+   * numbers.
+   */
   public static byte[] dropped(List<Long> generations) {
     ByteBuffer body = ByteBuffer.allocate(generations.size() * Long.BYTES);
     generations.forEach(body::putLong);
@@ -58,8 +63,9 @@ public final class SegmentHead {
   }
 
   /**
-   * Encodes the sequence numbers of all ids as bodies of {@link RecordType#MARKS} records. Each
-   * body is {@code (short length, id, long highest, long deletedTo)*}.
+   * Encodes the sequence numbers of all persistence ids as bodies of {@link RecordType#MARKS}
+   * records. Each entry consists of the id's length (2 bytes), the id in UTF-8, the highest
+   * sequence number (8 bytes), and the sequence number up to which events are deleted (8 bytes).
    */
   public static List<byte[]> marks(Collection<IdIndex> ids) {
     List<byte[]> bodies = new ArrayList<>();

@@ -39,8 +39,8 @@ public final class DirectoryLock implements Closeable {
         String holder = Files.readString(file).strip();
         throw refusal.apply(holder.isEmpty() ? "another process" : holder);
       }
-      // The text has a fixed length, so it can overwrite the previous holder's text even on a full
-      // disk.
+      // Pad the process id to a fixed length. It then overwrites the previous holder's id without
+      // growing the file, which works even on a full disk.
       String me = "process %-20d".formatted(ProcessHandle.current().pid());
       channel.write(ByteBuffer.wrap(me.getBytes(StandardCharsets.US_ASCII)), 0);
       isMine = true;

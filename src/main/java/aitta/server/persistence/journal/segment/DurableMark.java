@@ -5,14 +5,13 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 
 /**
- * A field after the segment header that stores the offset up to which the segment was fsynced. It
- * is written when the journal is idle or closed, so that recovery can distinguish corruption of the
- * last group commit from a torn write. While the journal is busy, each record carries this offset
- * instead.
+ * A field after the segment header that stores the offset up to which the segment was fsynced.
+ * Recovery uses this offset to distinguish corruption of the last group commit from a torn write.
+ * The field is written only when the journal is idle or closed; while the journal is busy, each
+ * record's header carries the offset instead.
  *
- * <pre>
- * 64 int offset, 68 int CRC32C of salt and offset
- * </pre>
+ * <p>The field starts at byte 64 of the file. It consists of the offset (4 bytes) and a CRC32C of
+ * the segment's salt and that offset (4 bytes).
  */
 final class DurableMark {
   private static final int AT = SegmentHeader.BYTES;
@@ -20,14 +19,20 @@ final class DurableMark {
 
   private DurableMark() {}
 
-  /** Writes the mark without forcing it to disk. */
+  /**
+   * Stores {@code durable}, the offset up to which the segment has been fsynced. This write is not
+   * itself fsynced.
+   */
   static void write(Disk.Handle file, long salt, int durable) throws IOException {
     ByteBuffer bytes = ByteBuffer.allocate(BYTES);
     bytes.putInt(durable).putInt(crc(salt, durable));
     file.write(bytes.flip(), AT);
   }
 
-  /** Returns the stored durable offset, or 0 if its checksum does not match this salt. */
+  /**
+   * Returns the stored offset up to which the segment was fsynced. Returns 0 if the checksum is
+   * wrong, for example because the file was last used for a segment with another salt.
+   */
   static int read(Disk.Handle file, long salt) throws IOException {
     ByteBuffer bytes = ByteBuffer.allocate(BYTES);
     int durable = file.read(bytes, AT) < BYTES ? 0 : bytes.getInt(0);

@@ -34,8 +34,8 @@ public record JournalFiles(Path dir) {
   }
 
   /**
-   * Returns the generations (ascending segment numbers) of the existing segment files, oldest
-   * first.
+   * Returns the numbers ("generations") of the existing segment files in ascending order, which is
+   * oldest first.
    */
   public List<Long> generations() throws IOException {
     return numbers(SEGMENT);

@@ -79,8 +79,8 @@ public record JournalPluginSettings(
   }
 
   /**
-   * Returns the maximum size of the per-id sequence numbers at the start of a segment. A journal
-   * with more persistence ids needs larger segments.
+   * Returns the maximum number of bytes that a new segment may use to list the sequence numbers of
+   * all persistence ids. A journal with more persistence ids needs larger segments.
    */
   public int maxHeadBytes() {
     return segmentBytes / 4;

@@ -4,23 +4,32 @@ import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 
 /**
- * Encodes and decodes the record headers of one segment.
+ * Encodes and decodes the record headers of one segment. Not thread-safe.
  *
  * <p>Segment files are reused without being wiped, so a header's checksum also covers the segment's
- * salt and the record's offset. Stale bytes, or a record embedded in a client's value, are
- * therefore never mistaken for a record.
+ * random salt and the record's file offset. Stale bytes, or a record embedded in a client's value,
+ * are therefore never mistaken for a record.
+ *
+ * <p>A record has the following layout. {@link RecordHeader} explains the fields.
  *
  * <pre>
- *  0 int   CRC32C of salt, offset and bytes 4 to the end of the id
- *  4 byte  format, 5 byte type, 6 short length of the id
- *  8 int   length of the body       12 int  CRC32C of the body
- * 16 int   durableBefore            20 int  events
- * 24 long  firstSeqNr               32 long lastSeqNr
- * 40 long  previousSeqNr            48 long deletedTo
- * 56 id in UTF-8, body, zeros up to the next multiple of 8
+ * offset  type   field
+ *      0  int    CRC32C of the salt, the record's file offset and the rest of the header
+ *      4  byte   format version
+ *      5  byte   record type
+ *      6  short  length of the persistence id
+ *      8  int    length of the body
+ *     12  int    CRC32C of the body
+ *     16  int    durableBefore
+ *     20  int    number of events
+ *     24  long   firstSeqNr
+ *     32  long   lastSeqNr
+ *     40  long   previousSeqNr
+ *     48  long   deletedTo
+ *     56  bytes  persistence id in UTF-8, which ends the header
  * </pre>
  *
- * <p>Not thread-safe.
+ * <p>The body follows, padded with zeros so that the record's length is a multiple of 8.
  */
 public final class RecordCodec {
   static final byte FORMAT = 1;

@@ -11,8 +11,9 @@ public enum RecordType {
    */
   SEGMENTS(3),
   /**
-   * Lists the highest and the deleted sequence number of persistence ids. Each segment starts with
-   * enough of these records to cover all ids.
+   * Lists, for each of several persistence ids, the highest sequence number and the sequence number
+   * up to which events are deleted. Each segment starts with enough of these records to cover all
+   * ids.
    */
   MARKS(4),
   /**
@@ -39,7 +40,7 @@ public enum RecordType {
     return code;
   }
 
-  /** Type with this code, or null if there is none. */
+  /** Returns the type with this code, or null if there is none. */
   static RecordType of(byte code) {
     return code > 0 && code < BY_CODE.length ? BY_CODE[code] : null;
   }

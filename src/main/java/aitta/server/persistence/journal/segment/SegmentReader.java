@@ -8,7 +8,8 @@ import java.util.Optional;
 
 /**
  * Reads individual records from one segment during a replay. Each replay opens its own reader,
- * because interrupting a thread closes its file channel, and that must not affect other replays.
+ * because interrupting a thread closes the file channel that the thread is reading, which would
+ * break other replays on the same channel.
  */
 public final class SegmentReader implements AutoCloseable {
   private final Disk.Handle file;

@@ -39,7 +39,8 @@ public final class SegmentScan {
   private final ByteBuffer window = ByteBuffer.allocate(WINDOW_BYTES).limit(0);
   private int windowAt;
   private final int end;
-  // The offset up to which the file can be read; less than end if the file was truncated.
+  // The offset up to which the file can be read. It is less than the segment's end offset if the
+  // file was truncated.
   private final int readable;
   private final int mark;
   private int forcedTo;

@@ -85,7 +85,10 @@ public final class SegmentWriter implements AutoCloseable {
     durable = flushed;
   }
 
-  /** Writes the value of {@link #durable} into the file without forcing it. */
+  /**
+   * Stores the offset of the last fsync in the segment's {@link DurableMark} field. This write is
+   * not itself fsynced.
+   */
   public void writeDurableMark() throws IOException {
     DurableMark.write(file, header.salt(), durable);
   }

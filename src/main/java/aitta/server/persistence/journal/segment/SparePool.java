@@ -130,7 +130,10 @@ public final class SparePool implements AutoCloseable {
     }
   }
 
-  /** Turns old segment files into spares, or deletes them, in the background. */
+  /**
+   * Moves the files of old segments into the pool for reuse, or deletes them if the pool is full.
+   * This runs in the background.
+   */
   public void recycle(List<Long> generations) {
     if (!generations.isEmpty()) {
       executor.execute(() -> recycleNow(generations));
@@ -197,7 +200,10 @@ public final class SparePool implements AutoCloseable {
     }
   }
 
-  /** Deletes a file that is no longer referenced. A failure only costs space. */
+  /**
+   * Deletes a file that is no longer referenced. A failure is only logged, because it merely wastes
+   * disk space.
+   */
   public void deleteQuietly(Path path) {
     try {
       disk.delete(path);

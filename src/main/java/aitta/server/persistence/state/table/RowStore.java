@@ -8,7 +8,10 @@ import java.util.Optional;
  * which keeps them on disk, for details and exceptions.
  */
 public interface RowStore extends TableRows {
-  /** Atomically applies the row changes of event {@code seqNr} and advances the table's mark. */
+  /**
+   * Atomically applies the row changes of event {@code seqNr}, and stores {@code seqNr} and {@code
+   * note} as the table's {@link TableMark}.
+   */
   void apply(TableId table, long seqNr, List<RowChange> changes, byte[] note);
 
   /**
@@ -17,7 +20,7 @@ public interface RowStore extends TableRows {
    */
   Optional<TableMark> mark(TableId table);
 
-  /** Waits until everything applied is on disk. */
+  /** Blocks until all row changes that were applied before this call are on disk. */
   void flush();
 
   void drop(TableId table);

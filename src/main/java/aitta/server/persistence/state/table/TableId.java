@@ -4,18 +4,18 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Identifies a table: the rows that one event-sourced actor has written since this node took over
- * the range.
+ * Identifies a table: the rows that one event-sourced actor has written since this node became an
+ * owner of the range.
  *
  * <p>Ids are ordered by their components, like the tables in the store.
  *
  * @param kind the type of the rows: {@link #RANGE}, {@link #HINTS}, {@link #RAFT_LOG}, or another
  *     positive number
  * @param range the index of the key range, or 0 for kinds with one table per node
- * @param taken distinguishes successive tables of a range: the replica set epoch in which this node
- *     took over the range, times {@link #TABLES_PER_EPOCH}, plus the number of earlier tables in
- *     that epoch. Taking over a range again creates a new table, so leftover rows from earlier
- *     tables are garbage.
+ * @param taken distinguishes successive tables of a range. Its value is {@code epoch *
+ *     TABLES_PER_EPOCH + n}, where {@code epoch} is the replica set epoch in which this node became
+ *     an owner, and {@code n} is the number of earlier tables in that epoch. A node that regains a
+ *     range therefore creates a new table and never reads leftover rows.
  */
 public record TableId(byte kind, int range, int taken) implements Comparable<TableId> {
   /** The kind of table that stores the keys of one range and their versions. */
@@ -59,7 +59,10 @@ public record TableId(byte kind, int range, int taken) implements Comparable<Tab
     return range(range, Math.multiplyExact(epoch, TABLES_PER_EPOCH));
   }
 
-  /** Returns the table that replaces this one within the same epoch. */
+  /**
+   * Returns the id of the table that replaces this table, for example after corruption, within the
+   * same replica set epoch.
+   */
   public TableId next() {
     if ((taken + 1) % TABLES_PER_EPOCH == 0) {
       throw new IllegalStateException(

@@ -13,17 +13,17 @@ import java.util.Arrays;
  */
 public record TableMark(long seqNr, byte[] note) {
   /**
-   * The maximum size of a note. Keep notes far smaller, because every batch rewrites the note and
-   * every table keeps it in memory.
+   * The maximum size of {@link #note}, the actor state that is stored with a table. Keep that state
+   * far smaller, because it is rewritten with every batch and kept in memory for every table.
    */
   public static final int MAX_NOTE_BYTES = 64 << 10;
 
-  /** The version of the table format, stored as the first byte of the encoded mark. */
+  /** The version of the table format, which is the first byte that {@link #encode} writes. */
   private static final byte FORMAT = 1;
 
   private static final int HEAD_BYTES = 9;
 
-  /** The mark of a table that has not applied any event. */
+  /** The value for a table that has not applied any event. */
   public static final TableMark NONE = new TableMark(0, new byte[0]);
 
   public TableMark {

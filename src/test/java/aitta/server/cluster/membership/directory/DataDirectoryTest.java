@@ -47,7 +47,7 @@ class DataDirectoryTest {
   }
 
   @Test
-  void storesRangesWithLostRaftLogsAndTheLossNumber() throws IOException {
+  void recordOfLostRaftLogsIsReadBackAsWritten() throws IOException {
     try (DataDirectory directory = open()) {
       directory.keepLostLogs(Set.of(3), -7);
       assertThat(directory.lostLogs())
@@ -82,7 +82,7 @@ class DataDirectoryTest {
   }
 
   @Test
-  void orphaningMovesDataAsideAndResetsTheDirectory() throws IOException {
+  void settingDataAsideResetsTheDirectoryForANewNode() throws IOException {
     String old;
     Path kept;
     try (DataDirectory directory = open()) {
@@ -95,7 +95,7 @@ class DataDirectoryTest {
       directory.markRangesMade();
       write(directory.path().resolve("state").resolve("file"), "rows");
       write(directory.path().resolve("state.damaged-1").resolve("file"), "older rows");
-      write(directory.path().resolve("backups").resolve("monday"), "a share");
+      write(directory.path().resolve("backups").resolve("monday"), "a backup");
       write(directory.path().resolve("lost+found").resolve("file"), "the disk's own");
       write(directory.path().resolve("audit.log"), "who did what");
       old = directory.id();
@@ -216,7 +216,7 @@ class DataDirectoryTest {
   }
 
   @Test
-  void aSecondProcessIsRefused() throws IOException {
+  void lockedDirectoryCannotBeOpenedAgain() throws IOException {
     try (DataDirectory directory = open()) {
       assertThatThrownBy(this::open)
           .isInstanceOf(DataDirectoryException.class)
@@ -239,7 +239,7 @@ class DataDirectoryTest {
   }
 
   @Test
-  void aCopiedDirectoryIsDetectedAndGetsItsOwnId() throws IOException {
+  void copiedDirectoryGetsANewId() throws IOException {
     String original;
     try (DataDirectory directory = open()) {
       assertThat(directory.hasClaimed()).isFalse();
@@ -298,7 +298,7 @@ class DataDirectoryTest {
   }
 
   @Test
-  void anyCorruptByteIsDetectedAndTheErrorNamesTheFile() throws IOException {
+  void anyCorruptByteInTheRingFileIsDetected() throws IOException {
     try (DataDirectory directory = open()) {
       directory.keepRing(ring());
       Path file = directory.path().resolve("ring");
@@ -323,7 +323,7 @@ class DataDirectoryTest {
   }
 
   @Test
-  void damagedMetadataFileFailsOpenAndReleasesTheLock() throws IOException {
+  void openFailsIfAMetadataFileIsDamaged() throws IOException {
     try (DataDirectory directory = open()) {
       directory.nextStart();
     }
@@ -373,7 +373,7 @@ class DataDirectoryTest {
   }
 
   @Test
-  void damagedFilesThatPeersCanReplaceAreRenamed() throws IOException {
+  void damagedFileIsSetAsideIfPeersCanSupplyItsContent() throws IOException {
     try (DataDirectory directory = open()) {
       directory.keepRing(
           Ring.create(
@@ -396,7 +396,7 @@ class DataDirectoryTest {
   }
 
   @Test
-  void damagedFilesThatPeersCannotReplaceCauseAnError() throws IOException {
+  void damagedFileCausesAnErrorIfNoPeerCanSupplyItsContent() throws IOException {
     try (DataDirectory directory = open()) {
       Files.write(directory.path().resolve("vote"), new byte[] {1, 2, 3});
       assertThatThrownBy(directory::vote).hasMessageContaining("vote is damaged");
@@ -424,7 +424,7 @@ class DataDirectoryTest {
   }
 
   @Test
-  void addressesOfAPeerAreKeptNewestFirstAndBounded() {
+  void onlyTheMostRecentAddressesOfAPeerAreKept() {
     KnownPeer peer = KnownPeer.of(roles(2, 1, ""), at(1));
     for (int i = 2; i <= 9; i++) {
       peer = peer.seen(roles(2, i, ""), at(i));

@@ -10,7 +10,7 @@ class DirectoryClaimsTest {
   private static final DirectoryClaims FIRST = DirectoryClaims.NONE.claimedBy(id(1), "a");
 
   @Test
-  void laterClaimWinsTheMerge() {
+  void laterClaimToANodeIdWinsTheMerge() {
     DirectoryClaims later = FIRST.claimedBy(id(1), "b");
     assertThat(FIRST.join(later)).isEqualTo(later);
     assertThat(later.join(FIRST)).isEqualTo(later);

@@ -85,7 +85,7 @@ class JoinPlanTest {
   }
 
   @Test
-  void otherNewNodesWaitIndefinitelyForTheFirstSeed() {
+  void newNodeThatIsNotTheFirstSeedNeverFormsACluster() {
     assertThat(fresh(2).next(after(3_600_000, alone(3, "")))).isEqualTo(JoinPlan.Wait.INSTANCE);
     assertThat(fresh(2).next(after(0, joined(1, "", up(1)))))
         .isEqualTo(new JoinPlan.Join(addresses(1)));
@@ -133,7 +133,7 @@ class JoinPlanTest {
   }
 
   @Test
-  void joinBlockedByAnOldIncarnationChangesPortEarly() {
+  void nodeChangesPortEarlyIfAStaleMemberOccupiesItsAddress() {
     NodeStatus peer = joined(1, "r", up(1), gone(2), gone(3));
     assertThat(withRing(3).next(joining(TIMES.blockedJoinTimeout(), peer)))
         .isInstanceOf(JoinPlan.ChangePort.class);
@@ -227,7 +227,7 @@ class JoinPlanTest {
   }
 
   @Test
-  void aRemovedNodeJoinsAsANewOne() {
+  void nodeRemovedFromTheRingRejoinsWithoutItsOldData() {
     assertThat(withRing(3).next(after(0, knowingRemoved("r", 3, 2))))
         .isInstanceOf(JoinPlan.StartOver.class);
     assertThat(withRing(3).next(after(0, knowingRemoved("r", 2, 2))))
@@ -239,7 +239,7 @@ class JoinPlanTest {
   }
 
   @Test
-  void removalOlderThanTheLatestJoinIsIgnored() {
+  void nodeIgnoresARemovalFromBeforeItLastJoinedTheRing() {
     assertThat(withRing(3).next(after(0, knowingRemoved("r", 3, 1))))
         .isEqualTo(JoinPlan.Wait.INSTANCE);
   }

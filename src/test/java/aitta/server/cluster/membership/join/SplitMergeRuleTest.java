@@ -50,7 +50,7 @@ class SplitMergeRuleTest {
   }
 
   @Test
-  void exactlyOneOfTwoSidesWithDifferentNodesDissolves() {
+  void exactlyOneOfTwoDisjointClustersDissolves() {
     Random random = new Random(7);
     for (int round = 0; round < 500; round++) {
       TreeSet<NodeId> one = new TreeSet<>();

@@ -19,14 +19,14 @@ class MemberDirectoryTest {
           roles(2, 2, ""), at(9), 22, MemberStage.WEAKLY_UP, Integer.MAX_VALUE, true);
 
   @Test
-  void restartedMemberSupersedesItsOlderIncarnation() {
+  void restartedNodeReplacesItsPreviousMemberEntry() {
     MemberDirectory directory = MemberDirectory.of(List.of(up(1), gone(2), RESTARTED));
     assertThat(directory.current()).containsEntry(id(2), RESTARTED).containsEntry(id(1), up(1));
     assertThat(directory.superseded()).containsExactly(gone(2));
   }
 
   @Test
-  void olderIncarnationIsSupersededEvenWhileReachable() {
+  void memberFromBeforeARestartIsReplacedEvenWhileReachable() {
     assertThat(MemberDirectory.of(List.of(up(2), RESTARTED)).superseded()).containsExactly(up(2));
   }
 
@@ -36,7 +36,7 @@ class MemberDirectoryTest {
   }
 
   @Test
-  void olderOfTwoReachableMembersKeepsADuplicateNodeId() {
+  void olderMemberWinsIfTwoReachableMembersHaveTheSameNodeId() {
     ObservedMember intruder = onAnotherDirectory(7, true);
     MemberDirectory directory = MemberDirectory.of(List.of(intruder, up(2)));
     assertThat(directory.current()).containsEntry(id(2), up(2));
@@ -64,7 +64,7 @@ class MemberDirectoryTest {
   }
 
   @Test
-  void newerIncarnationInAnotherClusterSupersedesTheOlderOne() {
+  void memberCountsAsDeadIfItsNodeRestartedInAnotherCluster() {
     MemberDirectory here = MemberDirectory.of(List.of(up(1), gone(2)));
     assertThat(here.provenOver(joined(2, "", RESTARTED))).containsExactly(gone(2));
     assertThat(here.provenOver(joined(2, "", up(2)))).isEmpty();

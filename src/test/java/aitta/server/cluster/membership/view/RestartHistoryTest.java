@@ -18,7 +18,7 @@ class RestartHistoryTest {
   }
 
   @Test
-  void restartOnAnotherPortDoesNotResetTheDowntimeClock() {
+  void restartOnAnotherPortKeepsTheTimeAtWhichTheOutageBegan() {
     RestartHistory before = new RestartHistory(-5, 0, 0);
     assertThat(before.after(new Restart(Port.OTHER, false, "")).unservingSinceMillis())
         .isEqualTo(-5);

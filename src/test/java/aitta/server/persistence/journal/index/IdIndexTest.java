@@ -53,7 +53,7 @@ class IdIndexTest {
   }
 
   @Test
-  void viewIsUnaffectedByLaterAddsAndDeletes() {
+  void lookupResultIsUnaffectedByLaterAddsAndDeletes() {
     for (int i = 1; i <= 5; i++) {
       index.add(1, i, i * 100, 64);
     }
