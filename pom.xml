@@ -37,6 +37,7 @@
     <micrometer.version>1.17.2</micrometer.version>
     <luaj.version>3.0.1</luaj.version>
     <caffeine.version>3.3.1</caffeine.version>
+    <jspecify.version>1.0.1</jspecify.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <snakeyaml.version>2.5</snakeyaml.version>
     <archunit.version>1.5.0</archunit.version>
@@ -164,6 +165,12 @@
       <groupId>com.github.ben-manes.caffeine</groupId>
       <artifactId>caffeine</artifactId>
       <version>${caffeine.version}</version>
+      <optional>true</optional>
+    </dependency>
+    <dependency>
+      <groupId>org.jspecify</groupId>
+      <artifactId>jspecify</artifactId>
+      <version>${jspecify.version}</version>
       <optional>true</optional>
     </dependency>
     <dependency>
