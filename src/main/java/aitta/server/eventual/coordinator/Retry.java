@@ -8,11 +8,17 @@ import aitta.server.cluster.request.Coordinator;
 import aitta.server.cluster.request.RunningRequest;
 import java.time.Duration;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
-/** Restarts a request after a short pause, because the replica set of its range was changing. */
+/**
+ * Restarts a request after a pause, because the replica set of its range was changing or the disks
+ * of its owners were slow.
+ */
 final class Retry implements Coordinator {
   /** The typical time for a change of owners to be decided and propagated. */
   private static final Duration PAUSE = Duration.ofMillis(10);
+
+  private static final Duration STALL_PAUSE = Duration.ofMillis(100);
 
   private final Supplier<Coordinator> next;
 
@@ -29,6 +35,20 @@ final class Retry implements Coordinator {
   static Coordinator create(
       CoordinatorContext shared, RunningRequest running, Supplier<Coordinator> next) {
     running.wakeAt(at(shared));
+    return new Retry(next);
+  }
+
+  /**
+   * Returns a coordinator that waits for a slow disk, or null if the deadline is too close for
+   * that.
+   */
+  static @Nullable Coordinator afterStall(
+      CoordinatorContext shared, RunningRequest running, Supplier<Coordinator> next) {
+    long at = shared.clock().nanos() + STALL_PAUSE.toNanos();
+    if (at - running.deadlineNanos() >= 0) {
+      return null;
+    }
+    running.wakeAt(at);
     return new Retry(next);
   }
 

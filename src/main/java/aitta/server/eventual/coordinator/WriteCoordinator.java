@@ -300,12 +300,15 @@ class WriteCoordinator implements Coordinator {
   }
 
   /**
-   * Handles a local refusal to assign a version. A change of owners never fails a write (the
-   * "always writable" guarantee). The write starts over instead, and supersedes any versions that
-   * it has already sent.
+   * Handles a local refusal to assign a version. A change of owners or a slow disk never fails a
+   * write before its deadline (the "always writable" guarantee). The write starts over instead, and
+   * supersedes any versions that it has already sent.
    */
   private Coordinator refused(VersionRequester.Refused refused) {
-    if (!write.isPreparing() && !Retry.isReplicaSetChanging(refused.reason())) {
+    boolean isTransient =
+        Retry.isReplicaSetChanging(refused.reason())
+            || refused.reason() == PeerMessage.Reason.STALLED;
+    if (!write.isPreparing() && !isTransient) {
       write.at(now()).notAssigned();
       return executeSteps();
     }

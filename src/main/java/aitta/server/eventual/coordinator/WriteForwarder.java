@@ -165,14 +165,20 @@ final class WriteForwarder implements Coordinator {
 
   /**
    * Coordinates the write as a fallback node, because no owner is left to try. If this node is
-   * itself an owner, the write fails instead.
+   * itself an owner, the write fails instead, unless its replica only has to wait for its disk.
    */
   private Coordinator fallback() {
     running.close(id);
-    if (route.isOwner(shared.self())) {
-      return end(lastRefusal != null && nothingDone() ? lastRefusal : uncoordinated());
+    if (!route.isOwner(shared.self())) {
+      return WriteCoordinator.create(shared, task, running, this::afterOwnRefusal);
     }
-    return WriteCoordinator.create(shared, task, running, this::afterOwnRefusal);
+    Coordinator retry =
+        refusals.get(shared.self()) == PeerMessage.Reason.STALLED
+            ? Retry.afterStall(shared, running, this::startOver)
+            : null;
+    return retry != null
+        ? retry
+        : end(lastRefusal != null && nothingDone() ? lastRefusal : uncoordinated());
   }
 
   private Coordinator afterOwnRefusal(RoutedWrite latest, VersionRequester.Refused refused) {
@@ -266,8 +272,11 @@ final class WriteForwarder implements Coordinator {
 
   private Coordinator restart() {
     close();
-    return Retry.create(
-        shared, running, () -> RoutedWrite.start(shared, write, task.earlierAttempts(), running));
+    return Retry.create(shared, running, this::startOver);
+  }
+
+  private Coordinator startOver() {
+    return RoutedWrite.start(shared, write, task.earlierAttempts(), running);
   }
 
   /**

@@ -281,8 +281,11 @@ public final class ReplicaGuardian extends AbstractBehavior<ReplicaGuardian.Comm
     if (!isServing() || request instanceof RangeReplica.FindDeadKeys && tables.salvage() != null) {
       return Reason.STARTING;
     }
-    if (queue.isFull() || shouldFailOver(request)) {
+    if (queue.isFull()) {
       return Reason.OVERLOADED;
+    }
+    if (shouldFailOver(request)) {
+      return Reason.STALLED;
     }
     return bytes > 0 ? setup.disk().refusal() : null;
   }
@@ -315,7 +318,7 @@ public final class ReplicaGuardian extends AbstractBehavior<ReplicaGuardian.Comm
   private Behavior<Command> onCheckQueue() {
     long now = setup.clock().nanos();
     refuseQueued(request -> request.isLate(now), Reason.LATE);
-    refuseQueued(this::shouldFailOver, Reason.OVERLOADED);
+    refuseQueued(this::shouldFailOver, Reason.STALLED);
     scheduleQueueCheck();
     return this;
   }

@@ -24,6 +24,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -586,6 +587,29 @@ class WriteTest {
         });
     assertThat(cluster.node("a").ask(FakeReplicas.addSibling("v")))
         .isInstanceOf(Outcome.Overloaded.class);
+  }
+
+  @Test
+  void writeWaitsWhileTheDisksOfAllOwnersAreStalled() {
+    cluster.nodes.values().forEach(node -> node.replica.refuse(Reason.STALLED));
+    AtomicInteger forwarded = new AtomicInteger();
+    cluster.network.holdWhere(
+        (to, envelope) -> {
+          // The disks recover only after the write has tried both other owners and started over.
+          if (envelope.message() instanceof PeerMessage.Forward
+              && forwarded.incrementAndGet() == 3) {
+            cluster.nodes.values().forEach(node -> node.replica.refuse(null));
+          }
+          return false;
+        });
+    done(cluster.node("a").ask(latest("v")));
+    assertThat(cluster.readAt("b")).containsExactly("v");
+  }
+
+  @Test
+  void writeFailsByItsDeadlineIfTheDisksOfAllOwnersStayStalled() {
+    cluster.nodes.values().forEach(node -> node.replica.refuse(Reason.STALLED));
+    assertThat(cluster.node("a").ask(latest("v"))).isInstanceOf(Outcome.QuorumNotMet.class);
   }
 
   @Test

@@ -226,7 +226,7 @@ class RangeReplicaPersistTest {
 
     VersionRequester.Assignment assigned = get(replica.assign(Writes.put(OTHER, "x")).assigned());
 
-    assertThat(((VersionRequester.Refused) assigned).reason()).isEqualTo(Reason.OVERLOADED);
+    assertThat(((VersionRequester.Refused) assigned).reason()).isEqualTo(Reason.STALLED);
     journal.release();
     assertThat(get(stalled)).isInstanceOf(PeerMessage.Stored.class);
     assertThat(replica.fetch(OTHER)).isEqualTo(Siblings.EMPTY);

@@ -363,6 +363,11 @@ public sealed interface PeerMessage {
      * The change feed cursor refers to changes that have since been rolled back. The consumer must
      * not resume from this cursor on another owner either.
      */
-    ROLLED_BACK
+    ROLLED_BACK,
+    /**
+     * The replica cannot create a version until a slow disk write has finished. Another owner may
+     * be able to.
+     */
+    STALLED
   }
 }
