@@ -321,8 +321,8 @@ class FeedTest {
   }
 
   private static void abortFeedWith(Exception failure) throws Exception {
-    ScriptedFeed feed = serve(edge, CompletableFuture.failedFuture(failure), news(false, CURSOR));
-    try (RawConnection connection = edge.connect()) {
+    ScriptedFeed feed = serve(http, CompletableFuture.failedFuture(failure), news(false, CURSOR));
+    try (RawConnection connection = http.connect()) {
       connection.send(TestHttpServer.request("GET " + PATH, ""));
       assertThat(connection.readToEnd()).doesNotEndWith("0\r\n\r\n");
     }
