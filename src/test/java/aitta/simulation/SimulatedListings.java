@@ -88,6 +88,7 @@ final class SimulatedListings {
                     .thenApply(cluster.bug()::page),
             this::submit,
             bucket -> BucketProperties.DEFAULT,
+            () -> true,
             node.clock::nanos);
     // The simulation has no Cluster Sharding, so deletions run on the node that accepts them.
     deletions = context.spawnAnonymous(DeletionDispatcher.create(id -> Optional.empty(), access));

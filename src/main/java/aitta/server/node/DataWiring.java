@@ -206,7 +206,7 @@ final class DataWiring {
     explainer =
         new KeyExplainer(peers, routes, new StrongExplanation(control, logTables, blocking));
     metricsExchange = new MetricsExchange(control, metrics, blocking);
-    deletions = startSharding(guardian);
+    deletions = startSharding(guardian, node);
     backups = createBackups(node, storage);
     reimporter = Reimporter.start(shared, reimportSetup(system, node, storage.stateSettings()));
 
@@ -253,10 +253,14 @@ final class DataWiring {
   }
 
   /** Starts the sharded entities, and returns the service for deletions by prefix. */
-  private Deletions startSharding(ActorContext<?> guardian) {
+  private Deletions startSharding(ActorContext<?> guardian, NodeContext node) {
     DeletionRunner.Access store =
         new DeletionRunner.Access(
-            listings::list, this::submit, buckets::propertiesOf, shared.clock()::nanos);
+            listings::list,
+            this::submit,
+            buckets::propertiesOf,
+            () -> node.readiness().get().ready(),
+            shared.clock()::nanos);
     ShardedEntities entities = new ShardedEntities(system, shared);
     entities.start(
         new RangeSteward.Intervals(

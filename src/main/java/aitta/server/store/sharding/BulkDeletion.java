@@ -99,7 +99,9 @@ public final class BulkDeletion {
 
   private Behavior<Command> empty() {
     return Behaviors.receive(Command.class)
-        .onMessage(Offer.class, this::offered)
+
+        // A node that is not ready ignores the offer, so the dispatcher runs the job itself.
+        .onMessage(Offer.class, offer -> store.isReady().getAsBoolean(), this::offered)
         .onMessage(
             GetProgress.class,
             request -> {

@@ -15,6 +15,7 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -52,12 +53,15 @@ public final class DeletionRunner extends AbstractBehavior<DeletionRunner.Comman
   /**
    * The store operations that a deletion uses on its node.
    *
+   * @param isReady whether the node serves requests; until then it may not know a bucket's
+   *     properties
    * @param nanos the monotonic clock
    */
   public record Access(
       Function<ListRequest, CompletionStage<ListOutcome>> list,
       Function<Request, CompletionStage<Outcome>> submit,
       Function<String, BucketProperties> properties,
+      BooleanSupplier isReady,
       LongSupplier nanos) {}
 
   sealed interface Command {}

@@ -117,6 +117,14 @@ class DeletionsTest {
   }
 
   @Test
+  void entityOnANodeThatIsNotReadyLeavesTheDeletionToTheAcceptingNode() {
+    bucket.isReady = false;
+    bucket.put("p1");
+    assertThat(DeletionJob.isSharded(start())).isFalse();
+    assertThat(bucket.rows).isEmpty();
+  }
+
+  @Test
   void entityThatStartsAfterTheLocalFallbackDeletesNothing() {
     entitiesAreReachable = false;
     start();

@@ -31,13 +31,15 @@ final class FakeBucket {
   /** Deletes are acknowledged when this completes. */
   volatile CompletableFuture<Void> gate = CompletableFuture.completedFuture(null);
 
+  volatile boolean isReady = true;
+
   void put(String... keys) {
     Stream.of(keys).forEach(key -> rows.add("b\0" + key));
   }
 
   DeletionRunner.Access access(LongSupplier nanos) {
     return new DeletionRunner.Access(
-        this::list, this::delete, bucket -> BucketProperties.DEFAULT, nanos);
+        this::list, this::delete, bucket -> BucketProperties.DEFAULT, () -> isReady, nanos);
   }
 
   private CompletionStage<ListOutcome> list(ListRequest request) {
