@@ -10,6 +10,7 @@ import aitta.core.strong.row.Transaction;
 import aitta.server.persistence.state.table.CorruptionException;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 
 /**
@@ -18,10 +19,11 @@ import java.util.function.Supplier;
  * encounters corrupt rows. All requests pass through this class, including blocking and
  * long-running ones. This class is thread-safe.
  *
- * @param n number of owners of the range
+ * @param n returns the current number of owners of the range
  * @param damage notified of corrupt rows
  */
-record AllOrNothing(int n, BooleanSupplier isDiskFull, Consumer<CorruptionException> damage) {
+record AllOrNothing(
+    IntSupplier n, BooleanSupplier isDiskFull, Consumer<CorruptionException> damage) {
   private static final Outcome TOO_LARGE =
       new Outcome.Overloaded(
           "the request changes more than "
@@ -69,7 +71,7 @@ record AllOrNothing(int n, BooleanSupplier isDiskFull, Consumer<CorruptionExcept
   }
 
   private Outcome refusal(String why) {
-    return new Outcome.QuorumNotMet(n / 2 + 1, 0, why + "; nothing was done");
+    return new Outcome.QuorumNotMet(n.getAsInt() / 2 + 1, 0, why + "; nothing was done");
   }
 
   private static final class GrowsException extends RuntimeException {

@@ -10,6 +10,7 @@ import aitta.core.strong.row.EntryFullException;
 import java.io.ByteArrayOutputStream;
 import java.util.List;
 import java.util.function.BooleanSupplier;
+import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 
 /**
@@ -21,9 +22,9 @@ import java.util.function.Supplier;
  * to acquire a lock, and the client is informed. Without the stored reply, the delayed first
  * attempt could still arrive and acquire the lock.
  *
- * @param n number of owners of the range
+ * @param n returns the current number of owners of the range
  */
-record AtMostOnce(RequestExecutor executor, int n, AllOrNothing allOrNothing) {
+record AtMostOnce(RequestExecutor executor, IntSupplier n, AllOrNothing allOrNothing) {
   /**
    * Maximum total size of the replies to a Redis pipeline that only reads. These replies need not
    * be stored.
@@ -58,7 +59,11 @@ record AtMostOnce(RequestExecutor executor, int n, AllOrNothing allOrNothing) {
             request,
             objects,
             () ->
-                keepIfNeeded(request, executor.run(commands.get(0), objects, n), objects, before));
+                keepIfNeeded(
+                    request,
+                    executor.run(commands.get(0), objects, n.getAsInt()),
+                    objects,
+                    before));
     int maxBytes = request.isRead() ? MAX_READ_BYTES : MAX_WRITE_BYTES;
     if (commands.size() == 1
         || !(first instanceof Outcome.CommandsDone done)
@@ -87,7 +92,7 @@ record AtMostOnce(RequestExecutor executor, int n, AllOrNothing allOrNothing) {
   private byte[] runNext(Request command, ObjectStore objects, int maxBytes) {
     Supplier<Outcome> work =
         () -> {
-          Outcome outcome = executor.run(command, objects, n);
+          Outcome outcome = executor.run(command, objects, n.getAsInt());
           if (outcome instanceof Outcome.CommandsDone done && done.reply().length > maxBytes) {
             throw new DoesNotFitException();
           }
@@ -136,7 +141,8 @@ record AtMostOnce(RequestExecutor executor, int n, AllOrNothing allOrNothing) {
       reply = objects.blockingReplies().find(run.waiter().id(), run.waiter().number());
     }
     if (reply == RetryReplies.FORGOTTEN) {
-      return new Outcome.QuorumNotMet(n / 2 + 1, n / 2 + 1, Outcome.QuorumNotMet.REPLY_LOST);
+      int majority = n.getAsInt() / 2 + 1;
+      return new Outcome.QuorumNotMet(majority, majority, Outcome.QuorumNotMet.REPLY_LOST);
     }
     return reply == null ? null : new Outcome.CommandsDone(reply);
   }

@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -47,6 +48,9 @@ public final class LeaderExecution {
    * sender in time.
    */
   private static final long RESPONSE_MARGIN_NANOS = TimeUnit.MILLISECONDS.toNanos(150);
+
+  /** Interval at which late requests are removed from the queue while none can be executed. */
+  private static final long SWEEP_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   private static final Outcome BUSY =
       new Outcome.Busy(
@@ -110,18 +114,19 @@ public final class LeaderExecution {
   private LongRunningRequest longRunning; // the request running on its own thread, or null
   private long longRuns; // counts long-running requests and identifies the current one
   private long termOfChanges; // the last term in which this node proposed a change
+  private long sweptAtNanos; // when late requests were last removed
   private long termOfWriter = -1;
   private long writer; // writer id for the versions that this node creates in termOfWriter
 
   /**
    * Creates the execution for one range.
    *
-   * @param n number of owners of the range
+   * @param n returns the current number of owners of the range; may be called on any thread
    * @param pending holds the responses until they are safe to send
    */
   public LeaderExecution(
       NodeId self,
-      int n,
+      IntSupplier n,
       RequestExecutor executor,
       NodeClock clock,
       PendingResponses pending,
@@ -133,18 +138,26 @@ public final class LeaderExecution {
     this.pending = pending;
     this.cleaning = cleaning;
     this.host = host;
+    this.sweptAtNanos = clock.nanos();
     this.allOrNothing = new AllOrNothing(n, host::isDiskFull, host::damageFound);
     this.once = new AtMostOnce(executor, n, allOrNothing);
     this.blockedClients =
         new BlockedClientQueue(
             self,
-            (request, objects) -> executor.run(request, objects, n),
+            (request, objects) -> executor.run(request, objects, n.getAsInt()),
             allOrNothing,
             clock,
             host::startLivenessTimer);
   }
 
+  /**
+   * Queues a request. Without a leader nothing drains the queue, so late requests are removed here.
+   */
   public void add(LeaderRequest request) {
+    long nowNanos = clock.nanos();
+    if (nowNanos - sweptAtNanos >= SWEEP_INTERVAL_NANOS) {
+      redirectExpired(nowNanos);
+    }
     if (longRunning == null || !longRunning.handleControlRequest(request)) {
       waiting.add(request);
     }
@@ -281,6 +294,7 @@ public final class LeaderExecution {
    * makes its sender retry.
    */
   public void redirectExpired(long nowNanos) {
+    sweptAtNanos = nowNanos;
     for (Deque<LeaderRequest> requests : List.of(waiting, held)) {
       requests.removeIf(
           request -> {

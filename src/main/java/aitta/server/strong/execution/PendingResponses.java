@@ -8,6 +8,7 @@ import aitta.core.strong.row.Notice;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
+import java.util.function.IntSupplier;
 
 /**
  * Holds a leader's responses until they are safe to send: until their entry is committed or, for
@@ -30,7 +31,7 @@ public final class PendingResponses {
   private record Reading(long read, List<PendingResponse> answers) {}
 
   private final RequestExecutor executor;
-  private final int n;
+  private final IntSupplier n;
   private final Deque<Reading> reading = new ArrayDeque<>();
   private Position proposedAt; // position of the proposed entry, or null
   private List<PendingResponse> decided = List.of(); // responses to send when that entry commits
@@ -40,9 +41,9 @@ public final class PendingResponses {
   /**
    * Creates an empty set of responses.
    *
-   * @param n number of owners of the range
+   * @param n returns the current number of owners of the range
    */
-  public PendingResponses(RequestExecutor executor, int n) {
+  public PendingResponses(RequestExecutor executor, IntSupplier n) {
     this.executor = executor;
     this.n = n;
   }
@@ -137,7 +138,7 @@ public final class PendingResponses {
 
   private Outcome unknownOutcome() {
     return new Outcome.QuorumNotMet(
-        n / 2 + 1,
+        n.getAsInt() / 2 + 1,
         1,
         "the leader of the range changed before the write was confirmed; it may have been done");
   }

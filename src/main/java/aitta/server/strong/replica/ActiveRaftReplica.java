@@ -117,6 +117,7 @@ final class ActiveRaftReplica {
   private final Deque<Barrier> barriers = new ArrayDeque<>(); // ordered by index
 
   private State state;
+  private volatile int owners; // in the newest epoch; also read by long-running requests
   private CommittedRows committed;
   private Set<NodeId> reachable;
   // a leader that has sent nothing since it was suspected of failure
@@ -161,14 +162,20 @@ final class ActiveRaftReplica {
     committed = new CommittedRows(new StoredRows(table, setup.store()), stored.applied());
     clock = new EntryClock(setup.clock());
     clock.committed(rows.lastMillis());
-    int owners = members.owners().size();
-    pending = new PendingResponses(setup.executor(), owners);
+    owners = members.owners().size();
+    pending = new PendingResponses(setup.executor(), () -> owners);
     CleanupScheduler cleaning =
         new CleanupScheduler(
             setup.grace().toMillis(), millis -> startTimer(Timeout.CLEANUP, millis));
     execution =
         new LeaderExecution(
-            setup.self(), owners, setup.executor(), setup.clock(), pending, cleaning, new Host());
+            setup.self(),
+            () -> owners,
+            setup.executor(),
+            setup.clock(),
+            pending,
+            cleaning,
+            new Host());
     snapshotSender = new SnapshotSender(table, setup.store());
     snapshotReceiver =
         new SnapshotReceiver(
@@ -215,7 +222,7 @@ final class ActiveRaftReplica {
         step(Fact.Signal.LEADER_SILENT);
       }
     } else if (command instanceof OwnersChanged changed) {
-      step(new Fact.Reconfigured(changed.members()));
+      reconfigure(changed.members());
     } else if (command == TransferLeadership.INSTANCE) {
       step(Fact.Signal.HAND_OVER);
     } else if (command == AcceptLoss.INSTANCE) {
@@ -257,13 +264,20 @@ final class ActiveRaftReplica {
     Set<NodeId> before = reachable;
     reachable = nodes;
     Members members = setup.members().apply(range);
-    step(new Fact.Reconfigured(members));
+    reconfigure(members);
     for (NodeId owner : members.all()) {
       if (before.contains(owner) != nodes.contains(owner)) {
         step(nodes.contains(owner) ? new Fact.PeerBack(owner) : new Fact.PeerGone(owner));
       }
     }
     execution.onReachabilityChanged(before, nodes);
+  }
+
+  private void reconfigure(Members members) {
+    if (members.epoch() >= raft.epoch()) {
+      owners = members.owners().size();
+    }
+    step(new Fact.Reconfigured(members));
   }
 
   /** Defers a command until a linearizable read has shown whether this node is the leader. */

@@ -254,8 +254,11 @@ public final class RaftSupervisor extends AbstractBehavior<RaftSupervisor.Comman
     }
   }
 
+  /** Refuses the held requests. Raft messages stay, because the first election needs them. */
   private Behavior<Command> onHoldExpired(HoldExpired expired) {
-    refuseHeld(expired.range());
+    List<RaftReplica.Command> held = ranges.get(expired.range()).held;
+    held.forEach(RaftReplica::refuse);
+    held.removeIf(command -> !(command instanceof RaftReplica.RaftMessage));
     return this;
   }
 

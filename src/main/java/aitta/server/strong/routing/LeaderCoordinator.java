@@ -99,7 +99,7 @@ final class LeaderCoordinator implements Coordinator {
             ? known != null && route.isOwner(known) && route.reachable().contains(known)
             : route.reachable().contains(leader) || mayAskAnother();
     NodeId asked = isUsableLeader ? known : search.next(route, shared.health()::isSilent);
-    if (asked == null) {
+    if (asked == null || isAbandoned()) {
       pause(route);
       return;
     }
@@ -121,6 +121,14 @@ final class LeaderCoordinator implements Coordinator {
     }
     phase = new Asking(route, asked);
     wakeAfter(CHECK_INTERVAL.toNanos());
+  }
+
+  /**
+   * Returns whether the client of an HTTP write has disconnected. It may have written a newer value
+   * since, which another attempt would overwrite. Redis commands run even after a disconnect.
+   */
+  private boolean isAbandoned() {
+    return !request.mayRepeat() && !running.isWanted();
   }
 
   private void pause(Route route) {
@@ -308,6 +316,8 @@ final class LeaderCoordinator implements Coordinator {
     void wake(long now, boolean isLate) {
       if (isLate) {
         end(notMet("have no leader" + effectSuffix(isChange)));
+      } else if (isAbandoned()) {
+        end(new Outcome.NotReady("the client has disconnected; nothing was done"));
       } else {
         ask(null);
       }

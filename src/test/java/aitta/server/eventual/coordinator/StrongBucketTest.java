@@ -17,12 +17,14 @@ import aitta.core.quorum.Request.Content;
 import aitta.core.quorum.Request.Supersedes;
 import aitta.core.version.Precondition;
 import aitta.server.cluster.peer.message.PeerMessage;
+import aitta.server.cluster.request.Caller;
 import aitta.server.cluster.request.RequestActor;
 import aitta.testing.DirectRef;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -90,6 +92,17 @@ class StrongBucketTest {
         assertThat(cluster.executedBy).containsExactly(leader);
       }
     }
+  }
+
+  /** The client may have written a newer value through another node since. */
+  @Test
+  void aWriteDoesNotFollowARedirectAfterItsClientDisconnects() {
+    cluster.elect("b");
+    d.leaders.learn(0, new NodeId("a"));
+    AtomicBoolean isFirstAttempt = new AtomicBoolean(true);
+    Caller caller = new Caller(Caller.RequestTrace.NONE, () -> isFirstAttempt.getAndSet(false));
+    assertThat(cluster.get(d.submit(WRITE, caller))).isInstanceOf(Outcome.NotReady.class);
+    assertThat(cluster.executedBy).isEmpty();
   }
 
   @Test

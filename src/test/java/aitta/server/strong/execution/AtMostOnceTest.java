@@ -68,8 +68,8 @@ class AtMostOnceTest {
             return RedisCommandExecutor.split(all);
           }
         };
-    AllOrNothing whole = new AllOrNothing(1, isDiskFull::get, damage -> {});
-    AtMostOnce leader = new AtMostOnce(executor, 1, whole);
+    AllOrNothing whole = new AllOrNothing(() -> 1, isDiskFull::get, damage -> {});
+    AtMostOnce leader = new AtMostOnce(executor, () -> 1, whole);
     return rows.decide(objects -> leader.run(request, objects, hasTime));
   }
 

@@ -10,22 +10,28 @@ import aitta.core.quorum.Outcome;
 import aitta.core.quorum.Request;
 import aitta.core.raft.Members;
 import aitta.core.raft.Message;
+import aitta.core.raft.Position;
 import aitta.core.strong.BucketSize;
 import aitta.core.version.Dot;
 import aitta.server.cluster.peer.message.PeerMessage;
 import aitta.server.eventual.replica.TestSystem;
+import aitta.server.persistence.state.table.RowStore;
 import aitta.server.persistence.state.table.TableId;
 import aitta.server.strong.table.LostRaftLogs;
 import aitta.server.strong.table.RaftFormat;
 import aitta.server.strong.table.RaftTables;
 import aitta.testing.DirectRef;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -196,6 +202,81 @@ class RaftReplicaTest {
     await().atMost(TIMEOUT).until(() -> lost.ranges().isEmpty());
     assertThat(new RaftTables(system.store(), TableId::log).isWhole(RaftReplicaUnderTest.RANGE))
         .isEqualTo(isWhole);
+  }
+
+  @Test
+  void lateRequestsDoNotAccumulateWithoutALeader() {
+    system.stop(replica.actor);
+    replica = new RaftReplicaUnderTest(system, TABLE, lostBy(1), new NodeId("other"));
+    await()
+        .atMost(TIMEOUT)
+        .until(
+            () ->
+                replica.router.running().getOrDefault(TABLE.range(), Optional.empty()).isPresent());
+    Request delete = RaftReplicaUnderTest.write(KEY, null);
+    CompletableFuture<PeerMessage.PeerResponse> late = replica.send(delete, Duration.ZERO);
+    await()
+        .atMost(TIMEOUT)
+        .until(
+            () -> {
+              replica.aheadNanos.addAndGet(Duration.ofSeconds(1).toNanos());
+              replica.send(delete, TIMEOUT);
+              return late.isDone();
+            });
+    assertThat(late.join()).isEqualTo(new PeerMessage.LeaderHint(1, List.of()));
+  }
+
+  @Test
+  void outcomesReportTheCurrentNumberOfOwners() {
+    replica.write(KEY, "12", 0);
+    await().atMost(TIMEOUT).until(() -> !replica.rows().isEmpty());
+    system.stop(replica.actor);
+    NodeId other = new NodeId("other");
+    LostRaftLogs none = new LostRaftLogs(List.of(), 1, (ranges, loss) -> {}, TableId::next);
+    replica = new RaftReplicaUnderTest(system, TABLE, none, other);
+    await()
+        .atMost(TIMEOUT)
+        .until(
+            () ->
+                replica.router.running().getOrDefault(TABLE.range(), Optional.empty()).isPresent());
+    List<NodeId> self = List.of(RaftReplicaUnderTest.SELF);
+    replica.tell(new RaftReplica.OwnersChanged(new Members(2, self, self)));
+
+    assertThat(((Outcome.WriteDone) replica.write(KEY, "13", 0)).n()).isEqualTo(1);
+  }
+
+  @Test
+  void raftMessageOutlastsTheRequestsThatWaitForASlowRecovery() {
+    system.stop(replica.actor);
+    CountDownLatch disk = new CountDownLatch(1);
+    InvocationHandler stalled =
+        (proxy, method, arguments) -> {
+          disk.await();
+          return method.invoke(system.store(), arguments);
+        };
+    RowStore store =
+        (RowStore)
+            Proxy.newProxyInstance(
+                getClass().getClassLoader(), new Class<?>[] {RowStore.class}, stalled);
+    NodeId other = new NodeId("other");
+    replica = new RaftReplicaUnderTest(system, store, TABLE, lostBy(1), other);
+    try {
+      Message request = new Message(1, 0, new Message.RecoveryRequest(7, false, Position.START));
+      replica.tell(new RaftReplica.RaftMessage(other, request));
+      assertThat(replica.send(RaftReplicaUnderTest.write(KEY, null), TIMEOUT).join())
+          .isInstanceOf(PeerMessage.LeaderHint.class);
+    } finally {
+      disk.countDown();
+    }
+    await()
+        .atMost(TIMEOUT)
+        .until(
+            () ->
+                replica.sent.stream()
+                    .map(
+                        sent ->
+                            RaftFormat.decodeMessage(((PeerMessage.RaftPayload) sent).message()))
+                    .anyMatch(sent -> sent.body() instanceof Message.RecoveryResponse));
   }
 
   private static LostRaftLogs lostBy(long loss) {
