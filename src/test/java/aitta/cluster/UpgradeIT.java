@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("external")
 class UpgradeIT {
   /** The oldest commit that uses the current disk and wire formats. */
-  private static final String OLDEST = "de9f4d8d024ff730c9f599bfce65443e3e93d806";
+  private static final String OLDEST = "fa03dc75df8e05afa6b1f0a460aad03f229bfa3d";
 
   private static final int NODES = 3;
   private static final int WORKERS = 2;
