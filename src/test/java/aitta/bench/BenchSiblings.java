@@ -15,8 +15,8 @@ final class BenchSiblings {
   private BenchSiblings() {}
 
   /**
-   * Returns a key with a single version, whose context has an entry for each of {@code writers}
-   * writers.
+   * Returns siblings that hold a single version, and whose causal context has {@code writers}
+   * entries.
    */
   static Siblings one(int writers, long counter) {
     Siblings siblings = Siblings.EMPTY;
@@ -29,7 +29,7 @@ final class BenchSiblings {
     return siblings;
   }
 
-  /** Returns a key with two concurrent versions. */
+  /** Returns siblings that hold two concurrent versions. */
   static Siblings two() {
     Siblings one = one(1, 300);
     return one.write(Context.EMPTY, version(new Dot(SECOND, 7)));

@@ -19,8 +19,8 @@ import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.Warmup;
 
 /**
- * Measures the encoding and decoding of context tokens. Every response about a key encodes a token,
- * and every write with a context decodes one.
+ * Measures the encoding and decoding of causal context tokens. Every response about a key encodes a
+ * token, and every write that carries a context decodes a token.
  */
 @State(Scope.Benchmark)
 @BenchmarkMode(Mode.AverageTime)

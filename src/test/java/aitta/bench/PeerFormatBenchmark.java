@@ -16,7 +16,10 @@ import org.openjdk.jmh.annotations.Scope;
 import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.Warmup;
 
-/** Measures the encoding of messages between nodes: store, data reply and fetch. */
+/**
+ * Measures the encoding and decoding of three messages between nodes: {@code Store}, {@code
+ * DataReply} and {@code Fetch}.
+ */
 @State(Scope.Benchmark)
 @BenchmarkMode(Mode.AverageTime)
 @OutputTimeUnit(TimeUnit.NANOSECONDS)

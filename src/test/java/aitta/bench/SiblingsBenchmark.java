@@ -14,8 +14,8 @@ import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.Warmup;
 
 /**
- * Measures the joining and encoding of siblings. Every write joins siblings and encodes them for
- * the disk and the network.
+ * Measures the merging and encoding of siblings, the concurrent versions of a key. Every write
+ * merges siblings and encodes them for the disk and the network.
  */
 @State(Scope.Benchmark)
 @BenchmarkMode(Mode.AverageTime)

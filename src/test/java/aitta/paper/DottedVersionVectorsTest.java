@@ -27,16 +27,17 @@ class DottedVersionVectorsTest {
   @Test
   void concurrentWritesAtOneServerWithOneContextBecomeSiblings() {
     Siblings first = write(Siblings.EMPTY, Context.EMPTY, A, 1);
-    Context both = first.context(); // Two clients read this context.
+    Context both = first.context(); // Two clients read the key and receive this same context.
     Siblings left = write(first, both, A, 2);
     Siblings right = write(left, both, A, 3);
     assertThat(right.versions()).extracting(Version::dot).containsExactly(dot(A, 2), dot(A, 3));
 
-    // A plain version vector with one entry per server has {A:2} and {A:3} for these writes.
+    // A plain version vector with one entry per server would label these writes {A:2} and {A:3}, so
+    // the second would appear to supersede the first.
     Map<Long, Long> leftVector = Map.of(A, 2L);
     Map<Long, Long> rightVector = Map.of(A, 3L);
     assertThat(descends(rightVector, leftVector))
-        .as("a plain vector would lose the left one")
+        .as("a plain version vector would discard the first concurrent write")
         .isTrue();
   }
 
@@ -57,7 +58,7 @@ class DottedVersionVectorsTest {
   }
 
   @Test
-  void aVersionIsObsoleteExactlyWhenItsDotIsInThePastOfAnother() {
+  void versionIsObsoleteOnlyIfAnotherVersionsContextCoversItsDot() {
     Siblings one = write(Siblings.EMPTY, Context.EMPTY, A, 1);
     Siblings two = write(one, one.context(), B, 1);
     Siblings concurrent = write(one, Context.EMPTY, A, 2);

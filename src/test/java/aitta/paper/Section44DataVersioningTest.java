@@ -13,7 +13,10 @@ import java.util.List;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
-/** Verifies the claims on versions and their reconciliation in Dynamo, SOSP 2007, section 4.4. */
+/**
+ * Verifies the claims about data versioning and reconciliation in the Dynamo paper (SOSP 2007,
+ * section 4.4).
+ */
 class Section44DataVersioningTest {
   private static final long SX = 0x10000;
   private static final long SY = 0x20000;
@@ -30,7 +33,7 @@ class Section44DataVersioningTest {
     Siblings d4 = write(d2, d2.context(), SZ, 1, "D4"); // D4 has [Sx,2] [Sz,1].
     assertThat(d3.context()).isEqualTo(Context.upTo(SX, 2).join(Context.upTo(SY, 1)));
     assertThat(d4.context()).isEqualTo(Context.upTo(SX, 2).join(Context.upTo(SZ, 1)));
-    assertThat(values(d1.join(d4))).as("a replica with D1 or D2 drops them").containsExactly("D4");
+    assertThat(values(d1.join(d4))).as("D4 supersedes D1 and D2").containsExactly("D4");
     assertThat(values(d2.join(d4))).containsExactly("D4");
     assertThat(values(d3.join(d4))).as("D3 and D4 are concurrent").containsExactly("D3", "D4");
 
@@ -56,7 +59,7 @@ class Section44DataVersioningTest {
   }
 
   @Test
-  void section4_4_aReadOfDivergedVersionsReturnsAllLeavesAndAWriteWithItsContextReconcilesThem() {
+  void section4_4_writeWithTheContextOfAllSiblingsReconcilesThem() {
     Siblings base = write(Siblings.EMPTY, Context.EMPTY, SX, 1, "base");
     Siblings leaves = base;
     for (long writer = 0; writer < 5; writer++) {
@@ -70,7 +73,7 @@ class Section44DataVersioningTest {
   }
 
   @Test
-  void section4_4_anAddToCartIsNeverLostButADeletedItemCanResurface() {
+  void section4_4_mergingCartsByUnionCanRestoreADeletedItem() {
     Siblings cart = write(Siblings.EMPTY, Context.EMPTY, SX, 1, "bread milk");
     Siblings added = write(cart, cart.context(), SY, 1, "bread eggs milk");
     Siblings removed = write(cart, cart.context(), SZ, 1, "bread");
@@ -82,7 +85,7 @@ class Section44DataVersioningTest {
   }
 
   @Test
-  void section4_4_clocksAreNotTruncatedAtTenEntries() {
+  void section4_4_vectorClocksAreNotTruncatedAtTenEntries() {
     Siblings object = Siblings.EMPTY;
     Siblings early = null;
     for (long writer = 0; writer < 50; writer++) {

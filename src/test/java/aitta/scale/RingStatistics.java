@@ -22,11 +22,12 @@ import java.util.stream.IntStream;
 /**
  * Measures the costs of a ring of a given size, using the production code.
  *
- * @param fullest the number of ranges of the fullest node, divided by the mean
- * @param moved the number of replicas that move when one node joins
- * @param leastMoved the minimum possible number of moves, which is the new node's share
+ * @param fullest the highest number of ranges on one node, divided by the mean
+ * @param moved the number of replicas that move when one node joins the cluster
+ * @param leastMoved the minimum possible number of moves, which is the number of replicas that the
+ *     new node must receive
  * @param ringBytes the size of the encoded ring
- * @param replicaSetMillis the time to add one decided replica set to the ring
+ * @param replicaSetMillis the time to update the ring with the new owners of one range
  * @param reportBytes the size of the status report that each node sends to every other node every
  *     two seconds
  * @param fallbackSkew the number of hints on the busiest fallback node, divided by the mean, while

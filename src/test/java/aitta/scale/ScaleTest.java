@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Test;
 
 class ScaleTest {
   @Test
-  void aRingIsBalancedAndAJoinMovesFewReplicas() {
+  void ringPlacementStaysCloseToOptimalWithThirtyNodes() {
     RingStatistics statistics = RingStatistics.of(30, 1024);
     assertThat(statistics.fullest()).isBetween(1.0, 1.06);
     assertThat(statistics.moved() / statistics.leastMoved()).isLessThan(2);

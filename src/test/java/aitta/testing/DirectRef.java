@@ -5,8 +5,9 @@ import org.apache.pekko.actor.ActorPath;
 import org.apache.pekko.actor.typed.ActorRef;
 
 /**
- * Test double for a {@code replyTo}: passes each message to a consumer on the sender's thread. It
- * supports only {@link #tell}, so it cannot be watched, asked or sent to another node.
+ * A test double for a {@code replyTo} reference, which passes each message to a consumer on the
+ * sender's thread. It supports only {@link #tell}, so it cannot be watched, asked or sent to
+ * another node.
  */
 @SuppressWarnings("serial")
 public final class DirectRef<T> implements ActorRef<T> {

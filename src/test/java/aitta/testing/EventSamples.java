@@ -17,8 +17,10 @@ public final class EventSamples {
   private EventSamples() {}
 
   /**
-   * Checks that the events, one of each permitted subtype, serialize to the bytes in the sample
-   * file and back, and that fields appended by a later version are ignored.
+   * Checks that each event serializes to the bytes in the sample file and deserializes to an equal
+   * event. Also checks that the decoder ignores fields that a later version appends.
+   *
+   * @param events one event of each permitted subtype of {@code type}
    */
   public static <E> void check(
       ManifestSerializer serializer, String file, Class<E> type, List<? extends E> events)

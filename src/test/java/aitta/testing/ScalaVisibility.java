@@ -59,7 +59,8 @@ public final class ScalaVisibility {
     if (topLevelClassesRead.add(topLevel)) {
       read(topLevel);
     }
-    // Java reaches the members of an object through a class that lacks the trailing dollar sign.
+    // Scala compiles an object Foo to the class Foo$, but Java code calls its members through the
+    // class Foo, so look up both names.
     return isPrivate.getOrDefault(
         binaryName + suffix, isPrivate.getOrDefault(binaryName + "$" + suffix, false));
   }
@@ -101,7 +102,9 @@ public final class ScalaVisibility {
   }
 
   /**
-   * A symbol consists of its name, owner and flags, then its scope if it has one, then its type.
+   * Decodes a symbol entry. Its fields are variable-length numbers in this order: name, owner,
+   * flags, the optional {@code private[scope]} qualifier, and type. All but the flags are indexes
+   * of other entries.
    */
   private static Symbol symbol(List<Entry> entries, int index) {
     ByteBuffer in = ByteBuffer.wrap(entries.get(index).data());
@@ -114,8 +117,8 @@ public final class ScalaVisibility {
   private static List<Entry> entries(ByteBuffer in) {
     List<Entry> entries = new ArrayList<>();
     if (in.hasRemaining()) {
-      number(in); // major version
-      number(in); // minor version
+      number(in); // Skip the major version of the format.
+      number(in); // Skip the minor version of the format.
       for (long count = number(in); count > 0; count--) {
         int tag = in.get();
         byte[] data = new byte[(int) number(in)];
@@ -126,7 +129,10 @@ public final class ScalaVisibility {
     return entries;
   }
 
-  /** Reads a big-endian number with seven bits in each byte. */
+  /**
+   * Reads a variable-length big-endian number. Each byte holds seven bits of the value, and its
+   * high bit is set if another byte follows.
+   */
   private static long number(ByteBuffer in) {
     long value = 0;
     byte next;
@@ -138,8 +144,8 @@ public final class ScalaVisibility {
   }
 
   /**
-   * Decodes the Scala signature annotation of a class. Each of its characters holds a seven-bit
-   * value, incremented by one.
+   * Decodes the Scala signature annotation of a class into bytes. Each character of the annotation
+   * encodes seven bits, and is stored as their value plus one, modulo 128.
    */
   private static ByteBuffer pickle(String className) {
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();

@@ -50,8 +50,8 @@ final class ChannelWiring {
   }
 
   /**
-   * Supplies the other reachable nodes with their start counts. The result is cached until the
-   * cluster view changes.
+   * Supplies the other reachable nodes, each with the number of times that it has started, so that
+   * a restart can be detected. The result is cached until the cluster view changes.
    */
   private static final class ReachablePeers implements Supplier<Map<NodeId, Long>> {
     private record Known(ClusterView view, Map<NodeId, Long> starts) {}

@@ -32,8 +32,8 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 
 /**
- * The part of a node that holds data. It consists of the storage and, once the node has a ring, the
- * actors that use the storage.
+ * The component of a node that stores data. It opens the storage immediately, and starts the actors
+ * that use the storage once the node has a hash ring.
  */
 public final class DataPlane implements Part {
   private static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
@@ -41,8 +41,8 @@ public final class DataPlane implements Part {
   private static final Duration POSITIONS_INTERVAL = Duration.ofSeconds(5);
 
   /**
-   * The interval at which the journal events of dropped tables are deleted. Each run costs a flush,
-   * so a short interval would be expensive while many ranges are moving.
+   * The interval at which the node deletes the journal events of tables that it has dropped. Each
+   * cleanup flushes RocksDB, so a short interval would be expensive while many ranges are moving.
    */
   private static final Duration EVENT_CLEANUP_INTERVAL = Duration.ofSeconds(10);
 
@@ -104,7 +104,8 @@ public final class DataPlane implements Part {
             every(system, EVENT_CLEANUP_INTERVAL, () -> storage.dropped().deleteEvents(journal)),
             every(system, NodeReports.INTERVAL, () -> started.report(context.view().get())));
     started.report(
-        // Report now, so that peers learn of this start before the first request.
+        // Send the first status report now, so that peers learn that this node has restarted before
+        // they receive a request from it.
         context.view().get());
     return storage
         .whenReady(system, context, started.replay()::isDone)
@@ -172,7 +173,7 @@ public final class DataPlane implements Part {
 
   @Override
   public void close() {
-    storage.close(); // This flushes all acknowledged writes.
+    storage.close(); // Closing the storage flushes all acknowledged writes.
     if (actors != null) {
       actors.local().positionsFile().save();
     }

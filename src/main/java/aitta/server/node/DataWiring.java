@@ -91,9 +91,9 @@ import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 
 /**
- * Creates all components of one actor system that work on data, in dependency order. This
- * constructor and those of {@link EventualWiring} and {@link RepairWiring} show how the components
- * are connected.
+ * Creates and connects a node's storage engines, replicas and background services, in dependency
+ * order. Read this class's constructor, and those of {@link EventualWiring} and {@link
+ * RepairWiring}, to see how the components are connected.
  */
 final class DataWiring {
 
@@ -104,8 +104,8 @@ final class DataWiring {
   private static final int ACTORS_PER_PROCESSOR = 4;
 
   /**
-   * Values that are being read may use one eighth of the heap. Their responses need about the same
-   * amount again.
+   * Values that are being read may use one eighth of the heap. The responses that carry these
+   * values need about another eighth.
    */
   private static final int HEAP_SHARE_OF_READS = 8;
 
@@ -153,7 +153,7 @@ final class DataWiring {
     system = guardian.getSystem();
     Supplier<ClusterView> views = node.view();
     NodeId self = views.get().self();
-    PeerRequests answers = new PeerRequests();
+    PeerRequests peerRequests = new PeerRequests();
     Relays relays =
         new Relays(
             self,
@@ -161,7 +161,7 @@ final class DataWiring {
             new ArteryTransport(self, system, id -> address(views, id)),
             links(views),
             relayed -> node.membership().tell(new Membership.RelayedChanged(relayed)));
-    Peers peers = new Peers(self, clock, answers, relays, Responders.in(system));
+    Peers peers = new Peers(self, clock, peerRequests, relays, Responders.in(system));
     Owners owners =
         new Owners(self, () -> views.get().knownRing(), id -> views.get().isReachable(id));
     shared = new SharedContext(clock, new SecureRandom(), peers, owners);
@@ -210,15 +210,15 @@ final class DataWiring {
     backups = createBackups(node, storage);
     reimporter = Reimporter.start(shared, reimportSetup(system, node, storage.stateSettings()));
 
-    answers.open(
-        answering(),
+    peerRequests.open(
+        requestHandlers(),
         new ServiceRequests(
             reports,
             listings,
             feeds,
             control,
-            (from, question, deadline, replyTo) ->
-                channels.answer(from, (ChannelMessage.PubSubRequest) question, replyTo)));
+            (from, request, deadline, replyTo) ->
+                channels.answer(from, (ChannelMessage.PubSubRequest) request, replyTo)));
     // The endpoints start last, because peers can send requests as soon as they exist.
     Consumer<Envelope> receiver = envelope -> relays.received(envelope, peers::received);
     guardian.spawn(restarting(relays.prober()), "relay-prober");
@@ -252,7 +252,10 @@ final class DataWiring {
         system.scheduler());
   }
 
-  /** Starts the sharded entities, and returns the service for deletions by prefix. */
+  /**
+   * Starts the actors that Pekko Cluster Sharding manages, and returns the service that deletes
+   * keys by prefix.
+   */
   private Deletions startSharding(ActorContext<?> guardian, NodeContext node) {
     DeletionRunner.Access store =
         new DeletionRunner.Access(
@@ -367,8 +370,9 @@ final class DataWiring {
 
   private Reimporter.Setup reimportSetup(
       ActorSystem<?> system, NodeContext node, StateSettings state) {
-    // Allow for clock skew on both the node that wrote a tombstone and the node that collects it.
-    long keptMillis =
+    // Subtract the maximum clock skew twice: once for the node that wrote a tombstone, and once for
+    // the node that garbage-collects it.
+    long retentionMillis =
         settings.tombstone().grace().toMillis() - 2 * settings.clock().maxSkew().toMillis();
     return new Reimporter.Setup(
         node.directory().path(),
@@ -376,10 +380,10 @@ final class DataWiring {
         state,
         backups.intake(),
         () -> node.runtimeSettings().bytesPerSecond(RuntimeSetting.HINT_RATE),
-        () -> shared.clock().millis() - keptMillis);
+        () -> shared.clock().millis() - retentionMillis);
   }
 
-  private PeerRequests.DataParts answering() {
+  private PeerRequests.DataParts requestHandlers() {
     return new PeerRequests.DataParts(
         settings.ring().ranges(),
         local.router(),
@@ -394,8 +398,8 @@ final class DataWiring {
   }
 
   /**
-   * Sends this node's status to all reachable nodes, and schedules anti-entropy with owners that
-   * have come back.
+   * Sends this node's status report to all reachable nodes, and schedules anti-entropy with owners
+   * that are reachable again.
    */
   void report(ClusterView view) {
     repairWiring.compareReturned(reports.hintCounts(view).keySet());

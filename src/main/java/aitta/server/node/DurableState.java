@@ -22,24 +22,28 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Opens a node's RocksDB tables and tracks corruption across restarts. Corrupt tables that block
- * all writes are recorded before the store is closed, and dropped when it is reopened. The record
- * is cleared once new tables have replaced them. If all tables are lost, the data directory is
- * marked as untrusted, like a restored copy, because the journal may still hold older replicas.
+ * Opens a node's RocksDB tables, and recovers from corruption that an earlier run has detected.
  *
- * <p>A node that holds the only copy of some range drops nothing, because no other node could
- * refill its tables. It runs without compaction until, at some startup, all of its tables can be
- * read and rewritten.
+ * <p>When corruption blocks all writes, this class lists the corrupt tables in a file in the data
+ * directory. The next startup drops those tables, and clears the list once new tables have replaced
+ * them. If all tables are lost, the data directory is marked as untrusted, which means that it may
+ * lack acknowledged writes. This is necessary because the journal may still hold events of older
+ * replicas.
+ *
+ * <p>A node that holds the only copy of some range drops no tables, because no other node could
+ * refill them. Such a node runs without compaction until a later startup can read and rewrite all
+ * of its tables.
  */
 final class DurableState {
   private static final Logger LOG = LoggerFactory.getLogger(DurableState.class);
-  private static final String WHOLE = "corruption in an unidentified table has stopped all writes.";
+  private static final String UNKNOWN_TABLE_CORRUPT =
+      "corruption in an unidentified table has stopped all writes.";
 
   private final DataDirectory directory;
   private final StateStore store;
   private final Set<TableId> dropped;
   private final Map<String, Long> marks;
-  private boolean isNoted;
+  private boolean isRecorded;
 
   private DurableState(DataDirectory directory, StateStore store, Set<TableId> dropped) {
     this.directory = directory;
@@ -51,17 +55,18 @@ final class DurableState {
   }
 
   /**
-   * Opens the tables, and deals with any corruption that an earlier run has recorded.
+   * Opens the tables. If an earlier run has recorded corruption, first drops or rewrites the
+   * affected tables.
    *
    * @throws aitta.server.persistence.state.table.StorageException if the store cannot be opened
    */
   static DurableState open(DataDirectory directory, StateSettings settings) {
     Path path = directory.path().resolve("state");
     try {
-      List<String> noted = directory.damagedTables().orElse(null);
+      List<String> recorded = directory.damagedTables().orElse(null);
       Set<TableId> dropped = new TreeSet<>();
       StateStore rescued;
-      if (noted != null && hasOnlyCopies(directory)) {
+      if (recorded != null && hasOnlyCopies(directory)) {
         if (!StateRescue.rewrite(path, settings) && !StateRescue.isMissing(path)) {
           rescued = StateRescue.openUncompacted(path, settings, () -> distrust(directory));
           // The store could not be opened and was replaced by an empty one.
@@ -71,19 +76,20 @@ final class DurableState {
           return new DurableState(directory, rescued, dropped);
         }
         directory.forgetDamagedTables();
-        noted = null;
+        recorded = null;
       }
-      if (noted != null && noted.isEmpty() && !StateRescue.isMissing(path)) {
+      if (recorded != null && recorded.isEmpty() && !StateRescue.isMissing(path)) {
         distrust(directory);
-        rescued = StateRescue.openEmpty(path, settings, WHOLE);
+        rescued = StateRescue.openEmpty(path, settings, UNKNOWN_TABLE_CORRUPT);
       } else {
-        (noted == null ? List.<String>of() : noted).forEach(id -> dropped.add(TableId.parse(id)));
+        (recorded == null ? List.<String>of() : recorded)
+            .forEach(id -> dropped.add(TableId.parse(id)));
         if (StateRescue.isMissing(path)) {
           distrust(directory);
         }
         rescued = StateRescue.open(path, settings, dropped, () -> distrust(directory));
       }
-      if (noted != null && noted.isEmpty()) {
+      if (recorded != null && recorded.isEmpty()) {
         directory.forgetDamagedTables();
       }
       return new DurableState(directory, rescued, dropped);
@@ -93,21 +99,22 @@ final class DurableState {
   }
 
   /**
-   * Returns whether this node is the only owner of some range. Previous owners are ignored, because
-   * a two-node ring would list its first node as the only previous owner forever.
+   * Returns whether this node is the only owner of some range. A range's previous owners do not
+   * count as copies: in a ring that grew from one node to two, the first node stays the only
+   * previous owner forever.
    */
   private static boolean hasOnlyCopies(DataDirectory directory) throws IOException {
     Ring ring = directory.ring().orElse(null);
-    List<NodeId> alone = List.of(directory.node());
+    List<NodeId> onlyThisNode = List.of(directory.node());
     return ring != null
         && (ring.replicas() == 1
             || ring.members().size() == 1
-            || ring.replicaSets().stream().anyMatch(set -> set.owners().equals(alone)));
+            || ring.replicaSets().stream().anyMatch(set -> set.owners().equals(onlyThisNode)));
   }
 
   /**
-   * Durably marks the data directory as untrusted, so that empty tables are not mistaken for
-   * complete ones.
+   * Records on disk that the data directory may have lost acknowledged writes, so that empty tables
+   * are not mistaken for complete ones.
    */
   private static void distrust(DataDirectory directory) {
     try {
@@ -124,15 +131,16 @@ final class DurableState {
   }
 
   /**
-   * Returns the sequence number of the last event applied to each table, by persistence id. The
-   * journal must have reached at least these numbers.
+   * Returns the sequence number of the last journal event that each table has applied, keyed by
+   * persistence id. A journal with lower sequence numbers has lost events.
    */
   Map<String, Long> marks() {
     return marks;
   }
 
   /**
-   * Returns the ranges whose Raft log tables were dropped because of corruption and start empty.
+   * Returns the ranges whose Raft log was dropped because of corruption. These Raft logs start
+   * empty.
    */
   Set<Integer> droppedLogs() {
     return ranges(TableId.RAFT_LOG, dropped);
@@ -193,13 +201,14 @@ final class DurableState {
    */
   boolean recordCorruption() {
     CorruptionException damage = store.damage().orElse(null);
-    if (damage == null || isNoted) {
+    if (damage == null || isRecorded) {
       return false;
     }
     Set<TableId> all = new TreeSet<>(damage.tables());
     if (dropped.containsAll(all)) {
-      // Dropping these tables did not help, because RocksDB cannot delete a level-0 file without
-      // reading it. An empty set requests that all tables be dropped.
+      // The same tables were already dropped at startup, but the corruption remains, because
+      // RocksDB cannot delete a level-0 file without reading it. Record an empty set, which makes
+      // the next startup drop all tables.
       all.clear();
     }
     LOG.error(
@@ -212,7 +221,7 @@ final class DurableState {
     }
     try {
       directory.keepDamagedTables(all.stream().map(TableId::persistenceId).toList());
-      isNoted = true;
+      isRecorded = true;
       return true;
     } catch (IOException e) {
       LOG.error("Cannot record which tables are damaged: {}", e.getMessage());

@@ -67,7 +67,7 @@ final class EventualWiring {
   private final HintStatistics hintStatistics = new HintStatistics();
   private final ActorRef<HintedHandoff.Command> hints;
 
-  /* The rate limits hint delivery. For mayVote, see ReplicaSetup.Ownership. */
+  /* The rate parameter limits hint delivery. The mayVote parameter tests whether this node may vote on a change of a range's owners. */
   EventualWiring(
       ActorContext<?> guardian,
       NodeContext node,
@@ -128,7 +128,8 @@ final class EventualWiring {
     for (int range = 0; range < shared.owners().ranges(); range++) {
       ReplicaSet replicaSet = shared.owners().replicaSet(range);
       if (replicaSet.isOwner(shared.self()) || kept.contains(range)) {
-        // The first table of a range is named after the epoch in which this node became an owner.
+        // The id of a range's first table contains the ownership epoch in which this node became an
+        // owner of the range.
         List<TableId> tables =
             storage.tables().tablesLike(TableId.inEpoch(range, replicaSet.epoch()));
         boolean fresh = isFresh && replicaSet.epoch() == 1;
@@ -179,7 +180,7 @@ final class EventualWiring {
     return router;
   }
 
-  /** Returns the signals that are raised whenever data changes on this node. */
+  /** Returns the signals that wake up change feeds whenever data changes on this node. */
   ChangeSignals signals() {
     return signals;
   }
@@ -197,8 +198,8 @@ final class EventualWiring {
   }
 
   /**
-   * Returns the test of whether this node may vote on a change of a range's owners. See {@link
-   * ReplicaSetup.Ownership}.
+   * Returns a predicate that tests whether this node may vote on a change of a range's owners. See
+   * {@link ReplicaSetup.Ownership}.
    */
   IntPredicate mayVote() {
     return replicaSetup.ownership().mayVote();
@@ -211,9 +212,10 @@ final class EventualWiring {
   /**
    * Builds the status report that this node sends to its peers.
    *
-   * @param toCompare for each returned or new owner, the number of ranges that this node must still
-   *     compare with it
-   * @param orphanedFolders the number of directories with orphaned data that may have no other copy
+   * @param toCompare for each owner that is new or reachable again, the number of ranges that still
+   *     need an anti-entropy exchange with that owner
+   * @param orphanedFolders the number of directories that were set aside when this node was removed
+   *     from the ring, and whose data may exist nowhere else
    */
   NodeReport report(
       Map<NodeId, Long> toCompare,

@@ -56,7 +56,9 @@ public final class Node extends AbstractBehavior<Node.Command> {
 
   public sealed interface Command {}
 
-  /** Stops the node's parts in order. The guardian responds within eight seconds. */
+  /**
+   * Stops the front ends and then the data plane. The guardian actor responds within eight seconds.
+   */
   record Stop(ActorRef<Done> replyTo) implements Command {}
 
   private record ReadinessChanged(Readiness readiness) implements Command {}
@@ -68,10 +70,12 @@ public final class Node extends AbstractBehavior<Node.Command> {
   private record PartFailed(String part, Throwable cause) implements Command {}
 
   /**
-   * The dependencies of the guardian of one actor system.
+   * The dependencies of the guardian actor.
    *
-   * @param end requests the termination of the actor system; it may be called more than once
-   * @param made receives the node's context before any part starts
+   * @param end a callback that requests the termination of the actor system; it may be called more
+   *     than once
+   * @param made a callback that receives the node's context before the front ends and the data
+   *     plane start
    */
   record Wiring(
       Settings settings,
@@ -146,11 +150,11 @@ public final class Node extends AbstractBehavior<Node.Command> {
         context.spawn(
             SettingsKeeper.create(
                 directory,
-                (scope, said) -> {
+                (scope, values) -> {
                   if (scope.equals(SettingsTable.NODES)) {
-                    runtimeSettings.publish(said);
+                    runtimeSettings.publish(values);
                   } else {
-                    snapshot.publish(scope, said);
+                    snapshot.publish(scope, values);
                   }
                 },
                 Clock.systemUTC(),

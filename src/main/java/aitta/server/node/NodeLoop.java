@@ -53,22 +53,22 @@ public final class NodeLoop {
   private static final Duration TERMINATION_TIMEOUT = Duration.ofMillis(1500);
 
   /**
-   * The overall timeout for stopping the node's parts gracefully. Each part also has a shorter
-   * timeout of its own.
+   * The overall timeout for stopping the front ends and the data plane gracefully. Each of them
+   * also has a shorter timeout of its own.
    */
   private static final Duration STOP_TIMEOUT = Duration.ofSeconds(10);
 
   private static final Duration PORT_RELEASE_TIMEOUT = Duration.ofSeconds(5);
 
   /**
-   * The timeout for terminating an actor system before a restart. It is longer than the timeout
-   * before the process exits.
+   * How long to wait for an actor system to terminate before a restart. The wait is longer than
+   * when the process exits, because the next actor system reuses the port and the files.
    */
   private static final Duration RESTART_TERMINATION_TIMEOUT = Duration.ofSeconds(20);
 
   /**
-   * The node exits after this many consecutive short runs, because further restarts are unlikely to
-   * help.
+   * The node exits once more than this many consecutive actor systems have each run for less than
+   * {@link #SHORT_RUN}, because further restarts are unlikely to help.
    */
   private static final int MAX_SHORT_RUNS = 10;
 
@@ -119,7 +119,7 @@ public final class NodeLoop {
     return context;
   }
 
-  /** Returns the peer port of the current or most recent actor system. */
+  /** Returns the port on which the current or most recent actor system listens for other nodes. */
   public int port() {
     return port;
   }
@@ -146,7 +146,12 @@ public final class NodeLoop {
         boolean isShort = System.nanoTime() - startedNanos < SHORT_RUN.toNanos();
         shortRuns = isShort ? shortRuns + 1 : 0;
         if (shortRuns > MAX_SHORT_RUNS) {
-          reason = ExitReason.failure("gave up after " + shortRuns + " starts: " + reason.reason());
+          reason =
+              ExitReason.failure(
+                  "the node gave up after "
+                      + shortRuns
+                      + " restarts in quick succession: "
+                      + reason.reason());
         }
       }
       return reason instanceof ExitReason.Exit exit ? exit : (ExitReason.Exit) stopRequested.join();
@@ -197,13 +202,13 @@ public final class NodeLoop {
       ConfigCompatibility kept =
           ConfigCompatibility.of(
               settings.cluster().name(), ring.get().ranges(), ring.get().replicas());
-      List<String> refusals = kept.refusals(compat());
-      if (!refusals.isEmpty()) {
+      List<String> mismatches = kept.refusals(compat());
+      if (!mismatches.isEmpty()) {
         throw new IOException(
             "the data in "
                 + directory.path()
                 + " was created with different settings: "
-                + String.join("; ", refusals));
+                + String.join("; ", mismatches));
       }
     }
   }
@@ -242,8 +247,8 @@ public final class NodeLoop {
 
   private ExitReason runActorSystem(List<Integer> ports) throws IOException {
     Part front = parts.front().apply(settings, directory);
-    // Open the data plane before building the member roles. The roles contain the directory id,
-    // which changes here if the directory has lost data.
+    // Open the data plane before building this node's Pekko Cluster roles. One role contains the id
+    // of the data directory, and opening the data plane changes that id if data was lost.
     Part dataPlane = parts.dataPlane().apply(settings, directory);
     try {
       return runActorSystem(ports, front, dataPlane);
@@ -264,7 +269,7 @@ public final class NodeLoop {
             directory.ring().map(Ring::id).orElse(""),
             directory.id(),
             FeatureLevel.NEWEST.number());
-    CompletableFuture<ExitReason> ending = new CompletableFuture<>();
+    CompletableFuture<ExitReason> exitRequested = new CompletableFuture<>();
     Node.Wiring wiring =
         new Node.Wiring(
             settings,
@@ -273,16 +278,16 @@ public final class NodeLoop {
             history,
             front,
             dataPlane,
-            ending::complete,
+            exitRequested::complete,
             made -> context = Optional.of(made));
     ActorSystem<Node.Command> system = open(wiring, roles, ports);
     port = Addresses.of(Cluster.get(system).selfMember().address()).port();
-    onRefusal(system, ending);
+    onRefusal(system, exitRequested);
     ExitReason reason =
         (ExitReason)
             CompletableFuture.anyOf(
                     stopRequested,
-                    ending,
+                    exitRequested,
                     system
                         .getWhenTerminated()
                         .toCompletableFuture()
@@ -298,8 +303,8 @@ public final class NodeLoop {
   }
 
   /**
-   * Closes the parts. A failed final flush does not prevent a restart, because the journal holds
-   * all writes.
+   * Closes the given components, and only logs storage failures. A failed final flush need not
+   * prevent a restart, because the journal holds all writes.
    */
   private static void closeAll(Part... parts) {
     for (Part part : parts) {
@@ -345,8 +350,8 @@ public final class NodeLoop {
   }
 
   /**
-   * Returns an error that points to the operator's Pekko settings. They are the likely cause when
-   * the actor system fails to start for a reason other than its port.
+   * Returns an error that blames the operator's Pekko settings. Those settings are the likely cause
+   * of any startup failure other than a busy port.
    */
   private InvalidSettingException invalidPekkoSettings(Exception failure) {
     String given = settings.pekko().getValue("pekko").render(ConfigRenderOptions.concise());
@@ -376,13 +381,14 @@ public final class NodeLoop {
    * Supplies an exit reason for the case that Pekko's configuration compatibility check rejects
    * this node. Pekko would otherwise shut down without an explanation.
    */
-  private static void onRefusal(ActorSystem<?> system, CompletableFuture<ExitReason> ending) {
+  private static void onRefusal(
+      ActorSystem<?> system, CompletableFuture<ExitReason> exitRequested) {
     CoordinatedShutdown.get(system)
         .addTask(
             CoordinatedShutdown.PhaseBeforeServiceUnbind(),
             "say-why",
             () -> {
-              ending.complete(
+              exitRequested.complete(
                   ExitReason.failure(
                       "the cluster refused this node's settings; the logs of its other nodes say"
                           + " which ones differ ("
@@ -392,9 +398,9 @@ public final class NodeLoop {
             });
   }
 
-  private static void close(ActorSystem<Node.Command> system, boolean atOnce, Duration limit) {
+  private static void close(ActorSystem<Node.Command> system, boolean immediately, Duration limit) {
     CompletableFuture<Done> terminated = system.getWhenTerminated().toCompletableFuture();
-    if (!atOnce && !terminated.isDone()) {
+    if (!immediately && !terminated.isDone()) {
       CompletableFuture<Done> stopped =
           AskPattern.<Node.Command, Done>ask(
                   system, Node.Stop::new, STOP_TIMEOUT, system.scheduler())

@@ -241,7 +241,10 @@ final class NodeScrapeBuilder extends ScrapeBuilder {
     counter("aitta_journal_groups", "Group commits, each with one fsync", journal.groups());
     counter("aitta_journal_records", "Records written", journal.records());
     counter("aitta_journal_record_bytes", "Bytes of records written", journal.recordBytes());
-    gauge("aitta_journal_group_records", "Records in the newest group", journal.lastGroupRecords());
+    gauge(
+        "aitta_journal_group_records",
+        "Records in the latest group commit",
+        journal.lastGroupRecords());
     counter("aitta_journal_failures", "Failures of the journal's disk", journal.failures());
     JournalStatistics.Fsyncs fsyncs = journal.fsyncs();
     durationHistogram(
@@ -329,7 +332,7 @@ final class NodeScrapeBuilder extends ScrapeBuilder {
     gauge("aitta_handoff_ranges", "Ranges being transferred to this node", transfers.size());
     gauge(
         "aitta_handoff_bytes_left",
-        "Bytes of these ranges still to be transferred",
+        "Bytes that remain to be transferred to this node",
         Math.max(0, transfers.stream().mapToLong(one -> one.bytesTotal() - one.bytesDone()).sum()));
     gauge(
         "aitta_handoff_pace_bytes",

@@ -73,9 +73,11 @@ final class NodeStorage {
 
   /**
    * Returns the sequence numbers that the journal must have reached, so that lost events can be
-   * detected. Returns empty if the directory is marked as incomplete and has not served requests
-   * since, which is the case until {@link #lostLogs} has recorded the loss. Events that are lost
-   * after that count as a new loss, even if the directory is still untrusted.
+   * detected.
+   *
+   * <p>Returns empty, which skips the check, while a data loss is already known but {@link
+   * #lostLogs} has not recorded the affected Raft logs yet. The node has served no requests in that
+   * state. Afterwards the check applies again, so any further lost events count as a new loss.
    */
   private static Optional<JournalExpectation> expectation(
       DataDirectory directory, Map<String, Long> marks) {
@@ -142,9 +144,9 @@ final class NodeStorage {
   }
 
   /**
-   * Returns the capacity of the journal's queue, which is the write budget plus a margin. Several
-   * ranges can exceed the budget at once, because they check it before they know the size of a
-   * write.
+   * Returns the capacity of the journal's queue, which is {@code aitta.journal.queue-bytes} plus a
+   * margin. Several replicas can exceed the configured limit at once, because each checks the limit
+   * before it knows the size of its write.
    */
   private long journalQueueBytes() {
     return settings.journal().queueBytes() + 8L * settings.limits().maxSiblingsBytes();
@@ -172,16 +174,16 @@ final class NodeStorage {
   }
 
   /**
-   * Returns whether the data directory is a copy, whose original may have been used since it was
-   * copied.
+   * Returns whether the data directory was copied from another directory, which may have accepted
+   * more writes since then.
    */
   boolean isCopied() {
     return directory.isCopied();
   }
 
   /**
-   * Returns the table for a range's Raft log. If a corrupt table was dropped, this is its
-   * successor.
+   * Returns the id of the table that stores a range's Raft log. If a corrupt table was dropped,
+   * returns the id of its replacement.
    */
   TableId logTable(int range) {
     return logTables.computeIfAbsent(
@@ -193,21 +195,22 @@ final class NodeStorage {
   }
 
   /**
-   * Determines which Raft logs this directory has lost or holds in an outdated state. A loss is
-   * detectable only on the first startup after it happened, so the result is recorded on disk.
+   * Determines which of this node's Raft logs are lost or outdated. A loss is detectable only on
+   * the first startup after it happened, so the result is recorded on disk.
    */
   LostRaftLogs lostLogs(Owners owners) {
     try {
-      Optional<KeptLostLogs> noted = directory.lostLogs();
+      Optional<KeptLostLogs> recorded = directory.lostLogs();
       Set<Integer> lost = new HashSet<>(tables.droppedLogs());
-      if (isSuspect() || !directory.isTrusted() && noted.isEmpty()) {
+      if (isSuspect() || !directory.isTrusted() && recorded.isEmpty()) {
         lost.addAll(ownedRanges(owners));
       }
-      // The loss id is random rather than a counter, because a copied directory may have tables
-      // that are newer than the file that stores the id.
+      // Each data loss gets a random id. A counter could repeat an id, because in a copied
+      // directory the tables may be newer than the file that would store the counter.
       boolean isNewLoss = !lost.isEmpty();
-      long loss = isNewLoss || noted.isEmpty() ? new SecureRandom().nextLong() : noted.get().loss();
-      noted.ifPresent(kept -> lost.addAll(kept.ranges()));
+      long loss =
+          isNewLoss || recorded.isEmpty() ? new SecureRandom().nextLong() : recorded.get().loss();
+      recorded.ifPresent(kept -> lost.addAll(kept.ranges()));
       if (isNewLoss) {
         directory.keepLostLogs(lost, loss);
       }
@@ -227,8 +230,8 @@ final class NodeStorage {
   }
 
   private void keepLostLogs(Set<Integer> ranges, long loss) {
-    // Flush first. Otherwise a crash could bring back a replaced table that is no longer recorded
-    // as lost.
+    // Flush the tables first. Otherwise a crash could bring back an outdated Raft log after the
+    // record of its loss has been removed.
     store().flush();
     try {
       directory.keepLostLogs(ranges, loss);
@@ -246,9 +249,9 @@ final class NodeStorage {
   // Checks that run before the node serves requests.
 
   /**
-   * Waits until the replicas and Raft logs have recovered, and checks the journal.
+   * Waits until the replicas and Raft logs have recovered, and checks that the journal is intact.
    *
-   * @param areRecovered returns whether all of them have replayed their events
+   * @param areRecovered returns whether all replicas and Raft logs have replayed their events
    * @return a stage that completes when the node can serve requests, or fails if the journal is
    *     unusable
    */
@@ -271,7 +274,7 @@ final class NodeStorage {
                 recordLostEvents(context, ready);
               } else if (areRecovered.getAsBoolean() && !ready.isDone()) {
                 poll[0].cancel();
-                noteThatRangesAreMade();
+                recordInitialReplicas();
                 dropped.collectOrphanedEvents(journal.idsAtStartup());
                 ready.complete(Done.getInstance());
               }
@@ -280,9 +283,9 @@ final class NodeStorage {
   }
 
   /**
-   * Marks the directory as untrusted and restarts the actor system. Otherwise the replicas and Raft
-   * logs would appear complete although they lack acknowledged writes. None of them has started
-   * yet, because a journal that has lost events serves no replays.
+   * Records that the data directory has lost acknowledged writes, and restarts the actor system.
+   * Without this record, the replicas and Raft logs would appear complete. No replica or Raft log
+   * has started yet, because a journal that has lost events refuses all replays.
    */
   private void recordLostEvents(NodeContext context, CompletableFuture<Done> ready) {
     LOG.error(
@@ -298,7 +301,7 @@ final class NodeStorage {
   }
 
   /** Records that the initial replicas have been created, after flushing their tables. */
-  private void noteThatRangesAreMade() {
+  private void recordInitialReplicas() {
     try {
       if (!directory.hasMadeRanges()) {
         tables.store().flush();
@@ -312,7 +315,10 @@ final class NodeStorage {
     }
   }
 
-  /** Records that all replicas have caught up, so that the data directory is trusted again. */
+  /**
+   * Records that all replicas have caught up with other owners, so the data directory no longer
+   * counts as missing acknowledged writes.
+   */
   void trustDirectory() {
     try {
       mark.clear();
@@ -332,7 +338,10 @@ final class NodeStorage {
     store().close();
   }
 
-  /** Records a clean shutdown, after which all data is on disk. This must be the last call. */
+  /**
+   * Records that the node shut down cleanly with all data on disk. No other method may be called
+   * afterwards.
+   */
   void markCleanShutdown() {
     try {
       mark.close();

@@ -27,8 +27,8 @@ public interface Part {
   }
 
   /**
-   * Starts the component. The result completes when the component is in service. If it fails, the
-   * process exits.
+   * Starts the component. The returned stage completes when the component is in service. If the
+   * stage fails, the process exits.
    */
   CompletionStage<Done> start(ActorContext<?> guardian, NodeContext context);
 

@@ -12,7 +12,7 @@ import java.util.function.BiFunction;
 import org.apache.pekko.remote.artery.tcp.SSLEngineProvider;
 
 /**
- * Factories for the parts of a node, which are created again for each actor system.
+ * Factories for the main components of a node, which are created again for each actor system.
  *
  * @param front creates the front ends, which start first and respond with {@code not-ready} until
  *     the node is ready

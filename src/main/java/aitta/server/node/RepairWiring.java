@@ -143,7 +143,7 @@ final class RepairWiring {
   }
 
   /**
-   * Schedules anti-entropy with owners that have come back. See {@link
+   * Schedules anti-entropy with owners that are new or reachable again. See {@link
    * RepairScheduler.CompareReturned}.
    */
   void compareReturned(Set<NodeId> hinted) {
@@ -151,8 +151,8 @@ final class RepairWiring {
   }
 
   /**
-   * Returns, for each returned or new owner, the number of ranges that this node must still compare
-   * with it.
+   * Returns, for each owner that is new or reachable again, the number of ranges that still need an
+   * anti-entropy exchange with that owner.
    */
   Map<NodeId, Long> toCompare() {
     return comparedEpochs.countDue(shared.owners(), router.ranges());

@@ -36,9 +36,11 @@ public final class StartupReplay {
   }
 
   /**
-   * Returns whether the tables contain all events that the journal held at startup. Also starts the
-   * Raft replicas that still have to replay, because after a crash a recently created Raft log may
-   * exist only in the journal.
+   * Returns whether the tables contain all events that the journal held at startup.
+   *
+   * <p>This method also starts the Raft replicas that have not replayed their events yet. After a
+   * crash, a recently created Raft log may exist only in the journal, so nothing else would start
+   * its replica.
    */
   boolean isDone() {
     if (!journal.isOpen() || !local.router().haveRecovered()) {
@@ -67,13 +69,14 @@ public final class StartupReplay {
     }
   }
 
-  /** Allows listings to read the tables. Call this method once {@link #isDone} returns true. */
+  /** Allows key listings to read the tables. Call this method once {@link #isDone} returns true. */
   void end() {
     hasEnded = true;
   }
 
   /**
-   * Returns the table from which to list a range, or null if the listing must use another owner.
+   * Returns the local table from which to list a range's keys, or null if the listing must ask
+   * another owner of the range.
    */
   TableId listedTable(int range) {
     return hasEnded ? local.router().statistics().tableOf(range, owners.self()) : null;

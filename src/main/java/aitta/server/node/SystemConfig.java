@@ -19,7 +19,8 @@ final class SystemConfig {
   private static final int FRAME_BYTES = 256 * 1024;
 
   /**
-   * An upper bound on the encoded size of one range. The whole ring must fit into one Artery frame.
+   * An upper bound on the bytes that one range adds to the encoded ring. The frame size is derived
+   * from this bound, because the whole ring must fit into one Artery frame.
    */
   private static final int RING_BYTES_PER_RANGE = 24;
 

@@ -1,15 +1,16 @@
 /**
- * Startup and wiring. No request passes through this package, and nothing else in the server
- * depends on it.
+ * Starts a node and connects its components. No request passes through this package, and nothing
+ * else in the server depends on it.
  *
- * <p>A process outlives its actor systems, because a member that Pekko Cluster has removed can
- * rejoin only with a new actor system. {@code NodeProcess} runs the process, {@code NodeLoop}
- * starts each actor system on the same data directory, and {@code Node} is the guardian actor. The
- * guardian starts {@code FrontEnds} immediately, and {@code DataPlane} once the node has a ring.
+ * <p>A process may run several actor systems in sequence, because a member that Pekko Cluster has
+ * removed can rejoin only with a new actor system. {@code NodeProcess} runs the process, {@code
+ * NodeLoop} starts each actor system on the same data directory, and {@code Node} is the guardian
+ * actor. The guardian starts {@code FrontEnds} immediately, and {@code DataPlane} once the node has
+ * a ring.
  *
- * <p>The constructor of {@code DataWiring} shows how the components are connected. It delegates the
- * replicas of the two engines to {@code EventualWiring} and {@code StrongWiring}, and background
- * work to {@code RepairWiring}.
+ * <p>The constructor of {@code DataWiring} shows how the components are connected. {@code
+ * EventualWiring} and {@code StrongWiring} create the replicas of eventually and strongly
+ * consistent buckets, and {@code RepairWiring} creates the background work.
  *
  * <p>Invariants:
  *

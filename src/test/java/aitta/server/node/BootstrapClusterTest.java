@@ -21,7 +21,7 @@ class BootstrapClusterTest {
   @TempDir Path home;
 
   @Test
-  void aSingleNodeBecomesReadyAlone() {
+  void singleNodeClusterBecomesReady() {
     try (InProcessCluster cluster = new InProcessCluster(home, 1).start()) {
       assertThat(cluster.node(1).view().ring().orElseThrow().members()).hasSize(1);
       assertThat(cluster.node(1).view().secrets()).hasSize(1);
@@ -49,7 +49,7 @@ class BootstrapClusterTest {
   }
 
   @Test
-  void aNewNodeJoinsTheRingAndOwnsNothingAtFirst() {
+  void newRingMemberInitiallyOwnsNoRanges() {
     try (InProcessCluster cluster = new InProcessCluster(home, 2).start()) {
       Ring before = ringOf(cluster.node(1));
       // This node has the lowest id, so it would propose a ring if none existed.
@@ -100,7 +100,7 @@ class BootstrapClusterTest {
   }
 
   @Test
-  void nodeWithDifferentRangeCountExitsAndNamesTheSetting() {
+  void rangeCountMismatchIsNamedInTheExitReason() {
     try (InProcessCluster cluster = new InProcessCluster(home, 1).start()) {
       InProcessNode other = cluster.addNode("n2").with("AITTA_RANGES", "256").start();
       assertThat(other.exit().code()).isNotZero();
@@ -117,7 +117,7 @@ class BootstrapClusterTest {
   }
 
   @Test
-  void aPortInUseIsReportedAtOnce() {
+  void nodeExitsIfItsPeerPortIsInUse() {
     try (InProcessCluster cluster = new InProcessCluster(home, 1).start()) {
       InProcessNode second =
           new InProcessNode(home, "n2", cluster.node(1).port(), cluster.seeds()).start();
@@ -140,11 +140,11 @@ class BootstrapClusterTest {
   }
 
   /**
-   * The duplicate's only seed is n1, so it does not contact the original n2 directly. It must still
-   * not replace a live node.
+   * A second node with the id n2 has n1 as its only seed, so it never contacts the original n2
+   * directly. The duplicate must still not replace the running original.
    */
   @Test
-  void duplicateOfANonSeedNodeExitsAndTheOriginalKeepsRunning() {
+  void nodeWithDuplicateIdDoesNotReplaceARunningNonSeedNode() {
     try (InProcessCluster cluster = new InProcessCluster(home, 2).start()) {
       cluster.awaitConnected();
       InProcessNode second =
@@ -162,7 +162,7 @@ class BootstrapClusterTest {
   }
 
   @Test
-  void corruptClaimsOrSecretsFileAbortsStartup() throws IOException {
+  void corruptMetadataFileAbortsStartup() throws IOException {
     try (InProcessCluster cluster = new InProcessCluster(home, 1).start()) {
       InProcessNode node = cluster.node(1);
       node.stop();

@@ -63,7 +63,7 @@ class DurableStateTest {
   }
 
   @Test
-  void theNewestTableIsUsedAndItsLastEventIsExpectedInTheJournal() {
+  void reopenedStoreReportsTheLastAppliedEventOfEachTable() {
     DurableState kept = open();
     try (StateStore store = kept.store()) {
       assertThat(kept.tablesLike(FIRST)).containsExactly(FIRST, FIRST.next());
@@ -77,7 +77,7 @@ class DurableStateTest {
   }
 
   @Test
-  void anOlderTableDoesNotReplaceADroppedOne() throws IOException {
+  void droppedTableIsReplacedByANewTableInsteadOfAnOlderOne() throws IOException {
     directory.keepDamagedTables(List.of(FIRST.next().persistenceId()));
     TableId another = FIRST.next().next();
     for (int starts = 0; starts < 2; starts++) {
@@ -99,7 +99,7 @@ class DurableStateTest {
   }
 
   @Test
-  void missingTablesMakeTheDirectoryIncomplete() throws IOException {
+  void missingTablesAreRecordedAsDataLoss() throws IOException {
     delete(home.resolve("state"));
     try (StateStore store = open().store()) {
       assertThat(store.tables()).isEmpty();
@@ -109,7 +109,7 @@ class DurableStateTest {
   }
 
   @Test
-  void unreadableTablesMakeTheDirectoryIncomplete() throws IOException {
+  void unreadableTablesAreRecordedAsDataLoss() throws IOException {
     Files.delete(home.resolve("state").resolve("CURRENT"));
     try (StateStore store = open().store()) {
       assertThat(store.tables()).isEmpty();
@@ -131,7 +131,7 @@ class DurableStateTest {
   }
 
   @Test
-  void soleOwnerKeepsItsTablesWritableUntilTheCorruptOneIsDropped() throws IOException {
+  void nodeWithTheOnlyReplicaKeepsAcceptingWritesDespiteACorruptTable() throws IOException {
     useSingleNodeRing();
     TableId damaged = TableId.log(1);
     TableId sound = TableId.log(2);
@@ -155,7 +155,7 @@ class DurableStateTest {
                   IntStream.rangeClosed(1, 100)
                       .forEach(row -> store.get(damaged, new byte[] {(byte) row})))
           .isInstanceOf(CorruptionException.class);
-      // This creates more files than compaction would normally allow.
+      // These flushes create more SST files than RocksDB would normally allow without compaction.
       for (int seqNr = 2; seqNr <= 40; seqNr++) {
         apply(store, sound, seqNr);
         store.flush();
@@ -174,7 +174,7 @@ class DurableStateTest {
   }
 
   @Test
-  void completedRewriteIsInstalledAfterACrash() throws IOException {
+  void fullyRewrittenStoreIsUsedAfterACrash() throws IOException {
     useSingleNodeRing();
     directory.keepDamagedTables(List.of());
     Files.move(home.resolve("state"), home.resolve("state.rewritten"));
@@ -185,7 +185,7 @@ class DurableStateTest {
   }
 
   @Test
-  void unopenableStateIsPreservedAcrossLaterRewrites() throws IOException {
+  void filesOfAnUnopenableStoreAreKeptAfterLaterRecoveries() throws IOException {
     useSingleNodeRing();
     directory.keepDamagedTables(List.of(FIRST.persistenceId()));
     Files.delete(home.resolve("state").resolve("CURRENT"));
@@ -208,7 +208,7 @@ class DurableStateTest {
   }
 
   @Test
-  void incompleteRewriteIsNeverInstalled() throws Exception {
+  void partlyRewrittenStoreIsNeverUsed() throws Exception {
     useSingleNodeRing();
     directory.keepDamagedTables(List.of());
     List<String> made = new ArrayList<>();
@@ -230,7 +230,7 @@ class DurableStateTest {
 
   @ParameterizedTest
   @CsvSource({"15, true", "16, false"})
-  void corruptTablesAreKeptUntilEveryRangeHasASecondOwner(int shared, boolean stays)
+  void corruptTablesAreKeptUntilEveryRangeHasASecondOwner(int shared, boolean isKept)
       throws IOException {
     useSingleNodeRing();
     List<NodeId> both = List.of(new NodeId("n1"), new NodeId("n2"));
@@ -241,7 +241,7 @@ class DurableStateTest {
     directory.keepRing(grown);
     directory.keepDamagedTables(List.of(FIRST.persistenceId()));
     try (StateStore store = open().store()) {
-      assertThat(store.tables().contains(FIRST)).isEqualTo(stays);
+      assertThat(store.tables().contains(FIRST)).isEqualTo(isKept);
     }
   }
 
@@ -270,7 +270,7 @@ class DurableStateTest {
   }
 
   @Test
-  void newDirectoryWithoutTablesIsTrusted() throws IOException {
+  void newDirectoryWithoutTablesDoesNotCountAsDataLoss() throws IOException {
     DataDirectory fresh = DataDirectory.open(home.resolve("fresh"), new NodeId("n1"), "test");
     try (fresh) {
       try (StateStore store = DurableState.open(fresh, StateSettings.defaults()).store()) {

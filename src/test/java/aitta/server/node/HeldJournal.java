@@ -14,7 +14,7 @@ import org.apache.pekko.persistence.Persistence;
 
 /** A journal plugin that delegates to the real journal, but can delay or fail selected replays. */
 public final class HeldJournal extends AbstractActor {
-  /** Selects the kind of table whose replays are held back until {@code released} completes. */
+  /** Holds back the replays of all tables of one kind until {@code released} completes. */
   static final class Hold extends Setup {
     final CompletableFuture<Void> released = new CompletableFuture<>();
     volatile boolean isFailing; // If true, held replays fail instead of waiting.

@@ -28,8 +28,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Tests Pekko's configuration compatibility check. The joining node skips Aitta's own probes, which
- * would detect the mismatch earlier.
+ * Tests Pekko's configuration compatibility check. The joining node is a bare actor system, because
+ * Aitta's own checks would otherwise detect the mismatch before Pekko does.
  */
 @Execution(ExecutionMode.CONCURRENT)
 class IncompatibleNodeTest {
@@ -37,7 +37,7 @@ class IncompatibleNodeTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"aitta-compat.hash = sha1-160", "aitta-compat.wire = 2"})
-  void nodeWithIncompatibleSettingIsRejectedAndShutsDown(String difference) {
+  void nodeWithIncompatibleSettingCannotJoin(String difference) {
     try (InProcessCluster cluster = new InProcessCluster(home, 1).start()) {
       ActorSystem<Void> stranger = join(cluster.node(1), difference);
       try {

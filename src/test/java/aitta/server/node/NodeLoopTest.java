@@ -38,7 +38,8 @@ class NodeLoopTest {
               (s, d) -> InProcessNode.NOTHING, (s, d) -> InProcessNode.NOTHING, Optional.empty());
       NodeLoop loop =
           new NodeLoop(settings, directory, parts, JoinTimeouts.of(Duration.ofSeconds(1)));
-      // Without this, the loop would run forever if it accepted the setting.
+      // Request the stop in advance. Otherwise the loop would run forever if it wrongly accepted
+      // the setting.
       loop.stop("end of test");
       assertThatThrownBy(loop::run)
           .isInstanceOf(InvalidSettingException.class)

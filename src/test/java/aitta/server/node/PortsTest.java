@@ -18,13 +18,13 @@ class PortsTest {
   }
 
   @Test
-  void neitherTheConfiguredNorTheCurrentPortIsTriedAgain() {
+  void fallbackPortsExcludeTheConfiguredAndCurrentPorts() {
     assertThat(Ports.fallback(7600, 7602, Optional.of(new PortRange(7600, 7603))))
         .containsExactly(7601, 7603);
   }
 
   @Test
-  void theConfiguredPortIsTriedAgainIfNoOtherIsAllowed() {
+  void configuredPortIsRetriedIfNoOtherFallbackPortIsAllowed() {
     assertThat(Ports.fallback(7600, 7601, Optional.of(new PortRange(7601, 7601))))
         .containsExactly(7600);
   }

@@ -28,7 +28,7 @@ class RestartClusterTest {
   @TempDir Path home;
 
   @Test
-  void aCrashedNodeComesBackOnItsPort() {
+  void crashedNodeRejoinsOnItsConfiguredPort() {
     try (InProcessCluster cluster = new InProcessCluster(home, 3).start()) {
       String ring = cluster.node(1).ring();
       int port = cluster.node(2).port();
@@ -45,7 +45,7 @@ class RestartClusterTest {
   }
 
   @Test
-  void theOthersNoticeAStoppedNodeAtOnce() {
+  void peersSeeAGracefullyStoppedNodeAsUnreachable() {
     try (InProcessCluster cluster = new InProcessCluster(home, 2).start()) {
       cluster.awaitConnected();
       cluster.node(2).stop();
@@ -56,7 +56,7 @@ class RestartClusterTest {
   }
 
   @Test
-  void aCrashedNodeReturnsOnAnotherPortWhileAnotherNodeIsDead() {
+  void crashedNodeRejoinsOnAFallbackPortWhileAThirdNodeIsDown() {
     try (InProcessCluster cluster = new InProcessCluster(home, 3).start()) {
       cluster.awaitConnected();
       int port = cluster.node(2).port();
@@ -76,7 +76,7 @@ class RestartClusterTest {
   }
 
   @Test
-  void afterACrashOfAllNodesOneServesAloneAndTheOthersJoinIt() {
+  void clusterReformsFromOneNodeAfterAllNodesCrash() {
     try (InProcessCluster cluster = new InProcessCluster(home, 3).start()) {
       String ring = cluster.node(1).ring();
       cluster.nodes().forEach(InProcessNode::crash);
@@ -107,17 +107,19 @@ class RestartClusterTest {
   }
 
   @Test
-  void oldDataDirectoryIsRejectedAfterANewOneReplacedIt() throws IOException {
+  void replacedDataDirectoryCannotRejoinTheCluster() throws IOException {
     try (InProcessCluster cluster = new InProcessCluster(home, 2).start()) {
       cluster.node(1).crash();
       Files.move(home.resolve("data-n1"), home.resolve("old"));
       cluster.node(1).start();
       cluster.awaitConnected();
-      String taker = cluster.node(1).context().directory().id();
+      String newDirectoryId = cluster.node(1).context().directory().id();
       DataDirectory other = cluster.node(2).context().directory();
-      await() // n2 learns of the new directory's claim shortly after n1 has joined.
+      // Shortly after n1 has joined, n2 learns that the id n1 now belongs to the new data
+      // directory.
+      await()
           .atMost(InProcessCluster.TIMEOUT)
-          .until(() -> other.claims().isHeldBy(new NodeId("n1"), taker));
+          .until(() -> other.claims().isHeldBy(new NodeId("n1"), newDirectoryId));
       cluster.node(1).crash();
 
       cluster.node(1).with("AITTA_DATA_DIR", home.resolve("old").toString()).start();
@@ -153,10 +155,10 @@ class RestartClusterTest {
     try (InProcessCluster cluster = new InProcessCluster(home, 3).start()) {
       cluster.awaitConnected();
       InProcessNode removed = cluster.node(3);
-      long start = startOf(removed);
+      long start = startCountOf(removed);
       var peers = Cluster.get(cluster.node(1).system());
       peers.manager().tell(new Down(Cluster.get(removed.system()).selfMember().address()));
-      await().atMost(InProcessCluster.TIMEOUT).until(() -> startOf(removed) > start);
+      await().atMost(InProcessCluster.TIMEOUT).until(() -> startCountOf(removed) > start);
       cluster.awaitConnected();
       assertThat(cluster.nodes()).noneMatch(InProcessNode::hasEnded);
     }
@@ -167,7 +169,7 @@ class RestartClusterTest {
    * an owner.
    */
   @Test
-  void aNodeRemovedFromTheRingJoinsAsANewOne() {
+  void nodeRemovedFromTheRingRejoinsWithAnEmptyDataDirectory() {
     try (InProcessCluster cluster = new InProcessCluster(home, 3).start()) {
       cluster.awaitConnected();
       InProcessNode dead = cluster.node(3);
@@ -180,10 +182,10 @@ class RestartClusterTest {
       assertThat(dead.view().directoryNew()).isTrue();
       assertThat(home.resolve("data-n3")).isDirectoryContaining("glob:**/set-aside-*");
 
-      long start = startOf(dead);
+      long start = startCountOf(dead);
       remove(cluster.node(2), id); // This time the node is removed while it is running.
       awaitEntry(cluster.node(1), id, 5);
-      assertThat(startOf(dead)).isGreaterThan(start);
+      assertThat(startCountOf(dead)).isGreaterThan(start);
       cluster.awaitConnected();
     }
   }
@@ -213,17 +215,17 @@ class RestartClusterTest {
     try (InProcessCluster cluster = new InProcessCluster(home, 3).start()) {
       cluster.awaitConnected();
       InProcessNode quarantined = cluster.node(3);
-      long start = startOf(quarantined);
+      long start = startCountOf(quarantined);
       UniqueAddress one = Cluster.get(quarantined.system()).selfMember().uniqueAddress();
       var provider = (RemoteActorRefProvider) cluster.node(1).system().classicSystem().provider();
       provider.quarantine(one.address(), Option.apply(one.longUid()), "test of quarantine");
-      await().atMost(InProcessCluster.TIMEOUT).until(() -> startOf(quarantined) > start);
+      await().atMost(InProcessCluster.TIMEOUT).until(() -> startCountOf(quarantined) > start);
       cluster.awaitConnected();
       assertThat(cluster.nodes()).noneMatch(InProcessNode::hasEnded);
     }
   }
 
-  private static long startOf(InProcessNode node) {
+  private static long startCountOf(InProcessNode node) {
     return node.view().start();
   }
 }

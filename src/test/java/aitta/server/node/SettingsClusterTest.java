@@ -65,7 +65,7 @@ class SettingsClusterTest {
   }
 
   @Test
-  void aChangeReachesEveryNodeAndSurvivesRestarts() {
+  void settingChangesSurviveRestartsOnEveryNode() {
     try (InProcessCluster cluster = new InProcessCluster(home, 2).start()) {
       cluster.awaitConnected();
       int before = concurrency(cluster.node(1));
@@ -95,7 +95,10 @@ class SettingsClusterTest {
     }
   }
 
-  /** The second node must know of the first change as soon as that change is acknowledged. */
+  /**
+   * The second node must see the first node's change as soon as that change is acknowledged, or it
+   * would overwrite the change.
+   */
   @Test
   void consecutiveChangesOnDifferentNodesAreBothPreserved() {
     BucketUpdate toAll = BucketUpdate.of(BucketProperty.W, ConsistencyLevel.ALL);

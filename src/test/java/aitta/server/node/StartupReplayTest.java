@@ -53,7 +53,7 @@ class StartupReplayTest {
 
   @TempDir Path home;
   private InProcessNode node;
-  // Kind 0 matches no table, so no replay is held back.
+  // No table has kind 0, so by default no replay is held back.
   private volatile HeldJournal.Hold hold = new HeldJournal.Hold((byte) 0);
   private volatile DataPlane data;
 
@@ -103,7 +103,7 @@ class StartupReplayTest {
 
   @ParameterizedTest
   @ValueSource(bytes = {TableId.RAFT_LOG, TableId.HINTS})
-  void nodeServesAfterAFailedReplayButMakesNoBackup(byte kind) {
+  void backupFailsWhileAJournalReplayIsFailing(byte kind) {
     awaitReady(node.start());
     useLog("first");
     stop();
@@ -122,11 +122,11 @@ class StartupReplayTest {
   }
 
   /**
-   * The Raft replicas have recovered from the first loss and have voted since, so a second loss
-   * must be recorded separately.
+   * The Raft replicas have recovered from a first data loss and have voted since. A second data
+   * loss could erase those votes, so it must be recorded separately.
    */
   @Test
-  void secondDataLossIsRecordedWhileTheDirectoryIsStillUntrusted() throws IOException {
+  void secondDataLossIsRecordedBeforeRecoveryFromTheFirstCompletes() throws IOException {
     awaitReady(node.start());
     useLog("first");
     Settings settings = node.context().settings();

@@ -20,12 +20,13 @@ public final class BootClock implements LongSupplier {
   private static final long CHECK_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
 
   /**
-   * Shorter gaps are not treated as suspensions, because uptime has a resolution of 10 ms and a
-   * thread may pause between reading the two clocks.
+   * The shortest gap between uptime and the monotonic clock that counts as a suspension. Smaller
+   * gaps are noise, because uptime has a resolution of 10 ms and a thread may pause between reading
+   * the two clocks.
    */
   private static final long MIN_SUSPENSION_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
-  private static final long LEAP_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
+  private static final long MIN_JUMP_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
   private static final long UNKNOWN = -1;
 
   public static final BootClock OF_THIS_MACHINE =
@@ -34,8 +35,9 @@ public final class BootClock implements LongSupplier {
   private final LongSupplier awake;
   private final LongSupplier wallMillis;
   private final LongSupplier uptime;
-  private final long uptimeAtZero; // The offset of the uptime from the awake clock.
-  // The wall clock's offset from the awake clock, in nanoseconds, when the uptime was last read.
+  // The uptime minus the monotonic clock when this object was created, in nanoseconds.
+  private final long uptimeAtZero;
+  // The wall clock minus the monotonic clock when the uptime was last read, in nanoseconds.
   private long wallAtZero;
   private volatile long suspendedNanos;
   private volatile long nextCheckNanos;
@@ -71,11 +73,12 @@ public final class BootClock implements LongSupplier {
       return; // Another thread has just done the check.
     }
     long wall = TimeUnit.MILLISECONDS.toNanos(wallMillis.getAsLong()) - before;
-    if (Math.abs(wall - wallAtZero) >= LEAP_NANOS) {
+    if (Math.abs(wall - wallAtZero) >= MIN_JUMP_NANOS) {
       long up = uptime.getAsLong();
       long after = awake.getAsLong();
-      // A slow read underestimates the suspension, so in that case the next check repeats it.
-      if (up != UNKNOWN && after - before < LEAP_NANOS) {
+      // If reading the uptime was slow, the suspension is underestimated. In that case wallAtZero
+      // stays unchanged, so that the next check reads the uptime again.
+      if (up != UNKNOWN && after - before < MIN_JUMP_NANOS) {
         wallAtZero = wall;
       }
       long suspended = up - uptimeAtZero - after;

@@ -46,9 +46,11 @@ public final class NodeClock {
   }
 
   /**
-   * Returns the highest hybrid timestamp that this node has assigned or received. If that timestamp
-   * is further ahead of the wall clock than the allowed skew, the wall clock must have been wrong
-   * and then corrected, so the hybrid clock is reset to it.
+   * Returns the highest hybrid timestamp that this node has assigned or received.
+   *
+   * <p>If that timestamp is ahead of the wall clock by more than the allowed skew, the wall clock
+   * must have been wrong and then corrected. The hybrid clock is then reset to the wall clock's
+   * time.
    */
   public long hybrid() {
     long last = hybrid.get();
@@ -77,7 +79,8 @@ public final class NodeClock {
   }
 
   /**
-   * Advances the hybrid clock to the given timestamp if that is later, and within the allowed skew.
+   * Advances the hybrid clock to the given timestamp. Ignores a timestamp that is older than the
+   * hybrid clock, or ahead of the wall clock by more than the allowed skew.
    */
   public void observe(long timestamp) {
     if (timestamp > hybrid.get()) {

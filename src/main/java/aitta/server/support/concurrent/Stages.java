@@ -39,9 +39,9 @@ public final class Stages {
   }
 
   /**
-   * Returns a stage whose dependent actions run on the thread that completes it. The stages of
-   * Pekko's {@code ask} run them on the common pool instead, which starts a thread for each action
-   * on a machine with two cores.
+   * Returns an equivalent stage whose callbacks run on the completing thread. A stage from Pekko's
+   * {@code ask} runs its callbacks on the common fork-join pool instead. On a machine with two
+   * cores, that starts a new thread for each callback.
    */
   public static <T> CompletionStage<T> direct(CompletionStage<T> stage) {
     return stage.whenCompleteAsync((value, failure) -> {}, Runnable::run);

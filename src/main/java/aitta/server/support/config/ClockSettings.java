@@ -5,8 +5,8 @@ import java.time.Duration;
 /**
  * Settings that limit the effect of clock skew between nodes.
  *
- * @param maxSkew a received timestamp that is further ahead of this node's clock than this does not
- *     advance the hybrid logical clock
+ * @param maxSkew how far a received timestamp may be ahead of this node's wall clock; the hybrid
+ *     logical clock ignores timestamps beyond this limit
  */
 public record ClockSettings(Duration maxSkew) {
   static ClockSettings read(SettingReader reader) {

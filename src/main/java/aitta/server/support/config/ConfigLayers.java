@@ -41,7 +41,8 @@ final class ConfigLayers {
   }
 
   /**
-   * Merges the environment over the file, and the file over the defaults.
+   * Merges the three layers. The environment overrides the file, and the file overrides the
+   * defaults.
    *
    * @throws InvalidSettingException if the file cannot be read or contains an unknown setting
    */

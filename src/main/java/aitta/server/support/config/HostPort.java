@@ -18,8 +18,8 @@ public record HostPort(String host, int port) {
   private static final Set<String> WILDCARDS = Set.of("0.0.0.0", "::", "0", "*");
 
   /**
-   * Describes a valid host name in error messages. Docker generates names with underscores, which
-   * are not valid.
+   * The phrase that error messages use for a valid host name. It lists the allowed characters
+   * because Docker generates names with underscores, which are not allowed.
    */
   static final String HOST = "a host name (of letters, digits, - and .)";
 
@@ -88,7 +88,8 @@ public record HostPort(String host, int port) {
     if (!IPV6.matcher(host).matches()) {
       return Optional.empty();
     }
-    // The zone ID may name a network interface of another machine.
+    // Strip the IPv6 zone id, such as %eth0, because it may name a network interface of another
+    // machine.
     String address = host.replaceFirst("%.*", "");
     try {
       // This never causes a DNS lookup, because a host name cannot contain a colon.

@@ -48,8 +48,9 @@ public record HttpSettings(
   }
 
   /**
-   * Returns the memory limit for bodies on a heap of the given size. The configured limit is capped
-   * at a quarter of the heap, but the cap always leaves room for the largest allowed body.
+   * Returns the memory limit for request and response bodies. The limit is the configured value or
+   * a quarter of the heap, whichever is less. Even on a small heap, the largest allowed body still
+   * fits.
    */
   public long maxBytesInFlight(long heapBytes) {
     return Math.min(maxBytesInFlight, Math.max(LARGEST_BODY, heapBytes / 4));

@@ -11,7 +11,7 @@ public record PortRange(int from, int to) {
   public PortRange {
     if (from < 1 || to > 65535 || from > to) {
       throw new IllegalArgumentException(
-          "must be two ports from 1 to 65535, the lower one first, such as 7700-7799");
+          "the range must be two ports from 1 to 65535, the lower one first, such as 7700-7799");
     }
   }
 
@@ -23,7 +23,7 @@ public record PortRange(int from, int to) {
   public static PortRange parse(String text) {
     Matcher matcher = FORM.matcher(text);
     if (!matcher.matches()) {
-      throw new IllegalArgumentException("must be a range of ports, such as 7700-7799");
+      throw new IllegalArgumentException("the value must be a range of ports, such as 7700-7799");
     }
     int from = Integer.parseInt(matcher.group(1));
     return new PortRange(

@@ -21,8 +21,8 @@ record SettingOrigin(Kind kind, String name) {
     if (EnvironmentVariable.isVariable(origin.description())) {
       return new SettingOrigin(Kind.ENVIRONMENT, origin.description());
     }
-    // The defaults are a resource, which also has a file name when the node does not run from a
-    // jar.
+    // The built-in defaults are a classpath resource. Check for that first, because outside a jar a
+    // resource also has a file name.
     if (origin.resource() != null || origin.filename() == null) {
       return DEFAULT;
     }
@@ -30,8 +30,8 @@ record SettingOrigin(Kind kind, String name) {
   }
 
   /**
-   * Returns the start of an error message: the setting and its value, under the name that the
-   * operator used to set it.
+   * Returns the beginning of an error message, which names the setting, its value and the source of
+   * the value. An example is {@code AITTA_RANGES = 100 (sets aitta.ring.ranges)}.
    */
   String subject(String setting, String value) {
     String given = value.isEmpty() ? "" : " = " + value;

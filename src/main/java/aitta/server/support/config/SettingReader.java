@@ -141,7 +141,7 @@ final class SettingReader {
     try {
       return Path.of(text);
     } catch (InvalidPathException e) {
-      throw new IllegalArgumentException("is not a path: " + e.getReason(), e);
+      throw new IllegalArgumentException("must be a valid file path: " + e.getReason(), e);
     }
   }
 

@@ -31,7 +31,7 @@ public final class Sizes {
     try {
       return Math.multiplyExact(Long.parseLong(matcher.group(1)), unit);
     } catch (ArithmeticException e) {
-      throw new IllegalArgumentException("is too large; a size must be below 8 EiB", e);
+      throw new IllegalArgumentException("the size is too large; it must be below 8 EiB", e);
     }
   }
 

@@ -5,8 +5,8 @@ import java.time.Duration;
 /**
  * Settings for tombstone garbage collection.
  *
- * @param grace the minimum time for which a tombstone is kept; age alone is never enough to collect
- *     it
+ * @param grace the minimum time for which a tombstone is kept; an older tombstone is still kept
+ *     until all owners are known to have it
  * @param settleTime an upper bound on how long a write, hint or repair message can be in flight
  */
 public record TombstoneSettings(Duration grace, Duration settleTime) {

@@ -29,14 +29,18 @@ public final class OutboundConnections {
             .getDuration("pekko.remote.artery.advanced.stop-idle-outbound-after");
   }
 
-  /** Returns the idle time after which Artery closes a connection. It checks twice in this time. */
+  /**
+   * Returns the idle time after which Artery closes a connection. Artery looks for idle connections
+   * twice per timeout period.
+   */
   public Duration idleTimeout() {
     return idleTimeout;
   }
 
   /**
-   * Marks the connections to a node as idle. Artery removes the mark whenever it sends a handshake,
-   * so repeat the call for the duration of {@link #idleTimeout}.
+   * Makes Artery treat its connections to a node as idle, by backdating their last use. Every
+   * handshake that Artery sends updates that time, so call this method repeatedly for the duration
+   * of {@link #idleTimeout}.
    */
   public void markIdle(Address node) {
     transport

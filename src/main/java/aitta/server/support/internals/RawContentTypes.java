@@ -7,16 +7,16 @@ import scala.Option;
 import scala.runtime.AbstractFunction2;
 
 /**
- * Makes Pekko HTTP pass on the Content-Type of a request exactly as it was sent, as the API
- * contract requires. Pekko's model of this header drops some charsets, renames others, sorts
- * parameters and removes duplicates. A header that fails to parse stays text, so this class
- * installs a media type lookup that fails for every type.
+ * Makes Pekko HTTP preserve the Content-Type of a request exactly as it was sent, as the API
+ * contract requires. Pekko's parser for this header drops some charsets, renames others, sorts
+ * parameters and removes duplicates. Pekko keeps the raw text of a header that fails to parse, so
+ * this class installs a media type lookup that fails for every type.
  *
  * <p>{@code multipart} types never reach the lookup. Pekko still parses them and drops their
  * charset, which has no meaning.
  *
- * <p>The public settings accept only a list of custom types, not the lookup function. {@code
- * ObjectRoutesTest.contentTypeIsGivenBackAsItWasSent} fails if an upgrade breaks this class.
+ * <p>Pekko's public settings accept only a list of custom types, not the lookup function. {@code
+ * ContractHeadersIT.contentTypeIsKeptWithAllItsParameters} fails if an upgrade breaks this class.
  */
 public final class RawContentTypes extends AbstractFunction2<String, String, Option<MediaType>> {
 
@@ -35,7 +35,7 @@ public final class RawContentTypes extends AbstractFunction2<String, String, Opt
     throw LEFT_AS_TEXT;
   }
 
-  /** Returns a copy of the settings with the failing lookup. */
+  /** Returns a copy of the parser settings that leaves Content-Type headers unparsed. */
   public static ParserSettings in(ParserSettings settings) {
     ParserSettingsImpl known = (ParserSettingsImpl) settings;
     return known.copy(

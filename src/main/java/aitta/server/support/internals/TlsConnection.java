@@ -13,9 +13,9 @@ import scala.jdk.javaapi.CollectionConverters;
  * limit for inbound connections, so without this handle an unauthenticated client could exhaust a
  * node's file descriptors.
  *
- * <p>Pekko runs each TLS session in an actor, which requests its {@code SSLEngine} from its
- * constructor and closes the connection when one of its inputs fails. {@code PeerPortTest} fails if
- * an upgrade changes either.
+ * <p>This class relies on two details of the actor in which Pekko runs each TLS session. The actor
+ * requests its {@code SSLEngine} in its constructor, and it closes the connection when one of its
+ * input streams fails. {@code PeerPortTest} fails if an upgrade changes either detail.
  */
 public final class TlsConnection {
   private final ActorRef tlsActor;
@@ -31,7 +31,8 @@ public final class TlsConnection {
    */
   public static Optional<TlsConnection> beingOpened() {
     return CollectionConverters.asJava(ActorCell.contextStack().get()).stream()
-        .filter(Objects::nonNull) // Pekko pushes a null once an actor has taken its context.
+        // Skip the null that Pekko pushes onto this stack while it constructs an actor.
+        .filter(Objects::nonNull)
         .findFirst()
         .map(context -> new TlsConnection(context.self()));
   }

@@ -14,8 +14,9 @@ import org.slf4j.LoggerFactory;
 /**
  * The native libraries in the jar, which must be unpacked to a file system that allows execution.
  *
- * <p>A node unpacks them next to its store, where the next start replaces what a killed process has
- * left. A process without a store, such as {@code aitta restore}, uses a temporary folder.
+ * <p>A node unpacks the libraries next to its RocksDB files. If the process is killed, the next
+ * startup overwrites the leftover copies. A process without a RocksDB store, such as {@code aitta
+ * restore}, uses a temporary folder.
  */
 public enum NativeLibrary {
   ROCKSDB {
@@ -38,7 +39,7 @@ public enum NativeLibrary {
 
   abstract void unpackAndLoad(Path directory) throws IOException;
 
-  /** Loads the libraries of a node. Only RocksDB is required for the node to start. */
+  /** Loads all libraries for a node that is starting. Only a failure to load RocksDB is fatal. */
   public static void loadForStore(Path storeDirectory) {
     for (NativeLibrary library : values()) {
       library.tryToLoad(storeDirectory.resolve("native"));

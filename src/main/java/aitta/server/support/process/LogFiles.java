@@ -16,8 +16,8 @@ public final class LogFiles {
   private LogFiles() {}
 
   /**
-   * Reopens all log files by name. A tool such as logrotate requests this after it has renamed
-   * them.
+   * Reopens all log files by name. A tool such as logrotate requests this with SIGHUP after it has
+   * renamed the files.
    */
   public static void reopen() {
     if (LoggerFactory.getILoggerFactory() instanceof LoggerContext loggers) {
@@ -30,7 +30,7 @@ public final class LogFiles {
     while (appenders.hasNext()) {
       if (appenders.next() instanceof FileAppender<ILoggingEvent> file) {
         try {
-          file.openFile(file.getFile()); // This also closes the old file.
+          file.openFile(file.getFile()); // Opening the new file also closes the old one.
         } catch (IOException e) {
           LOG.error(
               "Cannot reopen the log file {}; logging continues to the old file: {}",

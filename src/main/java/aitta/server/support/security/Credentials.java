@@ -53,11 +53,11 @@ public final class Credentials implements AutoCloseable {
       WatchedFiles<TokenTable> tokens,
       WatchedFiles<TlsIdentity> identity,
       WatchedFiles<TlsIdentity> secrets,
-      ScheduledExecutorService looking) {
+      ScheduledExecutorService pollExecutor) {
     this.tokens = tokens;
     this.identity = identity;
     this.secrets = secrets;
-    this.poller = looking;
+    this.poller = pollExecutor;
     WatchedFiles<TlsIdentity> ofPeers = secrets == null ? identity : secrets;
     this.peers = ofPeers == null ? null : new PeerEngines(ofPeers::current, HANDSHAKE_TIMEOUT);
     this.valid = tokens == null ? null : tokens.current().at(Instant.now());
@@ -163,8 +163,8 @@ public final class Credentials implements AutoCloseable {
   }
 
   /**
-   * Returns the number of credentials whose files have changed but could not be reloaded. This is
-   * normally 0.
+   * Returns how many kinds of credentials (tokens, certificates and shared secrets) are outdated
+   * because their changed files could not be reloaded. This is normally 0.
    */
   public int staleFiles() {
     return (int) watched().filter(WatchedFiles::isStale).count();
@@ -198,10 +198,11 @@ public final class Credentials implements AutoCloseable {
   }
 
   /**
-   * Logs a daily reminder from one week before the certificate expires, and one when it expires.
-   * Open connections keep working after expiry, so the operator might not notice otherwise.
+   * Logs a warning once a day during the week before the certificate expires, and an error once it
+   * has expired. Open connections keep working after expiry, so the operator might not notice
+   * otherwise.
    *
-   * @return whether a reminder was logged
+   * @return whether a message was logged
    */
   boolean logExpiryIfDue(Instant end, Instant now) {
     if (now.isBefore(nextReminder) || end.isAfter(now.plus(WEEK))) {

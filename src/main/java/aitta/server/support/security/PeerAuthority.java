@@ -67,8 +67,8 @@ final class PeerAuthority {
   }
 
   /**
-   * Creates a node's TLS identity, with a new key pair that is certified by the first secret's CA.
-   * The identity trusts peer certificates from the CA of any of the secrets.
+   * Creates a node's TLS identity with a new key pair. Each secret defines a CA. The first secret's
+   * CA signs the node's certificate, and the node trusts peer certificates from all of these CAs.
    */
   static TlsIdentity identity(List<PeerSecret> secrets) throws BadCredentialsException {
     try {

@@ -22,8 +22,8 @@ import org.slf4j.LoggerFactory;
  */
 final class PeerConnections {
   /**
-   * The maximum number of connections with a pending handshake. At this limit, a new connection
-   * closes the oldest pending one.
+   * The maximum number of connections with a pending handshake. When a new connection would exceed
+   * this limit, the oldest pending connection is closed.
    */
   static final int MAX_PENDING_HANDSHAKES = 64;
 
@@ -56,7 +56,10 @@ final class PeerConnections {
   private long lastWarningNanos = System.nanoTime() - WARNING_INTERVAL_NANOS;
   private final Deque<Connection> pending = new ArrayDeque<>();
 
-  /** Maps each authenticated connection to the TLS identity that it was last checked against. */
+  /**
+   * Maps each authenticated connection to the local TLS identity whose trusted CAs last accepted
+   * the peer's certificate. The value is null until the first check.
+   */
   private final Map<Connection, TlsIdentity> authenticated = new LinkedHashMap<>();
 
   /**

@@ -20,8 +20,8 @@ public final class PeerSecret {
   private static final Pattern HEX_TOO_SHORT = Pattern.compile("[0-9A-Fa-f]{0,63}");
 
   /**
-   * The minimum number of distinct characters. A random secret has more, while a repeated word such
-   * as "changeme" has fewer.
+   * The minimum number of distinct characters in a secret. A random secret has more, while a
+   * repeated word such as "changeme" has fewer.
    */
   private static final int MIN_DISTINCT_CHARACTERS = 10;
 

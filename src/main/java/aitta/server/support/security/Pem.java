@@ -56,8 +56,8 @@ final class Pem {
     for (PemObject block : blocks(file)) {
       if (isEncryptedKey(block)) {
         throw new BadCredentialsException(
-            "its key is encrypted; decrypt it with 'openssl pkey' into a file that only the node"
-                + " can read");
+            "the private key is encrypted; decrypt it with 'openssl pkey' into a file that"
+                + " only the node can read");
       }
       switch (block.getType()) {
         case "PRIVATE KEY":
@@ -83,13 +83,16 @@ final class Pem {
       }
     } catch (IOException | DecoderException e) {
       throw new BadCredentialsException(
-          "a PEM block in it is damaged; each block must consist of a BEGIN line, base64 text and a"
+          "a PEM block is damaged; each block must consist of a BEGIN line, base64 text and a"
               + " matching END line");
     }
     return blocks;
   }
 
-  /** In the PKCS #1 and SEC 1 forms, only an encrypted key has headers (RFC 1421). */
+  /**
+   * Returns whether a PEM block holds an encrypted key. In the PKCS #1 and SEC 1 forms, only an
+   * encrypted key has headers (RFC 1421).
+   */
   private static boolean isEncryptedKey(PemObject block) {
     return block.getType().equals("ENCRYPTED PRIVATE KEY")
         || block.getType().endsWith(" PRIVATE KEY") && !block.getHeaders().isEmpty();
@@ -101,7 +104,7 @@ final class Pem {
           CertificateFactory.getInstance("X.509")
               .generateCertificate(new ByteArrayInputStream(der));
     } catch (CertificateException e) {
-      throw new BadCredentialsException("a certificate in it is damaged: " + e.getMessage());
+      throw new BadCredentialsException("a certificate in the file is damaged: " + e.getMessage());
     }
   }
 
@@ -109,12 +112,13 @@ final class Pem {
     try {
       var curve = ECPrivateKey.getInstance(sec1).getParametersObject();
       if (curve == null) {
-        throw new BadCredentialsException("its EC key names no curve; convert it to PKCS #8");
+        throw new BadCredentialsException(
+            "the EC private key does not specify its curve; convert the key to PKCS #8");
       }
       return new AlgorithmIdentifier(X9ObjectIdentifiers.id_ecPublicKey, curve);
       // Bouncy Castle throws various unchecked exceptions for malformed ASN.1.
     } catch (RuntimeException e) {
-      throw new BadCredentialsException("its EC key is damaged");
+      throw new BadCredentialsException("the EC private key is damaged");
     }
   }
 
@@ -132,12 +136,12 @@ final class Pem {
       try {
         return KeyFactory.getInstance(algorithm).generatePrivate(new PKCS8EncodedKeySpec(pkcs8));
       } catch (InvalidKeySpecException e) {
-        continue; // The key may belong to the next algorithm.
+        continue; // The key is not for this algorithm, so try the next one.
       } catch (NoSuchAlgorithmException e) {
         throw new IllegalStateException("every Java runtime has " + algorithm, e);
       }
     }
     throw new BadCredentialsException(
-        "its key is damaged, or is not an RSA, EC, Ed25519 or Ed448 key");
+        "the private key is damaged, or is not an RSA, EC, Ed25519 or Ed448 key");
   }
 }

@@ -7,8 +7,8 @@ public sealed interface RequiredAccess {
     /** No token is needed. */
     OPEN,
     /**
-     * Any valid token is enough. The request either concerns no bucket, or each part of its batch
-     * or response is authorized separately.
+     * Any valid token is enough. Either the request concerns no bucket, or the handler later
+     * authorizes each batch operation or response entry separately.
      */
     ANY_TOKEN
   }

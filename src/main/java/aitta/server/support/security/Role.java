@@ -3,13 +3,13 @@ package aitta.server.support.security;
 import java.util.Locale;
 
 /**
- * The roles that a token can have on buckets. Each role includes the permissions of the previous
- * one.
+ * The roles that a token can have on buckets. Each role includes the permissions of the roles
+ * declared before it.
  */
 public enum Role {
   /** May read objects and bucket properties, and list keys. */
   READER,
-  /** May also write, touch and delete objects. */
+  /** May also write and delete objects, and change their expiry time. */
   WRITER,
   /** May also change bucket properties. An admin of all buckets may also administer the cluster. */
   ADMIN;

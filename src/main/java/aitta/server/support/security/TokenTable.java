@@ -18,17 +18,18 @@ public final class TokenTable {
   record Entry(Principal principal, byte[] hash, Instant until) {}
 
   /**
-   * A dummy entry that tokens with an unknown id are compared with, so that the response time does
-   * not reveal which ids exist.
+   * A dummy entry for unknown token ids. Comparing against it takes as long as a real check, so the
+   * response time does not reveal which ids exist.
    */
   private static final List<Entry> UNKNOWN = List.of(new Entry(null, new byte[32], Instant.MAX));
 
   private final Map<String, List<Entry>> byId;
-  private final Instant firstEnd;
+  private final Instant firstExpiry;
 
   TokenTable(List<Entry> entries) {
     this.byId = entries.stream().collect(Collectors.groupingBy(entry -> entry.principal().id()));
-    this.firstEnd = entries.stream().map(Entry::until).min(Instant::compareTo).orElse(Instant.MAX);
+    this.firstExpiry =
+        entries.stream().map(Entry::until).min(Instant::compareTo).orElse(Instant.MAX);
   }
 
   public int size() {
@@ -51,11 +52,11 @@ public final class TokenTable {
   }
 
   /**
-   * Returns a table without the tokens that have expired at {@code now}, or this table if none has
-   * expired.
+   * Returns a copy without the tokens that have expired at {@code now}, or this instance if none
+   * has expired.
    */
   TokenTable at(Instant now) {
-    return now.isBefore(firstEnd)
+    return now.isBefore(firstExpiry)
         ? this
         : new TokenTable(entries().filter(entry -> now.isBefore(entry.until())).toList());
   }

@@ -41,7 +41,7 @@ public final class TokenText {
     return Hashes.sha256(token.getBytes(StandardCharsets.UTF_8));
   }
 
-  /** Returns the id part of a token, or null if the token is malformed. */
+  /** Returns the id that precedes the dot in a token, or null if the token is malformed. */
   static String idOf(String token) {
     int dot = token.indexOf('.');
     return dot < 1 || token.length() > LONGEST ? null : token.substring(0, dot);

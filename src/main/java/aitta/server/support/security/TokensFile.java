@@ -102,7 +102,7 @@ public final class TokensFile {
 
   public static TokenTable parse(String text) throws MalformedException {
     List<TokenTable.Entry> found = new ArrayList<>();
-    Set<String> endless = new HashSet<>();
+    Set<String> nonExpiringIds = new HashSet<>();
     int number = 0;
     for (String line : text.split("\n", -1)) {
       number++;
@@ -112,7 +112,7 @@ public final class TokensFile {
       }
       TokenTable.Entry entry = entry(number, content);
       String id = entry.principal().id();
-      if (entry.until().equals(Instant.MAX) && !endless.add(id)) {
+      if (entry.until().equals(Instant.MAX) && !nonExpiringIds.add(id)) {
         throw wrong(
             number,
             "id '"
@@ -137,7 +137,8 @@ public final class TokensFile {
     try {
       node = READER.readTree(line);
     } catch (JsonProcessingException e) {
-      throw wrong(number, "is not a JSON object; use `aitta token` to generate valid lines");
+      throw wrong(
+          number, "the entry is not a JSON object; use `aitta token` to generate valid lines");
     }
     onlyKnown(number, node, FIELDS);
     String id = text(number, node, "id");
@@ -196,14 +197,17 @@ public final class TokensFile {
   private static void onlyKnown(int number, JsonNode node, Set<String> known)
       throws MalformedException {
     if (!node.isObject()) {
-      throw wrong(number, "must be JSON objects; use `aitta token` to generate valid lines");
+      throw wrong(
+          number,
+          "entries and grants must be JSON objects; use `aitta token` to generate valid lines");
     }
     // Unknown fields are rejected, because their author may have meant to restrict access.
     Set<String> others = new TreeSet<>();
     node.fieldNames().forEachRemaining(others::add);
     others.removeAll(known);
     if (!others.isEmpty()) {
-      throw wrong(number, "has a field other than " + String.join(", ", new TreeSet<>(known)));
+      throw wrong(
+          number, "the entry has a field other than " + String.join(", ", new TreeSet<>(known)));
     }
   }
 

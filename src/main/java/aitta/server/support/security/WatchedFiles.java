@@ -39,9 +39,9 @@ final class WatchedFiles<T> {
   private final Reader<T> reader;
   private volatile T current;
   private volatile boolean stale;
-  private List<ByteBuffer> taken;
+  private List<ByteBuffer> applied;
   private List<ByteBuffer> seen;
-  private String complaint = "";
+  private String lastError = "";
 
   /**
    * Reads the files for the first time.
@@ -55,8 +55,8 @@ final class WatchedFiles<T> {
     this.reader = reader;
     List<byte[]> files = files();
     this.current = reader.read(files);
-    this.taken = buffers(files);
-    this.seen = taken;
+    this.applied = buffers(files);
+    this.seen = applied;
   }
 
   T current() {
@@ -78,15 +78,15 @@ final class WatchedFiles<T> {
       List<ByteBuffer> found = buffers(files);
       boolean settled = found.equals(seen);
       seen = found;
-      if (!settled || found.equals(taken)) {
-        if (found.equals(taken)) {
+      if (!settled || found.equals(applied)) {
+        if (found.equals(applied)) {
           settled();
         }
         return;
       }
       T made = reader.read(files);
       current = made;
-      taken = found;
+      applied = found;
       settled();
       LOG.info("{} were reloaded from {}", what, paths);
     } catch (BadCredentialsException e) {
@@ -96,12 +96,12 @@ final class WatchedFiles<T> {
 
   private void settled() {
     stale = false;
-    complaint = "";
+    lastError = "";
   }
 
   private void failed(String message) {
-    if (!message.equals(complaint)) {
-      complaint = message;
+    if (!message.equals(lastError)) {
+      lastError = message;
       LOG.error("{} could not be reloaded, so the previous ones remain in use: {}", what, message);
     }
     stale = true; // Set this last, so that the reason is logged before the flag becomes visible.

@@ -38,13 +38,13 @@ import java.util.function.Function;
 
 /**
  * Encodes records as CBOR, for messages that are too infrequent to justify a hand-written binary
- * format. A record is encoded as an array of its components, and an enum as its ordinal. Names in
- * the code may therefore change, but their order must not. If a value can have several types, a
- * stable type name precedes it.
+ * format. A record is encoded as an array of its components, and an enum as its ordinal. Components
+ * and constants may therefore be renamed, but not reordered. If a value can have several types, a
+ * stable type name precedes the value.
  *
- * <p>New components may be appended to any record, including nested ones, because readers skip
- * unknown components. A missing component is read as 0, false, the first enum constant or an empty
- * value. Components of other types may be missing only if the type is registered as {@link
+ * <p>New components may be appended to any record, including nested ones, because the decoder skips
+ * unknown components. A missing component is decoded as 0, false, the first enum constant or an
+ * empty value. Components of other types may be missing only if the type is registered as {@link
  * #nullable}.
  */
 public final class Cbor {
@@ -57,7 +57,7 @@ public final class Cbor {
           .disable(MapperFeature.ALLOW_COERCION_OF_SCALARS)
           .disable(SerializationFeature.FAIL_ON_EMPTY_BEANS)
           .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
-          // Accept invalid surrogates, as Java's UTF-8 encoder does.
+          // Accept strings with unpaired UTF-16 surrogates, as Java's UTF-8 encoder does.
           .enable(CBORGenerator.Feature.LENIENT_UTF_ENCODING)
           .enable(SerializationFeature.WRITE_ENUMS_USING_INDEX)
           .build();

@@ -12,8 +12,8 @@ import java.util.function.LongSupplier;
 
 /**
  * Measures the queueing delay of the executors that serve requests, and throttles background
- * transfers when it rises. It submits empty probe tasks, and does so only while transfers are
- * running. This class is thread-safe.
+ * transfers when the delay rises. The measurement submits empty probe tasks to the executors, and
+ * runs only while transfers are active. This class is thread-safe.
  */
 public final class QueueDelayProbe {
   /** The time between two calls of {@link #tick}. */
@@ -140,7 +140,8 @@ public final class QueueDelayProbe {
     }
 
     /**
-     * Submits a probe task. If the previous probe is still queued, counts that probe again instead.
+     * Submits a probe task. If the previous probe is still queued, records how long that probe has
+     * waited so far instead.
      */
     private void probe() {
       if (waits.compareAndSet(false, true)) {

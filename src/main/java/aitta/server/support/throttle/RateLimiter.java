@@ -4,14 +4,17 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Limits the combined bandwidth of all transfers that share a {@link Rate}. Callers report the
- * bytes that they have sent, and wait before they send more. A change of the rate also applies to
- * the wait for bytes already sent. This class is thread-safe.
+ * bytes that they have sent, and wait before they send more. If the rate changes, the remaining
+ * wait is recomputed at the new rate. This class is thread-safe.
  */
 public final class RateLimiter {
-  /** Shorter waits are skipped, because timers are not precise enough for them. */
+  /** Waits up to this length are skipped, because timers are not precise enough for them. */
   private static final long SLACK_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
-  /** The maximum wait. Callers then check again, because the rate may have changed. */
+  /**
+   * The longest wait that {@link #waitNanos} returns. Callers then check again, because the rate
+   * may have changed.
+   */
   static final long MAX_WAIT_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   private static final double SECOND = TimeUnit.SECONDS.toNanos(1);

@@ -29,12 +29,12 @@ public final class ResponseThrottle {
   /**
    * Runs the task that sends a response, after a delay if earlier responses have exceeded the rate.
    */
-  public void respond(Runnable answer) {
+  public void respond(Runnable sendResponse) {
     long wait = limiter.waitNanos(nanos.getAsLong());
     if (wait == 0) {
-      answer.run();
+      sendResponse.run();
     } else {
-      later.accept(Duration.ofNanos(wait), answer);
+      later.accept(Duration.ofNanos(wait), sendResponse);
     }
   }
 

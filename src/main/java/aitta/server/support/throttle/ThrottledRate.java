@@ -17,7 +17,7 @@ final class ThrottledRate {
   private static final double SECOND = TimeUnit.SECONDS.toNanos(1);
   private static final double DECREASE_FACTOR = 0.7;
   private static final double GROWTH = 1.0 / 16;
-  private static final int THROTTLED_PART = 4;
+  private static final int THROTTLED_CONCURRENCY_DIVISOR = 4;
   private static final double MIN_STEP = FLOOR / 8.0;
 
   private final LongSupplier setting;
@@ -43,7 +43,9 @@ final class ThrottledRate {
    * the rate is throttled, because each transfer causes a burst of work.
    */
   synchronized int concurrency(int max) {
-    return bytesPerSecond() < setting.getAsLong() ? Math.max(1, max / THROTTLED_PART) : max;
+    return bytesPerSecond() < setting.getAsLong()
+        ? Math.max(1, max / THROTTLED_CONCURRENCY_DIVISOR)
+        : max;
   }
 
   synchronized void sent(long bytes) {
@@ -57,7 +59,8 @@ final class ThrottledRate {
     if (sample.isQuiet()) {
       allowed = setting.getAsLong();
     } else if (sample.isOverloaded()) {
-      // Reduce from the actual rate, because lowering a limit that is not reached has no effect.
+      // Reduce the limit relative to the measured throughput. Lowering a limit that transfers do
+      // not reach would have no effect.
       allowed = Math.max(FLOOR, DECREASE_FACTOR * Math.min(bytesPerSecond(), actual));
     } else if (actual * 2 >= bytesPerSecond()) {
       allowed = bytesPerSecond() + Math.max(MIN_STEP, GROWTH * bytesPerSecond());
@@ -79,8 +82,8 @@ final class ThrottledRate {
     private static final int MIN_PROBES = 4;
 
     /**
-     * The fraction of late probes from which the node counts as overloaded. A single pause of the
-     * process stays below it.
+     * The node counts as overloaded when at least this fraction of the probes is late. A single
+     * pause of the process delays too few probes to reach this threshold.
      */
     private static final double OVERLOAD_THRESHOLD = 0.25;
 

@@ -13,7 +13,7 @@ class BootClockTest {
   private final AtomicLong uptime = new AtomicLong(90_000 * MILLI);
   private final AtomicLong wall = new AtomicLong(1_700_000_000_000L);
   private final AtomicLong readings = new AtomicLong();
-  // Simulates a thread stall after the next read of the uptime.
+  // How long the thread stalls after its next read of the uptime.
   private final AtomicLong stallMillis = new AtomicLong();
   private final BootClock clock = new BootClock(awake::get, wall::get, this::readUptime);
 
@@ -61,7 +61,7 @@ class BootClockTest {
   }
 
   @Test
-  void readsUptimeOnlyAfterAWallClockJumpAndIgnoresClockAdjustments() {
+  void readsUptimeOnlyAfterAWallClockJump() {
     millisPassed(() -> pass(2, 0));
     readings.set(0);
     millisPassed(() -> pass(500, 0));

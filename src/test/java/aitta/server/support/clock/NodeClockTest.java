@@ -12,7 +12,7 @@ class NodeClockTest {
   private final NodeClock clock = new NodeClock(wall::get, () -> 7, Duration.ofSeconds(10));
 
   @Test
-  void theHybridClockFollowsTimestampsAndDoesNotGoBackWithTheWallClock() {
+  void hybridClockDoesNotMoveBackWithinMaxSkew() {
     assertThat(clock.hybrid()).isZero();
     clock.observe(HybridTime.ofMillis(1_000_005));
     assertThat(clock.hybrid()).isEqualTo(HybridTime.ofMillis(1_000_005));

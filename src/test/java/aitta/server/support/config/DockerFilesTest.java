@@ -54,13 +54,13 @@ class DockerFilesTest {
   }
 
   @Test
-  void metricsCanBeFetchedFromProtectedNodes() throws IOException {
+  void prometheusConfigurationSupportsTlsAndTokens() throws IOException {
     assertThat(Path.of("docker", "monitoring", "prometheus.yml"))
         .content()
         .contains("scheme: https", "ca_file", "credentials_file");
   }
 
-  /** The build needs these files to package the documentation into the jar. */
+  /** The image build needs README.md and LICENSE to package the documentation into the jar. */
   @Test
   void imageBuildIncludesFilesThatTheDocsLinkTo() throws IOException {
     for (String name : List.of("README.md", "LICENSE")) {

@@ -82,7 +82,7 @@ class KubernetesFilesTest {
   }
 
   @Test
-  void everyFileIsListedAndEveryObjectHasItsNameAndLabels() throws IOException {
+  void kustomizationListsAllManifestsWithConsistentLabels() throws IOException {
     try (var files = Files.list(FOLDER)) {
       assertThat(files.map(file -> file.getFileName().toString()).toList())
           .hasSize(1 + documents("kustomization.yaml").get(0).path("resources").size());
@@ -162,7 +162,7 @@ class KubernetesFilesTest {
   }
 
   @Test
-  void probesUseExistingPaths() throws IOException {
+  void healthProbesUseExistingHttpPaths() throws IOException {
     JsonNode routes =
         Json.MAPPER
             .readTree(getClass().getResourceAsStream("/aitta/http/openapi.json"))
@@ -177,7 +177,7 @@ class KubernetesFilesTest {
   }
 
   @Test
-  void podsDiscoverEachOtherBeforeReadinessAndShutDownGracefully() {
+  void podLifecycleSettingsAllowBootstrapAndGracefulShutdown() {
     JsonNode peers = only("Service", set.at("/spec/serviceName").asText());
     assertThat(peers.at("/spec/clusterIP").asText()).isEqualTo("None");
     assertThat(peers.at("/spec/publishNotReadyAddresses").asBoolean()).isTrue();

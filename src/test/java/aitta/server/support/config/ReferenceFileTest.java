@@ -19,7 +19,7 @@ class ReferenceFileTest {
   private final Config packed = ConfigLayers.defaults();
 
   @Test
-  void everySettingInTheFileIsReadAndEverySettingReadIsInTheFile() {
+  void fileContainsExactlyTheSettingsThatTheCodeReads() {
     Config merged = ConfigLayers.merge(Optional.empty(), Map.of());
     SettingReader reader = new SettingReader(merged);
     Settings.read(reader, merged, Map.of());
@@ -52,8 +52,8 @@ class ReferenceFileTest {
   }
 
   private String comment(String key) {
-    // Use the unresolved configuration, because resolving gives a substitution the comment of its
-    // target.
+    // Use the unresolved configuration. After resolution, a setting that refers to another setting
+    // would carry that other setting's comment.
     ConfigValue value = packed.root();
     for (String step : ConfigUtil.splitPath(key)) {
       value = ((ConfigObject) value).get(step);

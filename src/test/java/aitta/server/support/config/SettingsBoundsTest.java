@@ -83,10 +83,10 @@ class SettingsBoundsTest {
           journal.segment-size = 256MiB         | journal.max-size = 512MiB
           request.timeout = 200ms               | request.fallback-after = 250ms
           """)
-  void conflictingSettingsAreRejected(String set, String complaint) {
+  void conflictingSettingsAreRejected(String set, String conflictingSetting) {
     assertThatThrownBy(loading("aitta." + set))
         .isInstanceOf(InvalidSettingException.class)
-        .hasMessageContaining("aitta." + complaint)
+        .hasMessageContaining("aitta." + conflictingSetting)
         .hasMessageContaining("aitta." + set);
   }
 

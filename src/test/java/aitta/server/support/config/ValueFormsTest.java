@@ -77,7 +77,7 @@ class ValueFormsTest {
   }
 
   @Test
-  void portRangeIncludesBothEnds() {
+  void portRangeIncludesBothBounds() {
     assertThat(PortRange.parse("7700-7702").ports()).containsExactly(7700, 7701, 7702);
     assertThat(PortRange.parse("7700").ports()).containsExactly(7700);
     assertThat(PortRange.parse("7700-7799")).hasToString("7700-7799");

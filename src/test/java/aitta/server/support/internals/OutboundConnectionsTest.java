@@ -17,8 +17,8 @@ import org.junit.jupiter.api.Test;
 
 class OutboundConnectionsTest {
   /**
-   * With these settings, handshake retries keep the connection in use, and only the idle timeout
-   * can close it.
+   * With these settings, Artery retries the handshake indefinitely, so only the idle timeout can
+   * close the connection.
    */
   private static final String CONFIG =
       """

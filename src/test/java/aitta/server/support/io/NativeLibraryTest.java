@@ -12,15 +12,16 @@ import org.junit.jupiter.api.io.TempDir;
 import org.rocksdb.Options;
 
 /**
- * A library is loaded once per process, so each test starts a JVM. A regular file stands in for a
- * temporary directory that is mounted with noexec, because mounting needs privileges.
+ * Tests where native libraries are unpacked. Each test starts a JVM, because a library is loaded
+ * only once per process. To simulate a temporary directory that is mounted with noexec, the tests
+ * use a regular file, because mounting needs privileges.
  */
 class NativeLibraryTest {
   @TempDir Path folder;
 
   /**
-   * Loads and uses both libraries. If it is given a store directory, it loads them the way a node
-   * does.
+   * A program that loads and uses both libraries. If its argument names a store directory, it loads
+   * the libraries the way a node does.
    */
   static final class User {
     public static void main(String[] store) {
@@ -40,7 +41,7 @@ class NativeLibraryTest {
   }
 
   @Test
-  void aCommandFallsBackToTheHomeDirectoryAndLeavesNothingThere() throws Exception {
+  void cliUnpacksTemporarilyIntoTheHomeDirectoryIfTmpdirIsUnusable() throws Exception {
     Path home = Files.createDirectory(folder.resolve("home"));
     run(home);
     assertThat(home).isEmptyDirectory();

@@ -26,7 +26,7 @@ class PeerSecretTest {
   }
 
   @Test
-  void generatedSecretsHave256BitsAndDiffer() {
+  void generatedSecretsEncode256RandomBits() {
     assertThat(OLD).matches("[A-Za-z0-9_-]{43}").isNotEqualTo(NEW);
   }
 
@@ -69,7 +69,7 @@ class PeerSecretTest {
   }
 
   @Test
-  void peerCertificatesNeverExpireAndCannotSignOthers() throws Exception {
+  void peerCertificateIsANonExpiringLeafCertificate() throws Exception {
     PeerAuthority authority = new PeerAuthority(PeerSecret.parse(OLD).get(0));
     X509Certificate peer =
         authority.sign(KeyPairGenerator.getInstance("EC").generateKeyPair().getPublic());
@@ -99,7 +99,9 @@ class PeerSecretTest {
     handshake(one, other);
     handshake(other, one);
     handshake(
-        one, other); // This resumes the first session, which must still expose the certificates.
+        // The third handshake resumes the first TLS session, which must still expose the
+        // certificates.
+        one, other);
   }
 
   private static void assertHandshakeFails(TlsIdentity one, TlsIdentity other) {

@@ -70,9 +70,9 @@ public final class TestAuthority {
   }
 
   /** Issues a certificate for 127.0.0.1 and localhost. */
-  public Issued issue(String subject, CertificateOptions wish) {
-    KeyPair pair = keys(wish.algorithm());
-    X509Certificate certificate = sign(subject, pair.getPublic(), wish, false);
+  public Issued issue(String subject, CertificateOptions options) {
+    KeyPair pair = keys(options.algorithm());
+    X509Certificate certificate = sign(subject, pair.getPublic(), options, false);
     Path certificateFile = folder.resolve(subject + "-cert.pem");
     Path keyFile = folder.resolve(subject + "-key.pem");
     write(certificateFile, pem("CERTIFICATE", encoded(certificate)));
@@ -133,13 +133,13 @@ public final class TestAuthority {
   }
 
   private X509Certificate sign(
-      String subject, PublicKey key, CertificateOptions wish, boolean isAuthority) {
+      String subject, PublicKey key, CertificateOptions options, boolean isAuthority) {
     X509v3CertificateBuilder builder =
         new JcaX509v3CertificateBuilder(
             new X500Name("CN=" + name),
             BigInteger.valueOf(SERIAL.incrementAndGet()),
-            Date.from(Instant.now().plus(wish.from())),
-            Date.from(Instant.now().plus(wish.to())),
+            Date.from(Instant.now().plus(options.from())),
+            Date.from(Instant.now().plus(options.to())),
             new X500Name("CN=" + subject),
             key);
     GeneralName[] hosts = {
@@ -152,7 +152,7 @@ public final class TestAuthority {
       } else {
         builder.addExtension(Extension.subjectAlternativeName, false, new GeneralNames(hosts));
       }
-      if (wish.serverOnly()) {
+      if (options.serverOnly()) {
         builder.addExtension(
             Extension.extendedKeyUsage, false, new ExtendedKeyUsage(KeyPurposeId.id_kp_serverAuth));
       }

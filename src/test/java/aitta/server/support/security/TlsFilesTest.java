@@ -67,7 +67,7 @@ class TlsFilesTest {
   }
 
   @Test
-  void validCertificateIsUsedAndItsExpiryKnown() {
+  void validCertificateEnablesTls() {
     try (Credentials opened = open(good.certificate(), good.key(), authority.authorities())) {
       assertThat(opened.https().get().getUseClientMode()).isFalse();
       assertThat(opened.https().get().getNeedClientAuth()).isFalse();
@@ -80,7 +80,7 @@ class TlsFilesTest {
   }
 
   @Test
-  void expiryIsLoggedDailyFromOneWeekBeforeItHappens() {
+  void certificateExpiryIsLoggedDailyFromOneWeekBefore() {
     try (Credentials opened = open(good.certificate(), good.key(), authority.authorities())) {
       Instant end = Instant.now().plus(Duration.ofDays(1000));
       List<Long> loggedHours =
@@ -142,15 +142,15 @@ class TlsFilesTest {
     Map<String, String> reasons =
         Map.of(
             TestAuthority.pem("RSA PRIVATE KEY", new byte[16]).replaceFirst("KEY-----\n", headers),
-            "its key is encrypted",
+            "the private key is encrypted",
             TestAuthority.pem("RSA PRIVATE KEY", new byte[16]),
-            "its key is damaged",
+            "the private key is damaged",
             TestAuthority.pem("EC PRIVATE KEY", sec1(null)),
-            "its EC key names no curve",
+            "the EC private key does not specify its curve",
             key.substring(0, key.indexOf("-----END")),
-            "a PEM block in it is damaged",
+            "a PEM block is damaged",
             key.replaceFirst("\nM", "\n!"),
-            "a PEM block in it is damaged");
+            "a PEM block is damaged");
     for (Map.Entry<String, String> reason : reasons.entrySet()) {
       Path bad = file("bad.pem", reason.getKey());
       refused(
@@ -172,12 +172,12 @@ class TlsFilesTest {
     refused(() -> open(rsa.certificate(), good.key(), ca), "does not belong to the certificate");
     refused(() -> open(absent, good.key(), ca), "aitta.security.tls-cert", "there is no file");
     refused(() -> open(nothing, good.key(), ca), "empty.pem: the file contains no certificate");
-    refused(() -> open(noCert, good.key(), ca), "nocert.pem: a certificate in it is damaged");
+    refused(() -> open(noCert, good.key(), ca), "nocert.pem: a certificate in the file is damaged");
     refused(
         () -> open(good.certificate(), nothing, ca), "empty.pem: the file contains no private key");
-    refused(() -> open(good.certificate(), encrypted, ca), "enc.pem: its key is encrypted");
-    refused(() -> open(good.certificate(), damaged, ca), "damaged.pem: its key is damaged");
-    refused(() -> open(good.certificate(), torn, ca), "torn.pem: its EC key");
+    refused(() -> open(good.certificate(), encrypted, ca), "enc.pem: the private key is encrypted");
+    refused(() -> open(good.certificate(), damaged, ca), "damaged.pem: the private key is damaged");
+    refused(() -> open(good.certificate(), torn, ca), "torn.pem: the EC private key");
     refused(
         () -> open(good.certificate(), good.key(), nothing),
         "empty.pem: the file contains no cert");

@@ -14,7 +14,7 @@ class TokensFileTest {
   private static final String HASH = "0".repeat(64);
 
   @Test
-  void tokenMatchesOnlyItsOwnLine() throws Exception {
+  void onlyTheExactTokenAuthenticatesItsPrincipal() throws Exception {
     String shop = TokenText.fresh("shop", new Random(1));
     String ops = TokenText.fresh("ops", new Random(2));
     TokenTable table =
@@ -74,11 +74,11 @@ class TokensFileTest {
         "{\"id\":\"a\",\"sha256\":\"HASH\",\"until\":\"noon\",\"grants\":[{\"role\":\"admin\",\"buckets\":\"\"}]}!until",
         "{\"id\":\"a\",\"id\":\"b\",\"sha256\":\"HASH\",\"grants\":[]}!is not a JSON object",
       })
-  void invalidLineIsReportedWithoutQuotingSecrets(String line, String complaint) {
+  void invalidLineIsReportedWithoutQuotingSecrets(String line, String expectedError) {
     assertThatThrownBy(() -> TokensFile.parse("# first\n" + line.replace("HASH", HASH)))
         .isInstanceOf(TokensFile.MalformedException.class)
         .hasMessageStartingWith("line 2: ")
-        .hasMessageContaining(complaint)
+        .hasMessageContaining(expectedError)
         .message()
         .doesNotContain("SECRET");
   }

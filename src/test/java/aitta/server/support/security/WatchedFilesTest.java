@@ -60,7 +60,7 @@ class WatchedFilesTest {
   }
 
   @Test
-  void restoredFileIsNoLongerStale() throws Exception {
+  void restoringTheValidContentsClearsTheStaleFlag() throws Exception {
     Files.writeString(file, "bad");
     watched.poll();
     watched.poll();

@@ -39,7 +39,7 @@ class QueueDelayProbeTest {
   }
 
   @Test
-  void oneSlowQueueThrottles() {
+  void oneSlowExecutorThrottlesTransfers() {
     rate.sent(1);
     ticks(10, 0);
     requests = 1;
@@ -48,7 +48,7 @@ class QueueDelayProbeTest {
   }
 
   @Test
-  void fastQueuesDoNotThrottle() {
+  void fastExecutorsDoNotThrottleTransfers() {
     rate.sent(1);
     ticks(10, 0);
     requests = 1;

@@ -10,7 +10,7 @@ class RateLimiterTest {
   private final RateLimiter limiter = new RateLimiter(() -> rate, -SECOND);
 
   @Test
-  void sendingCausesAWaitAtTheGivenRate() {
+  void waitIsProportionalToTheBytesSent() {
     assertThat(limiter.waitNanos(0)).isZero();
     limiter.sent(500, 0);
     assertThat(limiter.waitNanos(0)).isEqualTo(SECOND / 2);
@@ -21,7 +21,7 @@ class RateLimiterTest {
   }
 
   @Test
-  void idleTimeGivesNoCredit() {
+  void idleTimeDoesNotAllowALaterBurst() {
     limiter.sent(1000, 100 * SECOND);
     assertThat(limiter.waitNanos(100 * SECOND)).isEqualTo(SECOND);
   }

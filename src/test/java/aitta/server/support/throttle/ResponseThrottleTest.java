@@ -9,34 +9,34 @@ import org.junit.jupiter.api.Test;
 
 class ResponseThrottleTest {
   private final List<Duration> delays = new ArrayList<>();
-  private int answers;
+  private int responses;
   private long now;
   private final ResponseThrottle served =
       new ResponseThrottle(
           () -> 1000,
           () -> now,
-          (wait, answer) -> {
+          (wait, sendResponse) -> {
             delays.add(wait);
-            answer.run();
+            sendResponse.run();
           });
 
   @Test
   void responseDelayDependsOnBytesAlreadySent() {
-    served.respond(() -> answers++);
+    served.respond(() -> responses++);
     served.sent(500);
-    served.respond(() -> answers++);
+    served.respond(() -> responses++);
     assertThat(delays).containsExactly(Duration.ofMillis(500));
     now += 500_000_000;
-    served.respond(() -> answers++);
+    served.respond(() -> responses++);
     assertThat(delays).hasSize(1);
-    assertThat(answers).isEqualTo(3);
+    assertThat(responses).isEqualTo(3);
   }
 
   @Test
   void noResponseIsDelayedByMoreThanASecond() {
     served.sent(1_000_000);
-    served.respond(() -> answers++);
+    served.respond(() -> responses++);
     assertThat(delays).containsExactly(Duration.ofSeconds(1));
-    assertThat(answers).isEqualTo(1);
+    assertThat(responses).isEqualTo(1);
   }
 }

@@ -20,14 +20,14 @@ class ThrottledRateTest {
 
   @Test
   void withoutRequestsTheFullRateIsAllowed() {
-    // The rate starts at the floor until the first sample.
+    // The rate stays at its minimum of 1 MiB/s until the first load sample.
     assertThat(rate.bytesPerSecond()).isEqualTo(MIB);
     rate.update(QUIET);
     assertThat(rate.bytesPerSecond()).isEqualTo(32 * MIB);
   }
 
   @Test
-  void rateFallsAtOnceWhenRequestsWait() {
+  void rateDropsImmediatelyWhenRequestsAreDelayed() {
     rate.update(QUIET);
     use(1);
     rate.update(OVERLOADED);
@@ -43,7 +43,8 @@ class ThrottledRateTest {
     rate.update(OVERLOADED);
     assertThat(rate.concurrency(8)).isEqualTo(2);
     assertThat(rate.concurrency(3)).isEqualTo(1);
-    setting = 64 << 10; // A maximum below the floor is never throttled.
+    // A configured maximum below the minimum rate of 1 MiB/s is never throttled.
+    setting = 64 << 10;
     assertThat(rate.concurrency(8)).isEqualTo(8);
   }
 
@@ -56,7 +57,7 @@ class ThrottledRateTest {
   }
 
   @Test
-  void rateStaysAtTheFloorUnderLastingLoad() {
+  void rateStaysAtItsMinimumUnderSustainedOverload() {
     rate.update(QUIET);
     for (int i = 0; i < 100; i++) {
       use(1);
@@ -66,7 +67,7 @@ class ThrottledRateTest {
   }
 
   @Test
-  void rateGrowsByStepsWhileRequestsDoNotWait() {
+  void rateGrowsGraduallyWhileRequestsAreNotDelayed() {
     int samples = 0;
     for (long before = 0; rate.bytesPerSecond() < setting; samples++) {
       assertThat(rate.bytesPerSecond()).isGreaterThan(before);
@@ -75,11 +76,12 @@ class ThrottledRateTest {
       rate.update(FREE);
       assertThat(rate.bytesPerSecond() - before).isBetween(1L, MIB / 8 + before / 16);
     }
-    assertThat(samples).isBetween(20, 100); // That is 4 to 20 seconds.
+    // At five samples per second, reaching the full rate takes 4 to 20 seconds.
+    assertThat(samples).isBetween(20, 100);
   }
 
   @Test
-  void unusedRateDoesNotGrow() {
+  void rateDoesNotGrowWhileTransfersUseLessThanHalfOfIt() {
     use(1);
     rate.update(FREE);
     long before = rate.bytesPerSecond();
@@ -91,11 +93,11 @@ class ThrottledRateTest {
   }
 
   @Test
-  void aChangedSettingAppliesAtOnce() {
+  void changedMaximumRateAppliesImmediately() {
     rate.update(QUIET);
     setting = 5 * MIB;
     assertThat(rate.bytesPerSecond()).isEqualTo(5 * MIB);
-    setting = 64 << 10; // This maximum is below the floor.
+    setting = 64 << 10; // This configured maximum is below the minimum rate of 1 MiB/s.
     assertThat(rate.bytesPerSecond()).isEqualTo(64 << 10);
     rate.update(OVERLOADED);
     assertThat(rate.bytesPerSecond()).isEqualTo(64 << 10);
@@ -113,7 +115,7 @@ class ThrottledRateTest {
 
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3, 4, 5})
-  void rateIsAlwaysBetweenTheFloorAndTheSetting(long seed) {
+  void rateStaysBetweenTheMinimumAndTheConfiguredMaximum(long seed) {
     Random random = new Random(seed);
     for (int i = 0; i < 10_000; i++) {
       setting = random.nextInt(5) == 0 ? 1 + random.nextLong(100 * MIB) : setting;
@@ -149,7 +151,7 @@ class ThrottledRateTest {
   }
 
   /** Simulates sending at the given fraction of the allowed rate for one sample period. */
-  private void use(double part) {
-    rate.sent((long) Math.ceil(part * rate.bytesPerSecond() * SAMPLE_NANOS / 1e9));
+  private void use(double fraction) {
+    rate.sent((long) Math.ceil(fraction * rate.bytesPerSecond() * SAMPLE_NANOS / 1e9));
   }
 }
