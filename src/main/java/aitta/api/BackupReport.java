@@ -18,18 +18,18 @@ public record BackupReport(String name, State state, String started, long bytes,
     nodes = List.copyOf(nodes);
   }
 
-  /** State of a backup, or of one node's part of it. */
+  /** The state of a whole backup, or of the backup on one node. */
   public enum State {
     @JsonProperty("running")
     RUNNING,
     @JsonProperty("done")
     DONE,
-    /** Applies to a whole backup: only some nodes have completed their part. */
+    /** Applies to a whole backup: only some nodes have finished backing up their data. */
     @JsonProperty("partial")
     PARTIAL,
     @JsonProperty("failed")
     FAILED,
-    /** Applies to one node: the node has no part of this backup. */
+    /** Applies to one node: the node has no files of this backup. */
     @JsonProperty("missing")
     MISSING,
     /** Applies to one node: the node did not respond. */
@@ -38,15 +38,15 @@ public record BackupReport(String name, State state, String started, long bytes,
   }
 
   /**
-   * One node's part of a backup.
+   * The progress of a backup on one node.
    *
-   * @param bytes the size of the part; for a continuous backup, the size of the latest incremental
-   *     backup
+   * @param bytes the size of the node's backup files; for a continuous backup, the size of the
+   *     latest incremental backup
    * @param path the backup directory on that node
    * @param detail the reason for a failure, or the reason why a continuous backup has started a new
    *     base backup; otherwise null
-   * @param saved the time (RFC 3339) up to which a continuous backup of this node is complete; null
-   *     before its first completion and for one-time backups
+   * @param saved the time (RFC 3339) up to which a continuous backup contains this node's writes;
+   *     null until the node's first backup has completed, and for one-time backups
    */
   @JsonInclude(JsonInclude.Include.NON_NULL)
   public record Node(
@@ -57,7 +57,7 @@ public record BackupReport(String name, State state, String started, long bytes,
       String path,
       String detail,
       String saved) {
-    /** Creates one node's part of a one-time backup. */
+    /** Creates the entry of a node for a one-time backup. */
     public Node(String node, State state, String started, long bytes, String path, String detail) {
       this(node, state, started, bytes, path, detail, null);
     }

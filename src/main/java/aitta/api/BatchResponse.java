@@ -18,8 +18,8 @@ public record BatchResponse(List<Result> results) {
    * @param lastModified the time of the write (RFC 3339)
    * @param expires the expiry time (RFC 3339)
    * @param siblings the concurrent versions, if the status is 300
-   * @param kind the kind of an object with fields; for this component, {@code fields} and {@code
-   *     next}, see {@link FieldPage}
+   * @param kind the data type if the key holds fields, such as {@code map}. {@link FieldPage}
+   *     describes {@code kind}, {@code fields} and {@code next}.
    */
   @JsonInclude(JsonInclude.Include.NON_NULL)
   public record Result(

@@ -9,8 +9,8 @@ import java.util.Map;
 /**
  * The properties of a bucket, returned by {@code GET /v1/buckets/{bucket}}.
  *
- * @param properties the values by {@link BucketProperty#label}, including properties that only
- *     newer server versions know
+ * @param properties the values by property name ({@link BucketProperty#label}). A newer server may
+ *     include properties that this version does not know.
  */
 public record BucketDocument(@JsonValue Map<String, Object> properties) {
   @JsonCreator(mode = JsonCreator.Mode.DELEGATING)

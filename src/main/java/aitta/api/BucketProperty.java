@@ -30,13 +30,13 @@ public enum BucketProperty {
    */
   TTL(null, Form.TIME),
   /**
-   * Whether the bucket is eventually consistent or strong (linearizable). It can be changed only
-   * while the bucket is empty.
+   * Whether the bucket is eventually consistent or strong (linearizable). This property can be
+   * changed only while the bucket is empty.
    */
   CONSISTENCY("eventual", Form.oneOf("eventual", "strong")),
   /**
-   * Whether all keys of a strong bucket are stored in one range. It can be changed only while the
-   * bucket is empty.
+   * Whether all keys of a strong bucket are stored in one key range, so that any of them can be
+   * combined in an atomic batch. This property can be changed only while the bucket is empty.
    */
   TOGETHER(false, Form.FLAG);
 
@@ -88,10 +88,11 @@ public enum BucketProperty {
   }
 
   /**
-   * Defines a property that was introduced at a given feature level.
+   * Defines a property that was introduced at a given {@link FeatureLevel}, the version number that
+   * gates new features during a rolling upgrade.
    *
-   * @param level the number of the first feature level that has the property. Older nodes would
-   *     ignore the property, so it can be set only once all nodes support that level.
+   * @param level the first feature level that has the property. Older nodes would ignore the
+   *     property, so it can be set only once all nodes support that level.
    */
   BucketProperty(Object initial, Form form, int level) {
     this.defaultValue = initial;

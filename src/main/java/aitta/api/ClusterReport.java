@@ -31,7 +31,7 @@ public record ClusterReport(
     heldUpBy = List.copyOf(heldUpBy);
   }
 
-  /** Status of a member. */
+  /** The membership status of a node. */
   public enum Status {
     @JsonProperty("joining")
     JOINING,
@@ -52,12 +52,12 @@ public record ClusterReport(
    *
    * @param address the host and port for node-to-node traffic
    * @param http the host and port of the node's HTTP API
-   * @param hintsHeld the number of hints that the node holds for other nodes
-   * @param hintsFor the number of those hints by target node
-   * @param catchingUp the number of the node's replicas that have not caught up and therefore do
-   *     not count towards strict reads
-   * @param setAside the number of directories with orphaned data from an earlier incarnation, which
-   *     may hold versions that no other node has
+   * @param hintsHeld the number of writes that the node holds for other nodes (hinted handoff)
+   * @param hintsFor the number of those writes by target node
+   * @param catchingUp the number of the node's replicas that may still lack data and therefore do
+   *     not count towards a strict read quorum
+   * @param setAside the number of {@code set-aside-*} directories on the node. They hold old data
+   *     that the node no longer serves and that other nodes may lack.
    * @param start the script that restarts the node; null unless the node is unreachable and {@code
    *     aitta cluster} started it on this machine
    */

@@ -31,8 +31,8 @@ public record HeldUpBy(String node, Reason reason, int ranges) {
   }
 
   /**
-   * Returns advice for the operator if one of the nodes may never stop blocking without
-   * intervention.
+   * Returns advice for the operator if one of the nodes is still catching up, because such a node
+   * blocks forever if too few up-to-date replicas are left. Otherwise the result is empty.
    */
   public static Optional<String> advice(List<HeldUpBy> all) {
     return all.stream().anyMatch(one -> one.reason == Reason.CATCHING_UP)

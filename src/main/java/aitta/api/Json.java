@@ -8,7 +8,10 @@ import java.nio.charset.StandardCharsets;
 
 /** Serializes and parses the JSON documents of this package. This class is thread-safe. */
 public final class Json {
-  /** Ignores unknown fields, so that older readers can parse documents from newer nodes. */
+  /**
+   * The shared mapper. It ignores unknown fields, so that older clients and nodes can parse
+   * documents from newer nodes.
+   */
   public static final JsonMapper MAPPER =
       JsonMapper.builder().disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES).build();
 

@@ -47,7 +47,7 @@ public record KeyPage(List<?> keys, String next) {
       return of(key, null, null);
     }
 
-    /** Creates the entry of an object with fields. */
+    /** Creates the entry of a key that holds a map, set or other object with fields. */
     public static Entry of(String key, String kind, String expires) {
       return new Entry(key, kind, null, null, null, null, null, expires, null, null);
     }

@@ -8,7 +8,7 @@ import java.util.List;
  * @param now the node's current time, in milliseconds since the epoch
  * @param series the metric names with their labels, as in {@code /metrics}
  * @param readings the samples, oldest first. Each sample is a timestamp followed by one value per
- *     series. A sample is shorter if it was taken before the last series first appeared.
+ *     series. New series are appended, so an older sample may lack the last values.
  */
 public record MetricsReport(long now, List<String> series, List<List<Double>> readings) {
   /** The number of samples that a node keeps, which covers 15 minutes. */

@@ -6,8 +6,8 @@ import java.util.List;
 /**
  * The anti-entropy status of each range, returned by {@code GET /v1/cluster/repair}.
  *
- * @param heldUpBy the nodes whose absence leaves a range with only one owner, which has no replica
- *     to compare with
+ * @param heldUpBy the absent nodes that block a repair, because they leave a range with only one
+ *     available replica
  */
 public record RepairReport(List<Range> ranges, List<HeldUpBy> heldUpBy) {
 
@@ -17,8 +17,8 @@ public record RepairReport(List<Range> ranges, List<HeldUpBy> heldUpBy) {
   }
 
   /**
-   * The anti-entropy status of one range. Each counter is summed over the nodes that responded and
-   * counts from each node's start.
+   * The anti-entropy status of one range. The counters are sums over the nodes that responded, and
+   * each node counts since it last started.
    *
    * @param lastRun the time of the last completed exchange between two owners, or null if there was
    *     none
@@ -27,8 +27,8 @@ public record RepairReport(List<Range> ranges, List<HeldUpBy> heldUpBy) {
    * @param keysRepaired the number of keys for which an owner received missing versions
    * @param inSync whether the last exchange ended without differences and {@code waitingFor} is
    *     empty
-   * @param waitingFor the owners that may lack versions because they are unreachable or have
-   *     undelivered hints
+   * @param waitingFor the owners that may lack versions, because they are unreachable or hints for
+   *     them are still undelivered
    */
   @JsonInclude(JsonInclude.Include.ALWAYS)
   public record Range(

@@ -1,12 +1,12 @@
 /**
- * JSON documents of the HTTP API, shared by server, client and command line, and the types of
- * errors.
+ * The JSON documents and error types of the HTTP API, which the server, the client and the command
+ * line share.
  *
- * <p>Invariants: a record has exactly the fields of the API contract, with the same names and
- * order. Readers ignore unknown fields, so an older client works with a newer node; the server is
- * strict about requests (see {@code aitta.server.frontend.http}).
+ * <p>Each record has exactly the fields that the API specifies, with the same names and in the same
+ * order. Unknown fields in a response are ignored, so an older client works with a newer node. The
+ * server rejects unknown fields in requests (see {@code aitta.server.frontend.http}).
  *
- * <p>The Dynamo paper only has {@code get()} and {@code put()} with a context (section 4.1); the
- * HTTP form of contexts, conflicts and quorums is Aitta's own.
+ * <p>The Dynamo paper defines only {@code get()} and {@code put()} with a context (section 4.1).
+ * The way in which contexts, conflicts and quorums map to HTTP is specific to Aitta.
  */
 package aitta.api;

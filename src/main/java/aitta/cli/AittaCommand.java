@@ -55,7 +55,10 @@ import picocli.CommandLine.TypeConversionException;
       "7:Credentials are missing or insufficient."
     })
 public final class AittaCommand implements Runnable {
-  /** Subcommands that serve one task. {@code aitta --help} lists them under {@code heading}. */
+  /**
+   * A group of related subcommands, which {@code aitta --help} lists together under {@code
+   * heading}.
+   */
   private record TaskGroup(String heading, List<Class<?>> subcommands) {
     static TaskGroup of(String heading, Class<?>... subcommands) {
       return new TaskGroup(heading, List.of(subcommands));
@@ -104,7 +107,10 @@ public final class AittaCommand implements Runnable {
   private static final List<Class<?>> SUBCOMMANDS =
       GROUPS.stream().flatMap(group -> group.subcommands().stream()).toList();
 
-  /** The width of the help's column of subcommand names, including its indent. */
+  /**
+   * The width in characters of the column of subcommand names in the help text, including its
+   * indent.
+   */
   private static final int NAME_COLUMN_WIDTH = 17;
 
   @Spec private CommandSpec spec;
@@ -147,7 +153,9 @@ public final class AittaCommand implements Runnable {
         .getHelpSectionMap()
         .put(UsageMessageSpec.SECTION_KEY_COMMAND_LIST, AittaCommand::groupedSubcommands);
     return aitta
-        .setExpandAtFiles(false) // Keys and values may begin with @.
+        // Keys and values may begin with @, which picocli would otherwise treat as an argument
+        // file.
+        .setExpandAtFiles(false)
         .registerConverter(Duration.class, AittaCommand::duration)
         .setCaseInsensitiveEnumValuesAllowed(true)
         .setParameterExceptionHandler(AittaCommand::onUsageError)
@@ -230,7 +238,7 @@ public final class AittaCommand implements Runnable {
   private static String usageErrorMessage(ParameterException exception) {
     CommandLine command = exception.getCommandLine();
     List<String> unmatched = command.getUnmatchedArguments();
-    // An unknown argument is reported before a missing one, which it may be a typo of.
+    // Report an unknown argument first, because it may be a misspelling of a required option.
     if (!unmatched.isEmpty()) {
       String word = unmatched.get(0);
       List<String> known = new ArrayList<>(command.getSubcommands().keySet());
@@ -262,8 +270,9 @@ public final class AittaCommand implements Runnable {
       return ExitCodes.of(failure.reason());
     }
     if (exception instanceof AittaException failure) {
-      String open = failure.mayHaveTakenEffect() ? " (an attempt may have taken effect)" : "";
-      command.getErr().println("aitta: " + withFlagNames(failure, command) + open);
+      String uncertainty =
+          failure.mayHaveTakenEffect() ? " (an attempt may have taken effect)" : "";
+      command.getErr().println("aitta: " + withFlagNames(failure, command) + uncertainty);
       if (failure.getCause() instanceof ConnectException) {
         command
             .getErr()

@@ -24,7 +24,7 @@ import picocli.CommandLine.Parameters;
     name = "backup",
     description = {
       "Back up the whole cluster, once or continuously.",
-      "Each node writes its share of the data to its AITTA_BACKUP_DIR. The command"
+      "Each node writes the data that it stores to its AITTA_BACKUP_DIR. The command"
           + " waits for all nodes and prints the paths. The backup contains every write"
           + " acknowledged before it started.",
       "With --every, the nodes keep writing incremental backups, which 'aitta restore"
@@ -81,10 +81,10 @@ final class BackupCommand extends ClientSubcommand {
     }
     statusOnly |= stop;
     BackupReport[] now = {begin(client)};
-    boolean over = isOver(now[0]);
+    boolean finished = isOver(now[0]);
     if (!statusOnly && waiting.isWanted()) {
       ProgressBar bar = progress.bar(console(), "backup " + name, "nodes");
-      over =
+      finished =
           waiting.until(
               () -> {
                 now[0] = client.cluster().backupStatus(name);
@@ -92,18 +92,19 @@ final class BackupCommand extends ClientSubcommand {
                 bar.update(done(now[0]), done(now[0]), now[0].nodes().size());
                 return isOver(now[0]);
               });
-      bar.end(done(now[0]), over);
+      bar.end(done(now[0]), finished);
     }
     print(now[0]);
-    if (!over) {
+    if (!finished) {
       return statusOnly || !waiting.isWanted() ? ExitCodes.OK : ExitCodes.UNAVAILABLE;
     }
-    List<String> without = nodes(now[0], node -> !isSaved(node));
-    if (!without.isEmpty()) {
+    List<String> unsavedNodes = nodes(now[0], node -> !isSaved(node));
+    if (!unsavedNodes.isEmpty()) {
       printNotice(
-          "aitta: the backup is incomplete: it lacks the share of " + String.join(", ", without));
+          "aitta: the backup is incomplete: it lacks the data of "
+              + String.join(", ", unsavedNodes));
     }
-    return without.isEmpty() && !now[0].nodes().isEmpty() ? ExitCodes.OK : ExitCodes.FAILED;
+    return unsavedNodes.isEmpty() && !now[0].nodes().isEmpty() ? ExitCodes.OK : ExitCodes.FAILED;
   }
 
   private BackupReport begin(AittaClient client) {
@@ -122,8 +123,9 @@ final class BackupCommand extends ClientSubcommand {
   }
 
   /**
-   * Returns whether the node is still writing its initial snapshot, or has not yet learned of a
-   * continuous backup.
+   * Returns whether the command must keep waiting for this node. That is the case while the node
+   * writes its initial snapshot, and until the node has learned that a continuous backup was
+   * started.
    */
   private boolean isAwaited(BackupReport.Node node) {
     return node.state() == BackupReport.State.RUNNING && node.saved() == null

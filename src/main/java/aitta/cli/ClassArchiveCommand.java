@@ -34,8 +34,8 @@ import picocli.CommandLine.Command;
     })
 final class ClassArchiveCommand extends Subcommand {
   /**
-   * The first Java version whose ahead-of-time (AOT) cache also stores JIT profiles. Only nodes
-   * benefit from these profiles.
+   * The first Java version whose ahead-of-time (AOT) cache also stores JIT profiles. The profiles
+   * speed up long-running nodes, but not short client subcommands.
    */
   private static final int FIRST_AOT_VERSION = 25;
 
@@ -59,8 +59,10 @@ final class ClassArchiveCommand extends Subcommand {
       boolean made = list(java, jar, work, classes);
       if (!made
           || java.version() >= FIRST_AOT_VERSION && !createAotCache(java, jar, work, aotCache)) {
-        List<String> said = Files.readAllLines(work.resolve("said"));
-        said.subList(Math.max(0, said.size() - 5), said.size()).forEach(error()::println);
+        List<String> outputLines = Files.readAllLines(work.resolve("said"));
+        outputLines
+            .subList(Math.max(0, outputLines.size() - 5), outputLines.size())
+            .forEach(error()::println);
         error()
             .println(
                 "aitta: "
@@ -90,7 +92,10 @@ final class ClassArchiveCommand extends Subcommand {
     return jar.resolveSibling(jar.getFileName().toString().replaceFirst("\\.jar$", "") + ending);
   }
 
-  /** Replaces a file by renaming a complete copy, because a node may start at any moment. */
+  /**
+   * Replaces a file by renaming a complete copy over it, so that a node that starts meanwhile never
+   * reads a partial file.
+   */
   private static void replace(Path file, Path with) throws IOException {
     Path next = file.resolveSibling(file.getFileName() + ".new");
     Files.copy(with, next, StandardCopyOption.REPLACE_EXISTING, LinkOption.NOFOLLOW_LINKS);
@@ -111,8 +116,8 @@ final class ClassArchiveCommand extends Subcommand {
    */
   private static Java chooseJava() throws IOException {
     Java newest = new Java(Path.of(System.getProperty("java.home")), Runtime.version().feature());
-    String asked = System.getenv("JAVA_HOME");
-    if (asked != null && !asked.isEmpty() || !Files.isDirectory(JVM_DIRECTORY)) {
+    String javaHome = System.getenv("JAVA_HOME");
+    if (javaHome != null && !javaHome.isEmpty() || !Files.isDirectory(JVM_DIRECTORY)) {
       return newest;
     }
     try (DirectoryStream<Path> homes = Files.newDirectoryStream(JVM_DIRECTORY)) {

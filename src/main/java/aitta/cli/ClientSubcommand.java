@@ -50,8 +50,9 @@ abstract class ClientSubcommand extends Subcommand {
   abstract int run(AittaClient client) throws Exception;
 
   /**
-   * Returns whether the client should fetch the ring first. The extra requests pay off only for
-   * subcommands that send many requests or run for a long time.
+   * Returns whether the client should fetch the hash ring, so that it knows all nodes and can send
+   * requests directly to the owners of a key. The extra requests pay off only for subcommands that
+   * send many requests or run for a long time.
    */
   boolean needsRing() {
     return false;
@@ -77,7 +78,10 @@ abstract class ClientSubcommand extends Subcommand {
     }
   }
 
-  /** Returns whether unreachable nodes are printed when the subcommand is slow to complete. */
+  /**
+   * Returns whether this subcommand prints the names of unreachable nodes when it is slow to
+   * complete.
+   */
   boolean reportsUnreachableNodes() {
     return false;
   }
@@ -120,7 +124,10 @@ abstract class ClientSubcommand extends Subcommand {
         .forEach(node -> printNotice(unreachableNotice(node)));
   }
 
-  /** Formats a notice that a node is unreachable, with the command that restarts it if known. */
+  /**
+   * Formats a notice that a node is unreachable. The notice includes the node's restart command if
+   * the cluster reports one.
+   */
   static String unreachableNotice(ClusterReport.Node node) {
     String start = node.start() == null ? "" : "; restart it with: " + node.start();
     return "Node " + node.id() + " can't be reached" + start;

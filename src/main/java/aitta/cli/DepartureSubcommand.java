@@ -19,8 +19,8 @@ import picocli.CommandLine.Parameters;
 
 /**
  * The base class of {@code aitta leave} and {@code aitta remove}, which take a node out of the
- * cluster. It either shows which ranges would move, or starts the change and waits for it to
- * complete.
+ * cluster. The subcommand starts the membership change and waits for it to complete. With {@code
+ * --dry-run}, it only shows which key ranges would move.
  */
 abstract class DepartureSubcommand extends ClientSubcommand {
   @Parameters(paramLabel = "NODE", description = "Id of the node, as shown by 'aitta status'.")
@@ -31,7 +31,8 @@ abstract class DepartureSubcommand extends ClientSubcommand {
 
   @Mixin private WaitOptions waiting;
   @Mixin private ProgressOptions progress;
-  private int totalRanges; // The highest number of ranges that the node was seen to own.
+  // The most key ranges that the departing node has owned in any status report.
+  private int totalRanges;
   private int remainingRanges;
   private List<HeldUpBy> heldUpBy = List.of();
 
@@ -44,7 +45,9 @@ abstract class DepartureSubcommand extends ClientSubcommand {
 
   @Override
   final boolean needsRing() {
-    return true; // The contacted node may be the one that stops, so the client must know others.
+    // The contacted node may be the departing one, so the client needs the addresses of the other
+    // nodes.
+    return true;
   }
 
   @Override
@@ -61,7 +64,7 @@ abstract class DepartureSubcommand extends ClientSubcommand {
       return ExitCodes.OK;
     }
     ProgressBar bar = progress.bar(console(), subcommandName() + " " + node, "ranges");
-    isGone(client); // Records how many ranges the node owns at the start.
+    isGone(client); // This call records the initial number of ranges for the progress bar.
     begin(client, node);
     boolean gone =
         waiting.until(
@@ -83,7 +86,7 @@ abstract class DepartureSubcommand extends ClientSubcommand {
     try {
       report = client.cluster().status();
     } catch (AittaException e) {
-      return false; // The contacted node may be the departing one; the next poll tries another.
+      return false; // The contacted node may have just left; the next poll tries another node.
     }
     Optional<ClusterReport.Node> found =
         report.nodes().stream().filter(one -> one.id().equals(node)).findFirst();

@@ -104,8 +104,8 @@ final class ExportCommand extends ClientSubcommand {
       export.to(console().strictOutput());
       return ExitCodes.OK;
     }
-    Path note = checkpoint != null ? checkpoint : Transfers.checkpointPath(file);
-    String refusal = export.to(file, note, restart);
+    Path checkpointFile = checkpoint != null ? checkpoint : Transfers.checkpointPath(file);
+    String refusal = export.to(file, checkpointFile, restart);
     if (refusal != null) {
       throw usageError(refusal);
     }

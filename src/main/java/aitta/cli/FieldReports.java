@@ -15,7 +15,10 @@ import aitta.core.model.Key;
 import aitta.core.model.PartKind;
 import java.util.List;
 
-/** Prints the fields of a key. Only one page of fields is held in memory at a time. */
+/**
+ * Prints the fields of a map, set or sorted set. Only one page of fields is held in memory at a
+ * time.
+ */
 record FieldReports(AittaClient client, KeyNames names, Printer printer) {
   private static final int MAX_SHOWN_BYTES = 100;
 

@@ -98,9 +98,9 @@ final class ImportCommand extends ClientSubcommand {
    * its directory is not writable.
    */
   private static Path defaultCheckpoint(Path file) {
-    Path note = Transfers.checkpointPath(file);
-    Path folder = note.toAbsolutePath().getParent();
-    return Files.isRegularFile(file) && Files.isWritable(folder) ? note : null;
+    Path checkpointFile = Transfers.checkpointPath(file);
+    Path folder = checkpointFile.toAbsolutePath().getParent();
+    return Files.isRegularFile(file) && Files.isWritable(folder) ? checkpointFile : null;
   }
 
   @Override
@@ -113,7 +113,7 @@ final class ImportCommand extends ClientSubcommand {
     boolean standard = file == null || file.toString().equals("-");
     Format form = format != null ? format : Format.of(standard ? "" : file.toString());
     ProgressBar bar = progress.bar(console(), verifyOnly ? "compare" : "import", "keys");
-    Path note = checkpoint != null || standard ? checkpoint : defaultCheckpoint(file);
+    Path checkpointFile = checkpoint != null || standard ? checkpoint : defaultCheckpoint(file);
     if (bad != null && !standard && Files.exists(bad) && Files.isSameFile(bad, file)) {
       throw usageError("--skip-bad must name a different file from the one being imported");
     }
@@ -122,7 +122,7 @@ final class ImportCommand extends ClientSubcommand {
     if (verifyOnly) {
       work.compare(standard ? null : file, console().in());
     } else {
-      String refusal = work.from(standard ? null : file, console().in(), note, restart);
+      String refusal = work.from(standard ? null : file, console().in(), checkpointFile, restart);
       if (refusal != null) {
         throw usageError(refusal);
       }

@@ -65,7 +65,8 @@ final class ListCommand extends ClientSubcommand {
             (int) Math.max(1, Math.min(limit, PAGE)),
             null,
             false);
-    // A list of bare keys has no heading, because a shell script would mistake it for a key.
+    // By default, plain key names are printed without a heading, which a shell script would mistake
+    // for a key.
     Printer printer = printer(isLong ? OutputFormat.TABLE : OutputFormat.RAW);
     printer.begin(
         isLong ? List.of("KEY", "SIZE", "TYPE", "MODIFIED", "EXPIRES", "ETAG") : List.of("KEY"));

@@ -16,16 +16,16 @@ final class LocateCommand extends ClientSubcommand {
 
   @Override
   int run(AittaClient client) {
-    LocateReport place = client.cluster().locate(key.of(this));
+    LocateReport location = client.cluster().locate(key.of(this));
     printTable(
         List.of("HASH", "RANGE", "OWNERS", "STAND-INS"),
         List.of(
             row(
-                place.hash(),
-                place.range(),
-                String.join(",", place.owners()),
-                place.standIns().isEmpty() ? null : String.join(",", place.standIns()))),
-        place);
+                location.hash(),
+                location.range(),
+                String.join(",", location.owners()),
+                location.standIns().isEmpty() ? null : String.join(",", location.standIns()))),
+        location);
     return ExitCodes.OK;
   }
 }

@@ -31,11 +31,12 @@ final class NodeCommand implements Callable<Integer> {
       description = "Settings that differ from the defaults, in HOCON.")
   private Path config;
 
-  // Only `aitta cluster` passes this flag, so that its nodes do not outlive it.
+  // Makes the node exit when its parent process does. Only `aitta cluster` passes this flag.
   @Option(names = "--die-with-parent", hidden = true)
   private boolean diesWithParent;
 
-  // Only the restart scripts that `aitta cluster` writes pass this flag.
+  // Restarts a node of a local cluster. Only the scripts that `aitta cluster` writes pass this
+  // flag.
   @Option(names = "--again", hidden = true)
   private boolean again;
 

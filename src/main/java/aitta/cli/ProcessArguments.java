@@ -11,7 +11,8 @@ import java.util.Arrays;
 
 /** Recovers the process arguments as they were typed, regardless of the locale. */
 final class ProcessArguments {
-  private static final Path COMMAND_LINE = Path.of("/proc/self/cmdline"); // Exists only on Linux.
+  // This file exists only on Linux.
+  private static final Path COMMAND_LINE = Path.of("/proc/self/cmdline");
 
   private static final int REPLACEMENT = 0xfffd; // Java substitutes this for invalid UTF-8.
 

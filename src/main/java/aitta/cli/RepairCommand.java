@@ -68,7 +68,7 @@ final class RepairCommand extends ClientSubcommand {
       return ExitCodes.OK;
     }
     if (acceptLoss) {
-      say(client.cluster().acceptLoss(range));
+      printLossReport(client.cluster().acceptLoss(range));
     } else {
       client.cluster().repair(range);
     }
@@ -79,7 +79,8 @@ final class RepairCommand extends ClientSubcommand {
     Map<Integer, String> earlier = new HashMap<>();
     wanted(before).forEach(one -> earlier.put(one.range(), one.lastRun()));
     client.cluster().ring().ranges().stream()
-        // A range with one owner has no other replica to compare with.
+        // A range with a single owner is never repaired, because there is no second replica to
+        // compare with.
         .filter(one -> one.owners().size() < 2)
         .forEach(one -> earlier.remove(one.range()));
     RepairReport[] now = {before};
@@ -97,7 +98,7 @@ final class RepairCommand extends ClientSubcommand {
     return done ? ExitCodes.OK : ExitCodes.UNAVAILABLE;
   }
 
-  private void say(LossReport report) {
+  private void printLossReport(LossReport report) {
     printNotice("ranges whose loss was accepted: " + report.accepted());
     if (!report.silent().isEmpty()) {
       String silent = String.join(", ", report.silent());
@@ -113,8 +114,8 @@ final class RepairCommand extends ClientSubcommand {
   }
 
   /**
-   * Returns whether the range has been repaired since the earlier report. Both timestamps come from
-   * the cluster, because this machine's clock may differ.
+   * Returns whether the range's last repair time differs from the one in the earlier report. Both
+   * times come from the cluster, because this machine's clock may be skewed.
    */
   private static boolean isNewer(RepairReport.Range now, Map<Integer, String> earlier) {
     return earlier.containsKey(now.range())

@@ -51,8 +51,8 @@ final class RestoreCommand extends ClientSubcommand {
   private static final int MAX_BUCKETS_SHOWN = 20;
 
   /**
-   * The slack allowed for {@code --at}. The time that {@code aitta backup} reports can be slightly
-   * later than the time in the name of the backup file.
+   * How far {@code --at} may lie after the end of the backup. Users may pass the time that {@code
+   * aitta backup} printed, which can be slightly later than the time in the backup's file name.
    */
   private static final Duration TIME_TOLERANCE = Duration.ofSeconds(1);
 
@@ -74,7 +74,7 @@ final class RestoreCommand extends ClientSubcommand {
   @Option(
       names = "--partial",
       description =
-          "Restore even if some nodes' shares of the backup are missing. Writes that only"
+          "Restore even if the backup files of some nodes are missing. Writes that only"
               + " those nodes stored are not restored.")
   private boolean partial;
 
@@ -155,7 +155,7 @@ final class RestoreCommand extends ClientSubcommand {
   /** Returns why the backup cannot provide what was asked for, or null if it can. */
   private String refusalOfBackup(SavedCluster backup, Selection selection) throws IOException {
     if (!backup.missing().isEmpty() && !partial) {
-      return "the shares of "
+      return "the files of "
           + String.join(", ", backup.missing())
           + " are missing from the backup and may contain writes that no other node stored;"
           + " --partial continues without them";
@@ -171,7 +171,7 @@ final class RestoreCommand extends ClientSubcommand {
     }
     TimeSpan span = at == null ? null : backup.span();
     if (span != null && at.isAfter(span.until().plus(TIME_TOLERANCE))) {
-      return "the backup covers %s, but not %s; omit --at to restore its latest state"
+      return "the backup covers the period %s, which does not include %s; omit --at to restore its latest state"
           .formatted(span, at);
     }
     if (bucket == null) {
@@ -186,11 +186,11 @@ final class RestoreCommand extends ClientSubcommand {
   }
 
   /**
-   * Counts the live keys of each bucket in the backup. The backup is opened again for this, because
-   * a continuous backup can be read only once.
+   * Searches the backup for a wanted key, and counts the live keys of each bucket along the way.
+   * The backup is reopened, because an open continuous backup can be iterated only once.
    *
-   * @param wanted the keys to look for, or null to count unconditionally
-   * @return the counts by bucket, or null if the backup contains a live key that is wanted
+   * @param wanted the keys to search for, or null to only count
+   * @return null if a wanted live key was found; otherwise the number of live keys by bucket
    */
   private Map<String, Long> contentsUnlessFound(Selection wanted) throws IOException {
     Map<String, Long> contents = new TreeMap<>();
@@ -200,7 +200,7 @@ final class RestoreCommand extends ClientSubcommand {
       for (int range = 0; range < backup.ranges() && !isFound[0]; range++) {
         backup.visit(
             range,
-            warning -> {}, // The restore itself reports these warnings.
+            warning -> {}, // Ignore warnings here, because the restore itself reports them.
             entry -> {
               if (entry.siblings().hasLive(now)) {
                 contents.merge(entry.key().bucket(), 1L, Long::sum);
@@ -232,13 +232,13 @@ final class RestoreCommand extends ClientSubcommand {
   /** Returns why the backup cannot be restored into the cluster, or null if it can. */
   private String refusalOfCluster(AittaClient client, Selection selection) {
     ClusterReport cluster = client.cluster().status();
-    List<String> away =
+    List<String> nodesNotUp =
         cluster.nodes().stream()
             .filter(node -> node.status() != ClusterReport.Status.UP)
             .map(ClusterReport.Node::id)
             .toList();
-    if (!away.isEmpty()) {
-      return "a restore needs all nodes, but these are not up: " + String.join(", ", away);
+    if (!nodesNotUp.isEmpty()) {
+      return "a restore needs all nodes, but these are not up: " + String.join(", ", nodesNotUp);
     }
     if (merge || fromRange != null) {
       return null;
@@ -346,7 +346,7 @@ final class RestoreCommand extends ClientSubcommand {
         document);
     if (restorer.covered() > 0) {
       printNotice(
-          ("aitta: %d of %d keys are covered by newer versions or deletes; to get their saved"
+          ("aitta: %d of %d keys are covered (hidden) by newer versions or deletes; to get their saved"
                   + " values, restore their bucket under another name with --bucket and --as")
               .formatted(restorer.covered(), restorer.keys()));
     }

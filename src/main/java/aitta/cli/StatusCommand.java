@@ -64,7 +64,10 @@ final class StatusCommand extends ClientSubcommand {
             node.id(), node.setAside(), node.setAside() == 1 ? "" : "s");
   }
 
-  /** Formats the hints that a node holds for other nodes, such as "500 for n3, 2 for n4". */
+  /**
+   * Formats the number of hints (writes stored for another node) that this node holds, by target
+   * node, such as "500 for n3, 2 for n4".
+   */
   private static String hints(ClusterReport.Node node) {
     return node.hintsHeld() == 0
         ? "0"

@@ -135,7 +135,10 @@ final class TokenCommand extends Subcommand {
     }
   }
 
-  /** Appends the line to the tokens file, unless nodes would reject the resulting file. */
+  /**
+   * Appends the line to the tokens file, and revokes the old token if {@code --replace} is given.
+   * Nothing is written if the resulting file would be invalid.
+   */
   private void write(String before, String line) throws IOException {
     String others = before;
     if (replace) {

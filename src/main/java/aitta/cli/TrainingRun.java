@@ -23,10 +23,14 @@ import java.util.Optional;
 public final class TrainingRun {
   private static final int NODES = 2;
 
-  /** The duration of the load, after which the JIT has compiled nearly all of the request path. */
+  /**
+   * How long the load generator runs. By then the JIT has compiled nearly all of the request path.
+   */
   private static final String LOAD_DURATION = "25s";
 
-  /** The number of attempts at the first write; enough for nodes that start on a busy machine. */
+  /**
+   * The maximum number of attempts at the first write, which fails until the nodes have started.
+   */
   private static final int ATTEMPTS = 240;
 
   private static final long PAUSE_MILLIS = 500;

@@ -88,7 +88,10 @@ final class WatchCommand extends ClientSubcommand {
   private volatile boolean isShuttingDown;
   private boolean hasPrinted;
 
-  /** Returns true, because the client must know the other nodes in order to fail over to them. */
+  /**
+   * Returns true, because the client needs the addresses of the other nodes in order to fail over
+   * to them.
+   */
   @Override
   boolean needsRing() {
     return true;
@@ -231,7 +234,7 @@ final class WatchCommand extends ClientSubcommand {
       input.write(Json.bytes(change.line()));
       input.write('\n');
     } catch (IOException e) {
-      return; // The command does not have to read all of its input.
+      return; // The command may exit without reading its input, which is not an error.
     }
   }
 }

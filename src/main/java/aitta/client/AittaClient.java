@@ -193,11 +193,11 @@ public final class AittaClient implements AutoCloseable {
   }
 
   /**
-   * Sets a new time to live, counted from now, for an object in a strong bucket. If the key names a
-   * field, the time to live applies to the whole object.
+   * Sets a new time to live, counted from now, for a key in a strong bucket. If the key names a
+   * field of a map or set, the time to live applies to the whole map or set.
    *
    * @param ttl the new time to live, or null for the bucket's default
-   * @throws RefusedException of type {@code not-found} if the object does not exist
+   * @throws RefusedException of type {@code not-found} if the key does not exist
    * @throws StrongBucketRequiredException if the bucket is eventual
    */
   public WriteResult touch(Key key, Duration ttl) {
@@ -223,9 +223,9 @@ public final class AittaClient implements AutoCloseable {
   /**
    * Increments a counter like {@link #add(Key, long)}, by a decimal amount and with options.
    *
-   * @param options must not include a context or a condition. The time to live applies if this
-   *     increment creates the counter. For a field, it extends the time to live of the whole
-   *     object.
+   * @param options must not include a causal context or a condition. A time to live applies only if
+   *     this increment creates the counter. If the counter is a field, the time to live instead
+   *     extends that of the enclosing map or sorted set.
    */
   public BigDecimal add(Key key, BigDecimal number, WriteOptions options) {
     return CompletionStages.await(async.add(key, number, options));
@@ -285,8 +285,8 @@ public final class AittaClient implements AutoCloseable {
   /**
    * Updates a key like {@link #update(Key, Function)}, with options for the reads and writes.
    *
-   * @param write options for each write. A context or condition in them is ignored, because each
-   *     write supersedes the versions that were just read.
+   * @param write the options for each write. Their causal context or condition is ignored, because
+   *     each write uses the context of the preceding read.
    */
   public ReadResult update(
       Key key, Function<List<Value>, Value> merge, ReadOptions read, WriteOptions write) {

@@ -93,7 +93,7 @@ public final class AsyncAittaClient {
     return send(ObjectRequests.add(key, number, options), ResultParser::toNumber);
   }
 
-  /** Reads a page of fields in a strong bucket; see {@link AittaClient#page}. */
+  /** Reads one page of the fields of a map, set or sorted set; see {@link AittaClient#page}. */
   public CompletionStage<ReadResult.Fields> page(Key object, FieldOptions options) {
     return send(options.call(object), ResultParser::toFields);
   }
@@ -106,8 +106,8 @@ public final class AsyncAittaClient {
   /**
    * Updates a key like {@link #update(Key, Function)}, with options for the reads and writes.
    *
-   * @param write options for each write. A context or condition in them is ignored, because each
-   *     write supersedes the versions that were just read.
+   * @param write the options for each write. Their causal context or condition is ignored, because
+   *     each write uses the context of the preceding read.
    */
   public CompletionStage<ReadResult> update(
       Key key, Function<List<Value>, Value> merge, ReadOptions read, WriteOptions write) {

@@ -57,8 +57,8 @@ final class BatchCodec {
       throw new IllegalArgumentException(
           "a batch may have at most 1000 operations, but this one has " + operations.size());
     }
-    // Always send a timeout, because the server's default for a large batch is longer than the
-    // client waits for one node.
+    // Always send an explicit timeout. For a large batch, the server's default timeout would exceed
+    // the time that the client allows for one attempt.
     Duration timeout =
         options.timeout() == null ? defaultTimeout(operations.size()) : options.timeout();
     TargetBuilder target =
@@ -79,14 +79,17 @@ final class BatchCodec {
   }
 
   /**
-   * Returns the default timeout of a batch. Like the server's default it grows with every hundred
-   * operations, but it is capped to leave time for a retry on another node.
+   * Returns the default timeout of a batch: 2 s, plus 2 s for every hundred operations, up to 6 s.
+   * The cap leaves time for a retry on another node.
    */
   private static Duration defaultTimeout(int operations) {
     return HttpCall.DEFAULT_TIMEOUT.multipliedBy(Math.min(3, 1 + operations / 100));
   }
 
-  /** Returns the retry safety of the batch, which is that of its least safe operation. */
+  /**
+   * Returns whether the batch is safe to retry. A batch is only as safe as its least safe
+   * operation.
+   */
   private static RetrySafety repeat(List<BatchOperation> operations) {
     RetrySafety repeat = RetrySafety.READ;
     for (BatchOperation operation : operations) {

@@ -7,7 +7,10 @@ import java.math.BigDecimal;
 public sealed interface BatchOperation {
   Key key();
 
-  /** Returns the options of a write. A read returns the defaults, which have no effect on it. */
+  /**
+   * Returns the write options of this operation. A read has none and returns {@link
+   * WriteOptions#DEFAULT}.
+   */
   default WriteOptions options() {
     return WriteOptions.DEFAULT;
   }

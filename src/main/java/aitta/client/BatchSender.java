@@ -79,22 +79,23 @@ final class BatchSender {
    * attempt may have applied it.
    */
   private void recordResults(
-      List<Integer> pending, List<BatchResult> answered, boolean isRepeated) {
+      List<Integer> pending, List<BatchResult> received, boolean isRepeated) {
     for (int i = 0; i < pending.size(); i++) {
       int index = pending.get(i);
       boolean wasTried =
           isRepeated && !(operations.get(index) instanceof BatchOperation.Get)
               || mayHaveWritten(index);
       results[index] =
-          wasTried && answered.get(i) instanceof BatchResult.Failed failed
+          wasTried && received.get(i) instanceof BatchResult.Failed failed
               ? new BatchResult.Failed(unsure(failed.problem(), ids.get(index) != null))
-              : answered.get(i);
+              : received.get(i);
     }
   }
 
   private static RefusedException unsure(RefusedException refused, boolean hasId) {
     if (refused instanceof StrongBucketRequiredException) {
-      return refused; // The bucket has refused the earlier attempts for the same reason.
+      // An eventual bucket also rejected every earlier attempt, so nothing was applied.
+      return refused;
     }
     return refused instanceof PreconditionFailedException failed
         ? new PreconditionFailedException(failed.problem(), failed.etag(), failed.context(), !hasId)
@@ -117,9 +118,9 @@ final class BatchSender {
   }
 
   /**
-   * Returns the result of an operation when the whole retry request failed. The result keeps the
-   * operation's earlier problem and is marked as possibly applied if either attempt may have taken
-   * effect.
+   * Returns the result of one operation after the batch request that retried it failed as a whole.
+   * The result keeps the operation's earlier error. It is marked as possibly applied if either
+   * attempt may have taken effect.
    */
   private BatchResult failedRetry(int index, AittaException failure) {
     RefusedException before = ((BatchResult.Failed) results[index]).problem();
@@ -132,24 +133,25 @@ final class BatchSender {
 
   /**
    * Returns the indexes of the operations to retry. An operation is not retried if a later write to
-   * the same key may have been applied, because the retry would overwrite that write. An object and
-   * its fields count as the same key.
+   * the same key may have been applied, because the retry would overwrite that write. For this
+   * rule, a map or set and each of its fields count as the same key.
    */
   private List<Integer> operationsToRetry() {
     List<Integer> again = new ArrayList<>();
     Set<Key> written = new HashSet<>(); // Keys that later operations may have written.
-    Set<Key> touched = new HashSet<>(); // The objects to which those keys belong.
+    // The same keys, with each field replaced by its enclosing object.
+    Set<Key> writtenObjects = new HashSet<>();
     for (int i = results.length - 1; i >= 0; i--) {
       Key key = operations.get(i).key();
       boolean isOutdated =
           key.isPart()
               ? written.contains(key) || written.contains(key.object())
-              : touched.contains(key);
+              : writtenObjects.contains(key);
       if (mayRetry(i) && !isOutdated) {
         again.add(i);
       } else if (mayHaveWritten(i)) {
         written.add(key);
-        touched.add(key.object());
+        writtenObjects.add(key.object());
       }
     }
     Collections.reverse(again);

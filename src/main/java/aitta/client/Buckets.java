@@ -31,7 +31,10 @@ public final class Buckets {
    */
   private static final Duration CHANGE_TIMEOUT = Duration.ofSeconds(10);
 
-  /** The timeout for reports, for which a node may have to query other nodes. */
+  /**
+   * The timeout for status reports. It exceeds the default because the contacted node may have to
+   * query other nodes.
+   */
   private static final Duration REPORT_TIMEOUT = Duration.ofSeconds(5);
 
   private final Dispatcher dispatcher;
@@ -94,11 +97,11 @@ public final class Buckets {
   }
 
   /**
-   * Creates a strong bucket, whose operations are linearizable. Fields, increments, touches and
-   * conditional writes need one. All nodes must be reachable.
+   * Creates a strong bucket, whose operations are linearizable. Fields, increments, time-to-live
+   * renewals and conditional writes require a strong bucket. All nodes must be reachable.
    *
-   * <p>The call is idempotent, so a program can make it at every start: a bucket that is already
-   * strong stays as it is. Other properties keep their values; {@link #change} sets them.
+   * <p>The call is idempotent, so a program can make it whenever it starts. Other bucket properties
+   * keep their values; use {@link #change} to set them.
    *
    * @return all properties of the bucket
    * @throws aitta.client.error.RefusedException of type {@code bucket-not-empty} if an eventual

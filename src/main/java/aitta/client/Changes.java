@@ -25,7 +25,7 @@ public final class Changes implements Iterator<FeedEvent>, AutoCloseable {
 
   private Flow.Subscription subscription;
   private boolean isRequested;
-  private CompletableFuture<FeedEvent> next; // Holds null at the end of the feed.
+  private CompletableFuture<FeedEvent> next; // A result of null marks the end of the feed.
 
   Changes(Flow.Publisher<FeedEvent> publisher) {
     publisher.subscribe(
@@ -55,8 +55,8 @@ public final class Changes implements Iterator<FeedEvent>, AutoCloseable {
   /**
    * Blocks until the next event arrives.
    *
-   * @return false if the iterator is closed, or if a feed that does not wait for new changes has
-   *     delivered all existing ones
+   * @return false if the iterator is closed, or if the feed has caught up and {@link
+   *     WatchOptions#waits} is false
    */
   @Override
   public boolean hasNext() {

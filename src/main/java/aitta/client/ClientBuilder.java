@@ -39,7 +39,7 @@ public final class ClientBuilder {
 
   /**
    * Adds a seed node, through which the client discovers the cluster. One running seed node is
-   * enough; several protect against that node being down.
+   * enough, but with several the client can start even if one is down.
    *
    * @param url the node's URL, such as {@code http://127.0.0.1:8080}; a trailing {@code /v1} is
    *     ignored
@@ -92,7 +92,8 @@ public final class ClientBuilder {
   }
 
   /**
-   * Sets how often the client refreshes its copy of the ring while it is in use (default: 10 s).
+   * Sets how often the client refreshes its copy of the hash ring (default: 10 s). An idle client
+   * does not refresh the ring.
    */
   public ClientBuilder ringInterval(Duration age) {
     ringInterval = age;
@@ -100,8 +101,8 @@ public final class ClientBuilder {
   }
 
   /**
-   * Sets the time limit of each call, including all retries (default: 10 s). A call whose own
-   * {@code timeout} option is longer gets enough time for one attempt.
+   * Sets the time limit of each call, including all retries (default: 10 s). If a call's own {@code
+   * timeout} option is longer, the limit is extended to allow one full attempt.
    */
   public ClientBuilder deadline(Duration limit) {
     deadline = limit;
@@ -143,7 +144,7 @@ public final class ClientBuilder {
   }
 
   /**
-   * Creates the client. The first call opens the first connection.
+   * Creates the client. No connection is opened until the first request.
    *
    * @throws IllegalArgumentException if a setting is invalid
    */

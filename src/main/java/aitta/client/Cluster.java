@@ -28,7 +28,10 @@ import java.util.concurrent.CompletionStage;
  * change the cluster require the role {@code admin}.
  */
 public final class Cluster {
-  /** The timeout for reports, for which a node may have to query other nodes. */
+  /**
+   * The timeout for status reports. It exceeds the default because the contacted node may have to
+   * query other nodes.
+   */
   private static final Duration REPORT_TIMEOUT = Duration.ofSeconds(5);
 
   private static final Duration CHANGE_TIMEOUT = Duration.ofSeconds(10);

@@ -41,9 +41,9 @@ record CompareAndSet(AsyncAittaClient client, Key key, Function<List<Value>, Val
   }
 
   /**
-   * Starts the next attempt after a failed precondition, following a short random backoff so that
-   * the same writers do not collide again. Any other failure, or reaching the attempt limit, fails
-   * the returned stage.
+   * Starts the next attempt if {@code failure} is a failed precondition. A short random backoff
+   * keeps the same writers from colliding again. The returned stage fails on any other failure, or
+   * once the attempt limit is reached.
    */
   static <T> CompletionStage<T> retry(
       Throwable failure, int number, IntFunction<CompletionStage<T>> round) {

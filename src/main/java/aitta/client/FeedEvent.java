@@ -14,8 +14,8 @@ import java.util.List;
  */
 public sealed interface FeedEvent {
   /**
-   * The current state of a key that has changed. A change of a field is reported as a change of its
-   * object.
+   * The current state of a key that has changed. If a field of a map or set changed, the event
+   * names the key of the whole map or set.
    *
    * @param line the raw feed entry, with the ETag, size and timestamps
    */

@@ -8,8 +8,8 @@ import java.nio.charset.StandardCharsets;
  * One field of a map, or one member of a set or sorted set. Fields exist only in strong buckets.
  *
  * @param key the key by which the field is read, written, deleted and incremented
- * @param etag without quotes
- * @param value has no bytes for a member of a set
+ * @param etag the ETag of the field, without quotes
+ * @param value the value of the field; empty for a member of a set
  */
 public record Field(Key key, String etag, Value value) {
 

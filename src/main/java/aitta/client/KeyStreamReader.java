@@ -29,7 +29,8 @@ import java.util.function.Consumer;
 final class KeyStreamReader extends Spliterators.AbstractSpliterator<ListedKey> {
 
   /**
-   * How long to wait for the next line. This exceeds the 30 s for which a node retries internally.
+   * How long to wait for the next line. A node may send nothing for up to 30 s while it retries
+   * internally, so this timeout must be longer.
    */
   private static final Duration IDLE_TIMEOUT = Duration.ofSeconds(40);
 

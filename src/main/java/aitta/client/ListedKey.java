@@ -7,14 +7,13 @@ import java.util.List;
 /**
  * One entry in a listing of keys.
  *
- * @param kind the kind of an object with fields; null for a plain value, or if metadata was not
+ * @param kind the data type, such as map or set; null for a plain value, or if metadata was not
  *     requested
  * @param size the size of the value, or the total size of all siblings, in bytes; null if metadata
  *     was not requested
- * @param expires the expiry time (RFC 3339) of an object with fields, or null if it does not
- *     expire. For a plain value, the expiry time is in {@code versions}.
- * @param versions the versions of the key, of which two or more are siblings; empty unless metadata
- *     was requested
+ * @param expires the expiry time (RFC 3339) of a map, set or other object with fields, or null if
+ *     it does not expire. For a plain value, the expiry time is in {@code versions}.
+ * @param versions one version, or several siblings; empty unless metadata was requested
  */
 public record ListedKey(Key key, PartKind kind, Long size, String expires, List<Listed> versions) {
   public ListedKey {

@@ -62,8 +62,8 @@ final class ObjectRequests {
   }
 
   /**
-   * Builds a request that renews a time to live. It is sent to the first owner, which is usually
-   * the leader of the range.
+   * Builds a request that renews a time to live. The request prefers the key's first owner, which
+   * is usually the Raft leader of the key's range.
    */
   static HttpCall touch(Key key, Duration ttl) {
     TargetBuilder target = TargetBuilder.key(key.object()).then("/touch").with("ttl", text(ttl));
@@ -99,7 +99,8 @@ final class ObjectRequests {
     }
     if (basis == WriteOptions.IfAbsent.INSTANCE) {
       return call.on(key, true)
-          .with("If-None-Match", "*"); // The first owner is usually the leader of the range.
+          // Prefer the key's first owner, which is usually the Raft leader of its range.
+          .with("If-None-Match", "*");
     }
     if (basis instanceof WriteOptions.IfMatch match) {
       return call.on(key, true).with("If-Match", tags(match));

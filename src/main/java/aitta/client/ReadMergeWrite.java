@@ -23,8 +23,8 @@ record ReadMergeWrite(
     ReadOptions read,
     WriteOptions write) {
   /**
-   * Bounds the loop on heavily contended keys. Remaining siblings are left for the next reader to
-   * merge.
+   * The maximum number of merges per update. On a heavily contended key, any siblings that remain
+   * afterwards are left for a later update to merge.
    */
   private static final int MAX_ROUNDS = 8;
 

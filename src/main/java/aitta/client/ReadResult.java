@@ -13,8 +13,8 @@ import java.util.Optional;
  */
 public sealed interface ReadResult {
   /**
-   * Returns the opaque causal context of this key, which never expires and is valid on any node.
-   * Returns null for an object with fields, because each field has its own context.
+   * Returns the opaque causal context of the versions that were read. A context never expires and
+   * is valid on any node. Returns null for a map or set, whose fields each have their own context.
    */
   String context();
 
@@ -76,8 +76,7 @@ public sealed interface ReadResult {
   }
 
   /**
-   * One page of an object that has fields instead of a value. Only strong buckets have such
-   * objects.
+   * One page of the fields of a map, set or similar object. Only strong buckets have such objects.
    *
    * @param fields the fields, in the byte order of their names unless another order was requested
    * @param expires the expiry time, or null if the object does not expire

@@ -90,8 +90,8 @@ final class ResultParser {
 
   static WriteResult toWritten(HttpCall call, HttpReply reply) {
     if (reply.status() != 204) {
-      // A 404 with a context means that the key is missing. Without a context it means that the
-      // path is unknown, for example because a proxy rewrote it.
+      // A 404 with an Aitta-Context header means that the key is missing. A 404 without that header
+      // means that the URL path is unknown, for example because a proxy rewrote it.
       throw reply.status() == 404 && reply.header(CONTEXT) != null
           ? Failures.failure(call, reply, false)
           : Failures.bad(call, reply, "has an unexpected status", null);

@@ -24,8 +24,9 @@ import java.util.concurrent.atomic.AtomicLong;
  * resumes from the last cursor on any node. The subscription applies backpressure: it reads only
  * what the subscriber has requested and holds at most two network buffers.
  *
- * <p>Every event calls {@link #drain}. The first thread to enter also does the work of the threads
- * that call it meanwhile, so the subscriber is notified serially and no thread waits for a lock.
+ * <p>Every callback invokes {@link #drain}, which runs on one thread at a time. If another thread
+ * is already draining, the caller only increments a counter, and the draining thread does the extra
+ * work. The subscriber is therefore notified serially, without a lock.
  */
 final class Watch implements Flow.Subscription {
   /**
@@ -54,7 +55,8 @@ final class Watch implements Flow.Subscription {
   private LineBody lines; // Null while connecting.
   private long lastReceivedNanos;
   private boolean hasBegun;
-  private int disconnects; // Disconnects in quick succession; determines the backoff.
+  // The number of recent disconnects, which determines the reconnect backoff.
+  private int disconnects;
   private long lastDisconnectNanos;
 
   /**
@@ -81,8 +83,8 @@ final class Watch implements Flow.Subscription {
   }
 
   void start() {
-    // Enter the drain loop first, so that requests made inside onSubscribe are deferred until it
-    // returns.
+    // Mark the drain loop as running, so that no event is delivered before onSubscribe has
+    // returned.
     pendingDrains.set(1);
     subscriber.onSubscribe(this);
     opening = dispatcher.send(options.call(bucket));

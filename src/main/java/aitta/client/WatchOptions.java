@@ -10,9 +10,9 @@ import aitta.client.transport.TargetBuilder;
  * @param since where the feed starts: a cursor, {@code now}, or {@code 0} to receive every existing
  *     key once before the changes
  * @param values whether each change includes the value
- * @param part the partition of the feed to read, such as {@code 3/32}, or null for the whole
- *     bucket. Each partition has its own cursors. A ring with more than 256 ranges requires a
- *     partition.
+ * @param part the partition of the feed to read, such as {@code 3/32} for the third of 32, or null
+ *     for the whole bucket. Each partition has its own cursors. If the cluster has more than 256
+ *     key ranges, a partition must be given.
  * @param waits whether the feed stays open for new changes after it has caught up
  */
 public record WatchOptions(
@@ -21,8 +21,8 @@ public record WatchOptions(
   public static final WatchOptions DEFAULT = new WatchOptions(null, "now", false, null, true);
 
   /**
-   * The longest idle time that the server accepts. After this time without a change, the node
-   * closes the feed and the client reconnects.
+   * How long a node keeps the feed open without a change, after which the client reconnects. This
+   * is the maximum that the server accepts.
    */
   private static final String WAIT = "1h";
 

@@ -55,7 +55,7 @@ public record WriteOptions(
   /**
    * Writes only if the current version has one of these ETags. Needs a strong bucket.
    *
-   * @param etags without quotes; empty for any version
+   * @param etags the ETags, without quotes; an empty list matches any existing version
    */
   public record IfMatch(List<String> etags) implements Basis {
     public IfMatch {
@@ -144,10 +144,10 @@ public record WriteOptions(
   /**
    * Returns whether the write may be retried when the outcome of an attempt is unknown.
    *
-   * <p>Plain overwrites and writes with a context are safe to retry: at worst they leave two equal
-   * siblings. A {@link #beside} write would add a second version, and a conditional write could
-   * fail because its own first attempt succeeded. Any write with an idempotency key is safe to
-   * retry.
+   * <p>Plain overwrites and writes with a causal context are safe to retry: at worst they leave two
+   * equal siblings. So is any write with an idempotency key. Retrying a {@link #beside} write would
+   * add a duplicate sibling, and a retried conditional write could fail because its own first
+   * attempt succeeded.
    */
   boolean isRepeatable() {
     return id != null || basis == Overwrite.INSTANCE || basis instanceof After;

@@ -38,7 +38,7 @@ class DurationTextTest {
   }
 
   @Test
-  void durationsAreFormattedInTheLargestUnit_andReadBack() {
+  void durationsAreFormattedInTheLargestExactUnit() {
     assertThat(DurationText.format(Duration.ofHours(48))).isEqualTo("2d");
     assertThat(DurationText.format(Duration.ofSeconds(90))).isEqualTo("90s");
     assertThat(DurationText.format(Duration.ZERO)).isEqualTo("0ms");

@@ -34,7 +34,7 @@ class AittaCommandTest {
   }
 
   @Test
-  void helpListsSubcommandsAndExitCodesButNoHiddenOptions() {
+  void helpDescribesOnlyThePublicInterface() {
     execute("--help");
     assertThat(out.toString()).contains("  node  ", "  cluster  ", "  0  ", "  1  ", "  2  ");
     execute("node", "--help");
@@ -42,7 +42,7 @@ class AittaCommandTest {
   }
 
   @Test
-  void helpListsEachSubcommandOnceUnderItsTaskWithAOneLineSummary() {
+  void helpListsEachSubcommandOnceWithAOneLineSummary() {
     execute("--help");
     assertThat(out.toString())
         .containsSubsequence(

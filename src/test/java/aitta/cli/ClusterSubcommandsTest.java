@@ -40,8 +40,8 @@ class ClusterSubcommandsTest {
   void listsBucketSizesAndConflicts() {
     String sizes = "{\"buckets\":[{\"bucket\":\"barn\",\"keys\":3,\"bytes\":2048}]}";
     cluster.intercept(
-        asked ->
-            asked.target().contains("include=size") ? ScriptedResponse.json(200, sizes) : null);
+        request ->
+            request.target().contains("include=size") ? ScriptedResponse.json(200, sizes) : null);
     assertThat(aitta.run("bucket list --long --prefix ba")).isZero();
     assertThat(aitta.out().lines().map(line -> line.split("  +")))
         .containsExactly(
@@ -50,9 +50,10 @@ class ClusterSubcommandsTest {
     assertThat(aitta.out()).isEqualTo("barn\t3\t2048\n");
     String found = "{\"conflicts\":[{\"bucket\":\"barn\",\"key\":\"r%%20e\",\"siblings\":2}]%s}";
     cluster.intercept(
-        asked ->
+        request ->
             ScriptedResponse.json(
-                200, found.formatted(asked.target().contains("cursor") ? "" : ",\"next\":\"x\"")));
+                200,
+                found.formatted(request.target().contains("cursor") ? "" : ",\"next\":\"x\"")));
     assertThat(aitta.run("conflicts -o raw")).isZero();
     assertThat(aitta.out()).isEqualTo("barn\tr e\t2\n".repeat(2));
     assertThat(aitta.run("conflicts barn -o json")).isZero();
@@ -63,7 +64,7 @@ class ClusterSubcommandsTest {
   }
 
   @Test
-  void bucketsAreListedChangedAndEmptied() {
+  void bucketSubcommandsManagePropertiesAndKeys() {
     try (AittaClient client = AittaClient.of(cluster.urls())) {
       client.put(Key.of("barn", "rye"), Value.text("x"));
       client.put(Key.of("bird", "owl"), Value.text("x"));
@@ -97,15 +98,15 @@ class ClusterSubcommandsTest {
         "{\"id\":\"1\",\"bucket\":\"b\",\"prefix\":\"\",\"state\":\"%s\",\"deleted\":3,"
             + "\"detail\":\"a reason\"}";
     cluster.intercept(
-        asked ->
-            asked.path().contains("/deletions/")
+        request ->
+            request.path().contains("/deletions/")
                 ? ScriptedResponse.json(200, report.formatted("failed"))
                 : null);
     assertThat(aitta.run("bucket delete-keys b --all")).isEqualTo(1);
     assertThat(aitta.err()).contains("the deletion failed: a reason");
     cluster.intercept(
-        asked ->
-            asked.path().contains("/deletions/")
+        request ->
+            request.path().contains("/deletions/")
                 ? ScriptedResponse.json(200, report.formatted("running"))
                 : null);
     assertThat(aitta.run("bucket delete-keys b --all --wait 1ms")).isEqualTo(6);
@@ -125,7 +126,7 @@ class ClusterSubcommandsTest {
   @Test
   void statusShowsRangeTransfers() {
     cluster.intercept(
-        asked ->
+        request ->
             ScriptedResponse.json(
                 200,
                 "{\"node\":\"n1\",\"replicas\":3,\"ranges\":16,\"ringVersion\":2,\"nodes\":[],"
@@ -138,7 +139,7 @@ class ClusterSubcommandsTest {
   @Test
   void statusShowsFullDiskAndHintCountsPerTargetNode() {
     cluster.intercept(
-        asked ->
+        request ->
             ScriptedResponse.json(
                 200,
                 "{\"node\":\"n1\",\"replicas\":3,\"ranges\":16,\"ringVersion\":2,\"nodes\":[{\"id\":"
@@ -149,11 +150,11 @@ class ClusterSubcommandsTest {
   }
 
   @Test
-  void statusWarnsOfOrphanedData() {
+  void statusWarnsOfLeftoverDataDirectories() {
     String node =
         "{\"id\":\"%s\",\"zone\":\"z\",\"weight\":1,\"status\":\"up\",\"hintsFor\":{},\"setAside\":%d}";
     cluster.intercept(
-        asked ->
+        request ->
             ScriptedResponse.json(
                 200,
                 "{\"node\":\"n1\",\"replicas\":3,\"ranges\":16,\"ringVersion\":2,\"nodes\":["
@@ -184,8 +185,8 @@ class ClusterSubcommandsTest {
   void repairWaitsUntilTheRepairCompletes() throws IOException {
     AtomicInteger reports = new AtomicInteger();
     cluster.intercept(
-        asked -> {
-          if (!asked.line().equals("GET /v1/cluster/repair")) {
+        request -> {
+          if (!request.line().equals("GET /v1/cluster/repair")) {
             return null;
           }
           boolean run = reports.incrementAndGet() > 2;
@@ -230,8 +231,8 @@ class ClusterSubcommandsTest {
   void leaveAndRemoveWaitUntilTheNodeIsGone() {
     AtomicInteger reports = new AtomicInteger();
     cluster.intercept(
-        asked ->
-            asked.line().equals("GET /v1/cluster") && reports.incrementAndGet() > 3
+        request ->
+            request.line().equals("GET /v1/cluster") && reports.incrementAndGet() > 3
                 ? ScriptedResponse.json(
                     200,
                     "{\"node\":\"n1\",\"replicas\":3,\"ranges\":16,\"ringVersion\":2,"
@@ -247,7 +248,7 @@ class ClusterSubcommandsTest {
             "/v1/cluster/nodes/n2/leave",
             "/v1/cluster/nodes/n3/remove?force=true",
             "/v1/cluster/nodes/n1/leave?force=true");
-    cluster.intercept(asked -> null);
+    cluster.intercept(request -> null);
     assertThat(aitta.run("remove n3 --wait 1ms")).isEqualTo(6);
     assertThat(aitta.run("leave n1 --dry-run")).isZero();
     assertThat(aitta.out()).contains("3      n1    n2");
@@ -256,17 +257,17 @@ class ClusterSubcommandsTest {
   }
 
   @Test
-  void removeRepairAndStatusNameTheBlockingNode() {
+  void outputNamesTheNodeThatBlocksARemovalOrRepair() {
     String held = ",\"heldUpBy\":[{\"node\":\"n3\",\"reason\":\"unreachable\",\"ranges\":7}]}";
     String ranges = "{\"ranges\":[{\"range\":0,\"lastRun\":null,\"waitingFor\":[]}]";
     String nodes =
         "{\"nodes\":[{\"id\":\"n2\",\"status\":\"removed\",\"rangesOwned\":7,\"hintsFor\":{}}],"
             + "\"transfers\":[]";
     cluster.intercept(
-        asked ->
-            asked.line().equals("GET /v1/cluster/repair")
+        request ->
+            request.line().equals("GET /v1/cluster/repair")
                 ? ScriptedResponse.json(200, ranges + held)
-                : asked.line().equals("GET /v1/cluster")
+                : request.line().equals("GET /v1/cluster")
                     ? ScriptedResponse.json(200, nodes + held)
                     : null);
     assertThat(aitta.run("remove n2 --wait 1ms")).isEqualTo(6);
@@ -282,21 +283,21 @@ class ClusterSubcommandsTest {
   }
 
   @Test
-  void quorumFailureAndStatusNameUnreachableNodes() {
-    String away =
+  void unreachableNodeIsReportedWithItsRestartCommand() {
+    String clusterReport =
         "{\"nodes\":[{\"id\":\"n3\",\"status\":\"unreachable\",\"hintsFor\":{},\"start\":\"start-n3\"}],"
             + "\"transfers\":[],\"heldUpBy\":[{\"node\":\"n1\",\"reason\":\"catching-up\",\"ranges\":1}]}";
     cluster.intercept(
-        asked ->
-            asked.line().equals("GET /v1/cluster")
-                ? ScriptedResponse.json(200, away)
+        request ->
+            request.line().equals("GET /v1/cluster")
+                ? ScriptedResponse.json(200, clusterReport)
                 : ScriptedResponse.problem(503, "quorum-not-met").with("Retry-After", "60"));
-    String told = "Node n3 can't be reached; restart it with: start-n3";
+    String notice = "Node n3 can't be reached; restart it with: start-n3";
     assertThat(aitta.run("put b k v")).isEqualTo(6);
-    assertThat(aitta.err()).contains(told);
+    assertThat(aitta.err()).contains(notice);
     assertThat(aitta.run("status")).isZero();
     assertThat(aitta.out())
-        .contains(told, "1 range can't move to other nodes yet: waiting for n1 (catching up).")
+        .contains(notice, "1 range can't move to other nodes yet: waiting for n1 (catching up).")
         .contains("aitta repair --accept-loss --dry-run");
   }
 
@@ -304,7 +305,7 @@ class ClusterSubcommandsTest {
   void serverErrorsNameFlagsInsteadOfHttpParameters() {
     String problem = "{\"type\":\"/problems/%s\",\"title\":\"No\",\"status\":%d,\"detail\":\"%s\"}";
     cluster.intercept(
-        asked ->
+        request ->
             ScriptedResponse.json(
                     409,
                     problem.formatted("membership-conflict", 409, "repeat this with force=true"))
@@ -312,7 +313,7 @@ class ClusterSubcommandsTest {
     assertThat(aitta.run("remove n2")).isEqualTo(1);
     assertThat(aitta.err()).contains("repeat this with --force");
     cluster.intercept(
-        asked ->
+        request ->
             ScriptedResponse.json(
                     400, problem.formatted("invalid-request", 400, "parameter 'w' is 'x', 'q' too"))
                 .with("Content-Type", "application/problem+json"));
@@ -381,12 +382,12 @@ class ClusterSubcommandsTest {
   }
 
   @Test
-  void importWithSkipBadContinuesAfterTooManySiblings() throws IOException {
+  void importWithSkipBadSkipsAKeyThatHasTooManySiblings() throws IOException {
     String two = "{\"key\":\"a\",\"siblings\":[{\"value\":\"MQ==\"},{\"value\":\"Mg==\"}]}\n";
     Path file = Files.writeString(folder.resolve("f"), two + two.replace("\"a\"", "\"b\""));
     cluster.intercept(
-        asked ->
-            asked.path().endsWith("/a")
+        request ->
+            request.path().endsWith("/a")
                 ? ScriptedResponse.problem(409, "too-many-siblings")
                 : null);
     assertThat(aitta.run("import b " + file)).isEqualTo(1);

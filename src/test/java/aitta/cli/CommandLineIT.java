@@ -41,7 +41,10 @@ class CommandLineIT {
     assertThat(output("err")).isEmpty();
   }
 
-  /** The build of the container image runs {@code class-archive} in the same way. */
+  /**
+   * The build of the container image relies on this behaviour, because it also runs {@code
+   * class-archive}.
+   */
   @Test
   @Tag("endurance")
   void launcherUsesTheJavaThatCreatedTheClassArchive() throws Exception {

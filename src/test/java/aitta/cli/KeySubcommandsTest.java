@@ -33,7 +33,7 @@ import picocli.CommandLine;
 
 /** Tests the subcommands get, put, delete, touch, list and batch. */
 class KeySubcommandsTest {
-  private static final WriteOptions BESIDE = WriteOptions.DEFAULT.beside();
+  private static final WriteOptions AS_SIBLING = WriteOptions.DEFAULT.beside();
 
   @TempDir Path folder;
   private final MemoryCluster cluster = new MemoryCluster(1);
@@ -85,8 +85,8 @@ class KeySubcommandsTest {
     aitta.run("put b k2 v --if-match v4");
     aitta.run("delete b k2 --if-match * --w 1");
     aitta.run("get b k --r one --strict --timeout 50ms");
-    List<RecordedRequest> asked = cluster.node(0).requests();
-    assertThat(asked)
+    List<RecordedRequest> request = cluster.node(0).requests();
+    assertThat(request)
         .extracting(RecordedRequest::line)
         .containsExactly(
             "PUT /v1/buckets/b/keys/k?w=all&strict=true&timeout=3s&ttl=7d",
@@ -96,11 +96,11 @@ class KeySubcommandsTest {
             "PUT /v1/buckets/b/keys/k2",
             "DELETE /v1/buckets/b/keys/k2?w=1",
             "GET /v1/buckets/b/keys/k?r=one&strict=true&timeout=50ms");
-    assertThat(asked.get(1).header("Aitta-Context")).isEqualTo("c1");
-    assertThat(asked.get(2).header("Aitta-Context")).isEqualTo("none");
-    assertThat(asked.get(3).header("If-None-Match")).isEqualTo("*");
-    assertThat(asked.get(4).header("If-Match")).isEqualTo("\"v4\"");
-    assertThat(asked.get(5).header("If-Match")).isEqualTo("*");
+    assertThat(request.get(1).header("Aitta-Context")).isEqualTo("c1");
+    assertThat(request.get(2).header("Aitta-Context")).isEqualTo("none");
+    assertThat(request.get(3).header("If-None-Match")).isEqualTo("*");
+    assertThat(request.get(4).header("If-Match")).isEqualTo("\"v4\"");
+    assertThat(request.get(5).header("If-Match")).isEqualTo("*");
   }
 
   @Test
@@ -114,8 +114,8 @@ class KeySubcommandsTest {
 
   @Test
   void getListsSiblingsAndExitsWithCodeFour() throws IOException {
-    client.put(Key.of("b", "k"), Value.text("one"), BESIDE);
-    client.put(Key.of("b", "k"), Value.text("two!"), BESIDE);
+    client.put(Key.of("b", "k"), Value.text("one"), AS_SIBLING);
+    client.put(Key.of("b", "k"), Value.text("two!"), AS_SIBLING);
     assertThat(aitta.run("get b k")).isEqualTo(4);
     assertThat(aitta.out()).isEmpty();
     assertThat(aitta.err()).contains("--sibling ETAG", "v1", "v2");
@@ -154,7 +154,7 @@ class KeySubcommandsTest {
   })
   void errorResponsesMapToExitCodesAndOneLineMessages(int status, String name, int code) {
     // A Retry-After beyond the deadline prevents a retry.
-    cluster.intercept(asked -> ScriptedResponse.problem(status, name).with("Retry-After", "60"));
+    cluster.intercept(request -> ScriptedResponse.problem(status, name).with("Retry-After", "60"));
     assertThat(aitta.run("put b k v --timeout 30s")).isEqualTo(code);
     assertThat(aitta.err().lines()).singleElement().asString().startsWith("aitta: T: D");
     assertThat(aitta.err().contains("may have taken effect")).isEqualTo(status == 503);
@@ -162,15 +162,15 @@ class KeySubcommandsTest {
 
   @Test
   void unreachableClusterExitsWithCodeSix() {
-    CommandLineRun away = new CommandLineRun("http://127.0.0.1:1");
+    CommandLineRun unreachable = new CommandLineRun("http://127.0.0.1:1");
     long start = System.nanoTime();
-    assertThat(away.run("get b k --deadline 1m")).isEqualTo(6);
+    assertThat(unreachable.run("get b k --deadline 1m")).isEqualTo(6);
     assertThat(System.nanoTime() - start).isLessThan(TimeUnit.SECONDS.toNanos(30));
-    assertThat(away.err())
+    assertThat(unreachable.err())
         .contains("had no answer")
         .contains("http://127.0.0.1:1: no connection")
         .contains("Is a node running there? Use --url or AITTA_URL to set the address.");
-    assertThat(away.run("load")).isEqualTo(6);
+    assertThat(unreachable.run("load")).isEqualTo(6);
   }
 
   @ParameterizedTest
@@ -196,7 +196,7 @@ class KeySubcommandsTest {
       })
   void http404FromAnotherServerIsAnErrorNotAMissingKey(String line) {
     cluster.intercept(
-        asked -> ScriptedResponse.of(404).with("Content-Type", "text/html").body("<h1>Hello"));
+        request -> ScriptedResponse.of(404).with("Content-Type", "text/html").body("<h1>Hello"));
     assertThat(aitta.run(line)).isEqualTo(1);
     assertThat(aitta.err()).contains("is this an Aitta node?", "<h1>Hello");
   }
@@ -210,7 +210,7 @@ class KeySubcommandsTest {
     "export b, No space left on device, 1",
     "export b, Broken pipe, 1"
   })
-  void outputErrorFailsTheCommandExceptBrokenPipeInGetAndList(
+  void outputErrorFailsTheCommandUnlessItIsAHarmlessBrokenPipe(
       String line, String reason, int code) {
     client.put(Key.of("b", "k"), Value.text("v"));
     OutputStream closed =
@@ -315,8 +315,8 @@ class KeySubcommandsTest {
   @Test
   void addPrintsTheNewCounterValue() {
     cluster.intercept(
-        asked ->
-            asked.path().endsWith("/add")
+        request ->
+            request.path().endsWith("/add")
                 ? ScriptedResponse.of(200).body("12.5".getBytes(StandardCharsets.US_ASCII))
                 : null);
     assertThat(aitta.run("add shop visits")).isZero();
@@ -332,7 +332,7 @@ class KeySubcommandsTest {
   }
 
   @Test
-  void keysAreTextOrPercentEncoded() {
+  void keysCanBeGivenAsPlainTextOrPercentEncoded() {
     aitta.run("put", "b", "a/ä %", "1");
     aitta.run("put b %00%FF 2 --encoded");
     assertThat(client.get(Key.of("b", "a/ä %")).single()).isPresent();
@@ -347,11 +347,11 @@ class KeySubcommandsTest {
   }
 
   @Test
-  void listHonorsPrefixAfterLimitAndLongOptions() {
+  void listAppliesItsFilterAndFormatOptions() {
     for (int i = 0; i < 30; i++) {
       client.put(Key.of("b", "k%02d".formatted(i)), Value.text("x".repeat(i)));
     }
-    client.put(Key.of("b", "k07"), Value.text("other"), BESIDE);
+    client.put(Key.of("b", "k07"), Value.text("other"), AS_SIBLING);
     assertThat(aitta.run("list b --prefix k1 --after k12 --limit 3")).isZero();
     assertThat(aitta.out().lines()).containsExactly("k13", "k14", "k15");
     assertThat(aitta.run("list b --long --limit 8")).isZero();
@@ -406,8 +406,8 @@ class KeySubcommandsTest {
   @Test
   void batchSupportsFieldWritesAndIncrements() {
     cluster.intercept(
-        asked ->
-            asked.path().equals("/v1/batch")
+        request ->
+            request.path().equals("/v1/batch")
                 ? ScriptedResponse.json(
                     200,
                     "{\"results\":[{\"status\":204},{\"status\":204},"
@@ -435,7 +435,10 @@ class KeySubcommandsTest {
     assertThat(cluster.requests("PUT").get(0).text()).isEqualTo("@pom.xml");
   }
 
-  /** Ignoring a condition would turn a compare-and-set into an overwrite. */
+  /**
+   * A batch must reject a misspelled or misplaced JSON field. Ignoring a field such as {@code
+   * ifMatch} would turn a compare-and-set into an overwrite.
+   */
   @ParameterizedTest
   @CsvSource({
     "put,ifmatch,x,ifmatch",

@@ -10,7 +10,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests the launcher script that is prepended to the jar. {@code echo} replaces {@code java}. */
+/**
+ * Tests the launcher script that is prepended to the jar. The tests substitute {@code echo} for
+ * {@code java} to capture the JVM arguments.
+ */
 class LauncherTest {
   @TempDir Path folder;
   private String home;
@@ -48,7 +51,7 @@ class LauncherTest {
   }
 
   @Test
-  void nodeAndRestoreRunWithDashJarSoTheManifestApplies() throws IOException {
+  void nodeAndRestoreSubcommandsAreLaunchedWithTheJarOption() throws IOException {
     assertThat(javaArguments("", "node")).contains("-jar " + folder + "/a jar node");
     assertThat(javaArguments("", "restore")).contains("-jar " + folder + "/a jar restore");
   }

@@ -19,10 +19,10 @@ class WatchCommandTest {
 
   @TempDir Path folder;
   private final ScriptedNode node =
-      ScriptedNode.answering(feed(mark("c1") + RYE + "\n" + OATS + mark("c2")));
+      ScriptedNode.answering(feed(cursorLine("c1") + RYE + "\n" + OATS + cursorLine("c2")));
   private final CommandLineRun aitta = new CommandLineRun(node.url());
 
-  private static String mark(String cursor) {
+  private static String cursorLine(String cursor) {
     return "{\"cursor\":\"" + cursor + "\"}\n";
   }
 
@@ -64,7 +64,7 @@ class WatchCommandTest {
     assertThat(feeds())
         .containsExactly(
             "GET /v1/buckets/barn/changes?since=0", "GET /v1/buckets/barn/changes?since=c2");
-    node.script(asked -> ScriptedResponse.problem(410, "cursor-expired"));
+    node.script(request -> ScriptedResponse.problem(410, "cursor-expired"));
     assertThat(aitta.run("watch barn --once --since " + cursorFile)).isEqualTo(1);
     assertThat(aitta.err()).contains(cursorFile.toString(), "--all").doesNotContain("since=0");
     assertThat(cursorFile).hasContent("c2");

@@ -57,8 +57,8 @@ class AittaClientTest {
     }
   }
 
-  private void start(ScriptedResponse... answers) {
-    node = ScriptedNode.answering(answers);
+  private void start(ScriptedResponse... responses) {
+    node = ScriptedNode.answering(responses);
     client = plain().node(node.url()).build();
   }
 
@@ -131,17 +131,17 @@ class AittaClientTest {
             "PUT /v1/buckets/b/keys/k",
             "DELETE /v1/buckets/b/keys/k?w=all",
             "POST /v1/buckets/b/keys/k/touch?ttl=2d");
-    List<ScriptedNode.RecordedRequest> asked = node.requests();
-    assertThat(asked.get(0).header("Aitta-Context")).isEqualTo("ctx");
-    assertThat(asked.get(0).header("Content-Type")).isEqualTo("image/png");
-    assertThat(asked.get(0).header("Content-Encoding")).isEqualTo("br");
-    assertThat(asked.get(0).body()).containsExactly(1);
-    assertThat(asked.get(1).header("Aitta-Context")).isEqualTo("none");
-    assertThat(asked.get(1).header("Content-Type")).isEqualTo("text/plain; charset=utf-8");
-    assertThat(asked.get(2).header("If-None-Match")).isEqualTo("*");
-    assertThat(asked.get(3).header("If-Match")).isEqualTo("\"e1\", \"e2\"");
-    assertThat(asked.get(4).header("If-Match")).isEqualTo("*");
-    assertThat(asked).noneMatch(request -> request.headers().containsKey("authorization"));
+    List<ScriptedNode.RecordedRequest> received = node.requests();
+    assertThat(received.get(0).header("Aitta-Context")).isEqualTo("ctx");
+    assertThat(received.get(0).header("Content-Type")).isEqualTo("image/png");
+    assertThat(received.get(0).header("Content-Encoding")).isEqualTo("br");
+    assertThat(received.get(0).body()).containsExactly(1);
+    assertThat(received.get(1).header("Aitta-Context")).isEqualTo("none");
+    assertThat(received.get(1).header("Content-Type")).isEqualTo("text/plain; charset=utf-8");
+    assertThat(received.get(2).header("If-None-Match")).isEqualTo("*");
+    assertThat(received.get(3).header("If-Match")).isEqualTo("\"e1\", \"e2\"");
+    assertThat(received.get(4).header("If-Match")).isEqualTo("*");
+    assertThat(received).noneMatch(request -> request.headers().containsKey("authorization"));
   }
 
   @Test
@@ -175,7 +175,7 @@ class AittaClientTest {
   }
 
   @Test
-  void overwritesAndWritesWithAContextAreRetriedUnchanged() {
+  void idempotentWritesAreRetriedUnchanged() {
     start(NO_QUORUM, ScriptedResponse.DISCONNECT, WRITTEN);
     assertThat(client.put(KEY, Value.text("x"))).isEqualTo(new WriteResult("e1", "c1"));
     assertThat(node.requests()).hasSize(3);
@@ -183,7 +183,7 @@ class AittaClientTest {
     client.delete(KEY, WriteOptions.DEFAULT.after("seen"));
     assertThat(node.requests()).hasSize(6);
     assertThat(node.requests().subList(3, 6))
-        .allSatisfy(asked -> assertThat(asked.header("Aitta-Context")).isEqualTo("seen"));
+        .allSatisfy(received -> assertThat(received.header("Aitta-Context")).isEqualTo("seen"));
   }
 
   @Test
@@ -209,7 +209,7 @@ class AittaClientTest {
   }
 
   @Test
-  void conditionalWritesAreRetriedIfTheyWereCertainlyNotApplied() {
+  void conditionalWriteIsRetriedIfItWasCertainlyNotApplied() {
     start(
         ScriptedResponse.problem(429, "overloaded"),
         ScriptedResponse.problem(503, "not-ready"),
@@ -234,13 +234,13 @@ class AittaClientTest {
   }
 
   @Test
-  void rejectedRequestThrowsWithItsProblemTypeAndIsNotRetried() {
+  void permanentRejectionIsThrownWithoutARetry() {
     start(ScriptedResponse.problem(403, "forbidden"));
     RefusedException refused = catchThrowableOfType(RefusedException.class, () -> client.get(KEY));
     assertThat(refused.type()).contains(ProblemType.FORBIDDEN);
     assertThat(refused).hasMessage("T: D");
     assertThat(node.requests()).hasSize(1);
-    node.script(asked -> ScriptedResponse.problem(418, "of-a-newer-node"));
+    node.script(received -> ScriptedResponse.problem(418, "of-a-newer-node"));
     refused = catchThrowableOfType(RefusedException.class, () -> client.get(KEY));
     assertThat(refused.type()).isEmpty();
     assertThat(refused.status()).isEqualTo(418);
@@ -261,8 +261,8 @@ class AittaClientTest {
     node = ScriptedNode.answering(NO_QUORUM);
     client = plain().node(node.url()).deadline(Duration.ofSeconds(1)).build();
     ReadOptions brief = ReadOptions.DEFAULT.timeout(Duration.ofMillis(1));
-    // The exception reflects the last response, or is NoAnswerException if the deadline expired
-    // during an attempt.
+    // The call throws the error from the last response. If the deadline expires during an attempt,
+    // it throws NoAnswerException instead.
     assertThatThrownBy(() -> client.get(KEY, brief))
         .isInstanceOfAny(QuorumNotMetException.class, NoAnswerException.class)
         .hasMessageContaining("T: D");
@@ -273,7 +273,7 @@ class AittaClientTest {
   void explicitCallTimeoutOverridesAShorterClientDeadline() {
     node =
         new ScriptedNode(
-            asked -> {
+            received -> {
               LockSupport.parkNanos(Duration.ofMillis(400).toNanos());
               return FOUND;
             });
@@ -315,7 +315,7 @@ class AittaClientTest {
     AtomicBoolean first = new AtomicBoolean(true);
     node =
         new ScriptedNode(
-            asked -> {
+            received -> {
               if (first.getAndSet(false)) {
                 return NO_QUORUM;
               }
@@ -340,12 +340,12 @@ class AittaClientTest {
 
   @Test
   void errorIncludesAnEarlierResponseIfTheLastConnectionWasDropped() {
-    int[] asked = {0};
+    int[] received = {0};
     node =
         new ScriptedNode(
             any -> {
-              synchronized (asked) {
-                return asked[0]++ == 0 ? NO_QUORUM : ScriptedResponse.DISCONNECT;
+              synchronized (received) {
+                return received[0]++ == 0 ? NO_QUORUM : ScriptedResponse.DISCONNECT;
               }
             });
     client = plain().node(node.url()).deadline(Duration.ofSeconds(3)).build();
@@ -408,21 +408,21 @@ class AittaClientTest {
         .isInstanceOf(BadAnswerException.class)
         .hasMessageContaining("<html>hello");
     assertThatThrownBy(() -> client.cluster().status()).isInstanceOf(BadAnswerException.class);
-    node.script(asked -> ScriptedResponse.of(404).body("not here"));
+    node.script(received -> ScriptedResponse.of(404).body("not here"));
     assertThatThrownBy(() -> client.get(KEY)).isInstanceOf(BadAnswerException.class);
-    // A 404 without a context refers to the path, not the key.
-    node.script(asked -> ScriptedResponse.problem(404, "not-found"));
+    // A 404 without an Aitta-Context header means an unknown URL path, not a missing key.
+    node.script(received -> ScriptedResponse.problem(404, "not-found"));
     assertThatThrownBy(() -> client.get(KEY)).isInstanceOf(BadAnswerException.class);
     assertThatThrownBy(() -> client.delete(KEY)).isInstanceOf(BadAnswerException.class);
-    node.script(asked -> ScriptedResponse.of(301).with("Location", "http://127.0.0.1:1/"));
+    node.script(received -> ScriptedResponse.of(301).with("Location", "http://127.0.0.1:1/"));
     assertThatThrownBy(() -> client.put(KEY, Value.text("x")))
         .isInstanceOf(BadAnswerException.class);
     node.script(
-        asked ->
+        received ->
             ScriptedResponse.json(300, "{\"siblings\":[{\"lastModified\":\"?\"}]}")
                 .with("Aitta-Context", "c"));
     assertThatThrownBy(() -> client.get(KEY)).isInstanceOf(BadAnswerException.class);
-    node.script(asked -> FOUND.with("Last-Modified", "yesterday"));
+    node.script(received -> FOUND.with("Last-Modified", "yesterday"));
     assertThatThrownBy(() -> client.get(KEY)).isInstanceOf(BadAnswerException.class);
   }
 
@@ -462,8 +462,8 @@ class AittaClientTest {
   }
 
   private static Function<ScriptedNode.RecordedRequest, ScriptedResponse> scripted(
-      ScriptedResponse... answers) {
-    Iterator<ScriptedResponse> next = List.of(answers).iterator();
-    return asked -> next.next();
+      ScriptedResponse... responses) {
+    Iterator<ScriptedResponse> next = List.of(responses).iterator();
+    return received -> next.next();
   }
 }

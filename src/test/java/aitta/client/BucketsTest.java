@@ -115,8 +115,8 @@ class BucketsTest {
     fill(30);
     AtomicInteger pages = new AtomicInteger();
     cluster.intercept(
-        asked ->
-            asked.target().contains("cursor=") && pages.incrementAndGet() > 1
+        request ->
+            request.target().contains("cursor=") && pages.incrementAndGet() > 1
                 ? ScriptedResponse.problem(400, "invalid-request")
                 : null);
     List<Key> seen = new ArrayList<>();
@@ -125,7 +125,7 @@ class BucketsTest {
             () -> client.buckets().keys("b", options).forEach(listed -> seen.add(listed.key())))
         .isInstanceOf(RefusedException.class);
     assertThat(seen).hasSizeBetween(10, 20);
-    cluster.intercept(asked -> null);
+    cluster.intercept(request -> null);
     byte[] last = seen.get(seen.size() - 1).name();
     client.buckets().keys("b", options.after(last)).forEach(listed -> seen.add(listed.key()));
     assertThat(seen).hasSize(30).doesNotHaveDuplicates();
@@ -134,7 +134,7 @@ class BucketsTest {
   @Test
   void malformedPageThrowsBadAnswerException() {
     for (String page : List.of("{}", "[]", "{\"keys\":[\"%\"]}", "{\"keys\":[{\"key\":\"\"}]}")) {
-      cluster.intercept(asked -> ScriptedResponse.json(200, page));
+      cluster.intercept(request -> ScriptedResponse.json(200, page));
       assertThatThrownBy(() -> client.buckets().keys("b").toList())
           .isInstanceOf(BadAnswerException.class);
     }
@@ -206,11 +206,11 @@ class BucketsTest {
   }
 
   @Test
-  void strongBucketRequiredKeepsItsTypeWhenABatchIsRetried() {
+  void retriedBatchStillReportsStrongBucketRequiredException() {
     AtomicInteger attempts = new AtomicInteger();
     cluster.intercept(
-        asked ->
-            asked.path().equals("/v1/batch") && attempts.incrementAndGet() == 1
+        request ->
+            request.path().equals("/v1/batch") && attempts.incrementAndGet() == 1
                 ? ScriptedResponse.DISCONNECT
                 : null);
     List<BatchResult> results =
@@ -225,8 +225,8 @@ class BucketsTest {
   void onlyFailedBatchOperationsAreRetried() {
     AtomicInteger failures = new AtomicInteger();
     cluster.intercept(
-        asked ->
-            asked.target().contains("fails") && failures.incrementAndGet() <= 3
+        request ->
+            request.target().contains("fails") && failures.incrementAndGet() <= 3
                 ? ScriptedResponse.problem(503, "quorum-not-met")
                 : null);
     List<BatchResult> results =
@@ -272,7 +272,7 @@ class BucketsTest {
   }
 
   @Test
-  void objectAndItsFieldsCountAsOneKeyForBatchRetries() {
+  void batchRetryNeverReordersWritesToAMapAndItsFields() {
     cluster.createStrong("b");
     Key cart = Key.of("b", "busy");
     BatchOperation field = BatchOperation.put(cart.inMap("apples"), Value.text("2"));
@@ -303,17 +303,17 @@ class BucketsTest {
 
   /** Rejects the first {@code operations} operations on the key "busy" as overloaded. */
   private void refuse(int operations) {
-    AtomicInteger asked = new AtomicInteger();
+    AtomicInteger request = new AtomicInteger();
     cluster.intercept(
         one ->
-            one.target().contains("busy") && asked.incrementAndGet() <= operations
+            one.target().contains("busy") && request.incrementAndGet() <= operations
                 ? ScriptedResponse.problem(429, "overloaded")
                 : null);
   }
 
   @Test
   void bulkDeletionIsNotRetriedIfItMayHaveStarted() {
-    cluster.intercept(asked -> ScriptedResponse.DISCONNECT);
+    cluster.intercept(request -> ScriptedResponse.DISCONNECT);
     assertThatThrownBy(() -> client.buckets().deleteAllKeys("b"))
         .isInstanceOfSatisfying(
             NoAnswerException.class, failure -> assertThat(failure.mayHaveTakenEffect()).isTrue());
@@ -324,20 +324,20 @@ class BucketsTest {
   void batchResultsAreReturnedEvenIfTheRetryFails() {
     AtomicInteger batches = new AtomicInteger();
     cluster.intercept(
-        asked -> {
-          if (asked.path().equals("/v1/batch") && batches.incrementAndGet() > 1) {
+        request -> {
+          if (request.path().equals("/v1/batch") && batches.incrementAndGet() > 1) {
             return ScriptedResponse.DISCONNECT;
           }
-          return asked.target().contains("busy")
+          return request.target().contains("busy")
               ? ScriptedResponse.problem(429, "overloaded")
               : null;
         });
-    WriteOptions beside = WriteOptions.DEFAULT.beside();
+    WriteOptions asSibling = WriteOptions.DEFAULT.beside();
     List<BatchResult> results =
         client.batch(
             List.of(
-                new BatchOperation.Put(Key.of("b", "well"), Value.text("1"), beside),
-                new BatchOperation.Put(Key.of("b", "busy"), Value.text("2"), beside),
+                new BatchOperation.Put(Key.of("b", "well"), Value.text("1"), asSibling),
+                new BatchOperation.Put(Key.of("b", "busy"), Value.text("2"), asSibling),
                 BatchOperation.get(Key.of("b", "busy"))));
     assertThat(results.get(0)).isInstanceOf(BatchResult.Done.class);
     RefusedException put = ((BatchResult.Failed) results.get(1)).problem();
@@ -352,8 +352,8 @@ class BucketsTest {
   void wholeBatchIsRetriedOnlyIfAllOperationsAreSafeToRetry() {
     AtomicInteger cuts = new AtomicInteger();
     cluster.intercept(
-        asked ->
-            asked.path().equals("/v1/batch") && cuts.incrementAndGet() == 1
+        request ->
+            request.path().equals("/v1/batch") && cuts.incrementAndGet() == 1
                 ? ScriptedResponse.DISCONNECT
                 : null);
     client.batch(List.of(BatchOperation.put(Key.of("b", "k"), Value.text("1"))));
@@ -381,7 +381,7 @@ class BucketsTest {
   }
 
   @Test
-  void clusterOperationsSendTheExpectedRequestsAndParseTheReports() {
+  void clusterOperationsCallTheMatchingEndpoints() {
     assertThat(client.cluster().status().nodes()).hasSize(1);
     assertThat(client.cluster().ring().ranges()).hasSize(MemoryCluster.RANGES);
     Key odd = new Key("b", new byte[] {0, '&', ' '});
@@ -403,7 +403,7 @@ class BucketsTest {
             "/v1/cluster/nodes/n1/remove?force=true&dry-run=true",
             "/v1/cluster/nodes/n1/leave",
             "/v1/cluster/nodes/n2/remove?force=true");
-    cluster.intercept(asked -> ScriptedResponse.problem(404, "not-found"));
+    cluster.intercept(request -> ScriptedResponse.problem(404, "not-found"));
     assertThatThrownBy(() -> client.cluster().leave("n9")).isInstanceOf(RefusedException.class);
   }
 }

@@ -24,8 +24,8 @@ class FieldsTest {
   private ScriptedNode node;
   private AittaClient client;
 
-  private void start(ScriptedResponse... answers) {
-    node = ScriptedNode.answering(answers);
+  private void start(ScriptedResponse... responses) {
+    node = ScriptedNode.answering(responses);
     client = AittaClient.builder().node(node.url()).followRing(false).build();
   }
 
@@ -42,7 +42,7 @@ class FieldsTest {
   }
 
   @Test
-  void fieldKeysWorkWithPutDeleteAndTouch() {
+  void operationsOnMapAndSetFieldsUseTheCorrectUrlPaths() {
     start(ScriptedResponse.of(204).with("ETag", "\"e1\"").with("Aitta-Context", "c1"));
     client.put(CART.inMap("a/b"), Value.text("1"), WriteOptions.DEFAULT.ifAbsent());
     client.put(CART.inSet(".."), Value.of(new byte[0]));
@@ -66,31 +66,31 @@ class FieldsTest {
     assertThatThrownBy(() -> client.add(ann, 2)).isInstanceOf(QuorumNotMetException.class);
     assertThat(client.add(ann, BigDecimal.valueOf(2), WriteOptions.DEFAULT.once()))
         .isEqualTo("42.5");
-    List<RecordedRequest> asked = List.copyOf(node.requests());
-    assertThat(asked).hasSize(4);
-    assertThat(asked.get(0).line())
+    List<RecordedRequest> recorded = List.copyOf(node.requests());
+    assertThat(recorded).hasSize(4);
+    assertThat(recorded.get(0).line())
         .isEqualTo("POST /v1/buckets/b/keys/cart/ranking/ann/add?number=2");
-    assertThat(id(asked, 0)).isNull();
-    assertThat(id(asked, 1)).isNotEmpty().isEqualTo(id(asked, 2)).isEqualTo(id(asked, 3));
+    assertThat(id(recorded, 0)).isNull();
+    assertThat(id(recorded, 1)).isNotEmpty().isEqualTo(id(recorded, 2)).isEqualTo(id(recorded, 3));
 
     WriteOptions options = WriteOptions.DEFAULT.w("all").ttl(Duration.ofSeconds(9)).once();
     client.add(CART, new BigDecimal("-1E+2"), options);
     assertThat(node.lines().get(4)).endsWith("/cart/add?number=-100&w=all&ttl=9s");
-    assertThat(id(node.requests(), 4)).isNotEqualTo(id(asked, 1));
+    assertThat(id(node.requests(), 4)).isNotEqualTo(id(recorded, 1));
     node.script(one -> ScriptedResponse.of(204).with("Aitta-Context", "c"));
     client.delete(CART, WriteOptions.DEFAULT.once("mine"));
     assertThat(id(node.requests(), 5)).isEqualTo("mine");
   }
 
-  private static String id(List<RecordedRequest> asked, int index) {
-    return asked.get(index).header("Idempotency-Key");
+  private static String id(List<RecordedRequest> recorded, int index) {
+    return recorded.get(index).header("Idempotency-Key");
   }
 
   @Test
   void incrementFailsIfTheValueOrResponseIsNotANumber() {
     start(ScriptedResponse.problem(409, "wrong-kind"));
     assertThatThrownBy(() -> client.add(CART, 1)).isInstanceOf(RefusedException.class);
-    node.script(asked -> ScriptedResponse.of(200).body("<html>"));
+    node.script(recorded -> ScriptedResponse.of(200).body("<html>"));
     assertThatThrownBy(() -> client.add(CART, 1)).isInstanceOf(BadAnswerException.class);
   }
 
@@ -132,10 +132,10 @@ class FieldsTest {
             "GET /v1/buckets/b/keys/cart",
             "GET /v1/buckets/b/keys/cart/set?cursor=n1&limit=1000",
             "GET /v1/buckets/b/keys/cart/set?cursor=n2&limit=1000");
-    node.script(asked -> ScriptedResponse.problem(404, "not-found").with("Aitta-Context", "c"));
+    node.script(recorded -> ScriptedResponse.problem(404, "not-found").with("Aitta-Context", "c"));
     assertThat(client.fields(CART)).isEmpty();
     node.script(
-        asked -> ScriptedResponse.of(200).with("Aitta-Context", "c").body("{\"kind\":\"map\"}"));
+        recorded -> ScriptedResponse.of(200).with("Aitta-Context", "c").body("{\"kind\":\"map\"}"));
     assertThatThrownBy(() -> client.fields(CART)).hasMessageContaining("has a value");
   }
 

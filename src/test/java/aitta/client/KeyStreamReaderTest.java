@@ -102,8 +102,8 @@ class KeyStreamReaderTest {
   }
 
   /**
-   * Runs many listings, because the JDK's threads may see the response headers and the disconnect
-   * in either order.
+   * This test runs many listings, because the JDK's threads may see the response headers and the
+   * disconnect in either order.
    */
   @Test
   void disconnectRightAfterTheHeadersCountsAsAnInterruptedStream() {
@@ -152,8 +152,8 @@ class KeyStreamReaderTest {
         client.put(Key.of("b", key), Value.text("x"));
       }
       cluster.intercept(
-          asked ->
-              "application/x-ndjson".equals(asked.header("Accept"))
+          request ->
+              "application/x-ndjson".equals(request.header("Accept"))
                   ? ScriptedNode.ScriptedResponse.problem(426, "upgrade-required")
                   : null);
       ListOptions options = ListOptions.DEFAULT.pageSize(2).after(new byte[] {'a'});
@@ -212,7 +212,7 @@ class KeyStreamReaderTest {
             AittaClient.builder().node(node.url()).followRing(false).token(null).build()) {
       assertThatThrownBy(() -> read(client, ListOptions.DEFAULT))
           .isInstanceOf(BadAnswerException.class);
-      node.script(asked -> ScriptedNode.ScriptedResponse.problem(403, "forbidden"));
+      node.script(request -> ScriptedNode.ScriptedResponse.problem(403, "forbidden"));
       assertThatThrownBy(() -> read(client, ListOptions.DEFAULT))
           .isInstanceOf(RefusedException.class);
     }

@@ -33,7 +33,7 @@ public final class MemoryCluster implements AutoCloseable {
   private final MemoryStore store = new MemoryStore();
   private final List<ScriptedNode> nodes = new ArrayList<>();
   private final List<RecordedRequest> all = new CopyOnWriteArrayList<>();
-  private volatile Function<RecordedRequest, ScriptedResponse> intercept = asked -> null;
+  private volatile Function<RecordedRequest, ScriptedResponse> intercept = request -> null;
   private volatile long ringVersion = 1;
   private final String ringId = UUID.randomUUID().toString();
   private int deletionReports;
@@ -78,7 +78,7 @@ public final class MemoryCluster implements AutoCloseable {
    * arrival.
    */
   public List<RecordedRequest> requests(String start) {
-    return all.stream().filter(asked -> asked.line().startsWith(start)).toList();
+    return all.stream().filter(request -> request.line().startsWith(start)).toList();
   }
 
   private List<String> owners(int range) {
@@ -93,29 +93,29 @@ public final class MemoryCluster implements AutoCloseable {
     return owners(key.range(RANGES)).get(0).charAt(1) - '1';
   }
 
-  private ScriptedResponse answer(RecordedRequest asked) {
-    all.add(asked);
-    ScriptedResponse before = intercept.apply(asked);
-    return before != null ? before : route(asked);
+  private ScriptedResponse answer(RecordedRequest request) {
+    all.add(request);
+    ScriptedResponse before = intercept.apply(request);
+    return before != null ? before : route(request);
   }
 
-  private ScriptedResponse route(RecordedRequest asked) {
-    Map<String, String> query = query(asked.target());
-    String[] path = asked.path().substring(1).split("/");
-    if (asked.path().startsWith("/v1/cluster")) {
-      return cluster(asked, query);
+  private ScriptedResponse route(RecordedRequest request) {
+    Map<String, String> query = query(request.target());
+    String[] path = request.path().substring(1).split("/");
+    if (request.path().startsWith("/v1/cluster")) {
+      return cluster(request, query);
     }
-    if (asked.path().equals("/v1/batch")) {
-      return batch(asked);
+    if (request.path().equals("/v1/batch")) {
+      return batch(request);
     }
     if (path.length == 2) {
       return buckets(query);
     }
     if (path.length == 3) {
-      return properties(asked, path[2]);
+      return properties(request, path[2]);
     }
     if (path.length == 4) {
-      return asked.method().equals("GET") ? keys(path[2], query) : deleteKeys(path[2], query);
+      return request.method().equals("GET") ? keys(path[2], query) : deleteKeys(path[2], query);
     }
     if (path[3].equals("deletions")) {
       boolean over = deletionReports++ > 0;
@@ -131,7 +131,7 @@ public final class MemoryCluster implements AutoCloseable {
     String field = path.length == 7 ? path[5] + "/" + path[6] : null;
     return query.containsKey("explain")
         ? explain(path[2], key)
-        : store.object(asked, path[2], key, field, query);
+        : store.object(request, path[2], key, field, query);
   }
 
   private ScriptedResponse explain(String bucket, byte[] key) {
@@ -157,7 +157,7 @@ public final class MemoryCluster implements AutoCloseable {
         200, (to < names.size() ? page.put("next", "" + to) : page).toString());
   }
 
-  private synchronized ScriptedResponse properties(RecordedRequest asked, String bucket) {
+  private synchronized ScriptedResponse properties(RecordedRequest request, String bucket) {
     ObjectNode now =
         store
             .properties()
@@ -167,12 +167,12 @@ public final class MemoryCluster implements AutoCloseable {
                     json(
                         "{\"r\":\"quorum\",\"w\":\"quorum\",\"strict\":false,"
                             + "\"conflicts\":\"siblings\",\"ttl\":null,\"consistency\":\"eventual\"}"));
-    if (asked.method().equals("DELETE")) {
+    if (request.method().equals("DELETE")) {
       store.properties().remove(bucket);
       return ScriptedResponse.of(204);
     }
-    if (asked.method().equals("PUT")) {
-      now.setAll(json(asked.text()));
+    if (request.method().equals("PUT")) {
+      now.setAll(json(request.text()));
     }
     return ScriptedResponse.json(200, now.toString());
   }
@@ -219,19 +219,19 @@ public final class MemoryCluster implements AutoCloseable {
       long size = 0;
       ArrayNode siblings = entry.putArray("siblings");
       for (FakeVersion version : cell.versions) {
-        ObjectNode sibling = told(version, include);
+        ObjectNode sibling = versionJson(version, include);
         size += sibling.path("size").asLong();
         sibling.remove("size");
         siblings.add(sibling);
       }
       entry.put("size", size).put("etag", cell.etag());
     } else {
-      entry.setAll(told(cell.versions.get(0), include));
+      entry.setAll(versionJson(cell.versions.get(0), include));
     }
     keys.add(entry);
   }
 
-  private static ObjectNode told(FakeVersion version, String include) {
+  private static ObjectNode versionJson(FakeVersion version, String include) {
     boolean value = include.equals("value") && version.value() != null;
     return value ? version.json().put("value", version.value()) : version.json();
   }
@@ -250,10 +250,10 @@ public final class MemoryCluster implements AutoCloseable {
     return ScriptedResponse.of(202).with("Location", "/v1/buckets/" + bucket + "/deletions/1");
   }
 
-  private ScriptedResponse batch(RecordedRequest asked) {
+  private ScriptedResponse batch(RecordedRequest request) {
     ObjectNode answer = Json.MAPPER.createObjectNode();
     ArrayNode results = answer.putArray("results");
-    for (JsonNode operation : json(asked.text()).path("operations")) {
+    for (JsonNode operation : json(request.text()).path("operations")) {
       results.add(one(operation));
     }
     return ScriptedResponse.json(200, answer.toString());
@@ -282,25 +282,25 @@ public final class MemoryCluster implements AutoCloseable {
     String method = op.equals("put") ? "PUT" : op.equals("get") ? "GET" : "DELETE";
     String bucket = operation.path("bucket").asText();
     byte[] key = KeyText.decode(operation.path("key").asText());
-    RecordedRequest alone =
+    RecordedRequest singleRequest =
         new RecordedRequest(method, "/" + bucket + "/" + operation.path("key"), headers, value);
-    ScriptedResponse before = intercept.apply(alone);
+    ScriptedResponse before = intercept.apply(singleRequest);
     ScriptedResponse answer =
-        before != null ? before : store.object(alone, bucket, key, field(operation), query);
+        before != null ? before : store.object(singleRequest, bucket, key, field(operation), query);
     ObjectNode result = Json.MAPPER.createObjectNode().put("status", answer.status());
-    Map<String, String> told = answer.headers();
-    if (told.containsKey("Aitta-Context")) {
-      result.put("context", told.get("Aitta-Context"));
+    Map<String, String> responseHeaders = answer.headers();
+    if (responseHeaders.containsKey("Aitta-Context")) {
+      result.put("context", responseHeaders.get("Aitta-Context"));
     }
-    if (told.containsKey("ETag")) {
-      result.put("etag", told.get("ETag").replace("\"", ""));
+    if (responseHeaders.containsKey("ETag")) {
+      result.put("etag", responseHeaders.get("ETag").replace("\"", ""));
     }
     String text = new String(answer.body(), StandardCharsets.UTF_8);
-    if (told.containsKey("Aitta-Kind")) {
+    if (responseHeaders.containsKey("Aitta-Kind")) {
       result.setAll(json(text));
     } else if (answer.status() == 200) {
-      result.put("value", answer.body()).put("contentType", told.get("Content-Type"));
-      result.put("contentEncoding", told.get("Content-Encoding"));
+      result.put("value", answer.body()).put("contentType", responseHeaders.get("Content-Type"));
+      result.put("contentEncoding", responseHeaders.get("Content-Encoding"));
     } else if (answer.status() == 300) {
       result.set("siblings", json(text).get("siblings"));
     } else if (answer.status() > 404 || answer.status() > 399 && !op.equals("get")) {
@@ -322,24 +322,24 @@ public final class MemoryCluster implements AutoCloseable {
     return null;
   }
 
-  private ScriptedResponse cluster(RecordedRequest asked, Map<String, String> query) {
-    switch (asked.path()) {
+  private ScriptedResponse cluster(RecordedRequest request, Map<String, String> query) {
+    switch (request.path()) {
       case "/v1/cluster":
         return ScriptedResponse.json(200, report().toString());
       case "/v1/cluster/ring":
         return ScriptedResponse.json(200, ring().toString());
       case "/v1/cluster/locate":
         Key key = new Key(query.get("bucket"), KeyText.decode(query.get("key")));
-        ObjectNode place = Json.MAPPER.createObjectNode().put("hash", key.token().toString());
-        place.put("range", key.range(RANGES));
-        owners(key.range(RANGES)).forEach(place.putArray("owners")::add);
-        place.putArray("standIns");
-        return ScriptedResponse.json(200, place.toString());
+        ObjectNode location = Json.MAPPER.createObjectNode().put("hash", key.token().toString());
+        location.put("range", key.range(RANGES));
+        owners(key.range(RANGES)).forEach(location.putArray("owners")::add);
+        location.putArray("standIns");
+        return ScriptedResponse.json(200, location.toString());
       case "/v1/cluster/repair":
         if (query.containsKey("accept-loss") && !query.containsKey("dry-run")) {
           return ScriptedResponse.json(202, "{\"accepted\":2,\"silent\":[\"n2\",\"n3\"]}");
         }
-        return asked.method().equals("POST") && !query.containsKey("dry-run")
+        return request.method().equals("POST") && !query.containsKey("dry-run")
             ? ScriptedResponse.of(202)
             : ScriptedResponse.json(
                 200,
@@ -392,9 +392,9 @@ public final class MemoryCluster implements AutoCloseable {
 
   private static Map<String, String> query(String target) {
     Map<String, String> query = new HashMap<>();
-    int mark = target.indexOf('?');
-    if (mark >= 0) {
-      for (String pair : target.substring(mark + 1).split("&")) {
+    int queryStart = target.indexOf('?');
+    if (queryStart >= 0) {
+      for (String pair : target.substring(queryStart + 1).split("&")) {
         query.put(pair.substring(0, pair.indexOf('=')), pair.substring(pair.indexOf('=') + 1));
       }
     }

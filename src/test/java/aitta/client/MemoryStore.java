@@ -23,8 +23,8 @@ import java.util.stream.Collectors;
 
 /**
  * An in-memory store that implements just enough of the API to test clients. Each version has a
- * number, and a context lists the numbers that it covers. Like a real node, the store rejects
- * fields, touches and preconditions unless the bucket is strong.
+ * number, and a causal context lists the version numbers that it covers. Like a real node, the
+ * store rejects fields, time-to-live renewals and preconditions unless the bucket is strong.
  */
 final class MemoryStore {
   /** One version of a key. A null value represents a tombstone. */
@@ -100,26 +100,26 @@ final class MemoryStore {
    * @param field the addressed field, as in {@code map/apples}, or null for the whole key
    */
   synchronized ScriptedResponse object(
-      RecordedRequest asked, String bucket, byte[] key, String field, Map<String, String> query) {
+      RecordedRequest request, String bucket, byte[] key, String field, Map<String, String> query) {
     boolean isConditional =
-        asked.header("If-Match") != null || asked.header("If-None-Match") != null;
+        request.header("If-Match") != null || request.header("If-None-Match") != null;
     if ((field != null || isConditional) && !isStrong(bucket)) {
       return ScriptedResponse.problem(409, "strong-bucket-required");
     }
     Cell object = bucket(bucket).computeIfAbsent(key, name -> new Cell());
-    if (field == null && !asked.method().equals("GET")) {
+    if (field == null && !request.method().equals("GET")) {
       object.fields.clear();
     } else if (field == null && object.hasFields()) {
       return page(object, query.get("cursor"));
     }
     Cell cell = field == null ? object : object.fields.computeIfAbsent(field, name -> new Cell());
-    switch (asked.method()) {
+    switch (request.method()) {
       case "GET":
         return read(cell, query.get("sibling"));
       case "DELETE":
-        return write(cell, asked, null, query);
+        return write(cell, request, null, query);
       default:
-        return write(cell, asked, asked.body(), query);
+        return write(cell, request, request.body(), query);
     }
   }
 
@@ -194,7 +194,7 @@ final class MemoryStore {
   }
 
   private static ScriptedResponse value(FakeVersion version, Set<Integer> seen) {
-    ScriptedResponse answer =
+    ScriptedResponse response =
         ScriptedResponse.of(200)
             .with("ETag", '"' + version.etag() + '"')
             .with("Aitta-Context", context(seen))
@@ -202,21 +202,21 @@ final class MemoryStore {
             .with("Last-Modified", "Sun, 22 Nov 2026 00:00:00 GMT")
             .body(version.value());
     if (version.encoding() != null) {
-      answer = answer.with("Content-Encoding", version.encoding());
+      response = response.with("Content-Encoding", version.encoding());
     }
     return version.expires() == null
-        ? answer
-        : answer.with(
+        ? response
+        : response.with(
             "Aitta-Expires",
             DateTimeFormatter.RFC_1123_DATE_TIME.format(
                 version.expires().atOffset(ZoneOffset.UTC)));
   }
 
   private ScriptedResponse write(
-      Cell cell, RecordedRequest asked, byte[] value, Map<String, String> query) {
-    String match = asked.header("If-Match");
+      Cell cell, RecordedRequest request, byte[] value, Map<String, String> query) {
+    String match = request.header("If-Match");
     boolean fails =
-        asked.header("If-None-Match") != null && cell.isLive()
+        request.header("If-None-Match") != null && cell.isLive()
             || match != null
                 && !(match.equals("*") ? cell.isLive() : match.contains('"' + cell.etag() + '"'));
     if (fails) {
@@ -225,12 +225,12 @@ final class MemoryStore {
               .with("Aitta-Context", context(cell.seen));
       return cell.isLive() ? failed.with("ETag", '"' + cell.etag() + '"') : failed;
     }
-    String type = asked.header("Content-Type");
-    String encoding = asked.header("Content-Encoding");
-    Set<Integer> covered = covered(cell, asked.header("Aitta-Context"));
-    ScriptedResponse answer =
+    String type = request.header("Content-Type");
+    String encoding = request.header("Content-Encoding");
+    Set<Integer> covered = covered(cell, request.header("Aitta-Context"));
+    ScriptedResponse response =
         stored(cell, covered, value, type, encoding, expiry(query.get("ttl")));
-    return query.containsKey("return") ? read(cell, null) : answer;
+    return query.containsKey("return") ? read(cell, null) : response;
   }
 
   private ScriptedResponse stored(
@@ -248,8 +248,8 @@ final class MemoryStore {
     cell.versions.add(version);
     seen.add(version.number());
     cell.seen.addAll(seen);
-    ScriptedResponse answer = ScriptedResponse.of(204).with("Aitta-Context", context(seen));
-    return value == null ? answer : answer.with("ETag", '"' + version.etag() + '"');
+    ScriptedResponse response = ScriptedResponse.of(204).with("Aitta-Context", context(seen));
+    return value == null ? response : response.with("ETag", '"' + version.etag() + '"');
   }
 
   private static Instant expiry(String ttl) {

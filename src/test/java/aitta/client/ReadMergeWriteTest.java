@@ -69,11 +69,11 @@ class ReadMergeWriteTest {
   }
 
   @Test
-  void aConcurrentWriteIsMergedToo() {
+  void updateMergesAWriteThatArrivesAfterItsRead() {
     AtomicInteger writes = new AtomicInteger();
     cluster.intercept(
-        asked -> {
-          if (asked.method().equals("PUT") && writes.incrementAndGet() == 1) {
+        request -> {
+          if (request.method().equals("PUT") && writes.incrementAndGet() == 1) {
             client.put(KEY, Value.text("other"), WriteOptions.DEFAULT.beside());
           }
           return null;
@@ -84,11 +84,11 @@ class ReadMergeWriteTest {
   }
 
   @Test
-  void endlessConcurrentWritesDoNotBlockAnUpdate() {
+  void updateReturnsSiblingsIfConcurrentWritesNeverStop() {
     AtomicInteger others = new AtomicInteger();
     cluster.intercept(
-        asked -> {
-          if (asked.target().contains("return=body")) {
+        request -> {
+          if (request.target().contains("return=body")) {
             others.incrementAndGet();
             client.put(KEY, Value.text("o" + others), WriteOptions.DEFAULT.beside());
           }
@@ -103,8 +103,8 @@ class ReadMergeWriteTest {
   void updateReadsAgainAfterATooManySiblingsError() {
     AtomicInteger refused = new AtomicInteger();
     cluster.intercept(
-        asked ->
-            asked.method().equals("PUT") && refused.incrementAndGet() <= 2
+        request ->
+            request.method().equals("PUT") && refused.incrementAndGet() <= 2
                 ? ScriptedResponse.problem(409, "too-many-siblings")
                 : null);
     assertThat(client.update(KEY, adding("a")).single()).isPresent();
@@ -129,7 +129,7 @@ class ReadMergeWriteTest {
                     }))
         .isInstanceOf(ArithmeticException.class)
         .hasMessage("mine");
-    cluster.intercept(asked -> ScriptedResponse.problem(400, "invalid-request"));
+    cluster.intercept(request -> ScriptedResponse.problem(400, "invalid-request"));
     assertThatThrownBy(() -> client.update(KEY, adding("a"))).isInstanceOf(RefusedException.class);
   }
 
@@ -166,8 +166,10 @@ class ReadMergeWriteTest {
   @Test
   void compareAndUpdateIsNotRetriedIfItMayHaveTakenEffect() {
     cluster.intercept(
-        asked ->
-            asked.method().equals("PUT") ? ScriptedResponse.problem(503, "quorum-not-met") : null);
+        request ->
+            request.method().equals("PUT")
+                ? ScriptedResponse.problem(503, "quorum-not-met")
+                : null);
     assertThatThrownBy(() -> client.compareAndUpdate(KEY, found -> Value.text("1")))
         .isInstanceOfSatisfying(
             QuorumNotMetException.class, e -> assertThat(e.mayHaveTakenEffect()).isTrue());
@@ -177,8 +179,8 @@ class ReadMergeWriteTest {
   @Test
   void compareAndUpdateGivesUpAfterTooManyConflicts() {
     cluster.intercept(
-        asked ->
-            asked.method().equals("PUT")
+        request ->
+            request.method().equals("PUT")
                 ? ScriptedResponse.problem(412, "precondition-failed")
                 : null);
     assertThatThrownBy(() -> client.compareAndUpdate(KEY, found -> Value.text("1")))

@@ -14,8 +14,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /**
- * Tests retries of writes with a causal context, which a strong bucket rejects if the key has
- * changed since the context was read.
+ * Tests retries of writes that carry a causal context. A strong bucket rejects such a write if the
+ * key has changed since the context was read.
  */
 class RepeatedWriteTest {
   private static final Key KEY = Key.of("b", "k");
@@ -39,9 +39,9 @@ class RepeatedWriteTest {
     cluster.close();
   }
 
-  private void answerWrites(ScriptedResponse... answers) {
-    Queue<ScriptedResponse> left = new ArrayDeque<>(List.of(answers));
-    cluster.intercept(asked -> asked.method().equals("GET") ? null : left.poll());
+  private void answerWrites(ScriptedResponse... responses) {
+    Queue<ScriptedResponse> left = new ArrayDeque<>(List.of(responses));
+    cluster.intercept(request -> request.method().equals("GET") ? null : left.poll());
   }
 
   private boolean mayHaveTakenEffect(Runnable write) {

@@ -32,7 +32,7 @@ class RingAwareTest {
     cluster.close();
   }
 
-  private void learn() {
+  private void awaitRingDiscovery() {
     cluster.createStrong("b");
     int known = cluster.requests("GET /v1/cluster/ring").size();
     await()
@@ -62,7 +62,7 @@ class RingAwareTest {
               .requests()
               .subList(before, cluster.node(owner).requests().size())
               .stream()
-              .anyMatch(asked -> asked.headers().containsKey("if-match"));
+              .anyMatch(request -> request.headers().containsKey("if-match"));
       wrong += came ? 0 : 1;
     }
     return wrong;
@@ -70,17 +70,18 @@ class RingAwareTest {
 
   @Test
   void requestsGoToOwnersOnceTheRingIsKnown() {
-    learn();
+    awaitRingDiscovery();
     for (int i = 0; i < 50; i++) {
       client.get(Key.of("b", "k" + i));
     }
     for (int n = 0; n < 5; n++) {
       int node = n;
       assertThat(cluster.node(n).requests())
-          .filteredOn(asked -> asked.path().matches(".*/k[0-9]+"))
+          .filteredOn(request -> request.path().matches(".*/k[0-9]+"))
           .allSatisfy(
-              asked -> {
-                Key key = Key.of("b", asked.path().substring(asked.path().lastIndexOf('/') + 1));
+              request -> {
+                Key key =
+                    Key.of("b", request.path().substring(request.path().lastIndexOf('/') + 1));
                 int distance = Math.floorMod(node - cluster.firstOwner(key), 5);
                 assertThat(distance).as("of %s", key).isLessThan(3);
               })
@@ -90,14 +91,14 @@ class RingAwareTest {
 
   @Test
   void requestsGoToTheNewOwnersAfterARingChange() {
-    learn();
+    awaitRingDiscovery();
     cluster.rotateRing();
     await().untilAsserted(() -> assertThat(countMisdirected()).isZero());
   }
 
   @Test
   void unchangedRingIsNotFetchedAgain() {
-    learn();
+    awaitRingDiscovery();
     int known = cluster.requests("GET /v1/cluster/ring").size();
     int reports = cluster.requests("GET /v1/cluster ").size();
     for (int i = 0; i < 20; i++) {
@@ -109,7 +110,7 @@ class RingAwareTest {
 
   @Test
   void requestsFailOverToOtherNodesWhenOwnersAreDown() {
-    learn();
+    awaitRingDiscovery();
     cluster.node(1).close();
     cluster.node(2).close();
     cluster.node(3).close();
@@ -124,19 +125,19 @@ class RingAwareTest {
   @Test
   void clientWorksEvenIfItCannotFetchTheRing() {
     cluster.intercept(
-        asked ->
-            asked.path().startsWith("/v1/cluster")
+        request ->
+            request.path().startsWith("/v1/cluster")
                 ? ScriptedResponse.problem(403, "forbidden")
                 : null);
     for (int i = 0; i < 10; i++) {
       client.put(Key.of("b", "k" + i), Value.text("x"));
     }
     assertThat(cluster.node(0).requests())
-        .filteredOn(asked -> asked.method().equals("PUT"))
+        .filteredOn(request -> request.method().equals("PUT"))
         .hasSize(10);
     cluster.intercept(
-        asked ->
-            asked.path().startsWith("/v1/cluster")
+        request ->
+            request.path().startsWith("/v1/cluster")
                 ? ScriptedResponse.json(200, "{\"nodes\":7}")
                 : null);
     for (int i = 0; i < 10; i++) {
@@ -161,7 +162,7 @@ class RingAwareTest {
     List<Integer> most = new ArrayList<>();
     int[] now = {0};
     cluster.intercept(
-        asked -> {
+        request -> {
           synchronized (now) {
             most.add(++now[0]);
           }

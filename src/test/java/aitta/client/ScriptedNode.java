@@ -105,12 +105,12 @@ public final class ScriptedNode implements AutoCloseable {
   }
 
   /** Creates a node that returns these responses in order and then repeats the last one. */
-  public static ScriptedNode answering(ScriptedResponse... answers) {
+  public static ScriptedNode answering(ScriptedResponse... responses) {
     int[] at = {0};
     return new ScriptedNode(
-        asked -> {
+        ignored -> {
           synchronized (at) {
-            return answers[Math.min(at[0]++, answers.length - 1)];
+            return responses[Math.min(at[0]++, responses.length - 1)];
           }
         });
   }

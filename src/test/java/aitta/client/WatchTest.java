@@ -79,8 +79,8 @@ class WatchTest {
   }
 
   /**
-   * Reads the next {@code count} events and returns the key of each change and the cursor of each
-   * mark.
+   * Reads the next {@code count} events. Returns the key for a change event, and the cursor text
+   * for a cursor event.
    */
   private static List<String> next(Changes changes, int count) {
     List<String> received = new ArrayList<>();
@@ -218,14 +218,14 @@ class WatchTest {
   }
 
   @Test
-  void nonWaitingFeedCompletesOnceItHasCaughtUp() {
+  void feedCompletesAfterCatchingUpIfWaitingIsDisabled() {
     try (RawNode node =
             new RawNode(
                 (number, out) -> {
                   begin(out, number == 0 ? cursor("c1") : change("a"));
                   if (number == 1) {
-                    // Only this response ends normally. The first is interrupted, which must not
-                    // complete the feed.
+                    // Only the second response ends normally. The first response is cut off, which
+                    // must cause a reconnect instead of completing the feed.
                     end(out);
                   }
                 });

@@ -25,7 +25,7 @@ final class LoadConnection {
   private SocketChannel channel;
   private TlsChannel tls; // Null if the connection does not use TLS.
   private boolean ready;
-  private boolean needsSetup; // Whether setup commands must precede the next request.
+  private boolean needsSetup; // Whether AUTH and SELECT must be sent before the next Redis request.
   private SelectionKey key;
   private long retryNanos;
 

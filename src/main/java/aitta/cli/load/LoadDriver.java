@@ -37,10 +37,10 @@ final class LoadDriver implements AutoCloseable {
   }
 
   /**
-   * Sends operations until a limit is reached or the source is exhausted, then waits for the
-   * requests in flight.
+   * Sends operations until a limit in {@code bounds} is reached or no operations are left. Then
+   * waits for the requests in flight.
    *
-   * @param progress is called once per second with the statistics of that second
+   * @param progress receives the statistics of the past second, once per second
    */
   LoadStatistics run(
       OperationSource from,
@@ -108,7 +108,8 @@ final class LoadDriver implements AutoCloseable {
     if (wait > 2_000_000 || inFlight == 0 && idle.isEmpty()) {
       selector.select(this::onReady, Math.max(1, Math.min(100, wait / 2_000_000)));
     } else if (selector.selectNow(this::onReady) == 0 && wait > 0) {
-      // A selector cannot wait for less than 1 ms.
+      // The wait is too short for the selector, whose timeout is at least 1 ms, so park the thread
+      // instead.
       LockSupport.parkNanos(Math.min(wait, PARK_NANOS));
     }
   }

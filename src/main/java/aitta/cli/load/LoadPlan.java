@@ -53,7 +53,8 @@ public record LoadPlan(
   }
 
   /**
-   * The minimum value size. A value must have room for its key index, write number and checksum.
+   * The minimum value size. A generated value starts with a header that holds a key index, a
+   * sequence number and a checksum.
    */
   public static final int MIN_VALUE_BYTES = TestValues.MIN_BYTES;
 
@@ -151,9 +152,9 @@ public record LoadPlan(
         what + " = " + value + ": must be from " + least + " to " + most);
   }
 
-  private static void check(boolean right, String complaint) {
-    if (!right) {
-      throw new IllegalArgumentException(complaint);
+  private static void check(boolean isValid, String message) {
+    if (!isValid) {
+      throw new IllegalArgumentException(message);
     }
   }
 

@@ -13,7 +13,7 @@ import org.HdrHistogram.Histogram;
  *
  * @param missing the number of reads that found no value although a write had been acknowledged
  * @param stale the number of reads that returned an older write than the last acknowledged one
- * @param unsent the number of open-loop operations that were due but never sent
+ * @param unsent the number of operations that were due at the fixed request rate but never sent
  * @param servers the servers' resource usage, or null if no server runs on this machine
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)

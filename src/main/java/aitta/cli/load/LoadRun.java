@@ -45,18 +45,18 @@ public final class LoadRun {
 
   private final LoadPlan plan;
   private final SSLContext encryption;
-  private final Consumer<String> say;
+  private final Consumer<String> progressOutput;
 
   /**
    * Prepares a load test.
    *
-   * @param say receives one line of progress per second
+   * @param progressOutput receives one line of progress per second
    * @throws IllegalArgumentException if the plan's CA file cannot be read
    */
-  public LoadRun(LoadPlan plan, Consumer<String> say) {
+  public LoadRun(LoadPlan plan, Consumer<String> progressOutput) {
     this.plan = plan;
     this.encryption = plan.encryption();
-    this.say = say;
+    this.progressOutput = progressOutput;
   }
 
   public Result run() throws IOException, InterruptedException, CannotRunException {
@@ -118,7 +118,7 @@ public final class LoadRun {
 
   private Consumer<LoadStatistics.Interval> progress(String phase) {
     return second ->
-        say.accept(
+        progressOutput.accept(
             String.format(
                 Locale.ROOT,
                 "%-8s %5d s %8d ops  p50 %.2f ms  p99 %.2f ms  max %.2f ms%s",
@@ -152,7 +152,10 @@ public final class LoadRun {
     return connections;
   }
 
-  /** Sets the bucket's conflict policy, and waits until every contacted node knows it. */
+  /**
+   * Sets the bucket's conflict policy, and waits until every node under test reports the new
+   * policy.
+   */
   private void setPolicy() throws IOException, InterruptedException, CannotRunException {
     HttpClient.Builder builder = HttpClient.newBuilder().connectTimeout(ADMIN_TIMEOUT);
     if (encryption != null) {
@@ -165,7 +168,7 @@ public final class LoadRun {
             .header("Content-Type", "application/json")
             .PUT(HttpRequest.BodyPublishers.ofString(body))
             .build();
-    HttpResponse<String> response = ask(client, put);
+    HttpResponse<String> response = sendRequest(client, put);
     if (response.statusCode() != 200) {
       throw new CannotRunException(
           "setting the bucket's conflict policy failed with HTTP status "
@@ -187,7 +190,7 @@ public final class LoadRun {
   }
 
   private String policyAt(HttpClient client, URI url) throws IOException, InterruptedException {
-    HttpResponse<String> response = ask(client, request(url).GET().build());
+    HttpResponse<String> response = sendRequest(client, request(url).GET().build());
     JsonNode properties = Json.MAPPER.readTree(response.body());
     return properties.path("conflicts").asText();
   }
@@ -196,7 +199,7 @@ public final class LoadRun {
    * Sends a request. A failure is rethrown with the URL and a reason, because the JDK's exception
    * for a refused connection has no message.
    */
-  private static HttpResponse<String> ask(HttpClient client, HttpRequest request)
+  private static HttpResponse<String> sendRequest(HttpClient client, HttpRequest request)
       throws IOException, InterruptedException {
     try {
       return client.send(request, HttpResponse.BodyHandlers.ofString());
@@ -223,9 +226,10 @@ public final class LoadRun {
     private int round;
 
     /**
-     * Creates the fill phase.
+     * Creates the phase that writes every key before the test.
      *
-     * @param acknowledged the number of the latest acknowledged write of each key; updated in place
+     * @param acknowledged the sequence number of the latest acknowledged write, by key index;
+     *     updated in place
      */
     FillPhase(TestValues values, int[] acknowledged) {
       this.values = values;

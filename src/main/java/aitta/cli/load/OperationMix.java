@@ -12,18 +12,21 @@ final class OperationMix implements OperationSource {
   private final KeyChooser chooser;
   private final int readPercent;
   private final TestValues values;
-  private final int[] acknowledged; // The latest acknowledged write of each key.
-  private final int[] started; // The latest write sent for each key.
+  // The sequence number of the latest acknowledged write, by key index.
+  private final int[] acknowledged;
+  // The sequence number of the latest write that was sent, by key index.
+  private final int[] started;
   private final BitSet beingWritten;
   private final SplittableRandom random;
-  // Whether two writes of one key have ever overlapped, which disables the check for stale reads.
+  // Whether two writes to the same key have ever been in flight together. If so, their order is
+  // unknown and stale reads are no longer detected.
   private boolean overlaps;
 
   /**
    * Creates the generator.
    *
-   * @param acknowledged the number of the latest acknowledged write of each key, or 0 if the key
-   *     was never written; updated in place
+   * @param acknowledged the sequence number of the latest acknowledged write, by key index, or 0 if
+   *     the key was never written; updated in place
    */
   OperationMix(
       KeyChooser chooser, int readPercent, TestValues values, int[] acknowledged, long seed) {
@@ -44,11 +47,12 @@ final class OperationMix implements OperationSource {
       into.number = acknowledged[into.key];
       return true;
     }
-    // Concurrent writes of one key have no verifiable order, so skip keys that are being written.
+    // Skip keys that already have a write in flight, because the order of concurrent writes cannot
+    // be checked.
     for (int i = 0; beingWritten.get(into.key) && i < TRIES; i++) {
       into.key = (into.key + 1) % acknowledged.length;
     }
-    // This happens if there are fewer keys than connections.
+    // All tried keys can be busy if there are fewer keys than connections.
     overlaps |= beingWritten.get(into.key);
     beingWritten.set(into.key);
     into.number = ++started[into.key];

@@ -45,8 +45,8 @@ interface OperationSource {
     int key;
 
     /**
-     * For a write, its per-key sequence number. For a read, the lowest sequence number that is not
-     * stale.
+     * For a write, the sequence number of this write among the writes to its key. For a read, the
+     * lowest sequence number that the returned value may have without being stale.
      */
     int number;
   }

@@ -16,7 +16,8 @@ abstract class ResponseParser {
   /**
    * Prepares for the next response.
    *
-   * @param before the number of responses to connection setup commands that precede it
+   * @param before the number of replies to skip first, which belong to connection setup commands
+   *     such as Redis's {@code AUTH}
    */
   void reset(int before) {
     end = 0;

@@ -44,7 +44,8 @@ final class ServerCpu {
     }
   }
 
-  private static final double TICKS_A_SECOND = 100; // The unit of /proc times on Linux.
+  // Linux reports CPU time in /proc in ticks of 10 ms.
+  private static final double TICKS_A_SECOND = 100;
   private static final String LISTENING = "0A";
 
   private final Path proc;

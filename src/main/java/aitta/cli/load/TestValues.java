@@ -5,9 +5,10 @@ import java.util.SplittableRandom;
 import java.util.zip.CRC32C;
 
 /**
- * Generates and verifies self-describing values. A value consists of a magic number, the key index,
- * the write's sequence number, a checksum, and incompressible filler. This class is not
- * thread-safe.
+ * Generates the values for a load test and checks the values that are read back. Not thread-safe.
+ *
+ * <p>A value starts with four 32-bit integers: a magic number, the key index, the write's sequence
+ * number, and a CRC32C checksum of all other bytes. Random, incompressible bytes fill the rest.
  */
 final class TestValues {
   /** Result of checking a value. */
@@ -22,7 +23,7 @@ final class TestValues {
   /** The size of a value's header, and therefore the minimum size of a value. */
   static final int MIN_BYTES = 16;
 
-  private static final int MARK = 0x41495431; // "AIT1"
+  private static final int MAGIC = 0x41495431; // The magic number: "AIT1" in ASCII.
   private static final int CHECKSUM_AT = 12;
   private static final int SHIFTS = 4096;
 
@@ -40,10 +41,13 @@ final class TestValues {
     this.view = ByteBuffer.wrap(value);
   }
 
-  /** Appends to {@code out} the value for the write of {@code key} with this sequence number. */
+  /**
+   * Generates the value that write {@code number} stores under {@code key}, and appends it to
+   * {@code out}.
+   */
   void put(ByteBuffer out, int key, int number) {
     System.arraycopy(filler, Math.floorMod(key * 31 + number, SHIFTS), value, 0, bytes);
-    view.putInt(0, MARK).putInt(4, key).putInt(8, number);
+    view.putInt(0, MAGIC).putInt(4, key).putInt(8, number);
     view.putInt(CHECKSUM_AT, checksum(value, 0, bytes));
     out.put(value);
   }
@@ -51,7 +55,7 @@ final class TestValues {
   Finding check(byte[] in, int offset, int length, int key) {
     ByteBuffer found = ByteBuffer.wrap(in);
     if (length < MIN_BYTES
-        || found.getInt(offset) != MARK
+        || found.getInt(offset) != MAGIC
         || found.getInt(offset + CHECKSUM_AT) != checksum(in, offset, length)) {
       return Finding.DAMAGED;
     }

@@ -18,9 +18,10 @@ final class TlsChannel {
   private static final ByteBuffer NOTHING = ByteBuffer.allocate(0);
 
   private final SSLEngine engine;
-  private final ByteBuffer received; // Encrypted input; ready to be filled between calls.
-  private final ByteBuffer toSend; // Encrypted output; ready to be drained between calls.
-  private final ByteBuffer early; // Plaintext that arrived with the end of the handshake.
+  // Encrypted bytes from the socket; in write mode between calls.
+  private final ByteBuffer received;
+  private final ByteBuffer toSend; // Encrypted bytes for the socket; in read mode between calls.
+  private final ByteBuffer early; // Application data that was decrypted during the handshake.
 
   TlsChannel(SSLContext context, String host, int port) throws IOException {
     engine = context.createSSLEngine(host, port);

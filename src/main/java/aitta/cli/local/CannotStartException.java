@@ -1,8 +1,8 @@
 package aitta.cli.local;
 
 /**
- * Thrown when the environment prevents a start, for example because a port is in use. The message
- * names the cause and the remedy.
+ * Thrown if a local cluster or one of its nodes cannot start, for example because a port is in use.
+ * The message names the cause and the remedy.
  */
 public final class CannotStartException extends RuntimeException {
   public CannotStartException(String message) {

@@ -6,8 +6,10 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Builds the command that runs a node in a child JVM. The command runs the jar as a shell script,
- * because the launcher script that is prepended to the jar supplies the JVM options of a node.
+ * Builds the command that runs a node in a child JVM.
+ *
+ * <p>The Aitta jar begins with a launcher script that supplies the JVM options of a node. The
+ * command therefore runs the jar with {@code sh}.
  *
  * @param java the home directory of the Java installation
  * @param jar the Aitta jar
@@ -32,7 +34,8 @@ public record ChildJvm(Path java, Path jar, String options, Heap heap) {
   public List<String> command(NodePlan node) {
     List<String> all = new ArrayList<>(heap.flags());
     if (options.matches(".*-XX:[+]Use\\w*GC.*")) {
-      all.removeIf(flag -> flag.endsWith("GC")); // A JVM refuses to start with two collectors.
+      // The user chose a garbage collector, and a JVM refuses to start with two.
+      all.removeIf(flag -> flag.endsWith("GC"));
     }
     all.add(0, options);
     all.add("-XX:ErrorFile=" + StartScript.quoted(node.data().resolve("hs_err_%p.log").toString()));

@@ -36,8 +36,8 @@ final class ChildNode {
   static ChildNode start(
       NodePlan plan, ProcessBuilder builder, Consumer<String> lines, Consumer<ChildNode> exited)
       throws IOException {
-    // Standard input remains a pipe that is never written. The child sees end of file when this
-    // process exits.
+    // The child's standard input stays an unused pipe, so that the child can detect the exit of
+    // this process by reading end of file.
     Process process = builder.redirectErrorStream(true).start();
     ChildNode child = new ChildNode(plan, process, lines);
     child.reader.start();
@@ -74,8 +74,8 @@ final class ChildNode {
   }
 
   /**
-   * Sends SIGTERM. Uses the process handle, since {@link Process#destroy()} would also close the
-   * output.
+   * Sends SIGTERM. This uses the process handle, because {@link Process#destroy()} would also close
+   * the pipe from which the node's output is read.
    */
   void terminate() {
     process.toHandle().destroy();

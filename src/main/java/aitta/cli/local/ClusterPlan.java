@@ -93,8 +93,8 @@ public record ClusterPlan(
   }
 
   /**
-   * Returns the environment variables that the plan sets for a node. The node inherits all others,
-   * such as {@code AITTA_REPLICAS}.
+   * Returns the environment variables that this plan sets for a node. The node inherits all other
+   * variables, such as {@code AITTA_REPLICAS}, from this process.
    */
   public Map<String, String> environment(NodePlan node) {
     Map<String, String> environment = new HashMap<>();
@@ -125,10 +125,11 @@ public record ClusterPlan(
   }
 
   /**
-   * Loads the settings as the nodes will, so that an invalid variable causes one error instead of
-   * one per node.
+   * Validates the settings of every node in advance, so that an invalid environment variable is
+   * reported once instead of by each node.
    *
-   * @return a copy of this plan with the TLS, access control and Redis ports of those settings
+   * @return a copy of this plan with the TLS settings, access control and Redis ports from the
+   *     environment
    * @throws aitta.server.support.config.InvalidSettingException if the settings are invalid
    */
   public ClusterPlan withSettingsFrom(Map<String, String> inherited) {
@@ -153,8 +154,8 @@ public record ClusterPlan(
   /**
    * Returns a copy of this plan with free ports assigned for Redis clients.
    *
-   * @param inherited the nodes' environment; a Redis port that it sets or disables is left
-   *     unchanged
+   * @param inherited the environment that the nodes inherit. If it sets or disables a Redis port,
+   *     that choice is kept.
    */
   public ClusterPlan withFreeRedisPorts(Map<String, String> inherited) {
     boolean hasPort = inherited.containsKey("AITTA_REDIS_PORT");

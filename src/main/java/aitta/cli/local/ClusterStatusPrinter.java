@@ -17,7 +17,8 @@ final class ClusterStatusPrinter {
   record UnreadyNode(String node, String reason) {}
 
   /**
-   * Interval at which an unchanged reason is repeated, to show that the command is still waiting.
+   * How often an unchanged "waiting for" message is repeated, to show that the command is still
+   * running.
    */
   private static final Duration REPEAT = Duration.ofSeconds(10);
 
@@ -35,12 +36,15 @@ final class ClusterStatusPrinter {
   }
 
   void starting(NodePlan node) {
-    say("starting " + node.id() + " ...");
+    print("starting " + node.id() + " ...");
   }
 
-  /** Warns about the data directory of a node that an earlier, larger cluster had. */
+  /**
+   * Warns that {@code folder} holds the data of a node from an earlier, larger cluster, and that
+   * this node will not be started.
+   */
   void leftOut(Path folder) {
-    say(
+    print(
         "note: "
             + folder
             + " holds the data of a node that is not being started; the other nodes will"
@@ -48,7 +52,7 @@ final class ClusterStatusPrinter {
   }
 
   void ready(NodePlan node) {
-    say(node.id() + " is ready: " + node.http());
+    print(node.id() + " is ready: " + node.http());
   }
 
   /**
@@ -70,7 +74,7 @@ final class ClusterStatusPrinter {
     long now = System.nanoTime();
     boolean due = now - lastWaitingAt >= REPEAT.toNanos();
     if (!nodes.isEmpty() && (due || !text.equals(lastWaiting))) {
-      say(text);
+      print(text);
       lastWaiting = text;
       lastWaitingAt = now;
     }
@@ -79,20 +83,20 @@ final class ClusterStatusPrinter {
   /** Prints the addresses of the nodes and example commands to try. */
   void allReady(List<ChildNode> children) {
     double seconds = (System.nanoTime() - started) / 1e9;
-    say(String.format("All %d nodes are ready after %.1f s.%n", children.size(), seconds));
+    print(String.format("All %d nodes are ready after %.1f s.%n", children.size(), seconds));
     String row = "  %-4s  %-7s  %-22s  %-15s  %s";
-    say(String.format(row, "node", "process", "HTTP", "peers", "log"));
+    print(String.format(row, "node", "process", "HTTP", "peers", "log"));
     for (ChildNode child : children) {
       NodePlan node = child.plan();
-      say(
+      print(
           String.format(
               row, node.id(), child.pid(), node.http(), node.peerAddress(), node.logFile()));
     }
-    say(String.format("%n%s", redis()));
+    print(String.format("%n%s", redis()));
     NodePlan first = children.get(0).plan();
     NodePlan last = children.get(children.size() - 1).plan();
     String path = "/v1/buckets/barn/keys/rye";
-    say(
+    print(
         String.format(
             "%nWrite through one node, read through another:%n  curl -i%s -X PUT -H 'Content-Type:"
                 + " text/plain' --data-binary 'twelve sacks' %s%n  curl -i%s %s%n%nCtrl-C stops all"
@@ -124,53 +128,53 @@ final class ClusterStatusPrinter {
 
   /** Prints a line of a node's output, prefixed with the node's id. */
   void line(NodePlan node, String line) {
-    say(node.id() + " | " + line);
+    print(node.id() + " | " + line);
   }
 
   void endedEarly(ChildNode child) {
-    death(child);
-    say("stopping the other nodes, because a node exited during startup");
+    printUnexpectedExit(child);
+    print("stopping the other nodes, because a node exited during startup");
   }
 
   void ended(ChildNode child, int left) {
     if (child.exitCode() == 0) {
-      say(child.plan().id() + " has stopped (exit code 0)");
+      print(child.plan().id() + " has stopped (exit code 0)");
     } else {
-      death(child);
+      printUnexpectedExit(child);
     }
-    say(
+    print(
         left == 0
             ? "no node is left"
             : "the other "
                 + left
                 + " continue to run; to restart the node, run this in another terminal:");
     if (left > 0) {
-      say("  " + StartScript.quoted(child.plan().startScript().toString()));
+      print("  " + StartScript.quoted(child.plan().startScript().toString()));
     }
   }
 
   void stopping(List<ChildNode> nodes) {
     if (!nodes.isEmpty()) {
-      say("stopping " + names(nodes) + " ...");
+      print("stopping " + names(nodes) + " ...");
     }
   }
 
   void killing(ChildNode child) {
-    say(child.plan().id() + " has not stopped in time and is killed");
+    print(child.plan().id() + " has not stopped in time and is killed");
   }
 
   void stopped(List<ChildNode> nodes) {
     if (!nodes.isEmpty()) {
-      say("stopped " + names(nodes));
+      print("stopped " + names(nodes));
     }
   }
 
-  private void death(ChildNode child) {
+  private void printUnexpectedExit(ChildNode child) {
     int code = child.exitCode();
     String how = code > 128 ? " (signal " + (code - 128) + ")" : "";
-    say(child.plan().id() + " has exited with code " + code + how + "; its last log lines:");
-    lastLines(child).forEach(line -> say("    " + line));
-    say("  more in " + child.plan().logFile());
+    print(child.plan().id() + " has exited with code " + code + how + "; its last log lines:");
+    lastLines(child).forEach(line -> print("    " + line));
+    print("  more in " + child.plan().logFile());
   }
 
   /** Returns the last lines of the node's log file, or of its output if it has not logged yet. */
@@ -191,7 +195,7 @@ final class ClusterStatusPrinter {
     return nodes.stream().map(child -> child.plan().id()).collect(Collectors.joining(", "));
   }
 
-  private synchronized void say(String text) {
+  private synchronized void print(String text) {
     out.println(text);
     out.flush();
   }

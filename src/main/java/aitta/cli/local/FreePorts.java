@@ -32,8 +32,8 @@ final class FreePorts {
   }
 
   /**
-   * Fails if another process still holds the lock on the node's data directory, such as a node that
-   * was started separately or is still shutting down.
+   * Throws if another process holds the lock on the node's data directory. That process may be a
+   * node that was started separately or is still shutting down.
    */
   private static void refuseRunning(NodePlan node) {
     Path file = node.data().resolve("lock");
@@ -58,7 +58,8 @@ final class FreePorts {
   }
 
   /**
-   * Finds one free port per node, consecutive and within 100 ports of {@code from}.
+   * Searches the 100 ports starting at {@code from} for a block of consecutive free ports, one per
+   * node.
    *
    * @return the first port of the block, or 0 if there is no such block
    */

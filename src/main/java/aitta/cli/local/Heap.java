@@ -15,9 +15,9 @@ public record Heap(int megabytes) {
   private static final Pattern FORM = Pattern.compile("([0-9]{1,5})([mg])");
 
   /**
-   * The smallest heap, in MiB, that uses the G1 collector. On smaller heaps G1's overhead outweighs
-   * its shorter pauses: with three nodes of 512 MiB, it cost a sixth of the CPU time of reads and a
-   * tenth of that of writes.
+   * The smallest heap, in MiB, for which a node uses the G1 garbage collector. On smaller heaps,
+   * G1's CPU overhead outweighs its shorter pauses. With three nodes of 512 MiB each, G1 accounted
+   * for a sixth of the CPU time of reads and a tenth of the CPU time of writes.
    */
   private static final int MIN_MEGABYTES_FOR_G1 = 1024;
 

@@ -26,11 +26,14 @@ public final class LocalCluster {
 
   private final ClusterPlan plan;
   private final Function<NodePlan, List<String>> command;
-  private final ClusterStatusPrinter announcer;
+  private final ClusterStatusPrinter status;
   private final Duration stopTimeout;
   private final ReadyProbe probe;
 
-  /** The nodes whose exit is not yet handled. The queue holds at most one entry per node. */
+  /**
+   * The child processes that have exited but have not been reported yet. The queue holds at most
+   * one entry per node.
+   */
   private final BlockingQueue<ChildNode> exits = new LinkedBlockingQueue<>();
 
   private final List<ChildNode> children = new ArrayList<>();
@@ -54,7 +57,7 @@ public final class LocalCluster {
     this.plan = plan;
     this.stopTimeout = stopTimeout;
     this.command = command;
-    this.announcer = new ClusterStatusPrinter(plan, out);
+    this.status = new ClusterStatusPrinter(plan, out);
     this.probe = new ReadyProbe(plan.authorities());
   }
 
@@ -66,8 +69,9 @@ public final class LocalCluster {
    */
   public int run() throws InterruptedException {
     FreePorts.check(plan);
-    plan.unusedDataDirectories().forEach(announcer::leftOut);
-    // Clear any restart requests that a killed cluster left behind.
+    plan.unusedDataDirectories().forEach(status::leftOut);
+    // Delete the marker files of restart requests that an earlier, killed cluster process left
+    // behind.
     plan.list().forEach(node -> new StartRequest(node).complete());
     Runtime.getRuntime().addShutdownHook(new Thread(this::stopAll, "stop-nodes"));
     try {
@@ -75,7 +79,7 @@ public final class LocalCluster {
       if (!awaitReady()) {
         return exitCode();
       }
-      announcer.allReady(running());
+      status.allReady(running());
       watch();
       return exitCode();
     } finally {
@@ -87,7 +91,7 @@ public final class LocalCluster {
     if (stopping) {
       return;
     }
-    announcer.starting(node);
+    status.starting(node);
     try {
       Files.createDirectories(node.data());
       List<String> words = new ArrayList<>(command.apply(node));
@@ -96,7 +100,7 @@ public final class LocalCluster {
       StartScript.write(node, words, builder.environment());
       words.add("--die-with-parent");
       children.removeIf(child -> child.plan().equals(node)); // Forget the node's previous process.
-      children.add(ChildNode.start(node, builder, line -> announcer.line(node, line), exits::add));
+      children.add(ChildNode.start(node, builder, line -> status.line(node, line), exits::add));
     } catch (IOException e) {
       throw new CannotStartException(
           node.id() + " cannot be started: " + ExplainedFailure.describe(e), e);
@@ -110,21 +114,21 @@ public final class LocalCluster {
       ChildNode ended = exits.poll(POLL_MILLIS, TimeUnit.MILLISECONDS);
       if (ended != null) {
         if (!isStopping()) {
-          announcer.endedEarly(ended);
+          status.endedEarly(ended);
         }
         return false;
       }
       List<ClusterStatusPrinter.UnreadyNode> reasons = new ArrayList<>();
       for (NodePlan node : List.copyOf(waiting)) {
-        ReadyProbe.ProbeResult answer = probe.probe(node);
-        if (answer.ready()) {
+        ReadyProbe.ProbeResult result = probe.probe(node);
+        if (result.ready()) {
           waiting.remove(node);
-          announcer.ready(node);
+          status.ready(node);
         } else {
-          reasons.add(new ClusterStatusPrinter.UnreadyNode(node.id(), answer.detail()));
+          reasons.add(new ClusterStatusPrinter.UnreadyNode(node.id(), result.detail()));
         }
       }
-      announcer.waiting(reasons);
+      status.waiting(reasons);
     }
     return true;
   }
@@ -139,7 +143,7 @@ public final class LocalCluster {
         ended.add(last.plan());
         returning.remove(last.plan());
         if (!isStopping()) {
-          announcer.ended(last, plan.nodes() - ended.size());
+          status.ended(last, plan.nodes() - ended.size());
         }
         new StartRequest(last.plan()).complete();
       }
@@ -154,7 +158,7 @@ public final class LocalCluster {
       for (NodePlan node : List.copyOf(returning)) {
         if (probe.probe(node).ready()) {
           returning.remove(node);
-          announcer.ready(node);
+          status.ready(node);
           new StartRequest(node).complete();
         }
       }
@@ -173,20 +177,23 @@ public final class LocalCluster {
     return isStopping() ? 0 : 1;
   }
 
-  /** Stops all nodes in parallel, and kills any that miss the timeout. This is idempotent. */
+  /**
+   * Stops all nodes in parallel, and kills those that are still running after the timeout. This
+   * method is idempotent.
+   */
   private void stopAll() {
     List<ChildNode> alive;
     synchronized (this) {
       stopping = true;
       alive = children.stream().filter(ChildNode::isAlive).toList();
     }
-    announcer.stopping(alive);
+    status.stopping(alive);
     alive.forEach(ChildNode::terminate);
     long deadline = System.nanoTime() + stopTimeout.toNanos();
     for (ChildNode child : alive) {
       try {
         if (!child.awaitExit(deadline - System.nanoTime())) {
-          announcer.killing(child);
+          status.killing(child);
           child.kill();
         }
       } catch (InterruptedException e) {
@@ -195,6 +202,6 @@ public final class LocalCluster {
         Thread.currentThread().interrupt();
       }
     }
-    announcer.stopped(alive);
+    status.stopped(alive);
   }
 }

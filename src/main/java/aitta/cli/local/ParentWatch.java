@@ -32,7 +32,8 @@ public final class ParentWatch {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     } catch (ReflectiveOperationException e) {
-      // A graceful shutdown needs the signal. Halting is safe: acknowledged writes are on disk.
+      // Without the signal, no graceful shutdown is possible. Halting is safe, because acknowledged
+      // writes are already on disk.
       System.err.println("aitta: cannot shut down gracefully, halting instead: " + e);
     }
     Runtime.getRuntime().halt(1);

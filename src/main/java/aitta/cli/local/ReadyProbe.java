@@ -16,8 +16,9 @@ import javax.net.ssl.SSLException;
 /** Queries the readiness endpoint of a node. */
 final class ReadyProbe {
   /**
-   * The result of a probe. {@code detail} is the reason why the node is not ready, taken from the
-   * node's response if it has one.
+   * The result of a readiness probe.
+   *
+   * @param detail the reason why the node is not ready, taken from the node's response if possible
    */
   record ProbeResult(boolean ready, String detail) {}
 
@@ -60,7 +61,8 @@ final class ReadyProbe {
           : new ProbeResult(false, detail(response));
     } catch (SSLException e) {
       return new ProbeResult(
-          false, "its TLS certificate cannot be verified with AITTA_TLS_CA: " + messageOf(e));
+          false,
+          "the node's TLS certificate cannot be verified with AITTA_TLS_CA: " + messageOf(e));
     } catch (IOException e) {
       // The node is not listening yet. If its startup fails, the caller sees the process exit.
       return new ProbeResult(false, "starting");

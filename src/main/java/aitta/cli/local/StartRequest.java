@@ -9,11 +9,12 @@ import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 
 /**
- * A request from a node's restart script to the running {@code aitta cluster} process. The
- * restarted node is again a child of that process and stops with it.
+ * A request to restart a node, which the node's restart script sends to the running {@code aitta
+ * cluster} process. The node then runs as a child of the cluster process again, and stops when that
+ * process does.
  *
  * <p>The request is a marker file in the node's data directory. The cluster process renames the
- * file when it accepts the request, and deletes it when the node is ready or has exited.
+ * file when it accepts the request, and deletes the file when the node is ready or has exited.
  */
 public final class StartRequest {
   /**
@@ -105,7 +106,10 @@ public final class StartRequest {
     }
   }
 
-  /** Completes the accepted request, if any, because the node is ready or has exited. */
+  /**
+   * Deletes the marker file of an accepted restart request, if there is one. This tells the waiting
+   * script that the node is ready or has exited.
+   */
   void complete() {
     try {
       Files.deleteIfExists(taken);

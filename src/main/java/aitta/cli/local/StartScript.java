@@ -11,9 +11,9 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
- * Writes the shell script that restarts a node of a local cluster. While the cluster process runs,
- * the script sends it a {@link StartRequest}. Otherwise the script runs the node itself, with the
- * same settings.
+ * Writes the shell script that restarts a node of a local cluster. If the {@code aitta cluster}
+ * process is running, the script sends a {@link StartRequest} to that process. Otherwise the script
+ * runs the node itself, with the same settings.
  */
 final class StartScript {
   private StartScript() {}

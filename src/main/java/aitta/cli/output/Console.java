@@ -92,11 +92,11 @@ public record Console(InputStream in, PrintStream out, PrintStream err, boolean 
   public static final class CheckedOutput extends PrintStream {
     private static final int BUFFER = 64 * 1024;
 
-    private final FailureRecorder metadata;
+    private final FailureRecorder recorder;
 
-    private CheckedOutput(FailureRecorder metadata) {
-      super(new BufferedOutputStream(metadata, BUFFER), false, StandardCharsets.UTF_8);
-      this.metadata = metadata;
+    private CheckedOutput(FailureRecorder recorder) {
+      super(new BufferedOutputStream(recorder, BUFFER), false, StandardCharsets.UTF_8);
+      this.recorder = recorder;
     }
 
     /** Wraps {@code out} in a buffered stream that must be flushed explicitly. */
@@ -106,7 +106,7 @@ public record Console(InputStream in, PrintStream out, PrintStream err, boolean 
 
     /** Returns the first write error, or null if there was none. */
     IOException failure() {
-      return metadata.failure;
+      return recorder.failure;
     }
 
     private static final class FailureRecorder extends OutputStream {

@@ -54,7 +54,10 @@ public final class Printer {
     }
   }
 
-  /** Prints the rows that were buffered to compute column widths. Later rows are not buffered. */
+  /**
+   * Prints the table rows that were buffered to compute the column widths. Rows that are added
+   * afterwards are printed immediately.
+   */
   public void flush() {
     if (table != null) {
       table.end();

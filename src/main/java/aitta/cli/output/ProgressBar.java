@@ -78,8 +78,8 @@ public final class ProgressBar {
   }
 
   /**
-   * Sets what the operation is waiting for. If that has changed, the next update is shown
-   * immediately.
+   * Sets what the operation is waiting for. If this differs from the previous call, the next update
+   * is displayed without the usual delay.
    *
    * @param who the blocking nodes or reasons; empty if nothing blocks the operation
    */

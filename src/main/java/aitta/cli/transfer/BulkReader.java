@@ -51,8 +51,9 @@ final class BulkReader {
   }
 
   /**
-   * Returns whether a key can be addressed only in a batch and not by URL. That applies to list
-   * elements, stream entries and fields with long names.
+   * Returns whether a key can be addressed only in a batch request, because the HTTP API has no URL
+   * for it. That applies to list elements, stream entries, and fields whose names are too long for
+   * a URL.
    */
   static boolean needsBatch(Key key) {
     return key.isPart() && (!key.kind().isField() || FieldNames.isLong(key.part()));

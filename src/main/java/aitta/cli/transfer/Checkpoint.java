@@ -8,16 +8,16 @@ import java.nio.file.Path;
 import java.util.Objects;
 
 /**
- * The progress of an import or export, stored in a file next to the data so that the transfer can
- * be resumed.
+ * The progress of an import or export, which is saved in a file so that an interrupted transfer can
+ * resume.
  *
  * @param verb {@code import} or {@code export}
- * @param cluster the id of the cluster's ring
+ * @param cluster the id of the cluster
  * @param prefix the percent-encoded prefix of the exported keys, or null if all keys are exported
- * @param items the number of consecutive finished items, counted from the first
- * @param position for an export, the length of the file up to the last finished item; for an
- *     import, the checksum of the finished items
- * @param last the percent-encoded key of the last finished item, or null if there is none
+ * @param items the number of items from the start of the transfer that have all been transferred
+ * @param position for an export, the length of the output file up to the last transferred item; for
+ *     an import, the checksum of the transferred items
+ * @param last the percent-encoded key of the last transferred item, or null if there is none
  */
 public record Checkpoint(
     String verb,

@@ -15,8 +15,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.stream.Collectors;
 
 /**
- * Verifies a transfer by comparing items with the values stored in the cluster. Expired items are
- * skipped.
+ * Verifies an import or export by comparing the items in a file with the values stored in the
+ * cluster. Expired items are skipped.
  */
 public final class Comparison {
   private static final int MAX_SHOWN = 20;
@@ -41,7 +41,7 @@ public final class Comparison {
     return List.copyOf(shown);
   }
 
-  /** Compares all items of the reader. */
+  /** Compares all remaining items from {@code reader} with the cluster. */
   public void run(ItemReader reader, Importer.ProgressListener watcher) throws IOException {
     OrderedPipeline<List<Item>> inFlight =
         new OrderedPipeline<>(Exporter.MAX_BATCHES_IN_FLIGHT, watcher::done);
@@ -87,7 +87,7 @@ public final class Comparison {
             .map(Item.Version::value)
             .map(value -> normalize(item, value))
             .collect(Collectors.toSet());
-    // The item is a plain value, so a stored object with fields is a mismatch.
+    // The item is a plain value, so finding a map or set under its key is a mismatch.
     boolean hasFields = found instanceof ReadResult.Fields;
     Set<Value> actual =
         hasFields

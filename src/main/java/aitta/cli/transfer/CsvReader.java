@@ -29,10 +29,12 @@ import org.apache.commons.io.ByteOrderMark;
 import org.apache.commons.io.input.BOMInputStream;
 
 /**
- * Reads CSV files as spreadsheets write them. The first line names the columns: either {@code key}
- * and {@code value}, or {@code key} and any other columns. The other columns become the fields of a
- * map in a strong bucket, and one JSON object of strings in an eventual bucket. Empty cells are
- * omitted in both cases.
+ * Reads CSV files as spreadsheets write them. The first line names the columns, one of which must
+ * be {@code key}.
+ *
+ * <p>If the only other column is {@code value}, each row is a plain value. Otherwise the non-empty
+ * cells of a row become the fields of a map in a strong bucket, or one JSON object of strings in an
+ * eventual bucket.
  */
 final class CsvReader implements ItemReader {
   private static final int MAX_HEADER_LENGTH = 64 * 1024;
@@ -40,12 +42,15 @@ final class CsvReader implements ItemReader {
   /** The maximum length of a row, which leaves room for the largest value and the other cells. */
   private static final int MAX_ROW_LENGTH = 32 * 1024 * 1024;
 
-  /** The number of keys that are remembered to detect duplicates, which takes about 10 MB. */
+  /**
+   * The maximum number of keys that are remembered to detect duplicates. This many keys take about
+   * 10 MB.
+   */
   private static final int MAX_TRACKED_KEYS = 100_000;
 
   /**
-   * Replaces bytes that are invalid in the file's encoding. U+FFFF is a noncharacter, so valid text
-   * does not contain it.
+   * The placeholder for bytes that are invalid in the file's encoding. U+FFFF is a Unicode
+   * noncharacter, so valid text does not contain it.
    */
   private static final String UNREADABLE = "\uFFFF";
 
@@ -53,7 +58,7 @@ final class CsvReader implements ItemReader {
   private final CSVFormat format;
   private final CSVParser parser;
   private final Iterator<CSVRecord> records;
-  private final SkippedRecords leftOut;
+  private final SkippedRecords skipped;
   private final List<String> columns;
   private final int keyColumn;
   private final boolean hasValues;
@@ -68,10 +73,10 @@ final class CsvReader implements ItemReader {
    * @param delimiters the candidate delimiters; the most frequent one in the header line is used
    * @param isStrong whether the target bucket is strong
    */
-  CsvReader(InputStream in, String delimiters, SkippedRecords leftOut, boolean isStrong)
+  CsvReader(InputStream in, String delimiters, SkippedRecords skipped, boolean isStrong)
       throws IOException {
     this.isStrong = isStrong;
-    this.leftOut = leftOut;
+    this.skipped = skipped;
     BufferedReader text = new BufferedReader(decoded(in));
     format = CSVFormat.RFC4180.builder().setDelimiter(delimiter(text, delimiters)).get();
     rows = new RowReader(text);
@@ -146,7 +151,7 @@ final class CsvReader implements ItemReader {
     }
     if (keyColumn < 0 || known.size() < 2) {
       throw new IOException(
-          "line 1 must name the columns: key and value, or key and a column for each field; it is '"
+          "line 1 must name the columns: key and value, or key and a column for each field; found '"
               + String.join("', '", columns)
               + "'");
     }
@@ -166,11 +171,11 @@ final class CsvReader implements ItemReader {
         add(row);
       } catch (IllegalArgumentException e) {
         items.clear();
-        if (!leftOut.isSkippingEnabled()) {
+        if (!skipped.isSkippingEnabled()) {
           throw new IOException("line " + line + " can't be read: " + e.getMessage(), e);
         }
         String text = format.format((Object[]) row.values()) + "\n";
-        leftOut.save(text.getBytes(StandardCharsets.UTF_8));
+        skipped.save(text.getBytes(StandardCharsets.UTF_8));
       }
     }
     return items.poll();
@@ -197,12 +202,12 @@ final class CsvReader implements ItemReader {
   private void add(CSVRecord row) {
     if (row.stream().anyMatch(cell -> cell.contains(UNREADABLE))) {
       throw new IllegalArgumentException(
-          "it is not in UTF-8; save the table as CSV UTF-8, or convert it, as with iconv -f"
+          "the row is not valid UTF-8; save the file as CSV UTF-8, or convert it with a command such as iconv -f"
               + " WINDOWS-1252 -t UTF-8");
     }
     String key = keyColumn < row.size() ? row.get(keyColumn) : "";
     if (key.isEmpty()) {
-      throw new IllegalArgumentException("its key is empty");
+      throw new IllegalArgumentException("the key cell is empty");
     }
     Long earlier = lines.size() < MAX_TRACKED_KEYS ? lines.putIfAbsent(key, line) : lines.get(key);
     if (earlier != null) {
@@ -214,7 +219,7 @@ final class CsvReader implements ItemReader {
       boolean isField = i != keyColumn && !row.get(i).isEmpty();
       if (isField && name.isEmpty()) {
         throw new IllegalArgumentException(
-            "line 1 names no column for its cell " + (i + 1) + ", '" + row.get(i) + "'");
+            "the header line has no column name for cell " + (i + 1) + ", '" + row.get(i) + "'");
       }
       if (isField) {
         cells.put(name, row.get(i));
@@ -260,7 +265,7 @@ final class CsvReader implements ItemReader {
       int read = super.read(buffer, from, count);
       length += Math.max(0, read);
       if (length > MAX_ROW_LENGTH) {
-        throw new IOException("it is longer than 32 MiB; is a quote not closed?");
+        throw new IOException("the row is longer than 32 MiB; check for a missing closing quote");
       }
       return read;
     }

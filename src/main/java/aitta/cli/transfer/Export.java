@@ -35,7 +35,8 @@ public final class Export {
   private long before; // The number of items that earlier runs exported.
   private long items;
   private long lastCheckpointNanos =
-      // Backdated so that the first batch writes a checkpoint immediately.
+      // The initial value lies in the past, so that the first batch writes a checkpoint
+      // immediately.
       System.nanoTime() - CHECKPOINT_INTERVAL_NANOS;
 
   /**
@@ -155,7 +156,7 @@ public final class Export {
   private long expected() {
     try (Stream<BucketSize> sizes = client.buckets().sizes(bucket)) {
       return sizes
-          .limit(1) // The listing matches by prefix, and an exact match comes first.
+          .limit(1) // Buckets are listed by name prefix, so this bucket comes first if it exists.
           .filter(size -> prefix == null && size.bucket().equals(bucket))
           .mapToLong(BucketSize::keys)
           .sum();

@@ -33,8 +33,8 @@ public final class Exporter {
   }
 
   /**
-   * The keys of one batch and their read results. Keys deleted since the listing are included,
-   * because they still advance the checkpoint.
+   * The keys of one batch and their read results. Keys that were deleted after they were listed are
+   * included, so that the checkpoint advances past them.
    */
   private record Fetched(List<Key> keys, List<ReadResult> results) {}
 
@@ -43,8 +43,8 @@ public final class Exporter {
   static final long MAX_BATCH_BYTES = 2 * 1024 * 1024;
 
   /**
-   * The assumed size of an object's first page of fields, because listings report no size for such
-   * objects.
+   * The assumed size in bytes of the first page of a map or set. An estimate is needed because key
+   * listings report a size only for plain values.
    */
   private static final long FIELDS_BYTES = 64 << 10;
 
@@ -122,7 +122,7 @@ public final class Exporter {
     watcher.written(items, KeyText.encode(last.name()));
   }
 
-  /** Writes the fields of an object, one page in memory at a time. */
+  /** Writes all fields of a map or set, holding one page of fields in memory at a time. */
   private void write(Key object, ReadResult.Fields first, ItemWriter writer) throws IOException {
     for (ReadResult.Fields page = first; page != null; page = next(object, page)) {
       for (Field field : page.fields()) {

@@ -11,10 +11,10 @@ public enum Format {
   /** One line of JSON per key. The reader also accepts arrays and multi-line objects. */
   NDJSON {
     @Override
-    ItemReader reader(InputStream in, SkippedRecords leftOut, BooleanSupplier isStrong)
+    ItemReader reader(InputStream in, SkippedRecords skipped, BooleanSupplier isStrong)
         throws IOException {
-      return leftOut.isSkippingEnabled()
-          ? new LenientNdjsonReader(in, leftOut)
+      return skipped.isSkippingEnabled()
+          ? new LenientNdjsonReader(in, skipped)
           : new NdjsonReader(in);
     }
 
@@ -26,8 +26,8 @@ public enum Format {
   /** A tar archive with one file per value. */
   TAR {
     @Override
-    ItemReader reader(InputStream in, SkippedRecords leftOut, BooleanSupplier isStrong) {
-      return new TarReader(in, leftOut);
+    ItemReader reader(InputStream in, SkippedRecords skipped, BooleanSupplier isStrong) {
+      return new TarReader(in, skipped);
     }
 
     @Override
@@ -41,17 +41,17 @@ public enum Format {
    */
   CSV {
     @Override
-    ItemReader reader(InputStream in, SkippedRecords leftOut, BooleanSupplier isStrong)
+    ItemReader reader(InputStream in, SkippedRecords skipped, BooleanSupplier isStrong)
         throws IOException {
-      return new CsvReader(in, ",;\t", leftOut, isStrong.getAsBoolean());
+      return new CsvReader(in, ",;\t", skipped, isStrong.getAsBoolean());
     }
   },
   /** Like {@link #CSV}, but with tab-separated cells. */
   TSV {
     @Override
-    ItemReader reader(InputStream in, SkippedRecords leftOut, BooleanSupplier isStrong)
+    ItemReader reader(InputStream in, SkippedRecords skipped, BooleanSupplier isStrong)
         throws IOException {
-      return new CsvReader(in, "\t", leftOut, isStrong.getAsBoolean());
+      return new CsvReader(in, "\t", skipped, isStrong.getAsBoolean());
     }
   };
 
@@ -61,7 +61,7 @@ public enum Format {
    * @param isStrong returns whether the target bucket is strong. It costs a request, so only the
    *     CSV and TSV readers call it.
    */
-  abstract ItemReader reader(InputStream in, SkippedRecords leftOut, BooleanSupplier isStrong)
+  abstract ItemReader reader(InputStream in, SkippedRecords skipped, BooleanSupplier isStrong)
       throws IOException;
 
   ItemWriter writer(OutputStream out) {
@@ -70,8 +70,8 @@ public enum Format {
   }
 
   /**
-   * Returns whether this is a tabular format. Tabular formats are import-only, and the fields of
-   * each object are consecutive in them.
+   * Returns whether this format is CSV or TSV. These formats can only be imported, and they list
+   * all fields of a key together in one row.
    */
   public boolean isTable() {
     return this == CSV || this == TSV;

@@ -34,7 +34,7 @@ public final class Import {
   private final Format format;
   private final boolean verifies;
   private final Comparison comparison;
-  private final SkippedRecords leftOut;
+  private final SkippedRecords skipped;
   private final ProgressBar bar;
   private final long checkpointIntervalNanos;
   private final Checksum sum = new CRC32();
@@ -53,9 +53,9 @@ public final class Import {
       String bucket,
       Format format,
       boolean verifies,
-      SkippedRecords leftOut,
+      SkippedRecords skipped,
       ProgressBar bar) {
-    this(client, bucket, format, verifies, leftOut, bar, CHECKPOINT_INTERVAL);
+    this(client, bucket, format, verifies, skipped, bar, CHECKPOINT_INTERVAL);
   }
 
   Import(
@@ -63,7 +63,7 @@ public final class Import {
       String bucket,
       Format format,
       boolean verifies,
-      SkippedRecords leftOut,
+      SkippedRecords skipped,
       ProgressBar bar,
       Duration checkpointInterval) {
     this.client = client;
@@ -71,7 +71,7 @@ public final class Import {
     this.format = format;
     this.verifies = verifies;
     this.comparison = new Comparison(client, bucket);
-    this.leftOut = leftOut;
+    this.skipped = skipped;
     this.bar = bar;
     this.checkpointIntervalNanos = checkpointInterval.toNanos();
   }
@@ -88,7 +88,7 @@ public final class Import {
     return comparison.different();
   }
 
-  /** Returns the first few keys that verification found to differ. */
+  /** Returns the first few keys whose stored value differs from the input. */
   public List<String> shown() {
     return comparison.shown();
   }
@@ -131,7 +131,7 @@ public final class Import {
                       bucket,
                       format,
                       verifies ? comparison : null,
-                      leftOut,
+                      skipped,
                       finished -> {
                         watcher.done(finished);
                         write(checkpointFile, finished);
@@ -160,8 +160,10 @@ public final class Import {
   }
 
   /**
-   * Skips the items that an earlier run imported, verifying them if requested. Returns whether
-   * their count and checksum still match the checkpoint.
+   * Skips the items that an earlier run imported. With {@code --verify}, the skipped items are
+   * still compared with the cluster.
+   *
+   * @return whether the count and checksum of the skipped items match the checkpoint
    */
   private boolean skipImportedItems(
       Checkpoint earlier, ItemReader reader, Importer importer, Importer.ProgressListener watcher)
@@ -200,7 +202,7 @@ public final class Import {
       String refusal =
           work.run(
               format.reader(
-                  decompressed(in), leftOut, () -> client.buckets().properties(bucket).isStrong()),
+                  decompressed(in), skipped, () -> client.buckets().properties(bucket).isStrong()),
               finished -> {
                 items += finished.size();
                 finished.forEach(item -> item.addTo(sum));

@@ -25,8 +25,9 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Writes items into a bucket in batches. Each item overwrites all versions of its key. The first
- * field of an object replaces the entire existing object.
+ * Writes items into a bucket in batches. A plain value overwrites all versions of its key. For a
+ * map, set or other object with fields, the existing object is deleted before its first field is
+ * imported.
  */
 public final class Importer {
   /**
@@ -46,7 +47,10 @@ public final class Importer {
   private static final int MAX_TRACKED_KEYS =
       2 * Exporter.MAX_BATCHES_IN_FLIGHT * Exporter.MAX_BATCH_KEYS;
 
-  /** The number of objects that {@link SeenObjects} remembers, which takes about 10 MB. */
+  /**
+   * The maximum number of objects that {@link SeenObjects} remembers. This many objects take about
+   * 10 MB.
+   */
   private static final int MAX_TRACKED_OBJECTS = 100_000;
 
   private static final Duration MIN_TTL = Duration.ofSeconds(1);
@@ -54,10 +58,11 @@ public final class Importer {
   private final AittaClient client;
   private final String bucket;
   private final Comparison comparison;
-  private final SkippedRecords leftOut;
+  private final SkippedRecords skipped;
   private final OrderedPipeline<List<Item>> inFlight;
   private final SeenObjects begun;
-  // Objects whose first field is in a batch that is in flight.
+  // The objects that a batch in flight is deleting before it writes their first field. Later fields
+  // of these objects must wait for that batch.
   private final Set<Key> clearing = new HashSet<>();
   private final AtomicLong recordsWritten = new AtomicLong();
   private Group group = new Group();
@@ -74,13 +79,13 @@ public final class Importer {
       String bucket,
       Format format,
       Comparison comparison,
-      SkippedRecords leftOut,
+      SkippedRecords skipped,
       ProgressListener watcher) {
     this.begun = new SeenObjects(MAX_TRACKED_OBJECTS, format.isTable());
     this.client = client;
     this.bucket = bucket;
     this.comparison = comparison;
-    this.leftOut = leftOut;
+    this.skipped = skipped;
     this.inFlight = new OrderedPipeline<>(Exporter.MAX_BATCHES_IN_FLIGHT, watcher::done);
   }
 
@@ -90,14 +95,14 @@ public final class Importer {
   }
 
   /**
-   * Skips an item that an earlier run has written, but remembers its object, so that later fields
-   * do not delete the fields already imported.
+   * Records that an earlier run has already imported this item. If the item is a field, the next
+   * field of the same object is then not mistaken for the first one, which would delete the object.
    */
   void skip(Item item) throws IOException {
     begun.isFirstField(item.in(bucket));
   }
 
-  /** Writes all remaining items of the reader. */
+  /** Imports all remaining items from {@code reader}. */
   public void run(ItemReader reader) throws IOException {
     Set<Key> keys = new HashSet<>(); // The keys in this batch and in the batches in flight.
     boolean acceptsFields = false;
@@ -132,16 +137,18 @@ public final class Importer {
   }
 
   /**
-   * Finishes the records before the first field, and stops the import if the bucket is eventual.
+   * Waits until all earlier items are written, and then aborts the import unless the bucket is
+   * strong. Only strong buckets can store fields.
    *
-   * <p>The check is a read. Writing the field would first delete the value that is stored under its
-   * key, and the same batch would also write later records.
+   * <p>The check reads a field instead of writing one. A write would first delete the existing
+   * value of the key, and its batch would also write later items.
    */
   private void requireStrongBucket(Item firstField) throws IOException {
     send();
     inFlight.drain();
     try {
-      // Any field will do. The item itself may be a list element, which only a batch can name.
+      // An eventual bucket rejects a read of any field, so the name is arbitrary. The item's own
+      // key is not used, because it may name a list element, which has no URL.
       client.get(firstField.in(bucket).object().inMap("any"));
     } catch (StrongBucketRequiredException e) {
       throw new TransferException(
@@ -249,8 +256,8 @@ public final class Importer {
   }
 
   /**
-   * Builds the put operation for an item. Each field is sent with its object's time to live,
-   * because it would otherwise get the bucket's default.
+   * Builds the put operation for an item. Every field carries the time to live of its object,
+   * because a write without one would apply the bucket's default time to live.
    */
   private BatchOperation put(Item item, Instant now) {
     Item.Version version = item.versions().get(0);
@@ -259,26 +266,28 @@ public final class Importer {
   }
 
   /**
-   * Skips an item that the cluster would reject on every retry, if skipping is enabled. Any other
+   * Skips an item that the cluster rejected as invalid, if {@code --skip-bad} is given. Any other
    * failure aborts the import.
    */
   private void skipOrFail(Item item, RefusedException problem) {
     // 409 means that the item has more siblings than this cluster allows.
     boolean isInvalidItem = Set.of(400, 409, 413).contains(problem.status());
-    if (!isInvalidItem || !leftOut.isSkippingEnabled()) {
+    if (!isInvalidItem || !skipped.isSkippingEnabled()) {
       throw new TransferException(item.name(), problem);
     }
     try {
-      leftOut.save(item);
+      skipped.save(item);
     } catch (IOException e) {
       throw new CompletionException(e);
     }
   }
 
   /**
-   * Writes one item without a batch. Its first version overwrites the key, and the others are added
-   * as siblings. Adding a sibling is not idempotent, so after an unknown outcome the item is
-   * rewritten from its first version.
+   * Writes one item with individual requests instead of a batch. The item's first version
+   * overwrites the key, and its other versions are added as siblings.
+   *
+   * <p>Adding a sibling is not idempotent. If the outcome of a request is unknown, the whole item
+   * is therefore rewritten, starting with the overwrite.
    *
    * @return a list with the item, or an empty list if the item was skipped
    */

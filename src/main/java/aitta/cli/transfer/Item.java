@@ -15,11 +15,12 @@ import java.util.List;
 import java.util.zip.Checksum;
 
 /**
- * The unit of import and export: either a key with its versions, or one field of an object.
+ * The unit of import and export: either a key with a plain value, or one field of an object such as
+ * a map or set.
  *
- * @param kind the kind of the object that has the field; null for a plain value
+ * @param kind the type of the object that contains the field; null for a plain value
  * @param field the name of the field; empty for a plain value
- * @param versions one version, or the siblings of a plain value
+ * @param versions one version, or the siblings (concurrent versions) of a plain value
  */
 public record Item(byte[] key, PartKind kind, byte[] field, List<Version> versions) {
   public Item {

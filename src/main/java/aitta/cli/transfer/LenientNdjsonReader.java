@@ -11,12 +11,12 @@ import java.util.Deque;
 /** Reads NDJSON one line at a time, so that an import can skip a malformed line and continue. */
 final class LenientNdjsonReader implements ItemReader {
   private final InputStream in;
-  private final SkippedRecords leftOut;
+  private final SkippedRecords skipped;
   private final Deque<Item> items = new ArrayDeque<>(); // The unread items of the current line.
 
-  LenientNdjsonReader(InputStream in, SkippedRecords leftOut) {
+  LenientNdjsonReader(InputStream in, SkippedRecords skipped) {
     this.in = new BufferedInputStream(in);
-    this.leftOut = leftOut;
+    this.skipped = skipped;
   }
 
   @Override
@@ -33,7 +33,7 @@ final class LenientNdjsonReader implements ItemReader {
         }
       } catch (IOException e) {
         items.clear();
-        leftOut.save(line);
+        skipped.save(line);
       }
     }
     return items.poll();

@@ -48,8 +48,8 @@ final class NdjsonReader implements ItemReader {
       List.of(PartKind.MAP, PartKind.SET, PartKind.RANKING, PartKind.LIST, PartKind.STREAM);
 
   /**
-   * JSON fields that are accepted in addition to those that describe a value. Most are listing
-   * metadata that an import ignores.
+   * The JSON fields that a record may have besides those in {@link #OF_VALUE}. Most of them are
+   * metadata from key listings, which an import ignores.
    */
   private static final Set<String> IGNORED =
       Set.of("key", "siblings", "etag", "lastModified", "size", "deleted");
@@ -85,11 +85,11 @@ final class NdjsonReader implements ItemReader {
 
   private static Item item(JsonNode json) throws IOException {
     if (!json.path("key").isTextual()) {
-      throw new IllegalArgumentException("it has no key");
+      throw new IllegalArgumentException("the record has no \"key\" field with a string value");
     }
     if (json.has("kind")) {
       throw new IllegalArgumentException(
-          "the object's fields are missing, as in a listing; use the output of aitta export");
+          "the record comes from a key listing and lacks the fields of its object; import the output of aitta export instead");
     }
     List<PartKind> kinds = KINDS.stream().filter(kind -> json.has(kind.label())).toList();
     if (kinds.size() > 1) {
@@ -143,7 +143,7 @@ final class NdjsonReader implements ItemReader {
       return Value.of(number.getBytes(StandardCharsets.US_ASCII), Item.Version.NUMBER);
     }
     if (!json.path("value").isTextual() && kind != PartKind.SET) {
-      throw new IllegalArgumentException("it has no value in base64");
+      throw new IllegalArgumentException("the record has no \"value\" field with a base64 string");
     }
     return new Value(
         json.has("value") ? json.path("value").binaryValue() : new byte[0],

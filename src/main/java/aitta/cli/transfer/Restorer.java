@@ -58,7 +58,7 @@ public final class Restorer {
   private final long nowMillis = System.currentTimeMillis();
   private final Set<String> buckets = new HashSet<>();
 
-  /** Eventual buckets into which a strong bucket is restored. */
+  /** The target buckets that remain eventual although they were strong in the backup. */
   private final Set<String> eventualTargets = new HashSet<>();
 
   private long keys;
@@ -69,8 +69,9 @@ public final class Restorer {
   /**
    * Creates a restorer.
    *
-   * @param merge whether newer versions and tombstones in eventual buckets win over the backup
-   * @param warnings receives a line for each part of the backup that is skipped
+   * @param merge whether newer versions and tombstones in eventual buckets take precedence over the
+   *     backup
+   * @param warnings receives a message whenever data or properties in the backup are skipped
    */
   public Restorer(
       AittaClient client,
@@ -121,7 +122,8 @@ public final class Restorer {
   public void properties(int replicas) throws IOException {
     Map<String, BucketProperties> all = new TreeMap<>(backup.buckets());
     if (selection.as() != null && BucketProperties.isRedisDatabase(selection.bucket())) {
-      // A Redis database is implicitly strong, so its renamed copy must be made strong too.
+      // The bucket of a Redis database is strong because of its name. A copy under another name
+      // must be made strong explicitly.
       all.putIfAbsent(selection.bucket(), BucketProperties.DEFAULT);
     }
     all.forEach(
@@ -172,11 +174,11 @@ public final class Restorer {
   }
 
   /**
-   * Restores all ranges, starting with {@code fromRange}.
+   * Restores all key ranges, starting with {@code fromRange}. After a failure, the restore can
+   * resume after the last range that was reported to {@code watcher}.
    *
-   * @throws AittaException if the cluster rejects a batch, or at the first field, list or stream
-   *     for an eventual bucket. The restore can resume after the last range reported to {@code
-   *     watcher}.
+   * @throws AittaException if the cluster rejects a batch, or if a field, list or stream would have
+   *     to be restored into an eventual bucket
    */
   public void run(int fromRange, ProgressListener watcher) throws IOException {
     OrderedPipeline<Acknowledged> inFlight =
@@ -201,7 +203,8 @@ public final class Restorer {
       return;
     }
     if (key.isPart() && eventualTargets.contains(key.bucket())) {
-      // The node would refuse it too, but only with its whole batch and after deleteLists().
+      // An eventual bucket cannot store fields, list elements or stream entries. Fail here, because
+      // the node would reject the whole batch only after deleteLists() had deleted existing data.
       send(inFlight);
       inFlight.drain();
       String detail = new Outcome.StrongBucketRequired(key.bucket()).detail();

@@ -6,9 +6,11 @@ import java.util.NavigableSet;
 import java.util.TreeSet;
 
 /**
- * Tracks the objects for which an import has already read a field, in order to detect the first
- * field of each object. To bound memory, it forgets the objects that sort first. That is sufficient
- * for input of any length that is sorted by key, as exports are.
+ * Remembers the objects (maps, sets and so on) whose fields an import has already read, in order to
+ * detect the first field of each object.
+ *
+ * <p>To bound memory, this class forgets the smallest keys when it is full. That is safe if the
+ * input is sorted by key, as exports are.
  */
 final class SeenObjects {
   private final int capacity;
@@ -31,8 +33,8 @@ final class SeenObjects {
   /**
    * Records the next key of the input.
    *
-   * @return whether the key is the first field of its object, or the first field since the input
-   *     set that object to a plain value
+   * @return whether the key names the first field of its object. A plain value under the same key
+   *     resets the object, so the next field counts as first again.
    * @throws IOException if the input is unsorted and the object may have been forgotten
    */
   boolean isFirstField(Key key) throws IOException {

@@ -4,7 +4,7 @@ import aitta.core.model.Key;
 import java.util.Arrays;
 
 /**
- * Selects which part of a backup is restored, and into which bucket.
+ * Selects the keys of a backup that are restored, and the bucket that they are restored into.
  *
  * @param bucket the only bucket to restore, or null to restore all buckets
  * @param prefix the prefix of the keys to restore; empty for all keys

@@ -14,10 +14,10 @@ public final class SkippedRecords {
   private long count;
 
   /**
-   * Creates an empty counter.
+   * Starts with a count of zero.
    *
-   * @param file receives the lines and items that cannot be imported; null if such a record should
-   *     abort the import
+   * @param file the file to which records that cannot be imported are appended, or null to abort
+   *     the import at such a record
    */
   public SkippedRecords(Path file) {
     this.file = file;

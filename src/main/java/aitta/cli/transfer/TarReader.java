@@ -25,9 +25,9 @@ import org.apache.commons.compress.archivers.tar.TarArchiveInputStream;
 import org.apache.commons.compress.archivers.tar.TarConstants;
 
 /**
- * Reads tar archives. In an archive that {@link TarWriter} did not create, each file name becomes a
- * key. A hard link gets the value of the earlier file that it points to. Symbolic links, pipes and
- * other special files are skipped.
+ * Reads items from a tar archive. If the archive lacks the headers that {@link TarWriter} adds,
+ * each file name becomes a key. A hard link gets the value of the earlier file that it points to.
+ * Symbolic links, pipes and other special files are skipped.
  */
 final class TarReader implements ItemReader {
   private static final int MAX_VALUE_BYTES = 16 * 1024 * 1024;
@@ -39,14 +39,14 @@ final class TarReader implements ItemReader {
    */
   private static final int MAX_CACHED_BYTES = 32 * 1024 * 1024;
 
-  private final SkippedRecords leftOut;
+  private final SkippedRecords skipped;
   private final Map<String, byte[]> earlier = new LinkedHashMap<>();
   private long earlierBytes;
   private final Tail tail;
   private final TarArchiveInputStream in;
 
-  TarReader(InputStream in, SkippedRecords leftOut) {
-    this.leftOut = leftOut;
+  TarReader(InputStream in, SkippedRecords skipped) {
+    this.skipped = skipped;
     this.tail = new Tail(new BufferedInputStream(in, BUFFER));
     this.in = new TarArchiveInputStream(tail, StandardCharsets.ISO_8859_1.name());
   }
@@ -68,7 +68,8 @@ final class TarReader implements ItemReader {
         if (sibling == null
             || !Arrays.equals(key, key(sibling))
             || !Objects.equals(field, sibling.getExtraPaxHeader(TarWriter.FIELD))) {
-          throw new IllegalArgumentException("some of its siblings are missing from the archive");
+          throw new IllegalArgumentException(
+              "some siblings of this key are missing from the archive");
         }
         versions.add(version(sibling));
       }
@@ -88,7 +89,7 @@ final class TarReader implements ItemReader {
     TarArchiveEntry entry = in.getNextEntry();
     while (entry != null && (entry.isDirectory() || !hasContent(entry))) {
       if (!entry.isDirectory()) {
-        leftOut.add();
+        skipped.add();
       }
       entry = in.getNextEntry();
     }
@@ -122,7 +123,7 @@ final class TarReader implements ItemReader {
    */
   private static byte[] bytes(String name) {
     if (name.indexOf('\uFFFD') >= 0) {
-      throw new IllegalArgumentException("its name is not UTF-8");
+      throw new IllegalArgumentException("the file name is not UTF-8");
     }
     byte[] bytes = name.getBytes(StandardCharsets.ISO_8859_1);
     String text = new String(bytes, StandardCharsets.UTF_8);
@@ -135,7 +136,8 @@ final class TarReader implements ItemReader {
     String count = entry.getExtraPaxHeader(TarWriter.SIBLINGS);
     int siblings = count == null ? 1 : Integer.parseInt(count);
     if (siblings < 1 || siblings > MAX_SIBLINGS) {
-      throw new IllegalArgumentException("its sibling count must be 1 to 1000, but is " + siblings);
+      throw new IllegalArgumentException(
+          "the file's sibling count must be 1 to 1000, but is " + siblings);
     }
     return siblings;
   }
@@ -144,7 +146,7 @@ final class TarReader implements ItemReader {
     byte[] bytes = entry.isLink() ? earlier.get(entry.getLinkName()) : content(entry);
     if (bytes == null) {
       throw new IllegalArgumentException(
-          "it is a link to "
+          "the file is a hard link to "
               + entry.getLinkName()
               + ", which is missing or too far back in the archive; create the archive with"
               + " tar --hard-dereference");
@@ -163,7 +165,7 @@ final class TarReader implements ItemReader {
     long size = entry.isSparse() ? entry.getRealSize() : entry.getSize();
     if (size > MAX_VALUE_BYTES) {
       throw new IllegalArgumentException(
-          "it has " + size + " bytes, but a value may have at most 16 MiB");
+          "the file has " + size + " bytes, but a value may have at most 16 MiB");
     }
     byte[] bytes = in.readNBytes((int) size);
     if (bytes.length < size) {
@@ -181,7 +183,10 @@ final class TarReader implements ItemReader {
     return bytes;
   }
 
-  /** Detects the two empty records at the end of an archive, which the library does not check. */
+  /**
+   * Counts the zero bytes at the end of the stream. A complete tar archive ends with two 512-byte
+   * records of zeros, but the tar library does not check for them.
+   */
   private static final class Tail extends FilterInputStream {
     private static final int EMPTY_RECORDS = 2 * 512;
 
@@ -217,8 +222,8 @@ final class TarReader implements ItemReader {
 
     @Override
     public boolean markSupported() {
-      // Otherwise the tar library would read ahead and reset, which would corrupt the count of
-      // zeros.
+      // With mark support, the tar library would read some bytes twice, and zeros would be
+      // miscounted.
       return false;
     }
 

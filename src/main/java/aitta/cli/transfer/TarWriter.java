@@ -8,9 +8,11 @@ import org.apache.commons.compress.archivers.tar.TarArchiveEntry;
 import org.apache.commons.compress.archivers.tar.TarArchiveOutputStream;
 
 /**
- * Writes a tar archive with one file per value, which any tar program can extract. A file is named
- * by its percent-encoded key or {@code key/map/field}, so no key can escape the extraction
- * directory. Metadata is stored in PAX headers.
+ * Writes a tar archive with one file per value, which any tar program can extract.
+ *
+ * <p>A file's name is the percent-encoded key, or {@code key/map/field} for a field of a map. The
+ * encoding ensures that no file can escape the extraction directory. Metadata is stored in PAX
+ * extended headers.
  */
 final class TarWriter implements ItemWriter {
   static final String KEY = "AITTA.key";
@@ -30,7 +32,7 @@ final class TarWriter implements ItemWriter {
    * Separates the key from the sibling number in a file name. This character never occurs in a
    * percent-encoded name.
    */
-  private static final char MARK = '#';
+  private static final char SIBLING_SEPARATOR = '#';
 
   private final OutputStream under;
   private final TarArchiveOutputStream out;
@@ -48,7 +50,7 @@ final class TarWriter implements ItemWriter {
     for (int i = 0; i < count; i++) {
       Item.Version version = item.versions().get(i);
       TarArchiveEntry entry =
-          new TarArchiveEntry(count == 1 ? item.name() : item.name() + MARK + (i + 1));
+          new TarArchiveEntry(count == 1 ? item.name() : item.name() + SIBLING_SEPARATOR + (i + 1));
       entry.setSize(version.value().bytes().length);
       entry.setModTime(0L); // A fixed time makes archives reproducible.
       entry.addPaxHeader(KEY, KeyText.encode(item.key()));

@@ -45,7 +45,7 @@ public final class Dispatcher {
     return send(call, settings.deadline());
   }
 
-  /** Sends a call that is part of a larger one, with a shorter deadline. */
+  /** Sends a call with a custom deadline, such as the time that remains for retrying a batch. */
   public CompletableFuture<HttpReply> send(HttpCall call, Duration deadline) {
     if (closed) {
       return CompletableFuture.failedFuture(new IllegalStateException("this client is closed"));
@@ -82,7 +82,8 @@ public final class Dispatcher {
     CompletableFuture<HttpReply> reply;
     try {
       reply = transport.send(node, call, limit);
-    } catch (IllegalArgumentException | SecurityException e) { // Thrown for an invalid header.
+      // The HTTP client throws these exceptions for an invalid header.
+    } catch (IllegalArgumentException | SecurityException e) {
       reply = CompletableFuture.failedFuture(e);
     }
     return reply.whenComplete(

@@ -51,8 +51,9 @@ public final class Failures {
     }
     ProblemType type = ProblemType.of(problem.type()).orElse(null);
     if (type == ProblemType.PRECONDITION_FAILED) {
-      // With an idempotency key, a retry of a successful attempt would have received the original
-      // response, so the write was certainly not applied.
+      // If the request had an idempotency key and an earlier attempt had succeeded, the node would
+      // have replayed that success. A failed precondition therefore proves that such a write was
+      // not applied.
       boolean mayBeDone = unsure && !call.headers().containsKey("Idempotency-Key");
       return new PreconditionFailedException(
           problem, reply.etag(), reply.header("Aitta-Context"), mayBeDone);

@@ -50,8 +50,8 @@ public final class HttpTransport {
           if (failure == null) {
             reply.complete(answer.body());
           } else if (!reply.completeExceptionally(unwrapped(failure))) {
-            // Streaming has already started, and the JDK may not report the failure to the body
-            // subscriber.
+            // The reply is already being streamed. Pass the failure to its line reader, because the
+            // JDK may not do so.
             reply.thenAccept(begun -> begun.lines().onError(unwrapped(failure)));
           }
         });
@@ -66,12 +66,12 @@ public final class HttpTransport {
   }
 
   /**
-   * Returns a subscriber that reads the body into memory, or streams it line by line if the call
-   * requested that and the node sent lines.
+   * Returns a subscriber that reads the response body into memory. If the call asked for a stream
+   * and the node sent one, the subscriber reads the body line by line instead.
    *
-   * @param reply completed by this method for a streamed response. Otherwise a disconnect right
-   *     after the headers would fail either the request or the stream, depending on the timing of
-   *     the JDK's threads.
+   * @param reply the future of the response, which this method completes at once for a stream. A
+   *     disconnect right after the headers then always fails the stream rather than the request,
+   *     regardless of thread timing.
    */
   private BodySubscriber<HttpReply> body(
       HttpCall call, ResponseInfo info, CompletableFuture<HttpReply> reply) {

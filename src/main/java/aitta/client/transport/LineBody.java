@@ -21,7 +21,9 @@ import java.util.function.Supplier;
  * notified.
  */
 public final class LineBody implements BodySubscriber<LineBody> {
-  /** The queue holds at most one requested list of buffers and the end-of-body signal. */
+  /**
+   * The capacity of the queue, which holds at most one list of buffers and the end-of-body signal.
+   */
   private static final int MAX_WAITING = 2;
 
   private static final Object END = new Object();

@@ -10,8 +10,8 @@ import java.util.Set;
 import java.util.function.Predicate;
 
 /**
- * Determines the order in which a call tries nodes: owners of the key, then other nodes, then the
- * seed addresses.
+ * Determines the order in which a call tries nodes: first the owners of the key, then the other
+ * known nodes, then the configured seed nodes.
  */
 final class NodeOrder {
   private NodeOrder() {}
@@ -19,9 +19,9 @@ final class NodeOrder {
   /**
    * Sorts all known nodes by preference for a call.
    *
-   * @param salt a random number that is fixed for this client. Different clients prefer different
-   *     owners, which spreads the load, while one client always prefers the same owner of a key, so
-   *     that its reads do not go back in time.
+   * @param salt a random number that is fixed for this client and selects the preferred owner of
+   *     each key. Different clients prefer different owners, which spreads the load. One client
+   *     always prefers the same owner, so that it does not read older data after newer data.
    * @param isHealthy identifies healthy nodes; the others come last
    * @return each node exactly once; never empty
    */

@@ -23,7 +23,10 @@ final class PendingCall {
   /** The allowance for network latency, which is added to the timeout of each attempt. */
   private static final Duration NETWORK_ALLOWANCE = Duration.ofSeconds(3);
 
-  /** The minimum upload rate. Each attempt gets enough extra time to send its body at this rate. */
+  /**
+   * The slowest upload rate that is tolerated. The timeout of an attempt is extended by the time
+   * needed to send its body at this rate.
+   */
   private static final int MIN_BYTES_PER_MILLI = 500;
 
   /**
@@ -52,7 +55,7 @@ final class PendingCall {
   private int internalErrors;
   private boolean mayHaveTakenEffect;
   private boolean onlyConnectionErrors =
-      true; // Every attempt so far failed with an error other than a timeout.
+      true; // Whether every attempt so far has failed with a network error other than a timeout.
   private Attempt last;
   private Attempt best; // The most informative attempt so far, for the error message.
 

@@ -14,7 +14,8 @@ import javax.net.ssl.SSLHandshakeException;
 /** Classifies the outcome of each attempt, and decides whether and when a request is retried. */
 public final class RetryPolicy {
   /**
-   * The maximum number of attempts per call. A deadline of up to a minute normally expires first.
+   * The maximum number of attempts per call. This is a safety limit: with a deadline of up to a
+   * minute, the deadline normally expires first.
    */
   static final int MAX_ATTEMPTS = 64;
 
@@ -61,7 +62,8 @@ public final class RetryPolicy {
     return switch (reply.status()) {
       case 408, 429 -> Verdict.NOT_APPLIED;
       case 500 -> Verdict.INTERNAL_ERROR;
-      case 502, 504 -> Verdict.RESPONSE_LOST; // Sent by a proxy in front of the nodes.
+      // These statuses come from a proxy in front of the nodes.
+      case 502, 504 -> Verdict.RESPONSE_LOST;
       case 503 -> classify503(reply);
       default -> Verdict.FINAL;
     };
@@ -112,7 +114,7 @@ public final class RetryPolicy {
    * Returns the delay before the next attempt: exponential backoff with jitter, so that clients
    * that failed together do not retry together.
    *
-   * @param round the number of passes over all nodes, counted from 0
+   * @param round how many times the call has already tried all nodes
    * @param retryAfter the response's {@code Retry-After} header in seconds, or null if it had none
    */
   public static Duration backoff(int round, String retryAfter, RandomGenerator random) {
@@ -124,7 +126,8 @@ public final class RetryPolicy {
 
   private static long retryAfterMillis(String retryAfter) {
     if (retryAfter == null || !retryAfter.matches("[0-9]{1,6}")) {
-      return 0; // The header is missing, a date or invalid, so the normal backoff applies.
+      // The header is missing or is not a number of seconds, so the normal backoff applies.
+      return 0;
     }
     return Math.min(MAX_RETRY_AFTER_SECONDS, Long.parseLong(retryAfter)) * 1_000;
   }

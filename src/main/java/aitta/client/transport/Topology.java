@@ -31,7 +31,7 @@ record Topology(
    */
   Topology with(ClusterReport report, String scheme) {
     Map<String, URI> found = new LinkedHashMap<>();
-    Set<String> away = new LinkedHashSet<>();
+    Set<String> unreachableIds = new LinkedHashSet<>();
     for (ClusterReport.Node node : report.nodes()) {
       URI address = address(scheme, node.http());
       if (address != null) {
@@ -39,10 +39,10 @@ record Topology(
       }
       if (node.status() == ClusterReport.Status.UNREACHABLE
           || node.status() == ClusterReport.Status.REMOVED) {
-        away.add(node.id());
+        unreachableIds.add(node.id());
       }
     }
-    return found.isEmpty() ? this : new Topology(version, found, away, owners);
+    return found.isEmpty() ? this : new Topology(version, found, unreachableIds, owners);
   }
 
   /**
@@ -93,8 +93,8 @@ record Topology(
   }
 
   /**
-   * Returns the range of a key. Tests use rings with a single range, which {@code Key.range} does
-   * not support.
+   * Returns the index of the key range that contains the key. A ring with a single range, as used
+   * in tests, is a special case because {@code Key.range} does not support it.
    */
   private static int rangeOf(Key key, int ranges) {
     return ranges == 1 ? 0 : key.range(ranges);

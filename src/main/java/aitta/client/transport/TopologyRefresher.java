@@ -13,9 +13,12 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 
 /**
- * Refreshes the topology in the background when a call finds it stale, or after a node has failed.
- * The refresher first fetches the small cluster report, and fetches the ring only if the report
- * shows a newer ring version. Calls never wait for a refresh or fail because of one.
+ * Keeps the client's view of the nodes and the ring up to date. A background refresh starts when a
+ * call finds the view stale, and sooner after a node has failed. Calls never wait for a refresh or
+ * fail because of one.
+ *
+ * <p>A refresh fetches the small cluster report first. It fetches the ring only if that report
+ * shows a newer ring version.
  */
 public final class TopologyRefresher {
   private static final Duration MIN_PAUSE = Duration.ofMillis(500);

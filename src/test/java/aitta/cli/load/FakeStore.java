@@ -19,7 +19,7 @@ import javax.net.ssl.SSLContext;
 /** An in-memory HTTP key-value server that tests can make lose or corrupt data. */
 final class FakeStore implements AutoCloseable {
   static {
-    // Without this, TCP delayed ACKs add 40 ms to responses on reused connections.
+    // Enable TCP_NODELAY. Otherwise delayed ACKs add 40 ms to each response on a reused connection.
     System.setProperty("sun.net.httpserver.nodelay", "true");
   }
 

@@ -113,14 +113,14 @@ class LoadPartsTest {
 
   @Test
   void malformedOrUnsupportedHttpResponsesAreRejected() {
-    for (String answer :
+    for (String response :
         List.of(
             "HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n",
             "ICY 200 whatever there is\r\n\r\n",
             "HTTP/1.1 204 No Content\r\n\r\nmore",
             "HTTP/1.1 200 OK\r\nContent-Length: 99999999999\r\n\r\n")) {
-      assertThatThrownBy(() -> new HttpResponseParser().feed(ByteBuffer.wrap(ascii(answer))))
-          .as(answer)
+      assertThatThrownBy(() -> new HttpResponseParser().feed(ByteBuffer.wrap(ascii(response))))
+          .as(response)
           .isInstanceOf(IllegalStateException.class);
     }
   }

@@ -10,7 +10,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class ChildJvmTest {
   @Test
-  void heapSizeIsFixedAndSmallHeapsUseSerialGc() {
+  void heapSizeDeterminesTheMemoryAndGcFlags() {
     assertThat(Heap.parse("256m").flags())
         .containsExactly("-Xms256m", "-Xmx256m", "-XX:+UseSerialGC", "-XX:NewRatio=1");
     assertThat(Heap.parse("512M").flags()).contains("-XX:+UseSerialGC");

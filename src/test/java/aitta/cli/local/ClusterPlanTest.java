@@ -48,7 +48,7 @@ class ClusterPlanTest {
   }
 
   @Test
-  void planOverridesInheritedVariablesAndRejectsInvalidOnes() {
+  void inheritedVariablesAreValidatedUnlessThePlanOverridesThem() {
     ClusterPlan open =
         plan(2).withSettingsFrom(Map.of("AITTA_HOST", "192.0.2.1", "AITTA_HTTP_PORT", "1"));
     assertThat(open).isEqualTo(plan(2));
@@ -86,7 +86,7 @@ class ClusterPlanTest {
   }
 
   @Test
-  void planAdoptsTlsAndTokenSettingsFromTheEnvironment() {
+  void tlsAndTokenSettingsAreReadFromTheEnvironment() {
     Path tokens = folder.resolve("tokens");
     ClusterPlan guarded =
         plan(2)
@@ -115,7 +115,7 @@ class ClusterPlanTest {
   }
 
   @Test
-  void highestPortsAreAllowed() {
+  void portsUpTo65535AreAccepted() {
     assertThat(new ClusterPlan(3, 65533, 65530, folder).list()).hasSize(3);
   }
 

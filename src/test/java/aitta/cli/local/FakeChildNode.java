@@ -30,8 +30,8 @@ final class FakeChildNode {
    */
   public static void main(String[] args) throws IOException, InterruptedException {
     String id = System.getenv("AITTA_NODE_ID");
-    List<String> orders = Arrays.asList(args);
-    if (orders.contains("--again")) {
+    List<String> arguments = Arrays.asList(args);
+    if (arguments.contains("--again")) {
       int http = Integer.parseInt(System.getenv("AITTA_HTTP_PORT"));
       NodePlan node = new NodePlan(id, 0, http, Path.of(System.getenv("AITTA_DATA_DIR")), false);
       Integer done = new StartRequest(node).sendToCluster(null, System.out);
@@ -42,7 +42,7 @@ final class FakeChildNode {
     }
     ParentWatch.start(System.in);
     log("started");
-    if (orders.contains(id + "=die")) {
+    if (arguments.contains(id + "=die")) {
       log("cannot continue");
       System.out.println("WARN cannot continue");
       System.exit(3);
@@ -52,7 +52,7 @@ final class FakeChildNode {
         .addShutdownHook(
             new Thread(
                 () -> {
-                  if (orders.contains(id + "=hang")) {
+                  if (arguments.contains(id + "=hang")) {
                     hang(never);
                   }
                   log("stopped in order");

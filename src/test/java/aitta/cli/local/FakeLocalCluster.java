@@ -24,12 +24,12 @@ final class FakeLocalCluster {
             Integer.parseInt(args[1]),
             Integer.parseInt(args[2]),
             Path.of(args[3]));
-    List<String> orders = Arrays.asList(args).subList(4, args.length);
-    boolean hangs = orders.stream().anyMatch(order -> order.endsWith("=hang"));
+    List<String> nodeArguments = Arrays.asList(args).subList(4, args.length);
+    boolean hangs = nodeArguments.stream().anyMatch(order -> order.endsWith("=hang"));
     System.exit(
         new LocalCluster(
                 plan,
-                node -> java(FakeChildNode.class, orders),
+                node -> java(FakeChildNode.class, nodeArguments),
                 new PrintWriter(System.out, true),
                 Duration.ofSeconds(hangs ? 5 : 60))
             .run());

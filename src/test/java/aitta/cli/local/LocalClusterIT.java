@@ -101,10 +101,10 @@ class LocalClusterIT {
     assertThat(cluster.exitValue()).isEqualTo(1);
     assertThat(output()).contains("no node is left");
 
-    Process alone = new ProcessBuilder(script.toString()).start();
-    assertThat(alone.inputReader().readLine()).endsWith("Ctrl-C stops it");
-    alone.getOutputStream().close(); // The fake node exits when its standard input closes.
-    assertThat(alone.waitFor(TIMEOUT.toSeconds(), TimeUnit.SECONDS)).isTrue();
+    Process standalone = new ProcessBuilder(script.toString()).start();
+    assertThat(standalone.inputReader().readLine()).endsWith("Ctrl-C stops it");
+    standalone.getOutputStream().close(); // The fake node exits when its standard input closes.
+    assertThat(standalone.waitFor(TIMEOUT.toSeconds(), TimeUnit.SECONDS)).isTrue();
   }
 
   @Test
@@ -121,21 +121,21 @@ class LocalClusterIT {
         .doesNotContain("are ready");
   }
 
-  private void start(int count, String... orders) throws IOException {
-    launch(count, orders);
+  private void start(int count, String... faults) throws IOException {
+    launch(count, faults);
     awaitOutput("Ctrl-C stops all nodes");
     nodes = cluster.descendants().toList();
     assertThat(nodes).hasSize(count);
   }
 
-  private void launch(int count, String... orders) throws IOException {
+  private void launch(int count, String... faults) throws IOException {
     List<String> args = new ArrayList<>();
     int ports = FreeTestPorts.freeConsecutive(2 * count);
     args.add(Integer.toString(count));
     args.add(Integer.toString(ports));
     args.add(Integer.toString(ports + count));
     args.add(folder.toString());
-    args.addAll(List.of(orders));
+    args.addAll(List.of(faults));
     cluster =
         new ProcessBuilder(FakeLocalCluster.java(FakeLocalCluster.class, args))
             .redirectErrorStream(true)

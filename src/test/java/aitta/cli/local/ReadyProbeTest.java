@@ -48,16 +48,16 @@ class ReadyProbeTest {
   @Test
   void returnsTheReasonFromTheNodesResponse() throws InterruptedException {
     body = "{\"type\":\"/problems/not-ready\",\"detail\":\"joining\"}";
-    assertThat(ask()).isEqualTo(new ProbeResult(false, "joining"));
+    assertThat(probeServer()).isEqualTo(new ProbeResult(false, "joining"));
     status = 200;
-    assertThat(ask()).isEqualTo(new ProbeResult(true, "ready"));
+    assertThat(probeServer()).isEqualTo(new ProbeResult(true, "ready"));
   }
 
   @Test
   void reportsTheHttpStatusIfTheResponseHasNoDetail() throws InterruptedException {
     for (String nothing : new String[] {"", "[]", "not JSON", "{\"detail\":7}"}) {
       body = nothing;
-      assertThat(ask()).isEqualTo(new ProbeResult(false, "responds with HTTP status 503"));
+      assertThat(probeServer()).isEqualTo(new ProbeResult(false, "responds with HTTP status 503"));
     }
   }
 
@@ -65,7 +65,7 @@ class ReadyProbeTest {
   void reportsStartingIfTheConnectionIsRefused() throws InterruptedException {
     int port = server.getAddress().getPort();
     server.stop(0);
-    assertThat(ask(port)).isEqualTo(new ProbeResult(false, "starting"));
+    assertThat(probeServer(port)).isEqualTo(new ProbeResult(false, "starting"));
   }
 
   @Test
@@ -98,11 +98,11 @@ class ReadyProbeTest {
         .hasMessageContaining("none.pem");
   }
 
-  private ProbeResult ask() throws InterruptedException {
-    return ask(server.getAddress().getPort());
+  private ProbeResult probeServer() throws InterruptedException {
+    return probeServer(server.getAddress().getPort());
   }
 
-  private static ProbeResult ask(int port) throws InterruptedException {
+  private static ProbeResult probeServer(int port) throws InterruptedException {
     return new ReadyProbe(null, TIMEOUT)
         .probe(new NodePlan("n1", 7600, port, Path.of("n1"), false));
   }

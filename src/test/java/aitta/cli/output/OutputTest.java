@@ -69,7 +69,7 @@ class OutputTest {
   }
 
   @Test
-  void progressBarRedrawsInPlaceWithPercentRateAndTimeLeft() {
+  void progressBarIsRedrawnOnTheSameLine() {
     ProgressBar bar = bar(ProgressBar.Style.BAR);
     bar.update(1, 1, 100);
     assertThat(printed()).isEmpty();
@@ -100,7 +100,7 @@ class OutputTest {
   }
 
   @Test
-  void abortedProgressBarTerminatesItsLineOnce() {
+  void abortedProgressBarPrintsExactlyOneNewline() {
     ProgressBar bar = bar(ProgressBar.Style.BAR);
     afterSeconds(1);
     bar.update(1, 0, 0);

@@ -24,9 +24,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 class CsvReaderTest {
   @TempDir Path folder;
 
-  private static List<String> read(InputStream in, Format format, SkippedRecords leftOut)
+  private static List<String> read(InputStream in, Format format, SkippedRecords skipped)
       throws IOException {
-    ItemReader reader = format.reader(in, leftOut, () -> true);
+    ItemReader reader = format.reader(in, skipped, () -> true);
     List<String> items = new ArrayList<>();
     for (Item item = reader.read(); item != null; item = reader.read()) {
       items.add(item.name() + "=" + item.versions().get(0).value().asText());
@@ -55,7 +55,7 @@ class CsvReaderTest {
   }
 
   @Test
-  void otherColumnsAreOneJsonValueInAnEventualBucket() throws IOException {
+  void nonKeyColumnsBecomeOneJsonValueInAnEventualBucket() throws IOException {
     byte[] table =
         "name;key;price\n\"Rye \"\"A\"\"\";17;2,50\n;18;3\n".getBytes(StandardCharsets.UTF_8);
     ItemReader reader =
@@ -70,7 +70,7 @@ class CsvReaderTest {
   }
 
   @Test
-  void otherColumnsAreFieldsOfAMapInAStrongBucket() throws IOException {
+  void nonKeyColumnsBecomeMapFieldsInAStrongBucket() throws IOException {
     assertThat(read("key;name;price;value\n17;Rukiin jyvä;2,50;x\n18;;3;\n"))
         .containsExactly(
             "17/map/name=Rukiin jyvä", "17/map/price=2,50", "17/map/value=x", "18/map/price=3");
@@ -87,9 +87,9 @@ class CsvReaderTest {
   @CsvSource(
       delimiter = '|',
       value = {
-        "key,value;a,\"b;c\";,d           | line 4 can't be read: its key is empty",
+        "key,value;a,\"b;c\";,d           | line 4 can't be read: the key cell is empty",
         "key,value;a,b;b,c;a,d            | line 4 can't be read: line 2 has the same key 'a'",
-        "key,value;a,\"b;c\";d,e,f        | line 4 can't be read: line 1 names no column for its"
+        "key,value;a,\"b;c\";d,e,f        | line 4 can't be read: the header line has no column name for"
             + " cell 3",
         "key,name,price;a,b,c;d,,         | line 3 can't be read: key 'd' has no field",
         "key,value;a,b;c,\"d;e,f;g,h      | line 3 can't be read: a quoted cell is never closed",
@@ -141,6 +141,6 @@ class CsvReaderTest {
         };
     InputStream in = new SequenceInputStream(new ByteArrayInputStream(start), endless);
     assertThatThrownBy(() -> read(in, Format.CSV, new SkippedRecords(null)))
-        .hasMessageContaining("line 2 can't be read: it is longer than 32 MiB");
+        .hasMessageContaining("line 2 can't be read: the row is longer than 32 MiB");
   }
 }

@@ -88,17 +88,17 @@ class ItemReaderTest {
         "{\"key\":\"k\",\"value\":\"\",\"ttl\":\"soon\"}",
         "{\"key\":\"k\",\"value\":\"\",\"expires\":\"soon\"}"
       })
-  void badLineIsReportedOrSkipped(String line) throws IOException {
+  void malformedLineFailsTheImportUnlessSkippingIsEnabled(String line) throws IOException {
     String all =
         "{\"key\":\"a\",\"value\":\"\"}\n%s\n{\"key\":\"b\",\"value\":\"\"}".formatted(line);
     assertThatThrownBy(() -> read(all, StandardCharsets.UTF_8))
         .isInstanceOf(IOException.class)
         .hasMessageMatching("line 2 can't be read: [^\n]*");
     Path bad = folder.resolve("bad");
-    SkippedRecords leftOut = new SkippedRecords(bad);
+    SkippedRecords skipped = new SkippedRecords(bad);
     InputStream in = new ByteArrayInputStream(all.getBytes(StandardCharsets.UTF_8));
-    assertThat(keys(read(Format.NDJSON.reader(in, leftOut, () -> true)))).containsExactly("a", "b");
-    assertThat(leftOut.count()).isEqualTo(1);
+    assertThat(keys(read(Format.NDJSON.reader(in, skipped, () -> true)))).containsExactly("a", "b");
+    assertThat(skipped.count()).isEqualTo(1);
     assertThat(bad).hasContent(line + "\n");
   }
 
@@ -112,8 +112,8 @@ class ItemReaderTest {
             + " printf 1 > $'k\\xc3\\xa4se'; printf 2 > $'k\\xc3\\xb6se';"
             + " truncate -s 1M holes; printf end >> holes; tar -cSf a.tar [!a]*";
     for (String format : List.of("gnu", "pax")) {
-      SkippedRecords leftOut = new SkippedRecords(null);
-      Map<String, String> values = archived(script + " --format " + format, leftOut);
+      SkippedRecords skipped = new SkippedRecords(null);
+      Map<String, String> values = archived(script + " --format " + format, skipped);
       assertThat(values)
           .containsEntry("file", "rye")
           .containsEntry("hard", "rye")
@@ -121,7 +121,7 @@ class ItemReaderTest {
           .containsEntry("k%C3%A4se", "1")
           .containsEntry("k%C3%B6se", "2")
           .hasSize(5);
-      assertThat(leftOut.count()).isEqualTo(2);
+      assertThat(skipped.count()).isEqualTo(2);
     }
     assertThatThrownBy(() -> archived("printf 1 > k; tar -c k | head -c 1000 > a.tar", null))
         .isInstanceOf(IOException.class);
@@ -132,13 +132,13 @@ class ItemReaderTest {
   }
 
   /** Runs a script that creates {@code a.tar} and returns the values of the archive by key. */
-  private Map<String, String> archived(String script, SkippedRecords leftOut) throws Exception {
+  private Map<String, String> archived(String script, SkippedRecords skipped) throws Exception {
     Path here = Files.createTempDirectory(folder, "tar");
     ProcessBuilder shell = new ProcessBuilder("bash", "-c", script).directory(here.toFile());
     assertThat(shell.inheritIO().start().waitFor()).isZero();
     Map<String, String> values = new TreeMap<>();
     try (InputStream in = Files.newInputStream(here.resolve("a.tar"))) {
-      for (Item item : read(Format.TAR.reader(in, leftOut, () -> true))) {
+      for (Item item : read(Format.TAR.reader(in, skipped, () -> true))) {
         values.put(
             item.name(),
             new String(item.versions().get(0).value().bytes(), StandardCharsets.US_ASCII));

@@ -113,7 +113,7 @@ class RedisObjectsTest {
   }
 
   @Test
-  void anObjectKeepsItsExpiryInABucketWithALongerTimeToLive() throws IOException {
+  void importedListKeepsItsExpiryDespiteALongerBucketTtl() throws IOException {
     edge.backend.properties.put(
         "new", BucketProperties.of(Map.of("consistency", "strong", "ttl", "30d")));
 

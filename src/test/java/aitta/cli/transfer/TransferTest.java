@@ -212,28 +212,27 @@ class TransferTest {
 
   @ParameterizedTest
   @EnumSource(names = {"NDJSON", "TAR"})
-  void importResumedInsideAnObjectKeepsItsEarlierFields(Format format) throws IOException {
+  void resumedImportKeepsTheFieldsThatWereAlreadyImported(Format format) throws IOException {
     fillFields("from");
     Path file = folder.resolve("file");
     Path checkpointFile = Transfers.checkpointPath(file);
     export("from", format).to(file, checkpointFile, false);
     cluster.intercept(
-        asked ->
-            asked.text().contains("member-450")
+        request ->
+            request.text().contains("member-450")
                 ? ScriptedResponse.problem(400, "invalid-request")
                 : null);
     assertThatThrownBy(
             () -> importing("to", format, false).from(file, NOTHING, checkpointFile, false))
         .hasMessageContaining("T: D");
     assertThat(Checkpoint.read(checkpointFile).last()).isEqualTo("scores");
-    cluster.intercept(asked -> null);
+    cluster.intercept(request -> null);
     assertThat(importing("to", format, false).from(file, NOTHING, checkpointFile, false)).isNull();
     assertThat(fields("to")).isEqualTo(fields("from"));
   }
 
   @Test
-  void importIntoAnEventualBucketStopsAtTheFirstFieldEvenIfBadRecordsAreSkipped()
-      throws IOException {
+  void importOfAMapFieldIntoAnEventualBucketFailsEvenWithSkipBad() throws IOException {
     client.put(Key.of("to", "cart"), Value.text("kept"));
     Path file =
         Files.writeString(
@@ -266,8 +265,10 @@ class TransferTest {
         new ProgressBar(out, ProgressBar.Style.PLAIN, "export", "keys", () -> now[0] += 1L << 36);
     String sizes = "{\"buckets\":[{\"bucket\":\"from\",\"keys\":40,\"bytes\":9}]}";
     cluster.intercept(
-        asked ->
-            asked.target().contains("include=size") ? ScriptedResponse.of(200).body(sizes) : null);
+        request ->
+            request.target().contains("include=size")
+                ? ScriptedResponse.of(200).body(sizes)
+                : null);
     new Export(client, "from", Format.NDJSON, null, all).to(new ByteArrayOutputStream());
     assertThat(shown.toString()).startsWith("export: 50%, 20 keys");
   }
@@ -282,8 +283,8 @@ class TransferTest {
     Path checkpointFile = Transfers.checkpointPath(file);
     AtomicInteger batches = new AtomicInteger();
     cluster.intercept(
-        asked ->
-            asked.path().equals("/v1/batch") && batches.incrementAndGet() > 5
+        request ->
+            request.path().equals("/v1/batch") && batches.incrementAndGet() > 5
                 ? ScriptedResponse.problem(400, "invalid-request")
                 : null);
     assertThatThrownBy(() -> export("from", format).to(file, checkpointFile, false))
@@ -292,7 +293,7 @@ class TransferTest {
     Checkpoint checkpoint = Checkpoint.read(checkpointFile);
     assertThat(checkpoint.items()).isBetween(200L, 1200L);
     Files.write(file, "torn".getBytes(StandardCharsets.UTF_8), StandardOpenOption.APPEND);
-    cluster.intercept(asked -> null);
+    cluster.intercept(request -> null);
     int before = cluster.requests("POST").size();
     assertThat(export("from", format).to(file, checkpointFile, false)).isNull();
     assertThat(file).hasSameBinaryContentAs(whole);
@@ -308,8 +309,8 @@ class TransferTest {
     Path checkpointFile = Transfers.checkpointPath(file);
     export("from", format).to(file, checkpointFile, false);
     cluster.intercept(
-        asked ->
-            asked.method().equals("PUT") && asked.target().contains("key-1100")
+        request ->
+            request.method().equals("PUT") && request.target().contains("key-1100")
                 ? ScriptedResponse.problem(413, "value-too-large")
                 : null);
     assertThatThrownBy(
@@ -318,7 +319,7 @@ class TransferTest {
         .hasMessageContaining("key key-1100");
     long done = Checkpoint.read(checkpointFile).items();
     assertThat(done).isBetween(200L, 1100L);
-    cluster.intercept(asked -> null);
+    cluster.intercept(request -> null);
     int before = cluster.requests("POST").size();
     Import again = importing("to", format, false);
     assertThat(again.from(file, NOTHING, checkpointFile, false)).isNull();
@@ -397,8 +398,8 @@ class TransferTest {
   }
 
   /**
-   * The input lists the first field of every key before any second field, and the import is
-   * interrupted among the second fields.
+   * The input lists the first field of every map before the second field of any map. The import is
+   * interrupted while it writes the second fields, and is then resumed.
    */
   @Test
   void fieldsOfOneKeyNeedNotBeConsecutiveInTheInput() throws IOException {
@@ -413,22 +414,22 @@ class TransferTest {
     Path checkpointFile = Transfers.checkpointPath(file);
     client.put(Key.of("to", "k7").inMap("old"), Value.text("gone"));
     cluster.intercept(
-        asked ->
-            asked.text().contains("second-250")
+        request ->
+            request.text().contains("second-250")
                 ? ScriptedResponse.problem(400, "invalid-request")
                 : null);
     assertThatThrownBy(
             () -> importing("to", Format.NDJSON, false).from(file, NOTHING, checkpointFile, false))
         .hasMessageContaining("T: D");
     assertThat(Checkpoint.read(checkpointFile).items()).isGreaterThan(300);
-    cluster.intercept(asked -> null);
+    cluster.intercept(request -> null);
     assertThat(importing("to", Format.NDJSON, false).from(file, NOTHING, checkpointFile, false))
         .isNull();
     assertThat(fields("to")).hasSize(600).noneMatch(field -> field.contains("old"));
   }
 
   @Test
-  void objectTrackerForgetsTheSmallestKeysWhenFull() throws IOException {
+  void seenObjectsForgetsTheSmallestKeysWhenFull() throws IOException {
     SeenObjects begun = new SeenObjects(2, false);
     for (String key : List.of("a", "b", "c")) {
       assertThat(begun.isFirstField(Key.of("b", key).inMap("1"))).isTrue();
@@ -436,7 +437,7 @@ class TransferTest {
     }
     assertThat(begun.isFirstField(Key.of("b", "b").inMap("3"))).isFalse();
     assertThat(begun.isFirstField(Key.of("b", "b"))).isFalse();
-    // The field replaces the plain value.
+    // The key now holds a plain value, so the next field is the first of a new object.
     assertThat(begun.isFirstField(Key.of("b", "b").inMap("4"))).isTrue();
     assertThatThrownBy(() -> begun.isFirstField(Key.of("b", "a").inMap("3")))
         .hasMessageContaining("key a is out of order");
@@ -475,10 +476,10 @@ class TransferTest {
     Set<String> inFlight = ConcurrentHashMap.newKeySet();
     Set<String> raced = ConcurrentHashMap.newKeySet();
     cluster.intercept(
-        asked -> {
-          if (asked.path().equals("/v1/batch")) {
+        request -> {
+          if (request.path().equals("/v1/batch")) {
             List<String> keys = new ArrayList<>();
-            Matcher matcher = Pattern.compile("\"key\":\"(\\w+)\"").matcher(asked.text());
+            Matcher matcher = Pattern.compile("\"key\":\"(\\w+)\"").matcher(request.text());
             while (matcher.find()) {
               keys.add(matcher.group(1));
             }
@@ -494,7 +495,7 @@ class TransferTest {
   }
 
   @Test
-  void expiredItemsAreSkippedAndOthersKeepTheirExpiry() throws IOException {
+  void importHonorsTheExpiryTimeOfEachItem() throws IOException {
     String soon = Instant.now().plusSeconds(100_000).toString();
     String lines =
         "{\"key\":\"a\",\"value\":\"\",\"expires\":\"2001-01-01T00:00:00Z\"}\n"
@@ -533,8 +534,8 @@ class TransferTest {
   void exportFetchesKeysIndividuallyIfTheBatchIsTooLarge() throws IOException {
     fill("from", 20);
     cluster.intercept(
-        asked ->
-            asked.path().equals("/v1/batch")
+        request ->
+            request.path().equals("/v1/batch")
                 ? ScriptedResponse.problem(413, "value-too-large")
                 : null);
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();
@@ -552,8 +553,8 @@ class TransferTest {
     fill("from", 20);
     AtomicInteger refused = new AtomicInteger();
     cluster.intercept(
-        asked -> {
-          boolean isOfBatch = asked.target().contains("/\"key-001");
+        request -> {
+          boolean isOfBatch = request.target().contains("/\"key-001");
           if (isOfBatch) {
             refused.incrementAndGet();
           }
@@ -572,9 +573,9 @@ class TransferTest {
     export("from", Format.NDJSON).to(file, Transfers.checkpointPath(file), false);
     AtomicInteger cuts = new AtomicInteger();
     cluster.intercept(
-        asked -> {
-          boolean beside = "none".equals(asked.header("Aitta-Context"));
-          return beside && cuts.incrementAndGet() == 1 ? ScriptedResponse.DISCONNECT : null;
+        request -> {
+          boolean addsSibling = "none".equals(request.header("Aitta-Context"));
+          return addsSibling && cuts.incrementAndGet() == 1 ? ScriptedResponse.DISCONNECT : null;
         });
     importing("to", Format.NDJSON, true).from(file, NOTHING, null, false);
     assertThat(contents("to")).isEqualTo(contents("from"));

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 
 class InFlightLimitTest {
   @Test
-  void callsWithoutASlotWaitInOrder() {
+  void waitingCallsAcquireSlotsInFifoOrder() {
     InFlightLimit slots = new InFlightLimit(2, 10);
     assertThat(slots.acquire()).isCompleted();
     assertThat(slots.acquire()).isCompleted();
@@ -28,7 +28,7 @@ class InFlightLimitTest {
   }
 
   @Test
-  void theQueueIsBounded() {
+  void acquireFailsIfTheWaitQueueIsFull() {
     InFlightLimit slots = new InFlightLimit(1, 1);
     slots.acquire();
     slots.acquire();
@@ -40,7 +40,7 @@ class InFlightLimitTest {
   }
 
   @Test
-  void cancelledCallsOccupyNeitherSlotNorQueue() {
+  void timedOutCallGivesUpItsPositionInTheQueue() {
     InFlightLimit slots = new InFlightLimit(1, 1);
     slots.acquire();
     CompletableFuture<Void> late = slots.acquire();

@@ -85,7 +85,7 @@ class RetryPolicyTest {
   }
 
   @Test
-  void backoffGrowsUpToALimitAndHonorsRetryAfter() {
+  void backoffIsCappedExponentialUnlessRetryAfterIsLonger() {
     Random random = new Random(7);
     for (int round = 0; round < 40; round++) {
       assertThat(RetryPolicy.backoff(round, null, random))

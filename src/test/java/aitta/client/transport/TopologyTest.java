@@ -19,7 +19,7 @@ class TopologyTest {
   private static final int RANGE = KEY.range(16);
 
   @Test
-  void ownersOfAKeyAreThoseOfItsRange() {
+  void keyIsOwnedByTheOwnersOfItsRange() {
     Topology topology = known();
     assertThat(topology.owners(KEY)).containsExactly(uri("h2:2"), uri("h3:3"));
   }
@@ -65,7 +65,7 @@ class TopologyTest {
   }
 
   @Test
-  void ownersComeFirst_thenOtherNodes_thenUnhealthyOnes() {
+  void healthyOwnersAreTriedBeforeAllOtherNodes() {
     HttpCall call = HttpCall.read("/").on(KEY, true);
     List<URI> given = List.of(uri("seed:9"), uri("h1:1"));
     assertThat(NodeOrder.order(call, known(), given, 0, node -> true))
@@ -78,7 +78,7 @@ class TopologyTest {
   }
 
   @Test
-  void conditionalWritesGoToTheFirstOwner_othersAreSpread() {
+  void onlyConditionalWritesAlwaysGoToTheFirstOwner() {
     Set<URI> conditional = new HashSet<>();
     Set<URI> plain = new HashSet<>();
     for (int salt = 0; salt < 16; salt++) {
