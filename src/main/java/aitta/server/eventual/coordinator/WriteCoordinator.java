@@ -27,12 +27,13 @@ import aitta.server.eventual.replica.VersionRequester;
  *
  * <ol>
  *   <li>{@link #assign} asks this node's replica for the next version, which the replica stores.
- *   <li>{@link #send} fans that version out to the other owners, and hints to fallback nodes.
+ *   <li>{@link #executeSteps} fans that version out: it calls {@link #send} for each other owner,
+ *       and for each fallback node that gets a hint.
  *   <li>{@link #onResponse} counts their acknowledgements, and the client gets its outcome at w.
  * </ol>
  *
- * <p>{@link EventualWrite} makes all decisions; this class carries them out in {@link
- * #executeSteps}.
+ * <p>{@link EventualWrite} makes all decisions; this class only carries them out. {@link
+ * CoordinatorActor} creates it through {@link RoutedWrite#start}.
  */
 class WriteCoordinator implements Coordinator {
   /**

@@ -69,8 +69,9 @@ import org.jspecify.annotations.Nullable;
  * ReplicaTable}). These rows reach RocksDB once the journal has confirmed the events, and the
  * flushed table is the actor's snapshot.
  *
- * <p>All commands come from the parent, {@link ReplicaGuardian}, which also serves the reads of
- * single keys. After a {@code Flush}, the parent sends nothing until it receives {@link Ready}.
+ * <p>Other actors send their commands through the parent, {@link ReplicaGuardian}, which also
+ * serves the reads of single keys. After a {@code Flush}, the parent sends nothing until it
+ * receives {@link Ready}.
  */
 public final class RangeReplica
     extends EventSourcedBehavior<RangeReplica.Command, RangeReplica.Event, RangeReplica.State> {

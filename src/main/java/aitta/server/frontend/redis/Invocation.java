@@ -143,7 +143,7 @@ final class Invocation extends Arguments {
         false,
         List.of(),
         commands,
-        channels().hasSeldomEvents(session.bucket()));
+        channels().emitsMissAndNewEvents(session.bucket()));
   }
 
   /**

@@ -163,7 +163,7 @@ public final class Channels {
   }
 
   /** Returns whether {@code keymiss} or {@code new} notifications are enabled for a database. */
-  public boolean hasSeldomEvents(String bucket) {
+  public boolean emitsMissAndNewEvents(String bucket) {
     String letters = events.apply(bucket);
     return letters.indexOf('m') >= 0 || letters.indexOf('n') >= 0;
   }
