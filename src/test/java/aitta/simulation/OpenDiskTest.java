@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 
 class OpenDiskTest {
   @Test
-  void scansMoveForwardAndBackwardLikeTheRealStore() {
+  void simulatedDiskSupportsForwardAndBackwardScansLikeTheRealStore() {
     OpenDisk disk = new OpenDisk(new SimulatedDisk("n1"));
     TableId table = TableId.range(3, 1);
     List<RowChange> rows =

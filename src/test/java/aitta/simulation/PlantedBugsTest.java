@@ -10,7 +10,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 class PlantedBugsTest extends SimulationTestBase {
   @ParameterizedTest
   @EnumSource
-  void eachPlantedBugIsCaughtByItsCheck(PlantedBug bug) {
+  void simulationDetectsEachDeliberatelyInjectedBug(PlantedBug bug) {
     Plan plan = Schedule.parse(bug.schedule).plan();
     assertThat(Simulation.run(world, plan, bug).findings())
         .as(
@@ -24,7 +24,7 @@ class PlantedBugsTest extends SimulationTestBase {
   }
 
   @Test
-  void aFailingPlanIsShrunkToAFewActions() {
+  void shrinkerReducesAFailingSimulationToAFewActions() {
     PlantedBug bug = PlantedBug.DROPPED_WRITE;
     Simulation.Result failed = Simulation.run(world, Schedule.parse(bug.schedule).plan(), bug);
     assertThat(failed.plan().actions()).hasSizeGreaterThan(5);

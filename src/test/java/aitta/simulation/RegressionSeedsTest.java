@@ -16,7 +16,7 @@ class RegressionSeedsTest extends SimulationTestBase {
 
   @ParameterizedTest
   @MethodSource("seeds")
-  void scheduleThatOnceFoundABugPassesAllChecks(RegressionSeed seed) {
+  void simulationSeedThatOnceExposedABugNowPassesAllChecks(RegressionSeed seed) {
     assertClean(seed.schedule());
   }
 }

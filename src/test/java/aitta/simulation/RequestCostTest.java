@@ -40,7 +40,7 @@ class RequestCostTest extends SimulationTestBase {
   }
 
   @Test
-  void overwriteAtAnOwnerNeedsAtMostFourMessages() {
+  void overwriteNeedsAtMostFourMessagesIfTheCoordinatorIsAReplica() {
     // Each of the three owners needs three of these wake-ups for messages between its
     // ReplicaGuardian and its persistent actor.
     costOf(write()).isAtMost(4, 39);
@@ -52,7 +52,7 @@ class RequestCostTest extends SimulationTestBase {
   }
 
   @Test
-  void singleReplicaReadAtAnOwnerNeedsNoMessages() {
+  void readFromOneReplicaNeedsNoMessagesIfTheCoordinatorIsAReplica() {
     costOf(read(ConsistencyLevel.ONE)).isAtMost(0, 3);
   }
 

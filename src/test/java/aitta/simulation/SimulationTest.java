@@ -37,7 +37,7 @@ class SimulationTest extends SimulationTestBase {
   }
 
   @Test
-  void scheduleReplaysIdenticallyRegardlessOfEarlierRuns() {
+  void sameSeedProducesTheSameTraceRegardlessOfEarlierRuns() {
     List<Plan> plans =
         Stream.of(
                 Scenario.RANDOM_FAULTS, Scenario.MEMBERSHIP, Scenario.STALE_OWNER, Scenario.STRONG)

@@ -78,7 +78,7 @@ class ClusterReportTest {
   }
 
   @Test
-  void newMemberIsJoiningUntilItOwnsARange() {
+  void newMemberIsReportedAsJoiningUntilItOwnsARange() {
     Ring ring = FOUR.withMember(member(5));
     assertThat(statuses(ring, 1, 2, 3, 4, 5))
         .containsEntry("n4", Status.UP)
@@ -160,7 +160,7 @@ class ClusterReportTest {
   }
 
   @Test
-  void ringReportListsPendingOwners() {
+  void ringReportListsTheFutureOwnersOfEachRange() {
     Ring ring = FOUR.withMember(member(5));
     for (RingReport.Range range : Reports.ring(view(ring, 1)).ranges()) {
       List<String> wanted =

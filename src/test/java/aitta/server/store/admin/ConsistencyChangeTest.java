@@ -247,7 +247,7 @@ class ConsistencyChangeTest {
   }
 
   @Test
-  void nodeKilledDuringTheChangeRestartsWithTheBucketClosed() throws IOException {
+  void bucketStillRejectsRequestsOnANodeThatRestartsMidChange() throws IOException {
     restart(C, CUT_OFF);
     CompletableFuture<NodeReply<BucketProperties>> reply = makeStrongHalfWay();
     assertThat(restart(C, CUT_OFF).isClosed()).isTrue();
@@ -257,7 +257,7 @@ class ConsistencyChangeTest {
   }
 
   @Test
-  void nodeThatMissesTheReopenMessageReopensTheBucketByGossip() {
+  void gossipUnblocksTheBucketOnANodeThatMissedTheAbortMessage() {
     lastOwnerHasKey = true;
     CompletableFuture<NodeReply<BucketProperties>> reply = makeStrongHalfWay();
     nodes.get(C).isUnresponsive = true;
@@ -267,7 +267,7 @@ class ConsistencyChangeTest {
   }
 
   @Test
-  void bucketStaysClosedUntilAllNodesHaveTheNewConsistency() throws IOException {
+  void bucketRejectsRequestsUntilAllNodesHaveTheNewConsistency() throws IOException {
     Member last = restart(C, CUT_OFF);
     CompletableFuture<NodeReply<BucketProperties>> reply = makeStrongHalfWay();
     last.isUnresponsive = true;
@@ -282,14 +282,14 @@ class ConsistencyChangeTest {
   }
 
   @Test
-  void nodeThatCrashedMidChangeReopensTheBucketAfterRestart() throws IOException {
+  void initiatingNodeAbortsItsUnfinishedChangeAfterARestart() throws IOException {
     makeStrongHalfWay();
     restart(A, GOSSIPING).finishAbandoned();
     assertOpenAndUnchanged();
   }
 
   @Test
-  void otherNodesReopenTheBucketOnceTheInitiatingNodeIsRemoved() throws IOException {
+  void otherNodesAbortTheChangeOnceTheInitiatingNodeIsRemoved() throws IOException {
     makeStrongHalfWay();
     nodes.remove(A).stop();
     nodes.get(B).finishAbandoned();
@@ -300,7 +300,7 @@ class ConsistencyChangeTest {
   }
 
   @Test
-  void changeKnownToOnlyOneSurvivorIsCompletedNotRolledBack() throws IOException {
+  void changeIsCompletedIfOneSurvivingNodeHasAlreadyAppliedIt() throws IOException {
     Member unaware = restart(C, CUT_OFF);
     CompletableFuture<NodeReply<BucketProperties>> reply = makeStrongHalfWay();
     unaware.isUnresponsive = true;
@@ -331,14 +331,14 @@ class ConsistencyChangeTest {
   }
 
   @Test
-  void bucketReopensEverywhereIfOneNodeFailsToCloseIt() {
+  void changeIsAbortedOnAllNodesIfOneNodeDoesNotRespond() {
     nodes.get(C).isUnresponsive = true;
     assertThat(makeStrong().join()).isInstanceOf(NodeReply.NotReady.class);
     await().untilAsserted(this::assertOpenAndUnchanged);
   }
 
   @Test
-  void bucketThatMayContainKeysIsNeverClosedToRequests() {
+  void changeFailsWithoutBlockingRequestsIfTheBucketMayHaveKeys() {
     whileOpen = new ListOutcome.Incomplete("an owner is frozen");
     assertThat(makeStrong().join()).isInstanceOf(NodeReply.NotReady.class);
     whileOpen = new ListOutcome.Page(List.of(KEY), null);
@@ -347,7 +347,7 @@ class ConsistencyChangeTest {
   }
 
   @Test
-  void keyStoredOnOnlyOneOwnerPreventsTheChange() {
+  void changeIsRefusedIfEvenOneReplicaHoldsAKeyOfTheBucket() {
     lastOwnerHasKey = true;
     assertThatThrownBy(makeStrong()::join).hasCauseInstanceOf(BucketNotEmptyException.class);
     assertOpenAndUnchanged();
@@ -364,7 +364,7 @@ class ConsistencyChangeTest {
   }
 
   @Test
-  void hintFromAWriteStillInFlightPostponesTheChange() {
+  void changeIsPostponedIfAnInFlightWriteCreatesAHint() {
     CompletableFuture<Void> write = new CompletableFuture<>();
     nodes.get(C).settled = write;
     CompletableFuture<NodeReply<BucketProperties>> reply = makeStrong();

@@ -22,7 +22,7 @@ class DeparturesClusterTest {
   @TempDir Path home;
 
   @Test
-  void concurrentLeavesAreNotBothGrantedIfTooFewNodesWouldRemain() throws Exception {
+  void oneOfTwoConcurrentLeaveRequestsIsRefusedIfTooFewNodesWouldRemain() throws Exception {
     try (InProcessCluster cluster = new InProcessCluster(home, 4).start()) {
       cluster.awaitConnected();
       CompletableFuture<MemberOutcome> first = leave(cluster.node(3), "n1");

@@ -145,7 +145,7 @@ class MemberAdminTest {
   }
 
   @Test
-  void leaveIsRefusedIfAnEarlierLeaveLeftTooFewNodes() throws Exception {
+  void nodeCannotLeaveIfTooFewNodesWouldRemainAfterAnEarlierDeparture() throws Exception {
     CompletionStage<MemberOutcome> outcome = admin.leave("n2", false, false);
     ring = ring.withLeaving(new NodeId("n3"));
     keep();
@@ -157,7 +157,7 @@ class MemberAdminTest {
   }
 
   @Test
-  void leaveIsRevertedIfAnotherNodeLeftConcurrently() throws Exception {
+  void departureIsRevertedIfAConcurrentDepartureLeavesTooFewNodes() throws Exception {
     NodeId n2 = new NodeId("n2");
     CompletionStage<MemberOutcome> leave = admin.leave("n2", false, false);
     applyWithConcurrentChange(now -> now.withLeaving(new NodeId("n3")));
@@ -188,7 +188,7 @@ class MemberAdminTest {
   }
 
   @Test
-  void aForcedRemovalAcceptsTheLossOfRangesWithoutAMajority() throws Exception {
+  void removingANodeRequiresForceIfARangeWouldLoseItsMajority() throws Exception {
     ring = ring.withReplicaSets(new ReplicaSet(5, 2, List.of(new NodeId("n4"))));
     assertThat(of(admin.remove("n4", false, false)))
         .isInstanceOfSatisfying(

@@ -43,7 +43,7 @@ class NodeReportsTest {
   }
 
   @Test
-  void hintCountsForATargetAreSummedAcrossNodes() {
+  void hintsDestinedForANodeAreSummedOverAllNodesThatHoldThem() {
     report(SELF, Map.of(THIRD, 3L));
     report(OTHER, Map.of(THIRD, 4L, SELF, 0L));
     report(THIRD, Map.of());
@@ -51,7 +51,7 @@ class NodeReportsTest {
   }
 
   @Test
-  void hintsHeldByAnUnreachableNodeStillCount() {
+  void nodeIsConsideredStaleWhileAnUnreachableNodeHoldsHintsForIt() {
     report(OTHER, Map.of());
     report(THIRD, Map.of(OTHER, 4L));
     nanos.addAndGet(3_600_000_000_000L);
@@ -64,7 +64,7 @@ class NodeReportsTest {
    * hints are held for it.
    */
   @Test
-  void recoveredNodeIsStalestUntilAntiEntropyHasCompleted() {
+  void nodeWithTheMostPendingAntiEntropyExchangesIsRankedAsMostStale() {
     report(SELF, Map.of(), Map.of(THIRD, 5L));
     report(OTHER, Map.of(), Map.of(THIRD, 3L));
     report(THIRD, Map.of(), Map.of(SELF, 2L));
@@ -77,7 +77,7 @@ class NodeReportsTest {
    * node.
    */
   @Test
-  void nodeCountsAsStaleWithoutRecentReportsFromAllReachablePeers() {
+  void nodeConsidersItselfStaleIfAReachablePeerHasNotReportedRecently() {
     report(OTHER, Map.of());
     assertThat(reports.staleness(view(false))).isEmpty();
     assertThat(reports.staleness(view(true))).isEqualTo(Map.of(SELF, 1L));
@@ -89,7 +89,7 @@ class NodeReportsTest {
   }
 
   @Test
-  void hintTargetsIncludeOnlyHintsHeldByReachableNodes() {
+  void nodeIsListedAsAwaitingHintsOnlyIfAReachableNodeHoldsThem() {
     report(SELF, Map.of(THIRD, 3L, SELF, 0L));
     report(OTHER, Map.of(), Map.of(SELF, 1L));
     report(THIRD, Map.of(OTHER, 4L));

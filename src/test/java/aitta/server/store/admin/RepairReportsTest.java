@@ -63,7 +63,7 @@ class RepairReportsTest {
   }
 
   @Test
-  void rangeWithOneOwnerIsInSyncWithoutAComparison() {
+  void rangeWithOneReplicaIsReportedAsInSyncWithoutRunningAntiEntropy() {
     Ring ring = ring(1);
     Owners owners = new Owners(N1, () -> ring, node -> true);
     assertThat(new RepairReports(null, owners, Set::of).merge(List.of()))
@@ -75,7 +75,7 @@ class RepairReportsTest {
    * Node n1 has caught up in no range, n2 has caught up in only one range, and n3 does not respond.
    */
   @Test
-  void acceptsLossOnlyForRangesWhoseOwnersAllReportBeingBehind() {
+  void acceptLossCommandAffectsOnlyRangesWhoseReplicasAllReportMissingData() {
     Ring ring = ring(2);
     List<Integer> shared =
         ring.rangesOwnedBy(N1).stream().filter(ring.rangesOwnedBy(N2)::contains).toList();
@@ -118,7 +118,7 @@ class RepairReportsTest {
    * range 6.
    */
   @Test
-  void acceptsLossIfNoMajorityOfRaftLogsIsIntact() {
+  void acceptLossCommandAffectsARangeIfMostOfItsRaftLogsHaveLostEntries() {
     Ring ring = ring(3);
     int[] all = IntStream.range(0, 16).toArray();
     Set<Integer> accepted = new ConcurrentSkipListSet<>();

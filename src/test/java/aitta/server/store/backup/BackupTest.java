@@ -135,7 +135,7 @@ class BackupTest {
    * the hint holds.
    */
   @Test
-  void tombstoneInAHintIsMergedWithTheReplicas() throws IOException {
+  void backupPreservesADeleteThatExistsOnlyAsAHint() throws IOException {
     n1.put(KEY, siblings(ONE));
     Siblings deleted =
         siblings(ONE).write(siblings(ONE).context(), Version.tombstone(TWO, 1L << 41, false));
@@ -148,7 +148,7 @@ class BackupTest {
   }
 
   @Test
-  void eachKeyIsReadOnceWithTheSiblingsOfAllReplicas() throws IOException {
+  void readingABackupMergesTheSiblingsOfAllReplicasIntoOneEntryPerKey() throws IOException {
     n1.put(KEY, siblings(ONE));
     n2.put(KEY, siblings(TWO));
     Key large = Key.of("barn", "large");
@@ -173,7 +173,7 @@ class BackupTest {
   }
 
   @Test
-  void strongObjectsComeFromTheNewestRaftLogIncludingUnappliedEntries() throws IOException {
+  void restoreOfAStrongBucketUsesTheNewestRaftLogIncludingItsUnappliedEntries() throws IOException {
     byte[] old = {1};
     byte[] acknowledged = {2};
     Key fields = Key.of("strong", "map");
@@ -195,7 +195,7 @@ class BackupTest {
   }
 
   @Test
-  void partiallyTransferredStrongReplicaIsNotTreatedAsComplete() throws IOException {
+  void restoreIgnoresARaftReplicaThatWasStillReceivingASnapshot() throws IOException {
     byte[] value = {1};
     new WrittenRaftLog(n1.store(), 5).append(objects -> objects.setValue(KEY, value, 0));
     WrittenRaftLog copying = new WrittenRaftLog(n2.store(), 5);
@@ -211,7 +211,7 @@ class BackupTest {
   }
 
   @Test
-  void rangeHandedOffBetweenTheCheckpointsIsBackedUp() throws IOException {
+  void backupIncludesARangeThatIsHandedOffWhileTheBackupRuns() throws IOException {
     n1.put(KEY, siblings(ONE));
     n1.backup.prepare("monday");
     n1.backup.firstCheckpoint("monday");
@@ -238,7 +238,7 @@ class BackupTest {
   }
 
   @Test
-  void backupWhoseCopyHangsCanBeAborted() throws IOException {
+  void backupCanBeAbortedWhileItsCheckpointHangs() throws IOException {
     n1.duringCheckpoint =
         meanwhile -> {
           meanwhile.run();
@@ -297,7 +297,7 @@ class BackupTest {
   }
 
   @Test
-  void backupTimesOutWithoutItsCoordinator() throws IOException {
+  void backupTimesOutIfItsCoordinatorStopsSendingRequests() throws IOException {
     n1.backup.prepare("monday");
     now = now.plus(Duration.ofMinutes(11));
     assertThat(n1.backup.isRunning()).isFalse();
@@ -308,7 +308,7 @@ class BackupTest {
   }
 
   @Test
-  void backupInterruptedByACrashCountsAsFailedUntilItIsRepeated() throws IOException {
+  void backupIsReportedAsFailedAfterACrashInterruptsIt() throws IOException {
     n1.put(KEY, siblings(ONE));
     n1.backup.prepare("monday");
     n1.backup.firstCheckpoint("monday");
@@ -340,7 +340,7 @@ class BackupTest {
   }
 
   @Test
-  void errorNamesEachTruncatedOrMissingFile() throws IOException {
+  void openingABackupFailsWithTheNameOfAnyTruncatedOrMissingFile() throws IOException {
     n1.put(KEY, siblings(ONE, new byte[100_000]));
     n1.save("monday", "n1");
     Path share = backups.resolve("monday/n1");
@@ -375,7 +375,7 @@ class BackupTest {
   }
 
   @Test
-  void verificationNamesTheFileWithAFlippedBit() throws IOException {
+  void backupVerificationReportsWhichFileHasAFlippedBit() throws IOException {
     n1.put(KEY, siblings(ONE, new byte[100_000]));
     for (int i = 0; i < 200; i++) {
       n1.put(Key.of("barn", "k" + i), siblings(ONE));
@@ -425,7 +425,7 @@ class BackupTest {
   }
 
   @Test
-  void openingChecksThatTheFoldersFormOneCompleteBackup() throws IOException {
+  void openingABackupDetectsMismatchedDuplicateOrMissingNodeFolders() throws IOException {
     save("monday");
     save("tuesday");
     assertThatThrownBy(

@@ -62,7 +62,7 @@ class RestoreIntoEventualBucketTest {
   }
 
   @Test
-  void plainValuesAreRestored() {
+  void simpleValuesFromAStrongBucketCanBeRestoredIntoAnEventualBucket() {
     assertThat(aitta.run(command + " --prefix a")).as(aitta.err()).isZero();
     assertThat(sent()).containsExactly("plain/a1", "plain/a2");
     assertThat(aitta.err()).contains("bucket 'plain' is not empty, so it stays eventual");
@@ -90,7 +90,7 @@ class RestoreIntoEventualBucketTest {
    * would throw.
    */
   @Test
-  void batchWithAMapFieldIsRefusedBeforeAnythingIsWritten() {
+  void wholeBatchIsRefusedIfOneRecordNeedsAStrongBucket() {
     Key key = Key.of("plain", "a");
     DecidedRows rows = new DecidedRows();
     rows.run(objects -> objects.setValue(key, VALUE, 0));

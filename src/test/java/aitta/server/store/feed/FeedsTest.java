@@ -143,7 +143,7 @@ class FeedsTest {
   }
 
   @Test
-  void changeIsDeliveredAsSoonAsItIsSignalled() throws Exception {
+  void openFeedDeliversEachChangeAsSoonAsItIsWritten() throws Exception {
     Feed feed = feed(open(FeedPosition.NOW, Duration.ofHours(1)));
     assertThat(cursor(next(feed))).as("the initial cursor").isNotNull();
     for (int i = 0; i < 20; i++) {
@@ -161,7 +161,7 @@ class FeedsTest {
   }
 
   @Test
-  void nonWaitingFeedEndsWithACursorThatResumesAfterItsChanges() throws Exception {
+  void feedResumedFromItsLastCursorDeliversOnlyNewerChanges() throws Exception {
     write("k1");
     Feed.Batch all = all(FeedPosition.BEGINNING);
     assertThat(keys(all)).containsExactly("k1");
@@ -174,7 +174,7 @@ class FeedsTest {
    * but not for feeds of strong buckets.
    */
   @Test
-  void strongBucketFeedUsesAnOwnerWhoseEventualReplicaIsStale() throws Exception {
+  void feedOfAStrongBucketUsesANodeEvenIfItsEventuallyConsistentDataIsStale() throws Exception {
     isStrong = true;
     write("k");
     assertThat(keys(all(FeedPosition.BEGINNING))).containsExactly("k");

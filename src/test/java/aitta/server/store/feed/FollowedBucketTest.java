@@ -160,7 +160,7 @@ class FollowedBucketTest {
   }
 
   @Test
-  void feedFromTheBeginningDeliversEachKeyOnce() {
+  void changeFeedDeliversEachKeyOnceWhenReadFromTheBeginning() {
     for (int i = 0; i < 100; i++) {
       write(i % RANGES, "k" + i % 30);
     }
@@ -220,7 +220,7 @@ class FollowedBucketTest {
   }
 
   @Test
-  void laggingClientResumesOnTheSameOwnerThroughAnotherNode() {
+  void laggingFeedClientReceivesNoDuplicatesAfterReconnectingToAnotherNode() {
     Client client = behind();
     owners = List.of(NODES.get(1), NODES.get(2), NODES.get(0));
     readOn(client);
@@ -228,7 +228,7 @@ class FollowedBucketTest {
   }
 
   @Test
-  void laggingClientRereadsTheRangeIfItsOwnerIsUnreachable() {
+  void laggingFeedClientRereadsTheRangeIfTheReplicaItWasReadingIsUnreachable() {
     Client client = behind();
     int before = client.received;
     owners = NODES.subList(1, 3);
@@ -285,7 +285,7 @@ class FollowedBucketTest {
    */
   @ParameterizedTest
   @ValueSource(ints = {0, 5})
-  void cursorResumesOnTheOwnerThatIssuedItThroughAnyNode(int waitSeconds) {
+  void feedResumesFromTheSameReplicaWhicheverNodeTheClientReconnectsTo(int waitSeconds) {
     ranges.forEach(FakeOwners::withoutMatches);
     for (int i = 0; i < 30; i++) {
       write(i % RANGES, "k" + i);
@@ -340,7 +340,7 @@ class FollowedBucketTest {
 
   /** The former leader sends no notifications while it recovers from a lost disk. */
   @Test
-  void changeIsFetchedFromTheNewLeaderAfterItsNotification() {
+  void feedSwitchesToANewRaftLeaderWhenThatLeaderAnnouncesAChange() {
     makeStrong();
     Client client = waitingInStrongBucket();
     leader = NODES.get(1);
@@ -438,7 +438,7 @@ class FollowedBucketTest {
   }
 
   @Test
-  void failsOverToAnotherOwnerWhenOneRefuses() {
+  void feedFailsOverToAnotherReplicaWhenAFetchIsRefused() {
     write(0, "k");
     Client client = new Client("", FeedPosition.BEGINNING);
     client.open(Duration.ZERO);
@@ -453,7 +453,7 @@ class FollowedBucketTest {
   }
 
   @Test
-  void failsOverWhenTheCurrentNodeIsNoLongerAnOwner() {
+  void feedFailsOverWhenItsSourceNodeNoLongerOwnsTheRange() {
     Client client = new Client("", FeedPosition.NOW);
     client.open(Duration.ofHours(1));
     settle();
@@ -493,7 +493,7 @@ class FollowedBucketTest {
   }
 
   @Test
-  void cursorExpiresOnceNoOwnerCanSupplyTheTombstonesItMissed() {
+  void feedCursorExpiresIfAllReplicasHaveGarbageCollectedUnreadTombstones() {
     Client client = new Client("", FeedPosition.BEGINNING);
     client.open(Duration.ofHours(1));
     for (int i = 0; i < NODES.size(); i++) {
@@ -508,7 +508,7 @@ class FollowedBucketTest {
   }
 
   @Test
-  void cursorFromARolledBackHistoryExpiresWithoutFailover() {
+  void feedCursorExpiresImmediatelyIfTheReplicaWasRolledBack() {
     Client client = new Client("", FeedPosition.BEGINNING);
     client.open(Duration.ZERO);
     bucket.onFailure(bucket.drainRequests().get(0), Failure.ROLLED_BACK, now);
@@ -517,7 +517,7 @@ class FollowedBucketTest {
   }
 
   @Test
-  void rangeWithoutAnOwnerIsRetriedUntilTheStallTimeout() {
+  void feedRetriesAnUnavailableRangeUntilATimeoutExpires() {
     Client client = new Client("", FeedPosition.NOW);
     client.open(Duration.ofHours(1));
     settle();
@@ -538,7 +538,7 @@ class FollowedBucketTest {
 
   @ParameterizedTest
   @ValueSource(longs = {0, 1000, 2000, 3000, 4000, 5000})
-  void clientsConvergeToTheOwnersStateUnderRandomFaults(long firstSeed) {
+  void feedClientsConvergeToTheStateOfTheReplicasUnderRandomFaults(long firstSeed) {
     for (long seed = firstSeed; seed < firstSeed + 50; seed++) {
       new FollowedBucketTest().run(new Random(seed), "seed " + seed);
     }
@@ -619,7 +619,7 @@ class FollowedBucketTest {
   }
 
   @Test
-  void backlogIsNotFetchedUntilEveryRangeHasResponded() {
+  void newFeedWaitsForAllRangesToRespondBeforeFetchingMoreChanges() {
     for (int i = 0; i < 5_000; i++) {
       write(0, "k" + i);
     }
@@ -631,7 +631,7 @@ class FollowedBucketTest {
   }
 
   @Test
-  void cursorIsSentOnlyOnceEveryRangeHasAFixedFeedPosition() {
+  void feedSendsNoCursorUntilItKnowsItsStartOffsetInEveryRange() {
     Client client = new Client("", FeedPosition.NOW);
     client.open(Duration.ofHours(1));
     collect();

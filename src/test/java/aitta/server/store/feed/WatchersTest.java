@@ -77,7 +77,7 @@ class WatchersTest {
   }
 
   @Test
-  void watchingAnAdditionalBucketMarksOnlyThatBucketAsChanged() {
+  void subscribingToASecondBucketTriggersANotificationOnlyForThatBucket() {
     follow("b");
     news();
     follow("c");
@@ -101,7 +101,7 @@ class WatchersTest {
   }
 
   @Test
-  void bufferOverflowMarksAllRangesAsChanged() {
+  void allRangesAreReportedAsChangedWhenTheNotificationBufferOverflows() {
     follow("b");
     news();
     signals.changed(0, Key.of("b", "k"));

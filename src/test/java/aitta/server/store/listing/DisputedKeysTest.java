@@ -51,7 +51,7 @@ class DisputedKeysTest {
   }
 
   @Test
-  void quorumReadDecidesWhetherADisputedKeyIsListed() {
+  void quorumReadDecidesWhetherAKeyIsListedWhenReplicasDisagree() {
     Map<String, Outcome> reads = Map.of("written", read(WRITTEN), "deleted", read(DELETED));
     ListOutcome.Page names = (ListOutcome.Page) settle(Show.KEYS, reads, "a", "deleted", "written");
     assertThat(names.entries()).extracting(ListEntry::name).containsExactly("b\0a", "b\0written");
@@ -61,7 +61,7 @@ class DisputedKeysTest {
   }
 
   @Test
-  void aKeyWithoutAQuorumFailsThePage() {
+  void listingFailsIfTheQuorumReadOfAKeyFails() {
     Map<String, Outcome> reads = Map.of("written", new Outcome.QuorumNotMet(2, 1, "few"));
     assertThat(settle(Show.KEYS, reads, "a", "written")).isInstanceOf(ListOutcome.Incomplete.class);
   }

@@ -60,7 +60,7 @@ class ListingRoundTest {
   }
 
   @Test
-  void pageWaitsWhileANodeMayStillReturnALowerRow() {
+  void pageIsNotReturnedWhileANodeMayStillSendAKeyThatSortsEarlier() {
     ListingRound round = round(10, List.of(List.of(A), List.of(B)));
     round.nextRequests();
     round.onResponse(1, rows("", List.of(), "k1", "k3"));
@@ -77,7 +77,7 @@ class ListingRoundTest {
   }
 
   @Test
-  void pageHasAContinuationOnlyIfMoreRowsExist() {
+  void pageHasAContinuationTokenOnlyIfMoreRowsExist() {
     ListingRound more = round(2, List.of(List.of(A)));
     assertThat(more.nextRequests().get(0).limit()).isEqualTo(3);
     more.onResponse(1, rows("", List.of(), "k1", "k2", "k3"));
@@ -118,7 +118,7 @@ class ListingRoundTest {
   }
 
   @Test
-  void anotherOwnerIsAskedForMissingRanges() {
+  void anotherOwnerIsQueriedWhenANodeReportsARangeAsMissing() {
     ListingRound round = round(10, List.of(List.of(A, B), List.of(A, C)));
     round.nextRequests();
     round.onResponse(1, rows("", List.of(1), "k1"));
@@ -158,7 +158,7 @@ class ListingRoundTest {
   }
 
   @Test
-  void slowNodeResponseIsUsedIfItBeatsTheHedgedRequests() {
+  void responseOfASlowNodeIsUsedIfItArrivesBeforeHedgedRequestsComplete() {
     ListingRound round = round(10, List.of(List.of(A, B, C), List.of(A, C, B)));
     round.nextRequests();
     round.hedge();
@@ -178,7 +178,7 @@ class ListingRoundTest {
   }
 
   @Test
-  void lateResponseOfASlowNodeKeepsRowsOfARangeServedElsewhere() {
+  void lateResponseDoesNotDiscardRowsThatAnotherNodeReturnedForADifferentRange() {
     ListingRound round = round(10, List.of(List.of(A, B), List.of(A, C)));
     round.nextRequests();
     round.onResponse(1, rows("k2", List.of(1), "k0"));
@@ -230,7 +230,7 @@ class ListingRoundTest {
   }
 
   @Test
-  void deadlineYieldsAPartialPageOnlyIfTheListingMadeProgress() {
+  void partialPageIsReturnedAtTheDeadlineOnlyIfTheListingMadeProgress() {
     ListingRound round = round(10, List.of(List.of(A), List.of(B)));
     round.nextRequests();
     round.onResponse(1, rows("", List.of(), "k1", "k5"));
@@ -243,7 +243,7 @@ class ListingRoundTest {
   }
 
   @Test
-  void aBucketFoundOnOneNodeIsListedDespiteManyDeletedRowsElsewhere() {
+  void bucketIsListedEvenIfAnotherNodeIsStillScanningItsTombstones() {
     ListingRound round = round(10, List.of(List.of(A), List.of(B)));
     round.nextRequests();
     round.onResponse(1, rows("", List.of(), "b", "c"));
@@ -260,7 +260,7 @@ class ListingRoundTest {
   }
 
   @Test
-  void responseWithoutProgressFailsOverToAnotherOwner() {
+  void listingFailsOverToAnotherOwnerIfAResponseDoesNotAdvanceTheScan() {
     ListingRound round = round(10, List.of(List.of(A, B)));
     ListingRound.RowRequest first = round.nextRequests().get(0);
     round.onResponse(first.portion(), rows("k", List.of()));
@@ -270,7 +270,7 @@ class ListingRoundTest {
   }
 
   @Test
-  void keyReturnedByOnlySomeQueriedOwnersIsDisputed() {
+  void keyIsFlaggedAsDisputedIfOnlySomeOfTheQueriedReplicasReturnIt() {
     ListingRound round =
         round(new ListingRound.Plan("", 10, 1 << 20), 2, List.of(List.of(A, B, C)));
     assertThat(round.nextRequests())
@@ -362,7 +362,7 @@ class ListingRoundTest {
   }
 
   @Test
-  void rangeCountsAsEmptyIfAMajorityNeverHadItsRaftLog() {
+  void rangeIsTreatedAsEmptyIfAMajorityOfReplicasNeverCreatedItsRaftLog() {
     ListingRound round = round(10, List.of(List.of(A, B, C), List.of(A, B, C)));
     round.onResponse(
         round.nextRequests().get(0).portion(),
@@ -378,7 +378,7 @@ class ListingRoundTest {
   }
 
   @Test
-  void pageFailsIfUnreachableOwnersMayHoldTheRaftLog() {
+  void listingFailsIfARangesRaftLogMayExistOnlyOnUnreachableReplicas() {
     ListingRound round =
         new ListingRound(
             new ListingRound.Plan("", 10, 1 << 20),

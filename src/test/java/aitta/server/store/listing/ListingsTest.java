@@ -91,7 +91,7 @@ class ListingsTest {
   }
 
   @Test
-  void rangeWhoseOwnersAreChangingIsRetried() throws Exception {
+  void listingRetriesARangeWhileItsOwnersAreChanging() throws Exception {
     assertThat(list(SELF, 3, LONG)).isInstanceOf(ListOutcome.Page.class);
     assertThat(asked).hasValue(4);
   }
@@ -117,7 +117,7 @@ class ListingsTest {
   }
 
   @Test
-  void aRangeWhoseOwnersAreAllDownFailsThePageAtOnce() throws Exception {
+  void listingFailsImmediatelyIfAllOwnersOfARangeAreDown() throws Exception {
     assertThat(list(OTHER, 0, LONG)).isInstanceOf(ListOutcome.Incomplete.class);
     assertThat(asked).hasValue(0);
   }

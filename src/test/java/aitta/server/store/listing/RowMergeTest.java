@@ -145,7 +145,7 @@ class RowMergeTest {
   }
 
   @Test
-  void tableDroppedBeforeTheScanIsReportedAsMissingNotEmpty() {
+  void rangeIsReportedAsMissingIfItsTableIsDroppedBeforeTheScan() {
     put(0, "b", "k0", "v");
     put(1, "b", "k1", "v");
     Set<Integer> asked = new HashSet<>();
@@ -178,7 +178,7 @@ class RowMergeTest {
   }
 
   @Test
-  void bucketsAreListedOnceHoweverManyKeysTheyHave() {
+  void bucketWithManyKeysIsListedOnlyOnce() {
     for (int i = 0; i < 50; i++) {
       put(i % 3, "many", "k" + i, "v");
       put(i % 3, "gone", "k" + i, "deleted");
@@ -194,7 +194,7 @@ class RowMergeTest {
   }
 
   @Test
-  void keysWithSiblingsAreFoundByTheirIndex() {
+  void conflictListingUsesAnIndexToFindKeysWithSiblings() {
     put(0, "b", "k2", "one", "two");
     put(0, "b", "not in the index", "one", "two");
     put(1, "b", "k1", "one", "two", "three");
@@ -214,7 +214,7 @@ class RowMergeTest {
   }
 
   @Test
-  void bucketSizeCoversAllRangesEvenAtAPageBoundary() {
+  void bucketSizeIsSummedOverAllRangesEvenIfThePageLimitIsReached() {
     for (int range = 0; range < 3; range++) {
       index(range, "b", "many\0", "\2\7");
     }
@@ -247,7 +247,7 @@ class RowMergeTest {
   }
 
   @Test
-  void leaderListsAStrongBucketWhileItsEventualReplicaIsCatchingUp() {
+  void raftLeaderListsAStrongBucketEvenIfItsEventuallyConsistentDataIsUnavailable() {
     WrittenRaftLog log = new WrittenRaftLog(store, 3);
     log.append(objects -> objects.setValue(Key.of("b", "k"), new byte[1], 0));
     log.append(objects -> {});
@@ -260,7 +260,7 @@ class RowMergeTest {
   }
 
   @Test
-  void strongObjectsExpireByRaftLogTimeNotTheLocalClock() {
+  void listingOfAStrongBucketUsesRaftLogTimeToHideExpiredKeys() {
     WrittenRaftLog log = new WrittenRaftLog(store, 3);
     log.append(objects -> objects.setValue(Key.of("b", "k"), new byte[1], NOW));
     log.append(objects -> {});

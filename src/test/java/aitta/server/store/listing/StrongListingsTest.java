@@ -81,14 +81,14 @@ class StrongListingsTest {
   }
 
   @Test
-  void strongBucketIsAlwaysListedByItsRaftLeaders() {
+  void listingOfAStrongBucketReadsOnlyFromRaftLeaders() {
     assertThat(list(Spread.BY_TAG, Show.KEYS)).isEqualTo(new ListOutcome.Page(List.of(), null));
     assertThat(asked).singleElement().matches(ListRows::ledOnly);
     assertThat(asked.get(0).ranges()).hasSize(RANGES);
   }
 
   @Test
-  void singleRangeBucketIsListedFromOnlyThatRange() {
+  void listingQueriesOnlyOneRangeIfTheBucketIsStoredInOneRange() {
     assertThat(list(Spread.TOGETHER, Show.META)).isInstanceOf(ListOutcome.Page.class);
     assertThat(asked)
         .extracting(ListRows::ranges)
@@ -96,7 +96,7 @@ class StrongListingsTest {
   }
 
   @Test
-  void sizeListingThatResumesAtAStrongBucketStillQueriesAllRanges() {
+  void listingOfBucketSizesQueriesAllRangesEvenIfThePageStartsAtASingleRangeBucket() {
     list(Spread.TOGETHER, Show.SIZES);
     assertThat(asked).singleElement().matches(rows -> !rows.ledOnly());
     assertThat(asked.get(0).ranges()).hasSize(RANGES);

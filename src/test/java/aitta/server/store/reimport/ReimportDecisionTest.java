@@ -52,7 +52,7 @@ class ReimportDecisionTest {
   }
 
   @Test
-  void oldVersionIsReimportedIfNoTombstonesWereCollectedSince() {
+  void oldVersionIsReimportedIfNoTombstoneGcHasRunInTheMeantime() {
     Siblings old = written(Siblings.EMPTY, new Dot(CUT_OFF, 1), OLD);
     assertThat(offer(old, Siblings.EMPTY, 3, 3)).isEqualTo(ReimportDecision.WANTED);
     assertThat(offer(old, Siblings.EMPTY, 0, 0)).isEqualTo(ReimportDecision.WANTED);
@@ -62,7 +62,7 @@ class ReimportDecisionTest {
    * The owners may have stored the version, deleted it, and then garbage-collected the tombstone.
    */
   @Test
-  void oldVersionIsNotReimportedIfItsTombstoneMayHaveBeenCollected() {
+  void oldVersionIsNotReimportedIfItsTombstoneMayHaveBeenGarbageCollected() {
     Siblings old = written(Siblings.EMPTY, new Dot(OTHER, 1), OLD);
     assertThat(offer(old, Siblings.EMPTY, 3, 4)).isEqualTo(ReimportDecision.UNPROVEN);
     Siblings againHere = written(Siblings.EMPTY, new Dot(THIRD, 1), YOUNG);
@@ -70,7 +70,7 @@ class ReimportDecisionTest {
   }
 
   @Test
-  void versionNewerThanAllCollectedTombstonesIsReimported() {
+  void versionIsReimportedIfItIsNewerThanAllGarbageCollectedTombstones() {
     Siblings old = written(Siblings.EMPTY, new Dot(OTHER, 1), OLD);
     Siblings overwritten = written(old, new Dot(CUT_OFF, 1), YOUNG);
     assertThat(offer(overwritten, old, 3, 4)).isEqualTo(ReimportDecision.WANTED);

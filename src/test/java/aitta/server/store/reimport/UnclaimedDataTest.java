@@ -25,7 +25,7 @@ class UnclaimedDataTest {
   }
 
   @Test
-  void writesOneImportFilePerBucket() throws IOException {
+  void orphanedKeysAreExportedToOneFilePerBucket() throws IOException {
     Path folder = directory.resolve("not-offered");
     UnclaimedData unclaimed = UnclaimedData.begin(folder);
     assertThat(folder).doesNotExist();
@@ -46,7 +46,7 @@ class UnclaimedDataTest {
   }
 
   @Test
-  void newRunDiscardsTheFilesOfAnInterruptedRun() throws IOException {
+  void newExportDiscardsTheFilesOfAnInterruptedExport() throws IOException {
     Path folder = directory.resolve("not-offered");
     Siblings one = Siblings.EMPTY.write(Context.EMPTY, value(new Dot(1, 1), "a", 0));
     UnclaimedData.begin(folder).add(Map.of(Key.of("barn", "k"), one));

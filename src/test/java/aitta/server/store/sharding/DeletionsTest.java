@@ -86,7 +86,7 @@ class DeletionsTest {
   }
 
   @Test
-  void entityDeletesAllKeysWithThePrefixAndNoOthers() {
+  void bulkDeletionRemovesExactlyTheKeysWithTheGivenPrefix() {
     IntStream.range(0, 1200).forEach(i -> bucket.put("p\u00ff" + i));
     bucket.put("o", "q");
     String id = start();
@@ -107,7 +107,7 @@ class DeletionsTest {
   }
 
   @Test
-  void acceptingNodeRunsTheDeletionIfTheEntityDoesNotRespond() {
+  void nodeRunsTheDeletionLocallyIfTheShardedActorDoesNotRespond() {
     entitiesAreReachable = false;
     bucket.put("p1");
     String id = start();
@@ -117,7 +117,7 @@ class DeletionsTest {
   }
 
   @Test
-  void entityOnANodeThatIsNotReadyLeavesTheDeletionToTheAcceptingNode() {
+  void nodeRunsTheDeletionLocallyIfTheShardedActorsHostIsNotReady() {
     bucket.isReady = false;
     bucket.put("p1");
     assertThat(DeletionJob.isSharded(start())).isFalse();
@@ -125,7 +125,7 @@ class DeletionsTest {
   }
 
   @Test
-  void entityThatStartsAfterTheLocalFallbackDeletesNothing() {
+  void shardedActorDeletesNothingIfItStartsAfterTheDeletionRanElsewhere() {
     entitiesAreReachable = false;
     start();
     bucket.put("p-written-later");
@@ -136,7 +136,7 @@ class DeletionsTest {
   }
 
   @Test
-  void entityThatWasPausedAfterTheOfferDeletesNothing() {
+  void shardedActorDeletesNothingIfAProcessPauseOutlastsItsStartTimeout() {
     bucket.put("p1");
     ActorRef<BulkDeletion.Command> entity = newEntity();
     entity.tell(
@@ -150,7 +150,7 @@ class DeletionsTest {
   }
 
   @Test
-  void nodePausedPastTheDeadlineDoesNotStartTheDeletion() {
+  void deletionDoesNotStartIfAProcessPauseOutlastsTheRequestDeadline() {
     entitiesAreReachable = false;
     bucket.put("p1");
     CompletionStage<NodeReply<DeletionReport>> started = deletions.start("b", "p", "b\0q");
@@ -161,7 +161,7 @@ class DeletionsTest {
   }
 
   @Test
-  void deletionFailsPermanentlyWhenItsEntityStops() {
+  void deletionFailsPermanentlyWhenItsShardedActorStops() {
     String id = startHeld();
     running.remove(id).<Object>unsafeUpcast().tell(PoisonPill.getInstance());
     time.settle();
@@ -171,14 +171,14 @@ class DeletionsTest {
   }
 
   @Test
-  void finalReportOutlivesTheEntity() {
+  void resultOfADeletionStaysAvailableAfterItsShardedActorIsGone() {
     String id = start();
     running.remove(id);
     assertThat(report(id).state()).isEqualTo(State.DONE);
   }
 
   @Test
-  void acceptingNodeServesProgressWhenTheEntityCannotBeQueried() {
+  void nodeThatAcceptedTheDeletionReportsProgressIfTheShardedActorIsUnreachable() {
     String id = startHeld();
     entitiesAreReachable = false;
     pass(DeletionDispatcher.SILENCE.multipliedBy(2));
@@ -198,7 +198,7 @@ class DeletionsTest {
   }
 
   @Test
-  void lookupOfAnUnknownIdLeavesNoEntityRunning() {
+  void lookupOfAnUnknownDeletionIdLeavesNoShardedActorRunning() {
     assertThat(report("n1.7-sharded")).isNull();
     assertThat(shard).singleElement().isInstanceOf(ClusterSharding.Passivate.class);
     assertThat(report("n1.7")).isNull();
@@ -206,7 +206,7 @@ class DeletionsTest {
   }
 
   @Test
-  void oldestFinishedEntityIsPassivatedWhenTooManyReportsAreKept() {
+  void actorOfTheOldestFinishedDeletionIsStoppedWhenTheHistoryLimitIsExceeded() {
     String oldest = start();
     IntStream.range(0, DeletionDispatcher.MAX_KEPT).forEach(i -> start());
     assertThat(shard).containsExactly(new ClusterSharding.Passivate<>(running.get(oldest)));
@@ -225,7 +225,7 @@ class DeletionsTest {
   }
 
   @Test
-  void deletionWithoutProgressFailsWithTheLastError() {
+  void stalledDeletionFailsWithTheLastError() {
     bucket.failures.set(Integer.MAX_VALUE);
     String id = start();
     pausedNanos.set(DeletionRunner.STALL_TIMEOUT.toNanos());

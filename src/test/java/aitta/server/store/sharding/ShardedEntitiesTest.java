@@ -92,7 +92,7 @@ class ShardedEntitiesTest {
   }
 
   @Test
-  void finishedDeletionEntityIsPassivatedByAForgetMessage() {
+  void actorOfAFinishedBulkDeletionStopsWhenItReceivesAForgetMessage() {
     BUCKET.put("p1");
     DeletionJob job = new DeletionJob("n1.1", "b", "p", "b\0q", 1).sharded();
     RecipientRef<BulkDeletion.Command> entity =

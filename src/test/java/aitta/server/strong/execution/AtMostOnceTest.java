@@ -110,7 +110,7 @@ class AtMostOnceTest {
   }
 
   @Test
-  void commandWhoseReplyExceedsTheLimitOfThePipelineIsUndone() {
+  void pipelinedCommandIsRolledBackIfItsReplyExceedsTheTotalReplySizeLimit() {
     String job = "x".repeat(AtMostOnce.MAX_WRITE_BYTES / 3);
     replies("RPUSH jobs " + String.join(" ", Collections.nCopies(5, job)));
     Request.RunCommands request = pipeline(Collections.nCopies(5, "LPOP jobs"));
@@ -164,7 +164,7 @@ class AtMostOnceTest {
   }
 
   @Test
-  void pipelineEndsBeforeACommandThatAFullDiskRefuses() {
+  void pipelineStopsAtTheFirstCommandThatAddsDataWhenTheDiskIsFull() {
     replies("SET a 1", "SET b 1");
     isDiskFull.set(true);
     assertThat(replies("DEL a", "SET c 1", "DEL b")).isEqualTo(":1");
@@ -174,7 +174,7 @@ class AtMostOnceTest {
   }
 
   @Test
-  void longScriptMovesToItsOwnThreadOnlyAsTheFirstCommand() {
+  void slowScriptMovesToItsOwnThreadOnlyIfItIsFirstInThePipeline() {
     String script = "EVAL redis.call('INCR','a')while(true)do\tend 0";
     assertThat(replies("INCR a", script, "INCR a")).isEqualTo(":1");
     assertThatThrownBy(() -> replies(script, "INCR a")).isInstanceOf(SlowRequestException.class);

@@ -86,7 +86,7 @@ class BlockedClientQueueTest {
   }
 
   @Test
-  void delayedFirstAttemptCannotAcquireALockThatItsRetryWasDenied() {
+  void delayedLockRequestHasNoEffectAfterItsRetryWasDenied() {
     Request.DedupId dedupId = new Request.DedupId(7, 20, 3);
     Request.RunCommands lock = command(null, "SETNX", "jobs", "late");
     replica.run(command(null, "SET", "jobs", "other"));
@@ -147,8 +147,8 @@ class BlockedClientQueueTest {
     "XGROUP DESTROY jobs g, -NOGROUP the consumer group this client was blocked on no longer exists",
     "XGROUP SETID jobs g 0, *1 *2 $4 jobs *1 *2 $3 1-0 *2 $1 n $1 1"
   })
-  void blockedConsumerIsWokenByAChangeOfItsGroup(String change, String reply)
-      throws InterruptedException {
+  void blockedStreamConsumerWakesUpWhenItsConsumerGroupIsChangedOrDeleted(
+      String change, String reply) throws InterruptedException {
     replica.run(command(null, "XADD", "jobs", "1", "n", "1"));
     replica.run(command(null, "XGROUP", "CREATE", "jobs", "g", "$"));
     ask(1, SELF, command(waiter(5, 11), "XREADGROUP GROUP g c BLOCK 0 STREAMS jobs >".split(" ")));
@@ -184,7 +184,7 @@ class BlockedClientQueueTest {
   }
 
   @Test
-  void staleRequestIsIgnoredAfterTheClientsNextBlockingCommand() throws InterruptedException {
+  void delayedBlockingCommandIsIgnoredIfTheClientHasSentANewerOne() throws InterruptedException {
     replica.run(command(null, "DEL", "jobs"));
     Request late = command(waiter(5, 11), "BLPOP", "jobs", "0");
     Request.Waiter next = new Request.Waiter(5, 2, Request.Waiter.FOR_EVER, 0, 12);
@@ -204,7 +204,8 @@ class BlockedClientQueueTest {
   }
 
   @Test
-  void attemptThatArrivesAfterTheFinalAttemptPopsNothing() throws InterruptedException {
+  void delayedDuplicateOfABlockingPopRemovesNothingAfterThePopHasTimedOut()
+      throws InterruptedException {
     replica.run(command(null, "DEL", "jobs"));
     ask(1, SELF, command(waiter(5, 0), "BLPOP", "jobs", "0"));
     assertThat(next()).isEqualTo("1 *-1 ");

@@ -81,7 +81,7 @@ class DamagedOnlyCopyTest {
   }
 
   @Test
-  void unreadableReplicaRefusesRequestsUntilTheLossIsAccepted() {
+  void corruptReplicaRefusesRequestsUntilAnOperatorAcceptsTheDataLoss() {
     isDamaged = row -> row.equals("\0h");
     start(TABLE);
     assertThat(replica.write(key("new"), "1", 0))
@@ -105,7 +105,7 @@ class DamagedOnlyCopyTest {
   }
 
   @Test
-  void interruptedSalvageResumesAutomaticallyAfterARestart() {
+  void interruptedRepairOfACorruptReplicaResumesAfterARestart() {
     isDamaged = row -> row.equals("\0h");
     canDrop = false;
     start(TABLE);
@@ -118,7 +118,7 @@ class DamagedOnlyCopyTest {
   }
 
   @Test
-  void objectSurvivesDamageToTheRowsThatFollowItsFields() {
+  void intactMapIsRecoveredEvenIfTheRowsStoredAfterItAreCorrupt() {
     isDamaged = row -> row.matches("(?s)\0So.*barley|\0Sk.*");
     start(TABLE);
     replica.delete(key("barley"));
@@ -127,7 +127,7 @@ class DamagedOnlyCopyTest {
   }
 
   @Test
-  void sortedSetIndexIsRebuiltEvenIfTheSalvageRestarts() {
+  void repairRebuildsASortedSetIndexEvenIfAFullDiskInterruptsIt() {
     int members = 1_100; // large enough for the sorted set to need a rank index
     start(TABLE);
     List<String> words = new ArrayList<>(List.of("ZADD", "yields"));
@@ -164,7 +164,7 @@ class DamagedOnlyCopyTest {
 
   /** The table is an unfinished snapshot, and the previous owner still has the complete data. */
   @Test
-  void damagedPartialSnapshotIsReplacedWithoutAnOperator() {
+  void corruptPartlyReceivedSnapshotIsDiscardedAutomatically() {
     state = new HardState(1, 1, null, Position.START, HardState.Table.COPYING, false);
     isDamaged = row -> row.equals("\0z");
     start(TABLE);
@@ -174,7 +174,8 @@ class DamagedOnlyCopyTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  void newOwnerWithCorruptHardStateKeepsItsTableOnlyIfTheSnapshotWasComplete(boolean isWhole) {
+  void newReplicaWithCorruptRaftStateKeepsItsDataOnlyIfItReceivedACompleteSnapshot(
+      boolean isWhole) {
     members = new Members(2, List.of(RaftReplicaUnderTest.SELF), List.of(new NodeId("before")));
     isNothingApplied = !isWhole;
     isDamaged = row -> row.equals("\0h");
@@ -184,7 +185,7 @@ class DamagedOnlyCopyTest {
   }
 
   @Test
-  void tableWithCorruptMetadataIsSalvaged() {
+  void objectsAreRecoveredFromATableWithCorruptMetadata() {
     start(TABLE);
     await()
         .atMost(TIMEOUT)

@@ -158,7 +158,7 @@ class HeldRaftRowsTest {
   }
 
   @Test
-  void snapshotIsConsistentWhileLeaderAndFollowerBufferRows() {
+  void snapshotTransferIsConsistentWhenBothReplicasHaveUnflushedRows() {
     write(100);
     writeUntilSomeAreHeld();
     try (StateStore follower = CrashedStore.of(store, folder())) {
@@ -228,7 +228,7 @@ class HeldRaftRowsTest {
   }
 
   @Test
-  void continuousBackupReadsAPointInTimeViewOfBufferedRows() {
+  void continuousBackupReadsAPointInTimeViewThatIncludesUnflushedRows() {
     write(40);
     writeUntilSomeAreHeld();
     Map<Key, Integer> expected = objects(store);

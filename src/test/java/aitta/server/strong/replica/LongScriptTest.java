@@ -70,7 +70,7 @@ class LongScriptTest {
   }
 
   @Test
-  void scriptBlocksOnlyItsOwnRangeUntilItIsKilled() {
+  void runningScriptBlocksRequestsOnlyForItsOwnKeyRange() {
     CompletableFuture<PeerMessage.PeerResponse> script = loop("redis.call('GET', 'rye')");
     RaftReplicaUnderTest other =
         new RaftReplicaUnderTest(system, TableId.log(RaftReplicaUnderTest.RANGE + 1));
@@ -87,7 +87,7 @@ class LongScriptTest {
 
   /** Simulates retries of writes that the previous leader committed but never responded to. */
   @Test
-  void retriedWriteGetsItsStoredReplyInsteadOfABusyError() {
+  void retriedWriteGetsItsOriginalReplyEvenWhileAScriptIsRunning() {
     Request.RunCommands add = command("INCR", "rye").at(new Request.DedupId(7, 0, 1));
     Request.RunCommands take = command("BLPOP", "jobs", "1").with(new Request.Waiter(5, 1, 1_000));
     run("RPUSH", "jobs", "plough");
@@ -138,7 +138,7 @@ class LongScriptTest {
   }
 
   @Test
-  void runningScriptIsRedirectedWhenLeadershipIsLost() {
+  void callerOfARunningScriptIsRedirectedWhenTheReplicaLosesLeadership() {
     CompletableFuture<PeerMessage.PeerResponse> script = loop("redis.call('SET', 'rye', 5)");
     List<NodeId> others = List.of(new NodeId("other"));
     replica.tell(new RaftReplica.OwnersChanged(new Members(3, others, others)));
@@ -155,7 +155,7 @@ class LongScriptTest {
   }
 
   @Test
-  void lockQueuedBehindAScriptGetsItsFullTtl() {
+  void timeSpentWaitingForAScriptDoesNotShortenTheTtlOfALock() {
     CompletableFuture<PeerMessage.PeerResponse> script = loop("redis.call('GET', 'rye')");
     replica.aheadMillis.set(3_600_000);
     CompletableFuture<PeerMessage.PeerResponse> lock =

@@ -15,7 +15,7 @@ class RaftCapacityTest {
   }
 
   @Test
-  void logsWithAnUnreachableOwnerShareHalfOfTheMemory() {
+  void raftLogsWithAnUnreachableReplicaShareHalfOfTheMemoryBudget() {
     assertThat(fill(1, true)).isEqualTo(500);
     assertThat(fill(2, true)).isEqualTo(10);
     assertThat(fill(3, false)).isEqualTo(490);

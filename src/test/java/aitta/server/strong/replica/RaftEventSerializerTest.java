@@ -75,7 +75,7 @@ class RaftEventSerializerTest {
   }
 
   @Test
-  void everyEventHasASample() {
+  void everyEventTypeHasASerializationSample() {
     assertThat(events())
         .<Class<?>>map(Event::getClass)
         .containsExactlyInAnyOrder(Event.class.getPermittedSubclasses());
@@ -83,7 +83,7 @@ class RaftEventSerializerTest {
 
   @ParameterizedTest
   @MethodSource("events")
-  void eventMatchesItsSample(Event event) throws IOException {
+  void serializedEventMatchesItsCheckedInSample(Event event) throws IOException {
     EventBatch batch = new EventBatch(List.of(event));
     assertThat(serializer.identifier()).isEqualTo(7_600_013);
     assertThat(serializer.manifest(batch)).isEqualTo("raft-events");

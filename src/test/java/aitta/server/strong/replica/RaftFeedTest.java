@@ -69,7 +69,7 @@ class RaftFeedTest {
 
   /** The first request may arrive while the replica is still replaying its journal. */
   @Test
-  void ownerWithoutALeaderRefusesInsteadOfWaiting() {
+  void replicaRefusesFeedRequestsImmediatelyWhileThereIsNoLeader() {
     start(OTHER);
     assertThat(reason(fetch(FeedPosition.NOW, 9).join())).isEqualTo(Reason.NOT_CAUGHT_UP);
     await().atMost(TIMEOUT).until(() -> replica.states.hasReplayed(RaftReplicaUnderTest.RANGE));
@@ -77,7 +77,7 @@ class RaftFeedTest {
   }
 
   @Test
-  void cursorSurvivesARestartButNotARollback() throws IOException {
+  void feedCursorStaysValidAfterARestartButNotAfterADiskRollback() throws IOException {
     start();
     write("rye");
     write("oats");
@@ -102,7 +102,7 @@ class RaftFeedTest {
   }
 
   @Test
-  void cursorOfAPartialPageRecordsTheLatestChangeNumber() {
+  void feedCursorRecordsTheLatestSequenceNumberEvenIfMorePagesRemain() {
     start();
     List.of("rye", "oats", "barley").forEach(this::write);
     RangeMessage.Changes first = changes(FeedPosition.BEGINNING, 1);

@@ -56,7 +56,7 @@ class RaftReplicaPersistenceTest {
   }
 
   @Test
-  void journalHoldsTheVoteFollowedByOneCopyOfEachEntry() {
+  void replicaPersistsItsVoteFirstAndThenEachLogEntryOnce() {
     try (TestSystem system = TestSystem.withTestKitJournal(dir)) {
       PersistenceTestKit journal = PersistenceTestKit.create(system.kit().system());
       new RaftReplicaUnderTest(system, TABLE).write(KEY, "12", 0);
@@ -93,7 +93,7 @@ class RaftReplicaPersistenceTest {
   }
 
   @Test
-  void leaderStepsDownWhileItsJournalIsStalled() {
+  void leaderCanStepDownEvenWhileAJournalWriteHangs() {
     TestJournal journal = new TestJournal();
     try (TestSystem system = TestSystem.with(journal, dir)) {
       RaftReplicaUnderTest replica = new RaftReplicaUnderTest(system, TABLE);
@@ -112,7 +112,7 @@ class RaftReplicaPersistenceTest {
   }
 
   @Test
-  void objectsAreRebuiltFromTheEvents() {
+  void replicaRebuildsItsDataFromTheEventJournalAfterACrash() {
     TestJournal journal = new TestJournal();
     try (TestSystem system = TestSystem.with(journal, dir)) {
       RaftReplicaUnderTest replica = new RaftReplicaUnderTest(system, TABLE);

@@ -85,7 +85,7 @@ class RaftReplicaTest {
   }
 
   @Test
-  void sizeOfARangeCountsTheObjectsOfAllBuckets() {
+  void reportedRangeSizeIncludesTheObjectsOfAllBuckets() {
     replica.write(Key.of("barn", "rye"), "12", 0);
     replica.write(Key.of("shed", "oats"), "345", 0);
     RaftTables tables = new RaftTables(system.store(), range -> TABLE);
@@ -95,7 +95,7 @@ class RaftReplicaTest {
   }
 
   @Test
-  void objectThatExpiredWithoutALeaderIsDeletedAfterRestart() {
+  void objectThatExpiredWhileTheReplicaWasDownIsDeletedAfterRestart() {
     replica.write(KEY, "12", replica.nowMillis() + 60_000);
     system.stop(replica.actor);
     replica = new RaftReplicaUnderTest(system, TABLE);
@@ -130,7 +130,7 @@ class RaftReplicaTest {
   }
 
   @Test
-  void replicaNotifiesPeersOfAnEpochThatItsNodeHasForgotten() {
+  void replicaRestartedWithOutdatedMembershipAnnouncesTheNewerEpochFromItsLog() {
     replica.write(KEY, "12", 0);
     List<NodeId> self = List.of(RaftReplicaUnderTest.SELF);
     replica.tell(new RaftReplica.OwnersChanged(new Members(2, self, self)));
@@ -191,7 +191,7 @@ class RaftReplicaTest {
    */
   @ParameterizedTest
   @CsvSource({"1, true", "2, false"})
-  void recoveredReplicaIgnoresADataLossThatItHasAlreadyRecorded(long loss, boolean isWhole) {
+  void restartedReplicaDoesNotRecoverTwiceFromTheSameDataLoss(long loss, boolean isWhole) {
     system.stop(replica.actor);
     replica = new RaftReplicaUnderTest(system, TABLE, lostBy(1));
     replica.write(KEY, "12", 0);
@@ -205,7 +205,7 @@ class RaftReplicaTest {
   }
 
   @Test
-  void lateRequestsDoNotAccumulateWithoutALeader() {
+  void expiredRequestsAreRemovedFromTheQueueWhileThereIsNoLeader() {
     system.stop(replica.actor);
     replica = new RaftReplicaUnderTest(system, TABLE, lostBy(1), new NodeId("other"));
     await()
@@ -227,7 +227,7 @@ class RaftReplicaTest {
   }
 
   @Test
-  void outcomesReportTheCurrentNumberOfOwners() {
+  void writeResponseReportsTheNewReplicaCountAfterAMembershipChange() {
     replica.write(KEY, "12", 0);
     await().atMost(TIMEOUT).until(() -> !replica.rows().isEmpty());
     system.stop(replica.actor);
@@ -246,7 +246,7 @@ class RaftReplicaTest {
   }
 
   @Test
-  void raftMessageOutlastsTheRequestsThatWaitForASlowRecovery() {
+  void slowRecoveryTimesOutQueuedClientRequestsButKeepsQueuedRaftMessages() {
     system.stop(replica.actor);
     CountDownLatch disk = new CountDownLatch(1);
     InvocationHandler stalled =
@@ -286,7 +286,7 @@ class RaftReplicaTest {
 
   /** A sole owner has no peers to recover from, so it must continue with the data that it has. */
   @Test
-  void soleOwnerKeepsServingFromAPossiblyStaleDisk() {
+  void replicaWithoutPeersKeepsServingEvenIfItsDiskMayHaveLostData() {
     replica.write(KEY, "12", 0);
     system.stop(replica.actor);
     replica = new RaftReplicaUnderTest(system, TABLE, lostBy(1));

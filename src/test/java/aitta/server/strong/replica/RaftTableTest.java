@@ -78,7 +78,7 @@ class RaftTableTest {
    * table could never be loaded again.
    */
   @Test
-  void staleWriteDoesNotCompactBeyondAnInstalledSnapshot() {
+  void outdatedWriteDoesNotCompactTheLogPastTheInstalledSnapshot() {
     try (StateStore store = StateStore.open(directory, StateSettings.defaults())) {
       RaftTableWriter writer = new RaftTableWriter(store, TABLE);
       Position older = new Position(1, 1, 7);
@@ -91,7 +91,7 @@ class RaftTableTest {
 
   /** A single event with all the deletions could exceed the journal's size limit. */
   @Test
-  void rowsMissingFromASnapshotAreDeletedInSeveralBatches() {
+  void installingASnapshotDeletesObsoleteRowsInSeveralBatches() {
     try (StateStore store = StateStore.open(directory, StateSettings.defaults())) {
       List<RowChange> old = new ArrayList<>();
       for (int i = 0; i < 10_000; i++) {
@@ -153,7 +153,7 @@ class RaftTableTest {
   }
 
   @Test
-  void lookupOfAnOverlongGroupOrConsumerNameFindsNothing() {
+  void lookupOfAStreamConsumerOrGroupFindsNothingIfTheNameIsTooLong() {
     byte[] name = new byte[RowChange.MAX_ROW_BYTES];
     try (StateStore store = StateStore.open(directory, StateSettings.defaults())) {
       execute(
@@ -207,7 +207,7 @@ class RaftTableTest {
   }
 
   @Test
-  void rangeCountsAsUnusedOnlyInTheFirstEpochWithNoTableAndNoDataLoss() {
+  void missingRaftLogMeansAnUnusedRangeOnlyIfNoReconfigurationOrDataLossOccurred() {
     try (StateStore store = StateStore.open(directory, StateSettings.defaults())) {
       RaftTables tables = new RaftTables(store, TableId::log);
       LostRaftLogs lost = new LostRaftLogs(List.of(2), 1, (ranges, loss) -> {}, TableId::next);
@@ -220,7 +220,7 @@ class RaftTableTest {
   }
 
   @Test
-  void conflictingEntriesAreReplacedInOneBatch() {
+  void conflictingLogEntriesAreTruncatedAndReplacedInOneBatch() {
     try (StateStore store = StateStore.open(directory, StateSettings.defaults())) {
       RaftTableWriter writer = new RaftTableWriter(store, TABLE);
       HardState state = HardState.fresh();

@@ -115,7 +115,8 @@ class BlockingCommandTrackerTest {
    * lost.
    */
   @Test
-  void finalAttemptIsRetriedAfterALocalOverloadRefusal() throws InterruptedException {
+  void timedOutBlockingCommandRetriesFetchingItsResultIfTheNodeIsOverloaded()
+      throws InterruptedException {
     begin(1);
     answer(BLOCKED);
     assertThat(answer(new Outcome.Overloaded("too many")).waiter().replyId()).isZero();
@@ -128,7 +129,8 @@ class BlockingCommandTrackerTest {
    * arrive in either order.
    */
   @Test
-  void resendRequestIsHonouredIfItOvertakesTheResponse() throws InterruptedException {
+  void commandIsResentEvenIfTheLeadersResendRequestArrivesBeforeItsFirstResponse()
+      throws InterruptedException {
     begin(Request.Waiter.FOR_EVER);
     RequestActor.Submit first =
         router.expectMessageClass(RequestActor.Submit.class, Duration.ofSeconds(30));
@@ -167,7 +169,7 @@ class BlockingCommandTrackerTest {
   }
 
   @Test
-  void timeoutUnblockOrDisconnectEndsTheWait() throws InterruptedException {
+  void clientStopsWaitingWhenItTimesOutIsUnblockedOrDisconnects() throws InterruptedException {
     begin(1);
     answer(BLOCKED);
     assertThat(answer(JOB).waiter().mayWait()).isFalse();

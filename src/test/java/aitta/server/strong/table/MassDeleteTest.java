@@ -106,7 +106,7 @@ class MassDeleteTest {
    * seeks, and must not mark live members as deleted.
    */
   @Test
-  void pickingARandomSetMemberAfterDeletesHidesNoLiveMember() {
+  void allRemainingSetMembersStayVisibleAfterBulkDeletesAndARandomPick() {
     Key key = Key.of("b", "set");
     execute(
         objects -> {

@@ -38,7 +38,7 @@ class StrongRowNamesTest {
   }
 
   @Test
-  void longFieldsSortInTheOrderInWhichTheyAreStored() {
+  void encodingPreservesTheStorageOrderOfLongMapFieldNames() {
     List<Key> stored =
         IntStream.range(1_020, 1_070)
             .mapToObj(length -> Key.of("b", "k").inMap("f".repeat(length)))
@@ -55,7 +55,7 @@ class StrongRowNamesTest {
   }
 
   @Test
-  void theEncodingIsStable() {
+  void keyEncodingMatchesAFixedByteSequence() {
     Key field = new Key("b", new byte[] {'k', 0}).inMap("f");
     assertThat(HexFormat.of().formatHex(StrongRowNames.of(field))).isEqualTo("62006b000100006d66");
   }

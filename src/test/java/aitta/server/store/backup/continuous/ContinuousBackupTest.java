@@ -108,7 +108,7 @@ class ContinuousBackupTest {
   }
 
   @Test
-  void backupAfterAFailureIncludesTheMissedChanges() throws IOException {
+  void nextBackupIncludesTheChangesThatAFailedBackupMissed() throws IOException {
     schedule = BackupSchedule.parse("shop every 1m keep 7d");
     Path folder = home.resolve("b/shop");
     Files.createDirectories(home.resolve("b"));
@@ -150,7 +150,7 @@ class ContinuousBackupTest {
   }
 
   @Test
-  void writesAllDataAgainAfterCompactionFindsADamagedFile() throws IOException {
+  void nextBackupCopiesAllDataIfCompactionFindsADamagedBackupFile() throws IOException {
     schedule = BackupSchedule.parse("shop every 1m keep 7d");
     for (int i = 1; i <= 70; i++) {
       node.put(KEY, siblings(i));
@@ -185,7 +185,7 @@ class ContinuousBackupTest {
     "delete,0,true",
     "delete,2,true"
   })
-  void writesAllDataAgainAfterABackupFileIsLost(String loss, int from, boolean restart)
+  void nextBackupCopiesAllDataIfAnEarlierBackupFileIsLost(String loss, int from, boolean restart)
       throws IOException {
     schedule = BackupSchedule.parse("shop every 1m keep 7d");
     for (int i = 1; i <= 3; i++) {
@@ -239,7 +239,7 @@ class ContinuousBackupTest {
   }
 
   @Test
-  void tombstoneGcWaitsUpToADayUntilItsPreviousRoundIsBackedUp() {
+  void tombstoneGcIsDelayedForAtMostADayWhileTheBackupLagsBehind() {
     TableId table = SavedNode.table(KEY);
     assertThat(backup.mayCollect(table.range(), 2)).isTrue();
     schedule = BackupSchedule.parse("shop every 1m keep 7d");

@@ -111,7 +111,7 @@ class IncrementFilesTest {
   }
 
   @Test
-  void errorNamesTheDamagedFile() throws IOException {
+  void restoreFailsWithTheNameOfADamagedBackupFile() throws IOException {
     Path file = folder.resolve(files().get(1));
     byte[] bytes = Files.readAllBytes(file);
     for (int i = 0; i < bytes.length - 16; i += 7) {
@@ -127,7 +127,7 @@ class IncrementFilesTest {
   }
 
   @Test
-  void errorNamesMissingAndRenamedFiles() throws IOException {
+  void restoreFailsWithTheNameOfAMissingOrRenamedBackupFile() throws IOException {
     Path second = folder.resolve(files().get(1));
     byte[] bytes = Files.readAllBytes(second);
     Files.delete(second);
@@ -139,7 +139,7 @@ class IncrementFilesTest {
   }
 
   @Test
-  void changesOfATruncatedLastFileAreBackedUpAgain() throws IOException {
+  void changesAreBackedUpAgainIfTheLatestBackupFileIsTruncated() throws IOException {
     Path last = folder.resolve(files().get(2));
     Files.write(last, Arrays.copyOf(Files.readAllBytes(last), 99));
     assertThat(keys(null)).containsExactly("key-0", "key-1");
@@ -149,7 +149,7 @@ class IncrementFilesTest {
   }
 
   @Test
-  void writesAllDataAgainIfTheLastFileIsDamaged() throws IOException {
+  void nextBackupCopiesAllDataIfTheLatestBackupFileIsDamaged() throws IOException {
     Path last = folder.resolve(files().get(2));
     byte[] bytes = Files.readAllBytes(last);
     bytes[30] ^= 1;
@@ -188,7 +188,7 @@ class IncrementFilesTest {
   }
 
   @Test
-  void fullBackupRefusesPointInTimeRestore() throws IOException {
+  void pointInTimeRestoreFromAFullBackupIsRefused() throws IOException {
     try (SavedNode node = new SavedNode(home, home.resolve("b"), "n1", Clock.systemUTC())) {
       node.save("monday", "n1");
     }

@@ -78,7 +78,7 @@ class IncrementTest {
 
   @ParameterizedTest
   @MethodSource("seeds")
-  void restoreToAnyTimeMatchesTheReplicasAtTheirLastBackup(long seed) throws IOException {
+  void pointInTimeRestoreReturnsWhatTheReplicasHadBackedUpByThatTime(long seed) throws IOException {
     RandomGenerator random = new SplittableRandom(seed);
     for (SavedOwner owner : owners) {
       savers.add(owner.saver(home, time));
@@ -125,7 +125,7 @@ class IncrementTest {
   }
 
   @Test
-  void slowBackupIsReportedAsCompleteOnlyUpToItsStartTime() throws IOException {
+  void recoveryPointOfASlowBackupIsNoLaterThanItsStartTime() throws IOException {
     IncrementSaver saver = owners.get(0).saver(home, time);
     Instant begun = time.now;
     owners.get(0).whileOpening = () -> time.now = time.now.plusSeconds(5);

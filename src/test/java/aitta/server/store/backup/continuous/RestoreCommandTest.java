@@ -80,7 +80,7 @@ class RestoreCommandTest {
   }
 
   @Test
-  void errorListsTheBackedUpBucketsIfNoLiveKeyMatches() {
+  void restoreFailsWithAListOfAvailableBucketsIfNoKeyMatchesTheFilter() {
     for (String backup : new String[] {"once", "always"}) {
       for (String selection : new String[] {"cartz", "gone", "carts --prefix x", "cartz --merge"}) {
         assertThat(restore(backup, "--bucket " + selection)).as(selection).isOne();
@@ -106,7 +106,7 @@ class RestoreCommandTest {
   }
 
   @Test
-  void mergeReportsKeysSupersededByNewerVersions() {
+  void restoreInMergeModeReportsHowManyKeysAlreadyHaveNewerVersions() {
     cluster.restore = new RestoreIntake.Outcome.Done(1);
     assertThat(restore("once", "--bucket carts --prefix k2 --merge -o json")).isZero();
     assertThat(cluster.merged).isTrue();
@@ -115,7 +115,7 @@ class RestoreCommandTest {
   }
 
   @Test
-  void verificationShowsRestorableTimesWithoutARunningCluster() {
+  void verifyOnlyOptionPrintsTheRestorableTimeSpanWithoutContactingACluster() {
     CommandLineRun offline = new CommandLineRun("http://127.0.0.1:1");
     assertThat(offline.run("restore --verify-only --partial " + home.resolve("always"))).isZero();
     assertThat(offline.out()).containsPattern("n1 +" + SPAN.replace(" to ", " +"));
@@ -124,7 +124,7 @@ class RestoreCommandTest {
   }
 
   @Test
-  void verificationFindsDamageInFilesAfterTheRequestedTime() throws IOException {
+  void verifyOnlyOptionAlsoDetectsDamageInFilesNewerThanTheRestoreTime() throws IOException {
     IncrementFolder folder = new IncrementFolder(home.resolve("always/n1"));
     Increment third = folder.list().stream().filter(one -> one.from() == 2).findAny().orElseThrow();
     byte[] bytes = Files.readAllBytes(folder.file(third));

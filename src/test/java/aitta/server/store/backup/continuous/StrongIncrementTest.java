@@ -50,7 +50,7 @@ class StrongIncrementTest {
 
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3, 4})
-  void restoreToAnyTimeMatchesACommittedState(long seed) throws IOException {
+  void pointInTimeRestoreOfAStrongBucketReturnsACommittedState(long seed) throws IOException {
     RandomGenerator random = new SplittableRandom(seed);
     Instant now = Instant.parse("2026-12-21T10:00:00Z");
     try (SavedNode n1 = new SavedNode(home, home, "n1", Clock.systemUTC());
@@ -83,7 +83,7 @@ class StrongIncrementTest {
    * the backup could easily miss these changes.
    */
   @Test
-  void restoreReflectsShiftedListElementsAndARemovedTtl() throws IOException {
+  void incrementalBackupCapturesPrependingToAListAndRemovingATtl() throws IOException {
     Key list = Key.of("strong", "jobs");
     Key map = Key.of("strong", "cart");
     List<Consumer<ObjectStore>> changes =

@@ -66,7 +66,7 @@ class FormatsTest {
   }
 
   @Test
-  void aBatchBeginsWithItsFormatAndSecrets() {
+  void encodedRestoreBatchBeginsWithTheFormatVersionAndClusterSecrets() {
     RestoreBatch.Entry rye = new RestoreBatch.Entry(Key.of("barn", "rye"), SIBLINGS);
     String batch =
         HexFormat.of().formatHex(new RestoreBatch(List.of(SECRET), List.of(rye)).encode());
@@ -130,7 +130,7 @@ class FormatsTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"", ".", "..", ".x", "a/b", "a b", "a\u0000", "ä", "a\\b"})
-  void namesThatCannotBeFoldersAreRefused(String name) {
+  void backupNameIsRejectedIfItIsUnsafeAsADirectoryName(String name) {
     assertThat(BackupName.isLegal(name)).isFalse();
   }
 

@@ -215,7 +215,7 @@ class BackupCoordinatorTest {
   }
 
   @Test
-  void otherNodesFinishWhenOneNodesCheckpointHangs() {
+  void otherNodesFinishTheirBackupsWhenACheckpointHangsOnOneNode() {
     duringCheckpoint.put(
         N2,
         meanwhile -> {
@@ -231,7 +231,7 @@ class BackupCoordinatorTest {
   }
 
   @Test
-  void nodeWhoseResponseIsLostTimesOut() {
+  void backupOfANodeIsReportedAsFailedIfItsResponseIsLost() {
     lostResponsesOfN3.add(BackupSteps.FIRST_CHECKPOINT);
     coordinator.begin("monday");
     passMinutes(12);
@@ -239,7 +239,7 @@ class BackupCoordinatorTest {
   }
 
   @Test
-  void backupFinishesWithoutAFailedNode() throws IOException {
+  void backupFinishesAsPartialIfANodeCrashes() throws IOException {
     duringCheckpoint.put(N3, meanwhile -> running.remove(N3));
     coordinator.begin("monday");
     passMinutes(2);
@@ -249,7 +249,7 @@ class BackupCoordinatorTest {
   }
 
   @Test
-  void backupFinishesWithoutARestartedNode() {
+  void otherNodesFinishTheirBackupsIfOneNodeRestarts() {
     duringCheckpoint.put(N3, meanwhile -> start(N3));
     coordinator.begin("monday");
     passMinutes(2);
@@ -267,7 +267,7 @@ class BackupCoordinatorTest {
   }
 
   @Test
-  void olderNodeThatIgnoresKeepAlivesStillCompletesItsBackup() {
+  void backupSucceedsEvenIfANodeOnAnOlderReleaseIgnoresKeepAliveMessages() {
     older.add(N3);
     duringCheckpoint.put(N2, copy(5));
     coordinator.begin("monday");

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 
 class BackupThreadsTest {
   @Test
-  void stepFailsImmediatelyWhenAllThreadsAreBusy() {
+  void backupTaskFailsImmediatelyWhenAllThreadsAreBusy() {
     BackupThreads threads = new BackupThreads();
     CompletableFuture<String> hang = new CompletableFuture<>();
     List<CompletableFuture<String>> hanging =

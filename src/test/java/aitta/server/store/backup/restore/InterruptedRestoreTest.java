@@ -42,7 +42,8 @@ class InterruptedRestoreTest {
   private volatile boolean isBroken = true;
 
   @Test
-  void suggestedCommandCompletesAPartlyRestoredList(@TempDir Path home) throws IOException {
+  void rerunningTheRestoreAsItsErrorAdvisesCompletesAPartlyRestoredList(@TempDir Path home)
+      throws IOException {
     try (SavedNode node = new SavedNode(home, home.resolve("backups"), "n1", Clock.systemUTC())) {
       new WrittenRaftLog(node.store(), 5)
           .append(objects -> JOBS.forEach(job -> objects.list(SAVED).addLast(Key.utf8(job))));

@@ -92,7 +92,7 @@ class RestoredEventualKeysTest {
   }
 
   @Test
-  void aMergeDoesNotUndoADelete() {
+  void restoreInMergeModeDoesNotUndoALaterDelete() {
     Siblings saved = put("v", ALL);
     assertThat(restore(saved, true)).isEqualTo(new RestoreIntake.Outcome.Done(0));
     Siblings deleted = put(null, ALL);

@@ -47,7 +47,7 @@ class RestoredStrongKeysTest {
 
   @ParameterizedTest
   @MethodSource("keys")
-  void causalContextFromTheOldClusterCannotOverwriteLaterWrites(Key key) {
+  void conditionalWriteWithAContextFromTheOldClusterFailsOnceTheKeyIsRewritten(Key key) {
     List<ClientContext> kept = new ArrayList<>();
     for (int i = 0; i < 20; i++) {
       kept.add(put(old, key, "old " + i));
@@ -64,7 +64,7 @@ class RestoredStrongKeysTest {
 
   @ParameterizedTest
   @MethodSource("keys")
-  void onlyTheContextOfTheRestoredVersionStaysValid(Key key) {
+  void conditionalWriteSucceedsOnlyWithTheCausalContextOfTheRestoredVersion(Key key) {
     ClientContext before = put(old, key, "one");
     ClientContext saved = put(old, key, "two");
     List<RestoreBatch.Entry> backup = backup();
@@ -76,7 +76,7 @@ class RestoredStrongKeysTest {
   }
 
   @Test
-  void reorderedAndRepeatedRestorePreservesEtagTimestampAndExpiry() {
+  void restorePreservesVersionMetadataEvenIfEntriesAreReorderedOrRepeated() {
     old.run(
         objects -> {
           objects.setValue(KEY, new byte[] {1}, "text/plain", "", 2 * LATER);
@@ -95,7 +95,7 @@ class RestoredStrongKeysTest {
   }
 
   @Test
-  void restoreOverAWriteOrDeleteCreatesAFreshVersion() {
+  void restoringAnOverwrittenOrDeletedKeyCreatesANewVersion() {
     put(old, KEY, "saved");
     put(fresh, KEY, "other");
     restore(fresh, backup(), false);
