@@ -29,7 +29,7 @@ class CodecTest {
   }
 
   @Test
-  void outputsMayBeNested() {
+  void twoOutputBuffersInUseAtOnceDoNotCorruptEachOther() {
     Output outer = new Output(100).putByte(1);
     byte[] inner = new Output(100).putByte(2).putByte(3).toBytes();
     byte[] first = outer.putBytes(inner).toBytes();

@@ -11,7 +11,7 @@ class FeatureLevelTest {
   private static final List<FeatureLevel> KNOWN = List.of(ONE, TWO);
 
   @Test
-  void ringLevelIsTheHighestThatAllMembersSupport() {
+  void clusterFeatureLevelIsTheHighestThatAllMembersSupport() {
     assertThat(FeatureLevel.highestSupportedByAll(KNOWN, List.of(2, 2, 3))).isEqualTo(TWO);
     assertThat(FeatureLevel.highestSupportedByAll(KNOWN, List.of(2, 1, 2))).isEqualTo(ONE);
     assertThat(FeatureLevel.highestSupportedByAll(KNOWN, List.of(2, 0)))

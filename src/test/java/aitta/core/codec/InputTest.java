@@ -140,7 +140,7 @@ class InputTest {
   }
 
   @Test
-  void neverReadsOutsideItsSliceOfTheArray() {
+  void decoderNeverReadsOutsideItsSliceOfTheByteArray() {
     byte[] bytes = {1, 2, 3, 4};
     Input in = new Input(bytes, 1, 2);
     assertThat(in.remaining()).isEqualTo(2);
@@ -154,7 +154,7 @@ class InputTest {
   }
 
   @Test
-  void returnedBytesDoNotChangeAsTheOutputGrows() {
+  void bytesReturnedByAnOutputBufferAreUnaffectedByLaterWrites() {
     for (int size = 0; size < 40; size++) {
       Output out = new Output(16);
       out.putRaw(new byte[size]);

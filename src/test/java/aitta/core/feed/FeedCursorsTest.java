@@ -70,7 +70,7 @@ class FeedCursorsTest {
 
   @ParameterizedTest
   @ValueSource(ints = {1, 16, 257, 8192})
-  void feedPartsCoverEachRangeExactlyOnce(int count) {
+  void splittingAChangeFeedAssignsEachKeyRangeToExactlyOnePart(int count) {
     List<Integer> all = IntStream.range(0, count).boxed().toList();
     for (int of : new int[] {FeedPart.minimumParts(count), count}) {
       List<Integer> found = new ArrayList<>();

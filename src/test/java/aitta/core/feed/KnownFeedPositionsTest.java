@@ -22,7 +22,7 @@ class KnownFeedPositionsTest {
   }
 
   @Test
-  void redundantSyncPointIsNotRecorded() {
+  void mappingBetweenTwoReplicasFeedOffsetsIsNotRecordedIfRedundant() {
     KnownFeedPositions known = matched(started(), 100);
     assertThat(matched(known, 100)).isSameAs(known);
     assertThat(known.with(new FeedSyncPoint(new FeedPosition(PEER, 120), 90))).isSameAs(known);
@@ -48,7 +48,7 @@ class KnownFeedPositionsTest {
   }
 
   @Test
-  void feedResumesFromAPeerThatHasRestartedManyTimes() {
+  void changeFeedResumesFromACursorIssuedByAPeerThatRestartedManyTimes() {
     KnownFeedPositions known = started();
     for (int i = 1; i <= 1_000; i++) {
       // The peer restarts after every 50 sync points.
@@ -63,7 +63,7 @@ class KnownFeedPositionsTest {
   }
 
   @Test
-  void initialFeedReadIgnoresGarbageCollectionOfEarlierTombstones() {
+  void newChangeFeedCursorIsNotExpiredByTombstonesPurgedBeforeItWasCreated() {
     KnownFeedPositions known = started().withCollectedTombstone(BARN, 50);
     FeedPosition begun = known.resumePosition(BARN, FeedPosition.BEGINNING, 100);
     assertThat(begun).isEqualTo(new FeedPosition(OWN, 0, 100));
@@ -78,7 +78,7 @@ class KnownFeedPositionsTest {
   }
 
   @Test
-  void garbageCollectedTombstoneExpiresOnlyItsOwnBucketsFeed() {
+  void purgingATombstoneExpiresChangeFeedCursorsOnlyInItsOwnBucket() {
     KnownFeedPositions known = started().withCollectedTombstone("busy", 50);
     assertThat(known.resumePosition(BARN, new FeedPosition(OWN, 10), 100)).isNotNull();
     assertThat(known.resumePosition("busy", new FeedPosition(OWN, 10), 100)).isNull();
@@ -91,7 +91,7 @@ class KnownFeedPositionsTest {
   }
 
   @Test
-  void feedResumesAtTheFirstChangeThatACrashLost() {
+  void changeFeedCursorIsRewoundIfItPointsPastChangesLostInACrash() {
     KnownFeedPositions known = started().started(OWN - 9, 149);
     assertThat(known.resumePosition(BARN, new FeedPosition(OWN, 150), 160))
         .isEqualTo(new FeedPosition(OWN - 9, 149));

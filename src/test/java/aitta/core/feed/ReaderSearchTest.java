@@ -73,7 +73,7 @@ class ReaderSearchTest {
 
   /** Replays a specific history that the random walks reach too rarely. */
   @Test
-  void lostChangeDoesNotHideThePreviousChangeOfItsKey() {
+  void feedClientStillReceivesAKeysPreviousChangeIfDiskLossErasesTheLatest() {
     assertThat(afterLostChange(Mistake.NONE)).isEmpty();
     assertThat(afterLostChange(Mistake.BEHIND_AS_AT_THE_END)).isNotEmpty();
   }
@@ -96,7 +96,7 @@ class ReaderSearchTest {
   @EnumSource(
       mode = EnumSource.Mode.EXCLUDE,
       names = {"NONE", "BEHIND_AS_AT_THE_END"})
-  void searchDetectsEveryPlantedBug(Mistake mistake) {
+  void randomSearchDetectsEveryBugInjectedIntoTheChangeFeedModel(Mistake mistake) {
     String wrong = "";
     for (long seed = 0; seed < 20 * WALKS && wrong.isEmpty(); seed++) {
       wrong = walk(seed, mistake);

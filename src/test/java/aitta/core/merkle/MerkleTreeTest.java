@@ -84,7 +84,7 @@ class MerkleTreeTest {
 
   @ParameterizedTest(name = "seed {0}")
   @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8})
-  void differencesShowInRootBranchAndLeaf(long seed) {
+  void changedKeyAltersOnlyTheHashesOnItsPathToTheRoot(long seed) {
     Random random = new Random(seed);
     Map<Integer, Long> state = new HashMap<>();
     MerkleTree one = grown(changes(random), state);
@@ -141,7 +141,7 @@ class MerkleTreeTest {
   }
 
   @Test
-  void returnedBranchesDoNotChangeLater() {
+  void returnedBranchHashesAreUnaffectedByLaterUpdates() {
     MerkleTree tree = new MerkleTree(LEAVES);
     long[] before = tree.branches();
     tree.change(0, 0, 1);
@@ -151,7 +151,7 @@ class MerkleTreeTest {
 
   @ParameterizedTest
   @ValueSource(ints = {16, 128, 256, 1024, 65536})
-  void keysOfARangeSpreadOverAllItsLeaves(int ranges) {
+  void keysAreDistributedOverAllLeavesOfTheTree(int ranges) {
     int leaves = MerkleTree.leavesFor(ranges);
     assertThat(leaves).isBetween(MerkleTree.FAN_OUT, 1024);
     assertThat((long) leaves * ranges).isLessThanOrEqualTo(Math.max(1 << 18, 32L * ranges));

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 
 class KeyTest {
   @Test
-  void tokenIsMd5OfBucketZeroByteName() {
+  void ringTokenIsTheMd5OfBucketAndKeyNameJoinedByAZeroByte() {
     // The expected value is the output of: printf 'b\0k' | md5sum
     assertThat(Key.of("b", "k").token().toString()).isEqualTo("6e32641b32b6b5240a642b1b41c7c200");
   }

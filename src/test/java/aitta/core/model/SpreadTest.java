@@ -10,7 +10,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class SpreadTest {
   @ParameterizedTest
   @ValueSource(ints = {16, 1024, 65536})
-  void everyKeyHashesToOneOfItsBucketsRanges(int ranges) {
+  void everyKeyHashesToARangeThatItsBucketUses(int ranges) {
     for (Spread spread : Spread.values()) {
       List<Integer> all = spread.rangesOf("b", ranges);
       TreeSet<Integer> sorted = new TreeSet<>(all);

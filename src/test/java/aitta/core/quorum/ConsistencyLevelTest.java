@@ -63,7 +63,7 @@ class ConsistencyLevelTest {
         "١",
         "null"
       })
-  void rejectsInvalidTextForThreeReplicas(String text) {
+  void parsingRejectsMalformedLevelsAndCountsAboveTheReplicationFactor(String text) {
     assertThat(ConsistencyLevel.parse(text, 3)).isEmpty();
   }
 

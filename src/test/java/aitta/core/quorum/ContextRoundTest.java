@@ -24,7 +24,7 @@ class ContextRoundTest {
   }
 
   @Test
-  void ownerThatIsCatchingUpContributesItsContextWithoutCompletingTheQuorum() {
+  void staleReplicaContributesItsCausalContextButAnotherReplicaIsStillAsked() {
     ContextRound round = new ContextRound(1, true, nodes("b", "c"));
     round.nextTargets();
     round.replied(node("b"), WRITTEN.seen(), false);
@@ -34,7 +34,7 @@ class ContextRoundTest {
   }
 
   @Test
-  void hasQuorumCountsOwnersThatAreCatchingUp() {
+  void quorumCheckCountsResponsesFromReplicasThatAreCatchingUp() {
     ContextRound round = new ContextRound(1, false, nodes("b", "c"));
     round.nextTargets();
     round.failed(node("c"));
@@ -60,7 +60,7 @@ class ContextRoundTest {
   }
 
   @Test
-  void countsTheLocalReplicaOnceItHasCaughtUp() {
+  void localReplicaCountsAsUpToDateOnceItHasCaughtUp() {
     ContextRound round = new ContextRound(0, false, List.of());
     assertThat(round.lacksCaughtUp()).isTrue();
     round.setOwnCaughtUp(true);
@@ -71,7 +71,7 @@ class ContextRoundTest {
   }
 
   @Test
-  void isDoneOnceAllOwnersHaveFailed() {
+  void causalContextReadFinishesOnceAllOwnersHaveFailed() {
     ContextRound round = new ContextRound(2, true, nodes("b", "c"));
     assertThat(round.nextTargets()).hasSize(2);
     round.failed(node("b"));
@@ -91,7 +91,7 @@ class ContextRoundTest {
   }
 
   @Test
-  void aCoordinatorThatIsCatchingUpDoesNotCountItself() {
+  void coordinatorDoesNotCountTowardsTheQuorumWhileItIsCatchingUp() {
     ContextRound round = new ContextRound(1, false, nodes("b", "c"));
     assertThat(round.nextTargets()).containsExactly(node("b"), node("c"));
     round.replied(node("b"), Siblings.EMPTY.seen(), true);
@@ -102,7 +102,7 @@ class ContextRoundTest {
   }
 
   @Test
-  void usesContextOfReachableOwnersWithoutACaughtUpQuorum() {
+  void usesCausalContextFromStaleReplicasIfTooFewAreUpToDate() {
     ContextRound round = new ContextRound(1, false, nodes("b"));
     assertThat(round.nextTargets()).containsExactly(node("b"));
     round.replied(node("b"), WRITTEN.seen(), false);

@@ -134,7 +134,7 @@ class EventualWriteTest {
   }
 
   @Test
-  void overwriteSucceedsOnceAQuorumStoresItWithoutSiblings() {
+  void overwriteSucceedsOnceAQuorumAcknowledgesAndReportsNoSiblings() {
     send(overwrite, A1);
     overwrite.at(0).replied(stored("a", false));
     assertThat(overwrite.steps()).isEmpty();
@@ -149,7 +149,7 @@ class EventualWriteTest {
    * therefore does not supersede b1.
    */
   @Test
-  void overwriteAssignsASecondVersionWhenOwnersReportSiblings() {
+  void overwriteIsRepeatedWithAWiderCausalContextWhenReplicasReportSiblings() {
     send(overwrite, A1);
     overwrite.at(0).replied(stored("a", false));
     overwrite.at(0).replied(stored("b", true));
@@ -168,7 +168,7 @@ class EventualWriteTest {
   }
 
   @Test
-  void rereadsIncompleteContextEvenAfterRaisingTheTimestamp() {
+  void deleteRereadsCausalContextIfASiblingAppearsAfterATimestampRetry() {
     EventualWrite delete = deleteWithoutQuorum(true);
     delete.at(0).replied(new WriteRound.Stored(node("a"), true, false, 7));
     assertThat(delete.steps()).containsExactly(NEWER_ATTEMPT);
@@ -176,7 +176,7 @@ class EventualWriteTest {
   }
 
   @Test
-  void strictOverwriteRereadsContextAtMostOncePerOtherOwner() {
+  void strictQuorumOverwriteRereadsCausalContextABoundedNumberOfTimes() {
     EventualWrite delete = deleteWithoutQuorum(false);
     delete.at(0).replied(stored("b", true));
     assertThat(delete.steps()).containsExactly(WriteStep.ReadContext.INSTANCE);
@@ -187,7 +187,7 @@ class EventualWriteTest {
   }
 
   @Test
-  void lastWriteWinsWriteExceedsTheTimestampsThatOwnersReport() {
+  void lastWriteWinsRetriesWithAHigherTimestampIfAReplicaHasANewerOne() {
     EventualWrite latest = write(false, true);
     send(latest, A1);
     latest.at(0).replied(new WriteRound.Stored(node("b"), true, false, 7));
@@ -200,7 +200,7 @@ class EventualWriteTest {
    * timestamp does not replace such a version; only a causal context does.
    */
   @Test
-  void lastWriteWinsWriteReadsContextOnlyIfAnOwnerReportsASibling() {
+  void lastWriteWinsFetchesCausalContextOnlyIfAReplicaReportsASibling() {
     EventualWrite latest = write(false, true);
     send(latest, A1);
     latest.at(0).replied(stored("a", false));
@@ -214,7 +214,7 @@ class EventualWriteTest {
 
   /** Of five owners, b reports a newer timestamp and a sibling, so the context is read first. */
   @Test
-  void remembersANewerTimestampWhileReadingTheContext() {
+  void retryUsesTheNewerTimestampThatAReplicaReportedBeforeTheContextWasRead() {
     Route five =
         new Route(0, nodes("a", "b", "c", "d", "e"), 1, Set.copyOf(nodes("b", "c")), List.of());
     EventualWrite delete = begin(strictDelete(true), ClientContext.NOTHING, five, true);
@@ -236,7 +236,7 @@ class EventualWriteTest {
    * writes.
    */
   @Test
-  void overwriteRetriedOnASecondOwnerReadsTheContextFirst() {
+  void overwriteFetchesCausalContextFirstWhenRetriedOnAnotherCoordinator() {
     assertThat(begin(strictDelete(false), EARLIER_ATTEMPT, route(1, "a", "b", "c"), true).steps())
         .containsExactly(WriteStep.ReadContext.INSTANCE);
   }
@@ -257,7 +257,7 @@ class EventualWriteTest {
 
   /** Acknowledgements from two epochs do not add up to a quorum of either epoch. */
   @Test
-  void resendsTheVersionToAllOwnersAfterAnEpochChange() {
+  void writeIsResentToAllOwnersAfterTheReplicaSetChanges() {
     EventualWrite write = write(true, true);
     send(write, A1);
     write.at(0).replied(stored("a", false));
@@ -282,7 +282,7 @@ class EventualWriteTest {
   }
 
   @Test
-  void overwriteOnAnOwnerThatIsCatchingUpReadsTheContextFirst() {
+  void overwriteFetchesCausalContextFirstIfTheCoordinatorIsCatchingUp() {
     EventualWrite delete =
         begin(strictDelete(false), ClientContext.NOTHING, route(1, "a", "b", "c"), false);
     assertThat(delete.steps()).containsExactly(WriteStep.ReadContext.INSTANCE);

@@ -28,7 +28,7 @@ class HistoryRoundTest {
   }
 
   @Test
-  void anOwnerThatHasTheVersionAsksOnlyItsOwnReplica() {
+  void coordinatorLooksUpCausalHistoryLocallyIfItHasTheClientsVersion() {
     HistoryRound round = at("b");
     assertThat(round.nextTargets()).containsExactly(node("b"));
     assertThat(round.nextTargets()).isEmpty();
@@ -40,7 +40,7 @@ class HistoryRoundTest {
   }
 
   @Test
-  void staleOwnerTakesTheHistoryFromTheFirstOwnerThatHasTheVersion() {
+  void staleCoordinatorFetchesCausalHistoryFromAReplicaWithTheClientsVersion() {
     HistoryRound round = at("a");
     round.nextTargets();
     round.replied(node("a"), A1.digest());
@@ -53,7 +53,7 @@ class HistoryRoundTest {
   }
 
   @Test
-  void nonOwnerAsksEachOwnerOnce() {
+  void coordinatorWithoutALocalReplicaAsksEachReplicaOnceForCausalHistory() {
     HistoryRound round = at("d");
     assertThat(round.nextTargets()).isEqualTo(nodes("a", "b", "c"));
     round.replied(node("a"), A1.digest());
@@ -62,7 +62,7 @@ class HistoryRoundTest {
   }
 
   @Test
-  void aDigestWithAnUnseenVersionIsNotUsed() {
+  void ignoresCausalHistoryFromAReplicaWithVersionsTheClientHasNotSeen() {
     for (Siblings newer : List.of(withSibling(B1, 103, 1), overwritten(B1, 103, 1))) {
       HistoryRound round = at("b");
       round.nextTargets();
@@ -73,7 +73,7 @@ class HistoryRoundTest {
   }
 
   @Test
-  void theHistoriesOfSiblingsMayComeFromDifferentOwners() {
+  void causalHistoriesOfTwoSiblingsAreMergedFromDifferentReplicas() {
     Siblings other = overwritten(overwritten(Siblings.EMPTY, 103, 1), 104, 1);
     Siblings both = B1.join(other);
     HistoryRound round = new HistoryRound(both.abbreviated(), node("d"), nodes("b", "c"));
@@ -86,7 +86,7 @@ class HistoryRoundTest {
   }
 
   @Test
-  void finishesWithoutHistoryWhenAllOwnersRefuse() {
+  void causalHistoryLookupFinishesEmptyWhenAllReplicasFail() {
     HistoryRound round = at("a");
     round.nextTargets().forEach(round::failed);
     assertThat(round.isDone()).isFalse();
@@ -96,7 +96,7 @@ class HistoryRoundTest {
   }
 
   @Test
-  void finishesImmediatelyWhenNoOwnerIsReachable() {
+  void causalHistoryLookupFinishesImmediatelyWhenNoReplicaIsReachable() {
     HistoryRound round = new HistoryRound(SEEN, node("d"), List.of());
     assertThat(round.nextTargets()).isEmpty();
     assertThat(round.isDone()).isTrue();

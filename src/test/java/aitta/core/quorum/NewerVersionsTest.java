@@ -19,7 +19,7 @@ class NewerVersionsTest {
   }
 
   @Test
-  void considersEachOwnerOnceBeforeAndOnceAfterItCatchesUp() {
+  void replicaCanReportANewerTimestampOnceWhileStaleAndOnceWhenCaughtUp() {
     assertThat(isAt("a", 11, false)).isTrue();
     assertThat(isAt("a", 12, false)).isFalse();
     assertThat(isAt("a", 13, true)).isTrue();

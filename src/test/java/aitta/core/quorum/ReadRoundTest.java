@@ -50,7 +50,7 @@ class ReadRoundTest {
   }
 
   @Test
-  void fetchesAValueFromOnlyOneOfTheOwnersThatSentItsDigest() {
+  void fetchesTheFullValueFromOnlyOneReplicaWhenDigestsMatch() {
     ReadRound round = round(2, nodes("a", "b", "c"), List.of(), List.of());
     round.step();
     round.replied(node("a"), NEW.digest(), true); // the value is too large for the first response
@@ -61,7 +61,7 @@ class ReadRoundTest {
   }
 
   @Test
-  void respondsOnceRReplicasHaveReplied() {
+  void respondsOnceAReadQuorumHasReplied() {
     ReadRound round = round(2, nodes("a", "b", "c"), List.of(), List.of());
     round.step();
     round.replied(node("b"), NEW.digest(), true);
@@ -128,7 +128,7 @@ class ReadRoundTest {
   }
 
   @Test
-  void countsAReplicaThatIsCatchingUpIfNoOtherOwnerRespondsInTime() {
+  void staleReplicaCountsTowardsTheQuorumIfTheRemainingReplicaFailsOrIsSlow() {
     for (int how = 0; how < 3; how++) {
       ReadRound round = round(2, nodes("a", "b", "c"), List.of(), List.of());
       round.step();
@@ -147,7 +147,7 @@ class ReadRoundTest {
   }
 
   @Test
-  void countsAReplicaThatIsCatchingUpImmediatelyIfOtherOwnersAreUnreachable() {
+  void staleReplicaCountsTowardsTheQuorumImmediatelyIfTheOthersAreUnreachable() {
     ReadRound round = round(1, nodes("a"), nodes("b", "c"), List.of());
     round.step();
     round.replied(node("a"), OLD, false);
@@ -172,7 +172,7 @@ class ReadRoundTest {
   }
 
   @Test
-  void asksAnotherOwnerIfTheOneWithTheValueIsSlow() {
+  void asksAnotherReplicaIfTheReplicaWithTheNewestValueIsSlow() {
     ReadRound round = round(2, nodes("a", "b", "c"), List.of(), List.of());
     round.step();
     round.replied(node("a"), OLD, true);
@@ -185,7 +185,7 @@ class ReadRoundTest {
   }
 
   @Test
-  void aVersionSupersededElsewhereIsNotReturned() {
+  void versionIsNotReturnedIfAnotherReplicaHasSupersededIt() {
     Siblings gone = deleted(OLD, 102, 1);
     Siblings forgotten = new Siblings(gone.context(), List.of(), gone.newest());
     ReadRound round = round(2, nodes("a", "b"), List.of(), List.of());
@@ -222,7 +222,7 @@ class ReadRoundTest {
   }
 
   @Test
-  void fallbackNodesCountWhileOwnersAreDown() {
+  void fallbackNodesCountTowardsTheReadQuorumWhileOwnersAreDown() {
     ReadRound round = round(2, nodes("a"), nodes("b", "c"), nodes("x"));
     assertThat(requests(round))
         .extracting(ReplicaRequest::node)
@@ -267,7 +267,7 @@ class ReadRoundTest {
   }
 
   @Test
-  void strictReadsCountNeitherFallbackNodesNorReplicasThatAreCatchingUp() {
+  void strictQuorumExcludesFallbackNodesAndReplicasThatAreCatchingUp() {
     ReadRound round =
         new ReadRound(new Plan(nodes("a", "b", "c"), List.of(), nodes("x"), 2, true), 0);
     round.step();
@@ -279,7 +279,7 @@ class ReadRoundTest {
   }
 
   @Test
-  void failureNamesTheReplicasThatAreStillCatchingUp() {
+  void failedReadReportsWhichReplicasAreStillCatchingUp() {
     ReadRound round = new ReadRound(new Plan(nodes("a", "b", "c"), List.of(), nodes(), 2, true), 0);
     round.step();
     round.replied(node("a"), NEW, false);

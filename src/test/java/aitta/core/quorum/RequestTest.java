@@ -27,7 +27,7 @@ class RequestTest {
   }
 
   @Test
-  void readsWritesAndDeletesOfWholeValuesNeedNoStrongBucket() {
+  void plainGetPutAndDeleteDoNotRequireAStronglyConsistentBucket() {
     assertThat(
             List.of(
                 read(KEY),
@@ -38,7 +38,7 @@ class RequestTest {
   }
 
   @Test
-  void fieldsConditionsIncrementsBatchesAndCommandsNeedAStrongBucket() {
+  void conditionalWritesBatchesAndDataTypeOperationsRequireAStronglyConsistentBucket() {
     PartRange fields = new PartRange(PartOrder.NAME, new byte[0], new byte[0], 1);
     assertThat(
             List.of(

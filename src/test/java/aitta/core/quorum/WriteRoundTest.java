@@ -33,7 +33,7 @@ class WriteRoundTest {
   }
 
   @Test
-  void meetsTheQuorumOnceWOwnersHaveAcknowledged() {
+  void writeQuorumIsMetOnceEnoughReplicasHaveAcknowledged() {
     WriteRound round = round("a", Set.copyOf(OWNERS), List.of(), 2);
     assertThat(round.start()).containsExactly(new SendStore(node("b")), new SendStore(node("c")));
     round.replied(new Stored(node("c"), true, false, 0));
@@ -46,7 +46,7 @@ class WriteRoundTest {
   }
 
   @Test
-  void fallbackNodeIsReusedOnceASealedOwnerStoresItsOwnHint() {
+  void replicaUnderReconfigurationStoresItsOwnHintAndFreesItsFallbackNode() {
     WriteRound round = round("a", Set.copyOf(nodes("a", "b", "c", "x")), nodes("x"), 3);
     round.start();
     round.replied(new Stored(node("a"), true, false, 0));
@@ -75,7 +75,7 @@ class WriteRoundTest {
   }
 
   @Test
-  void coordinatorCountsOnceEvenIfItAlsoStoresHints() {
+  void coordinatorCountsOnceTowardsTheQuorumEvenIfItAlsoStoresHints() {
     WriteRound round = round("a", Set.copyOf(nodes("a")), List.of(), 2);
     assertThat(round.start())
         .containsExactly(
@@ -102,7 +102,7 @@ class WriteRoundTest {
 
   /** A fallback node that crashed together with the owner still appears to be reachable. */
   @Test
-  void unresponsiveFallbackNodeIsReplacedUntilAHintIsOnDisk() {
+  void hintIsResentToAnotherNodeWhenAFallbackNodeDoesNotRespond() {
     WriteRound round = round("a", Set.copyOf(OWNERS), nodes("x", "y"), 1);
     round.start();
     round.replied(new Stored(node("a"), true, false, 0));
@@ -119,7 +119,7 @@ class WriteRoundTest {
   }
 
   @Test
-  void fallbackNodesDoNotCountForStrictWrites() {
+  void fallbackNodesDoNotCountTowardsAStrictQuorum() {
     WriteRound round =
         new WriteRound(
             new Plan(node("a"), OWNERS, Set.copyOf(nodes("a", "x")), nodes("x"), 2, true, 0));
@@ -140,7 +140,7 @@ class WriteRoundTest {
   }
 
   @Test
-  void countsOnlyCaughtUpOwnersWhenThePlanRequiresThem() {
+  void staleReplicaDoesNotCompleteAQuorumThatRequiresUpToDateReplicas() {
     WriteRound round = roundOfCaughtUp(2, 2);
     round.replied(new Stored(node("a"), true, false, 0));
     assertThat(round.catchingUp()).isEmpty();
@@ -155,7 +155,7 @@ class WriteRoundTest {
   }
 
   @Test
-  void countsOwnersThatAreCatchingUpOnceAMajorityHasCaughtUp() {
+  void staleReplicaCountsTowardsTheQuorumOnceAnUpToDateMajorityHasAcknowledged() {
     WriteRound round = roundOfCaughtUp(3, 2);
     round.replied(new Stored(node("a"), true, false, 0));
     round.replied(new Stored(node("b"), true, false, 0));
@@ -173,7 +173,7 @@ class WriteRoundTest {
   }
 
   @Test
-  void nonOwnerCoordinatorSendsHintsToEnoughNodesToReachW() {
+  void coordinatorMeetsTheWriteQuorumWithHintsWhenAllOwnersAreDown() {
     WriteRound round = round("x", Set.copyOf(nodes("x", "y", "z")), nodes("y", "z"), 2);
     assertThat(round.start()).containsExactly(new SendHint(node("y"), Set.of(node("a"))));
     round.replied(new HintStored(node("x"), Set.copyOf(OWNERS)));
@@ -197,7 +197,7 @@ class WriteRoundTest {
   }
 
   @Test
-  void hintThatAnOwnerHoldsForAnotherOwnerDoesNotCountTowardsW() {
+  void hintStoredOnAnotherOwnerDoesNotCountTowardsTheWriteQuorum() {
     WriteRound round = round("a", Set.copyOf(nodes("a", "b")), List.of(), 2);
     round.start();
     round.replied(new Stored(node("b"), true, false, 0));
@@ -208,7 +208,7 @@ class WriteRoundTest {
   }
 
   @Test
-  void storedHintForOneOwnerDoesNotCoverAnotherOwner() {
+  void writeStaysPendingUntilEveryUnreachableOwnerHasItsOwnHint() {
     WriteRound round = round("a", Set.copyOf(nodes("a")), List.of(), 1);
     round.start();
     round.replied(new Stored(node("a"), true, false, 0));
@@ -239,7 +239,7 @@ class WriteRoundTest {
   }
 
   @Test
-  void twoHintsForOneOwnerCountOnce() {
+  void twoHintsForTheSameOwnerCountOnceTowardsTheQuorum() {
     WriteRound round = round("a", Set.copyOf(nodes("a", "c", "x", "y")), nodes("x", "y"), 3);
     round.start();
     round.replied(new Stored(node("a"), true, false, 0));

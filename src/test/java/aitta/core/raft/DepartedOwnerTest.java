@@ -34,7 +34,7 @@ class DepartedOwnerTest {
    * and D prove nothing.
    */
   @Test
-  void ownersWithEmptyLogsDoNotElectALeaderByThemselves() {
+  void replicasWithEmptyRaftLogsElectNoLeaderAfterAFormerReplicaLeavesTheCluster() {
     start(EMPTY);
     departed(C);
     assertThat(raft.leader()).isEmpty();
@@ -42,7 +42,7 @@ class DepartedOwnerTest {
 
   /** A and C may have committed more entries since the earlier loss was accepted. */
   @Test
-  void earlierAcceptedDataLossDoesNotCoverANewLoss() {
+  void newDataLossBlocksElectionEvenIfAnOperatorAcceptedAnEarlierLoss() {
     HardState afterLoss = HardState.fresh().epoch(1).vote(1L << 40, A);
     start(new PersistentState(afterLoss, new Position(1, 1, 6), List.of(), 6, Map.of()));
     departed(A, C);
@@ -58,7 +58,7 @@ class DepartedOwnerTest {
   }
 
   @Test
-  void electionAfterTwoOwnersLeftNeedsAnOperatorToAcceptDataLoss() {
+  void operatorMustAcceptDataLossBeforeAnElectionIfTwoOfThreeReplicasLeft() {
     start(UP_TO_SIX);
     departed(A, C);
     assertThat(raft.leader()).isEmpty();

@@ -52,13 +52,13 @@ class ElectionTest {
   }
 
   @Test
-  void electionTimeoutOfTheFirstOwnerGrowsFromZeroToALimit() {
+  void preferredLeaderCampaignsImmediatelyAndThenBacksOffExponentially() {
     start(A);
     assertThat(timeouts(6)).containsExactly(0L, 51L, 102L, 204L, 408L, 408L);
   }
 
   @Test
-  void secondOwnerHasALongerElectionTimeoutInANewGroup() {
+  void secondReplicaInPreferenceOrderDelaysItsFirstElectionInANewRaftGroup() {
     start(B);
     assertThat(timeouts(1)).containsExactly(250L);
   }
@@ -73,7 +73,7 @@ class ElectionTest {
   }
 
   @Test
-  void splitVoteIsRetriedQuicklyUnlessAThirdOwnerCanBreakTheTie() {
+  void splitVoteIsRetriedQuicklyOnlyIfTheThirdReplicaIsUnreachable() {
     start(A);
     timeouts(1);
     input(new Fact.Received(B, new Message(1, 0, new Message.Vote(true))));

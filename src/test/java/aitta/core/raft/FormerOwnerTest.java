@@ -26,7 +26,7 @@ class FormerOwnerTest {
   private RaftProtocol raft;
 
   @Test
-  void votesForAShorterLogFromANewerEpoch() {
+  void votesForACandidateWhoseRaftLogIsShorterButFromANewerConfiguration() {
     start(OWNER_AGAIN);
     assertThat(receive(new RequestVote(OF_A, true)).messages())
         .extracting(sent -> sent.message().body())
@@ -43,7 +43,7 @@ class FormerOwnerTest {
 
   /** Replicas ignore messages from a non-owner, so a search for the leader would never end. */
   @Test
-  void doesNotSearchForALeaderWhileItIsNotAnOwner() {
+  void replicaOutsideTheCurrentConfigurationDoesNotSearchForALeader() {
     start(new Members(17, List.of(A), List.of(A)));
     long wakeAt = raft.on(new Fact.PeerBack(A), 0).wakeAtMillis();
     Effects effects = raft.on(Fact.Signal.TICK, wakeAt);

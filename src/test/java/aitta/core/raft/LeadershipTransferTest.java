@@ -34,7 +34,7 @@ class LeadershipTransferTest {
   private long now;
 
   @Test
-  void formerOwnerRetriesLeadershipTransferIfAllOffersAreLost() {
+  void leaderRemovedFromTheReplicaSetRetriesTheTransferIfItsMessagesAreLost() {
     start(C, KEPT);
     wake();
     receive(A, 1, new Vote(true));
@@ -49,7 +49,7 @@ class LeadershipTransferTest {
   }
 
   @Test
-  void ownerWithAFullDiskAcceptsLeadershipOnlyFromAFormerOwner() {
+  void replicaWithAFullDiskAcceptsLeadershipOnlyFromALeaderBeingRemoved() {
     start(A, KEPT);
     input(Fact.Signal.HAND_OVER);
     assertThat(receive(B, 2, Signal.TAKE_OVER)).containsExactly(Signal.FIND_LEADER);
@@ -61,7 +61,7 @@ class LeadershipTransferTest {
    * entry, so A also needed a response from C. But C has since left the cluster.
    */
   @Test
-  void replicaThatLostItsDataRecoversFromTheLeaderWithoutTheFormerOwner() {
+  void wipedReplicaRecoversFromTheLeaderEvenIfARemovedReplicaIsUnreachable() {
     long id = start(A, HardState.fresh().lost());
     assertThat(raft.role).isInstanceOf(Recovering.class);
     assertThat(receive(B, 2, new Append(BEGUN, List.of(), 2, 0)))

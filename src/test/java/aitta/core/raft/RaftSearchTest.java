@@ -62,13 +62,13 @@ class RaftSearchTest {
    * replaced.
    */
   @Test
-  void reconfigurationOfTwoOwnersIsSafeIfTheRemainingOwnerLosesItsDisk() {
+  void replacingOneOfTwoReplicasIsSafeEvenIfTheOtherLosesItsDisk() {
     assertThat(RaftRandomWalk.of(3261, 300, Flaw.NONE)).isEmpty();
     assertThat(RaftRandomWalk.of(6321, 300, Flaw.NONE)).isEmpty();
   }
 
   @Test
-  void randomWalksAreSafeAndEndInRecovery() {
+  void raftStaysSafeUnderRandomFaultsAndMakesProgressOnceTheyStop() {
     for (long seed = 0; seed < WALKS; seed++) {
       assertThat(RaftRandomWalk.of(seed, 300, Flaw.NONE)).isEmpty();
     }

@@ -22,7 +22,7 @@ class RecoveringTest {
    * 6.
    */
   @Test
-  void restoredReplicaWaitsForTheFormerOwnerWhileTheNewEpochHasNoEntry() {
+  void replicaRestoredFromBackupDuringReconfigurationWaitsForTheOutgoingReplicaBeforeVoting() {
     Position six = new Position(1, 1, 6);
     Members members = new Members(2, List.of(A, B, D), List.of(A, B, C));
     PersistentState saved =
@@ -48,7 +48,7 @@ class RecoveringTest {
    * current owners are empty.
    */
   @Test
-  void replicaWithALostDiskWaitsForTheFormerOwnerEvenIfAllOwnersAreEmpty() {
+  void wipedReplicaWaitsForTheOutgoingReplicaEvenIfAllCurrentRaftLogsAreEmpty() {
     RaftProtocol raft = emptyAmongEmptyOwners();
     long id = ((Recovering) raft.role).id();
     assertThat(raft.isBlockedByDataLoss()).as("an operator can accept the loss").isTrue();
@@ -62,7 +62,7 @@ class RecoveringTest {
 
   /** The empty logs of B and D do not prove that the range never had entries. */
   @Test
-  void recoveryStaysBlockedAfterTheFormerOwnerLeavesTheCluster() {
+  void wipedReplicaStaysBlockedIfTheOnlyNodeThatMayHaveDataLeavesTheCluster() {
     RaftProtocol raft = emptyAmongEmptyOwners();
     raft.on(
         new Fact.Reconfigured(new Members(2, List.of(A, B, D), List.of(A, B, C), Set.of(C))), 0);

@@ -29,31 +29,31 @@ class ReplicatedTest {
   private long wakeAt;
 
   @Test
-  void formerOwnerCountsAsACopyWhileTheOtherOwnerLags() {
+  void raftLogCountsAsReplicatedIfAFormerReplicaHasAllCommittedEntries() {
     lead(TWO_LEFT, NINE);
     assertThat(raft.isReplicated()).isTrue();
   }
 
   @Test
-  void formerOwnerWithAnExtraUncommittedEntryCountsAsACopy() {
+  void raftLogCountsAsReplicatedEvenIfTheFormerReplicaHasAnExtraUncommittedEntry() {
     lead(TWO_LEFT, new Position(1, 1, 10));
     assertThat(raft.isReplicated()).isTrue();
   }
 
   @Test
-  void formerOwnerNeedNotHaveTheLeadersUncommittedEntry() {
+  void raftLogCountsAsReplicatedEvenIfTheFormerReplicaLacksAnUncommittedEntry() {
     lead(TWO_LEFT, NINE, new Entry(new Position(1, 1, 10), () -> 1));
     assertThat(raft.isReplicated()).isTrue();
   }
 
   @Test
-  void formerOwnerThatLacksACommittedEntryIsNotACopy() {
+  void raftLogDoesNotCountAsReplicatedIfEveryPeerLacksACommittedEntry() {
     lead(TWO_LEFT, SIX);
     assertThat(raft.isReplicated()).isFalse();
   }
 
   @Test
-  void formerOwnerCountsAsACopyOnlyWhileReachable() {
+  void formerReplicaCountsAsACopyOfTheRaftLogOnlyWhileReachable() {
     lead(TWO_LEFT, NINE);
     raft.on(new Fact.PeerGone(C), 0);
     assertThat(raft.isReplicated()).isFalse();
@@ -62,7 +62,7 @@ class ReplicatedTest {
   }
 
   @Test
-  void formerOwnerNoLongerCountsAsACopyAfterItRestarts() {
+  void formerReplicaStopsCountingAsACopyOfTheRaftLogAfterItRestarts() {
     lead(TWO_LEFT, NINE);
     raft.on(
         new Fact.Received(C, new Message(2, 0, new RecoveryRequest(7, false, Position.START))), 0);
@@ -71,7 +71,7 @@ class ReplicatedTest {
 
   /** A sole owner commits by itself, after which the former owner deletes its data. */
   @Test
-  void singleOwnerHasTheOnlyCopy() {
+  void raftLogOfASingleReplicaGroupDoesNotCountAsReplicated() {
     lead(new Members(2, List.of(A), List.of(A, C)), NINE);
     assertThat(raft.isReplicated()).isFalse();
   }

@@ -26,7 +26,7 @@ class TranscriptTest {
 
   @ParameterizedTest
   @MethodSource("names")
-  void replicasBehaveAsTheTranscriptShows(String name) throws IOException {
+  void raftReplicasProduceTheExpectedOutputForEachScriptedScenario(String name) throws IOException {
     Path file = FOLDER.resolve(name);
     String expected = Files.readString(file);
     TranscriptInterpreter story = new TranscriptInterpreter();

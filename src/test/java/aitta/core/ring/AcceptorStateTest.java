@@ -47,7 +47,7 @@ class AcceptorStateTest {
   }
 
   @Test
-  void mergeKeepsAnAcceptedProposalBelowTheHighestPromise() {
+  void mergeKeepsAnAcceptedProposalEvenIfAHigherOneWasPromised() {
     AcceptorState both =
         new AcceptorState(new ProposalNumber(9, B), null)
             .join(new AcceptorState(new ProposalNumber(5, A), accepted(5)));

@@ -12,7 +12,7 @@ class BoundedMatchingTest {
   private static final int[] SPLIT = {0, 1, 2, 3};
 
   @Test
-  void aFullNodeKeepsTheRangesNearestToIt() {
+  void nodeAtCapacityKeepsTheRangesWithTheSmallestHashDistance() {
     int[][] candidates = {{0, 1}, {0, 1}, {0, 1}};
     double[][] distances = {{0.3, 0.9}, {0.1, 0.9}, {0.2, 0.9}};
     int[][] owners =
@@ -21,7 +21,7 @@ class BoundedMatchingTest {
   }
 
   @Test
-  void aRejectedRangeMayReturnToANodeItSkippedBefore() {
+  void displacedRangeCanMoveToANodeThatTheZoneRuleExcludedEarlier() {
     // Nodes 0 and 1 share a zone, so range 0 skips node 1 until range 1 displaces it from node 0.
     int[] zones = {0, 0, 1, 2};
     int[][] candidates = {{0, 1, 2, 3}, {0, 2, 3, 1}};

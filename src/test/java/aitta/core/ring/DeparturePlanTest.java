@@ -69,7 +69,7 @@ class DeparturePlanTest {
   }
 
   @Test
-  void departureNeedsForceIfFewerNodesThanReplicasWouldRemain() {
+  void nodeDepartureMustBeForcedIfFewerNodesThanReplicasWouldRemain() {
     assertRefused(leave(ring(3, 3), N1), "2 nodes left (n2, n3)", "3 replicas", "force=true");
     assertRefused(remove(ring(3, 3), N1), "2 nodes left (n2, n3)", "3 replicas", "force=true");
     Ring oneIsLeaving = ring(4, 3).withLeaving(N2);
@@ -115,14 +115,14 @@ class DeparturePlanTest {
   }
 
   @Test
-  void leavingNodeMayLeaveAgainOrBeRemoved() {
+  void nodeThatIsAlreadyLeavingAcceptsAnotherLeaveOrRemoveRequest() {
     Ring leaving = ring(3, 3).withLeaving(N1);
     assertThat(granted(leave(leaving, N1)).moves()).isEmpty();
     granted(remove(leaving, N1));
   }
 
   @Test
-  void aNodeThatIsAliveIsNotRemovedWithoutForce() {
+  void removingALiveNodeRequiresTheForceFlag() {
     assertRefused(
         DeparturePlan.evaluateRemoval(ring(4, 3), N1, other -> true, false),
         "n1 is alive",
@@ -132,7 +132,7 @@ class DeparturePlanTest {
   }
 
   @Test
-  void refusalReportsTheRangesThatWouldLoseTheirMajority() {
+  void rejectedNodeRemovalReportsHowManyRangesWouldLoseTheirMajority() {
     Ring twoGone = ring(6, 3).withoutMember(N1);
     int both =
         (int)
@@ -145,7 +145,7 @@ class DeparturePlanTest {
   }
 
   @Test
-  void refusalNamesTheUnreachableNodesNeededForAMajority() {
+  void rejectedNodeRemovalListsTheUnreachableNodesNeededForAMajority() {
     Ring six = ring(6, 3);
     assertRefused(
         DeparturePlan.evaluateRemoval(six, N1, node -> !List.of(N1, N2).contains(node), false),
@@ -161,7 +161,7 @@ class DeparturePlanTest {
   }
 
   @Test
-  void aRemovedNodeThatStillOwnsRangesMayBeRemovedByForce() {
+  void nodeRemovalCanBeRepeatedWithForceWhileTheNodeStillOwnsRanges() {
     Ring gone = ring(4, 3).withoutMember(N1);
     granted(remove(gone, N1, true));
     Ring ownsNothing =
@@ -173,7 +173,7 @@ class DeparturePlanTest {
   }
 
   @Test
-  void aRemovalWithoutForceChangesNoReplicaSet() {
+  void unforcedNodeRemovalDoesNotImmediatelyChangeAnyReplicaSet() {
     Ring before = ring(4, 3);
     assertThat(DeparturePlan.removed(before, N1).replicaSets()).isEqualTo(before.replicaSets());
     assertThat(DeparturePlan.removed(before, N1).isRemoved(N1)).isTrue();
@@ -181,7 +181,7 @@ class DeparturePlanTest {
 
   /** Member entries and replica sets are gossiped separately and can arrive in any order. */
   @Test
-  void ownerWhoseRingEntryHasNotArrivedDoesNotCountAsRemoved() {
+  void newOwnerIsNotMistakenForARemovedNodeBeforeItsMembershipGossipArrives() {
     NodeId joined = new NodeId("joined");
     Ring two = ring(2, 2);
     ReplicaSet moved = new ReplicaSet(0, 2, List.of(N2, joined));

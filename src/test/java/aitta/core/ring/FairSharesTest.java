@@ -11,7 +11,7 @@ class FairSharesTest {
   private static final Offset<Double> EXACT = Offset.offset(1e-6);
 
   @Test
-  void sharesAreInProportionToWeight() {
+  void eachNodesShareOfRangesIsProportionalToItsWeight() {
     FairShares fair = new FairShares(128, 1, new double[] {1, 1, 2}, new int[] {0, 0, 0});
     assertThat(fair.share(0)).isCloseTo(32, EXACT);
     assertThat(fair.share(2)).isCloseTo(64, EXACT);
@@ -19,7 +19,7 @@ class FairSharesTest {
   }
 
   @Test
-  void excessShareOfAHeavyNodeGoesToTheOthersByWeight() {
+  void otherNodesSplitTheRestByWeightWhenOneNodeAlreadyHoldsEveryRange() {
     FairShares fair = new FairShares(100, 2, new double[] {1, 3, 50}, new int[] {0, 0, 0});
     assertThat(fair.share(2)).isCloseTo(100, EXACT);
     assertThat(fair.share(1)).isCloseTo(75, EXACT);
@@ -46,7 +46,7 @@ class FairSharesTest {
   }
 
   @Test
-  void loadBoundsAreRaisedSlightlyIfASmallZoneLacksCapacity() {
+  void perNodeRangeLimitIsRaisedSlightlyIfASmallZoneCannotHoldEveryRange() {
     // A bound of 1.05 × 161.7 = 169 lets a zone of six nodes hold only 1014 of 1024 ranges. With
     // 1.06, the bound is 171 and the zone can hold 1026.
     FairShares fair = new FairShares(1024, 3, equal(19), zones(7, 6, 6));
@@ -54,7 +54,7 @@ class FairSharesTest {
   }
 
   @Test
-  void loadBoundsAreComputedPerZoneIfAZoneIsMuchTooSmall() {
+  void perNodeRangeLimitIsComputedPerZoneIfOneZoneHasFarTooFewNodes() {
     // The fair share is 41.1. Even the raised bound of 43 is too low for a zone of four nodes to
     // hold all 192 ranges.
     FairShares fair = new FairShares(192, 3, equal(14), zones(5, 5, 4));

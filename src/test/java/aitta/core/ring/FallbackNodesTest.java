@@ -43,7 +43,7 @@ class FallbackNodesTest {
   }
 
   @Test
-  void nodesOfZonesWithoutReachableOwnerComeFirst() {
+  void fallbackOrderPrefersZonesThatHaveNoReachableReplica() {
     for (long seed = 0; seed < 50; seed++) {
       RandomGenerator random = RandomMembers.random(seed);
       Ring ring = ring(12, 5, seed);
@@ -81,7 +81,7 @@ class FallbackNodesTest {
   }
 
   @Test
-  void rangesOfOneDeadNodeSpreadOverAllOthers() {
+  void fallbackLoadForADeadNodeIsSpreadOverAllOtherNodes() {
     Ring ring = Ring.create("r", RandomMembers.equal(12, 1, RandomMembers.random(4)), 1024, 3);
     NodeId dead = ring.members().keySet().iterator().next();
     List<Integer> ranges = ring.rangesOwnedBy(dead);
@@ -95,7 +95,7 @@ class FallbackNodesTest {
   }
 
   @Test
-  void fallbacksFollowAReplicaSetThatIsNewerThanTheRing() {
+  void fallbacksAreComputedFromTheGivenReplicaSetEvenIfTheRingIsStale() {
     Ring ring = ring(12, 3, 8);
     for (ReplicaSet replicaSet : ring.replicaSets()) {
       List<NodeId> others = ring.fallbacks(replicaSet, Set.of());
@@ -133,7 +133,7 @@ class FallbackNodesTest {
   }
 
   @Test
-  void leavingNodesAreTheLastFallbacks() {
+  void nodesThatAreLeavingTheClusterComeLastInTheFallbackOrder() {
     Ring ring = Ring.create("r", RandomMembers.equal(8, 4, RandomMembers.random(3)), 128, 3);
     for (int range = 0; range < 128; range++) {
       List<NodeId> all = ring.fallbacks(ring.replicaSetOf(range), Set.of());
@@ -146,7 +146,7 @@ class FallbackNodesTest {
   }
 
   @Test
-  void removedOwnersZoneStillRanksLastAmongFallbacks() {
+  void nodeInTheSameZoneAsARemovedOwnerComesLastInTheFallbackOrder() {
     Ring ring = ring(5, 5, 7);
     NodeId owner = ring.replicaSetOf(0).primary();
     NodeId other = ring.fallbacks(ring.replicaSetOf(0), Set.of()).get(0);

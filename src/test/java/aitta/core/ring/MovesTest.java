@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 
 class MovesTest {
   @Test
-  void movesTurnTheOldTargetIntoTheNewOne() {
+  void applyingTheReplicaMovesToTheOldPlacementYieldsTheNewPlacement() {
     for (long seed = 0; seed < 50; seed++) {
       RandomGenerator random = RandomMembers.random(seed);
       List<RingMember> members = RandomMembers.wild(4 + random.nextInt(9), random);
@@ -33,7 +33,7 @@ class MovesTest {
   }
 
   @Test
-  void movesHaveNoSourceIfTheOwnerIsGone() {
+  void replicaMoveHasNoSourceNodeIfTheOldOwnerWasRemoved() {
     Ring before = Ring.create("r", RandomMembers.equal(5, 1, RandomMembers.random(1)), 64, 3);
     NodeId node = before.members().keySet().iterator().next();
     List<Moves.Move> moves = Moves.between(before, before.withoutMember(node));

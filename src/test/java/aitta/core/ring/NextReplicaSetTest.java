@@ -24,7 +24,7 @@ class NextReplicaSetTest {
   }
 
   @Test
-  void ownersChangeOneAtATimeInOrderOfUrgency() {
+  void eachReconfigurationStepAddsReplacesOrRemovesAtMostOneReplica() {
     assertThat(next(nodes("a", "b"), nodes("c", "a", "d"), "b")).isEqualTo(nodes("a", "c"));
     assertThat(next(nodes("a", "b"), nodes("c", "a", "d"))).isEqualTo(nodes("a", "b", "c"));
     assertThat(next(nodes("a", "b", "e"), nodes("a", "c", "b"))).isEqualTo(nodes("a", "b", "c"));
@@ -40,7 +40,7 @@ class NextReplicaSetTest {
   }
 
   @Test
-  void everySequenceOfStepsReachesTheTarget() {
+  void repeatedReconfigurationStepsAlwaysReachTheDesiredReplicaSet() {
     Random random = new Random(20261127);
     List<NodeId> all = new ArrayList<>(nodes("a", "b", "c", "d", "e", "f", "g"));
     for (int run = 0; run < 500; run++) {

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 
 class NodeTokensTest {
   @Test
-  void tokenRanksOfANodeAreAPermutation() {
+  void nodeGivesEveryRangeADistinctPreferenceRank() {
     RandomGenerator random = RandomMembers.random(1);
     for (int ranges = 16; ranges <= 65_536; ranges *= 2) {
       for (int i = 0; i < 5; i++) {
@@ -40,7 +40,7 @@ class NodeTokensTest {
   }
 
   @Test
-  void nodesGetRangesInProportionToTheirPlacementRates() {
+  void nodeWithThreeTimesTheWeightWinsThreeTimesAsManyRanges() {
     NodeTokens light = new NodeTokens(new NodeId("light"), 65_536);
     NodeTokens heavy = new NodeTokens(new NodeId("heavy"), 65_536);
     int won = 0;

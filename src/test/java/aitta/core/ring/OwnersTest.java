@@ -17,7 +17,7 @@ class OwnersTest {
   private final List<ReplicaSet> news = new ArrayList<>();
 
   @Test
-  void decidedReplicaSetTakesEffectBeforeGossipDeliversIt() {
+  void newReplicaSetLearnedDirectlyTakesEffectBeforeGossipDeliversIt() {
     owners.setListener(news::add);
     ReplicaSet next = new ReplicaSet(3, 2, List.of(A, B));
     owners.learn(next);
@@ -40,7 +40,7 @@ class OwnersTest {
   }
 
   @Test
-  void newerReplicaSetInTheRingOverridesALearnedOne() {
+  void newerReplicaSetFromGossipOverridesOneThatWasLearnedDirectly() {
     owners.learn(new ReplicaSet(3, 2, List.of(A)));
     ReplicaSet newest = new ReplicaSet(3, 5, List.of(B));
     ring = ring.withReplicaSets(newest);
@@ -48,7 +48,7 @@ class OwnersTest {
   }
 
   @Test
-  void anUnknownRangeIsIgnored() {
+  void replicaSetOfAnUnknownRangeIsIgnored() {
     owners.learn(new ReplicaSet(16, 2, List.of(A)));
     assertThat(owners.learnedCount()).isZero();
   }

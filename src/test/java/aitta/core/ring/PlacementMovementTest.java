@@ -45,7 +45,7 @@ class PlacementMovementTest {
     " 25,  512, 2, 1.30, 1.50",
     " 25,  512, 1, 1.75, 2.25",
   })
-  void joinAndLeaveMoveLittleMoreThanTheMinimum(
+  void addingOrRemovingANodeMovesNearlyTheMinimumNumberOfReplicas(
       int count, int ranges, int replicas, double mean, double worst) {
     Moved moved = measure(ranges, replicas, random -> RandomMembers.equal(count + 1, 1, random));
     assertWithin(moved, mean, worst);

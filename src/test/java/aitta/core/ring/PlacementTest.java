@@ -93,7 +93,7 @@ class PlacementTest {
   }
 
   @Test
-  void hallsConditionAgreesWithTheMaximumFlow() {
+  void placementFeasibilityCheckAgreesWithAMaxFlowReference() {
     int possible = 0;
     for (long seed = 0; seed < 60; seed++) {
       RandomGenerator random = RandomMembers.random(seed);
@@ -135,7 +135,7 @@ class PlacementTest {
 
   @ParameterizedTest
   @ValueSource(ints = {1, 2, 3})
-  void everyNodeOwnsEveryRangeIfThereAreAtMostNNodes(int count) {
+  void everyNodeOwnsEveryRangeIfNodeCountIsAtMostTheReplicationFactor(int count) {
     List<RingMember> members = RandomMembers.wild(count, RandomMembers.random(count));
     List<NodeId> ids = members.stream().map(RingMember::id).toList();
     assertThat(Placement.owners(members, 128, 3))

@@ -49,7 +49,7 @@ class RingFormatTest {
   }
 
   @Test
-  void ringsRoundTrip() {
+  void ringIsUnchangedAfterEncodingAndDecoding() {
     for (long seed = 0; seed < 30; seed++) {
       RandomGenerator random = RandomMembers.random(seed);
       List<RingMember> members = RandomMembers.wild(1 + random.nextInt(64), random);
@@ -71,7 +71,7 @@ class RingFormatTest {
   }
 
   @Test
-  void everyFlippedBitIsNoticed() {
+  void checksumDetectsEverySingleBitFlip() {
     byte[] bytes = RingFormat.encode(sample());
     for (int bit = 0; bit < bytes.length * 8; bit++) {
       byte[] damaged = bytes.clone();
@@ -83,7 +83,7 @@ class RingFormatTest {
   }
 
   @Test
-  void everyTruncationIsNoticed() {
+  void decodingRejectsEveryTruncatedRing() {
     byte[] bytes = RingFormat.encode(sample());
     for (int length = 0; length < bytes.length; length++) {
       byte[] torn = Arrays.copyOf(bytes, length);

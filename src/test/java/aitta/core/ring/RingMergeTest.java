@@ -83,21 +83,21 @@ class RingMergeTest {
   }
 
   @Test
-  void anOldRingDoesNotRestoreARemovedNode() {
+  void mergingAnOlderRingDoesNotRestoreARemovedNode() {
     Ring removed = INITIAL.withoutMember(new NodeId("n1"));
     assertThat(INITIAL.merge(removed).members()).doesNotContainKey(new NodeId("n1"));
     assertThat(removed.merge(INITIAL)).isEqualTo(removed);
   }
 
   @Test
-  void removalWinsOverAConcurrentChange() {
+  void nodeRemovalWinsOverAConcurrentWeightChange() {
     Ring removed = INITIAL.withoutMember(new NodeId("n1"));
     Ring heavier = INITIAL.withMember(node(1, 5));
     assertThat(removed.merge(heavier).members()).doesNotContainKey(new NodeId("n1"));
   }
 
   @Test
-  void concurrentChangesResolveAsRemovalOverLeaveOverUpdate() {
+  void concurrentChangesToANodeTakePrecedenceInTheOrderRemoveLeaveUpdate() {
     NodeId n1 = new NodeId("n1");
     Ring leaving = INITIAL.withLeaving(n1);
     Ring heavier = INITIAL.withMember(node(1, 5));
@@ -106,7 +106,7 @@ class RingMergeTest {
   }
 
   @Test
-  void differentRingsAreNotMerged() {
+  void mergeRejectsARingWithADifferentIdOrReplicationFactor() {
     Ring other = Ring.create("r2", INITIAL.members().values(), 16, 3);
     assertThat(INITIAL.isSameRing(other)).isFalse();
     assertThatThrownBy(() -> INITIAL.merge(other))

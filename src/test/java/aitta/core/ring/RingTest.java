@@ -27,7 +27,7 @@ class RingTest {
   }
 
   @Test
-  void aNewRingHasTheFirstEpochOfEveryRange() {
+  void everyReplicaSetOfANewRingStartsAtEpochOne() {
     Ring ring = ring(5);
     assertThat(ring.replicaSets()).hasSize(128).allMatch(replicaSet -> replicaSet.epoch() == 1);
     assertThat(ring.replicaSets()).extracting(ReplicaSet::owners).isEqualTo(ring.target());
@@ -46,7 +46,7 @@ class RingTest {
   }
 
   @Test
-  void keysAreOwnedByTheOwnersOfTheirRange() {
+  void keyMapsToARangeByTheHighBitsOfItsHash() {
     Ring ring = ring(5);
     // The token starts with 0x6e = 110. Its upper 7 bits, 55, select one of 128 ranges.
     Key key = Key.of("b", "k");
@@ -66,7 +66,7 @@ class RingTest {
   }
 
   @Test
-  void membershipChangesUpdateTheTargetButNotTheReplicaSets() {
+  void membershipChangeUpdatesTheDesiredPlacementButNotTheCurrentReplicaSets() {
     Ring before = ring(3);
     Ring joined = before.withMember(node(4));
     assertThat(joined.replicaSets()).isEqualTo(before.replicaSets());
@@ -85,7 +85,7 @@ class RingTest {
   }
 
   @Test
-  void noRangeIsPlacedOnALeavingNode() {
+  void desiredPlacementExcludesANodeThatIsLeaving() {
     Ring four = ring(4);
     Ring leaving = four.withLeaving(N4);
     assertThat(leaving.replicaSets()).isEqualTo(four.replicaSets());
@@ -118,7 +118,7 @@ class RingTest {
    * account.
    */
   @Test
-  void leavingNodeKeepsItsRangesWhileFewerThanNNodesWouldRemain() {
+  void departingNodeKeepsItsRangesIfFewerNodesThanReplicasWouldRemain() {
     Ring four = ring(4);
     Ring both = four.withLeaving(N1).merge(four.withLeaving(N4));
     assertThat(both.isHeldBack(N1)).isTrue();
@@ -131,7 +131,7 @@ class RingTest {
   }
 
   @Test
-  void forcedLeaveProceedsEvenIfFewerThanNNodesRemain() {
+  void forcedDepartureProceedsEvenIfFewerNodesThanReplicasRemain() {
     Ring forced = ring(3).withLeavingByForce(N1);
     assertThat(forced.isLeaving(N1)).isTrue();
     assertThat(forced.isHeldBack(N1)).isFalse();
@@ -145,7 +145,7 @@ class RingTest {
   }
 
   @Test
-  void rangeStaysMarkedAsForcedUntilItsNextReplicaSetIsDecided() {
+  void forcedReconfigurationFlagOfARangeIsClearedByItsNextRegularReconfiguration() {
     Ring ring = ring(4);
     ReplicaSet third = new ReplicaSet(7, 3, List.of(N4));
     Ring forced = ring.withForced(List.of(third));
@@ -159,7 +159,7 @@ class RingTest {
   }
 
   @Test
-  void onlyANewerEpochReplacesAReplicaSet() {
+  void replicaSetIsReplacedOnlyByOneWithANewerEpoch() {
     Ring ring = ring(4);
     ReplicaSet second = new ReplicaSet(7, 2, List.of(N4, N1));
     Ring changed = ring.withReplicaSets(second);

@@ -41,7 +41,7 @@ class ChangeIndexTest {
   }
 
   @Test
-  void eachObjectIsListedOnceInTheOrderOfTheLastChanges() {
+  void changeFeedListsEachKeyOnceOrderedByItsLatestChange() {
     set(RYE);
     set(OATS);
     decided.run(
@@ -78,7 +78,7 @@ class ChangeIndexTest {
 
   /** An entry is lost in a rollback, and the new leader's first entry reuses its log index. */
   @Test
-  void feedPositionAfterALostLogEntryIsInvalid() {
+  void changeFeedCursorIsInvalidIfItPointsPastARolledBackRaftEntry() {
     lead(7);
     FeedPosition kept = end();
     TreeMap<byte[], byte[]> snapshot = new TreeMap<>(decided.rows);
@@ -117,7 +117,7 @@ class ChangeIndexTest {
   }
 
   @Test
-  void repeatedDeleteAndSetInOneEntryLeavesOneIndexRow() {
+  void keyChangedManyTimesInOneRaftEntryIsIndexedOnce() {
     set(RYE);
     Transaction entry = new Transaction(decided, ++decided.entry, decided.millis);
     ObjectStore objects = new ObjectStore(entry);

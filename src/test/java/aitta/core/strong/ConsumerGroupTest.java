@@ -85,7 +85,7 @@ class ConsumerGroupTest {
   }
 
   @Test
-  void pendingIndexesStayConsistentUnderRandomClaimsAndAcknowledgements() {
+  void groupAndConsumerPendingListsAgreeUnderRandomClaimsAndAcknowledgements() {
     long seed = Long.getLong("aitta.seed", System.nanoTime());
     Random random = new Random(seed);
     fill(0);
@@ -187,7 +187,7 @@ class ConsumerGroupTest {
   }
 
   @Test
-  void acknowledgementIsIndexedAsAChangeWithoutWakingBlockedClients() {
+  void acknowledgingAMessageAppearsInTheChangeFeedButWakesNoBlockedClient() {
     fill(3);
     long next = rows.decide(objects -> objects.lastChange(KEY)) + 1;
     assertThat(ChangeIndex.since(rows, next, 10)).isEmpty();
@@ -200,7 +200,7 @@ class ConsumerGroupTest {
   }
 
   @Test
-  void salvageOfADamagedTablePreservesConsumerGroups() {
+  void consumerGroupsSurviveCopyingByTheStorageSalvageProcedure() {
     fill(9);
     DecidedRows copy = new DecidedRows();
     Salvage salvage = new Salvage(rows, failure -> false);

@@ -43,7 +43,7 @@ class ListingTest {
   }
 
   @Test
-  void entriesIncludeValueTypeAndExpiry() {
+  void listedKeysIncludeTheirValueDataTypeAndExpiry() {
     List<ListEntry> entries = list(Show.VALUES, "b\0", "b\u0001", 10).entries();
     assertThat(entries.get(0).versions().get(0).value()).hasSize(5);
     assertThat(entries.get(1).kind()).isEqualTo(PartKind.MAP);

@@ -32,7 +32,7 @@ class LongMembersTest {
   private final DecidedRows decided = new DecidedRows();
 
   @Test
-  void costOfAddingAndPoppingDoesNotGrowWithTheNumberOfSimilarMembers() {
+  void sortedSetAddAndPopStayCheapWhenManyMembersShareALongPrefix() {
     add(3_000);
     decided.sought = 0;
     decided.run(
@@ -47,7 +47,7 @@ class LongMembersTest {
 
   @ParameterizedTest
   @EnumSource
-  void paginationWithShortCursorsReturnsEveryMemberOnce(PartOrder order) {
+  void paginationReturnsEveryLongSortedSetMemberOnceUsingBoundedCursors(PartOrder order) {
     add(25);
     List<Integer> seen = new ArrayList<>();
     PartPage page = page(order, new byte[0]);
@@ -67,7 +67,7 @@ class LongMembersTest {
 
   @ParameterizedTest
   @EnumSource(names = {"LOWEST", "HIGHEST"})
-  void paginationSkipsNoMemberAfterTheCursorMemberIsRemoved(PartOrder order) {
+  void sortedSetPaginationSkipsNothingIfTheLastReturnedMemberIsRemoved(PartOrder order) {
     add(11);
     PartPage first = page(order, new byte[0]);
     decided.run(objects -> objects.sortedSet(KEY).remove(first.parts().get(9).key().part()));
@@ -78,7 +78,7 @@ class LongMembersTest {
   }
 
   @Test
-  void memberOrderSurvivesCopyingAndSalvage() {
+  void sortedSetKeepsItsOrderAfterAKeyCopyOrAStorageSalvage() {
     add(50);
     Key copy = Key.of("b", "copy");
     decided.run(objects -> objects.copy(KEY, copy));
@@ -93,7 +93,7 @@ class LongMembersTest {
   }
 
   @Test
-  void restoredLongMemberKeepsItsFullNameInABackup() {
+  void backupContainsTheFullNameOfALongSortedSetMemberThatWasRestored() {
     add(1);
     Key member = KEY.inRanking(COMMON + "0000000");
     Dot dot = new Dot(42, 7);

@@ -23,7 +23,7 @@ class ObjectStoreTest {
   private final DecidedRows decided = new DecidedRows();
 
   @Test
-  void operationsSeeEarlierWritesOfTheSameLogEntry() {
+  void operationsSeeEarlierWritesInTheSameRaftLogEntry() {
     decided.run(
         objects -> {
           objects.setValue(KEY, bytes("1"), ObjectStore.NEVER);
@@ -37,7 +37,7 @@ class ObjectStoreTest {
   }
 
   @Test
-  void changeIdsIncreaseAcrossLogEntries() {
+  void changeNumberOfAnObjectIncreasesWhenALaterRaftEntryModifiesIt() {
     decided.run(objects -> objects.setValue(KEY, bytes("1"), ObjectStore.NEVER));
     long first = decided.decide(objects -> objects.find(KEY).change());
     decided.run(objects -> objects.expireAt(KEY, decided.millis + 1));
@@ -76,7 +76,7 @@ class ObjectStoreTest {
   }
 
   @Test
-  void rollbackDiscardsNotificationsExceptForExpiry() {
+  void rollbackDiscardsPublishedMessagesButKeepsKeyExpiryNotifications() {
     decided.run(objects -> objects.setValue(KEY, bytes("1"), decided.millis + 10));
     decided.millis += 10;
     Notice message = new Notice.Published("b", false, bytes("channel"), bytes("message"));
@@ -120,7 +120,7 @@ class ObjectStoreTest {
   }
 
   @Test
-  void writeThatOverflowsTheLogEntryIsRolledBack() {
+  void writeIsRolledBackIfItExceedsTheRaftEntrySizeLimit() {
     Transaction entry = new Transaction(decided, 1, decided.millis);
     ObjectStore objects = new ObjectStore(entry);
     objects.setValue(KEY, new byte[9 << 20], ObjectStore.NEVER);
@@ -141,7 +141,7 @@ class ObjectStoreTest {
   }
 
   @Test
-  void poppingFromBothEndsDoesNotRescanDeletedMembers() {
+  void poppingFromBothEndsOfASortedSetDoesNotRescanDeletedMembers() {
     int members = 2000;
     decided.run(
         objects -> {
@@ -162,7 +162,7 @@ class ObjectStoreTest {
   }
 
   @Test
-  void randomFieldsAndObjectsAreRoughlyUniform() {
+  void randomSelectionOfSetMembersAndKeysIsRoughlyUniform() {
     Random random = new Random(5);
     decided.run(
         objects -> {
@@ -189,7 +189,7 @@ class ObjectStoreTest {
   }
 
   @Test
-  void randomSelectionDoesNotFavorAnOutlierName() {
+  void randomSelectionDoesNotFavorASetMemberWhoseNameSortsFarFromTheOthers() {
     Random random = new Random(5);
     decided.run(
         objects -> {
@@ -204,7 +204,7 @@ class ObjectStoreTest {
   }
 
   @Test
-  void deletingManyLongKeysIsSplitAcrossLogEntries() {
+  void bulkDeleteOfLongKeysIsSplitAcrossSeveralRaftEntries() {
     for (int entry = 0; entry < 5; entry++) {
       String prefix = entry + "x".repeat(1_000);
       decided.run(

@@ -65,7 +65,7 @@ class StreamEntriesTest {
   }
 
   @Test
-  void emptyStreamExistsUntilItIsDeleted() {
+  void streamStillExistsAfterItsLastEntryIsRemoved() {
     decided.run(
         objects -> {
           add(objects.stream(KEY), 1);

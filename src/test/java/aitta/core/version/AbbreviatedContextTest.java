@@ -48,7 +48,7 @@ class AbbreviatedContextTest {
   }
 
   @Test
-  void aContextIsAbbreviatedOnlyAboveTheLimit() {
+  void versionVectorSentToClientsIsShortenedOnlyAboveTheEntryLimit() {
     Siblings atLimit = overwrittenBy(ClientContext.MAX_ENTRIES);
     assertThat(atLimit.seen())
         .isEqualTo(new ClientContext(atLimit.context(), ClientContext.MAX_ENTRIES));
@@ -58,7 +58,7 @@ class AbbreviatedContextTest {
   }
 
   @Test
-  void theLongestTokenThatIsNotAbbreviatedIsWithinTheDocumentedLimit() {
+  void contextTokenWithTheMaximumNumberOfEntriesFitsTheDocumentedLength() {
     Context context = Context.EMPTY;
     for (int writer = 1; writer <= ClientContext.MAX_ENTRIES; writer++) {
       context = context.join(Context.upTo(writer, Long.MAX_VALUE));
@@ -68,7 +68,7 @@ class AbbreviatedContextTest {
   }
 
   @Test
-  void abbreviatedContextHasOneEntryPerWriterOfACurrentVersion() {
+  void shortenedVersionVectorKeepsOnlyTheWritersOfCurrentSiblings() {
     Siblings siblings =
         overwrittenBy(50)
             .write(Context.EMPTY, version(100, 3, 70))
@@ -79,7 +79,7 @@ class AbbreviatedContextTest {
   }
 
   @Test
-  void writeWithoutSiblingsReturnsTheSameContextAsARead() {
+  void writeReturnsTheSameCausalContextAsAReadIfThereAreNoSiblings() {
     Siblings before = overwrittenBy(50);
     Version written = version(100, 3, 70);
     Siblings after = before.write(before.context(), written);
@@ -88,7 +88,7 @@ class AbbreviatedContextTest {
   }
 
   @Test
-  void contextReturnedByAWriteDoesNotCoverAnUnseenSiblingFromTheSameOwner() {
+  void causalContextReturnedByAWriteExcludesAConcurrentSiblingFromTheSameCoordinator() {
     Siblings before = overwrittenBy(50);
     Version written = version(100, 7, 71);
     Siblings after = before.write(before.context(), version(100, 3, 70));
@@ -98,7 +98,7 @@ class AbbreviatedContextTest {
   }
 
   @Test
-  void theContextOfAConcurrentWriterIsNotAbbreviatedUnlessOwnersRestart() {
+  void concurrentWriteReturnsTheFullVersionVectorWhileTheKeyHasFewWriters() {
     Context superseded = overwrittenBy(2 * OWNERS.size()).context();
     for (int i = 0; i < 60; i++) {
       superseded = superseded.with(new Dot(1 + i % OWNERS.size(), 2 + i));
@@ -116,7 +116,7 @@ class AbbreviatedContextTest {
    */
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void tokenStaysSmallAfterAThousandRestartsWithoutCreatingSiblings(boolean readsFirst)
+  void aThousandNodeRestartsCauseNeitherLargeContextTokensNorFalseSiblings(boolean readsFirst)
       throws InvalidContextException {
     SplittableRandom random = new SplittableRandom(1);
     List<Siblings> held = new ArrayList<>(Collections.nCopies(OWNERS.size(), Siblings.EMPTY));

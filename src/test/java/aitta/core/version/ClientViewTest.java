@@ -37,7 +37,7 @@ class ClientViewTest {
   }
 
   @Test
-  void siblingsAreShownTogetherWithTheTombstonesAmongThem() {
+  void readReturnsConcurrentTombstonesAlongWithLiveSiblings() {
     Siblings mixed = siblings(live(1, 5), deleted(2, 9), expiring(3, 7, NOW));
     ClientView.Several before = (ClientView.Several) ClientView.of(mixed, false, NOW - 1);
     ClientView.Several after = (ClientView.Several) ClientView.of(mixed, false, NOW);
@@ -66,7 +66,7 @@ class ClientViewTest {
   }
 
   @Test
-  void deletedOrExpiredNewestVersionHidesOlderOnesUnderLastWriteWins() {
+  void lastWriteWinsKeyIsAbsentIfItsNewestVersionIsDeletedOrExpired() {
     assertThat(ClientView.of(siblings(live(1, 5), deleted(2, 9)), true, NOW))
         .isEqualTo(ClientView.Nothing.INSTANCE);
     Siblings expiring = siblings(live(1, 5), expiring(2, 9, NOW));

@@ -24,7 +24,7 @@ class ContextTest {
   private final SplittableRandom random = new SplittableRandom(1);
 
   @Test
-  void coversExactlyTheDotsAddedToIt() {
+  void causalContextContainsExactlyTheDotsAddedToIt() {
     for (int i = 0; i < 5_000; i++) {
       Context context = Context.EMPTY;
       Set<Dot> model = new HashSet<>();
@@ -75,7 +75,7 @@ class ContextTest {
   }
 
   @Test
-  void vectorEntryCoversASingleDotButNotViceVersa() {
+  void versionVectorEntrySubsumesAnIsolatedDotButNotViceVersa() {
     Dot dot = new Dot(2, 1);
     Context single = Context.ofDot(dot);
     Context entry = Context.upTo(2, 1);
@@ -86,7 +86,7 @@ class ContextTest {
   }
 
   @Test
-  void contextUpToCounterZeroIsEmpty() {
+  void versionVectorWithOnlyAZeroCounterIsEmpty() {
     assertThat(Context.upTo(7, 0)).isEqualTo(Context.EMPTY);
     assertThat(Context.upTo(7, 0).size()).isZero();
     assertThatThrownBy(() -> Context.upTo(7, -1)).isInstanceOf(IllegalArgumentException.class);
@@ -101,7 +101,7 @@ class ContextTest {
   }
 
   @Test
-  void pruningKeepsTheVectorAndTheHighestSingleDotsOfEachWriter() {
+  void pruningKeepsTheVersionVectorAndDropsEachWritersOldestIsolatedDots() {
     for (int i = 0; i < 3_000; i++) {
       Context context = anyContext();
       int most = random.nextInt(4);
@@ -117,7 +117,7 @@ class ContextTest {
   }
 
   @Test
-  void contextsRoundTripWithinTheSizeBound() {
+  void encodedContextRoundTripsAndNeverExceedsItsEstimatedSize() {
     for (int i = 0; i < 10_000; i++) {
       Context context = anyContext();
       Output out = new Output(0);
@@ -142,7 +142,7 @@ class ContextTest {
         "single 2 1 single 2 1",
         "entry 2 3 single 2 3"
       })
-  void invalidContextsAreMalformed(String text) {
+  void decodingRejectsUnsortedDuplicateOrNonPositiveEntries(String text) {
     String[] words = text.split(" ");
     long entries = text.split("entry", -1).length - 1L;
     Output out = new Output(0).putVarint(entries);

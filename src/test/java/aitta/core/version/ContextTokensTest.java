@@ -173,7 +173,7 @@ class ContextTokensTest {
   }
 
   @Test
-  void theChecksumIsAsDocumented() throws GeneralSecurityException {
+  void tokenChecksumIsATruncatedHmacSha256OfKeyAndContent() throws GeneralSecurityException {
     Output content = new Output(0).putByte(3).putByte(0).putLong(77);
     content.putVarint(1).putLong(5).putVarint(6);
     byte[] bytes = content.putVarint(0).toBytes();

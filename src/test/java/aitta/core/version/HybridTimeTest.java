@@ -37,7 +37,7 @@ class HybridTimeTest {
   }
 
   @Test
-  void receivedTimestampAdvancesTheClockUnlessItIsTooFarAhead() {
+  void receivedTimestampAdvancesTheClockOnlyIfWithinTheMaximumSkew() {
     long last = HybridTime.ofMillis(NOW);
     long near = HybridTime.ofMillis(NOW + 500);
     long far = HybridTime.ofMillis(NOW + 501);
@@ -49,7 +49,7 @@ class HybridTimeTest {
   }
 
   @Test
-  void aWriteIsLaterThanAllTimestampsItsCoordinatorReceived() {
+  void newTimestampExceedsAllReceivedTimestampsDespiteClockSkew() {
     SplittableRandom random = new SplittableRandom(2);
     long here = 0;
     long there = 0;

@@ -43,7 +43,8 @@ class RandomKeyHistoryTest {
 
   @ParameterizedTest
   @EnumSource(RandomKeyHistory.Policy.class)
-  void digestReportsAMissingVersionOnlyIfItsDotWasNeverSeen(RandomKeyHistory.Policy policy) {
+  void digestComparisonDetectsExactlyWhenAReplicaHasMissedACurrentVersion(
+      RandomKeyHistory.Policy policy) {
     for (long seed = 1; seed <= 20; seed++) {
       RandomKeyHistory history = new RandomKeyHistory(seed, policy).run(60);
       for (RandomKeyHistory.State x : history.states) {

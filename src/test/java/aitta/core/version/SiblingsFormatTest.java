@@ -24,7 +24,7 @@ class SiblingsFormatTest {
   private static final List<Siblings> SAMPLES = List.copyOf(VersionSamples.sets().values());
 
   @Test
-  void siblingsRoundTripWithinTheSizeBound() {
+  void encodedSiblingsRoundTripAndNeverExceedTheirEstimatedSize() {
     for (Siblings siblings : SAMPLES) {
       byte[] bytes = SiblingsFormat.encode(siblings);
       assertThat(SiblingsFormat.decode(bytes)).isEqualTo(siblings);
@@ -51,7 +51,7 @@ class SiblingsFormatTest {
   }
 
   @Test
-  void everyTruncationIsMalformed() {
+  void decodingRejectsEveryTruncatedInput() {
     for (Siblings siblings : SAMPLES) {
       byte[] bytes = SiblingsFormat.encode(siblings);
       byte[] digest = digestBytes(siblings);
@@ -70,7 +70,7 @@ class SiblingsFormatTest {
   }
 
   @Test
-  void aChangedByteIsMalformedOrGivesValidSiblings() {
+  void inputWithACorruptByteIsEitherRejectedOrDecodedToValidSiblings() {
     for (Siblings siblings : SAMPLES) {
       forEveryChangedByte(SiblingsFormat.encode(siblings), bytes -> decodeDamaged(bytes, siblings));
       forEveryChangedByte(digestBytes(siblings), SiblingsFormatTest::readDamagedDigest);
@@ -78,7 +78,7 @@ class SiblingsFormatTest {
   }
 
   @Test
-  void randomBytesAreMalformedOrGiveValidSiblings() {
+  void randomBytesAreEitherRejectedOrDecodedToValidSiblings() {
     SplittableRandom random = new SplittableRandom(1);
     for (int i = 0; i < 50_000; i++) {
       byte[] bytes = new byte[random.nextInt(60)];
@@ -97,7 +97,7 @@ class SiblingsFormatTest {
   }
 
   @Test
-  void damageNeverCausesLargeAllocations() {
+  void decodingCorruptInputNeverAllocatesMuchMemory() {
     ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
     Siblings siblings = VersionSamples.sets().get("siblings");
     forEveryChangedByte(
@@ -120,7 +120,7 @@ class SiblingsFormatTest {
   }
 
   @Test
-  void rejectsTombstoneWithValueAndNegativeExpiry() {
+  void versionIsInvalidIfItsExpiryIsNegativeOrItIsATombstoneWithAValue() {
     Dot dot = new Dot(0x10000, 1);
     assertThatThrownBy(() -> new Version(dot, 1, false, true, 0, "a/b", "", new byte[1]))
         .isInstanceOf(IllegalArgumentException.class);

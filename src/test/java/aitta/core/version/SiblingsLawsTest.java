@@ -39,7 +39,7 @@ class SiblingsLawsTest {
   }
 
   @Test
-  void generatedHistoriesCoverEveryCase() {
+  void randomHistoryGeneratorProducesEveryRequiredScenario() {
     Set<ReachableStates.Case> missing = EnumSet.allOf(ReachableStates.Case.class);
     histories.forEach(history -> missing.removeAll(history.cases));
     assertThat(missing).as("-Daitta.seed=%d", SEED).isEmpty();
@@ -75,7 +75,7 @@ class SiblingsLawsTest {
   }
 
   @Test
-  void includesIsThePartialOrderInducedByJoin() {
+  void stateIncludesAnotherExactlyWhenJoiningThemChangesNothing() {
     forTriples(
         (x, y, z) -> {
           assertThat(x.includes(y)).isEqualTo(x.join(y).equals(x));
@@ -86,7 +86,7 @@ class SiblingsLawsTest {
   }
 
   @Test
-  void applyingADigestEqualsAJoinUnlessTheDigestHasUnknownVersions() {
+  void mergingADigestEqualsAFullJoinIfAllItsVersionsAreKnown() {
     forTriples(
         (x, y, z) ->
             assertThat(x.informedBy(y.digest()))
@@ -94,7 +94,7 @@ class SiblingsLawsTest {
   }
 
   @Test
-  void contextOfAReadCoversItsVersionsButNoUnknownDots() {
+  void causalContextFromAReadCoversAllReturnedVersionsAndNoUnseenWrites() {
     forStates(
         x -> {
           for (ClientContext seen : List.of(x.seen(), x.abbreviated())) {
@@ -109,7 +109,7 @@ class SiblingsLawsTest {
    * from an owner in state y.
    */
   @Test
-  void completingAnAbbreviatedContextCoversNoAdditionalLiveVersion() {
+  void expandingAShortenedCausalContextNeverSupersedesAdditionalLiveVersions() {
     NodeId owner = new NodeId("owner");
     forTriples(
         (x, y, z) -> {
@@ -123,7 +123,7 @@ class SiblingsLawsTest {
   }
 
   @Test
-  void accessorsAgreeWithTheVersions() {
+  void sizeLivenessAndTimestampAccessorsAgreeWithTheStoredVersions() {
     forStates(
         x -> {
           List<Version> versions = x.versions();

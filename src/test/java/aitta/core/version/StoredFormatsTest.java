@@ -29,7 +29,7 @@ class StoredFormatsTest {
       new ContextTokens(List.of("0123456789abcdef".getBytes(StandardCharsets.US_ASCII)));
 
   @Test
-  void siblingsDigestsAndTokensAreReadFromTheSamples() throws InvalidContextException {
+  void siblingsDigestsAndContextTokensDecodeFromTheGoldenFile() throws InvalidContextException {
     for (Map.Entry<String, Siblings> sample : VersionSamples.sets().entrySet()) {
       String name = sample.getKey();
       Siblings siblings = sample.getValue();
@@ -47,7 +47,7 @@ class StoredFormatsTest {
 
   /** Remove this test once the code writes a newer format. */
   @Test
-  void theSamplesAreWrittenByteForByte() {
+  void encodedOutputMatchesTheGoldenFileByteForByte() {
     assertThat(written()).isEqualTo(file);
   }
 

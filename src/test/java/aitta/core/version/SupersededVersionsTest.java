@@ -11,7 +11,7 @@ class SupersededVersionsTest {
   private final SingleKeyCoordinator b = new SingleKeyCoordinator(0xb0000);
 
   @Test
-  void aContextSupersedesWhatItCoversAndNothingElse() {
+  void writeSupersedesExactlyTheVersionsInItsCausalContext() {
     ClientContext first = a.put("one", ClientContext.NOTHING);
     a.put("two", ClientContext.NOTHING);
     a.put("three", first);
@@ -26,7 +26,7 @@ class SupersededVersionsTest {
   }
 
   @Test
-  void theContextOfAllSiblingsReconcilesThem() {
+  void writeReplacesAllSiblingsIfItsCausalContextCoversThemAll() {
     a.put("one", ClientContext.NOTHING);
     b.put("two", ClientContext.NOTHING);
     a.receives(b.siblings);
@@ -37,7 +37,7 @@ class SupersededVersionsTest {
   }
 
   @Test
-  void aDeleteWithAnOldContextLeavesTheNewerVersion() {
+  void deleteWithAStaleCausalContextDoesNotRemoveTheNewerVersion() {
     ClientContext old = a.put("one", ClientContext.NOTHING);
     b.receives(a.siblings);
     a.put("two", old);
@@ -49,7 +49,7 @@ class SupersededVersionsTest {
   }
 
   @Test
-  void aCoordinatorThatHoldsNothingStillSupersedesWhatTheContextCovers() {
+  void writeSupersedesVersionsInItsContextEvenIfTheCoordinatorNeverStoredThem() {
     ClientContext seen = a.put("one", ClientContext.NOTHING);
     b.put("two", seen);
     assertThat(b.values()).isEqualTo("two");
@@ -133,7 +133,7 @@ class SupersededVersionsTest {
   }
 
   @Test
-  void timestampsDecideOnlyAmongLastWriteWinsVersions() {
+  void timestampsResolveConflictsOnlyBetweenVersionsWrittenUnderLastWriteWins() {
     a.put("kept", ClientContext.NOTHING); // This version is written at 1000 ms.
     b.putLatest("latest", ClientContext.NOTHING, HybridTime.ofMillis(9000));
     a.receives(b.siblings);
@@ -145,7 +145,7 @@ class SupersededVersionsTest {
   }
 
   @Test
-  void lastWriteWinsVersionOlderThanTheOneItSupersedesIsRejected() {
+  void lastWriteWinsRejectsAnOverwriteWhoseTimestampIsOlderThanTheReplacedVersion() {
     ClientContext seen = a.putLatest("one", ClientContext.NOTHING, 20);
     assertThatThrownBy(() -> a.putLatest("two", seen, 10))
         .isInstanceOf(IllegalArgumentException.class)

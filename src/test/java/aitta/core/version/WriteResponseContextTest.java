@@ -21,7 +21,7 @@ class WriteResponseContextTest {
   private final SingleKeyCoordinator b = new SingleKeyCoordinator(0xb0000);
 
   @Test
-  void theContextOfASingleVersionCoversAllItReplaced() {
+  void writeThatLeavesNoSiblingsReturnsACausalContextCoveringAllReplacedVersions() {
     a.put("one", ClientContext.NOTHING);
     a.put("two", ClientContext.NOTHING);
     ClientContext seen = a.put("both", a.siblings.seen());
@@ -30,7 +30,7 @@ class WriteResponseContextTest {
   }
 
   @Test
-  void aSiblingThatTheClientWasNotShownIsNotCovered() {
+  void returnedCausalContextExcludesSiblingsThatTheClientHasNotSeen() {
     ClientContext first = a.put("one", ClientContext.NOTHING);
     ClientContext second = a.put("two", ClientContext.NOTHING);
     assertThat(second.context()).isEqualTo(Context.ofDot(a.last()));
@@ -51,7 +51,7 @@ class WriteResponseContextTest {
   }
 
   @Test
-  void contextOfAWriteThatLostByTimestampDoesNotCoverUnseenSiblings() {
+  void returnedCausalContextExcludesUnseenSiblingsEvenIfTheWriteLosesByTimestamp() {
     a.put("unseen", ClientContext.NOTHING);
     b.putLatest("newer", ClientContext.NOTHING, 20);
     a.receives(b.siblings);
@@ -101,7 +101,7 @@ class WriteResponseContextTest {
   }
 
   @Test
-  void tokensStaySmallIfCoordinatorsLearnOfEachOtherOnlyThroughClients() {
+  void contextTokensStaySmallWhenClientsAlternateBetweenPartitionedCoordinators() {
     List<ClientContext> clients =
         new ArrayList<>(List.of(ClientContext.NOTHING, ClientContext.NOTHING));
     for (int i = 0; i < 4_000; i++) {
@@ -117,7 +117,7 @@ class WriteResponseContextTest {
   }
 
   @Test
-  void tenThousandInterleavedWritesThroughThreeCoordinatorsLeaveTokensSmall()
+  void contextTokensStaySmallAfterTenThousandInterleavedWritesThroughThreeCoordinators()
       throws InvalidContextException {
     List<SingleKeyCoordinator> all = List.of(a, b, new SingleKeyCoordinator(0xc0000));
     List<ClientContext> clients =

@@ -61,7 +61,7 @@ class ObjectRequestExecutorTest {
   }
 
   @Test
-  void fieldContextIsRejectedAfterARenameBringsInAnOlderVersion() {
+  void conditionalFieldWriteFailsAfterARenameReplacesTheMapWithAnOlderOne() {
     Key other = Key.of("b", "next cart");
     put(other.inMap("rye"), "older");
     ClientContext seen = ((Outcome.WriteDone) put(KEY.inMap("rye"), "newer")).seen();
@@ -152,7 +152,7 @@ class ObjectRequestExecutorTest {
   }
 
   @Test
-  void fieldWritesAffectThePreconditionsAndContextOfTheirObject() {
+  void conditionalWriteToAKeyFailsAfterOneOfItsMapFieldsIsWritten() {
     put(KEY.inMap("a"), "1");
     ClientContext seen = read(KEY).siblings().seen();
     assertThat(read(KEY).hasFields()).isTrue();
@@ -175,7 +175,7 @@ class ObjectRequestExecutorTest {
   }
 
   @Test
-  void requestsOfTheWrongTypeLeaveTheObjectUnchanged() {
+  void requestsForTheWrongDataTypeLeaveTheObjectUnchanged() {
     put(KEY.inSet("a"), "");
     assertThat(put(KEY.inMap("a"), "1")).isEqualTo(new Outcome.WrongKind("a set"));
     assertDone(write(KEY.inMap("a"), null, ALL, null));
@@ -230,7 +230,7 @@ class ObjectRequestExecutorTest {
   }
 
   @Test
-  void fieldWriteExtendsButNeverShortensTheObjectsTtl() {
+  void writingAMapFieldNeverShortensTheTtlOfTheMap() {
     long end = decided.millis + 100;
     run(request(KEY.inMap("a"), content("1", end), ALL, null));
     run(request(KEY.inMap("b"), content("2", end - 50), ALL, null));
@@ -239,7 +239,7 @@ class ObjectRequestExecutorTest {
   }
 
   @Test
-  void fieldIncrementSetsTheObjectsTtl() {
+  void incrementingAMapFieldWithATtlSetsTheTtlOfTheMap() {
     long end = decided.millis + 100;
     put(KEY.inMap("a"), "1");
     Content number = content("2", end);
@@ -249,7 +249,7 @@ class ObjectRequestExecutorTest {
   }
 
   @Test
-  void contextFromAPageOfFieldsIsValidUntilTheObjectChanges() {
+  void causalContextFromListingMapFieldsIsValidUntilTheMapChanges() {
     put(KEY.inMap("a"), "1");
     ClientContext first = pageOfFields().object();
     write(KEY.inMap("b"), null, ALL, null);
@@ -314,7 +314,7 @@ class ObjectRequestExecutorTest {
 
   @ParameterizedTest
   @EnumSource(PartOrder.class)
-  void fieldsAreReadInPages(PartOrder order) {
+  void sortedSetMembersArePaginatedInTheRequestedOrder(PartOrder order) {
     List<String> members = List.of("a", "b", "b\0", "ba", "c", "d", "e");
     String[] numbers = {"3", "1", "1", "1", "-2.5", "7", "1"};
     for (int i = 0; i < numbers.length; i++) {
@@ -341,7 +341,7 @@ class ObjectRequestExecutorTest {
   }
 
   @Test
-  void lockTtlUsesLogTimeDespiteASlowCoordinatorClock() {
+  void lockTtlStartsAtTheRaftEntryTimestampEvenIfTheCoordinatorClockLags() {
     Content behind = content("mine", 0).withTtl(Duration.ofSeconds(30), decided.millis - 600_000);
     assertDone(run(request(KEY, behind, Supersedes.Nothing.INSTANCE, null)));
     assertRefused(run(request(KEY, behind, Supersedes.Nothing.INSTANCE, null)), "mine");
