@@ -100,7 +100,7 @@ class BootstrapClusterTest {
   }
 
   @Test
-  void rangeCountMismatchIsNamedInTheExitReason() {
+  void joiningNodeExitsWithAnExplanationIfItsRangeCountDiffers() {
     try (InProcessCluster cluster = new InProcessCluster(home, 1).start()) {
       InProcessNode other = cluster.addNode("n2").with("AITTA_RANGES", "256").start();
       assertThat(other.exit().code()).isNotZero();

@@ -77,7 +77,7 @@ class DurableStateTest {
   }
 
   @Test
-  void droppedTableIsReplacedByANewTableInsteadOfAnOlderOne() throws IOException {
+  void corruptTableIsReplacedByANewTableRatherThanAnOlderGeneration() throws IOException {
     directory.keepDamagedTables(List.of(FIRST.next().persistenceId()));
     TableId another = FIRST.next().next();
     for (int starts = 0; starts < 2; starts++) {
@@ -121,7 +121,7 @@ class DurableStateTest {
   }
 
   @Test
-  void damageInAnUnknownTableDropsAllTables() throws IOException {
+  void allTablesAreDroppedIfTheCorruptTableCannotBeIdentified() throws IOException {
     directory.keepDamagedTables(List.of());
     try (StateStore store = open().store()) {
       assertThat(store.tables()).isEmpty();
@@ -174,7 +174,7 @@ class DurableStateTest {
   }
 
   @Test
-  void fullyRewrittenStoreIsUsedAfterACrash() throws IOException {
+  void startupUsesTheRebuiltStoreIfTheRebuildFinishedBeforeACrash() throws IOException {
     useSingleNodeRing();
     directory.keepDamagedTables(List.of());
     Files.move(home.resolve("state"), home.resolve("state.rewritten"));
@@ -185,7 +185,7 @@ class DurableStateTest {
   }
 
   @Test
-  void filesOfAnUnopenableStoreAreKeptAfterLaterRecoveries() throws IOException {
+  void archivedFilesOfACorruptStoreAreNotDeletedByALaterRecovery() throws IOException {
     useSingleNodeRing();
     directory.keepDamagedTables(List.of(FIRST.persistenceId()));
     Files.delete(home.resolve("state").resolve("CURRENT"));
@@ -198,7 +198,7 @@ class DurableStateTest {
   }
 
   @Test
-  void emptyStateDirectoryIsNotMistakenForCompleteState() throws IOException {
+  void unexpectedlyEmptyStoreDirectoryIsRecordedAsDataLoss() throws IOException {
     useSingleNodeRing();
     directory.keepDamagedTables(List.of());
     delete(home.resolve("state"));
@@ -208,7 +208,7 @@ class DurableStateTest {
   }
 
   @Test
-  void partlyRewrittenStoreIsNeverUsed() throws Exception {
+  void startupDiscardsTheRebuiltStoreIfACrashInterruptedTheRebuild() throws Exception {
     useSingleNodeRing();
     directory.keepDamagedTables(List.of());
     List<String> made = new ArrayList<>();
@@ -230,7 +230,7 @@ class DurableStateTest {
 
   @ParameterizedTest
   @CsvSource({"15, true", "16, false"})
-  void corruptTablesAreKeptUntilEveryRangeHasASecondOwner(int shared, boolean isKept)
+  void corruptTablesAreKeptUntilEveryKeyRangeHasASecondReplica(int shared, boolean isKept)
       throws IOException {
     useSingleNodeRing();
     List<NodeId> both = List.of(new NodeId("n1"), new NodeId("n2"));

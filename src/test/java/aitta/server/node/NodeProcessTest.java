@@ -15,7 +15,7 @@ import org.slf4j.LoggerFactory;
 
 class NodeProcessTest {
   @Test
-  void mistypedVariableLogsAWarningAtStartup() {
+  void startupWarnsAboutAMisspelledEnvironmentVariable() {
     Logger logger = (Logger) LoggerFactory.getLogger(NodeProcess.class);
     ListAppender<ILoggingEvent> log = new ListAppender<>();
     log.start();

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 
 class PortsTest {
   @Test
-  void withoutAFallbackRangeTheOperatingSystemChoosesThePort() {
+  void operatingSystemChoosesTheFallbackPortIfNoPortRangeIsConfigured() {
     assertThat(Ports.fallback(7600, 7600, Optional.empty())).containsExactly(Ports.ANY);
   }
 
@@ -43,7 +43,7 @@ class PortsTest {
 
   /** The network 192.0.2.0/24 is reserved for documentation, so no machine has an address in it. */
   @Test
-  void errorForNonLocalAddressDoesNotMentionAPort() throws IOException {
+  void errorForANonLocalBindAddressBlamesTheAddressRatherThanThePort() throws IOException {
     Ports.requireLocalAddress("127.0.0.1");
     for (String foreign : List.of("192.0.2.1", "no-such-host.invalid")) {
       assertThatThrownBy(() -> Ports.requireLocalAddress(foreign))

@@ -76,7 +76,7 @@ class RestartClusterTest {
   }
 
   @Test
-  void clusterReformsFromOneNodeAfterAllNodesCrash() {
+  void clusterRecoversFromAFullOutageWhenOneNodeRestartsBeforeTheOthers() {
     try (InProcessCluster cluster = new InProcessCluster(home, 3).start()) {
       String ring = cluster.node(1).ring();
       cluster.nodes().forEach(InProcessNode::crash);
@@ -107,7 +107,7 @@ class RestartClusterTest {
   }
 
   @Test
-  void replacedDataDirectoryCannotRejoinTheCluster() throws IOException {
+  void nodeCannotRejoinWithItsOldDataDirectoryAfterANewOneReplacedIt() throws IOException {
     try (InProcessCluster cluster = new InProcessCluster(home, 2).start()) {
       cluster.node(1).crash();
       Files.move(home.resolve("data-n1"), home.resolve("old"));
@@ -129,7 +129,7 @@ class RestartClusterTest {
   }
 
   @Test
-  void splitClustersMerge() {
+  void separatelyFormedClustersMergeOnceOneNodeHasTheOtherAsASeed() {
     try (InProcessCluster cluster = new InProcessCluster(home, 2).start()) {
       cluster.nodes().forEach(InProcessNode::crash);
       List<InProcessNode> nodes = cluster.nodes();

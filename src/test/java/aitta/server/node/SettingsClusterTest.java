@@ -65,7 +65,7 @@ class SettingsClusterTest {
   }
 
   @Test
-  void settingChangesSurviveRestartsOnEveryNode() {
+  void changedSettingsAreStillInEffectAfterNodesRestart() {
     try (InProcessCluster cluster = new InProcessCluster(home, 2).start()) {
       cluster.awaitConnected();
       int before = concurrency(cluster.node(1));
@@ -115,7 +115,7 @@ class SettingsClusterTest {
   }
 
   @Test
-  void tooManySettingsAreRefused() {
+  void updateIsRejectedIfItExceedsTheMaximumNumberOfSettings() {
     Map<String, String> loggers =
         IntStream.rangeClosed(0, 100)
             .boxed()

@@ -76,7 +76,7 @@ class StartupReplayTest {
   }
 
   @Test
-  void readinessAndBackupsWaitForTheReplayOfHints() {
+  void nodeRefusesBackupsAndIsNotReadyUntilStoredHintsAreReplayed() {
     hold = new HeldJournal.Hold(TableId.HINTS);
     node.start();
     await().until(this::areReplicasRead);
@@ -84,7 +84,7 @@ class StartupReplayTest {
   }
 
   @Test
-  void readinessAndBackupsWaitForRaftReplayAfterJournalTailIsLost() throws IOException {
+  void nodeWithATruncatedJournalIsNotReadyUntilRaftLogsAreReplayed() throws IOException {
     awaitReady(node.start());
     useLog("first");
     stop();
@@ -126,7 +126,7 @@ class StartupReplayTest {
    * loss could erase those votes, so it must be recorded separately.
    */
   @Test
-  void secondDataLossIsRecordedBeforeRecoveryFromTheFirstCompletes() throws IOException {
+  void nodeRecordsASecondDataLossWhileStillRecoveringFromTheFirst() throws IOException {
     awaitReady(node.start());
     useLog("first");
     Settings settings = node.context().settings();
@@ -145,7 +145,7 @@ class StartupReplayTest {
   }
 
   @Test
-  void dataLossIsRecordedOnlyOnceEvenIfATableStaysAheadOfTheJournal() {
+  void sameLossOfJournalEventsIsNotRecordedAgainAtTheNextRestart() {
     awaitReady(node.start());
     String first = node.context().directory().id();
     Path state = node.context().directory().path().resolve("state");

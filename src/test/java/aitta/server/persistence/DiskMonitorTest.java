@@ -33,7 +33,7 @@ class DiskMonitorTest {
   }
 
   @Test
-  void requestsReopenIfFlushesKeepFailingAfterSpaceIsFreed() {
+  void monitorAsksToReopenTheStoreIfFlushesStillFailAfterSpaceIsFreed() {
     free = 50;
     assertThat(checksUntilReopen()).as("while the disk is full").isZero();
     free = 200;
@@ -41,7 +41,7 @@ class DiskMonitorTest {
   }
 
   @Test
-  void doesNotRequestReopenAfterStoreRecovers() {
+  void monitorDoesNotAskToReopenTheStoreOnceFlushesSucceedAgain() {
     disk.needsReopen();
     fails = false;
     assertThat(checksUntilReopen()).isZero();

@@ -19,7 +19,7 @@ class DroppedTablesTest {
   @TempDir Path directory;
 
   @Test
-  void schedulesDeletionOnlyForEventsWhoseTableIsGone() {
+  void journalEventsAreScheduledForDeletionOnlyIfTheirTableWasDropped() {
     try (StateStore store = StateStore.open(directory, StateSettings.defaults())) {
       List<RowChange> changes = List.of(RowChange.put(new byte[] {1}, new byte[9]));
       store.apply(FIRST.next(), 1, changes, new byte[0]);
@@ -43,7 +43,7 @@ class DroppedTablesTest {
   }
 
   @Test
-  void failedDropIsKeptForRetry() {
+  void tableStaysQueuedForDeletionIfDroppingItFails() {
     StateStore store = StateStore.open(directory, StateSettings.defaults());
     DroppedTables dropped = new DroppedTables(store);
     store.close(); // A closed store rejects the drop, as it would on a full disk.

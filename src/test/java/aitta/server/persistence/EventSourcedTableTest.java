@@ -27,7 +27,7 @@ class EventSourcedTableTest {
   private final TestJournal journal = new TestJournal();
 
   @Test
-  void rowsReachTheTableOnlyAfterTheJournalHasTheirEvent() {
+  void tableIsUpdatedOnlyAfterTheEventIsPersistedInTheJournal() {
     try (TestSystem system = TestSystem.with(journal, dir)) {
       RowWriter writer = new RowWriter(system, TABLE).awaitReady();
       journal.hold();

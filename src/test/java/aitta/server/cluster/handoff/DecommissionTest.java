@@ -26,7 +26,7 @@ class DecommissionTest {
               .toList());
 
   @Test
-  void memberWithoutRangesStaysUnlessAskedToLeave() {
+  void nodeIsNotDecommissionedMerelyBecauseItOwnsNoRanges() {
     assertThat(DeparturePlan.canShutDown(ALL_WITH_A, B)).isFalse();
     assertThat(Decommission.isDecommissioned(ALL_WITH_A, B)).isFalse();
   }

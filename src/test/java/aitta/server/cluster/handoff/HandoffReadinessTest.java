@@ -33,7 +33,7 @@ class HandoffReadinessTest {
   }
 
   @Test
-  void proposesOnceTheNewOwnerHasItsCopyAndOwnersAreInSync() {
+  void newReplicaSetIsProposedOnceDataIsCopiedAndCurrentReplicasAreInSync() {
     assertThat(readiness.newOwner()).contains(D);
     assertThat(readiness.formerOwner()).contains(C);
     assertThat(readiness.proposal()).isEmpty();
@@ -47,7 +47,7 @@ class HandoffReadinessTest {
   }
 
   @Test
-  void unsynchronizedPairOfOwnersBlocksTheProposal() {
+  void replicaSetChangeWaitsUntilEveryPairOfReplicasHasSynchronized() {
     readiness.filled(true);
     allAreCompared();
     readiness.stands(B, ownerState(CURRENT, false, true));
@@ -59,7 +59,7 @@ class HandoffReadinessTest {
   }
 
   @Test
-  void unresponsiveOrLaggingOwnerBlocksTheProposal() {
+  void replicaSetChangeWaitsWhileAReplicaIsUnresponsiveOrLagging() {
     readiness.filled(true);
     allAreCompared();
     readiness.silent(C);
@@ -75,7 +75,7 @@ class HandoffReadinessTest {
   }
 
   @Test
-  void ownersThatHaveLeftTheRingAreNotWaitedFor() {
+  void replicaSetChangeDoesNotWaitForNodesThatHaveLeftTheRing() {
     readiness = new HandoffReadiness(CURRENT, Optional.of(NEXT), Set.of(C));
     readiness.filled(true);
     readiness.stands(A, ownerState(CURRENT, false, true, B));
@@ -85,7 +85,7 @@ class HandoffReadinessTest {
   }
 
   @Test
-  void abandonedProposalIsResolvedByReproposingTheCurrentOwners() {
+  void currentReplicaSetIsProposedAgainToFinishAnAbandonedPaxosRound() {
     readiness.stands(A, ownerState(CURRENT, true, true));
     assertThat(readiness.proposal()).contains(NextReplicaSet.unchanged(CURRENT));
     readiness = new HandoffReadiness(CURRENT, Optional.empty(), Set.of());
@@ -98,7 +98,7 @@ class HandoffReadinessTest {
   }
 
   @Test
-  void addingAnOwnerToTheReplicaSetRemovesNoOwner() {
+  void handoffThatGrowsTheReplicaSetRemovesNoExistingReplica() {
     readiness =
         new HandoffReadiness(
             new ReplicaSet(7, 1, List.of(A)),
@@ -112,7 +112,7 @@ class HandoffReadinessTest {
   }
 
   @Test
-  void detectsWhenOnlyTheCopyToTheNewOwnerIsPending() {
+  void reportsWhenHandoffIsWaitingOnlyForDataTransferToTheNewReplica() {
     assertThat(readiness.isOnlyBeingFilled()).isFalse(); // no owner has responded yet
     readiness.stands(A, ownerState(CURRENT, false, true, B, C));
     readiness.stands(B, ownerState(CURRENT, false, true, C));

@@ -88,7 +88,7 @@ class RebalancerTest {
   }
 
   @Test
-  void abandonedPaxosProposalIsResolvedEvenAtTheConcurrencyLimit() {
+  void abandonedPaxosRoundIsCompletedEvenWhenAllHandoffSlotsAreBusy() {
     full.addAll(List.of(B, C));
     start();
     pass(Duration.ofMillis(500));

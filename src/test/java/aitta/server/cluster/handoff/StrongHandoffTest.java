@@ -63,7 +63,7 @@ class StrongHandoffTest {
   }
 
   @Test
-  void handoffIsNotDoneUntilTheNewOwnerHasCaughtUp() {
+  void handoffCompletesOnlyAfterTheNewReplicaHasCaughtUp() {
     assertThat(isDone()).isFalse();
     caughtUp.add(D);
     assertThat(isDone()).isTrue();
@@ -95,7 +95,7 @@ class StrongHandoffTest {
   }
 
   @Test
-  void logsOneWarningThatNamesTheOwnersStillCatchingUp() {
+  void handoffLogsOneWarningListingTheReplicasThatAreStillCatchingUp() {
     assertThat(logMessagesAfter(30)).singleElement().asString().contains("[d]", "strong objects");
     caughtUp.add(D);
     assertThat(logMessagesAfter(30)).isEmpty();
@@ -104,7 +104,7 @@ class StrongHandoffTest {
   }
 
   @Test
-  void ignoresUnreachableOwnersWhileAMajorityIsReachable() {
+  void handoffDoesNotWaitForUnreachableReplicasIfAMajorityIsReachable() {
     reachable.remove(D);
     assertThat(isDone()).isTrue();
     reachable.remove(B);

@@ -29,7 +29,7 @@ class BootstrapVoteTest {
   }
 
   @Test
-  void nodeWithARingRejectsProposals() {
+  void nodeThatAlreadyHasARingRejectsBootstrapProposals() {
     assertThat(
             BootstrapVote.decideVote(id(3), true, Optional.empty(), id(1), ids(1, 2, 3), Set.of()))
         .isEqualTo(VoteResult.HAS_RING);
@@ -43,18 +43,18 @@ class BootstrapVoteTest {
   }
 
   @Test
-  void nodeMayVoteAgainOnceTheEarlierProposerSupportsTheNewRing() {
+  void nodeMayChangeItsVoteAfterItsChosenProposerHasVotedForTheNewProposal() {
     assertThat(voteOf(3, new RingVote(id(2), "a"), 1, ids(1, 2))).isEqualTo(VoteResult.GRANTED);
   }
 
   @Test
-  void proposerYieldsOnlyToALowerNodeId() {
+  void proposerVotesForACompetingProposerOnlyIfThatNodeHasALowerId() {
     assertThat(voteOf(2, new RingVote(id(2), "a"), 1, Set.of())).isEqualTo(VoteResult.GRANTED);
     assertThat(voteOf(2, new RingVote(id(2), "a"), 3, Set.of())).isEqualTo(VoteResult.BOUND);
   }
 
   @Test
-  void lowestNodeIdProposesOnceEnoughNodesWithoutARingArePresent() {
+  void nodeWithTheLowestIdProposesTheFirstRingOnceEnoughNewNodesArePresent() {
     assertThat(BootstrapVote.shouldPropose(id(1), ids(1, 2, 3), false, 3)).isTrue();
     assertThat(BootstrapVote.shouldPropose(id(2), ids(1, 2, 3), false, 3)).isFalse();
     assertThat(BootstrapVote.shouldPropose(id(1), ids(1, 2), false, 3)).isFalse();
@@ -66,7 +66,7 @@ class BootstrapVoteTest {
    * proposals in crashes.
    */
   @Test
-  void decidedRingsNeverShareAMember() {
+  void competingProposersNeverBootstrapTwoRingsThatShareANode() {
     int bootstrapped = 0;
     for (int seed = 0; seed < 300; seed++) {
       Random random = new Random(seed);

@@ -68,7 +68,7 @@ class GoldenDirectoryTest {
   }
 
   @Test
-  void orphanedDataInFormat1IsRefused() throws IOException {
+  void readingOrphanedDataFailsIfItUsesObsoleteFormatVersion1() throws IOException {
     copy("directory-1", "identity");
     // Reuse the sample identity file as a ring file. Its embedded name is then wrong, but the
     // format is checked before the name.

@@ -31,14 +31,14 @@ class HeartbeatsTest {
   }
 
   @Test
-  void reachabilityOfAnUnmonitoredMemberFollowsGossip() {
+  void gossipDecidesReachabilityOfAMemberThatThisNodeDoesNotMonitor() {
     reachableAt(0, Set.of("c"), ALL, Set.of());
 
     assertThat(reachableAt(10, Set.of("c"), ALL, Set.of("a", "c"))).containsOnly("b", "c");
   }
 
   @Test
-  void reachabilityFollowsGossipDuringTheFirstSecondsOfMonitoring() {
+  void gossipDecidesReachabilityUntilAMemberHasBeenMonitoredForFiveSeconds() {
     assertThat(reachableAt(0, ALL, ALL, Set.of("c"))).containsOnly("a", "b");
     assertThat(reachableAt(4, ALL, ALL, Set.of("c"))).containsOnly("a", "b");
     assertThat(reachableAt(5, ALL, ALL, Set.of("c"))).isEqualTo(ALL);

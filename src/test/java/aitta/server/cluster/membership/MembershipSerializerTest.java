@@ -64,7 +64,7 @@ class MembershipSerializerTest {
 
   @ParameterizedTest
   @MethodSource("messages")
-  void messagesAreWrittenAndReadAsInTheSampleFile(Object message) throws IOException {
+  void serializedMessagesMatchTheBytesInTheGoldenFile(Object message) throws IOException {
     String manifest = serializer.manifest(message);
     String sample = sample(3, manifest);
     assertThat(HexFormat.of().formatHex(serializer.toBinary(message))).isEqualTo(sample);
@@ -72,7 +72,7 @@ class MembershipSerializerTest {
   }
 
   @Test
-  void aNodeWithAnEarlierMessageFormatIsRefusedWithTheReason() throws IOException {
+  void joinIsRefusedWithAnExplanationIfNodesUseDifferentMessageFormats() throws IOException {
     byte[] probe = HexFormat.of().parseHex(sample(2, "probe"));
     NodeStatus old = ((Membership.Probe) serializer.fromBinary(probe, "probe")).from();
     assertThat(JoinPlan.refusal(old, joined(2, "r", up(2))))
@@ -82,7 +82,7 @@ class MembershipSerializerTest {
   }
 
   @Test
-  void ringDeliveryMessageIncludesTheSigningSecrets() throws IOException {
+  void messageThatDeliversTheRingKeepsItsSigningSecretsWhenSerialized() throws IOException {
     RingBootstrap.DeliverRing message =
         new RingBootstrap.DeliverRing(at(1), STATE, List.of(new byte[] {1, 2, 3}), true);
     String sample = sample(3, serializer.manifest(message));

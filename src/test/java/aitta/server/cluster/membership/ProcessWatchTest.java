@@ -37,7 +37,7 @@ class ProcessWatchTest {
   }
 
   @Test
-  void reportsProcessExitWhenReconnectingIsRefused() throws IOException {
+  void reportsThatAPeerProcessExitedWhenItsPortStartsRefusingConnections() throws IOException {
     HostPort at;
     try (ServerSocket server = listen(0)) {
       at = new HostPort("127.0.0.1", server.getLocalPort());
@@ -62,7 +62,7 @@ class ProcessWatchTest {
   }
 
   @Test
-  void doesNotReportAnExitForAPortThatWasNeverOpen() throws Exception {
+  void doesNotReportAPeerAsExitedIfItsPortNeverAcceptedAConnection() throws Exception {
     HostPort at;
     try (ServerSocket server = listen(0)) {
       at = new HostPort("127.0.0.1", server.getLocalPort());

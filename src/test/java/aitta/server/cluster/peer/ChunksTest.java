@@ -44,7 +44,7 @@ class ChunksTest {
   }
 
   @Test
-  void incompleteMessagesAreEvictedByAgeAndTotalSize() {
+  void incompleteMessagesAreEvictedWhenTooOldOrOverTheMemoryLimit() {
     List<Chunk> old = Chunks.cut(A, 1, message(2 * Chunk.BYTES, 1));
     chunks.add(old.get(0), 0);
     assertThat(chunks.add(old.get(1), 1000)).as("too old").isNull();

@@ -95,7 +95,7 @@ class GrowingMessagesTest {
 
   /** Simulates an older sender, whose messages lack the most recently added field. */
   @Test
-  void missingLastFieldGetsItsDefaultValueIfItHasOne() throws IOException {
+  void decoderUsesTheDefaultValueWhenAnOlderSenderOmitsTheLastField() throws IOException {
     for (Map.Entry<String, Envelope> sample : samples.entrySet()) {
       PeerMessage message = sample.getValue().message();
       RecordComponent[] components = message.getClass().getRecordComponents();

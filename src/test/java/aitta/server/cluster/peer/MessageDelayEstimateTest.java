@@ -22,7 +22,7 @@ class MessageDelayEstimateTest {
   }
 
   @Test
-  void estimateAdaptsToAClockJumpWithinTwoMeasurementWindows() {
+  void estimatedDelayReturnsToZeroAboutTwoMinutesAfterAClockJump() {
     delay.of(0, 0, 0);
     assertThat(delay.of(0, 1_000, 11_000)).isEqualTo(10_000);
     delay.of(0, 60_000, 70_000);

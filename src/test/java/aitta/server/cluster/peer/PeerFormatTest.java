@@ -25,7 +25,7 @@ class PeerFormatTest {
   private final Map<String, Envelope> samples = MessageSamples.envelopes();
 
   @Test
-  void everyMessageAndOutcomeIsReadAsItWasWritten() {
+  void everyMessageTypeSurvivesEncodingAndDecoding() {
     samples.forEach(
         (name, sent) ->
             assertThat(PeerFormat.decode(PeerFormat.encode(sent)))
@@ -35,7 +35,7 @@ class PeerFormatTest {
   }
 
   @Test
-  void aForwardedWriteKeepsItsContent() {
+  void forwardedWriteRequestSurvivesEncodingAndDecoding() {
     Request.Write write = MessageSamples.writeWithContent();
     Envelope envelope =
         new Envelope(
@@ -51,7 +51,7 @@ class PeerFormatTest {
   }
 
   @Test
-  void everyMessageAndOutcomeHasASample() {
+  void testSamplesCoverEveryMessageTypeAndRequestOutcome() {
     Set<Class<?>> seen = new HashSet<>();
     for (Envelope envelope : samples.values()) {
       seen.add(envelope.message().getClass());
@@ -75,7 +75,7 @@ class PeerFormatTest {
   }
 
   @Test
-  void unknownMessageTypesDecodeToRefusalsWithTheSameId() {
+  void messageOfUnknownTypeDecodesToAnErrorThatKeepsTheRequestId() {
     byte[] request = PeerFormat.encode(samples.get("fetch"));
     byte[] reply = PeerFormat.encode(samples.get("full"));
     byte[] cold = PeerFormat.encode(samples.get("ask"));
@@ -131,7 +131,7 @@ class PeerFormatTest {
   }
 
   @Test
-  void anEnvelopeOfFormatOneIsRefused() {
+  void messageInObsoleteWireFormatVersion1IsRejected() {
     byte[] bytes = PeerFormat.encode(samples.get("go-on"));
     bytes[0] = 1;
     assertThatThrownBy(() -> PeerFormat.decode(bytes))

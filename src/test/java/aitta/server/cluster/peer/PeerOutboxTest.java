@@ -46,7 +46,7 @@ class PeerOutboxTest {
   }
 
   @Test
-  void bundlesNeverExceedTheSizeLimit() {
+  void messageBatchesNeverExceedTheSizeLimit() {
     List<Envelope> messages = new ArrayList<>();
     for (int i = 1; i <= 300; i++) {
       messages.add(i % 7 == 0 ? large(i) : small(i));

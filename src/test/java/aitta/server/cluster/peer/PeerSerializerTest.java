@@ -28,7 +28,7 @@ class PeerSerializerTest {
 
   /** The hex strings are a chunk and a bundle in format 1, whose encoding must never change. */
   @Test
-  void chunksAndBundlesInFormat1AreReadable() {
+  void messageChunksAndBatchesInFormatVersion1CanStillBeDecoded() {
     HexFormat hex = HexFormat.of();
     assertThat(serializer.fromBinary(hex.parseHex("01016eac020102020708"), "c"))
         .usingRecursiveComparison()

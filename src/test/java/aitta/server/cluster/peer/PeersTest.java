@@ -52,7 +52,7 @@ class PeersTest {
   }
 
   @Test
-  void responsesReachTheirHandlerUntilTheRequestIdIsClosed() {
+  void responsesAreDeliveredToTheirHandlerOnlyWhileTheRequestIsOpen() {
     List<PeerMessage.PeerResponse> first = new ArrayList<>();
     List<PeerMessage.PeerResponse> second = new ArrayList<>();
     long one = peers.open((from, reply) -> first.add(reply));
@@ -95,7 +95,7 @@ class PeersTest {
   }
 
   @Test
-  void delayedRequestArrivesWithAnExpiredDeadline() {
+  void requestIsTreatedAsExpiredIfItsNetworkDelayExceedsItsTimeout() {
     completeHandshake();
     peers.received(new Envelope(B, 0, 0, 100, request(1)));
     nanos += TimeUnit.SECONDS.toNanos(3);
@@ -124,7 +124,7 @@ class PeersTest {
   }
 
   @Test
-  void requestThatThePeerDoesNotSupportIsRefusedLocally() {
+  void requestFailsWithoutBeingSentIfThePeerIsTooOldToDecodeIt() {
     Peers newer = withNewerKinds();
     List<PeerMessage.PeerResponse> replies = new ArrayList<>();
     long id = newer.open((from, reply) -> replies.add(reply));
@@ -146,7 +146,7 @@ class PeersTest {
   }
 
   @Test
-  void responseThatThePeerDoesNotSupportIsReplacedByARefusal() {
+  void nodeRepliesWithAnErrorIfThePeerIsTooOldToDecodeTheResponse() {
     Peers newer = withNewerKinds();
     newer.received(new Envelope(B, 0, 0, 0, new PeerMessage.Proceed(0)));
     long asked = sent.get(0).message().id();
@@ -185,7 +185,7 @@ class PeersTest {
    * reveals their delay.
    */
   @Test
-  void writeFromARestartedPeerIsBufferedUntilTheHandshakeResponse() {
+  void writeFromARestartedPeerIsBufferedUntilTheHandshakeCompletes() {
     peers.received(new Envelope(B, 7, 0, 100, forward(1)));
     assertThat(deadlines).isEmpty();
     long asked = sent.get(0).message().id();
@@ -199,7 +199,7 @@ class PeersTest {
 
   /** Until a handshake round trip is fast, delays may be overestimated but never underestimated. */
   @Test
-  void slowHandshakeIsRepeatedUntilARoundTripIsFast() {
+  void clockOffsetHandshakeIsRepeatedUntilItsRoundTripTimeIsShort() {
     peers.received(new Envelope(B, 7, 0, 100, forward(1)));
     nanos += TimeUnit.MILLISECONDS.toNanos(400);
     long asked = sent.get(0).message().id();
@@ -214,7 +214,7 @@ class PeersTest {
   }
 
   @Test
-  void requestSentBeforeThisNodeStartedIsAlwaysExpired() {
+  void requestIsTreatedAsExpiredIfItWasSentBeforeTheReceiverStarted() {
     nanos += TimeUnit.SECONDS.toNanos(1);
     peers.received(new Envelope(B, 7, 0, 60_000, request(1)));
     peers.received(new Envelope(B, 7, 4_500, 60_000, request(2)));
@@ -226,7 +226,7 @@ class PeersTest {
 
   /** Simulates a peer B whose virtual machine was paused for 30 seconds. */
   @Test
-  void requestsFromAPausedPeerAreAcceptedAgainAfterOneRoundTrip() {
+  void requestsFromAPeerWhoseVmWasPausedAreAcceptedAgainAfterANewHandshake() {
     completeHandshake();
     nanos += TimeUnit.SECONDS.toNanos(30);
     peers.received(new Envelope(B, 0, 1, 100, request(1)));

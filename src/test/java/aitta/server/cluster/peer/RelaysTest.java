@@ -100,7 +100,7 @@ class RelaysTest {
   }
 
   @Test
-  void messagesKeepUsingTheOnlyRelayThatReachesBothNodes() {
+  void messagesKeepArrivingWhenOnlyOneNodeCanRelayThem() {
     NODES.stream().filter(node -> !Set.of(C, LAST).contains(node)).forEach(node -> cut(node, C));
     probe(2);
 
@@ -111,7 +111,7 @@ class RelaysTest {
   }
 
   @Test
-  void targetStaysReachableWhileAFailedRelayIsReplaced() {
+  void destinationNodeStaysReachableDuringFailoverToAnotherRelayNode() {
     cut(A, C);
     probe(1);
     failed.add(Set.of(B, C));
@@ -124,7 +124,7 @@ class RelaysTest {
   }
 
   @Test
-  void relayedPathExpiresWhenItsTargetStopsRespondingToProbes() {
+  void relayedRouteExpiresWhenTheDestinationNodeStopsRespondingToProbes() {
     cut(A, C);
     probe(1);
     NODES.stream().filter(node -> !node.equals(C)).forEach(node -> failed.add(Set.of(node, C)));

@@ -49,7 +49,7 @@ class HotKeysTest {
   }
 
   @Test
-  void aHotKeyIsForgottenWithoutFurtherRequests() {
+  void keyIsNoLongerHotAfterItsRequestsStop() {
     ask(60_000, 0.5, 3);
     assertThat(keys.share(10 * HotKeys.WINDOW_NANOS)).isZero();
   }

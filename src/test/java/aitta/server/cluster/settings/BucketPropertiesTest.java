@@ -19,7 +19,7 @@ class BucketPropertiesTest {
   }
 
   @Test
-  void unknownPropertiesOfLaterVersionsAreIgnored() {
+  void unknownPropertiesFromNewerReleasesAreIgnored() {
     assertThat(BucketProperties.of(Map.of("r", "most", "conflicts", "counter", "colour", "red")))
         .isEqualTo(BucketProperties.DEFAULT);
   }

@@ -79,7 +79,7 @@ class BucketRegistryTest {
   }
 
   @Test
-  void propertiesCanBeResetEvenAtTheLimitOfCustomizedBuckets() {
+  void bucketCanBeResetToDefaultsWhenTheMaximumNumberOfBucketsIsConfigured() {
     assertThat(change("last", ONE).r()).isEqualTo(ConsistencyLevel.ONE);
     assertThatThrownBy(() -> change("new", ONE))
         .hasCauseInstanceOf(TooManySettingsException.class)
@@ -90,7 +90,7 @@ class BucketRegistryTest {
   }
 
   @Test
-  void resettingOneBucketAllowsCustomizingAnotherAtTheLimit() {
+  void bucketThatIsResetToDefaultsNoLongerCountsTowardsTheBucketLimit() {
     change("last", ONE);
     change("last", BucketUpdate.RESET);
     assertThat(change("new", ONE).r()).isEqualTo(ConsistencyLevel.ONE);

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 
 class RuntimeSettingsTest {
   @Test
-  void unchangedSettingsComeFromTheNodesConfiguration() {
+  void settingUsesTheConfiguredValueWhenItHasNoRuntimeOverride() {
     List<Map<String, String>> notifications = new ArrayList<>();
     RuntimeSettings runtimeSettings =
         new RuntimeSettings(Settings.load(Optional.empty(), Map.of()), notifications::add);

@@ -28,7 +28,7 @@ class SettingsTableTest {
   }
 
   @Test
-  void concurrentChangesOfDifferentValuesAreBothPreserved() {
+  void concurrentChangesToDifferentSettingsAreBothPreserved() {
     SettingsTable strict = one.with(CARTS, Map.of("strict", "true"), 6);
     SettingsTable later = one.with(CARTS, Map.of("w", "all"), 8);
     assertThat(later.mergeData(strict).values(CARTS))
@@ -43,7 +43,7 @@ class SettingsTableTest {
   }
 
   @Test
-  void oldestTombstonesOfResetBucketsAreDiscardedAtTheLimit() {
+  void oldestTombstonesOfBucketSettingsAreDiscardedWhenThereAreTooMany() {
     List<String> names =
         IntStream.iterate(0, i -> i + SettingsTable.PARTS)
             // These bucket names all hash to the same partition of the table.

@@ -130,7 +130,7 @@ class DiskFailureTest {
   }
 
   @Test
-  void aFullDiskCanBeFreedByDeletions() {
+  void deletingEventsLetsTheJournalAcceptWritesAgainOnAFullDisk() {
     String text = "x".repeat(1000);
     try (OpenJournal journal = OpenJournal.in(dir, disk)) {
       journal.write("old", 1, text);
@@ -146,7 +146,7 @@ class DiskFailureTest {
   }
 
   @Test
-  void deletionsCanFreeAFullDiskRightAfterRestart() {
+  void eventsCanBeDeletedToFreeSpaceAfterRestartingOnAFullDisk() {
     String text = "x".repeat(1000);
     long last;
     try (OpenJournal journal = OpenJournal.in(dir, disk)) {
@@ -171,7 +171,7 @@ class DiskFailureTest {
   }
 
   @Test
-  void failedWriteAlsoFailsTheLaterWritesOfItsBatch() {
+  void laterWritesInABatchFailWhenAnEarlierWriteFails() {
     String text = "x".repeat(OpenJournal.SEGMENT_BYTES / 3);
     try (OpenJournal journal = OpenJournal.in(dir, disk)) {
       journal.write("a", 1, "one");

@@ -155,7 +155,7 @@ class JournalContractTest {
   }
 
   @Test
-  void boundedReplayStopsAtMaxEventCount() {
+  void replayOfASequenceNumberRangeStopsAtTheMaximumEventCount() {
     replay(2, 5, 2);
     expectReplay(5, 2, 3);
   }
@@ -169,19 +169,19 @@ class JournalContractTest {
   }
 
   @Test
-  void replaysOneEventIfBoundsAreEqual() {
+  void replaysOneEventIfFirstAndLastSequenceNumbersAreEqual() {
     replay(2, 2, ALL);
     expectReplay(5, 2);
   }
 
   @Test
-  void replaysOneEventIfMaxIsOne() {
+  void replaysOneEventIfTheMaximumEventCountIsOne() {
     replay(2, 4, 1);
     expectReplay(5, 2);
   }
 
   @Test
-  void replaysNothingIfMaxIsZero() {
+  void replaysNothingIfTheMaximumEventCountIsZero() {
     replay(2, 4, 0);
     expectReplay(5);
   }
@@ -247,7 +247,7 @@ class JournalContractTest {
   }
 
   @Test
-  void anAtomicWriteWithOneBadEventIsRejectedAsAWhole() {
+  void wholeAtomicWriteIsRejectedIfOneEventCannotBeSerialized() {
     write(List.of(repr("b-6", 6), repr(new Object(), 7)));
     sender.expectMsg(JournalProtocol.WriteMessagesSuccessful$.MODULE$);
     sender.expectMsgClass(JournalProtocol.WriteMessageRejected.class);
@@ -267,7 +267,7 @@ class JournalContractTest {
   }
 
   @Test
-  void keepsMetadataManifestAndTimestamp() {
+  void replayedEventKeepsItsMetadataManifestAndTimestamp() {
     PersistentRepr repr = repr("with metadata", 6).withMetadata("meta").withManifest("adapter-7");
     long before = System.currentTimeMillis();
     write(repr);

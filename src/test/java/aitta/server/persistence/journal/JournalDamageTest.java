@@ -51,7 +51,7 @@ class JournalDamageTest {
   }
 
   @Test
-  void aDamagedHeaderIsFoundByTheGapInSequenceNumbers() throws IOException {
+  void corruptRecordHeaderIsDetectedFromTheGapInSequenceNumbers() throws IOException {
     try (OpenJournal journal = OpenJournal.in(dir)) {
       for (int i = 1; i <= 3; i++) {
         journal.write("a", i, "a-" + i);
@@ -66,7 +66,7 @@ class JournalDamageTest {
   }
 
   @Test
-  void corruptPersistenceIdIsUsableAfterItsEventsAreDiscarded() throws IOException {
+  void persistenceIdAcceptsWritesAgainAfterItsCorruptEventsAreDeleted() throws IOException {
     try (OpenJournal journal = OpenJournal.in(dir)) {
       journal.write("a", 1, "a-one");
       journal.write("a", 2, "a-two");
@@ -87,7 +87,7 @@ class JournalDamageTest {
   }
 
   @Test
-  void damageInAnOlderSegmentAffectsOnlyIdsWithEventsThere() throws IOException {
+  void corruptionInAnOlderSegmentAffectsOnlyPersistenceIdsStoredInThatSegment() throws IOException {
     for (int i = 1; i <= 3; i++) {
       try (OpenJournal journal = OpenJournal.in(dir)) {
         journal.write("a", i, "a-" + i);
@@ -226,7 +226,7 @@ class JournalDamageTest {
   }
 
   @Test
-  void damageToDeletedEventsDoesNoHarm() throws IOException {
+  void replaySucceedsIfOnlyDeletedEventsAreCorrupt() throws IOException {
     try (OpenJournal journal = OpenJournal.in(dir)) {
       journal.write("a", 1, "a-one");
       journal.write("a", 2, "a-two");
@@ -288,7 +288,7 @@ class JournalDamageTest {
   }
 
   @Test
-  void tornUnacknowledgedWriteIsTruncatedAtFirstLostPage() throws IOException {
+  void recoveryTruncatesTheJournalAtATornWriteThatWasNeverAcknowledged() throws IOException {
     FaultyDisk disk = new FaultyDisk();
     try (OpenJournal journal = OpenJournal.in(dir, disk)) {
       journal.write("a", 1, "a-1");

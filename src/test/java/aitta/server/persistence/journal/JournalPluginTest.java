@@ -103,7 +103,7 @@ class JournalPluginTest {
   }
 
   @Test
-  void writesFromManyActorsShareGroupCommits() {
+  void concurrentWritesFromManyActorsAreBatchedIntoGroupCommits() {
     start(ConfigFactory.empty());
     TestProbe<Tape.State> probe = probe();
     for (int i = 0; i < 50; i++) {
@@ -123,7 +123,7 @@ class JournalPluginTest {
   }
 
   @Test
-  void replayLargerThanThrottleWindowDeliversAllEvents() {
+  void replayDeliversAllEventsEvenIfTheyExceedTheFlowControlWindow() {
     start(ConfigFactory.parseString("aitta.journal.segment-size = 2MiB"));
     ActorRef<Tape.Command> tape = spawn("tape");
     String text = "x".repeat(20_000);
@@ -192,7 +192,7 @@ class JournalPluginTest {
   }
 
   @Test
-  void actorWithCorruptEventsRecoversOnlyAfterTheyAreDiscarded() throws IOException {
+  void actorCanStartOnlyAfterItsCorruptEventsAreDiscarded() throws IOException {
     start(ConfigFactory.empty());
     append(spawn("good"), "fine");
     append(spawn("bad"), "the damaged one");

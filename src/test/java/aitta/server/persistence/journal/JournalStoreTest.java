@@ -39,7 +39,7 @@ class JournalStoreTest {
   }
 
   @Test
-  void writesQueuedDuringAnFsyncShareTheNextFsync() {
+  void writesThatArriveDuringAnFsyncAreCommittedTogetherByTheNextFsync() {
     FaultyDisk disk = new FaultyDisk();
     try (OpenJournal journal = OpenJournal.in(dir, disk)) {
       journal.write("a", 1, "opens a segment");
@@ -78,7 +78,7 @@ class JournalStoreTest {
   }
 
   @Test
-  void aBarrierWaitsForEarlierSubmissions() {
+  void barrierCompletesOnlyAfterAllEarlierWritesAreDurable() {
     FaultyDisk disk = new FaultyDisk();
     try (OpenJournal journal = OpenJournal.in(dir, disk)) {
       journal.write("a", 1, "one");
@@ -147,7 +147,7 @@ class JournalStoreTest {
   }
 
   @Test
-  void rejectsWritesWhenThereAreTooManyPersistenceIdsForTheSegmentSize() {
+  void writeFailsIfASegmentIsTooSmallToListAllPersistenceIds() {
     try (OpenJournal journal = OpenJournal.in(dir)) {
       assertThatThrownBy(
               () -> {
@@ -199,7 +199,7 @@ class JournalStoreTest {
   }
 
   @Test
-  void periodicDurabilityAcknowledgesBeforeFsync() {
+  void writeIsAcknowledgedBeforeFsyncInPeriodicDurabilityMode() {
     FaultyDisk disk = new FaultyDisk();
     JournalPluginSettings settings = OpenJournal.periodic(dir, Duration.ofMillis(100));
     try (OpenJournal journal = new OpenJournal(settings, disk)) {
@@ -217,7 +217,7 @@ class JournalStoreTest {
   }
 
   @Test
-  void restartsWithoutWritesCreateNoSegments() {
+  void reopeningTheJournalWithoutWritingCreatesNoNewSegments() {
     try (OpenJournal journal = OpenJournal.in(dir)) {
       journal.write("a", 1, "one");
     }

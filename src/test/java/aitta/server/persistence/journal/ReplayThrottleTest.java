@@ -44,7 +44,7 @@ class ReplayThrottleTest {
   }
 
   @Test
-  void blocksAfterFullWindowUntilActorCatchesUp() throws Exception {
+  void replayBlocksAtTheInFlightByteLimitUntilTheActorCatchesUp() throws Exception {
     ReplayThrottle throttle = new ReplayThrottle(slow, 100, Duration.ofSeconds(10));
     throttle.beforeSend(60);
     slow.tell("event", ActorRef.noSender());

@@ -32,7 +32,7 @@ class BufferedRowsTest {
   }
 
   @Test
-  void eventsWithoutRowsCountTowardsTheBufferSizeLimit() {
+  void eventsThatChangeNoRowsStillCountTowardsTheWriteBufferLimit() {
     assertThat(eventsThatFit(List.of(), 1)).isEqualTo(128);
   }
 

@@ -25,7 +25,7 @@ class ConcurrentReadTest {
   @TempDir Path directory;
 
   @Test
-  void readersSeeWholeBatchesInOrder() throws Exception {
+  void concurrentReadersSeeWriteBatchesAtomicallyAndInOrder() throws Exception {
     StateSettings small = StateSettings.defaults().withMemtableBytes(4 << 20);
     try (StateStore store = StateStore.open(directory, small)) {
       store.apply(TABLE, 1, batch(1), new byte[0]);

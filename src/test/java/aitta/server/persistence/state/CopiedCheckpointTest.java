@@ -89,7 +89,7 @@ class CopiedCheckpointTest {
 
   @Test
   @Tag("external")
-  void checkpointOnAnotherDiskIsCopied() throws IOException {
+  void checkpointCopiesFilesWhenItsDestinationIsOnAnotherDisk() throws IOException {
     Path memory = Path.of("/dev/shm");
     assertThat(memory).as("a second file system; run this test on Linux").isWritable();
     assertThat(Files.getFileStore(home))

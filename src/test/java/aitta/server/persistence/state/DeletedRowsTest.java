@@ -43,7 +43,7 @@ class DeletedRowsTest {
   }
 
   @Test
-  void searchDoesNotReadTombstonesOutsideItsRange() {
+  void seekDoesNotScanTombstonesOutsideItsKeyRange() {
     write(IntStream.range(0, DELETED), false);
     write(IntStream.range(DELETED + 10, 2 * DELETED), false);
 
@@ -52,7 +52,7 @@ class DeletedRowsTest {
   }
 
   @Test
-  void runOfTombstonesIsReadOnlyOnce() {
+  void repeatedSeeksDoNotRescanTheSameConsecutiveTombstones() {
     write(IntStream.range(0, DELETED), false);
 
     assertThat(skippedBy(() -> search(0, DELETED, true))).isGreaterThanOrEqualTo(DELETED);
@@ -76,7 +76,7 @@ class DeletedRowsTest {
   }
 
   @Test
-  void searchStillSkipsKnownTombstonesAfterABurstOfWrites() {
+  void seekDoesNotRescanOldTombstonesAfterABurstOfWrites() {
     write(IntStream.range(0, DELETED), false);
     search(0, 9 * DELETED, true);
     write(IntStream.range(DELETED, DELETED + 10 * EmptyRanges.MAX_OF_EACH), true);
@@ -98,7 +98,7 @@ class DeletedRowsTest {
 
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3})
-  void scansOfOldAndNewSnapshotsMatchAModel(long seed) {
+  void snapshotScansMatchAReferenceModelUnderRandomPutsAndDeletes(long seed) {
     Random random = new Random(seed);
     int rows = 3_000;
     TreeSet<Integer> model = new TreeSet<>();

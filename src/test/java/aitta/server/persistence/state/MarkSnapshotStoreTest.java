@@ -66,7 +66,7 @@ class MarkSnapshotStoreTest {
   }
 
   @Test
-  void replayStartsAfterLastEventAppliedToTable() {
+  void recoveryReplaysOnlyJournalEventsNotYetAppliedToTheTable() {
     ActorRef<Add> writer = kit.spawn(Writer.create(store, handled, 3));
     add(writer, "a", "b", "c", "d", "e");
     assertThat(handled).containsExactly("1 a", "2 b", "3 c", "4 d", "5 e");
@@ -80,7 +80,7 @@ class MarkSnapshotStoreTest {
   }
 
   @Test
-  void emptyTableIsReplayedFromFirstEvent() {
+  void recoveryReplaysTheWholeJournalIfTheTableIsEmpty() {
     ActorRef<Add> writer = kit.spawn(Writer.create(store, handled, 0));
     add(writer, "a", "b");
     kit.stop(writer);
@@ -90,7 +90,7 @@ class MarkSnapshotStoreTest {
   }
 
   @Test
-  void actorRecoversInMemoryStateStoredWithTable() {
+  void restartedActorRestoresItsInMemoryStateFromTheTableMetadata() {
     ActorRef<Add> writer = kit.spawn(Writer.create(store, handled, Long.MAX_VALUE));
     add(writer, "a", "bb");
     kit.stop(writer);
@@ -102,7 +102,7 @@ class MarkSnapshotStoreTest {
   }
 
   @Test
-  void savingASnapshotFailsButActorKeepsRunning() {
+  void actorKeepsRunningAfterItsSnapshotSaveIsRejected() {
     ActorRef<Add> writer = kit.spawn(Writer.create(store, handled, Long.MAX_VALUE));
     add(writer, "snapshot");
     await().until(() -> handled.contains("refused StorageException"));

@@ -17,7 +17,7 @@ class SharedFlushTest {
   private final CountDownLatch firstMayEnd = new CountDownLatch(1);
 
   @Test
-  void callersDuringAFlushShareTheNextOne() throws Exception {
+  void flushRequestsThatArriveDuringAFlushAreCoalescedIntoOneFlush() throws Exception {
     SharedFlush shared = new SharedFlush(this::flush);
     CompletableFuture<Void> first = CompletableFuture.runAsync(shared::run);
     await().until(() -> flushes.get() == 1);
@@ -37,7 +37,7 @@ class SharedFlushTest {
   }
 
   @Test
-  void failedFlushFailsOnlyItsOwnCallers() {
+  void flushFailureDoesNotAffectLaterFlushes() {
     SharedFlush shared =
         new SharedFlush(
             () -> {

@@ -122,7 +122,7 @@ class StateDamageTest {
    */
   @ParameterizedTest(name = "byte {0}")
   @ValueSource(longs = {200, 10_000})
-  void compactionResumesAfterReopeningWithoutCorruptTables(long at) throws Exception {
+  void compactionResumesAfterCorruptTablesAreDroppedOnReopen(long at) throws Exception {
     TableId damaged = TableId.range(1, 1);
     compact();
     flip(directory.resolve(fileOf(damaged)), at);
@@ -148,7 +148,7 @@ class StateDamageTest {
    * flush after the drop fails because of the corruption.
    */
   @Test
-  void storeCanBeRewrittenDespiteACorruptFileOfADroppedTable() throws Exception {
+  void storeCanBeRebuiltEvenIfADroppedTableLeftACorruptFile() throws Exception {
     TableId damaged = TableId.range(1, 1);
     compact();
     flip(directory.resolve(fileOf(damaged)), 10);
@@ -166,14 +166,14 @@ class StateDamageTest {
   }
 
   @Test
-  void errorNamesMissingSstFile() throws Exception {
+  void openFailsWithTheFileNameIfAnSstFileIsMissing() throws Exception {
     Path victim = files(directory, ".sst").get(0);
     Files.delete(victim);
     refusesToOpen(victim.getFileName().toString());
   }
 
   @Test
-  void missingBlobFileIsReportedAsCorruptionOfTableBeingRead() throws Exception {
+  void readReportsItsTableAsCorruptIfABlobFileIsMissing() throws Exception {
     Path victim = files(directory, ".blob").get(0);
     Files.delete(victim);
     TableId table = TableId.range(0, 1);
@@ -186,7 +186,7 @@ class StateDamageTest {
   }
 
   @Test
-  void errorNamesMissingManifest() throws Exception {
+  void openFailsWithTheFileNameIfTheRocksDbManifestIsMissing() throws Exception {
     try (Stream<Path> all = Files.list(directory)) {
       Path manifest =
           all.filter(file -> file.getFileName().toString().startsWith("MANIFEST-"))
@@ -216,7 +216,7 @@ class StateDamageTest {
   }
 
   @Test
-  void directoryThatCannotBeCreatedIsReported() throws Exception {
+  void openFailsIfTheStoreDirectoryCannotBeCreated() throws Exception {
     Path file = Files.createFile(temporary.resolve("file"));
     assertThatThrownBy(() -> StateStore.open(file.resolve("state"), SETTINGS))
         .isInstanceOf(StorageException.class);

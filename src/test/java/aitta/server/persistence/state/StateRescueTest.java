@@ -42,7 +42,7 @@ class StateRescueTest {
   }
 
   @Test
-  void intactStoreIsOpenedAsItIs() throws IOException {
+  void undamagedStoreOpensWithoutRepairOrDataLoss() throws IOException {
     try (StateStore store = rescue()) {
       assertThat(store.tables()).containsExactly(TABLE);
     }
@@ -66,7 +66,7 @@ class StateRescueTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"CURRENT", "MANIFEST", "OPTIONS"})
-  void storeOpensDespiteCorruptByteInMetadataFile(String kind) throws IOException {
+  void storeOpensOrIsRecreatedWhenAMetadataFileHasACorruptByte(String kind) throws IOException {
     byte[] whole = Files.readAllBytes(file(kind));
     int step = Math.max(1, whole.length / 12);
     for (int at = 0; at < whole.length; at += step) {

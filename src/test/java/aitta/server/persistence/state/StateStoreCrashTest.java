@@ -20,7 +20,7 @@ class StateStoreCrashTest {
 
   @ParameterizedTest(name = "seed={0}")
   @ValueSource(longs = {1, 2, 3})
-  void rowsMatchStoredSequenceNumberAfterProcessIsKilled(long seed) throws Exception {
+  void rowsAreConsistentWithTheLastAppliedEventAfterTheProcessIsKilled(long seed) throws Exception {
     Random random = new Random(seed);
     for (int kill = 0; kill < KILLS; kill++) {
       long[] flushed = writeAndKill(seed, random.nextLong(), 50 + random.nextInt(400));

@@ -50,7 +50,7 @@ class StateStoreTest {
   }
 
   @Test
-  void laterChangesOfARowWin() {
+  void lastWriteToARowOverridesEarlierWrites() {
     store.apply(TABLE, 1, List.of(put("a", "1"), put("a", "2"), delete("b")), NO_NOTE);
     store.apply(TABLE, 5, List.of(delete("a"), put("b", "")), NO_NOTE);
     assertThat(get(TABLE, "a")).isNull();
@@ -72,7 +72,7 @@ class StateStoreTest {
   }
 
   @Test
-  void tableCanStoreInitialRowsBeforeItsFirstEvent() {
+  void tableAcceptsInitialRowsAtSequenceNumberZero() {
     store.apply(TABLE, 0, List.of(put("a", "1")), NO_NOTE);
     reopen();
     assertThat(store.mark(TABLE)).contains(TableMark.NONE);
@@ -130,7 +130,7 @@ class StateStoreTest {
   }
 
   @Test
-  void valuesAroundTheBlobThresholdAreReadAsWritten() {
+  void valuesOfSizesNearTheRocksDbBlobThresholdAreReadBackUnchanged() {
     int threshold = StateSettings.defaults().blobThresholdBytes();
     List<RowChange> changes = new ArrayList<>();
     int[] sizes = {0, 1, 4, 5, threshold - 1, threshold, threshold + 1, 9000, 1 << 20};
@@ -238,7 +238,7 @@ class StateStoreTest {
   }
 
   @Test
-  void diskCountsAsFullWhenFreeSpaceIsBelowReserve() {
+  void diskIsReportedFullWhenFreeSpaceFallsBelowTheConfiguredReserve() {
     assertThat(store.diskSpace().full()).isFalse();
     assertThat(store.diskSpace().usableBytes()).isPositive();
     assertThat(new DiskSpace(99, 1000, 100).full()).isTrue();
@@ -246,7 +246,7 @@ class StateStoreTest {
   }
 
   @Test
-  void statisticsCountFlushedBytes() {
+  void statisticsIncludeTheBytesWrittenByAFlush() {
     store.apply(TABLE, 1, List.of(RowChange.put(bytes("a"), filled(1000))), NO_NOTE);
     assertThat(store.statistics().memtableBytes()).isPositive();
     store.flush();

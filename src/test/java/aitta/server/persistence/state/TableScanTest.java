@@ -79,7 +79,7 @@ class TableScanTest {
   }
 
   @Test
-  void bufferedPutsAndDeletesOverrideRowsInRocksDb() {
+  void readsPreferBufferedWritesToOlderRowsInRocksDb() {
     Random random = new Random(2);
     TreeSet<Integer> rows = new TreeSet<>();
     for (int seqNr = 1; seqNr < 600; seqNr += 2) {
@@ -126,7 +126,7 @@ class TableScanTest {
   }
 
   @Test
-  void scanHasNoRowBeforeTheFirstStepAndAfterTheLast() {
+  void readingTheCurrentRowThrowsBeforeTheScanStartsOrAfterItEnds() {
     apply(1, 1);
     try (TableScan scan = store.scan(TABLE, START, null)) {
       assertThatThrownBy(scan::row).isInstanceOf(IllegalStateException.class);

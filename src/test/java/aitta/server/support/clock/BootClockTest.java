@@ -37,7 +37,7 @@ class BootClockTest {
   }
 
   @Test
-  void includesTimeSpentSuspended() {
+  void clockIncludesTheTimeDuringWhichTheMachineWasSuspended() {
     assertThat(millisPassed(() -> pass(20, 0))).isEqualTo(20);
     assertThat(millisPassed(() -> pass(2, 3_000))).isEqualTo(3_002);
     assertThat(millisPassed(() -> pass(5, 0))).isEqualTo(5);
@@ -45,7 +45,7 @@ class BootClockTest {
   }
 
   @Test
-  void measuresFullSuspensionEvenIfTheReadingThreadStalls() {
+  void clockCountsTheWholeMachineSuspensionEvenIfTheCallingThreadStalls() {
     long before = clock.getAsLong();
     pass(2, 3_000);
     stallMillis.set(300);
@@ -61,7 +61,7 @@ class BootClockTest {
   }
 
   @Test
-  void readsUptimeOnlyAfterAWallClockJump() {
+  void readsSystemUptimeOnlyAfterTheWallClockJumps() {
     millisPassed(() -> pass(2, 0));
     readings.set(0);
     millisPassed(() -> pass(500, 0));
@@ -72,7 +72,7 @@ class BootClockTest {
   }
 
   @Test
-  void fallsBackToMonotonicClockWithoutUptime() {
+  void fallsBackToTheMonotonicClockIfSystemUptimeIsUnavailable() {
     BootClock elsewhere = new BootClock(awake::get, wall::get, () -> -1);
     long before = elsewhere.getAsLong();
     pass(2, 3_000);

@@ -12,7 +12,7 @@ class NodeClockTest {
   private final NodeClock clock = new NodeClock(wall::get, () -> 7, Duration.ofSeconds(10));
 
   @Test
-  void hybridClockDoesNotMoveBackWithinMaxSkew() {
+  void hybridClockStaysMonotonicIfWallClockMovesBackByAtMostMaxSkew() {
     assertThat(clock.hybrid()).isZero();
     clock.observe(HybridTime.ofMillis(1_000_005));
     assertThat(clock.hybrid()).isEqualTo(HybridTime.ofMillis(1_000_005));
@@ -45,7 +45,7 @@ class NodeClockTest {
   }
 
   @Test
-  void wallAndMonotonicClocksAreReadFromTheirSources() {
+  void clockReturnsTheInjectedWallClockAndMonotonicTimes() {
     assertThat(clock.millis()).isEqualTo(1_000_000);
     assertThat(clock.nanos()).isEqualTo(7);
   }

@@ -188,7 +188,7 @@ class KubernetesFilesTest {
   }
 
   @Test
-  void onlyVolumesAreWritable() throws IOException {
+  void containerHasAReadOnlyRootFileSystemAndKeepsItsFilesOnVolumes() throws IOException {
     Map<String, String> mounts = new HashMap<>();
     container
         .path("volumeMounts")

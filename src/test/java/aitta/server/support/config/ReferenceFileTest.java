@@ -19,7 +19,7 @@ class ReferenceFileTest {
   private final Config packed = ConfigLayers.defaults();
 
   @Test
-  void fileContainsExactlyTheSettingsThatTheCodeReads() {
+  void referenceConfigContainsExactlyTheSettingsThatTheCodeReads() {
     Config merged = ConfigLayers.merge(Optional.empty(), Map.of());
     SettingReader reader = new SettingReader(merged);
     Settings.read(reader, merged, Map.of());
@@ -34,7 +34,7 @@ class ReferenceFileTest {
   }
 
   @Test
-  void eachEnvironmentVariableIsDocumentedOnlyAtItsSetting() {
+  void commentOfEachSettingNamesExactlyTheEnvironmentVariablesThatOverrideIt() {
     for (String key : ConfigLayers.keys(packed.resolve())) {
       Set<String> named =
           Pattern.compile("AITTA_[A-Z_]+")

@@ -191,7 +191,8 @@ class SettingsEnvironmentTest {
           AITTA_TOMBSTONE_GRACE | -1d          | must be an integer
           AITTA_LOG_LEVEL       | loud         | must be one of trace, debug, info, warn, error
           """)
-  void invalidValueIsRejectedWithSettingAndRequirement(String name, String value, String wanted) {
+  void errorForAnInvalidValueStatesTheSettingAndItsAllowedValues(
+      String name, String value, String wanted) {
     assertThatThrownBy(() -> load(Map.of(name, value)))
         .isInstanceOf(InvalidSettingException.class)
         .hasMessageContaining(EnvironmentVariable.valueOf(name).setting())
@@ -199,7 +200,7 @@ class SettingsEnvironmentTest {
   }
 
   @Test
-  void errorMessageGivesVariableValueAndRequirement() {
+  void errorMessageIncludesTheVariableNameItsValueAndTheAllowedValues() {
     assertThatThrownBy(() -> load(Map.of("AITTA_RANGES", "100")))
         .hasMessage(
             "AITTA_RANGES = 100 (sets aitta.ring.ranges):"
@@ -263,7 +264,7 @@ class SettingsEnvironmentTest {
   }
 
   @Test
-  void nonLoopbackHostRequiresAuthenticationUnlessBindIsLoopback() {
+  void advertisedHostRequiresAuthenticationOnlyIfTheNodeListensBeyondLoopback() {
     assertThatThrownBy(() -> load(Map.of("AITTA_HOST", "192.0.2.1")))
         .hasMessageContaining("AITTA_HOST = 192.0.2.1")
         .hasMessageContaining("AITTA_INSECURE");

@@ -29,14 +29,14 @@ class SettingsFileTest {
   }
 
   @Test
-  void derivedDefaultsUseOverriddenValues() throws IOException {
+  void defaultThatDependsOnAnotherSettingUsesThatSettingsConfiguredValue() throws IOException {
     Settings settings = load("aitta.cluster.host = \"127.0.0.9\"", Map.of("AITTA_NODE_ID", "n7"));
     assertThat(settings.cluster().bind()).isEqualTo("127.0.0.9");
     assertThat(settings.node().dataDir()).isEqualTo(Path.of("data/n7"));
   }
 
   @Test
-  void seedsMayBeAList() throws IOException {
+  void seedNodesCanBeConfiguredAsAList() throws IOException {
     Settings settings = load("aitta.cluster.seeds = [\"a:1\", \"[::1]:2\", \"a:1\"]", Map.of());
     assertThat(settings.cluster().seeds())
         .containsExactly(new HostPort("a", 1), new HostPort("::1", 2));
@@ -53,7 +53,7 @@ class SettingsFileTest {
   }
 
   @Test
-  void keyInTheWrongSectionIsRejectedWithTheCorrectPath() {
+  void errorSuggestsTheCorrectPathForASettingInTheWrongSection() {
     assertThatThrownBy(() -> load("ring.replicas = 5", Map.of()))
         .hasMessageEndingWith("is not a setting; did you mean aitta.ring.replicas?");
     assertThatThrownBy(() -> load("aitta.max-siblings = 5", Map.of()))

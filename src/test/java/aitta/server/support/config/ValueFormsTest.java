@@ -19,7 +19,7 @@ class ValueFormsTest {
   }
 
   @Test
-  void sizesAreMultiplesOf1024() {
+  void sizeUnitsArePowersOf1024() {
     assertThat(Sizes.parse("8KiB")).isEqualTo(8192);
     assertThat(Sizes.parse("1TiB")).isEqualTo(1L << 40);
   }
@@ -90,7 +90,7 @@ class ValueFormsTest {
   }
 
   @Test
-  void misspelledSettingSuggestsTheClosestName() {
+  void closestKnownNameIsSuggestedForAMisspelledSetting() {
     List<String> known = List.of("aitta.ring.ranges", "aitta.ring.replicas", "aitta.http.port");
     assertThat(NearestName.nearest("aitta.ring.range", known)).contains("aitta.ring.ranges");
     assertThat(NearestName.nearest("http-port.port", known)).contains("aitta.http.port");

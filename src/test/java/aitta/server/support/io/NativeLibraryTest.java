@@ -36,12 +36,12 @@ class NativeLibraryTest {
   }
 
   @Test
-  void aNodeNeedsNeitherATemporaryNorAHomeDirectory() throws Exception {
+  void nodeLoadsNativeLibrariesWithoutAUsableTempOrHomeDirectory() throws Exception {
     run(folder.resolve("unusable"), folder.resolve("state").toString());
   }
 
   @Test
-  void cliUnpacksTemporarilyIntoTheHomeDirectoryIfTmpdirIsUnusable() throws Exception {
+  void cliUnpacksNativeLibrariesIntoTheHomeDirectoryIfTmpdirIsUnusable() throws Exception {
     Path home = Files.createDirectory(folder.resolve("home"));
     run(home);
     assertThat(home).isEmptyDirectory();

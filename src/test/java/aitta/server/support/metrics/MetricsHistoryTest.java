@@ -10,7 +10,7 @@ class MetricsHistoryTest {
   private final MetricsHistory history = new MetricsHistory();
 
   @Test
-  void samplesContainOnlyThePlottedSeries() {
+  void historyKeepsOnlyTheMetricsThatTheWebConsolePlots() {
     history.add("# HELP x\nprocess_cpu_usage 0.5\nother 1\n", 10_012);
     history.add("aitta_hint_held{target=\"n 2\"} 7\nprocess_cpu_usage 0.25\n", 14_990);
     MetricsReport all = history.last(9, 16_000);

@@ -35,7 +35,7 @@ class MonitoringFilesTest {
         "monitoring/grafana-datasource.yml",
         "monitoring/grafana-dashboards.yml"
       })
-  void filesAreYaml(String file) throws IOException {
+  void monitoringConfigFilesAreValidYaml(String file) throws IOException {
     assertThat(yaml(file)).isNotEmpty();
   }
 
@@ -70,7 +70,7 @@ class MonitoringFilesTest {
   }
 
   @Test
-  void composeMountsExistingFiles() throws IOException {
+  void everyFileMountedByDockerComposeExists() throws IOException {
     JsonNode compose = Json.MAPPER.valueToTree(new Yaml().load(read("compose.yaml")));
     for (String service : List.of("prometheus", "grafana")) {
       JsonNode found = compose.path("services").path(service);

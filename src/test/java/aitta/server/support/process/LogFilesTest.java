@@ -17,7 +17,7 @@ class LogFilesTest {
   @TempDir Path folder;
 
   @Test
-  void reopenAfterRenameWritesToANewFile() throws Exception {
+  void loggingContinuesInANewFileWhenReopenedAfterLogRotation() throws Exception {
     Path file = folder.resolve("some.log");
     LoggerContext loggers = (LoggerContext) LoggerFactory.getILoggerFactory();
     PatternLayoutEncoder lines = new PatternLayoutEncoder();

@@ -22,7 +22,7 @@ class AccessTest {
 
   @ParameterizedTest
   @EnumSource(Role.class)
-  void requestsOnABucketNeedARoleOnIt(Role needed) {
+  void bucketRequestIsAllowedOnlyWithASufficientRoleForThatBucket(Role needed) {
     for (Role role : Role.values()) {
       Principal principal = with(new Grant(role, "shop-"));
       Access expected = role.compareTo(needed) >= 0 ? Access.ALLOWED : Access.FORBIDDEN;
@@ -34,7 +34,7 @@ class AccessTest {
   }
 
   @Test
-  void administrationNeedsAnAdminOfAllBuckets() {
+  void clusterAdministrationRequiresTheAdminRoleOnAllBuckets() {
     RequiredAccess need = new RequiredAccess.Everywhere(Role.ADMIN);
     assertThat(Access.decide(ROOT, need, null)).isEqualTo(Access.ALLOWED);
     Principal wide = with(new Grant(Role.WRITER, ""), new Grant(Role.ADMIN, "a"));
@@ -44,7 +44,7 @@ class AccessTest {
   }
 
   @Test
-  void requestsWithoutABucketAcceptAnyValidToken() {
+  void anyValidTokenIsAcceptedForEndpointsThatNeedNoBucketRole() {
     RequiredAccess need = RequiredAccess.Plain.ANY_TOKEN;
     assertThat(Access.decide(with(new Grant(Role.READER, "x")), need, null))
         .isEqualTo(Access.ALLOWED);
@@ -52,7 +52,7 @@ class AccessTest {
   }
 
   @Test
-  void openRequestsNeedNoToken() {
+  void publicEndpointsRequireNoToken() {
     assertThat(Access.decide(null, RequiredAccess.Plain.OPEN, null)).isEqualTo(Access.ALLOWED);
   }
 

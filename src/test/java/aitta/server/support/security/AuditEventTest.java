@@ -15,7 +15,7 @@ class AuditEventTest {
   }
 
   @Test
-  void lineNamesClientRequestAndOutcome() throws Exception {
+  void logLineIncludesTheClientTheRequestAndTheOutcome() throws Exception {
     JsonNode line = Json.MAPPER.readTree(event("ops", "/v1/buckets/b", 403).line());
     assertThat(line.toString())
         .isEqualTo(
@@ -28,7 +28,7 @@ class AuditEventTest {
   }
 
   @Test
-  void hostileInputStaysOneLineOfBoundedLength() {
+  void eventIsLoggedAsOneBoundedLineEvenIfTheRequestPathIsMalicious() {
     String line = event("ops", "/\n{}\r\u2028\"" + "x".repeat(8000), 401).line();
     assertThat(line.lines()).hasSize(1);
     assertThat(line).hasSizeLessThan(1400);

@@ -49,14 +49,14 @@ class AuditLogTest {
   }
 
   @Test
-  void unwritableFileIsReportedWithItsSetting() {
+  void errorNamesTheConfigSettingIfTheAuditFileIsNotWritable() {
     assertThatThrownBy(() -> AuditFile.open(folder, SETTINGS))
         .isInstanceOf(IOException.class)
         .hasMessageContaining("aitta.security.audit-file = " + folder);
   }
 
   @Test
-  void adminActionsAndDenialsGoToSeparateFiles() throws Exception {
+  void adminActionsAndDeniedRequestsAreLoggedToSeparateFiles() throws Exception {
     log.log(event(202));
     log.log(event(401));
     assertThat(Files.readAllLines(file)).containsExactly(event(202).line());
@@ -64,7 +64,7 @@ class AuditLogTest {
   }
 
   @Test
-  void denialFileNameIsDerivedFromAuditFileName() {
+  void logOfDeniedRequestsIsNamedAfterTheMainAuditFile() {
     assertThat(AuditFile.ofRefusals(Path.of("a.b", "n1.audit.log")))
         .isEqualTo(Path.of("a.b", "n1.audit-refused.log"));
     assertThat(AuditFile.ofRefusals(Path.of("audit"))).isEqualTo(Path.of("audit-refused"));

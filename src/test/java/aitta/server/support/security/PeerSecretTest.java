@@ -62,7 +62,7 @@ class PeerSecretTest {
    * rolling upgrade.
    */
   @Test
-  void derivedCaIsStableAcrossVersions() throws Exception {
+  void certificateAuthorityDerivedFromASecretStaysTheSameAcrossReleases() throws Exception {
     String secret = "AAECAwQFBgcICQoLDA0ODxAREhMUFRYXGBkaGxwdHh8";
     assertThat(new PeerAuthority(PeerSecret.parse(secret).get(0)).fingerprint())
         .isEqualTo("4360abc3");

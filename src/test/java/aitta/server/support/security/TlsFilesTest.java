@@ -80,7 +80,7 @@ class TlsFilesTest {
   }
 
   @Test
-  void certificateExpiryIsLoggedDailyFromOneWeekBefore() {
+  void expiryWarningIsLoggedDailyStartingOneWeekBeforeTheCertificateExpires() {
     try (Credentials opened = open(good.certificate(), good.key(), authority.authorities())) {
       Instant end = Instant.now().plus(Duration.ofDays(1000));
       List<Long> loggedHours =
@@ -124,7 +124,7 @@ class TlsFilesTest {
   }
 
   @Test
-  void oneLooselyFormattedFileCanHoldCertificateAndKey() throws Exception {
+  void combinedCertificateAndKeyFileLoadsDespiteIrregularFormatting() throws Exception {
     String text =
         "\uFEFF"
             + Files.readString(good.certificate()).strip()
@@ -184,7 +184,7 @@ class TlsFilesTest {
   }
 
   @Test
-  void certificatesThatPeersWouldRejectFailAtStartup() {
+  void startupFailsIfPeersWouldRejectTheNodesCertificate() {
     Path ca = authority.authorities();
     TestAuthority.Issued old = authority.issue("old", options("EC", -9, -7, false));
     refused(() -> open(old.certificate(), old.key(), ca), "old-cert.pem", "CN=old expired at");

@@ -47,7 +47,7 @@ class TokensFileTest {
   }
 
   @Test
-  void fileLineDoesNotContainTheSecret() {
+  void storedTokenEntryDoesNotContainThePlaintextSecret() {
     String token = TokenText.fresh("ci", new Random(3));
     String line = TokensFile.line("ci", TokenText.hash(token), List.of(new Grant(Role.READER, "")));
     assertThat(line).doesNotContain(token.substring(3));
@@ -84,7 +84,7 @@ class TokensFileTest {
   }
 
   @Test
-  void repeatedIdsAndFilesWithoutTokensAreRefused() {
+  void fileIsRejectedIfItHasDuplicateIdsOrNoTokens() {
     String line = TokensFile.line("a", new byte[32], List.of(new Grant(Role.READER, "")));
     assertThatThrownBy(() -> TokensFile.parse(line + "\n" + line))
         .hasMessageContaining("line 2: id 'a' occurs twice");

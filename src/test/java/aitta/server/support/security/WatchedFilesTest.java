@@ -30,7 +30,7 @@ class WatchedFilesTest {
   }
 
   @Test
-  void changeIsAppliedAfterTwoIdenticalReads() throws Exception {
+  void changedFileIsReloadedOnlyAfterTwoPollsReadTheSameContent() throws Exception {
     Files.writeString(file, "tw");
     watched.poll();
     assertThat(watched.current()).isEqualTo("one");
@@ -42,7 +42,7 @@ class WatchedFilesTest {
   }
 
   @Test
-  void invalidFileKeepsThePreviousValue() throws Exception {
+  void previousValueStaysInEffectWhileTheFileIsInvalid() throws Exception {
     Files.writeString(file, "bad");
     for (int i = 0; i < 5; i++) {
       watched.poll();

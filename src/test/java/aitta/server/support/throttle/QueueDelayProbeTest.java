@@ -19,7 +19,7 @@ class QueueDelayProbeTest {
   private final Rate rate = probe.throttling(() -> 32 * MIB);
 
   @Test
-  void nothingIsMeasuredWithoutTransfers() {
+  void queueDelayIsMeasuredOnlyWhileBackgroundTransfersAreRunning() {
     ticks(100, 0);
     assertThat(served).isEmpty();
     rate.sent(1);
@@ -32,14 +32,14 @@ class QueueDelayProbeTest {
   }
 
   @Test
-  void withoutRequestsTheFullRateIsAllowed() {
+  void backgroundTransfersRunAtFullRateWhenThereAreNoClientRequests() {
     rate.sent(1);
     ticks(10, 50 * MILLI);
     assertThat(rate.bytesPerSecond()).isEqualTo(32 * MIB);
   }
 
   @Test
-  void oneSlowExecutorThrottlesTransfers() {
+  void backgroundTransfersAreThrottledWhenAnyExecutorHasAHighQueueDelay() {
     rate.sent(1);
     ticks(10, 0);
     requests = 1;
@@ -48,7 +48,7 @@ class QueueDelayProbeTest {
   }
 
   @Test
-  void fastExecutorsDoNotThrottleTransfers() {
+  void backgroundTransfersAreNotThrottledWhileQueueDelaysAreLow() {
     rate.sent(1);
     ticks(10, 0);
     requests = 1;
@@ -57,7 +57,7 @@ class QueueDelayProbeTest {
   }
 
   @Test
-  void aProbeThatNeverRunsCountsAsLate() {
+  void backgroundTransfersAreThrottledIfAnExecutorNeverRunsTheProbeTask() {
     rate.sent(1);
     ticks(10, 0);
     requests = 1;

@@ -10,7 +10,7 @@ class RateLimiterTest {
   private final RateLimiter limiter = new RateLimiter(() -> rate, -SECOND);
 
   @Test
-  void waitIsProportionalToTheBytesSent() {
+  void delayIsProportionalToTheBytesSent() {
     assertThat(limiter.waitNanos(0)).isZero();
     limiter.sent(500, 0);
     assertThat(limiter.waitNanos(0)).isEqualTo(SECOND / 2);
@@ -27,7 +27,7 @@ class RateLimiterTest {
   }
 
   @Test
-  void waitsShorterThanATimersPrecisionAreSkipped() {
+  void senderDoesNotWaitIfTheDelayIsBelowTheTimerResolution() {
     limiter.sent(20, 0);
     assertThat(limiter.waitNanos(0)).isZero();
     limiter.sent(1, 0);
@@ -35,7 +35,7 @@ class RateLimiterTest {
   }
 
   @Test
-  void aChangedRateAppliesToBytesAlreadySent() {
+  void pendingDelayIsRecalculatedWhenTheRateLimitChanges() {
     limiter.sent(2000, 0);
     assertThat(limiter.waitNanos(SECOND)).isEqualTo(SECOND);
     rate = 10_000;
@@ -47,7 +47,7 @@ class RateLimiterTest {
   }
 
   @Test
-  void waitIsCappedAtOneSecond() {
+  void delayIsCappedAtOneSecond() {
     limiter.sent(60_000, 0);
     assertThat(limiter.waitNanos(0)).isEqualTo(RateLimiter.MAX_WAIT_NANOS);
     assertThat(limiter.waitNanos(59 * SECOND)).isEqualTo(SECOND);

@@ -19,7 +19,7 @@ class ThrottledRateTest {
   private final ThrottledRate rate = new ThrottledRate(() -> setting);
 
   @Test
-  void withoutRequestsTheFullRateIsAllowed() {
+  void backgroundTransfersRunAtFullRateWhenThereAreNoClientRequests() {
     // The rate stays at its minimum of 1 MiB/s until the first load sample.
     assertThat(rate.bytesPerSecond()).isEqualTo(MIB);
     rate.update(QUIET);
@@ -27,7 +27,7 @@ class ThrottledRateTest {
   }
 
   @Test
-  void rateDropsImmediatelyWhenRequestsAreDelayed() {
+  void transferRateDropsImmediatelyWhenClientRequestsAreDelayed() {
     rate.update(QUIET);
     use(1);
     rate.update(OVERLOADED);
@@ -35,7 +35,7 @@ class ThrottledRateTest {
   }
 
   @Test
-  void concurrencyIsAQuarterWhileThrottled() {
+  void transferConcurrencyDropsToAQuarterOfItsMaximumWhileThrottled() {
     assertThat(rate.concurrency(8)).as("concurrency before the first sample").isEqualTo(2);
     rate.update(QUIET);
     assertThat(rate.concurrency(8)).isEqualTo(8);
@@ -49,7 +49,7 @@ class ThrottledRateTest {
   }
 
   @Test
-  void decreaseStartsFromMeasuredThroughput() {
+  void overloadReducesTheRateLimitToBelowTheMeasuredThroughput() {
     rate.update(QUIET);
     rate.sent(10 * MIB * SAMPLE_NANOS / 1_000_000_000);
     rate.update(OVERLOADED);
@@ -67,7 +67,7 @@ class ThrottledRateTest {
   }
 
   @Test
-  void rateGrowsGraduallyWhileRequestsAreNotDelayed() {
+  void transferRateGrowsGraduallyWhileClientRequestsAreNotDelayed() {
     int samples = 0;
     for (long before = 0; rate.bytesPerSecond() < setting; samples++) {
       assertThat(rate.bytesPerSecond()).isGreaterThan(before);
@@ -107,7 +107,7 @@ class ThrottledRateTest {
   }
 
   @Test
-  void sampleWithTooFewProbesIsIgnored() {
+  void rateIsNotReducedIfTooFewQueueDelaysWereMeasured() {
     rate.update(QUIET);
     rate.update(new LoadSample(SAMPLE_NANOS, 100, 3, 3));
     assertThat(rate.bytesPerSecond()).isEqualTo(32 * MIB);
@@ -136,7 +136,7 @@ class ThrottledRateTest {
   /** Simulates a machine on which requests are delayed once transfers exceed a certain rate. */
   @ParameterizedTest
   @ValueSource(longs = {3, 6, 12, 24})
-  void rateSettlesNearTheLimitOfTheMachine(long limitMib) {
+  void transferRateConvergesToWhatTheMachineSustainsWithoutDelayingRequests(long limitMib) {
     rate.update(QUIET);
     double sum = 0;
     for (int i = 0; i < 1_000; i++) {

@@ -47,7 +47,7 @@ class DataDirectoryTest {
   }
 
   @Test
-  void recordOfLostRaftLogsIsReadBackAsWritten() throws IOException {
+  void listOfLostRaftLogsCanBeStoredAndReadBack() throws IOException {
     try (DataDirectory directory = open()) {
       directory.keepLostLogs(Set.of(3), -7);
       assertThat(directory.lostLogs())
@@ -74,7 +74,7 @@ class DataDirectoryTest {
 
   /** A directory with the sticky bit, such as {@code /tmp}, must keep its permissions. */
   @Test
-  void sharedStickyDirectoryKeepsItsPermissions() throws IOException {
+  void openDoesNotChangePermissionsOfADirectoryWithTheStickyBit() throws IOException {
     Path shared = Files.createDirectory(home.resolve("shared"));
     Files.setAttribute(shared, "unix:mode", 01777);
     open(shared).close();
@@ -82,7 +82,7 @@ class DataDirectoryTest {
   }
 
   @Test
-  void settingDataAsideResetsTheDirectoryForANewNode() throws IOException {
+  void directoryStartsEmptyWithANewIdAfterItsDataIsMovedToAnArchiveFolder() throws IOException {
     String old;
     Path kept;
     try (DataDirectory directory = open()) {
@@ -134,7 +134,7 @@ class DataDirectoryTest {
    */
   @ParameterizedTest
   @ValueSource(ints = {0, 1, 2, 3, 4, 5})
-  void anInterruptedMoveOfOrphanedDataIsCompletedAtTheNextStart(int moved) throws IOException {
+  void startupFinishesArchivingOldDataIfACrashInterruptedTheMove(int moved) throws IOException {
     String old;
     Path path;
     try (DataDirectory directory = open()) {
@@ -204,7 +204,7 @@ class DataDirectoryTest {
   }
 
   @Test
-  void startCounterSurvivesRestarts() throws IOException {
+  void countOfNodeStartsIsPreservedWhenTheDirectoryIsReopened() throws IOException {
     try (DataDirectory directory = open()) {
       assertThat(directory.nextStart()).isEqualTo(1);
       assertThat(directory.nextStart()).isEqualTo(2);
@@ -276,7 +276,7 @@ class DataDirectoryTest {
   }
 
   @Test
-  void copyOfADirectoryThatLostWritesStaysMarkedIncomplete() throws IOException {
+  void dataLossFlagIsPreservedWhenTheDirectoryIsCopied() throws IOException {
     try (DataDirectory directory = open()) {
       directory.distrust();
       assertThat(directory.isIncomplete()).isTrue();
@@ -289,7 +289,7 @@ class DataDirectoryTest {
   }
 
   @Test
-  void aMovedDirectoryIsNotACopy() throws IOException {
+  void renamedDirectoryIsNotMistakenForACopy() throws IOException {
     open().close();
     Files.move(home.resolve("data"), home.resolve("moved"));
     try (DataDirectory directory = open(home.resolve("moved"))) {
@@ -352,7 +352,7 @@ class DataDirectoryTest {
   }
 
   @Test
-  void aDirectoryWithDataMustHaveTheFilesThatCannotBeRecreated() throws IOException {
+  void openFailsIfADirectoryWithDataLacksARequiredMetadataFile() throws IOException {
     try (DataDirectory directory = open()) {
       directory.keepRing(ring());
       directory.keepSecrets(List.of(new byte[] {1}));
@@ -373,7 +373,7 @@ class DataDirectoryTest {
   }
 
   @Test
-  void damagedFileIsSetAsideIfPeersCanSupplyItsContent() throws IOException {
+  void corruptMetadataFileIsRenamedAndIgnoredIfPeersCanSupplyItsContent() throws IOException {
     try (DataDirectory directory = open()) {
       directory.keepRing(
           Ring.create(
@@ -407,7 +407,7 @@ class DataDirectoryTest {
   }
 
   @Test
-  void readErrorNamesTheFile() throws IOException {
+  void errorMessageIncludesThePathOfAnUnreadableFile() throws IOException {
     try (DataDirectory directory = open()) {
       Path ring = Files.createDirectory(directory.path().resolve("ring"));
       assertThatThrownBy(directory::ring).hasMessageContaining(ring + " cannot be read");
@@ -415,7 +415,7 @@ class DataDirectoryTest {
   }
 
   @Test
-  void fileCopiedToAnotherNameIsRejected() throws IOException {
+  void metadataFileIsRejectedIfItWasCopiedFromAFileWithAnotherName() throws IOException {
     try (DataDirectory directory = open()) {
       directory.keepVote(new RingVote(id(1), "r"));
       Files.copy(directory.path().resolve("vote"), directory.path().resolve("ring"));

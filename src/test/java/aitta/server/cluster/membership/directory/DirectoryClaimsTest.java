@@ -10,7 +10,7 @@ class DirectoryClaimsTest {
   private static final DirectoryClaims FIRST = DirectoryClaims.NONE.claimedBy(id(1), "a");
 
   @Test
-  void laterClaimToANodeIdWinsTheMerge() {
+  void mergeKeepsTheLaterClaimWhenTwoDataDirectoriesClaimOneNodeId() {
     DirectoryClaims later = FIRST.claimedBy(id(1), "b");
     assertThat(FIRST.join(later)).isEqualTo(later);
     assertThat(later.join(FIRST)).isEqualTo(later);
@@ -19,7 +19,7 @@ class DirectoryClaimsTest {
   }
 
   @Test
-  void onlyTheDirectoryThatHeldTheNodeIdCanBeSuperseded() {
+  void newerClaimToANodeIdSupersedesOnlyTheDataDirectoryThatHeldThatId() {
     DirectoryClaims later = FIRST.claimedBy(id(1), "b");
     assertThat(FIRST.isOvertakenIn(later, id(1), "a")).isTrue();
     assertThat(FIRST.isOvertakenIn(later, id(1), "c")).isFalse();

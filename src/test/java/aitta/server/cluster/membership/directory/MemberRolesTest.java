@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 
 class MemberRolesTest {
   @Test
-  void rolesAreParsedAsTheyWereWritten() {
+  void nodeMetadataSurvivesARoundTripThroughPekkoClusterRoles() {
     MemberRoles roles =
         new MemberRoles(
             new NodeId("a.b_c-1"), "rack-1", 2.5, HostPort.parse("[::1]:8080"), 7, "0af3", "d1", 2);
@@ -29,7 +29,7 @@ class MemberRolesTest {
   }
 
   @Test
-  void missingRingIsEncodedAsNone() {
+  void nodeWithoutARingAdvertisesItsRingIdAsNone() {
     assertThat(roles(1, 1, "").toRoles()).contains("ring=none");
     assertThat(MemberRoles.of(roles(1, 1, "").toRoles())).contains(roles(1, 1, ""));
   }

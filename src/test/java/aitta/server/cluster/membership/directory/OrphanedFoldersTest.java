@@ -17,7 +17,7 @@ class OrphanedFoldersTest {
   }
 
   @Test
-  void countsPendingPartiallyAndFullyReimportedFolders() throws IOException {
+  void orphanedDataFoldersAreCountedByHowFarTheirReimportHasProgressed() throws IOException {
     assertThat(OrphanedFolders.count(directory)).isEqualTo(OrphanedFolders.Count.NONE);
     Path older = folder("20260101-000000-000");
     Path newer = folder("20260102-000000-000");

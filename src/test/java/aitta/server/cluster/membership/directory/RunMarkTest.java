@@ -16,30 +16,31 @@ class RunMarkTest {
   }
 
   @Test
-  void newDirectoryIsNotSuspectedOfDataLoss() throws IOException {
+  void startupAssumesNoDataLossInANewDataDirectory() throws IOException {
     assertThat(RunMark.begin(folder, false, "boot-1", true).isSuspect()).isFalse();
   }
 
   @Test
-  void processCrashWithoutRebootIsNotSuspectedOfDataLoss() throws IOException {
+  void startupAssumesNoDataLossAfterAProcessCrashWithoutAReboot() throws IOException {
     RunMark.begin(folder, false, "boot-1", true);
     assertThat(begin("boot-1", true).isSuspect()).isFalse();
   }
 
   @Test
-  void machineCrashWithPeriodicFsyncIsSuspectedOfDataLoss() throws IOException {
+  void startupSuspectsDataLossAfterAMachineCrashInPeriodicFsyncMode() throws IOException {
     RunMark.begin(folder, false, "boot-1", true);
     assertThat(begin("boot-2", true).isSuspect()).isTrue();
   }
 
   @Test
-  void machineCrashIsDetectedEvenAfterSwitchingToSyncDurability() throws IOException {
+  void startupSuspectsDataLossAfterAMachineCrashEvenIfFsyncModeIsNowSynchronous()
+      throws IOException {
     RunMark.begin(folder, false, "boot-1", true);
     assertThat(begin("boot-2", false).isSuspect()).isTrue();
   }
 
   @Test
-  void rebootAfterAllWritesWereFsyncedIsNotSuspectedOfDataLoss() throws IOException {
+  void startupAssumesNoDataLossAfterARebootIfAllWritesWereFsynced() throws IOException {
     RunMark.begin(folder, false, "boot-1", false);
     assertThat(begin("boot-2", true).isSuspect()).isFalse();
     begin("boot-2", true).close();
@@ -47,7 +48,7 @@ class RunMarkTest {
   }
 
   @Test
-  void suspectedDataLossSurvivesRestartsUntilCleared() throws IOException {
+  void possibleDataLossFlagPersistsAcrossRestartsUntilItIsCleared() throws IOException {
     RunMark.begin(folder, false, "boot-1", true);
     begin("boot-2", true).close();
     RunMark again = begin("boot-2", false);
@@ -58,13 +59,13 @@ class RunMarkTest {
   }
 
   @Test
-  void withoutABootIdEveryCrashCountsAsAMachineCrash() throws IOException {
+  void startupTreatsEveryCrashAsAMachineCrashIfTheOsProvidesNoBootId() throws IOException {
     RunMark.begin(folder, false, "", true);
     assertThat(begin("", true).isSuspect()).isTrue();
   }
 
   @Test
-  void missingOrDamagedMarkerFileIsSuspectedOfDataLoss() throws IOException {
+  void startupSuspectsDataLossIfTheShutdownMarkerFileIsMissingOrCorrupt() throws IOException {
     assertThat(begin("boot-1", false).isSuspect()).isTrue();
     Files.writeString(folder.resolve("running"), "no mark");
     assertThat(begin("boot-1", false).isSuspect()).isTrue();

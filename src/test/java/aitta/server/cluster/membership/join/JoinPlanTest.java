@@ -103,7 +103,7 @@ class JoinPlanTest {
   }
 
   @Test
-  void lowestNodeIdFormsAClusterImmediatelyIfAllRingMembersRespond() {
+  void nodeWithTheLowestIdFormsAClusterImmediatelyIfAllRingMembersRespond() {
     assertThat(withRing(1).next(after(0, alone(2, "r"), alone(3, "r"))))
         .isEqualTo(JoinPlan.FormAlone.INSTANCE);
     assertThat(withRing(2).next(after(0, alone(1, "r"), alone(3, "r"))))
@@ -117,7 +117,7 @@ class JoinPlanTest {
   }
 
   @Test
-  void joinsTheClusterThatWouldSurviveAMerge() {
+  void nodeJoinsTheLargerClusterWhenItDiscoversTwo() {
     JoinPlan.Step step =
         withRing(3).next(after(0, joined(4, "r", up(4)), joined(1, "r", up(1), up(2))));
     assertThat(step).isEqualTo(new JoinPlan.Join(addresses(1)));
@@ -133,7 +133,7 @@ class JoinPlanTest {
   }
 
   @Test
-  void nodeChangesPortEarlyIfAStaleMemberOccupiesItsAddress() {
+  void nodeChangesPortBeforeTheJoinTimeoutIfItsOldIncarnationBlocksTheJoin() {
     NodeStatus peer = joined(1, "r", up(1), gone(2), gone(3));
     assertThat(withRing(3).next(joining(TIMES.blockedJoinTimeout(), peer)))
         .isInstanceOf(JoinPlan.ChangePort.class);
@@ -171,7 +171,7 @@ class JoinPlanTest {
   }
 
   @Test
-  void ringMismatchErrorNamesBothRings() {
+  void errorIncludesBothRingIdsWhenTheSeedBelongsToADifferentRing() {
     assertThat(withRing(3).next(after(0, joined(1, "q", up(1)))))
         .asInstanceOf(InstanceOfAssertFactories.type(JoinPlan.End.class))
         .extracting(JoinPlan.End::reason)
@@ -180,7 +180,7 @@ class JoinPlanTest {
   }
 
   @Test
-  void nodeOfAnotherRingAtAKnownAddressDoesNotPreventJoining() {
+  void nodeStillJoinsItsClusterIfAKnownAddressNowBelongsToAnotherRing() {
     NodeStatus stranger = joined(9, "q", up(9));
     assertThat(withRing(3).next(after(TIMES.rankCap(), stranger)))
         .isEqualTo(JoinPlan.FormAlone.INSTANCE);
@@ -239,13 +239,13 @@ class JoinPlanTest {
   }
 
   @Test
-  void nodeIgnoresARemovalFromBeforeItLastJoinedTheRing() {
+  void nodeIgnoresAnOutdatedRecordOfItsRemovalFromTheRing() {
     assertThat(withRing(3).next(after(0, knowingRemoved("r", 3, 1))))
         .isEqualTo(JoinPlan.Wait.INSTANCE);
   }
 
   @Test
-  void nodeExitsIfANewerDataDirectoryHasReplacedItsOwn() {
+  void nodeExitsIfAReplacementWithANewerDataDirectoryHasTakenItsId() {
     DirectoryClaims known = DirectoryClaims.NONE.claimedBy(id(1), "dir1");
     NodeStatus peer = joined(2, "r", up(2));
     DirectoryClaims newer = known.claimedBy(id(1), "elsewhere");
@@ -271,7 +271,7 @@ class JoinPlanTest {
   }
 
   @Test
-  void nodeWaitsWhileAReachableMemberHasTheSameId() {
+  void nodeWaitsToJoinWhileAReachableMemberHasTheSameNodeId() {
     ObservedMember holder =
         new ObservedMember(
             onDirectory(roles(4, 7, ""), "other"), at(8), 8, MemberStage.UP, 2, true);

@@ -30,7 +30,7 @@ class SplitDetectorTest {
   }
 
   @Test
-  void singleStaleProbeResponseIsIgnored() {
+  void clusterDoesNotDissolveAfterOnlyOneProbeReportsASplit() {
     SplitDetector detector = detector(3);
     NodeStatus together = joined(3, "r", up(1), up(2), up(3));
     NodeStatus knowsAll = joined(1, "r", up(1), up(2), up(3));
@@ -41,7 +41,7 @@ class SplitDetectorTest {
   }
 
   @Test
-  void largerClusterDoesNotDissolve() {
+  void largerClusterKeepsRunningWhenASplitIsDetected() {
     SplitDetector detector = detector(1);
     detector.onProbeResponse(large, small);
     assertThat(detector.onProbeResponse(large, small)).isEqualTo(SplitDetector.Nothing.INSTANCE);
@@ -62,7 +62,7 @@ class SplitDetectorTest {
   }
 
   @Test
-  void nodeWithARingMajorityKeepsRunningIfASeedHasAnotherRing() {
+  void nodeConnectedToAMajorityKeepsRunningIfASeedBelongsToADifferentRing() {
     NodeStatus other = joined(9, "q", up(7), up(8), up(9));
     SplitDetector detector =
         // The seed address 9 has been reassigned to a node of another cluster.
@@ -75,7 +75,7 @@ class SplitDetectorTest {
   }
 
   @Test
-  void nodeWithASingleMemberRingExitsIfItsSeedHasAnotherRing() {
+  void soleMemberOfARingExitsIfItsSeedBelongsToADifferentRing() {
     NodeStatus all = joined(1, "r", up(1));
     NodeStatus alone =
         new NodeStatus(
@@ -100,7 +100,7 @@ class SplitDetectorTest {
   }
 
   @Test
-  void nodeKeepsRunningIfOnlyANonSeedHasAnotherRing() {
+  void nodeKeepsRunningIfAPeerFromADifferentRingIsNotASeed() {
     NodeStatus stranger = joined(9, "q", up(8), up(9));
     SplitDetector detector = detector(3);
     detector.onProbeResponse(small, stranger);

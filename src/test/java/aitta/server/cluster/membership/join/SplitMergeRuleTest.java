@@ -26,7 +26,7 @@ class SplitMergeRuleTest {
   }
 
   @Test
-  void smallerClusterDissolves() {
+  void smallerClusterDissolvesWhenTwoSplitClustersMerge() {
     assertThat(SplitMergeRule.loses(side(true, 1), side(true, 2, 3))).isTrue();
     assertThat(SplitMergeRule.loses(side(true, 2, 3), side(true, 1))).isFalse();
   }
@@ -38,7 +38,7 @@ class SplitMergeRuleTest {
   }
 
   @Test
-  void clusterWithoutARingDissolvesRegardlessOfSize() {
+  void clusterWithoutAHashRingLosesTheMergeEvenIfItIsLarger() {
     assertThat(SplitMergeRule.loses(side(false, 1, 2, 3), side(true, 4))).isTrue();
     assertThat(SplitMergeRule.loses(side(true, 4), side(false, 1, 2, 3))).isFalse();
   }
@@ -50,7 +50,7 @@ class SplitMergeRuleTest {
   }
 
   @Test
-  void exactlyOneOfTwoDisjointClustersDissolves() {
+  void exactlyOneOfTwoSplitClustersIsChosenToDissolve() {
     Random random = new Random(7);
     for (int round = 0; round < 500; round++) {
       TreeSet<NodeId> one = new TreeSet<>();
@@ -69,14 +69,14 @@ class SplitMergeRuleTest {
   }
 
   @Test
-  void networkPartitionWithinOneClusterIsNotASplit() {
+  void partitionedNodesThatShareOneMemberListAreNotTreatedAsSeparateClusters() {
     NodeStatus here = joined(1, "r", up(1), gone(2));
     NodeStatus there = joined(2, "r", gone(1), up(2));
     assertThat(SplitMergeRule.isSplit(here, there)).isFalse();
   }
 
   @Test
-  void restartedNodeInItsOwnClusterCountsAsASplit() {
+  void splitIsDetectedWhenARestartedNodeHasFormedItsOwnCluster() {
     NodeStatus here = joined(1, "r", up(1), gone(2));
     NodeStatus restarted =
         new NodeStatus(

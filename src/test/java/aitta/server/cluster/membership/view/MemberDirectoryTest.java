@@ -26,12 +26,12 @@ class MemberDirectoryTest {
   }
 
   @Test
-  void memberFromBeforeARestartIsReplacedEvenWhileReachable() {
+  void restartedNodeReplacesItsOldIncarnationEvenIfThatStillAppearsReachable() {
     assertThat(MemberDirectory.of(List.of(up(2), RESTARTED)).superseded()).containsExactly(up(2));
   }
 
   @Test
-  void unreachableMemberWithoutASuccessorIsNotSuperseded() {
+  void unreachableMemberIsKeptIfNoNewerIncarnationHasJoined() {
     assertThat(MemberDirectory.of(List.of(up(1), gone(2), gone(3))).superseded()).isEmpty();
   }
 
@@ -52,7 +52,7 @@ class MemberDirectoryTest {
   }
 
   @Test
-  void neitherOfTwoUnreachableMembersWithTheSameIdIsSuperseded() {
+  void twoMembersWithTheSameNodeIdAreBothKeptIfBothAreUnreachable() {
     ObservedMember wiped = onAnotherDirectory(7, false);
     assertThat(MemberDirectory.of(List.of(gone(2), wiped)).superseded()).isEmpty();
   }
@@ -64,7 +64,7 @@ class MemberDirectoryTest {
   }
 
   @Test
-  void memberCountsAsDeadIfItsNodeRestartedInAnotherCluster() {
+  void oldIncarnationCountsAsDeadIfItsNodeHasRestartedInAnotherCluster() {
     MemberDirectory here = MemberDirectory.of(List.of(up(1), gone(2)));
     assertThat(here.provenOver(joined(2, "", RESTARTED))).containsExactly(gone(2));
     assertThat(here.provenOver(joined(2, "", up(2)))).isEmpty();

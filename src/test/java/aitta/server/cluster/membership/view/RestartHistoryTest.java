@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 
 class RestartHistoryTest {
   @Test
-  void clusterMergeAttemptsBackOffExponentially() {
+  void attemptsToMergeSplitClustersBackOffExponentially() {
     assertThat(new RestartHistory(0, 0, 0).mayMerge(1)).isTrue();
     assertThat(new RestartHistory(0, 1, 0).mayMerge(14_999)).isFalse();
     assertThat(new RestartHistory(0, 1, 0).mayMerge(15_000)).isTrue();
@@ -18,7 +18,7 @@ class RestartHistoryTest {
   }
 
   @Test
-  void restartOnAnotherPortKeepsTheTimeAtWhichTheOutageBegan() {
+  void recordedOutageStartTimeIsKeptWhenTheNodeRestartsOnAnotherPort() {
     RestartHistory before = new RestartHistory(-5, 0, 0);
     assertThat(before.after(new Restart(Port.OTHER, false, "")).unservingSinceMillis())
         .isEqualTo(-5);

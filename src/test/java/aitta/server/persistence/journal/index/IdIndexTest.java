@@ -41,7 +41,7 @@ class IdIndexTest {
   }
 
   @Test
-  void aDeletionReportsTheRemovedRecordsOfEachSegment() {
+  void deletionReportsHowManyRecordsItRemovedFromEachSegment() {
     for (int i = 1; i <= 6; i++) {
       index.add(i <= 4 ? 1 : 2, i, i * 100, 64);
     }

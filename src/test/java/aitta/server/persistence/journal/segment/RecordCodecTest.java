@@ -33,7 +33,7 @@ class RecordCodecTest {
   }
 
   @Test
-  void aHeaderWithAnotherSaltOrOffsetIsRefused() {
+  void headerIsRejectedWhenDecodedWithADifferentChecksumSaltOrFileOffset() {
     assertThat(new RecordCodec(SALT + 1).decode(encoded(), 0, OFFSET, END)).isNull();
     assertThat(new RecordCodec(SALT).decode(encoded(), 0, OFFSET + 8, END)).isNull();
   }
@@ -61,7 +61,7 @@ class RecordCodecTest {
   }
 
   @Test
-  void zeroBytesDoNotDecodeAsARecord() {
+  void bufferFilledWithZerosDoesNotDecodeAsARecord() {
     assertThat(new RecordCodec(0).decode(ByteBuffer.allocate(200), 0, 0, END)).isNull();
   }
 

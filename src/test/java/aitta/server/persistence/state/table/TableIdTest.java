@@ -26,13 +26,13 @@ class TableIdTest {
           new TableId(Byte.MAX_VALUE, Integer.MAX_VALUE, Integer.MAX_VALUE));
 
   @Test
-  void persistenceIdNamesTheTable() {
+  void persistenceIdConsistsOfTheTableKindAndItsNumbers() {
     assertThat(TableId.range(17, 1).persistenceId()).isEqualTo("range-17-1");
     assertThat(TableId.hints(0).persistenceId()).isEqualTo("hints-0-0");
   }
 
   @Test
-  void persistenceIdIsParsed() {
+  void tableIdCanBeParsedBackFromItsPersistenceId() {
     for (TableId table : TABLES) {
       assertThat(TableId.parse(table.persistenceId())).isEqualTo(table);
     }
