@@ -31,7 +31,7 @@ class CollectionRoundTest {
       new CollectionRound(5, () -> ++proposals, Set.copyOf(OWNERS), Set.of(N1, N2, N3, N4), KEYS);
 
   @Test
-  void collectsAKeyThatAllOwnersApproveAndThatHasNoHints() {
+  void tombstoneIsRemovedWhenAllOwnersAgreeAndNoNodeHoldsAHintForItsKey() {
     assertThat(round.start()).isEqualTo(new Approve(5, 101, KEYS));
     assertThat(allApprove(0, 1, 2, 3)).isEqualTo(Settle.INSTANCE);
     assertThat(round.settled()).isEqualTo(new AskHints(KEYS));
@@ -43,7 +43,7 @@ class CollectionRoundTest {
   }
 
   @Test
-  void keepsAKeyWhoseStateDiffersOnOneOwner() {
+  void tombstoneIsKeptIfOneOwnerHasDifferentVersionsOfItsKey() {
     round.start();
     round.approved(N1, proposals, new int[] {0, 1, 2, 3});
     round.approved(N2, proposals, new int[] {1, 2, 3});
@@ -52,7 +52,7 @@ class CollectionRoundTest {
   }
 
   @Test
-  void keepsAKeyForWhichAnyMemberHoldsAHint() {
+  void tombstoneIsKeptIfAnyNodeHoldsAHintForItsKey() {
     round.start();
     allApprove(0, 1, 2, 3);
     round.settled();
@@ -63,7 +63,7 @@ class CollectionRoundTest {
   }
 
   @Test
-  void keyThatChangesDuringTheRoundIsExcludedFromGarbageCollection() {
+  void tombstoneIsKeptIfItsKeyChangesDuringGarbageCollection() {
     round.start();
     allApprove(0, 1, 2, 3);
     round.settled();
@@ -74,7 +74,7 @@ class CollectionRoundTest {
   }
 
   @Test
-  void givesUpWhenKeysKeepChanging() {
+  void tombstoneGarbageCollectionGivesUpWhenKeysKeepChanging() {
     round.start();
     allApprove(0, 1, 2, 3);
     round.settled();
@@ -86,7 +86,7 @@ class CollectionRoundTest {
   }
 
   @Test
-  void collectsNothingUnlessAllOwnersAndMembersRespond() {
+  void noTombstoneIsRemovedIfAnyNodeFailsToRespond() {
     round.start();
     assertThat(round.failed(N2, "cannot be reached"))
         .isEqualTo(new End(0, "n2: cannot be reached"));
@@ -102,7 +102,7 @@ class CollectionRoundTest {
   }
 
   @Test
-  void ignoresResponsesToAnEarlierProposal() {
+  void tombstoneGarbageCollectionIgnoresApprovalsOfAnEarlierProposal() {
     round.start();
     allApprove(0, 1, 2, 3);
     round.settled();
@@ -114,7 +114,7 @@ class CollectionRoundTest {
   }
 
   @Test
-  void countsDuplicateApprovalsOnce() {
+  void tombstoneGarbageCollectionCountsEachOwnersApprovalOnlyOnce() {
     round.start();
     round.approved(N1, proposals, new int[] {0});
     round.approved(N1, proposals, new int[] {0});
@@ -122,7 +122,7 @@ class CollectionRoundTest {
   }
 
   @Test
-  void roundSucceedsEvenIfOneOwnerMissesTheRequestToRemoveTheKeys() {
+  void tombstoneGarbageCollectionSucceedsEvenIfOneOwnerMissesTheRemovalRequest() {
     round.start();
     allApprove(0, 1, 2, 3);
     round.settled();

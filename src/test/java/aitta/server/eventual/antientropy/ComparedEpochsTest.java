@@ -27,7 +27,7 @@ class ComparedEpochsTest {
   }
 
   @Test
-  void secondOwnerStartsAnExchangeOnlyAfterTheFirstWasUnreachable() {
+  void secondOwnerInitiatesAntiEntropyOnlyAfterTheFirstOwnerWasUnreachable() {
     assertThat(due(PAIR.get(0))).isOne();
     assertThat(due(PAIR.get(1))).isZero();
     epochs.markUnreachable(PAIR.get(0), RANGES);
@@ -39,7 +39,7 @@ class ComparedEpochsTest {
   }
 
   @Test
-  void exchangeDoesNotCountIfThePeerWasUnreachableWhileItRan() {
+  void antiEntropyIsRepeatedIfThePeerBecameUnreachableWhileItRan() {
     NodeId peer = PAIR.get(1);
     epochs.begins(0, peer);
     epochs.markUnreachable(peer, RANGES);

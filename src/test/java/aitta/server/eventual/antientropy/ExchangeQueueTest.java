@@ -11,7 +11,7 @@ class ExchangeQueueTest {
   private final ExchangeQueue queue = new ExchangeQueue(() -> concurrency);
 
   @Test
-  void exchangesRunInOrderUpToTheLimit() {
+  void antiEntropyExchangesStartInOrderUpToTheConcurrencyLimit() {
     for (int range = 0; range < 3; range++) {
       queue.add(routine(range));
     }
@@ -23,7 +23,7 @@ class ExchangeQueueTest {
   }
 
   @Test
-  void limitMayChangeWhileExchangesRun() {
+  void concurrencyLimitCanChangeWhileAntiEntropyExchangesAreRunning() {
     for (int range = 0; range < 4; range++) {
       queue.add(routine(range));
     }
@@ -40,14 +40,14 @@ class ExchangeQueueTest {
   }
 
   @Test
-  void replicasThatAreCatchingUpComeFirst() {
+  void replicaThatIsCatchingUpHasPriorityOverRoutineAntiEntropy() {
     queue.add(routine(0));
     queue.add(new Task(9, new NodeId("n2"), true));
     assertThat(queue.next().catchUp()).isTrue();
   }
 
   @Test
-  void sameExchangeIsNeverQueuedTwiceOrRunConcurrently() {
+  void antiEntropyExchangesForTheSameRangeAndPeerAreDeduplicated() {
     queue.add(routine(0));
     queue.add(routine(0));
     assertThat(queue.next()).isEqualTo(routine(0));

@@ -28,7 +28,7 @@ class ExchangeRoundTest {
   private RandomGenerator random = RandomGenerator.of("L64X128MixRandom");
 
   @Test
-  void replicasInSyncNeedOnlyOneRequestToThePeer() {
+  void antiEntropyBetweenIdenticalReplicasNeedsOnlyOneRequest() {
     fillAlike(KEYS);
     ExchangeDriver driver = driver();
     assertThat(driver.run()).isInstanceOfSatisfying(ExchangeStep.Completed.class, this::isInSync);
@@ -37,7 +37,7 @@ class ExchangeRoundTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void replicasLearnEachOthersChangeFeedPositionsDespiteConcurrentWrites(boolean more) {
+  void replicasLearnEachOthersChangeFeedOffsetsDespiteConcurrentWrites(boolean more) {
     own.join(key(1), Writes.set(8, 1, "only here"));
     peer.join(key(2), Writes.set(8, 2, "only there"));
     ExchangeDriver driver = driver();
@@ -66,7 +66,7 @@ class ExchangeRoundTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void emptyReplicaIsFilledFromEitherSide(boolean ownIsEmpty) {
+  void antiEntropyFillsAnEmptyReplicaWhicheverReplicaInitiatesIt(boolean ownIsEmpty) {
     SimulatedReplica full = ownIsEmpty ? peer : own;
     IntStream.range(0, KEYS).forEach(i -> full.join(key(i), Writes.set(9, i + 1, "v")));
     ExchangeRound round = new ExchangeRound(SimulatedReplica.RANGE);
@@ -79,7 +79,7 @@ class ExchangeRoundTest {
   }
 
   @Test
-  void eachSideIsSentOnlyWhatItLacks() {
+  void antiEntropySendsEachReplicaOnlyTheKeysThatItLacks() {
     fillAlike(KEYS);
     own.join(key(1), Writes.set(8, 1, "only here"));
     peer.join(key(2), Writes.set(8, 2, "only there"));
@@ -90,7 +90,7 @@ class ExchangeRoundTest {
   }
 
   @Test
-  void doesNotRepairAWriteThatReachesThePeerDuringTheExchange() {
+  void antiEntropyDoesNotResendAWriteThatReachesThePeerMeanwhile() {
     fillAlike(KEYS);
     Siblings written = own.get(key(5)).join(Writes.set(8, 1, "new"));
     own.join(key(5), written);
@@ -104,7 +104,7 @@ class ExchangeRoundTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void exchangeFailsWhenAReplicaIsReplacedMeanwhile(boolean ownIsLost) {
+  void antiEntropyExchangeFailsIfEitherReplicaLosesItsDataMeanwhile(boolean ownIsLost) {
     fillAlike(KEYS);
     own.join(key(5), Writes.set(8, 1, "only here"));
     ExchangeDriver driver = driver();
@@ -119,7 +119,7 @@ class ExchangeRoundTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void appliesAMissedRoundOfTombstoneGarbageCollectionBeforeMerging(boolean ownMissedIt) {
+  void antiEntropyRemovesTombstonesThatTheOtherReplicaHasGarbageCollected(boolean ownMissedIt) {
     fillAlike(KEYS);
     List<Key> dead = List.of(key(3), key(4));
     dead.forEach(key -> deleteEverywhere(key));
@@ -133,7 +133,7 @@ class ExchangeRoundTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void replicaThatStillHoldsAValueWhoseTombstoneWasCollectedIsOutdated(boolean ownIsOld) {
+  void replicaIsReportedAsOutdatedIfItMissedADeleteThatWasGarbageCollected(boolean ownIsOld) {
     fillAlike(KEYS);
     SimulatedReplica old = ownIsOld ? own : peer;
     SimulatedReplica other = ownIsOld ? peer : own;
@@ -148,7 +148,7 @@ class ExchangeRoundTest {
   }
 
   @Test
-  void replicaThatMissedTwoRoundsOfTombstoneGarbageCollectionIsOutdated() {
+  void replicaIsReportedAsOutdatedAfterMissingTwoRoundsOfTombstoneGarbageCollection() {
     fillAlike(KEYS);
     peer.collections = 5;
     own.collections = 3;
@@ -158,7 +158,7 @@ class ExchangeRoundTest {
   }
 
   @Test
-  void abortedExchangeReportsItsFailureOnlyOnce() {
+  void abortedAntiEntropyExchangeReportsItsFailureOnlyOnce() {
     fillAlike(KEYS);
     ExchangeRound round = new ExchangeRound(SimulatedReplica.RANGE);
     ExchangeStep.SendRequest first = (ExchangeStep.SendRequest) round.start().get(0);

@@ -40,7 +40,7 @@ class RangeExchangerTest {
   }
 
   @Test
-  void exchangeMakesBothReplicasEqual() {
+  void antiEntropyExchangeMakesBothReplicasEqual() {
     fill(peer, 30);
     fill(own, 3);
     start(TASK, 1 << 30);
@@ -52,7 +52,7 @@ class RangeExchangerTest {
   }
 
   @Test
-  void exchangeFailsAfterTenSecondsWithoutAResponse() {
+  void antiEntropyExchangeFailsAfterTenSecondsWithoutAResponse() {
     peer.silent = true;
     start(TASK, 1 << 30);
     cluster.pass(Duration.ofSeconds(9));
@@ -75,7 +75,7 @@ class RangeExchangerTest {
   }
 
   @Test
-  void exchangeFailsIfAReplicaStaysOverloaded() {
+  void antiEntropyExchangeFailsIfAReplicaStaysOverloaded() {
     peer.busy = Integer.MAX_VALUE;
     start(TASK, 1 << 30);
     passUntilEnded();
@@ -86,7 +86,7 @@ class RangeExchangerTest {
   }
 
   @Test
-  void exchangeRespectsTheRateLimit() {
+  void antiEntropyExchangeRespectsTheRateLimit() {
     // A simulated replica sends three keys per response, so this takes four requests.
     fill(peer, 12);
     start(TASK, 10_000);
@@ -99,7 +99,7 @@ class RangeExchangerTest {
   }
 
   @Test
-  void changedRateAppliesToRunningExchanges() {
+  void raisingTheRateLimitSpeedsUpARunningAntiEntropyExchange() {
     fill(peer, 12);
     AtomicLong rate = new AtomicLong(1);
     cluster.spawn(RangeExchanger.create(own.shared(), cluster.throttling(rate::get), TASK, ended));
@@ -140,7 +140,7 @@ class RangeExchangerTest {
   }
 
   @Test
-  void stoppedExchangerReportsAFailure() {
+  void antiEntropyExchangeReportsAFailureWhenItsActorIsStopped() {
     peer.silent = true;
     ActorRef<Event> exchanger = start(TASK, 1 << 30);
     cluster.kit().stop(exchanger);

@@ -21,7 +21,7 @@ class RangeStewardTest {
   }
 
   @Test
-  void requestsAntiEntropyFromAllButTheLastOwnerOncePerInterval() {
+  void everyOwnerExceptTheLastIsPeriodicallyAskedToStartAntiEntropy() {
     start(7);
     passIntervals(4);
     await()
@@ -36,7 +36,7 @@ class RangeStewardTest {
   }
 
   @Test
-  void skipsUnreachableOwners() {
+  void unreachableOwnerIsNotAskedToStartAntiEntropy() {
     host.unreachable.add(new NodeId("n1"));
     start(7);
     passIntervals(2);
@@ -45,7 +45,7 @@ class RangeStewardTest {
   }
 
   @Test
-  void firstOwnerIsAskedToCollectTombstonesOncePerCollectionInterval() {
+  void firstOwnerIsPeriodicallyAskedToGarbageCollectTombstones() {
     start(7);
     passIntervals(2);
     cluster.settle();

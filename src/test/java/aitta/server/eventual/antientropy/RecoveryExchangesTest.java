@@ -25,7 +25,7 @@ class RecoveryExchangesTest {
    */
   @ParameterizedTest
   @CsvSource({"1,0", "2,1", "3,2", "4,2", "5,3", "6,3", "7,4"})
-  void catchingUpNeedsEnoughOwnersToIntersectEveryQuorum(int n, int needed) {
+  void recoveringReplicaMustSyncWithEnoughOwnersToIntersectEveryQuorum(int n, int needed) {
     List<NodeId> others = IntStream.rangeClosed(2, n).mapToObj(i -> new NodeId("n" + i)).toList();
     exchanges.add(7, 70, others, null);
     for (int i = 0; i < needed; i++) {
@@ -47,7 +47,7 @@ class RecoveryExchangesTest {
   }
 
   @Test
-  void replicaInCopiedDirectoryMustSyncWithAllOwnersIfNoneHasCaughtUp() {
+  void replicaRestoredFromACopyMustSyncWithAllOwnersIfNoneHasCaughtUp() {
     exchanges.addCopied(7, 70, List.of(N2, N3));
     exchanges.begin(0, ALL);
     exchanges.ended(new Attempt(7, 70, N2), Gain.ALL, 0);
@@ -65,7 +65,7 @@ class RecoveryExchangesTest {
    */
   @ParameterizedTest
   @CsvSource({"1", "2", "3", "4", "5", "6", "7"})
-  void formerOwnerIsNeededWhenTheRemainingOwnersMayLackItsWrites(int n) {
+  void recoveryNeedsTheFormerOwnerWhenTheRemainingOwnersMayLackItsWrites(int n) {
     int quorumBefore = (n + 1) / 2 + 1;
     int othersThatHaveIt = quorumBefore - 2;
     int othersThatDoNot = n - 1 - othersThatHaveIt;
@@ -74,7 +74,7 @@ class RecoveryExchangesTest {
   }
 
   @Test
-  void underReplicatedRangeNeedsBothTheFormerOwnerAndCaughtUpOwners() {
+  void replicaOfAnUnderReplicatedRangeMustSyncWithBothFormerAndCurrentOwners() {
     exchanges.addUnderReplicated(7, 70, List.of(N2), List.of(N2, N3));
     assertThat(exchanges.begin(0, ALL))
         .containsExactly(new Attempt(7, 70, N2), new Attempt(7, 70, N3));
@@ -106,7 +106,7 @@ class RecoveryExchangesTest {
   }
 
   @Test
-  void exchangeWithTheReplacedOwnerIsEnoughToCatchUp() {
+  void newOwnerIsCaughtUpAfterSyncingWithTheOwnerThatItReplaces() {
     exchanges.add(7, 70, List.of(N2), N3);
     assertThat(exchanges.begin(0, ALL))
         .containsExactly(new Attempt(7, 70, N2), new Attempt(7, 70, N3));
@@ -125,7 +125,7 @@ class RecoveryExchangesTest {
     "ALL, ALL_OF_UNVERIFIED, false",
     "NONE, ALL_OF_UNVERIFIED, false"
   })
-  void exchangesWithBothFormerOwnersSufficeIfTheyRestartedWithoutDataLoss(
+  void newOwnerCanCatchUpFromBothPreviousOwnersIfTheyRestartedWithoutDataLoss(
       Gain ofOwner, Gain ofPredecessor, boolean isEnough) {
     exchanges.add(7, 70, List.of(N2), N3);
     exchanges.add(8, 80, List.of(N2, N3), null);
@@ -137,13 +137,13 @@ class RecoveryExchangesTest {
   }
 
   @Test
-  void unreachableOwnersAreNotTried() {
+  void recoveringReplicaDoesNotContactUnreachableOwners() {
     exchanges.add(7, 70, List.of(N2, N3), null);
     assertThat(exchanges.begin(0, N3::equals)).containsExactly(new Attempt(7, 70, N3));
   }
 
   @Test
-  void earlierExchangesNoLongerCountAfterTheReplicaIsRebuilt() {
+  void recoveryStartsFromScratchAfterTheReplicaIsRebuilt() {
     exchanges.add(7, 70, List.of(N2, N3), null);
     exchanges.begin(0, ALL);
     exchanges.ended(new Attempt(7, 70, N2), Gain.ALL_OF_CAUGHT_UP, 0);

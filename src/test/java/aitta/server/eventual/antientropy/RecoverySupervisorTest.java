@@ -26,7 +26,7 @@ class RecoverySupervisorTest {
   }
 
   @Test
-  void confirmsARestartedReplicaIfNoOwnerHasSeenALaterState() {
+  void restartedReplicaCountsAsCaughtUpIfNoPeerHasSeenItInALaterState() {
     own.be(RANGE, RecoveryState.UNVERIFIED);
     start();
     passUntil("confirmed 3");
@@ -62,7 +62,7 @@ class RecoverySupervisorTest {
   }
 
   @Test
-  void wallClockThatIsSetBackDoesNotDelayTheNextExchange() {
+  void settingTheWallClockBackDoesNotDelayAReplicasRecovery() {
     own.be(RANGE, RecoveryState.CATCHING_UP);
     cluster.node("n2").be(RANGE, RecoveryState.CATCHING_UP);
     start();
@@ -82,7 +82,7 @@ class RecoverySupervisorTest {
   }
 
   @Test
-  void retriesAVerificationRequestThatTimedOut() {
+  void restartedReplicaRetriesItsCheckForLostWritesAfterATimeout() {
     own.be(RANGE, RecoveryState.UNVERIFIED);
     cluster.node("n2").silent = true;
     start();

@@ -34,7 +34,7 @@ class RepairSchedulerTest {
   }
 
   @Test
-  void ownerStartsExchangesOnlyWithLaterOwnersInTheReplicaSet() {
+  void ownerInitiatesAntiEntropyOnlyWithOwnersListedAfterItInTheReplicaSet() {
     ActorRef<RepairScheduler.Command> scheduler = start("n2");
     scheduler.tell(new RepairScheduler.Begin(RANGE));
     await().until(() -> compared("n3") == 1);
@@ -44,7 +44,7 @@ class RepairSchedulerTest {
   }
 
   @Test
-  void startsNoExchangeWithAnUnreachableOwner() {
+  void antiEntropySkipsAnUnreachableOwner() {
     cluster.node("n1").unreachable.add(new NodeId("n2"));
     ActorRef<RepairScheduler.Command> scheduler = start("n1");
     scheduler.tell(new RepairScheduler.Begin(-1));
@@ -54,7 +54,7 @@ class RepairSchedulerTest {
 
   /** Hinted handoff may not cover all writes that the owner missed while it was unreachable. */
   @Test
-  void startsAnExchangeWithAReturningOwnerOnceItsHintsAreDelivered() {
+  void antiEntropyWithAReconnectedOwnerStartsOnceItsHintsAreDelivered() {
     ActorRef<RepairScheduler.Command> scheduler = start("n1");
     scheduler.tell(new RepairScheduler.CompareReturned(Set.of(N2)));
     await().until(() -> compared("n3") == 1);
@@ -76,7 +76,7 @@ class RepairSchedulerTest {
    * would not start the exchange itself.
    */
   @Test
-  void startsAnExchangeWithAnyOwnerThatWasUnreachable() {
+  void antiEntropyStartsWithAnyOwnerThatBecomesReachableAgain() {
     ActorRef<RepairScheduler.Command> last = start("n3");
     compareReturned(last);
     assertThat(compared("n1")).isZero();
@@ -97,7 +97,7 @@ class RepairSchedulerTest {
   }
 
   @Test
-  void reportAccumulatesRepairedKeysAcrossExchanges() {
+  void repairReportSumsTheRepairedKeysOfAllAntiEntropyExchanges() {
     cluster.node("n2").replica.join(Key.of("b", "k"), Writes.set(9, 1, "v"));
     ActorRef<RepairScheduler.Command> scheduler = start("n1");
     scheduler.tell(new RepairScheduler.Begin(RANGE));
@@ -117,7 +117,7 @@ class RepairSchedulerTest {
   }
 
   @Test
-  void startsExchangesItselfAfterThreeIntervalsWithoutARequest() {
+  void antiEntropyStartsAutomaticallyIfNoNodeHasTriggeredItForThreeIntervals() {
     ActorRef<RepairScheduler.Command> scheduler = start("n1");
     report(scheduler); // This waits until the actor has started its timer.
     cluster.pass(INTERVAL);
@@ -136,7 +136,7 @@ class RepairSchedulerTest {
   }
 
   @Test
-  void startsNoExtraExchangesWhileRequestsArriveRegularly() {
+  void schedulerStartsNoExtraAntiEntropyWhileItIsTriggeredRegularly() {
     ActorRef<RepairScheduler.Command> scheduler = start("n1");
     for (int i = 1; i <= 4; i++) {
       int begun = i;
@@ -158,7 +158,7 @@ class RepairSchedulerTest {
   }
 
   @Test
-  void rangeTransferDoesNotWaitForRoutineExchanges() {
+  void rangeTransferDoesNotWaitForRoutineAntiEntropy() {
     cluster.node("n1").notOwned.add(RANGE + 1);
     cluster.node("n2").silent = true;
     ActorRef<RepairScheduler.Command> scheduler = start("n1");

@@ -19,7 +19,7 @@ class ReplicaVerificationTest {
   private final ReplicaVerification verification = new ReplicaVerification(() -> false);
 
   @Test
-  void replicaIsConfirmedOnceEveryReachableOwnerConfirmsIt() {
+  void restartedReplicaIsTrustedOnceAllReachableOwnersConfirmThatItLostNoWrites() {
     verification.add(POSITION, List.of(N2, N3));
     confirm(N2);
     assertThat(verification.verdict(7, ALL)).isEqualTo(Verdict.OPEN);
@@ -29,14 +29,14 @@ class ReplicaVerificationTest {
   }
 
   @Test
-  void withoutReachableOwnersNothingIsConfirmed() {
+  void checkForLostWritesStaysUndecidedWhileNoOtherOwnerIsReachable() {
     verification.add(POSITION, List.of(N2, N3));
     assertThat(verification.verdict(7, node -> false)).isEqualTo(Verdict.OPEN);
     assertThat(verification.pendingRequests(node -> false)).isEmpty();
   }
 
   @Test
-  void ownerThatAbstainsDoesNotAffectTheVerdict() {
+  void checkForLostWritesIgnoresOwnersThatAbstain() {
     verification.add(POSITION, List.of(N2, N3));
     abstain(N2);
     abstain(N3);
@@ -50,7 +50,7 @@ class ReplicaVerificationTest {
    * each acknowledged write.
    */
   @Test
-  void suspectedDataLossRequiresConfirmationsThatIntersectEveryQuorum() {
+  void replicaSuspectedOfDataLossMustBeClearedByEnoughOwnersToIntersectEveryQuorum() {
     ReplicaVerification suspect = new ReplicaVerification(() -> true);
     suspect.add(POSITION, List.of(N2, N3));
     suspect.onResponse(N2, List.of(POSITION), Set.of(7), Set.of());
@@ -64,7 +64,7 @@ class ReplicaVerificationTest {
   }
 
   @Test
-  void oneConfirmationIsEnoughWhenNoDataLossIsSuspected() {
+  void oneOwnerCanVouchForARestartedReplicaIfNoDataLossIsSuspected() {
     AtomicBoolean isSuspect = new AtomicBoolean(true);
     ReplicaVerification suspect = new ReplicaVerification(isSuspect::get);
     suspect.add(POSITION, List.of(N2, N3));
@@ -75,7 +75,7 @@ class ReplicaVerificationTest {
   }
 
   @Test
-  void oneDenialFailsTheVerification() {
+  void restartedReplicaIsNotTrustedIfAnyOwnerDetectsLostWrites() {
     verification.add(POSITION, List.of(N2, N3));
     confirm(N2);
     verification.onResponse(N3, List.of(POSITION), Set.of(), Set.of(7));
@@ -83,7 +83,7 @@ class ReplicaVerificationTest {
   }
 
   @Test
-  void ownerIsAskedAgainUntilItConfirms() {
+  void restartedReplicaKeepsAskingAnOwnerUntilItConfirmsThatNoWritesWereLost() {
     RangeIncarnation other = new RangeIncarnation(8, 80, 1);
     verification.add(POSITION, List.of(N2, N3));
     verification.add(other, List.of(N2));
@@ -95,7 +95,7 @@ class ReplicaVerificationTest {
   }
 
   @Test
-  void ignoresAResponseAboutAnEarlierIncarnation() {
+  void checkForLostWritesIgnoresResponsesAboutAnEarlierIncarnationOfTheReplica() {
     verification.add(POSITION, List.of(N2));
     verification.add(new RangeIncarnation(7, 71, 1), List.of(N2));
     confirm(N2);
@@ -103,7 +103,7 @@ class ReplicaVerificationTest {
   }
 
   @Test
-  void replicaThatIsAddedAgainKeepsItsConfirmations() {
+  void checkForLostWritesKeepsItsProgressWhenTheSameReplicaIsRegisteredAgain() {
     verification.add(POSITION, List.of(N2));
     confirm(N2);
     verification.add(POSITION, List.of(N2));

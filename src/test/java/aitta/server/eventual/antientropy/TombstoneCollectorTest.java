@@ -44,7 +44,7 @@ class TombstoneCollectorTest {
   }
 
   @Test
-  void startsGarbageCollectionItselfAfterThreeIntervalsWithoutARequest() {
+  void garbageCollectionStartsAutomaticallyIfNoNodeHasTriggeredItForThreeIntervals() {
     holdEverywhere();
     start("n1");
     pass(2);
@@ -55,7 +55,7 @@ class TombstoneCollectorTest {
   }
 
   @Test
-  void startsNoGarbageCollectionItselfAfterARecentRequest() {
+  void garbageCollectionDoesNotStartAutomaticallyIfItWasTriggeredRecently() {
     ActorRef<TombstoneCollector.Command> collector = start("n1");
     pass(2);
     collector.tell(new TombstoneCollector.Collect(ExchangingNode.RANGE));
@@ -77,7 +77,7 @@ class TombstoneCollectorTest {
   }
 
   @Test
-  void nothingIsCollectedWhileAMemberIsUnreachable() {
+  void noTombstoneIsRemovedWhileAClusterMemberIsUnreachable() {
     holdEverywhere();
     first.unreachable.add(new NodeId("n3"));
     start("n1");
@@ -89,7 +89,7 @@ class TombstoneCollectorTest {
   }
 
   @Test
-  void roundStartsAgainWhenTheReplicaSetHasChanged() {
+  void garbageCollectionRestartsWhenTheReplicaSetChanges() {
     holdEverywhere();
     start("n1").tell(new TombstoneCollector.Collect(ExchangingNode.RANGE));
     await().until(() -> approvals() == 3);
@@ -124,7 +124,7 @@ class TombstoneCollectorTest {
   }
 
   @Test
-  void keepsAKeyForWhichAHintExists() {
+  void tombstoneIsKeptWhileAHintExistsForItsKey() {
     holdEverywhere();
     cluster.node("n2").hints = new int[] {0};
     start("n1");

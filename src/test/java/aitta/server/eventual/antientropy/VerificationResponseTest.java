@@ -20,20 +20,20 @@ class VerificationResponseTest {
   }
 
   @Test
-  void confirmsAReplicaIfNoLaterStateWasSeen() {
+  void nodeReportsNoLostWritesIfItNeverSawTheRestartedPeerInALaterState() {
     expect(null, true);
     expect(new PeerPosition(70, 12, 1), true);
     expect(new PeerPosition(70, 3, 1), true);
   }
 
   @Test
-  void deniesAReplicaSeenWithALaterSequenceNumberOrAnotherIncarnation() {
+  void nodeReportsLostWritesIfItSawThePeerWithAHigherSequenceNumberOrOtherIncarnation() {
     expect(new PeerPosition(70, 13, 1), false);
     expect(new PeerPosition(71, 1, 1), false);
   }
 
   @Test
-  void nodeAbstainsOnlyWhereItsOwnReplicaIsCatchingUpOrMissing() {
+  void nodeCannotCheckAPeerForLostWritesIfItsOwnReplicaIsCatchingUpOrMissing() {
     node.be(3, RecoveryState.UNVERIFIED);
     expect(null, true);
     node.be(3, RecoveryState.CATCHING_UP);

@@ -92,7 +92,7 @@ class HistoryCoordinatorTest {
   }
 
   @Test
-  void ownerThatCanCompleteTheContextItselfContactsNoOtherNode() {
+  void upToDateOwnerExpandsAShortenedCausalContextWithoutReadingFromOtherNodes() {
     cluster.network.holdWhere((to, envelope) -> envelope.message() instanceof PeerMessage.Fetch);
     assertThat(valuesOf(write("b", after("new", seen)))).containsExactly("new");
     assertThat(cluster.network.heldCount()).isZero();
@@ -100,14 +100,14 @@ class HistoryCoordinatorTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"a", "b", "d"})
-  void aVersionThatTheClientHasNotSeenSurvives(String through) {
+  void writeKeepsAVersionThatItsClientHasNotSeen(String through) {
     writeWithoutA(addSibling("unseen"));
     write(through, after("new", seen));
     assertThat(cluster.readAt("c")).containsExactly("new", "unseen");
   }
 
   @Test
-  void theWriteSucceedsWhenTheOtherOwnersAreUnresponsive() {
+  void writeWithAShortenedCausalContextSucceedsWhenOtherOwnersAreUnresponsive() {
     cluster.network.silence(cluster.node("b").id);
     cluster.network.silence(cluster.node("c").id);
     assertThat(valuesOf(write("a", within(after("new", seen), Duration.ofMillis(400)))))
@@ -117,7 +117,7 @@ class HistoryCoordinatorTest {
   }
 
   @Test
-  void theWriteSucceedsWhenTheOtherOwnersAreUnreachable() {
+  void writeWithAShortenedCausalContextSucceedsWhenOtherOwnersAreUnreachable() {
     List.of("b", "c").forEach(cluster::takeAway);
     assertThat(valuesOf(write("a", after("new", seen)))).containsExactly("new", "old");
     List.of("b", "c").forEach(cluster::bringBack);
@@ -142,7 +142,7 @@ class HistoryCoordinatorTest {
    * still in its mailbox when it forwards the write.
    */
   @Test
-  void aLateDigestIsNotMistakenForARefusalOfTheForwardedWrite() {
+  void lateResponseToADigestReadDoesNotCauseAWriteToBeForwardedAgain() {
     write("a", putAt("everywhere", ConsistencyLevel.ALL, true));
     FakeReplicas.Node d = cluster.node("d");
     List<RequestActor.FromNode> digests = new CopyOnWriteArrayList<>();

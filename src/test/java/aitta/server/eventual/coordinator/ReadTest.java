@@ -94,7 +94,7 @@ class ReadTest {
 
   /** An owner's latency estimate can be very high, for example after a brief network outage. */
   @Test
-  void readHedgesBeforeItsDeadlineEvenIfTheUnresponsiveOwnerIsUsuallySlow() {
+  void readTriesAnotherOwnerInTimeEvenIfTheUnresponsiveOwnerIsUsuallySlow() {
     cluster.node("a").ask(putAt("v", ConsistencyLevel.ALL, true));
     PeerHealth health = cluster.node("a").health;
     for (int i = 0; i < 100; i++) {
@@ -160,7 +160,7 @@ class ReadTest {
   }
 
   @Test
-  void strictReadDoesNotCountOwnersThatAreCatchingUp() {
+  void strictQuorumReadDoesNotCountOwnersThatAreCatchingUp() {
     cluster.node("a").ask(putAt("v", ConsistencyLevel.ALL, true));
     cluster.node("b").replica.wipe();
     for (String through : List.of("a", "b", "e")) {

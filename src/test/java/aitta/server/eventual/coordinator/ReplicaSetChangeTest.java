@@ -77,7 +77,7 @@ class ReplicaSetChangeTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"a", "b", "c", "d"})
-  void readsFindTheCurrentOwnersThroughAnyNode(String through) {
+  void readThroughAnyNodeSucceedsAfterTheOwnersChange(String through) {
     cluster.node("a").ask(putAt("value", ConsistencyLevel.ALL, true));
     change(FIRST_REPLACED, "b", "c", "d");
     Outcome outcome = cluster.node(through).ask(read(ConsistencyLevel.QUORUM, true));
@@ -121,7 +121,7 @@ class ReplicaSetChangeTest {
    * version. The original coordinator is no longer an owner and must leave that to another node.
    */
   @Test
-  void formerOwnerReturnsAnUnfinishedWriteToTheForwardingNode() {
+  void forwardedWriteSucceedsIfItsCoordinatorLosesOwnershipDuringTheWrite() {
     AtomicReference<NodeId> before = new AtomicReference<>();
     cluster.network.holdWhere(
         (to, envelope) -> {
@@ -168,7 +168,7 @@ class ReplicaSetChangeTest {
   }
 
   @Test
-  void strictRequestsTimeOutWhileAChangeOfOwnersIsUndecided() {
+  void strictQuorumRequestsTimeOutWhileAChangeOfOwnersIsUndecided() {
     seal(true);
     Request.Write write =
         within(putAt("value", ConsistencyLevel.QUORUM, true), Duration.ofMillis(150));
@@ -186,7 +186,7 @@ class ReplicaSetChangeTest {
    */
   @ParameterizedTest
   @CsvSource({"a, b, ab", "a, b, a", "a, b, b", "d, a, a", "a, d, a"})
-  void sloppyRequestsSucceedWhileAChangeOfOwnersIsUndecided(
+  void sloppyQuorumRequestsSucceedWhileAChangeOfOwnersIsUndecided(
       String through, String other, String sealed) {
     cluster.node("a").ask(putAt("old", ConsistencyLevel.ALL, true));
     Stream.of("a", "b", "c", "d")
@@ -252,7 +252,7 @@ class ReplicaSetChangeTest {
   }
 
   @Test
-  void blockedOwnerThatRefusesTheHintDoesNotCountTowardsTheWriteQuorum() {
+  void ownerDoesNotCountTowardsTheWriteQuorumIfItRefusesBothTheWriteAndAHint() {
     Stream.of("c", "d").forEach(cluster::takeAway);
     cluster.node("b").sealed = true;
     cluster.node("b").hints.setFull(true);
@@ -261,7 +261,7 @@ class ReplicaSetChangeTest {
   }
 
   @Test
-  void sloppyRequestsDoNotWaitForAnOwnerToLearnTheNewReplicaSet() {
+  void sloppyQuorumRequestsDoNotWaitForAnOwnerToLearnTheNewReplicaSet() {
     cluster.node("a").ask(putAt("old", ConsistencyLevel.ALL, true));
     change(LAST_REPLACED, "a");
     Stream.of("c", "d").forEach(cluster::takeAway);

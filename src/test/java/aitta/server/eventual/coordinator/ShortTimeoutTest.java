@@ -51,7 +51,7 @@ class ShortTimeoutTest {
 
   @ParameterizedTest
   @MethodSource("silentOwners")
-  void sloppyWriteSucceedsWithOneLiveOwnerOfThree(List<String> names) {
+  void sloppyQuorumWriteSucceedsWhenTwoOfThreeOwnersAreUnresponsive(List<String> names) {
     Outcome.WriteDone first = (Outcome.WriteDone) cluster.node("e").ask(put("first"));
     cluster.network.silence(cluster.node(names.get(0)).id);
     cluster.network.silence(cluster.node(names.get(1)).id);
@@ -99,7 +99,7 @@ class ShortTimeoutTest {
    * cannot know whether the request or only the response was lost.
    */
   @Test
-  void timedOutBlockingCommandReportsThatItMayHaveTakenEffect() {
+  void blockingRedisCommandThatTimesOutReportsThatItMayHaveTakenEffect() {
     cluster.owners.forEach(cluster.network::silence);
     Request.Waiter client = new Request.Waiter(5, 1, 1_000);
     Request take =

@@ -61,7 +61,7 @@ class StrongBucketTest {
   }
 
   @Test
-  void eventualBucketRefusesStrongOperationsWithoutSendingOrStoringAnything() {
+  void eventuallyConsistentBucketRefusesOperationsThatNeedStrongConsistency() {
     cluster.network.holdWhere((to, envelope) -> true);
     PartRange fields = new PartRange(PartOrder.NAME, new byte[0], new byte[0], 1);
     for (Request request :
@@ -125,7 +125,7 @@ class StrongBucketTest {
 
   @ParameterizedTest
   @CsvSource({"a", "d"})
-  void theLeaderCanWakeABlockedClientAtAnyNode(String through) {
+  void leaderCanWakeABlockedRedisClientThatIsConnectedToAnyNode(String through) {
     FakeReplicas.Node node = cluster.node(through);
     CompletableFuture<PeerMessage.PeerResponse> woken = new CompletableFuture<>();
     long back =
@@ -141,7 +141,7 @@ class StrongBucketTest {
   }
 
   @Test
-  void aWriteWaitsForAnElection() {
+  void writeWaitsUntilALeaderIsElected() {
     cluster.elect(null);
     CompletableFuture<Outcome> outcome = d.submit(WRITE);
     cluster.pass(Duration.ofMillis(200));
@@ -186,7 +186,7 @@ class StrongBucketTest {
   /** Without the longer wait, a leader that is merely slow would receive every request twice. */
   @ParameterizedTest
   @CsvSource({"2, 10", "20, 20"})
-  void waitsLongerBeforeResendingToALeaderThatRespondsToOtherRequests(
+  void nodeDelaysResendingAReadWhileTheLeaderRespondsToOtherRequests(
       int timeoutSeconds, int tenthsWaited) {
     d.ask(WRITE);
     cluster.network.holdWhere(
@@ -208,7 +208,7 @@ class StrongBucketTest {
 
   /** The redirect of owner a is already queued when the coordinator moves on to owner b. */
   @Test
-  void aLateRedirectFromAnEarlierOwnerIsIgnored() {
+  void nodeIgnoresALateLeaderRedirectFromAnOwnerThatItTriedEarlier() {
     NodeId a = new NodeId("a");
     List<PeerMessage> requests = new CopyOnWriteArrayList<>();
     cluster.network.holdWhere(

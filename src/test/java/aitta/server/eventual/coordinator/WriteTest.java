@@ -138,7 +138,7 @@ class WriteTest {
   }
 
   @Test
-  void forwardedWriteDelayedAfterApprovalBecomesASiblingOfNewerWrites() {
+  void delayedForwardedWriteBecomesASiblingInsteadOfOverwritingANewerWrite() {
     AtomicReference<NodeId> working = holdConfirmations();
     AtomicBoolean waits = new AtomicBoolean(true);
     CompletableFuture<Outcome> late =
@@ -188,7 +188,7 @@ class WriteTest {
 
   /** By the time the approval arrives, the forwarding node has moved on to another owner. */
   @Test
-  void forwardedWriteIsDiscardedIfItsApprovalArrivesTooLate() {
+  void ownerDiscardsAForwardedWriteIfTheForwardingNodeConfirmsItTooLate() {
     for (Request.Write late : List.of(put("late"), addSibling("late"))) {
       AtomicReference<NodeId> working = holdConfirmations();
       done(cluster.node("a").ask(put("before")));
@@ -244,7 +244,7 @@ class WriteTest {
    * is assigned.
    */
   @Test
-  void overwriteDoesNotSupersedeMissedVersionsAfterItsClientDisconnects() {
+  void overwriteKeepsVersionsUnknownToItsCoordinatorIfItsClientDisconnects() {
     cluster.network.holdWhere(
         (to, envelope) ->
             to.equals(A)
@@ -285,7 +285,7 @@ class WriteTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"a", "d"}) // Node a is the stale owner, and d forwards the delete to a.
-  void lastWriteWinsDeleteRemovesAnAcknowledgedValueWithAFutureTimestamp(String through) {
+  void deleteInALastWriteWinsBucketRemovesAValueWithAFutureTimestamp(String through) {
     cluster.node("b").wallOffsetMillis.set(3_600_000);
     cluster.network.silence(A);
     Outcome.WriteDone value = done(cluster.node("b").ask(latest("from the future")));
@@ -299,7 +299,7 @@ class WriteTest {
   }
 
   @Test
-  void lastWriteWinsDeleteAtLevelOneSupersedesAValueWithAFutureTimestamp() {
+  void deleteAtConsistencyLevelOneSupersedesAValueWithAFutureTimestamp() {
     cluster.node("b").wallOffsetMillis.set(3_600_000);
     cluster.network.silence(A);
     Outcome.WriteDone value = done(cluster.node("b").ask(latest("from the future")));
@@ -326,7 +326,7 @@ class WriteTest {
   }
 
   @Test
-  void strictLastWriteWinsWriteDoesNotCountOwnersThatAreCatchingUp() {
+  void strictQuorumInALastWriteWinsBucketExcludesOwnersThatAreCatchingUp() {
     leaveTheNewestToOneOwner();
     cluster.network.holdWhere((to, envelope) -> isStored(C, envelope));
     CompletableFuture<Outcome> outcome = cluster.node("a").submit(strictLatest("now"));
@@ -344,7 +344,7 @@ class WriteTest {
 
   /** A sloppy write counts owners that are catching up, and never waits for them to catch up. */
   @Test
-  void sloppyLastWriteWinsWriteCountsOwnersThatAreCatchingUp() {
+  void sloppyQuorumInALastWriteWinsBucketIncludesOwnersThatAreCatchingUp() {
     leaveTheNewestToOneOwner();
     cluster.network.holdWhere((to, envelope) -> isStored(C, envelope));
     assertThat(done(cluster.node("a").ask(latest("now"))).answered()).isEqualTo(2);
@@ -352,7 +352,7 @@ class WriteTest {
   }
 
   @Test
-  void strictLastWriteWinsWriteIsResentUntilOwnersHaveCaughtUp() {
+  void strictQuorumWriteToALastWriteWinsBucketWaitsUntilOwnersHaveCaughtUp() {
     cluster.takeAway("c");
     cluster.node("b").replica.wipe();
     CompletableFuture<Outcome> outcome =
@@ -370,7 +370,7 @@ class WriteTest {
    * them even if the last resend is still unanswered at the deadline.
    */
   @Test
-  void failedStrictLastWriteWinsWriteNamesOwnersThatAreCatchingUp() {
+  void quorumErrorInALastWriteWinsBucketListsTheOwnersThatAreCatchingUp() {
     // With this long fallback delay, the write is resent only after half of its timeout.
     Duration rarely = Duration.ofMinutes(1);
     cluster.close();
@@ -452,7 +452,7 @@ class WriteTest {
    * the siblings before the second owner is tried.
    */
   @Test
-  void aLateRefusalIsNotReturnedOnceAnotherOwnerMayHaveWritten() {
+  void writeIsNotReportedAsRefusedIfASecondOwnerMayHaveAppliedIt() {
     for (int i = 0; i < FakeReplica.MAX_SIBLINGS; i++) {
       done(cluster.node("c").ask(addSibling("v" + i)));
     }
@@ -532,7 +532,7 @@ class WriteTest {
   }
 
   @Test
-  void strictWriteFailsEarlyIfTooFewOwnersAreReachable() {
+  void strictQuorumWriteFailsEarlyIfTooFewOwnersAreReachable() {
     cluster.takeAway("c");
     long began = cluster.node("a").clock.nanos();
     Outcome outcome = cluster.node("a").ask(putAt("v", ConsistencyLevel.ALL, true));
@@ -542,7 +542,7 @@ class WriteTest {
   }
 
   @Test
-  void writeFinishesWhenAllNodesRefuseItsHints() {
+  void writeSucceedsEvenIfNoNodeAcceptsAHintForAnUnreachableOwner() {
     cluster.takeAway("c");
     cluster.nodes.values().forEach(node -> node.hints.setFull(true));
     Outcome.WriteDone written = done(cluster.node("a").ask(put("v")));
@@ -576,7 +576,7 @@ class WriteTest {
   }
 
   @Test
-  void reportsOverloadWhenOwnersRefuseAnApprovedForwardedWrite() {
+  void clientGetsAnOverloadErrorIfOwnersBecomeOverloadedDuringAForwardedWrite() {
     cluster.node("a").replica.refuse(Reason.OVERLOADED);
     cluster.network.holdWhere(
         (to, envelope) -> {
@@ -621,7 +621,7 @@ class WriteTest {
   }
 
   @Test
-  void overwriteReadsTheContextFromOtherOwnersIfOneIsUnresponsive() {
+  void overwriteReadsTheCausalContextFromOtherOwnersIfOneIsUnresponsive() {
     done(cluster.node("a").ask(putAt("old", ConsistencyLevel.ALL, true)));
     cluster.network.silence(C);
     done(cluster.node("a").ask(putAt("newer", ConsistencyLevel.QUORUM, true)));
@@ -635,7 +635,7 @@ class WriteTest {
    * The slow owners are reachable, and only they know the version that the write must supersede.
    */
   @Test
-  void overwriteWaitsForTheContextOfSlowOwners() {
+  void overwriteWaitsForSlowOwnersToReturnTheirCausalContext() {
     cluster.network.silence(A);
     done(cluster.node("b").ask(putAt("newer", ConsistencyLevel.QUORUM, true)));
     cluster.network.wake(A);
@@ -654,7 +654,7 @@ class WriteTest {
 
   /** The owners' responses are delayed for most of the timeout, but arrive before the deadline. */
   @Test
-  void strictWriteSupersedesEarlierWritesEvenIfOwnersRespondVeryLate() {
+  void strictQuorumWriteSupersedesEarlierWritesEvenIfOwnersRespondVeryLate() {
     cluster.network.silence(A);
     done(cluster.node("b").ask(putAt("newer", ConsistencyLevel.QUORUM, true)));
     cluster.network.wake(A);
@@ -678,7 +678,7 @@ class WriteTest {
    * The version that the write must supersede may be stored only on the owners that are starting.
    */
   @Test
-  void aStrictWriteWaitsForOwnersThatAreStarting() {
+  void strictQuorumWriteWaitsForOwnersThatAreStarting() {
     cluster.network.silence(A);
     done(cluster.node("b").ask(putAt("newer", ConsistencyLevel.QUORUM, true)));
     cluster.network.wake(A);
@@ -702,7 +702,7 @@ class WriteTest {
    * been acknowledged just before that node became an owner.
    */
   @Test
-  void strictWriteWaitsForTheOnlyReachablePeerToCatchUp() {
+  void strictQuorumWriteWaitsForTheOnlyReachablePeerToCatchUp() {
     cluster.network.silence(A);
     done(cluster.node("b").ask(putAt("newer", ConsistencyLevel.QUORUM, true)));
     cluster.network.wake(A);
@@ -721,7 +721,7 @@ class WriteTest {
   }
 
   @Test
-  void aStrictWriteWaitsOnlyBrieflyForAnOwnerThatLostItsData() {
+  void strictQuorumWriteWaitsOnlyBrieflyForAnOwnerThatLostItsData() {
     cluster.takeAway("b");
     cluster.node("c").replica.wipe();
     CompletableFuture<Outcome> first =
@@ -741,7 +741,7 @@ class WriteTest {
   }
 
   @Test
-  void aStrictWriteThatFailsReportsTheOwnersThatAnswered() {
+  void failedStrictQuorumWriteReportsHowManyOwnersResponded() {
     cluster.network.silence(B);
     cluster.network.silence(C);
     CompletableFuture<Outcome> outcome =
@@ -758,7 +758,7 @@ class WriteTest {
   }
 
   @Test
-  void noVersionIsAssignedAfterTheDeadline() {
+  void writeIsNotAppliedAfterItsDeadline() {
     cluster.network.holdWhere(
         (to, envelope) -> envelope.message() instanceof PeerMessage.ContextReply);
     CompletableFuture<Outcome> outcome =
@@ -793,7 +793,7 @@ class WriteTest {
    * admission limit.
    */
   @Test
-  void acknowledgedWritesThatStillReplicateDoNotBlockNewWrites() {
+  void backgroundReplicationOfAcknowledgedWritesDoesNotBlockNewWrites() {
     cluster.close();
     cluster = new FakeReplicas(3, 3, 1, 4, Duration.ofSeconds(1));
     cluster.network.silence(C);
@@ -804,7 +804,7 @@ class WriteTest {
 
   /** A coordinator that has lost its disk does not know which versions the write must supersede. */
   @Test
-  void aCoordinatorThatIsCatchingUpReadsTheContextFromAQuorumOfOthers() {
+  void coordinatorThatLostItsDataReadsTheCausalContextFromAQuorumOfOtherOwners() {
     // Repeat the test, so that the other two owners are asked in both orders.
     for (int i = 0; i < 5; i++) {
       cluster.network.silence(B);
@@ -820,7 +820,7 @@ class WriteTest {
   }
 
   @Test
-  void withoutACaughtUpQuorumAWriteSupersedesWhatReachableOwnersKnow() {
+  void overwriteReplacesTheOldValueEvenIfOnlyOneReachableOwnerIsCaughtUp() {
     done(cluster.node("a").ask(putAt("old", ConsistencyLevel.ALL, true)));
     cluster.node("a").replica.wipe();
     cluster.takeAway("c");

@@ -132,7 +132,7 @@ class HintDeliveryTest {
   }
 
   @Test
-  void deliveryPassCoversAllHintsEvenIfTheyAreRefused() {
+  void everyHintIsSentOnceBeforeRefusedHintsAreRetried() {
     targets.setResponseMode(ResponseMode.REFUSE);
     HintDelivery delivery = delivery(4);
     delivery.advance();

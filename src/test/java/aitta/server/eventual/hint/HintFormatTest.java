@@ -27,7 +27,7 @@ class HintFormatTest {
 
   /** Never modify the sample file. A new format needs a new sample file. */
   @Test
-  void hintsOfFormatOneAreRead() throws IOException {
+  void hintsStoredInFormatVersionOneCanStillBeDecoded() throws IOException {
     Properties file = new Properties();
     try (InputStream in = HintFormatTest.class.getResourceAsStream("format-1.properties")) {
       file.load(in);
@@ -43,7 +43,7 @@ class HintFormatTest {
   }
 
   @Test
-  void eventsKeepTheirManifestsAndFormats() throws IOException {
+  void serializedEventsMatchTheCheckedInSamples() throws IOException {
     EventSamples.check(
         new HintStoreSerializer(),
         "events-1.properties",
@@ -73,7 +73,7 @@ class HintFormatTest {
   }
 
   @Test
-  void hintsOfOneTargetAreAdjacentEvenIfNodeNamesShareAPrefix() {
+  void hintsForOneNodeAreStoredContiguouslyEvenIfNodeNamesShareAPrefix() {
     List<byte[]> rows = new ArrayList<>();
     for (String target : List.of("a", "aa", "b", "a-1", "x".repeat(64))) {
       for (String name : List.of("a", "\u00ff", "z")) {

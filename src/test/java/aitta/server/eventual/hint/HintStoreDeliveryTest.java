@@ -47,7 +47,7 @@ class HintStoreDeliveryTest {
   }
 
   @Test
-  void hintsAreDeliveredOnceTheirTargetCanBeReached() {
+  void hintsAreDeliveredOnceTheirDestinationNodeIsReachable() {
     storeMany(A, B);
     assertThat(targets.sent()).isZero();
     targets.reach(A);
@@ -63,7 +63,7 @@ class HintStoreDeliveryTest {
   }
 
   @Test
-  void deliveryStartsBeforeNextIntervalWhenTargetBecomesReachable() {
+  void deliveryStartsPromptlyWhenTheDestinationNodeBecomesReachable() {
     stop();
     targets.setInterval(Duration.ofHours(1));
     start();
@@ -112,7 +112,7 @@ class HintStoreDeliveryTest {
    * redundancy.
    */
   @Test
-  void aLeavingNodePrefersNonOwnersForItsHints() {
+  void leavingNodePrefersToHandItsHintsToNodesThatDoNotOwnTheKeys() {
     NodeId other = new NodeId("other");
     NodeId away = new NodeId("away");
     storeMany(A);
@@ -126,7 +126,7 @@ class HintStoreDeliveryTest {
   }
 
   @Test
-  void leavingNodeTriesAnotherRecipientAfterRefusal() {
+  void leavingNodeHandsItsHintsToAnotherNodeIfTheFirstRefusesThem() {
     NodeId full = new NodeId("full");
     NodeId other = new NodeId("other");
     storeMany(A);
@@ -169,7 +169,7 @@ class HintStoreDeliveryTest {
   }
 
   @Test
-  void writesDuringADeliveryAreDeliveredToo() {
+  void versionAddedToAHintDuringItsDeliveryIsAlsoDelivered() {
     targets.setResponseMode(ResponseMode.STORE_AND_WAIT);
     get(hints.store(key(0), set(0), A));
     targets.reach(A);

@@ -106,7 +106,7 @@ class HintStoreEventsTest {
   }
 
   @Test
-  void siblingsForOneKeyAndTargetBecomeOneHint() {
+  void siblingsForTheSameKeyAndNodeAreMergedIntoOneHint() {
     put(ONE, A);
     nowMillis = 20;
     put(TWO, A);
@@ -122,7 +122,7 @@ class HintStoreEventsTest {
   }
 
   @Test
-  void hintThatAddsNoVersionsPersistsNoEvent() {
+  void noEventIsPersistedForAHintWithoutNewVersions() {
     put(ONE, A);
     flush();
 
@@ -174,7 +174,7 @@ class HintStoreEventsTest {
   }
 
   @Test
-  void aRestartRestoresTheStateFromTheTable() {
+  void hintStoreRecoversItsStateAfterARestart() {
     put(ONE, A, B);
     flush();
     State before = store.getState();

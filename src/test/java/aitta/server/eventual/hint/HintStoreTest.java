@@ -79,7 +79,7 @@ class HintStoreTest {
   }
 
   @Test
-  void deliveredHintIsStillReportedUntilItsDeletionIsDurable() {
+  void lookupStillFindsADeliveredHintUntilItsDeletionIsDurable() {
     HintsUnderTest hints = HintsUnderTest.ready(system, targets);
     get(hints.store(KEY, Writes.set(PEER, 1, "value"), A));
     journal.hold();
@@ -110,7 +110,7 @@ class HintStoreTest {
   }
 
   @Test
-  void hintsForTheSameKeyAndTargetAreMerged() {
+  void hintsForTheSameKeyAndNodeAreMerged() {
     HintsUnderTest hints = HintsUnderTest.ready(system, targets);
     get(hints.store(KEY, Writes.set(PEER, 1, "one"), A, B));
     get(hints.store(KEY, Writes.set(PEER + 1, 1, "two"), A));
@@ -181,7 +181,7 @@ class HintStoreTest {
   }
 
   @Test
-  void fallbackNodeReusesAKeysWriterIdUntilAHintIsDelivered() {
+  void fallbackNodeKeepsItsVersionVectorIdForAKeyUntilAHintIsDelivered() {
     HintsUnderTest hints = HintsUnderTest.ready(system, targets);
     NewVersion first = hints.assign(Writes.add(KEY, "first"), A, B);
     NewVersion second = hints.assign(Writes.add(KEY, "second"), A, B);
@@ -201,7 +201,7 @@ class HintStoreTest {
   }
 
   @Test
-  void fallbackNodeUsesAFreshWriterIdAfterTheOwnersChange() {
+  void fallbackNodeUsesANewVersionVectorIdAfterTheOwnersChange() {
     HintsUnderTest hints = HintsUnderTest.ready(system, targets);
     NewVersion first = hints.assign(Writes.add(KEY, "first"), A);
     NewVersion second = hints.assign(Writes.add(KEY, "second"), B);
@@ -209,7 +209,7 @@ class HintStoreTest {
   }
 
   @Test
-  void fallbackNodeUsesAFreshWriterIdAfterARestart() {
+  void fallbackNodeUsesANewVersionVectorIdAfterARestart() {
     HintsUnderTest hints = HintsUnderTest.ready(system, targets);
     NewVersion first = hints.assign(Writes.add(KEY, "first"), A);
     get(first.stored());

@@ -53,7 +53,7 @@ class HintTableReplacementTest {
   }
 
   @Test
-  void hintsBeforeAGapInTheJournalMoveToAnotherTable() {
+  void lossOfAJournalEventDoesNotLoseTheHintsStoredBeforeIt() {
     try (TestSystem system = TestSystem.with(journal, dir)) {
       HintsUnderTest hints = HintsUnderTest.ready(system, targets);
       store(hints, EARLY);

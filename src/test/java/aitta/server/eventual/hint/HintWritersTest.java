@@ -23,7 +23,7 @@ class HintWritersTest {
   private final PendingHints hints = new PendingHints(Map.of(), new ByteBudget(1000));
 
   @Test
-  void keyKeepsItsWriterIdWhileItsHintsAreStored() {
+  void fallbackNodeKeepsItsVersionVectorIdForAKeyWhileItHoldsTheKeysHints() {
     Siblings one = assign(FIRST, 1, Siblings.EMPTY);
     assertThat(hints.writers().of(KEY, one, SECOND)).isEqualTo(FIRST);
     assertThat(hints.writers().of(Key.of("bucket", "other"), Siblings.EMPTY, SECOND))
@@ -31,7 +31,7 @@ class HintWritersTest {
   }
 
   @Test
-  void keyGetsFreshWriterIdAfterAnyOfItsHintsIsDelivered() {
+  void fallbackNodeUsesANewVersionVectorIdForAKeyAfterDeliveringOneOfItsHints() {
     Siblings one = assign(FIRST, 1, Siblings.EMPTY);
     store(FOR_A, one, 10);
     store(FOR_B, one, 10);
@@ -44,7 +44,7 @@ class HintWritersTest {
    * previous owners.
    */
   @Test
-  void keyGetsFreshWriterIdIfHintsLackEarlierDots() {
+  void fallbackNodeUsesANewVersionVectorIdIfItsHintsLackItsEarlierWrites() {
     Siblings one = assign(FIRST, 1, Siblings.EMPTY);
     assign(FIRST, 2, one);
     assertThat(hints.writers().of(KEY, Siblings.EMPTY, SECOND)).isEqualTo(SECOND);

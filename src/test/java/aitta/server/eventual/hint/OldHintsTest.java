@@ -151,7 +151,7 @@ class OldHintsTest {
    * keys.
    */
   @Test
-  void copiedDirectoryDropsHintsOlderThanTombstoneGracePeriod() {
+  void nodeRestoredFromACopyDropsHintsOlderThanTheTombstoneGracePeriod() {
     HintsUnderTest before = HintsUnderTest.ready(system, targets);
     HintsUnderTest.get(before.store(HELD, SET, TARGET));
     long later = before.clock.millis() + 1;
@@ -168,7 +168,7 @@ class OldHintsTest {
   }
 
   @Test
-  void refusalsOfAFullStoreAreCounted() {
+  void fullHintStoreCountsTheHintsThatItRefuses() {
     HintsUnderTest hints = HintsUnderTest.ready(system, targets, 1000);
     HintsUnderTest.get(hints.store(HELD, Writes.set(1, 1, "x".repeat(1000)), TARGET));
     HintsUnderTest.get(hints.store(LONELY, SET, TARGET));

@@ -21,7 +21,7 @@ class NonOwnerReplicaTest {
   private final NonOwnerReplica retiring = new NonOwnerReplica(OWNERS, false, 0);
 
   @Test
-  void futureOwnerDropsItsReplicaSoonAfterTheRingReassignsTheRange() {
+  void incomingReplicaIsDroppedSoonAfterItsRangeIsReassignedToAnotherNode() {
     assertThat(pending.canBeDropped(15_000, ALL)).isFalse();
     pending.placedHere(false);
     assertThat(pending.canBeDropped(5_000, ALL)).isFalse();
@@ -31,7 +31,7 @@ class NonOwnerReplicaTest {
   }
 
   @Test
-  void transferIsCompleteOnceItsSourcesIntersectEveryQuorum() {
+  void rangeTransferCompletesAfterCopyingFromEnoughOwnersToIntersectEveryQuorum() {
     pending.setIncarnation(INCARNATION);
     assertThat(pending.begin(0, ALL))
         .as("an empty replica is filled from one owner first")
@@ -47,7 +47,7 @@ class NonOwnerReplicaTest {
   }
 
   @Test
-  void transferThatWaitsForUnreachableOwnersDoesNotCountAsActive() {
+  void rangeTransferCountsAsInactiveWhileItWaitsForUnreachableOwners() {
     pending.setIncarnation(INCARNATION);
     assertThat(pending.isBeingFilled(A::equals)).isTrue();
     pending.begin(0, A::equals);
@@ -60,7 +60,7 @@ class NonOwnerReplicaTest {
   }
 
   @Test
-  void transferFailsOverToTheNextOwner() {
+  void rangeTransferFailsOverToTheNextOwner() {
     pending.setIncarnation(INCARNATION);
     assertThat(pending.begin(0, ALL)).containsExactly(A);
     pending.ended(A, 0, 0, true, 10);
@@ -75,7 +75,7 @@ class NonOwnerReplicaTest {
   }
 
   @Test
-  void oneExchangeCompletesTheTransferOfARangeWithASingleOwner() {
+  void rangeWithASingleOwnerIsTransferredInOneAntiEntropyExchange() {
     NonOwnerReplica replica = new NonOwnerReplica(new ReplicaSet(7, 1, List.of(A)), true, 0);
     replica.setIncarnation(INCARNATION);
     replica.begin(0, ALL);
@@ -107,7 +107,7 @@ class NonOwnerReplicaTest {
   }
 
   @Test
-  void pendingReplicaIsDroppedAfterAMinuteWithoutARequest() {
+  void incomingReplicaIsDroppedIfTheRebalancerHasNotRequestedItForAMinute() {
     assertThat(pending.canBeDropped(60_000, ALL)).isFalse();
     pending.wanted(50_000);
     assertThat(pending.canBeDropped(110_000, ALL)).isFalse();
@@ -115,7 +115,7 @@ class NonOwnerReplicaTest {
   }
 
   @Test
-  void pendingReplicaIsKeptWhileAnOwnerIsUnreachable() {
+  void futureOwnerKeepsItsReplicaWhileACurrentOwnerIsUnreachable() {
     pending.keepWhileOwnerUnreachable(59_000, node -> node != A);
     assertThat(pending.canBeDropped(119_000, ALL)).isFalse();
     pending.keepWhileOwnerUnreachable(119_000, ALL);
@@ -150,7 +150,7 @@ class NonOwnerReplicaTest {
    * restart.
    */
   @Test
-  void retiringReplicaWaitsTwentySecondsForAQuorumOfReachableOwners() {
+  void formerOwnerKeepsItsReplicaTwentySecondsLongerIfMostOwnersAreUnreachable() {
     retiring.setIncarnation(INCARNATION);
     retiring.ended(A, INCARNATION, 3, true, 10);
     retiring.ended(B, INCARNATION, 3, false, 20);
@@ -161,7 +161,7 @@ class NonOwnerReplicaTest {
   }
 
   @Test
-  void retiringReplicaWaitsTwentySecondsForAnOwnerWhoseExchangesFail() {
+  void formerOwnerKeepsItsReplicaTwentySecondsLongerIfTheHandoffToOneOwnerFails() {
     retiring.setIncarnation(INCARNATION);
     assertThat(retiring.canBeDropped(70_000, ALL)).as("no owner has the data").isFalse();
     retiring.ended(A, INCARNATION, 3, true, 70_000);
@@ -175,7 +175,7 @@ class NonOwnerReplicaTest {
   }
 
   @Test
-  void retiringReplicaStaysWhileAnOwnerIsCatchingUp() {
+  void formerOwnerKeepsItsReplicaWhileACurrentOwnerIsCatchingUp() {
     retiring.setIncarnation(INCARNATION);
     retiring.ended(A, INCARNATION, 3, true, 10);
     retiring.ended(B, INCARNATION, 3, true, 20);
@@ -214,7 +214,7 @@ class NonOwnerReplicaTest {
   }
 
   @Test
-  void handoffToAFormerOwnerDoesNotCount() {
+  void formerOwnerKeepsItsReplicaIfTheHandoffRecipientIsNoLongerAnOwner() {
     retiring.setIncarnation(INCARNATION);
     retiring.begin(0, node -> node == A);
     retiring.learn(new ReplicaSet(7, 4, List.of(D, B, C)));

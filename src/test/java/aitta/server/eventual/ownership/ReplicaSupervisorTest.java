@@ -66,7 +66,7 @@ class ReplicaSupervisorTest {
   }
 
   @Test
-  void wallClockThatIsSetBackDoesNotDelayTheNextExchange() {
+  void settingTheWallClockBackDoesNotDelayTheRetryOfAFailedRangeTransfer() {
     ReplicaSet notOwned = new ReplicaSet(3, 2, List.of(OTHER));
     ring = ring.withReplicaSets(notOwned);
     KnownReplicas.add(statistics, new ReplicaSet(3, 1, List.of(SELF)), false);

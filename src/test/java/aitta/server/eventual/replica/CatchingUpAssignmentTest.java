@@ -37,7 +37,7 @@ class CatchingUpAssignmentTest extends ReplicaFixture {
   }
 
   @Test
-  void newVersionIsSentWithoutSiblingsFromBeforeTheRestart() {
+  void recoveringReplicaOmitsSiblingsFromBeforeItsRestartWhenReplicatingAWrite() {
     Siblings sent = addSibling("new");
     assertThat(Writes.values(sent)).containsExactly("new");
     assertThat(sent.context().counterOf(PEER)).isZero();
@@ -45,7 +45,7 @@ class CatchingUpAssignmentTest extends ReplicaFixture {
   }
 
   @Test
-  void newVersionIsSentWithSiblingsCreatedSinceRestart() {
+  void recoveringReplicaIncludesSiblingsCreatedSinceItsRestartWhenReplicatingAWrite() {
     Siblings first = addSibling("first");
     Siblings second = addSibling("second");
     assertThat(Writes.values(second)).containsExactlyInAnyOrder("first", "second");
@@ -54,7 +54,7 @@ class CatchingUpAssignmentTest extends ReplicaFixture {
   }
 
   @Test
-  void anOverwriteWithAContextSupersedesOnlyThatContext() {
+  void overwriteSupersedesOnlyTheVersionsInItsCausalContext() {
     Siblings first = addSibling("first");
     Siblings second = replica.assign(Writes.put(KEY, "second", first.seen())).outcome().siblings();
     assertThat(Writes.values(second)).containsExactly("second");
@@ -62,14 +62,14 @@ class CatchingUpAssignmentTest extends ReplicaFixture {
   }
 
   @Test
-  void overwriteWithoutAContextSupersedesSiblingsOnDisk() {
+  void overwriteWithoutACausalContextSupersedesAllStoredSiblings() {
     Siblings sent = replica.assign(Writes.put(KEY, "new")).outcome().siblings();
     assertThat(Writes.values(sent.join(OLD))).containsExactly("new");
     assertThat(held()).isEqualTo(sent);
   }
 
   @Test
-  void aCaughtUpReplicaSendsAllSiblings() {
+  void caughtUpReplicaIncludesAllSiblingsWhenReplicatingAWrite() {
     addSibling("new");
     replica.applyVerdict(RangeReplica.Verdict.CONFIRMED);
     await().until(() -> replica.replica().recovery() == RecoveryState.CAUGHT_UP);
@@ -78,7 +78,7 @@ class CatchingUpAssignmentTest extends ReplicaFixture {
   }
 
   @Test
-  void writerIdIsRenewedWhenSentSiblingsExceedMemoryLimit() {
+  void recoveringReplicaUsesANewVersionVectorIdWhenItsCacheOfRecentWritesOverflows() {
     String large = "x".repeat((int) SentSiblings.MAX_BYTES / 3);
     NewVersion first = replica.assign(Writes.add(KEY, large));
     get(first.stored());
@@ -93,7 +93,7 @@ class CatchingUpAssignmentTest extends ReplicaFixture {
   }
 
   @Test
-  void theMemoryForSentSiblingsIsBounded() {
+  void cacheOfRecentWritesIsClearedWhenItExceedsItsMemoryLimit() {
     SentSiblings sent = new SentSiblings();
     Siblings large = Writes.set(PEER, 1, "x".repeat((int) SentSiblings.MAX_BYTES / 3));
     for (int again = 0; again < 9; again++) {

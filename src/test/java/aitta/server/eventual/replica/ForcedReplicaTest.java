@@ -61,7 +61,7 @@ class ForcedReplicaTest extends ReplicaFixture {
   }
 
   @Test
-  void replicaIsNotCaughtUpUntilOperatorAcceptsDataLoss() {
+  void forcedChangeOfOwnersLeavesAReplicaRecoveringUntilAnOperatorAcceptsDataLoss() {
     long incarnation = replica.replica().status().incarnation();
     learn(FORCED);
     requireRecoveryState(RecoveryState.CATCHING_UP);
@@ -73,7 +73,7 @@ class ForcedReplicaTest extends ReplicaFixture {
   }
 
   @Test
-  void forcedChangeDiscoveredAtRestartRequiresCatchUp() {
+  void replicaMustCatchUpIfItLearnsOfAForcedChangeOfOwnersAtRestart() {
     startAgain(FORCED, true);
     requireRecoveryState(RecoveryState.CATCHING_UP);
   }
@@ -87,7 +87,7 @@ class ForcedReplicaTest extends ReplicaFixture {
   }
 
   @Test
-  void replicaIsStillCatchingUpAfterRestart() {
+  void replicaMustStillCatchUpIfItRestartsAfterAForcedChangeOfOwners() {
     learn(FORCED);
     startAgain(FORCED, true);
     requireRecoveryState(RecoveryState.CATCHING_UP);
@@ -115,7 +115,7 @@ class ForcedReplicaTest extends ReplicaFixture {
   }
 
   @Test
-  void eachForcedChangeRequiresOperatorToAcceptDataLossAgain() {
+  void operatorMustAcceptDataLossAgainAfterEachForcedChangeOfOwners() {
     learn(FORCED);
     replica.applyVerdict(RangeReplica.Verdict.LOSS_ACCEPTED);
     learn(list(24, SELF, PEER));

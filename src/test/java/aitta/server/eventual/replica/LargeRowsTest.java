@@ -27,7 +27,7 @@ class LargeRowsTest {
   }
 
   @Test
-  void refusesOnlyReadsWhoseLimitIsBelowLastKnownRowSize() {
+  void readIsRefusedOnlyIfTheRowIsKnownToExceedTheReadsSizeLimit() {
     assertThat(isRefused(1 << 20)).isFalse();
     large.recordSize(KEY, of(3 << 20));
     assertThat(isRefused(1 << 20)).isTrue();

@@ -60,7 +60,7 @@ class MemoryReadsTest extends ReplicaFixture {
    * timestamp, even if its own clock is behind.
    */
   @Test
-  void cacheAndActorBothReturnContextWithHighestTimestamp() {
+  void causalContextIncludesTheHighestTimestampWhetherReadFromCacheOrReplica() {
     Siblings both = Writes.set(WRITER, 5_000, "later").join(Writes.set(WRITER + 1, 1, "earlier"));
     get(replica.store(KEY, both));
     PeerMessage.FetchContext fetch = new PeerMessage.FetchContext(3, KEY, 1);
@@ -71,20 +71,20 @@ class MemoryReadsTest extends ReplicaFixture {
   }
 
   @Test
-  void writesAndUncachedKeysGoToTheActor() {
+  void cacheServesNeitherWritesNorReadsOfUncachedKeys() {
     assertThat(read(1)).isNull();
     PeerMessage.Store store = new PeerMessage.Store(3, KEY, write(1), 1);
     assertThat(read(store, TimeUnit.MINUTES.toNanos(1))).isNull();
   }
 
   @Test
-  void requestsPastTheirDeadlineGoToTheActor() {
+  void cacheDoesNotServeReadsPastTheirDeadline() {
     write(1);
     assertThat(read(new PeerMessage.Fetch(3, KEY, true, 1), -1)).isNull();
   }
 
   @Test
-  void cacheServesReadsOnlyWhileTheirEpochIsActive() {
+  void cacheServesOnlyReadsThatCarryTheCurrentReplicaSetEpoch() {
     write(1);
     assertThat(read(2)).isNull();
     assertThat(read(PeerMessage.ReplicaRequest.ANY_EPOCH)).isNull();
@@ -99,7 +99,7 @@ class MemoryReadsTest extends ReplicaFixture {
   }
 
   @Test
-  void readsOfAReplicaThatIsCatchingUpGoToTheActor() {
+  void cacheServesNoReadsWhileTheReplicaIsCatchingUp() {
     loseDisk();
     write(1);
     assertThat(read(1)).isNull();
@@ -109,7 +109,7 @@ class MemoryReadsTest extends ReplicaFixture {
   }
 
   @Test
-  void aStoppedReplicaIsNotReadFromMemory() {
+  void cacheServesNoReadsAfterTheReplicaStops() {
     write(1);
     replica.actor.tell(ReplicaGuardian.StopAndDelete.INSTANCE);
     await().until(() -> read(1) == null);

@@ -57,20 +57,20 @@ class NewOwnerRecoveryTest extends ReplicaFixture {
   }
 
   @Test
-  void canStillCheckPeerForLostWritesAfterRestart() {
+  void newOwnerCanStillCheckItsPeerForLostWritesAfterARestart() {
     learn(BOTH);
     startAgain(HERE, BOTH);
     assertCanVerifyPeer(true);
   }
 
   @Test
-  void canCheckPeerForLostWritesIfOwnershipIsDiscoveredAtRestart() {
+  void nodeThatBecameAnOwnerWhileDownCanCheckItsPeerForLostWrites() {
     startAgain(HERE, BOTH);
     assertCanVerifyPeer(true);
   }
 
   @Test
-  void canCheckPeerForLostWritesInALaterEpochWithTheSameOwners() {
+  void newOwnerCanStillCheckItsPeerForLostWritesAfterTheOwnersAreReordered() {
     learn(BOTH);
     learn(list(9, SELF, PEER));
     assertCanVerifyPeer(true);
@@ -79,7 +79,7 @@ class NewOwnerRecoveryTest extends ReplicaFixture {
   }
 
   @Test
-  void cannotCheckPeerForLostWritesAfterMissingAnEpoch() {
+  void newOwnerCannotCheckItsPeerForLostWritesAfterMissingAReplicaSetChange() {
     learn(list(9, PEER, SELF));
     assertCanVerifyPeer(false);
     learn(list(10, PEER, SELF));
@@ -87,7 +87,7 @@ class NewOwnerRecoveryTest extends ReplicaFixture {
   }
 
   @Test
-  void cannotCheckPeerForLostWritesOnceRangeHasHadThreeOwners() {
+  void newOwnerCannotCheckItsPeerForLostWritesIfTheRangeHasHadThreeOwners() {
     learn(list(8, PEER, OTHER, SELF));
     assertCanVerifyPeer(false);
     startAgain(HERE, list(9, PEER, SELF));
@@ -102,7 +102,7 @@ class NewOwnerRecoveryTest extends ReplicaFixture {
   }
 
   @Test
-  void replicaInCopiedDirectoryCannotCheckPeerForLostWrites() {
+  void replicaRestoredFromACopyCannotCheckItsPeerForLostWrites() {
     learn(BOTH);
     startAgain("directory-2", BOTH);
     assertCanVerifyPeer(false);
@@ -151,14 +151,14 @@ class NewOwnerRecoveryTest extends ReplicaFixture {
   }
 
   @Test
-  void thirdOwnerHasNoPredecessorToCatchUpFrom() {
+  void addedThirdOwnerHasNoReplacedOwnerToCatchUpFrom() {
     startAsPendingReplicaOfTwoOwners();
     learn(list(8, PEER, OTHER, SELF));
     requirePredecessor(null);
   }
 
   @Test
-  void predecessorIsForgottenAfterMissedEpochOrDirectoryChange() {
+  void newOwnerForgetsWhichNodeItReplacedAfterAMissedEpochOrARestoreFromACopy() {
     startAsPendingReplicaOfTwoOwners();
     learn(list(9, PEER, SELF));
     requirePredecessor(null);
@@ -169,7 +169,7 @@ class NewOwnerRecoveryTest extends ReplicaFixture {
   }
 
   @Test
-  void ownerThatLostItsDiskHasNoPredecessorToCatchUpFrom() {
+  void ownerThatLostItsDiskDoesNotKnowWhichNodeItReplaced() {
     reopenEmpty();
     replica = ReplicaUnderTest.withReplicaSet(system, HERE, list(8, PEER, SELF));
     requirePredecessor(null);

@@ -29,7 +29,7 @@ class PeerPositionsTest {
   }
 
   @Test
-  void restoreKeepsHighestSequenceNumberOfAnIncarnation() {
+  void restoringSeveralRecordsOfAPeerKeepsTheHighestSequenceNumber() {
     positions.restore(3, A, new PeerPosition(11, 5, 2));
     positions.restore(3, A, new PeerPosition(11, 9, 2));
     positions.restore(3, A, new PeerPosition(11, 7, 2));
@@ -41,7 +41,7 @@ class PeerPositionsTest {
    * writes.
    */
   @Test
-  void neitherIncarnationIsRestoredIfTheirOrderIsUnknown() {
+  void neitherOfTwoIncarnationsOfAPeerIsRestoredIfTheirOrderIsUnknown() {
     positions.restore(3, A, new PeerPosition(11, 5, 2));
     positions.restore(3, A, new PeerPosition(12, 9, 2));
     assertThat(positions.of(3, A).incarnation()).isNotIn(11L, 12L);
@@ -54,7 +54,7 @@ class PeerPositionsTest {
   }
 
   @Test
-  void theLaterOfTwoIncarnationsIsRestored() {
+  void restoringTwoIncarnationsOfAPeerKeepsTheLaterOne() {
     positions.record(3, A, 11, 50);
     byte[] before = positions.encode();
     assertThat(positions.record(3, A, 11, 51)).isFalse();

@@ -43,7 +43,7 @@ class PreparedVersionTest extends ReplicaFixture {
   }
 
   @Test
-  void approvedVersionKeepsItsDotTimestampAndExpiry() {
+  void storingAPreparedVersionKeepsItsIdTimestampAndExpiry() {
     long until = replica.clock.millis() + 3_600_000;
     Request.Write write = Writes.until(WRITE, until);
     AssignedVersion prepared = prepare(write);
@@ -57,7 +57,7 @@ class PreparedVersionTest extends ReplicaFixture {
   }
 
   @Test
-  void approvedVersionKeepsSiblingsThatArrivedAfterItWasPrepared() {
+  void storingAPreparedVersionKeepsSiblingsThatArrivedMeanwhile() {
     Siblings seen = Writes.set(PEER, 1, "seen");
     get(replica.store(KEY, seen));
     Request.Write write = Writes.put(KEY, "mine", seen.seen());
@@ -72,7 +72,7 @@ class PreparedVersionTest extends ReplicaFixture {
   }
 
   @Test
-  void versionIsPreparedAgainIfTheReplicaHasStoredAHigherDotMeanwhile() {
+  void preparedWriteGetsANewVersionIfTheReplicaHasCreatedALaterOneMeanwhile() {
     AssignedVersion prepared = prepare(WRITE);
     get(replica.assign(Writes.add(KEY, "other")).stored());
 
@@ -85,7 +85,7 @@ class PreparedVersionTest extends ReplicaFixture {
   }
 
   @Test
-  void versionIsPreparedAgainIfALaterTimestampHasArrivedMeanwhile() {
+  void preparedWriteGetsANewVersionIfAWriteWithALaterTimestampArrivedMeanwhile() {
     AssignedVersion prepared = prepare(WRITE);
     Siblings later = Writes.set(PEER, HybridTime.millis(prepared.timestamp()) + 3_600_000, "later");
     get(replica.store(KEY, later));
@@ -98,7 +98,7 @@ class PreparedVersionTest extends ReplicaFixture {
   }
 
   @Test
-  void versionIsPreparedAgainAfterARestart() {
+  void preparedWriteGetsANewVersionAfterTheReplicaRestarts() {
     AssignedVersion prepared = prepare(WRITE);
     restart();
 
@@ -107,7 +107,7 @@ class PreparedVersionTest extends ReplicaFixture {
   }
 
   @Test
-  void approvedVersionIsRejectedIfTheSiblingsHaveBecomeTooLarge() {
+  void preparedWriteIsRejectedIfTheKeysSiblingsHaveGrownTooLargeMeanwhile() {
     reopenEmpty();
     replica = ReplicaUnderTest.limited(system, 5);
     AssignedVersion prepared = prepare(WRITE);

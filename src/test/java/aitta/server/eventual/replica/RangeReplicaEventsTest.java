@@ -165,7 +165,7 @@ class RangeReplicaEventsTest {
   }
 
   @Test
-  void knownSiblingsAreAcknowledgedWithoutAnEvent() {
+  void duplicateWriteIsAcknowledgedWithoutPersistingAnEvent() {
     put(RYE, Writes.set(WRITER, 1, "one"));
     flush();
 

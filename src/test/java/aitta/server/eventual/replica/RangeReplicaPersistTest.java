@@ -87,14 +87,15 @@ class RangeReplicaPersistTest {
 
   @ParameterizedTest
   @EnumSource
-  void newTableIsFlushedBeforeUseEvenIfFirstPersistFails(TestJournal.FailureMode how) {
+  void newReplicaFlushesItsTableBeforeServingEvenIfItsFirstJournalWriteFails(
+      TestJournal.FailureMode how) {
     journal.failNext(how);
     ReplicaUnderTest.lost(system);
     assertThat(system.store().flushedSeqNr(ReplicaUnderTest.TABLE)).isPositive();
   }
 
   @Test
-  void writesDuringAPersistBecomeOneEvent() {
+  void writesThatArriveDuringAJournalWriteAreBatchedIntoOneEvent() {
     ReplicaUnderTest replica = ReplicaUnderTest.ready(system);
     journal.hold();
     List<CompletableFuture<PeerMessage.PeerResponse>> replies = new ArrayList<>();
@@ -113,7 +114,8 @@ class RangeReplicaPersistTest {
 
   @ParameterizedTest
   @EnumSource
-  void replicaRecoversFromAFailedJournalWriteWithAFreshWriterId(TestJournal.FailureMode how) {
+  void replicaUsesANewVersionVectorIdAfterRecoveringFromAFailedJournalWrite(
+      TestJournal.FailureMode how) {
     ReplicaUnderTest replica = ReplicaUnderTest.ready(system);
     Siblings durable = Writes.set(PEER, 1, "durable");
     get(replica.store(OTHER, durable));
@@ -146,7 +148,7 @@ class RangeReplicaPersistTest {
   }
 
   @Test
-  void damagedRowDoesNotLoseEventsThatOnlyTheJournalHas() {
+  void unflushedWritesAreRecoveredFromTheJournalDespiteACorruptRow() {
     ReplicaUnderTest first = ReplicaUnderTest.ready(system);
     TableMark flushed = system.store().mark(ReplicaUnderTest.TABLE).orElseThrow();
     Siblings overwrite = Writes.set(PEER, 1, "overwrites the damaged row");
@@ -182,7 +184,7 @@ class RangeReplicaPersistTest {
   }
 
   @Test
-  void exhaustedMemoryBudgetRefusesWritesButNotReads() {
+  void replicaRefusesWritesButServesReadsWhenItsMemoryBudgetIsExhausted() {
     ReplicaUnderTest replica = ReplicaUnderTest.ready(system, 100);
     journal.hold();
     CompletableFuture<PeerMessage.PeerResponse> first =
@@ -217,7 +219,7 @@ class RangeReplicaPersistTest {
   }
 
   @Test
-  void stalledReplicaRefusesToCreateVersionsIfOtherOwnersExist() {
+  void replicaWithAStalledJournalRefusesToCoordinateWritesIfOtherOwnersExist() {
     ReplicaUnderTest replica = ReplicaUnderTest.ready(system);
     journal.hold();
     CompletableFuture<PeerMessage.PeerResponse> stalled =

@@ -31,7 +31,7 @@ class RangeReplicaSerializerTest {
       Map.of(A, new PeerPosition(-7, 300, 2), B, new PeerPosition(8, 0, 1));
 
   @Test
-  void eventsKeepTheirManifestsAndFormats() throws IOException {
+  void serializedEventsMatchTheCheckedInSamples() throws IOException {
     Key key = Key.of("barn", "rye");
     Siblings siblings = Writes.set(1L << 20, 1, "one");
     ReplicaSet owners = new ReplicaSet(3, 7, List.of(A, B));
@@ -66,7 +66,7 @@ class RangeReplicaSerializerTest {
   }
 
   @Test
-  void errorNamesTheUnknownFormatOrManifest() {
+  void decodingErrorIdentifiesTheUnknownFormatVersionOrEventType() {
     assertThatThrownBy(() -> RangeReplicaSerializer.decodeState(new byte[] {2, 0}))
         .isInstanceOf(MalformedException.class)
         .hasMessageContaining("format 2", "format 1");

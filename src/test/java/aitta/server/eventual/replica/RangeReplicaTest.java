@@ -75,7 +75,7 @@ class RangeReplicaTest extends ReplicaFixture {
   }
 
   @Test
-  void digestsHaveVersionsWithoutValues() {
+  void digestReadReturnsVersionMetadataWithoutValues() {
     Siblings siblings = Writes.set(PEER, 1, "value");
     get(replica.store(KEY, siblings));
     assertThat(get(replica.ask(new PeerMessage.Fetch(9, KEY, false))))
@@ -83,7 +83,7 @@ class RangeReplicaTest extends ReplicaFixture {
   }
 
   @Test
-  void anAssignedVersionIsStored() {
+  void replicaStoresTheVersionThatItCreatesForAWrite() {
     NewVersion assign = replica.assign(Writes.put(KEY, "value"));
     Siblings sent = assign.outcome().siblings();
     assertThat(get(assign.stored())).isInstanceOf(PeerMessage.Stored.class);
@@ -120,7 +120,7 @@ class RangeReplicaTest extends ReplicaFixture {
   }
 
   @Test
-  void closedJournalIsReplayedWithoutTheActor() throws InterruptedException {
+  void journalCanBeReplayedOfflineWithoutStartingTheReplica() throws InterruptedException {
     Siblings first = Writes.set(PEER, 1, "first");
     Siblings both = Writes.plus(first, PEER, 2, "second");
     get(replica.store(KEY, first));
@@ -139,7 +139,7 @@ class RangeReplicaTest extends ReplicaFixture {
   }
 
   @Test
-  void aReplayDerivesTheSameRowsAndState() {
+  void journalReplayRebuildsTheSameRowsAndState() {
     Siblings old = Writes.set(PEER, 1, "old");
     get(replica.store(KEY, old));
     get(replica.store(key(1), Writes.set(PEER, 2, "x".repeat(5000))));
@@ -179,7 +179,7 @@ class RangeReplicaTest extends ReplicaFixture {
   }
 
   @Test
-  void restartedReplicaUsesAFreshWriterId() {
+  void replicaUsesANewVersionVectorIdAfterARestart() {
     NewVersion assign = replica.assign(Writes.put(KEY, "first"));
     long writer = assign.writer();
     get(assign.stored());
@@ -206,7 +206,7 @@ class RangeReplicaTest extends ReplicaFixture {
    * arrives after this check is newer than the write, and must survive.
    */
   @Test
-  void overwriteKeepsVersionsThatArriveAfterTheCancellationCheck() {
+  void overwriteKeepsAVersionThatArrivesWhileTheOverwriteIsBeingProcessed() {
     get(replica.store(KEY, Writes.set(PEER, 1, "before")));
     CompletableFuture<PeerMessage.PeerResponse> since = new CompletableFuture<>();
     BooleanSupplier isWanted =
@@ -260,7 +260,7 @@ class RangeReplicaTest extends ReplicaFixture {
   }
 
   @Test
-  void restartedReplicaKeepsUsingReplacementTable() {
+  void writesToARebuiltReplicaSurviveARestart() {
 
     get(replica.store(KEY, Writes.set(PEER, 1, "outdated")));
     replica.actor.tell(new RangeReplica.Rebuild(replica.replica().status().incarnation(), 5));

@@ -101,7 +101,7 @@ class ReplicaChangeFeedTest extends ReplicaFixture {
   }
 
   @Test
-  void paginationResumesInTheMiddleOfAnEvent() {
+  void paginationReturnsEachKeyOnceWhenAWriteBatchSpansSeveralPages() {
     List<RangeMessage.KeySiblings> keys = new ArrayList<>();
     for (int i = 0; i < 20; i++) {
       keys.add(
@@ -137,7 +137,7 @@ class ReplicaChangeFeedTest extends ReplicaFixture {
   }
 
   @Test
-  void cursorFromAnotherOwnerResumesAtLastCommonPosition() {
+  void cursorFromAnotherReplicaResumesWhereBothReplicasWereLastInSync() {
     put(RYE, "1");
     compare(40);
     put(OATS, "1");
@@ -170,7 +170,7 @@ class ReplicaChangeFeedTest extends ReplicaFixture {
   }
 
   @Test
-  void lostDiskIsNotReportedAsRollback() {
+  void replicaThatLostItsDiskRefusesCursorsAsNotCaughtUpRatherThanRolledBack() {
     put(RYE, "1");
     FeedPosition cursor = changes(FeedPosition.BEGINNING).at();
     loseDisk();
@@ -178,7 +178,7 @@ class ReplicaChangeFeedTest extends ReplicaFixture {
   }
 
   @Test
-  void copiedDirectoryRejectsOlderCursorsFromOtherOwners() {
+  void replicaRestoredFromACopyRejectsOldCursorsFromOtherReplicas() {
     put(RYE, "1");
     compare(40);
     put(OATS, "1");
@@ -212,7 +212,7 @@ class ReplicaChangeFeedTest extends ReplicaFixture {
   }
 
   @Test
-  void cursorsExpireWhenReplicaNeverSawAGarbageCollectedKey() {
+  void cursorExpiresIfGarbageCollectionRemovesAKeyThatTheReplicaNeverReceived() {
     put(OATS, "1");
     FeedPosition cursor = changes(FeedPosition.BEGINNING).at();
     Digest gone = Writes.set(1L << 20, 1, "v").digest();

@@ -67,7 +67,7 @@ class ReplicaEpochTest extends ReplicaFixture {
   }
 
   @Test
-  void requestsUnderAnOlderEpochGetTheNewReplicaSet() {
+  void replicaAnswersARequestFromAnOlderEpochWithTheNewReplicaSet() {
     learn(WITH_NEWCOMER);
     assertThat(fetch(1)).isEqualTo(new OwnerMessage.NewerReplicaSet(9, WITH_NEWCOMER));
     assertThat(store(1)).isEqualTo(new OwnerMessage.NewerReplicaSet(9, WITH_NEWCOMER));
@@ -142,7 +142,7 @@ class ReplicaEpochTest extends ReplicaFixture {
   }
 
   @Test
-  void acceptingNextReplicaSetBlocksRequestsUntilItIsDecided() {
+  void replicaRefusesRequestsBetweenAcceptingAChangeOfOwnersAndLearningItsOutcome() {
     assertThat(prepare(LOW)).isEqualTo(new Acceptor.Promised(null));
     assertThat(fetch(1))
         .as("a Paxos promise does not stop reads")
@@ -160,7 +160,7 @@ class ReplicaEpochTest extends ReplicaFixture {
   }
 
   @Test
-  void acceptedProposalAndPromiseSurviveRestart() {
+  void acceptedPaxosProposalAndPromiseSurviveARestart() {
     prepare(HIGH);
     accept(HIGH, WITH_NEWCOMER);
     restart();
@@ -173,7 +173,7 @@ class ReplicaEpochTest extends ReplicaFixture {
 
   /** The next owners must be able to read every write that was acknowledged under the old epoch. */
   @Test
-  void proposalIsAcceptedOnlyAfterEarlierWritesAreDurable() {
+  void replicaAcceptsAChangeOfOwnersOnlyAfterEarlierWritesAreDurable() {
     List<CompletableFuture<PeerMessage.PeerResponse>> before = new ArrayList<>();
     for (int i = 0; i < 200; i++) {
       Siblings siblings = Writes.set(WRITER, i + 1, "value " + i);
@@ -185,7 +185,7 @@ class ReplicaEpochTest extends ReplicaFixture {
   }
 
   @Test
-  void aStoppedReplicaDropsAllItsTables() {
+  void deletingAReplicaDropsItsTable() {
     store(1);
     replica.actor.tell(ReplicaGuardian.StopAndDelete.INSTANCE);
     await().until(() -> replica.discarded.contains(ReplicaUnderTest.TABLE));

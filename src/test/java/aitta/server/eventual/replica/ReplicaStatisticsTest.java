@@ -36,7 +36,7 @@ class ReplicaStatisticsTest {
   }
 
   @Test
-  void listingsReadReplicasThatAreNotCatchingUp() {
+  void keyListingsSkipReplicasThatAreCatchingUp() {
     publishReplica(RecoveryState.CAUGHT_UP, A, B);
     assertThat(statistics.tableOf(RANGE, A)).isEqualTo(TABLE);
     publishReplica(RecoveryState.CATCHING_UP, A, B);
@@ -45,7 +45,7 @@ class ReplicaStatisticsTest {
 
   /** A former owner keeps its data for others to fetch, but no longer receives writes. */
   @Test
-  void listingsSkipReplicasOfFormerOwners() {
+  void keyListingsSkipReplicasOfFormerOwners() {
     publishReplica(RecoveryState.CAUGHT_UP, B);
     assertThat(statistics.tableOf(RANGE, A)).isNull();
     assertThat(statistics.tableOf(RANGE + 1, A))

@@ -39,7 +39,7 @@ class ReplicaWriterTest {
   }
 
   @Test
-  void overwriteWithoutAContextSupersedesVersionsOnAllOwners() {
+  void overwriteWithoutACausalContextSupersedesTheVersionsOfAllOwners() {
     Siblings current = Writes.set(PEER, 1, "here");
     Siblings elsewhere = Writes.set(PEER + 1, 7, "elsewhere");
     AssignedVersion assigned =
@@ -58,7 +58,7 @@ class ReplicaWriterTest {
   }
 
   @Test
-  void aWriteWithAContextSupersedesOnlyThatContext() {
+  void writeSupersedesOnlyTheVersionsInItsCausalContext() {
     Siblings seen = Writes.set(PEER, 1, "seen");
     Siblings current = Writes.plus(seen, PEER, 2, "unseen");
     Request.Write write = Writes.put(KEY, "new", seen.seen());
@@ -67,7 +67,7 @@ class ReplicaWriterTest {
   }
 
   @Test
-  void writeSupersedesValuesFromBeforeTheSwitchToLastWriteWins() {
+  void writeSupersedesValuesStoredBeforeItsBucketSwitchedToLastWriteWins() {
     Siblings before = Writes.set(PEER, 1, "before");
     Request.Write write = Writes.latest(Writes.add(KEY, "new"));
     AssignedVersion assigned = assigned(before, write, Context.EMPTY, 0, NOW);
@@ -94,7 +94,7 @@ class ReplicaWriterTest {
   }
 
   @Test
-  void dotCounterIsSharedByAllKeys() {
+  void replicaUsesOneVersionCounterForAllKeys() {
     assertThat(assign(KEY, "1").dot()).isEqualTo(new Dot(WRITER, 1));
     assertThat(assign(OTHER, "2").dot()).isEqualTo(new Dot(WRITER, 2));
     assertThat(assign(KEY, "3").dot()).isEqualTo(new Dot(WRITER, 3));
@@ -105,7 +105,7 @@ class ReplicaWriterTest {
    * supersede it.
    */
   @Test
-  void onlyOverwritesWithoutAContextSupersedeVersionsNotYetStored() {
+  void pendingVersionIsSupersededOnlyByAnOverwriteWithoutACausalContext() {
     NextVersion outcome =
         writer.prepare(
             Siblings.EMPTY,
@@ -124,7 +124,7 @@ class ReplicaWriterTest {
   }
 
   @Test
-  void aTimestampIsAboveThoseOfSupersededVersions() {
+  void newVersionGetsAHigherTimestampThanTheVersionsThatItSupersedes() {
     long late = HybridTime.ofMillis(5_000);
     Siblings lateSet = Writes.set(PEER, 5_000, "late");
     assertThat(lateSet.highestTimestamp()).isEqualTo(late);
@@ -139,7 +139,7 @@ class ReplicaWriterTest {
   }
 
   @Test
-  void tooManySiblingsAreRefusedWithoutConsumingADot() {
+  void writeOverTheSiblingCountLimitIsRefusedWithoutAdvancingTheVersionCounter() {
     ReplicaWriter limited = writer(new SiblingLimits(2, 1000));
     Siblings two = Writes.plus(Writes.set(PEER, 1, "a"), PEER, 2, "b");
     assertThat(prepare(limited, two, Writes.add(KEY, "c"), Context.EMPTY, 0, NOW))
@@ -148,7 +148,7 @@ class ReplicaWriterTest {
   }
 
   @Test
-  void oversizedSiblingsAreRefusedWithoutConsumingADot() {
+  void writeOverTheSiblingSizeLimitIsRefusedWithoutAdvancingTheVersionCounter() {
     ReplicaWriter limited = writer(new SiblingLimits(10, 5));
     Siblings one = Writes.set(PEER, 1, "abc");
     assertThat(prepare(limited, one, Writes.add(KEY, "def"), Context.EMPTY, 0, NOW))
@@ -157,7 +157,7 @@ class ReplicaWriterTest {
   }
 
   @Test
-  void aSingleVersionMayExceedTheLimits() {
+  void siblingSizeLimitDoesNotApplyToAKeyWithASingleVersion() {
     ReplicaWriter limited = writer(new SiblingLimits(2, 5));
     Siblings two = Writes.plus(Writes.set(PEER, 1, "abc"), PEER, 2, "def");
     assertThat(prepare(limited, two, Writes.put(KEY, "0123456789"), Context.EMPTY, 0, NOW))
@@ -165,7 +165,7 @@ class ReplicaWriterTest {
   }
 
   @Test
-  void contextWithUnissuedDotsIsRefusedWithoutConsumingADot() {
+  void writeIsRefusedIfItsCausalContextContainsVersionsThatWereNeverCreated() {
     for (Context future : List.of(Context.upTo(WRITER, 1), Context.ofDot(new Dot(WRITER, 1)))) {
       Request.Write write = Writes.put(KEY, "x", new ClientContext(future, 0));
       assertThat(prepare(writer, Siblings.EMPTY, write, Context.EMPTY, 0, NOW))
@@ -175,13 +175,13 @@ class ReplicaWriterTest {
   }
 
   @Test
-  void aReservedWriterIdIsRefused() {
+  void constructorRejectsAReservedVersionVectorId() {
     assertThatThrownBy(() -> new ReplicaWriter(Writes.NO_LIMITS, () -> Dot.DECIDED))
         .isInstanceOf(IllegalArgumentException.class);
   }
 
   @Test
-  void fallbackNodeContinuesDotCounterFromItsHints() {
+  void fallbackNodeDerivesTheNextVersionCounterFromItsStoredHints() {
     AssignedVersion first = asFallback(Siblings.EMPTY, Writes.add(KEY, "1"));
     AssignedVersion second = asFallback(first.siblings(), Writes.add(KEY, "2"));
     assertThat(first.dot()).isEqualTo(new Dot(WRITER, 1));

@@ -56,7 +56,7 @@ class VerifiedReplicaTest extends ReplicaFixture {
   }
 
   @Test
-  void restartedReplicaAsksPeersToVerifyItsLastSequenceNumber() {
+  void restartedReplicaReportsItsLastSequenceNumberSoThatPeersCanDetectLostWrites() {
     startAgain();
     assertSeqNrToVerify(before);
     confirm();
@@ -68,7 +68,7 @@ class VerifiedReplicaTest extends ReplicaFixture {
   }
 
   @Test
-  void writesBeforePeersConfirmARestartDoNotAdvanceTheReportedSequenceNumber() {
+  void restartedReplicaReportsItsOldSequenceNumberUntilPeersRuleOutDataLoss() {
     startAgain();
     assertThat(write().incarnation()).isZero();
     write();
@@ -80,7 +80,7 @@ class VerifiedReplicaTest extends ReplicaFixture {
   }
 
   @Test
-  void confirmationByPeersAdvancesTheSequenceNumberReportedAfterRestart() {
+  void replicaReportsItsLatestSequenceNumberAgainOncePeersHaveRuledOutDataLoss() {
     startAgain();
     write();
     confirm();
@@ -91,7 +91,7 @@ class VerifiedReplicaTest extends ReplicaFixture {
   }
 
   @Test
-  void replicaIsCaughtUpOnlyOnceConfirmationIsDurable() {
+  void restartedReplicaCountsAsCaughtUpOnlyAfterPersistingThatItLostNoWrites() {
     startAgain();
     PeerMessage.Stored unverified = write();
     assertThat(unverified.incarnation()).isZero();

@@ -117,7 +117,7 @@ class BucketIndexTest {
 
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3, 4})
-  void indexMatchesRecomputedIndexAfterEachBatch(long seed) {
+  void incrementallyUpdatedIndexMatchesAFullRebuildAfterEachWriteBatch(long seed) {
     Random random = new Random(seed);
     Set<Character> kinds = new TreeSet<>();
     try (StateStore store = StateStore.open(dir, StateSettings.defaults())) {

@@ -98,7 +98,7 @@ class BucketSizesTest {
   }
 
   @Test
-  void sizeFollowsOverwritesAndDeletes() {
+  void bucketSizeReflectsOverwritesAndDeletes() {
     write(RYE, version(0, "x"));
     write(OATS, version(0, "xyz"));
     assertThat(sizeAt(NOW)).containsExactly(2L, 4L);
@@ -111,7 +111,7 @@ class BucketSizesTest {
   }
 
   @Test
-  void expiredValueStopsCountingBeforeItIsCollected() {
+  void bucketSizeExcludesAnExpiredValueEvenBeforeGarbageCollection() {
     write(RYE, version(NOW + HOUR, "x"));
     write(OATS, version(NOW + 2 * HOUR, "x"));
     assertThat(sizeAt(NOW)).containsExactly(2L, 2L);
@@ -137,7 +137,7 @@ class BucketSizesTest {
   }
 
   @Test
-  void tombstoneDoesNotKeepAnExpiredSiblingCounted() {
+  void bucketSizeExcludesAKeyThatHasOnlyATombstoneAndAnExpiredValue() {
     write(RYE, null);
     assertThat(sizeAt(NOW)).containsExactly(0L, 0L);
     addSibling(RYE, version(NOW + HOUR, "x"));

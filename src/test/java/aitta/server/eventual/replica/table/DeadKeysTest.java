@@ -58,14 +58,14 @@ class DeadKeysTest {
   }
 
   @Test
-  void keyAboveSizeLimitIsCollectedByItself() {
+  void oversizedExpiredValueIsGarbageCollectedInABatchOfItsOwn() {
     expired(0, "huge", 33 << 20);
     expired(1, "small", 1);
     assertThat(dead()).singleElement().matches(one -> one.key().equals(Key.of("bucket", "huge")));
   }
 
   @Test
-  void smallKeysAreListedUpToRequestedCount() {
+  void listOfExpiredKeysIsLimitedToTheRequestedCount() {
     for (int i = 0; i < MAX + 1; i++) {
       expired(i, "small-" + i, 1);
     }

@@ -44,7 +44,7 @@ class KeptFormatsTest {
   }
 
   @Test
-  void peerPositionsFormatIsStable() {
+  void storageFormatOfPeerSequenceNumbersIsStable() {
     PeerPositions positions = new PeerPositions();
     positions.record(3, A, 11, 5);
     byte[] kept = bytes("9fbf03bf61619f0b0501ffffffff");
@@ -55,7 +55,7 @@ class KeptFormatsTest {
   }
 
   @Test
-  void acceptorStateFormatIsStable() {
+  void storageFormatOfPaxosAcceptorStateIsStable() {
     ProposalNumber proposal = new ProposalNumber(1L << 40, B);
     ReplicaSet next = new ReplicaSet(300, 8, List.of(B));
     Acceptor sealed =
@@ -76,7 +76,7 @@ class KeptFormatsTest {
   }
 
   @Test
-  void recoverySourcesFormatIsStable() {
+  void storageFormatOfTheNodesToRecoverFromIsStable() {
     RecoverySources sources = new RecoverySources(A, B, 7);
     byte[] kept = bytes("01", "03646972", "0161", "0162", "07");
     assertThat(sources.row("dir").value()).isEqualTo(kept);
@@ -95,7 +95,7 @@ class KeptFormatsTest {
   }
 
   @Test
-  void tombstoneCollectionFormatIsStable() {
+  void storageFormatOfTombstoneGarbageCollectionRecordsIsStable() {
     DeadKey rye = new DeadKey(Key.of("barn", "rye"), Siblings.EMPTY.digest());
     TombstoneCollection collection = new TombstoneCollection(300, -7, List.of(rye));
     byte[] kept = bytes("9f19012c26819f4a046261726e03727965004400000000ffff");

@@ -42,7 +42,7 @@ class RowCacheTest {
   }
 
   @Test
-  void aRestartedReplicaHasNoEntries() {
+  void replicaStartsWithAnEmptyCacheAfterARestart() {
     cache.ofReplica(RANGE).put(KEY, set(10));
     assertThat(cache.ofReplica(RANGE).get(KEY)).isNull();
   }
@@ -56,7 +56,7 @@ class RowCacheTest {
   }
 
   @Test
-  void oversizedSiblingsEvictThePreviousEntry() {
+  void keyIsEvictedWhenItsNewValueIsTooLargeToCache() {
     RowCache.OfReplica copy = cache.ofReplica(RANGE);
     copy.put(KEY, set(10));
     copy.put(KEY, set(1 << 17));
@@ -64,7 +64,7 @@ class RowCacheTest {
   }
 
   @Test
-  void readsByOtherThreadsMustMatchTheReplicasCurrentEpoch() {
+  void cacheServesOtherThreadsOnlyIfTheyRequestTheReplicasCurrentEpoch() {
     RowCache.OfReplica copy = cache.ofReplica(RANGE);
     StoredSiblings set = set(10);
     copy.put(KEY, set);

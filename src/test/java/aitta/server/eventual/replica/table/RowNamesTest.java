@@ -33,7 +33,7 @@ class RowNamesTest {
   }
 
   @Test
-  void rowsAreInTheOrderOfKeys() {
+  void encodedRowNamesSortInTheSameOrderAsTheirKeys() {
     List<byte[]> rows = new ArrayList<>(KEYS.stream().map(RowNames::of).toList());
     rows.sort(Arrays::compareUnsigned);
     assertThat(rows.stream().map(RowNames::keyOf)).isEqualTo(KEYS);
@@ -45,7 +45,7 @@ class RowNamesTest {
   }
 
   @Test
-  void indexRowsSortBeforeKeyRows() {
+  void indexRowsAreOrderedBeforeDataRows() {
     byte[] key = RowNames.of(KEYS.get(4));
     assertThat(RowNames.keyRowOfLeafIndexRow(RowNames.leafIndexRow(1023, key))).isEqualTo(key);
     assertThat(RowNames.keyRowOfDead(RowNames.dead(1L << 40, key))).isEqualTo(key);

@@ -181,7 +181,7 @@ class WholeRangeTest extends ReplicaFixture {
   }
 
   @Test
-  void restartedReplicaIsNotCaughtUpUntilPeersConfirmIt() {
+  void restartedReplicaCountsAsCaughtUpOnlyAfterPeersConfirmThatItLostNoWrites() {
     Siblings siblings = Writes.set(PEER, 1, "value");
     assertThat(((PeerMessage.Stored) get(replica.store(KEY, siblings))).incarnation()).isNotZero();
     restartUnverified();
@@ -313,7 +313,7 @@ class WholeRangeTest extends ReplicaFixture {
   }
 
   @Test
-  void salvagedDataIsDroppedIfPeersHaveCollectedTombstonesSince() throws IOException {
+  void dataFromADamagedReplicaIsDroppedIfItMissedTombstoneGarbageCollection() throws IOException {
     get(replica.store(KEY, Writes.set(PEER, 1, "deleted since")));
     loseAnEvent();
     await().until(() -> Writes.values(replica.fetch(KEY)).equals(Set.of("deleted since")));
@@ -325,7 +325,7 @@ class WholeRangeTest extends ReplicaFixture {
   }
 
   @Test
-  void salvagedDataIsKeptIfPeersHaveCollectedNoTombstonesSince() throws IOException {
+  void dataFromADamagedReplicaIsKeptIfItMissedNoTombstoneGarbageCollection() throws IOException {
     get(replica.assign(Writes.put(KEY, "x")).stored());
     get(replica.assign(Writes.delete(KEY)).stored());
     apply(1, awaitDead());
@@ -339,7 +339,8 @@ class WholeRangeTest extends ReplicaFixture {
   }
 
   @Test
-  void salvagesAllKeysOfAMerkleLeafThatExceedsOneBatch() throws IOException {
+  void allKeysAreRecoveredFromADamagedTableEvenIfAMerkleLeafSpansSeveralBatches()
+      throws IOException {
 
     List<Key> keys =
         Stream.iterate(0, i -> i + 1)
@@ -415,7 +416,7 @@ class WholeRangeTest extends ReplicaFixture {
   }
 
   @Test
-  void soleOwnerResumesSalvageAfterRestart() {
+  void soleOwnerResumesCopyingKeysFromADamagedTableAfterARestart() {
     get(replica.store(OTHER, Writes.set(PEER, 1, "whole")));
     replica.diskFull.set(true); // A full disk pauses the copying of keys from the damaged table.
     damage(TABLE);
@@ -425,7 +426,7 @@ class WholeRangeTest extends ReplicaFixture {
   }
 
   @Test
-  void salvageContinuesIfReplacementTableIsDamagedToo() {
+  void keysAreRecoveredFromADamagedTableEvenIfItsReplacementIsAlsoDamaged() {
     get(replica.store(OTHER, Writes.set(PEER, 1, "whole")));
     replica.diskFull.set(true);
     damage(TABLE);
@@ -437,7 +438,7 @@ class WholeRangeTest extends ReplicaFixture {
   }
 
   @Test
-  void soleOwnerDoesNotSalvageATableThatMissedTombstoneGarbageCollection() {
+  void soleOwnerDiscardsATableThatMissedTombstoneGarbageCollection() {
     get(replica.store(KEY, Writes.set(PEER, 1, "deleted since")));
     long incarnation = replica.replica().status().incarnation();
     get(replica.ask(new RangeMessage.Compare(1, RANGE, statusWithCollections(2), 0)));
@@ -448,7 +449,7 @@ class WholeRangeTest extends ReplicaFixture {
   }
 
   @Test
-  void tombstoneGarbageCollectionWaitsWhileADamagedTableIsSalvaged() {
+  void tombstoneGarbageCollectionWaitsWhileKeysAreCopiedFromADamagedTable() {
     get(replica.assign(Writes.delete(OTHER)).stored());
     awaitDead();
     for (int batch = 0; batch < 50; batch++) {
