@@ -32,8 +32,13 @@ public final class InProcessCluster implements AutoCloseable {
   }
 
   public InProcessCluster start() {
-    nodes.forEach(InProcessNode::start);
-    awaitReady();
+    try {
+      nodes.forEach(InProcessNode::start);
+      awaitReady();
+    } catch (RuntimeException | AssertionError e) {
+      close(); // The caller has no cluster to close yet.
+      throw e;
+    }
     return this;
   }
 

@@ -86,7 +86,8 @@ class SettingsRoutesTest {
     http.backend.administration.changesFail = TooManySettingsException.ofNodes(77);
     RawConnection.Response response = put("{\"log.level.aitta.hint\":\"trace\"}");
     assertThat(response.status()).isEqualTo(400);
-    assertThat(response.text()).contains("/problems/invalid-request", "77 runtime settings");
+    assertThat(response.text())
+        .contains("/problems/invalid-request", "77 different runtime settings");
   }
 
   @Test
