@@ -37,7 +37,7 @@ class BucketPropertyTest {
 
   @ParameterizedTest
   @EnumSource
-  void defaultValueIsValidAsTextAndAsJson(BucketProperty property) {
+  void defaultValueOfEachPropertyPassesTextAndJsonValidation(BucketProperty property) {
     Object first = property.defaultValue();
     assertThat(property.text(first)).isEmpty();
     assertThat(property.acceptsJsonType(property.json(first))).isTrue();

@@ -13,7 +13,7 @@ class DurationTextTest {
 
   @ParameterizedTest
   @CsvSource({"250ms,250", "0s,0", "30s,30000", "15m,900000", "12h,43200000", "7d,604800000"})
-  void unitsAreParsedAsDocumented(String text, long millis) {
+  void parsesDurationsWithUnitsFromMillisecondsToDays(String text, long millis) {
     assertThat(DurationText.parse(text)).isEqualTo(Duration.ofMillis(millis));
   }
 
@@ -38,7 +38,7 @@ class DurationTextTest {
   }
 
   @Test
-  void durationsAreFormattedInTheLargestExactUnit() {
+  void durationIsFormattedInTheLargestUnitThatNeedsNoFraction() {
     assertThat(DurationText.format(Duration.ofHours(48))).isEqualTo("2d");
     assertThat(DurationText.format(Duration.ofSeconds(90))).isEqualTo("90s");
     assertThat(DurationText.format(Duration.ZERO)).isEqualTo("0ms");

@@ -24,7 +24,7 @@ class KeyTextTest {
   }
 
   @Test
-  void unencodedCharactersStandForTheirUtf8Bytes() {
+  void charactersThatAreNotPercentEncodedDecodeToTheirUtf8Bytes() {
     assertThat(KeyText.decode("ä b+%2b%2B")).isEqualTo("ä b+++".getBytes(StandardCharsets.UTF_8));
   }
 

@@ -18,7 +18,7 @@ class ReportsTest {
   }
 
   @Test
-  void clusterReportMatchesTheApiContract() throws Exception {
+  void clusterReportSerializesToTheDocumentedJson() throws Exception {
     ClusterReport report =
         new ClusterReport(
             "n1",
@@ -59,7 +59,7 @@ class ReportsTest {
   }
 
   @Test
-  void ringReportMatchesTheApiContract() throws Exception {
+  void hashRingReportSerializesToTheDocumentedJson() throws Exception {
     RingReport report =
         new RingReport(
             "id",
@@ -79,7 +79,7 @@ class ReportsTest {
   }
 
   @Test
-  void locateReportMatchesTheApiContract() throws Exception {
+  void keyLocationReportSerializesToTheDocumentedJson() throws Exception {
     LocateReport report = new LocateReport("ab", 3, List.of("n1"), List.of("n2"));
     assertThat(json(report))
         .isEqualTo("{\"hash\":\"ab\",\"range\":3,\"owners\":[\"n1\"],\"standIns\":[\"n2\"]}");
@@ -87,7 +87,7 @@ class ReportsTest {
   }
 
   @Test
-  void problemHasOnlyTheFieldsOfItsType() {
+  void errorResponseJsonContainsOnlyTheFieldsOfItsErrorType() {
     assertThat(json(Problem.quorumNotMet(2, 1, "why")))
         .isEqualTo(
             "{\"type\":\"/problems/quorum-not-met\",\"title\":\"Too few replicas answered in"
@@ -96,7 +96,7 @@ class ReportsTest {
   }
 
   @Test
-  void unknownFieldsAreIgnored() throws Exception {
+  void unknownJsonFieldsAreIgnoredWhenAReportIsParsed() throws Exception {
     String newer = "{\"hash\":\"ab\",\"range\":3,\"owners\":[],\"standIns\":[],\"new\":1}";
     assertThat(Json.MAPPER.readValue(newer, LocateReport.class).range()).isEqualTo(3);
   }

@@ -34,7 +34,7 @@ class AittaCommandTest {
   }
 
   @Test
-  void helpDescribesOnlyThePublicInterface() {
+  void helpShowsPublicOptionsAndHidesInternalOnes() {
     execute("--help");
     assertThat(out.toString()).contains("  node  ", "  cluster  ", "  0  ", "  1  ", "  2  ");
     execute("node", "--help");
@@ -76,7 +76,7 @@ class AittaCommandTest {
 
   @ParameterizedTest
   @CsvSource({"gte b k, get", "list b --limt 3, --limit", "bucket lst, list"})
-  void typoErrorSuggestsTheClosestName(String line, String meant) {
+  void errorForAMisspelledSubcommandOrOptionSuggestsTheClosestName(String line, String meant) {
     assertThat(execute(line.split(" "))).isEqualTo(2);
     assertThat(err.toString())
         .contains("is not a known subcommand, option or argument; did you mean " + meant + "?");
@@ -117,7 +117,7 @@ class AittaCommandTest {
   }
 
   @Test
-  void invalidSettingExitsWithCodeTwoAndNamesTheSetting() throws IOException {
+  void exitsWithCodeTwoAndNamesTheSettingIfASettingIsInvalid() throws IOException {
     Path file = Files.writeString(folder.resolve("node.conf"), "aitta.ring.replicas = 99");
     assertThat(execute("node", "--config", file.toString())).isEqualTo(2);
     assertThat(err.toString())
@@ -126,7 +126,7 @@ class AittaCommandTest {
   }
 
   @Test
-  void portInUseExitsWithCodeOneAndNamesTheFlag() throws IOException {
+  void exitsWithCodeOneAndNamesThePortFlagIfThePortIsInUse() throws IOException {
     try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       int port = taken.getLocalPort();
       int other = freePort();

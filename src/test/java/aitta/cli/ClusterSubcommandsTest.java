@@ -37,7 +37,7 @@ class ClusterSubcommandsTest {
   }
 
   @Test
-  void listsBucketSizesAndConflicts() {
+  void subcommandsPrintBucketSizesAndKeysWithConflictingVersions() {
     String sizes = "{\"buckets\":[{\"bucket\":\"barn\",\"keys\":3,\"bytes\":2048}]}";
     cluster.intercept(
         request ->
@@ -64,7 +64,7 @@ class ClusterSubcommandsTest {
   }
 
   @Test
-  void bucketSubcommandsManagePropertiesAndKeys() {
+  void bucketSubcommandsCanListConfigureAndEmptyBuckets() {
     try (AittaClient client = AittaClient.of(cluster.urls())) {
       client.put(Key.of("barn", "rye"), Value.text("x"));
       client.put(Key.of("bird", "owl"), Value.text("x"));
@@ -93,7 +93,7 @@ class ClusterSubcommandsTest {
   }
 
   @Test
-  void deleteKeysReportsFailureAndTimeout() {
+  void deleteKeysSubcommandExitsWithAnErrorIfTheDeletionFailsOrTimesOut() {
     String report =
         "{\"id\":\"1\",\"bucket\":\"b\",\"prefix\":\"\",\"state\":\"%s\",\"deleted\":3,"
             + "\"detail\":\"a reason\"}";
@@ -114,7 +114,7 @@ class ClusterSubcommandsTest {
   }
 
   @Test
-  void statusPrintsNodesAsTableRawAndJson() throws IOException {
+  void statusCommandPrintsTheNodesInTableRawOrJsonFormat() throws IOException {
     assertThat(aitta.run("status")).isZero();
     assertThat(aitta.out()).contains("ring version 1", "NODE  STATUS", "n3    up", "2.0 KiB");
     assertThat(aitta.run("status -o raw")).isZero();
@@ -124,7 +124,7 @@ class ClusterSubcommandsTest {
   }
 
   @Test
-  void statusShowsRangeTransfers() {
+  void statusCommandShowsTheProgressOfKeyRangeTransfersBetweenNodes() {
     cluster.intercept(
         request ->
             ScriptedResponse.json(
@@ -137,7 +137,7 @@ class ClusterSubcommandsTest {
   }
 
   @Test
-  void statusShowsFullDiskAndHintCountsPerTargetNode() {
+  void statusCommandShowsFullDisksAndTheHintedHandoffBacklogPerNode() {
     cluster.intercept(
         request ->
             ScriptedResponse.json(
@@ -169,7 +169,7 @@ class ClusterSubcommandsTest {
   }
 
   @Test
-  void ringLocateAndExplainShowReplicaPlacement() {
+  void ringLocateAndExplainSubcommandsShowWhichNodesHoldTheReplicas() {
     assertThat(aitta.run("ring")).isZero();
     assertThat(aitta.out().lines()).hasSize(17);
     Key key = Key.of("b", "a/b");
@@ -182,7 +182,7 @@ class ClusterSubcommandsTest {
   }
 
   @Test
-  void repairWaitsUntilTheRepairCompletes() throws IOException {
+  void repairCommandWaitsUntilTheClusterReportsCompletion() throws IOException {
     AtomicInteger reports = new AtomicInteger();
     cluster.intercept(
         request -> {
@@ -218,7 +218,7 @@ class ClusterSubcommandsTest {
   }
 
   @Test
-  void acceptLossDryRunOnlyListsAffectedRanges() {
+  void dryRunOfRepairWithAcceptLossFlagOnlyListsTheAffectedKeyRanges() {
     assertThat(aitta.run("repair --accept-loss --dry-run")).isZero();
     assertThat(aitta.out().lines()).hasSize(3).first().asString().startsWith("RANGE");
     assertThat(cluster.requests(""))
@@ -228,7 +228,7 @@ class ClusterSubcommandsTest {
   }
 
   @Test
-  void leaveAndRemoveWaitUntilTheNodeIsGone() {
+  void leaveAndRemoveSubcommandsWaitUntilTheNodeHasLeftTheCluster() {
     AtomicInteger reports = new AtomicInteger();
     cluster.intercept(
         request ->
@@ -302,7 +302,7 @@ class ClusterSubcommandsTest {
   }
 
   @Test
-  void serverErrorsNameFlagsInsteadOfHttpParameters() {
+  void httpParameterNamesInServerErrorsAreReplacedWithCommandLineFlags() {
     String problem = "{\"type\":\"/problems/%s\",\"title\":\"No\",\"status\":%d,\"detail\":\"%s\"}";
     cluster.intercept(
         request ->
@@ -335,13 +335,13 @@ class ClusterSubcommandsTest {
   }
 
   @Test
-  void restoreReportsMissingBackupDirectory() {
+  void restoreCommandFailsIfTheBackupDirectoryDoesNotExist() {
     assertThat(aitta.run("restore nowhere")).isEqualTo(1);
     assertThat(aitta.err()).isEqualToIgnoringNewLines("aitta: nowhere is not a folder");
   }
 
   @Test
-  void importWithSkipBadContinuesAfterInvalidLines() throws IOException {
+  void importContinuesAfterAnInvalidLineIfTheSkipBadFlagIsSet() throws IOException {
     String good = "{\"key\":\"%s\",\"value\":\"MQ==\"}\n";
     String bad = good.formatted("b").replace("value", "valuf");
     Path file =
@@ -382,7 +382,7 @@ class ClusterSubcommandsTest {
   }
 
   @Test
-  void importWithSkipBadSkipsAKeyThatHasTooManySiblings() throws IOException {
+  void importSkipsAKeyWithTooManySiblingsIfTheSkipBadFlagIsSet() throws IOException {
     String two = "{\"key\":\"a\",\"siblings\":[{\"value\":\"MQ==\"},{\"value\":\"Mg==\"}]}\n";
     Path file = Files.writeString(folder.resolve("f"), two + two.replace("\"a\"", "\"b\""));
     cluster.intercept(

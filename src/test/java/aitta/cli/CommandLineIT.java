@@ -31,7 +31,7 @@ class CommandLineIT {
   }
 
   @Test
-  void invalidClassArchiveIsSilentlyIgnored() throws Exception {
+  void invalidJvmClassDataSharingArchiveIsSilentlyIgnored() throws Exception {
     jar = Files.copy(jar, folder.resolve("aitta.jar"));
     Files.writeString(folder.resolve("aitta.jsa"), "of another Java");
     Files.createSymbolicLink(
@@ -47,7 +47,7 @@ class CommandLineIT {
    */
   @Test
   @Tag("endurance")
-  void launcherUsesTheJavaThatCreatedTheClassArchive() throws Exception {
+  void launcherUsesTheJvmThatCreatedTheClassDataSharingArchive() throws Exception {
     jar = Files.copy(jar, folder.resolve("aitta.jar"));
     Map<String, String> any = Map.of("JAVA_HOME", "", "LC_ALL", "C");
     assertThat(run(any, "class-archive")).as(output("err")).isZero();
@@ -79,13 +79,13 @@ class CommandLineIT {
   }
 
   @Test
-  void errorAboutADefaultSettingNamesNoConfigFile() throws Exception {
+  void errorMessageMentionsNoConfigFileIfTheInvalidValueIsADefault() throws Exception {
     assertThat(run(Map.of("AITTA_PORT", "8080"), "node")).isEqualTo(2);
     assertThat(output("err")).startsWith("aitta: aitta.http.port = 8080: must differ from");
   }
 
   @Test
-  void nodeRefusesToStartIfTokensFileIsMissing() throws Exception {
+  void nodeRefusesToStartIfTheAccessTokenFileIsMissing() throws Exception {
     assertThat(run(Map.of("AITTA_TOKENS_FILE", "tokens"), "node")).isEqualTo(2);
     assertThat(output("err")).contains("aitta.security.tokens-file", "there is no file tokens");
   }
@@ -105,7 +105,7 @@ class CommandLineIT {
   }
 
   @Test
-  void tokenComesFromTheEnvironment() throws Exception {
+  void accessTokenIsReadFromAnEnvironmentVariable() throws Exception {
     try (MemoryCluster cluster = new MemoryCluster(1)) {
       String url = cluster.node(0).url();
       assertThat(run(Map.of("AITTA_URL", url, "AITTA_TOKEN", "secret"), "get", "b", "k"))
@@ -117,7 +117,7 @@ class CommandLineIT {
   }
 
   @Test
-  void nonAsciiKeysAndValuesSurviveTheCLocale() throws Exception {
+  void nonAsciiKeysAndValuesRoundTripWhenTheShellLocaleIsC() throws Exception {
     try (MemoryCluster cluster = new MemoryCluster(1)) {
       Map<String, String> environment = Map.of("AITTA_URL", cluster.node(0).url(), "LC_ALL", "C");
       for (String word : List.of("käse", "köse")) {
@@ -130,7 +130,7 @@ class CommandLineIT {
 
   @Test
   @Tag("external")
-  void completionScriptRunsInAShell() throws Exception {
+  void shellCompletionScriptIsValidBashSyntax() throws Exception {
     Installed.requireProgram("bash", "bash");
     assertThat(run(Map.of(), "completion")).isZero();
     Process shell =
@@ -142,7 +142,7 @@ class CommandLineIT {
   }
 
   @Test
-  void watchFinishesTheCurrentChangeOnSigterm() throws Exception {
+  void watchCommandFinishesProcessingTheCurrentChangeEventAfterSigterm() throws Exception {
     try (ScriptedNode node =
         ScriptedNode.answering(
             ScriptedResponse.of(200)

@@ -113,7 +113,7 @@ class KeySubcommandsTest {
   }
 
   @Test
-  void getListsSiblingsAndExitsWithCodeFour() throws IOException {
+  void getCommandExitsWithCodeFourAndListsTheVersionsIfTheKeyHasSiblings() throws IOException {
     client.put(Key.of("b", "k"), Value.text("one"), AS_SIBLING);
     client.put(Key.of("b", "k"), Value.text("two!"), AS_SIBLING);
     assertThat(aitta.run("get b k")).isEqualTo(4);
@@ -175,7 +175,7 @@ class KeySubcommandsTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"", "/", "/v1", "/v1/"})
-  void urlMayEndWithSlashOrApiVersion(String end) {
+  void nodeUrlMayEndWithASlashOrTheApiVersionPrefix(String end) {
     aitta.run("put b k v");
     CommandLineRun other = new CommandLineRun(cluster.urls()[0] + end);
     assertThat(other.run("get b k")).as(other.err()).isZero();
@@ -194,7 +194,7 @@ class KeySubcommandsTest {
         "explain b k",
         "status"
       })
-  void http404FromAnotherServerIsAnErrorNotAMissingKey(String line) {
+  void http404FromAnUnrelatedWebServerIsNotMistakenForAMissingKey(String line) {
     cluster.intercept(
         request -> ScriptedResponse.of(404).with("Content-Type", "text/html").body("<h1>Hello"));
     assertThat(aitta.run(line)).isEqualTo(1);
@@ -210,7 +210,7 @@ class KeySubcommandsTest {
     "export b, No space left on device, 1",
     "export b, Broken pipe, 1"
   })
-  void outputErrorFailsTheCommandUnlessItIsAHarmlessBrokenPipe(
+  void stdoutWriteErrorFailsTheCommandExceptForABrokenPipeInGetOrList(
       String line, String reason, int code) {
     client.put(Key.of("b", "k"), Value.text("v"));
     OutputStream closed =
@@ -268,7 +268,7 @@ class KeySubcommandsTest {
   }
 
   @Test
-  void mapAndSetOptionsAddressSingleFields() {
+  void mapAndSetFlagsSelectASingleMapFieldOrSetMember() {
     cluster.createStrong("shop");
     assertThat(aitta.run("put shop cart two --map apples")).isZero();
     assertThat(aitta.run("put", "shop", "cart", "a\tb", "--map", "p/1")).isZero();
@@ -313,7 +313,7 @@ class KeySubcommandsTest {
   }
 
   @Test
-  void addPrintsTheNewCounterValue() {
+  void addCommandPrintsTheCounterValueAfterTheIncrement() {
     cluster.intercept(
         request ->
             request.path().endsWith("/add")
@@ -347,7 +347,7 @@ class KeySubcommandsTest {
   }
 
   @Test
-  void listAppliesItsFilterAndFormatOptions() {
+  void listCommandAppliesItsFilterAndFormatOptions() {
     for (int i = 0; i < 30; i++) {
       client.put(Key.of("b", "k%02d".formatted(i)), Value.text("x".repeat(i)));
     }
@@ -364,7 +364,7 @@ class KeySubcommandsTest {
   }
 
   @Test
-  void batchExecutesOneOperationPerLine() throws IOException {
+  void batchCommandExecutesOneOperationPerInputLine() throws IOException {
     String lines =
         """
         {"op":"put","bucket":"b","key":"a%2Fb","value":"cnll","contentType":"text/plain"}
@@ -404,7 +404,7 @@ class KeySubcommandsTest {
   }
 
   @Test
-  void batchSupportsFieldWritesAndIncrements() {
+  void batchCommandCanWriteAndIncrementElementsOfCollections() {
     cluster.intercept(
         request ->
             request.path().equals("/v1/batch")

@@ -42,7 +42,7 @@ class LauncherTest {
   }
 
   @Test
-  void userGarbageCollectorReplacesTheDefault() throws IOException {
+  void garbageCollectorChosenInJavaOptsReplacesTheDefaultCollector() throws IOException {
     assertThat(javaArguments("-Xmx1g", "get"))
         .contains("-XX:+UseSerialGC", "-Xmx1g", "/a jar aitta.Main get");
     assertThat(javaArguments("-Xmx1g -XX:+UseZGC", "get"))
@@ -51,18 +51,18 @@ class LauncherTest {
   }
 
   @Test
-  void nodeAndRestoreSubcommandsAreLaunchedWithTheJarOption() throws IOException {
+  void nodeAndRestoreSubcommandsAreLaunchedWithJavaDashJar() throws IOException {
     assertThat(javaArguments("", "node")).contains("-jar " + folder + "/a jar node");
     assertThat(javaArguments("", "restore")).contains("-jar " + folder + "/a jar restore");
   }
 
   @Test
-  void shellNeverExecutesTheJarBytesAfterTheScript() throws IOException {
+  void shellNeverExecutesTheJarFileAppendedToTheLauncherScript() throws IOException {
     assertThat(javaArguments("-Da=b|cat", "get")).doesNotContain("ran the jar");
   }
 
   @Test
-  void classArchiveIsUsedOnlyWithTheJavaThatCreatedIt() throws IOException {
+  void classDataSharingArchiveIsUsedOnlyWithTheJvmThatCreatedIt() throws IOException {
     javaArguments("", "get");
     Files.writeString(folder.resolve("a jar.jsa"), "");
     Files.writeString(folder.resolve("a jar.aot"), "");

@@ -59,7 +59,7 @@ class LogbackTest {
   }
 
   @Test
-  void configuredLevelAppliesToAittaButNotToLibraries() throws JoranException {
+  void configuredLogLevelAppliesToApplicationLoggersButNotToLibraries() throws JoranException {
     configure(Map.of("AITTA_LOG_LEVEL", "debug"));
     assertThat(context.getLogger("aitta.core.ring.Ring").getEffectiveLevel())
         .isEqualTo(Level.DEBUG);

@@ -27,13 +27,13 @@ class SecretCommandTest {
   }
 
   @Test
-  void printsTheSecretIfNoFileIsGiven() throws Exception {
+  void printsTheGeneratedSecretIfNoOutputFileIsGiven() throws Exception {
     assertThat(aitta.run("secret")).isZero();
     assertThat(PeerSecret.parse(aitta.out())).hasSize(1);
   }
 
   @Test
-  void refusesToAppendToATokensFile() throws Exception {
+  void refusesToAppendASecretToAFileThatContainsAccessTokens() throws Exception {
     Path file = folder.resolve("tokens");
     aitta.run("token ops admin --file " + file);
     String before = Files.readString(file);

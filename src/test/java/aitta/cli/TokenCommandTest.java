@@ -20,7 +20,7 @@ class TokenCommandTest {
   private final CommandLineRun aitta = new CommandLineRun();
 
   @Test
-  void printedTokenMatchesTheLineInTheFile() throws Exception {
+  void printedAccessTokenAuthenticatesAgainstTheGeneratedTokenFile() throws Exception {
     Path file = folder.resolve("tokens");
     assertThat(aitta.run("token ops admin --file " + file)).isZero();
     String ops = aitta.out().strip();
@@ -38,7 +38,7 @@ class TokenCommandTest {
   }
 
   @Test
-  void printsTokenAndTokensFileLineIfNoFileIsGiven() throws Exception {
+  void printsBothTheAccessTokenAndItsTokenFileEntryIfNoFileIsGiven() throws Exception {
     assertThat(aitta.run("token ci reader")).isZero();
     List<String> lines = aitta.out().lines().map(line -> line.substring(22)).toList();
     assertThat(TokensFile.parse(lines.get(1)).authenticate(lines.get(0)).id()).isEqualTo("ci");
@@ -89,7 +89,7 @@ class TokenCommandTest {
   }
 
   @Test
-  void duplicateIdIsRejectedAndTheFileIsUnchanged() throws Exception {
+  void duplicateTokenIdIsRejectedWithoutChangingTheTokenFile() throws Exception {
     Path file = folder.resolve("tokens");
     aitta.run("token ops admin --file " + file);
     String before = Files.readString(file);

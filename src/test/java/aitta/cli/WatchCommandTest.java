@@ -41,7 +41,7 @@ class WatchCommandTest {
   }
 
   @Test
-  void printsChangesAsTheApiReturnsThem() {
+  void printsChangeEventsUnmodifiedByDefault() {
     assertThat(aitta.run("watch barn --once --prefix r%C3%B6 -e --values --part 1/4")).isZero();
     assertThat(aitta.out()).isEqualTo(RYE + OATS);
     assertThat(feeds())
@@ -56,7 +56,7 @@ class WatchCommandTest {
   }
 
   @Test
-  void savesTheCursorAndResumesFromIt() throws IOException {
+  void resumesTheChangeFeedFromTheCursorSavedByThePreviousRun() throws IOException {
     Path cursorFile = folder.resolve("place");
     assertThat(aitta.run("watch barn --once --all --since " + cursorFile)).isZero();
     assertThat(cursorFile).hasContent("c2");
@@ -71,7 +71,7 @@ class WatchCommandTest {
   }
 
   @Test
-  void execPassesChangesOnStandardInputWithoutShellExpansion() {
+  void execFlagPipesChangeEventsToTheUsersCommandWithoutShellExpansion() {
     Path seen = folder.resolve("seen");
     Path cursorFile = folder.resolve("place");
     String command = "cd " + folder + " && cat >> seen";

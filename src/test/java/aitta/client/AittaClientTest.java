@@ -67,7 +67,7 @@ class AittaClientTest {
   }
 
   @Test
-  void aValueIsReadWithItsMetadata() {
+  void getReturnsTheValueWithItsMetadata() {
     start(FOUND);
     ReadResult.Found found = (ReadResult.Found) client.get(KEY);
     assertThat(found.value()).isEqualTo(Value.text("rye"));
@@ -145,7 +145,7 @@ class AittaClientTest {
   }
 
   @Test
-  void dotAndBinaryKeysArePercentEncodedInThePath() {
+  void keysMadeOfDotsOrBinaryBytesArePercentEncodedInTheUrlPath() {
     start(FOUND);
     client.get(Key.of("b", ".."));
     client.get(new Key("b", new byte[] {0, '%', (byte) 0xff}));
@@ -219,7 +219,7 @@ class AittaClientTest {
   }
 
   @Test
-  void failedPreconditionReportsTheCurrentEtagAndContext() {
+  void failedConditionalWriteReportsTheCurrentEtagAndCausalContext() {
     start(
         ScriptedResponse.problem(412, "precondition-failed")
             .with("ETag", "\"now\"")
@@ -234,7 +234,7 @@ class AittaClientTest {
   }
 
   @Test
-  void permanentRejectionIsThrownWithoutARetry() {
+  void nonRetryableServerErrorIsThrownAfterOneAttempt() {
     start(ScriptedResponse.problem(403, "forbidden"));
     RefusedException refused = catchThrowableOfType(RefusedException.class, () -> client.get(KEY));
     assertThat(refused.type()).contains(ProblemType.FORBIDDEN);
@@ -310,7 +310,7 @@ class AittaClientTest {
   }
 
   @Test
-  void errorIncludesAnEarlierResponseIfTheLastAttemptTimedOut() throws Exception {
+  void exceptionIncludesTheErrorOfAnEarlierAttemptIfTheLastRetryTimesOut() throws Exception {
     CountDownLatch over = new CountDownLatch(1);
     AtomicBoolean first = new AtomicBoolean(true);
     node =
@@ -339,7 +339,7 @@ class AittaClientTest {
   }
 
   @Test
-  void errorIncludesAnEarlierResponseIfTheLastConnectionWasDropped() {
+  void exceptionIncludesTheErrorOfAnEarlierAttemptIfTheLastRetryIsDisconnected() {
     int[] received = {0};
     node =
         new ScriptedNode(
@@ -374,7 +374,7 @@ class AittaClientTest {
 
   /** The deadline is nine hours, so the test would hang if the client waited for it. */
   @Test
-  void httpAndHttpsMismatchIsReportedImmediately() throws IOException {
+  void callFailsImmediatelyIfOnlyOneOfClientAndServerUsesTls() throws IOException {
     try (ServerSocket open = new ServerSocket(0, 16, InetAddress.getLoopbackAddress())) {
       Thread refusing =
           new Thread(
@@ -402,7 +402,7 @@ class AittaClientTest {
   }
 
   @Test
-  void responsesFromNonAittaServersThrowBadAnswerException() {
+  void clientThrowsIfTheResponseComesFromAnUnrelatedWebServer() {
     start(ScriptedResponse.of(200).with("Content-Type", "text/html").body("<html>hello"));
     assertThatThrownBy(() -> client.get(KEY))
         .isInstanceOf(BadAnswerException.class)
@@ -452,7 +452,7 @@ class AittaClientTest {
   }
 
   @Test
-  void anInterruptedCallerStopsWaiting() throws IOException {
+  void blockingCallFailsIfTheCallingThreadIsInterrupted() throws IOException {
     try (ServerSocket silent = new ServerSocket(0, 16, InetAddress.getLoopbackAddress())) {
       client = plain().node("http://127.0.0.1:" + silent.getLocalPort()).build();
       Thread.currentThread().interrupt();

@@ -63,7 +63,7 @@ class BucketsTest {
   }
 
   @Test
-  void listingPrefetchesAtMostOnePage() {
+  void keyListingPrefetchesAtMostOnePage() {
     fill(50);
     try (Stream<ListedKey> keys =
         client.buckets().keys("b", ListOptions.DEFAULT.pageSize(5).prefix(bytes("k0")))) {
@@ -132,7 +132,7 @@ class BucketsTest {
   }
 
   @Test
-  void malformedPageThrowsBadAnswerException() {
+  void keyListingThrowsIfTheServerReturnsAMalformedPage() {
     for (String page : List.of("{}", "[]", "{\"keys\":[\"%\"]}", "{\"keys\":[{\"key\":\"\"}]}")) {
       cluster.intercept(request -> ScriptedResponse.json(200, page));
       assertThatThrownBy(() -> client.buckets().keys("b").toList())
@@ -206,7 +206,7 @@ class BucketsTest {
   }
 
   @Test
-  void retriedBatchStillReportsStrongBucketRequiredException() {
+  void mapWriteToAnEventuallyConsistentBucketIsReportedAsNotAppliedAfterABatchRetry() {
     AtomicInteger attempts = new AtomicInteger();
     cluster.intercept(
         request ->
@@ -288,7 +288,7 @@ class BucketsTest {
   }
 
   @Test
-  void failedOperationsOnOneKeyAreRetriedInOrder() {
+  void failedBatchOperationsOnTheSameKeyAreRetriedInTheirOriginalOrder() {
     Key key = Key.of("b", "busy");
     refuse(2);
     List<BatchResult> results =
@@ -321,7 +321,7 @@ class BucketsTest {
   }
 
   @Test
-  void batchResultsAreReturnedEvenIfTheRetryFails() {
+  void batchReturnsTheResultsOfItsFirstAttemptIfARetryGetsNoResponse() {
     AtomicInteger batches = new AtomicInteger();
     cluster.intercept(
         request -> {
@@ -381,7 +381,7 @@ class BucketsTest {
   }
 
   @Test
-  void clusterOperationsCallTheMatchingEndpoints() {
+  void clusterAdminMethodsCallTheCorrespondingHttpEndpoints() {
     assertThat(client.cluster().status().nodes()).hasSize(1);
     assertThat(client.cluster().ring().ranges()).hasSize(MemoryCluster.RANGES);
     Key odd = new Key("b", new byte[] {0, '&', ' '});

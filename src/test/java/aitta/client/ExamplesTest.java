@@ -17,7 +17,7 @@ class ExamplesTest {
   private final Examples examples = new Examples();
 
   @Test
-  void documentationShowsTheTestedCode() throws IOException {
+  void codeSamplesInTheClientJavadocMatchTheTestedExamples() throws IOException {
     String code = squeezed(Files.readString(Path.of("src/test/java/aitta/client/Examples.java")));
     String client = Files.readString(Path.of("src/main/java/aitta/client/AittaClient.java"));
     Matcher shown = SHOWN.matcher(client);
@@ -25,7 +25,8 @@ class ExamplesTest {
     while (shown.find()) {
       String text = shown.group(1).replaceAll("(?m)^ \\* ?", "");
       if (text.contains("try (")) {
-        continue; // The introductory example is covered by putGetAndDeleteWorkAsInTheIntroduction.
+        continue; // The introductory example is covered by
+                  // introductoryExampleCanPutGetAndDeleteAKey.
       }
       assertThat(code).contains(squeezed(text));
       found++;
@@ -34,7 +35,7 @@ class ExamplesTest {
   }
 
   @Test
-  void examplesPageShowsTheTestedCode() throws IOException {
+  void codeSamplesOnTheExamplesDocPageMatchTheTestedExamples() throws IOException {
     String code = squeezed(Files.readString(Path.of("src/test/java/aitta/client/Examples.java")));
     String page = Files.readString(Path.of("src/site/markdown/examples.md"));
     assertThat(Pattern.compile("(?s)```java\n(.*?)```").matcher(page).results())
@@ -43,7 +44,7 @@ class ExamplesTest {
   }
 
   @Test
-  void javaClientPageShowsTheTestedCode() throws IOException {
+  void codeSampleOnTheJavaClientDocPageMatchesTheTestedExample() throws IOException {
     String code = squeezed(Files.readString(Path.of("src/test/java/aitta/client/Examples.java")));
     String page = Files.readString(Path.of("src/site/markdown/java-client.md"));
     Matcher shown = Pattern.compile("(?s)```java\n(boolean book.*?)```").matcher(page);
@@ -56,7 +57,7 @@ class ExamplesTest {
   }
 
   @Test
-  void putGetAndDeleteWorkAsInTheIntroduction() {
+  void introductoryExampleCanPutGetAndDeleteAKey() {
     try (MemoryCluster cluster = new MemoryCluster(3);
         AittaClient client = AittaClient.of(cluster.urls())) {
       Key rye = Key.of("barn", "rye");
@@ -68,7 +69,7 @@ class ExamplesTest {
   }
 
   @Test
-  void cartKeepsTheArticlesOfConcurrentWriters() {
+  void shoppingCartExampleKeepsTheItemsAddedByConcurrentWriters() {
     try (MemoryCluster cluster = new MemoryCluster(1);
         AittaClient client = AittaClient.of(cluster.urls())) {
       Key cart = Key.of("carts", "anna");
@@ -84,7 +85,7 @@ class ExamplesTest {
   }
 
   @Test
-  void sessionCanBeSavedRenewedAndDeleted() {
+  void sessionStoreExampleCanSaveRenewAndDeleteASession() {
     try (MemoryCluster cluster = new MemoryCluster(1);
         AittaClient client = AittaClient.of(cluster.urls())) {
       examples.prepareSessions(client);

@@ -87,7 +87,7 @@ class FieldsTest {
   }
 
   @Test
-  void incrementFailsIfTheValueOrResponseIsNotANumber() {
+  void incrementFailsIfTheStoredValueOrTheServerResponseIsNotANumber() {
     start(ScriptedResponse.problem(409, "wrong-kind"));
     assertThatThrownBy(() -> client.add(CART, 1)).isInstanceOf(RefusedException.class);
     node.script(recorded -> ScriptedResponse.of(200).body("<html>"));
@@ -119,7 +119,7 @@ class FieldsTest {
   }
 
   @Test
-  void allFieldsAreFetchedPageByPage() {
+  void clientFetchesAllMembersOfASetPageByPage() {
     start(
         page("set", "{\"field\":\"a\"}", ",\"next\":\"n1\""),
         page("set", "{\"field\":\"b\"}", ",\"next\":\"n2\""),
@@ -160,7 +160,7 @@ class FieldsTest {
   }
 
   @Test
-  void batchSupportsFieldsAndIncrements() {
+  void batchCanWriteMapFieldsAndIncrementSortedSetScores() {
     start(
         ScriptedResponse.json(
             200,

@@ -125,7 +125,7 @@ class KeyStreamReaderTest {
   }
 
   @Test
-  void failsAfterRepeatedInterruptionsWithoutProgress() {
+  void keyListingFailsAfterRepeatedDisconnectsThatDeliverNoNewKey() {
     try (RawNode node =
             new RawNode(
                 (number, out) -> {
@@ -145,7 +145,7 @@ class KeyStreamReaderTest {
   }
 
   @Test
-  void fallsBackToPaginationIfStreamingIsRejectedForHttp10() {
+  void keyListingFallsBackToPaginationIfTheServerRefusesToStream() {
     try (MemoryCluster cluster = new MemoryCluster(1);
         AittaClient client = AittaClient.of(cluster.urls())) {
       for (String key : List.of("a", "b", "c")) {
@@ -163,7 +163,7 @@ class KeyStreamReaderTest {
   }
 
   @Test
-  void unreadKeysAreNotBufferedInMemory() {
+  void slowConsumerOfAKeyListingAppliesBackpressureToTheServer() {
     AtomicInteger sent = new AtomicInteger();
     String thousand = (key("k".repeat(90)) + "\n").repeat(1000);
     try (RawNode node =
@@ -190,7 +190,7 @@ class KeyStreamReaderTest {
   }
 
   @Test
-  void malformedStreamsAndLinesFailTheListing() {
+  void keyListingFailsIfTheStreamedResponseIsMalformed() {
     List<String> bodies =
         List.of("{}", "{\"key\":\"%\"}", "nonsense", "x".repeat(MAX + 1), key("a") + "\n" + "[");
     for (String body : bodies) {

@@ -68,7 +68,7 @@ class LargeResponseTest {
   }
 
   @Test
-  void writeWithAnOversizedResponseMayHaveTakenEffect() {
+  void writeIsReportedAsPossiblyAppliedIfItsResponseExceedsTheSizeLimit() {
     try (RawNode node = new RawNode((number, out) -> chunks(out, 100, sent));
         AittaClient client = node.client(MAX)) {
       AnswerTooLargeException refusal =

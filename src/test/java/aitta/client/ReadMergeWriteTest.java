@@ -43,7 +43,7 @@ class ReadMergeWriteTest {
   }
 
   @Test
-  void theMergeResultReplacesAllVersions() {
+  void resultOfTheMergeFunctionReplacesAllConcurrentVersions() {
     client.put(KEY, Value.text("a"), WriteOptions.DEFAULT.beside());
     client.put(KEY, Value.text("b"), WriteOptions.DEFAULT.beside());
     List<Integer> found = new ArrayList<>();
@@ -69,7 +69,7 @@ class ReadMergeWriteTest {
   }
 
   @Test
-  void updateMergesAWriteThatArrivesAfterItsRead() {
+  void updateMergesAConcurrentWriteThatLandsBetweenItsReadAndItsWrite() {
     AtomicInteger writes = new AtomicInteger();
     cluster.intercept(
         request -> {
@@ -112,7 +112,7 @@ class ReadMergeWriteTest {
   }
 
   @Test
-  void aMergeThatReturnsNullWritesNothing() {
+  void updateWritesNothingIfTheMergeFunctionReturnsNull() {
     client.put(KEY, Value.text("a"));
     assertThat(client.update(KEY, versions -> null).single().map(Value::asText)).contains("a");
     assertThat(cluster.requests("PUT")).hasSize(1);
@@ -134,7 +134,7 @@ class ReadMergeWriteTest {
   }
 
   @Test
-  void racingCompareAndUpdatesEachTakeEffectOnce() {
+  void concurrentCompareAndUpdateCallsAreEachAppliedExactlyOnce() {
     cluster.createStrong("b");
     int writers = 12;
     CompletableFuture<?>[] racing = new CompletableFuture<?>[writers];
@@ -155,7 +155,7 @@ class ReadMergeWriteTest {
   }
 
   @Test
-  void compareAndUpdateIsRefusedInAnEventualBucket() {
+  void compareAndUpdateIsRejectedInAnEventuallyConsistentBucket() {
     client.put(KEY, Value.text("3"), WriteOptions.DEFAULT.beside());
     client.put(KEY, Value.text("4"), WriteOptions.DEFAULT.beside());
     assertThatThrownBy(() -> client.compareAndUpdate(KEY, found -> Value.text("7")))

@@ -49,7 +49,7 @@ class RepeatedWriteTest {
   }
 
   @Test
-  void retriedWriteThatFailsItsPreconditionMayHaveTakenEffect() {
+  void writeIsReportedAsPossiblyAppliedIfItsRetryFailsThePrecondition() {
     answerWrites(REFUSED);
     assertThat(mayHaveTakenEffect(() -> client.put(KEY, VALUE, afterRead))).isFalse();
     answerWrites(ScriptedResponse.DISCONNECT, REFUSED);
@@ -59,7 +59,7 @@ class RepeatedWriteTest {
   }
 
   @Test
-  void retriedBatchOperationThatFailsItsPreconditionMayHaveTakenEffect() {
+  void batchWriteIsReportedAsPossiblyAppliedIfItsRetryFailsThePrecondition() {
     for (ScriptedResponse first :
         List.of(ScriptedResponse.DISCONNECT, inBatch(503, "quorum-not-met"))) {
       answerWrites(first, inBatch(412, "precondition-failed"));
@@ -80,7 +80,7 @@ class RepeatedWriteTest {
   }
 
   @Test
-  void updateRestartsAfterAConflictUnlessItsWriteMayHaveTakenEffect() {
+  void readModifyWriteRestartsAfterAConflictOnlyIfItsWriteWasCertainlyNotApplied() {
     answerWrites(REFUSED, REFUSED);
     assertThat(client.update(KEY, found -> VALUE).single().map(Value::asText)).contains("2");
     answerWrites(ScriptedResponse.DISCONNECT, REFUSED);

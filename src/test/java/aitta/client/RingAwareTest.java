@@ -69,7 +69,7 @@ class RingAwareTest {
   }
 
   @Test
-  void requestsGoToOwnersOnceTheRingIsKnown() {
+  void clientSendsRequestsDirectlyToTheKeysReplicasOnceItKnowsTheHashRing() {
     awaitRingDiscovery();
     for (int i = 0; i < 50; i++) {
       client.get(Key.of("b", "k" + i));
@@ -90,7 +90,7 @@ class RingAwareTest {
   }
 
   @Test
-  void requestsGoToTheNewOwnersAfterARingChange() {
+  void clientSendsRequestsToTheNewReplicasAfterTheHashRingChanges() {
     awaitRingDiscovery();
     cluster.rotateRing();
     await().untilAsserted(() -> assertThat(countMisdirected()).isZero());
@@ -109,7 +109,7 @@ class RingAwareTest {
   }
 
   @Test
-  void requestsFailOverToOtherNodesWhenOwnersAreDown() {
+  void clientFailsOverToOtherNodesWhenTheReplicasOfAKeyAreDown() {
     awaitRingDiscovery();
     cluster.node(1).close();
     cluster.node(2).close();
@@ -146,7 +146,7 @@ class RingAwareTest {
   }
 
   @Test
-  void followRingCanBeSwitchedOff() {
+  void clientContactsOnlyTheConfiguredNodeIfRingAwareRoutingIsDisabled() {
     AittaClient plain = AittaClient.builder().node(cluster.node(0).url()).followRing(false).build();
     for (int i = 0; i < 10; i++) {
       plain.put(Key.of("b", "k" + i), Value.text("x"));

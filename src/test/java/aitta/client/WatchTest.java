@@ -99,7 +99,7 @@ class WatchTest {
   }
 
   @Test
-  void deliversValuesSiblingsDeletesAndCursors() {
+  void changeFeedDeliversEventsForValuesSiblingsDeletionsAndCursors() {
     try (RawNode node =
             new RawNode(
                 (number, out) -> {
@@ -168,7 +168,7 @@ class WatchTest {
   }
 
   @Test
-  void failsOverToAnotherNode() {
+  void changeFeedFailsOverToAnotherNodeWhenItsNodeStops() {
     CountDownLatch isRead = new CountDownLatch(1);
     RawNode first =
         new RawNode(
@@ -202,7 +202,7 @@ class WatchTest {
   }
 
   @Test
-  void reconnectsAfterTheIdleTimeout() {
+  void changeFeedReconnectsAfterTheIdleTimeout() {
     try (RawNode node =
             new RawNode(
                 (number, out) -> {
@@ -218,7 +218,7 @@ class WatchTest {
   }
 
   @Test
-  void feedCompletesAfterCatchingUpIfWaitingIsDisabled() {
+  void changeFeedEndsAfterTheExistingChangesIfLongPollingIsDisabled() {
     try (RawNode node =
             new RawNode(
                 (number, out) -> {
@@ -240,7 +240,7 @@ class WatchTest {
 
   @ParameterizedTest
   @CsvSource({"400,invalid-request", "401,unauthenticated", "403,forbidden", "410,cursor-expired"})
-  void rejectionFailsTheFeedOnBothConnectAndReconnect(int status, String name) {
+  void changeFeedFailsIfTheServerRejectsTheFirstConnectionOrAReconnect(int status, String name) {
     AtomicInteger served = new AtomicInteger();
     try (RawNode node =
             new RawNode(
@@ -268,7 +268,7 @@ class WatchTest {
   }
 
   @Test
-  void failsIfNoNodeIsReachableAtTheStart() {
+  void changeFeedFailsToOpenIfNoNodeIsReachable() {
     AittaClient client = AittaClient.builder().node("http://127.0.0.1:1").followRing(false).build();
     try (client;
         Changes changes = client.changes("b")) {
@@ -312,7 +312,7 @@ class WatchTest {
   }
 
   @Test
-  void closingUnblocksAWaitingConsumer() {
+  void closingTheChangeFeedUnblocksAWaitingConsumer() {
     try (RawNode node =
         new RawNode(
             (number, out) -> {

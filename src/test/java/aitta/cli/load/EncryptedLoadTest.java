@@ -39,7 +39,8 @@ class EncryptedLoadTest {
   }
 
   @Test
-  void writesAndVerifiesValuesThatSpanManyTlsRecords(@TempDir Path folder) throws Exception {
+  void loadGeneratorWritesAndVerifiesValuesThatSpanManyTlsRecords(@TempDir Path folder)
+      throws Exception {
     TestAuthority farm = new TestAuthority(folder, "farm");
     try (FakeStore store = new FakeStore(farm.client(farm.issue("node")))) {
       for (int bytes : new int[] {64, 300_000}) {

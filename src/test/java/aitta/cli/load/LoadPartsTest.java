@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 class LoadPartsTest {
   @Test
-  void zipfChooserFollowsTheZipfDistribution() {
+  void zipfKeyGeneratorFollowsTheZipfDistribution() {
     int keys = 1_000;
     int draws = 400_000;
     KeyChooser chooser = KeyChooser.zipf(keys, 0.99);
@@ -42,7 +42,7 @@ class LoadPartsTest {
   }
 
   @Test
-  void uniformChooserPicksAllKeysEquallyOften() {
+  void uniformKeyGeneratorPicksAllKeysAboutEquallyOften() {
     SplittableRandom random = new SplittableRandom(7);
     int[] drawn = new int[10];
     KeyChooser chooser = KeyChooser.uniform(10);

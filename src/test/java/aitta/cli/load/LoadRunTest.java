@@ -29,7 +29,7 @@ class LoadRunTest {
   }
 
   @Test
-  void writesAllKeysThenRunsTheWorkloadUntilTheOperationLimit() throws Exception {
+  void loadGeneratorPreloadsAllKeysAndThenRunsTheRequestedNumberOfOperations() throws Exception {
     LoadReport report = run(plan(Workload.A, 2_000, 0)).report();
     assertThat(store.policy).isEqualTo("latest");
     assertThat(store.objects).hasSize(50);
@@ -43,7 +43,7 @@ class LoadRunTest {
   }
 
   @Test
-  void detectsCorruptValues() throws Exception {
+  void loadGeneratorDetectsCorruptValues() throws Exception {
     store.onWrite =
         value -> {
           value[value.length - 1] ^= 1;
@@ -55,7 +55,7 @@ class LoadRunTest {
   }
 
   @Test
-  void detectsValuesThatBelongToAnotherKey() throws Exception {
+  void loadGeneratorDetectsAReadThatReturnsTheValueOfAnotherKey() throws Exception {
     TestValues values = new TestValues(64);
     ByteBuffer other = ByteBuffer.allocate(64);
     values.put(other, 1_000_000, 1);
@@ -64,7 +64,7 @@ class LoadRunTest {
   }
 
   @Test
-  void detectsLostKeys() throws Exception {
+  void loadGeneratorDetectsKeysThatTheServerLost() throws Exception {
     store.forgets = true;
     LoadReport report = run(plan(Workload.C, 200, 0)).report();
     assertThat(report.missing()).isEqualTo(200);
@@ -72,7 +72,7 @@ class LoadRunTest {
   }
 
   @Test
-  void droppedWritesAreReportedAsStaleReads() throws Exception {
+  void loadGeneratorReportsStaleReadsIfTheServerDropsWrites() throws Exception {
     store.onWrite = FakeStoreFaults.keepingTheFirst();
     assertThat(run(plan(Workload.A, 2_000, 0)).report().stale()).isPositive();
   }
@@ -90,7 +90,7 @@ class LoadRunTest {
   }
 
   @Test
-  void latencyCountsFromWhenAnOperationWasDue() throws Exception {
+  void latencyIsMeasuredFromTheScheduledSendTimeToAvoidCoordinatedOmission() throws Exception {
     // One connection at 50 ms per write can send only 20 of the 100 operations due per second.
     store.onWrite = FakeStoreFaults.taking(Duration.ofMillis(50));
     LoadPlan plan =

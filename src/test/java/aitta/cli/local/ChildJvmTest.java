@@ -41,7 +41,7 @@ class ChildJvmTest {
   }
 
   @Test
-  void userGarbageCollectorReplacesTheDefault() {
+  void garbageCollectorChosenByTheUserReplacesTheDefaultCollector() {
     NodePlan node = new NodePlan("n1", 7600, 8080, Path.of("/data"), false);
     ChildJvm jvm = new ChildJvm(Path.of("/jdk"), Path.of("a"), "-XX:+UseZGC", new Heap(512));
     assertThat(jvm.command(node).get(2)).contains("UseZGC", "-Xmx512m").doesNotContain("SerialGC");

@@ -31,7 +31,7 @@ class ClusterPlanTest {
   }
 
   @Test
-  void generatedEnvironmentYieldsThePlannedNodeSettings() {
+  void generatedEnvironmentVariablesGiveANodeItsIdPortsAndSeedNodes() {
     ClusterPlan plan = plan(5);
     NodePlan n4 = plan.list().get(3);
     Settings settings = Settings.load(Optional.empty(), plan.environment(n4));
@@ -48,7 +48,7 @@ class ClusterPlanTest {
   }
 
   @Test
-  void inheritedVariablesAreValidatedUnlessThePlanOverridesThem() {
+  void inheritedEnvironmentVariablesAreValidatedOnlyIfTheyAreNotOverridden() {
     ClusterPlan open =
         plan(2).withSettingsFrom(Map.of("AITTA_HOST", "192.0.2.1", "AITTA_HTTP_PORT", "1"));
     assertThat(open).isEqualTo(plan(2));
@@ -67,7 +67,7 @@ class ClusterPlanTest {
   }
 
   @Test
-  void freeRedisPortsAreChosenUnlessConfigured() throws IOException {
+  void unusedRedisPortsAreChosenIfNoPortIsConfigured() throws IOException {
     ClusterPlan offered = plan(2).withFreeRedisPorts(Map.of());
     assertThat(offered.firstRedisPort()).isBetween(6379, 6478);
     assertThat(offered.firstRedisClusterPort()).isBetween(7379, 7478);
@@ -108,7 +108,8 @@ class ClusterPlanTest {
     "3, 7600, 0, --http-port", "3, 7600, 65534, --http-port",
     "3, 7600, 7602, apart", "3, 7602, 7600, apart",
   })
-  void errorForInvalidPlanNamesTheFlag(int nodes, int port, int httpPort, String flag) {
+  void errorForAnInvalidNodeCountOrPortNamesTheCommandLineFlag(
+      int nodes, int port, int httpPort, String flag) {
     assertThatThrownBy(() -> new ClusterPlan(nodes, port, httpPort, folder))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining(flag);
@@ -120,7 +121,7 @@ class ClusterPlanTest {
   }
 
   @Test
-  void findsDataDirectoriesOfAnEarlierLargerCluster() throws IOException {
+  void detectsUnusedDataDirectoriesLeftByAnEarlierClusterWithMoreNodes() throws IOException {
     Files.createDirectories(folder.resolve("n1"));
     Files.createDirectories(folder.resolve("n4"));
     assertThat(plan(3).unusedDataDirectories()).containsExactly(folder.resolve("n4"));

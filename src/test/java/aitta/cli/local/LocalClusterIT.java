@@ -68,7 +68,7 @@ class LocalClusterIT {
   }
 
   @Test
-  void nodeThatDoesNotStopIsKilled() throws IOException {
+  void nodeThatHangsDuringShutdownIsKilled() throws IOException {
     start(2, "n2=hang");
     cluster.toHandle().destroy();
     awaitNothingLeft();
@@ -77,7 +77,8 @@ class LocalClusterIT {
   }
 
   @Test
-  void crashedNodeIsReportedAndRestartedByItsScript() throws IOException, InterruptedException {
+  void crashedNodeCanBeRestartedWithItsGeneratedStartScript()
+      throws IOException, InterruptedException {
     start(3);
     Matcher row = Pattern.compile("(?m)^ +n2 +(\\d+) ").matcher(output());
     assertThat(row.find()).isTrue();

@@ -46,7 +46,7 @@ class ReadyProbeTest {
   }
 
   @Test
-  void returnsTheReasonFromTheNodesResponse() throws InterruptedException {
+  void probeReportsTheReasonThatANodeGivesForNotBeingReady() throws InterruptedException {
     body = "{\"type\":\"/problems/not-ready\",\"detail\":\"joining\"}";
     assertThat(probeServer()).isEqualTo(new ProbeResult(false, "joining"));
     status = 200;
@@ -54,7 +54,7 @@ class ReadyProbeTest {
   }
 
   @Test
-  void reportsTheHttpStatusIfTheResponseHasNoDetail() throws InterruptedException {
+  void probeReportsTheHttpStatusIfTheResponseGivesNoReason() throws InterruptedException {
     for (String nothing : new String[] {"", "[]", "not JSON", "{\"detail\":7}"}) {
       body = nothing;
       assertThat(probeServer()).isEqualTo(new ProbeResult(false, "responds with HTTP status 503"));
@@ -62,7 +62,7 @@ class ReadyProbeTest {
   }
 
   @Test
-  void reportsStartingIfTheConnectionIsRefused() throws InterruptedException {
+  void probeReportsTheNodeAsStillStartingIfTheConnectionIsRefused() throws InterruptedException {
     int port = server.getAddress().getPort();
     server.stop(0);
     assertThat(probeServer(port)).isEqualTo(new ProbeResult(false, "starting"));

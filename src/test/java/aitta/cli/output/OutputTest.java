@@ -41,7 +41,7 @@ class OutputTest {
   }
 
   @Test
-  void reportIsPrintedAsTableRawAndJson() {
+  void reportCanBePrintedInTableRawOrJsonFormat() {
     Report report = new Report(List.of("A", "B"), List.of(Report.row("x", null)), Map.of("a", "x"));
     new Printer(OutputFormat.TABLE, out).print(report);
     new Printer(OutputFormat.RAW, out).print(report);
@@ -83,7 +83,7 @@ class OutputTest {
   }
 
   @Test
-  void plainProgressPrintsALineEveryTenSeconds() {
+  void plainTextProgressIndicatorPrintsALineEveryTenSeconds() {
     ProgressBar bar = bar(ProgressBar.Style.PLAIN);
     bar.resumeAt(1000);
     afterSeconds(5);

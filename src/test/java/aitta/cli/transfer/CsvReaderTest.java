@@ -55,7 +55,8 @@ class CsvReaderTest {
   }
 
   @Test
-  void nonKeyColumnsBecomeOneJsonValueInAnEventualBucket() throws IOException {
+  void nonKeyColumnsAreImportedAsOneJsonValueIfTheBucketIsEventuallyConsistent()
+      throws IOException {
     byte[] table =
         "name;key;price\n\"Rye \"\"A\"\"\";17;2,50\n;18;3\n".getBytes(StandardCharsets.UTF_8);
     ItemReader reader =
@@ -70,7 +71,7 @@ class CsvReaderTest {
   }
 
   @Test
-  void nonKeyColumnsBecomeMapFieldsInAStrongBucket() throws IOException {
+  void nonKeyColumnsAreImportedAsMapFieldsIfTheBucketIsStronglyConsistent() throws IOException {
     assertThat(read("key;name;price;value\n17;Rukiin jyvä;2,50;x\n18;;3;\n"))
         .containsExactly(
             "17/map/name=Rukiin jyvä", "17/map/price=2,50", "17/map/value=x", "18/map/price=3");
@@ -114,7 +115,7 @@ class CsvReaderTest {
   }
 
   @Test
-  void badRowsAreSkippedAndSavedIfRequested() throws IOException {
+  void invalidRowsAreSkippedAndSavedToAFileIfSkippingIsEnabled() throws IOException {
     Path bad = folder.resolve("bad");
     byte[] table = "key;value\n;\"x;y\"\nb;c\n".getBytes(StandardCharsets.UTF_8);
     assertThat(read(new ByteArrayInputStream(table), Format.CSV, new SkippedRecords(bad)))

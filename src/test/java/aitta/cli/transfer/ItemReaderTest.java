@@ -56,7 +56,7 @@ class ItemReaderTest {
             + "\"siblings\":[{\"etag\":\"2\",\"value\":\"\"},{\"etag\":\"3\",\"deleted\":true}]}"
             + "{\"key\":\"b\",\"value\":\"\",\"contentEncoding\":null}"
       })
-  void jsonObjectsAreReadRegardlessOfLayout(String json) throws IOException {
+  void jsonObjectsAreParsedRegardlessOfWhitespaceOrEnclosingArrays(String json) throws IOException {
     assertThat(keys(read(json, StandardCharsets.UTF_8))).containsExactly("a", "b");
     assertThat(keys(read(json, StandardCharsets.UTF_16LE))).containsExactly("a", "b");
   }
@@ -88,7 +88,7 @@ class ItemReaderTest {
         "{\"key\":\"k\",\"value\":\"\",\"ttl\":\"soon\"}",
         "{\"key\":\"k\",\"value\":\"\",\"expires\":\"soon\"}"
       })
-  void malformedLineFailsTheImportUnlessSkippingIsEnabled(String line) throws IOException {
+  void malformedLineFailsTheImportOnlyIfSkippingIsDisabled(String line) throws IOException {
     String all =
         "{\"key\":\"a\",\"value\":\"\"}\n%s\n{\"key\":\"b\",\"value\":\"\"}".formatted(line);
     assertThatThrownBy(() -> read(all, StandardCharsets.UTF_8))
@@ -104,7 +104,7 @@ class ItemReaderTest {
 
   @Test
   @Tag("external") // Needs GNU tar and support for non-UTF-8 file names.
-  void eachFileInATarArchiveBecomesAKeyWithItsFullContent() throws Exception {
+  void eachFileInATarArchiveIsImportedAsOneKeyValuePair() throws Exception {
     Installed.requireProgram("bash", "bash");
     Installed.requireProgram("tar", "tar");
     String script =

@@ -125,7 +125,8 @@ class RedisObjectsTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void longMembersAndFieldsSurviveExportImportAndComparison(boolean isTar) throws IOException {
+  void veryLongSortedSetMembersAndHashFieldsSurviveExportAndImport(boolean isTar)
+      throws IOException {
     List<String> names =
         List.of(
             "{".repeat(2_000) + "a",

@@ -191,7 +191,7 @@ class TransferTest {
 
   @ParameterizedTest
   @EnumSource(names = {"NDJSON", "TAR"})
-  void exportedFieldsReplaceExistingObjectsOnImport(Format format) throws IOException {
+  void importedMapsAndSetsReplaceTheExistingContentsOfTheirKeys(Format format) throws IOException {
     fillFields("from");
     Path file = folder.resolve("file");
     export("from", format).to(file, Transfers.checkpointPath(file), false);
@@ -212,7 +212,8 @@ class TransferTest {
 
   @ParameterizedTest
   @EnumSource(names = {"NDJSON", "TAR"})
-  void resumedImportKeepsTheFieldsThatWereAlreadyImported(Format format) throws IOException {
+  void resumedImportKeepsTheCollectionElementsWrittenBeforeTheInterruption(Format format)
+      throws IOException {
     fillFields("from");
     Path file = folder.resolve("file");
     Path checkpointFile = Transfers.checkpointPath(file);
@@ -232,7 +233,8 @@ class TransferTest {
   }
 
   @Test
-  void importOfAMapFieldIntoAnEventualBucketFailsEvenWithSkipBad() throws IOException {
+  void importingAMapIntoAnEventuallyConsistentBucketFailsEvenIfBadRecordsAreSkipped()
+      throws IOException {
     client.put(Key.of("to", "cart"), Value.text("kept"));
     Path file =
         Files.writeString(
@@ -329,7 +331,7 @@ class TransferTest {
   }
 
   @Test
-  void checkpointFromADifferentTransferIsRejected() throws IOException {
+  void checkpointFileOfADifferentImportOrExportIsRejected() throws IOException {
     fill("from", 3);
     Path file = folder.resolve("file");
     Path checkpointFile = Transfers.checkpointPath(file);
@@ -402,7 +404,7 @@ class TransferTest {
    * interrupted while it writes the second fields, and is then resumed.
    */
   @Test
-  void fieldsOfOneKeyNeedNotBeConsecutiveInTheInput() throws IOException {
+  void importAcceptsInputInWhichTheFieldsOfDifferentMapsAreInterleaved() throws IOException {
     cluster.createStrong("to");
     StringBuilder lines = new StringBuilder();
     for (String field : List.of("first", "second")) {
@@ -429,7 +431,7 @@ class TransferTest {
   }
 
   @Test
-  void seenObjectsForgetsTheSmallestKeysWhenFull() throws IOException {
+  void cacheOfAlreadyImportedKeysEvictsTheSmallestKeyWhenFull() throws IOException {
     SeenObjects begun = new SeenObjects(2, false);
     for (String key : List.of("a", "b", "c")) {
       assertThat(begun.isFirstField(Key.of("b", key).inMap("1"))).isTrue();
@@ -460,7 +462,7 @@ class TransferTest {
   }
 
   @Test
-  void lastOccurrenceOfADuplicateKeyWins() throws IOException {
+  void importKeepsTheLastValueIfAKeyOccursSeveralTimesInTheInput() throws IOException {
     importLines(1000, i -> "k" + i % 10);
     for (int i = 0; i < 10; i++) {
       assertThat(client.get(Key.of("to", "k" + i)).single().map(Value::asText)).contains("99" + i);
@@ -472,7 +474,7 @@ class TransferTest {
    * is detected.
    */
   @Test
-  void duplicateKeyIsNeverWrittenByConcurrentBatches() throws IOException {
+  void importNeverWritesTheSameKeyInTwoConcurrentBatches() throws IOException {
     Set<String> inFlight = ConcurrentHashMap.newKeySet();
     Set<String> raced = ConcurrentHashMap.newKeySet();
     cluster.intercept(
@@ -549,7 +551,7 @@ class TransferTest {
    * response is full.
    */
   @Test
-  void exportFetchesKeysIndividuallyIfTheBatchResponseIsFull() throws IOException {
+  void exportRefetchesTheKeysThatDidNotFitIntoABatchResponse() throws IOException {
     fill("from", 20);
     AtomicInteger refused = new AtomicInteger();
     cluster.intercept(

@@ -40,12 +40,13 @@ class RetryPolicyTest {
     "503, , RESPONSE_LOST",
     "504, , RESPONSE_LOST"
   })
-  void responsesAreClassifiedByStatusAndProblemType(int status, String problem, Verdict verdict) {
+  void httpStatusAndErrorTypeDetermineWhetherAResponseIsRetryable(
+      int status, String problem, Verdict verdict) {
     assertThat(RetryPolicy.classify(reply(status, problem))).isEqualTo(verdict);
   }
 
   @Test
-  void connectFailuresMeanTheRequestWasNotApplied() {
+  void failureToConnectIsClassifiedAsRequestNotApplied() {
     assertThat(RetryPolicy.classify(new ConnectException())).isEqualTo(Verdict.NODE_UNAVAILABLE);
     assertThat(RetryPolicy.classify(new HttpConnectTimeoutException("x")))
         .isEqualTo(Verdict.NODE_UNAVAILABLE);
@@ -54,7 +55,7 @@ class RetryPolicyTest {
   }
 
   @Test
-  void resetsAndTimeoutsMeanTheRequestMayHaveBeenApplied() {
+  void connectionResetOrTimeoutIsClassifiedAsRequestPossiblyApplied() {
     assertThat(RetryPolicy.classify(new IOException("reset"))).isEqualTo(Verdict.RESPONSE_LOST);
     assertThat(RetryPolicy.classify(new HttpTimeoutException("x")))
         .isEqualTo(Verdict.RESPONSE_LOST);
@@ -62,7 +63,7 @@ class RetryPolicyTest {
   }
 
   @Test
-  void clientBugsAreNotRetried() {
+  void unexpectedExceptionInsideTheClientIsNotRetried() {
     assertThat(RetryPolicy.classify(new IllegalStateException())).isEqualTo(Verdict.FINAL);
   }
 
@@ -75,7 +76,7 @@ class RetryPolicyTest {
   }
 
   @Test
-  void idempotentRequestsAreRetriedUntilAFinalResponse() {
+  void idempotentRequestIsRetriedAfterEveryKindOfTransientFailure() {
     for (RetrySafety repeat : List.of(RetrySafety.READ, RetrySafety.HARMLESS)) {
       HttpCall call = HttpCall.change("PUT", "/", repeat);
       assertThat(Verdict.values())
@@ -85,7 +86,7 @@ class RetryPolicyTest {
   }
 
   @Test
-  void backoffIsCappedExponentialUnlessRetryAfterIsLonger() {
+  void retryDelayIsTheLongerOfCappedExponentialBackoffAndTheRetryAfterHeader() {
     Random random = new Random(7);
     for (int round = 0; round < 40; round++) {
       assertThat(RetryPolicy.backoff(round, null, random))

@@ -19,13 +19,13 @@ class TopologyTest {
   private static final int RANGE = KEY.range(16);
 
   @Test
-  void keyIsOwnedByTheOwnersOfItsRange() {
+  void keyIsRoutedToTheReplicasOfItsHashRange() {
     Topology topology = known();
     assertThat(topology.owners(KEY)).containsExactly(uri("h2:2"), uri("h3:3"));
   }
 
   @Test
-  void unreachableOwnersAreSkipped() {
+  void unreachableReplicasAreSkippedWhenRoutingAKey() {
     Topology topology =
         known()
             .with(
@@ -35,14 +35,14 @@ class TopologyTest {
   }
 
   @Test
-  void anOlderRingIsIgnored() {
+  void hashRingWithAnOlderVersionIsIgnored() {
     Topology topology = known();
     assertThat(topology.with(ring(6, "n1"))).isSameAs(topology);
     assertThat(topology.with(ring(8, "n1")).owners(KEY)).containsExactly(uri("h1:1"));
   }
 
   @Test
-  void anInvalidRingIsIgnored() {
+  void hashRingWithMissingKeyRangesIsIgnored() {
     Topology topology = known();
     RingReport ring = ring(9, "n1");
     assertThat(topology.with(new RingReport("id", 9, 3, List.of()))).isSameAs(topology);
@@ -53,7 +53,7 @@ class TopologyTest {
   }
 
   @Test
-  void invalidAddressesAreIgnored() {
+  void nodesWithAMalformedAddressAreIgnored() {
     Topology topology =
         Topology.UNKNOWN.with(
             report(
@@ -65,7 +65,7 @@ class TopologyTest {
   }
 
   @Test
-  void healthyOwnersAreTriedBeforeAllOtherNodes() {
+  void healthyReplicasOfAKeyAreTriedBeforeAllOtherNodes() {
     HttpCall call = HttpCall.read("/").on(KEY, true);
     List<URI> given = List.of(uri("seed:9"), uri("h1:1"));
     assertThat(NodeOrder.order(call, known(), given, 0, node -> true))
@@ -78,7 +78,7 @@ class TopologyTest {
   }
 
   @Test
-  void onlyConditionalWritesAlwaysGoToTheFirstOwner() {
+  void conditionalWritesGoToTheFirstReplicaWhileOtherRequestsAreLoadBalanced() {
     Set<URI> conditional = new HashSet<>();
     Set<URI> plain = new HashSet<>();
     for (int salt = 0; salt < 16; salt++) {

@@ -97,7 +97,7 @@ class AdmissionQueueTest {
   }
 
   @Test
-  void longerDispatcherDelayLowersTheConcurrencyLimitFurther() {
+  void concurrencyLimitDropsFurtherWhenThreadPoolSchedulingDelayIsLonger() {
     Deque<AdmissionQueue.Permit> running = manyThatNeedNotWait();
     for (int i = 0; i < 2000; i++) {
       running.add(queue.enter());
@@ -119,7 +119,7 @@ class AdmissionQueueTest {
   }
 
   @Test
-  void admitsABurstOfRequestsGradually() {
+  void burstOfCpuIntensiveRequestsIsNotAdmittedAllAtOnce() {
     fill();
     List<AdmissionQueue.Permit> burst = Stream.generate(queue::enter).limit(100).toList();
     burst.forEach(permit -> permit.thenRun(() -> now += TimeUnit.MILLISECONDS.toNanos(60)));
@@ -162,7 +162,7 @@ class AdmissionQueueTest {
   }
 
   @Test
-  void refusesAFewRequestsImmediatelyWhenOldestHasWaitedTooLong() {
+  void someNewRequestsAreShedImmediatelyWhenTheOldestQueuedRequestHasWaitedTooLong() {
     Deque<AdmissionQueue.Permit> running = fill();
     queue.enter();
     work(1001);
@@ -182,7 +182,7 @@ class AdmissionQueueTest {
   }
 
   @Test
-  void requestAbandonedDuringAdmissionFreesItsSlot() {
+  void requestCancelledWhileBeingAdmittedReleasesItsConcurrencySlot() {
     Deque<AdmissionQueue.Permit> running = fill();
     AdmissionQueue.Permit permit = queue.enter();
     work(50);
@@ -193,7 +193,7 @@ class AdmissionQueueTest {
   }
 
   @Test
-  void queueDrainsAfterCpuRecoversWithoutNewTraffic() {
+  void queuedRequestsAreAdmittedAfterCpuLoadDropsEvenIfNoNewRequestArrives() {
     fill();
     AdmissionQueue.Permit permit = queue.enter();
     work(50);
@@ -224,7 +224,7 @@ class AdmissionQueueTest {
   }
 
   @Test
-  void refusingARequestTriggersAMeasurementThatDetectsCpuRecovery() {
+  void sheddingARequestMakesTheQueueRecheckWhetherTheCpuIsStillSaturated() {
     fill();
     AdmissionQueue.Permit first = queue.enter();
     work(1001);

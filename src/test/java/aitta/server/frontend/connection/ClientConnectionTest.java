@@ -83,7 +83,7 @@ class ClientConnectionTest {
   }
 
   @Test
-  void closeLongAfterTheRequestCountsAsAClientTimeout() throws IOException {
+  void clientThatHalfClosesLongAfterSendingARequestIsAssumedToHaveTimedOut() throws IOException {
     send("SET a 1");
     assertThat(connection.hasNotGivenUp()).isTrue();
     Awaitility.await().pollDelay(ClientConnection.AT_ONCE).until(() -> true);
@@ -109,7 +109,7 @@ class ClientConnectionTest {
   }
 
   @Test
-  void apiRequestsWaitForAdmissionButMetricsRequestsDoNot() throws IOException {
+  void metricsRequestsBypassTheAdmissionQueueThatDelaysApiRequests() throws IOException {
     List<Runnable> tasks = new ArrayList<>();
     AdmissionQueue queue =
         new AdmissionQueue(tasks::add, sweeps::add, System::nanoTime, SECOND.toNanos());
@@ -171,7 +171,7 @@ class ClientConnectionTest {
   }
 
   @Test
-  void httpLayerIsCreatedOnlyWhenTheFirstRequestIsAdmitted() throws IOException {
+  void httpPipelineIsCreatedOnlyAfterTheFirstRequestPassesAdmissionControl() throws IOException {
     AtomicInteger made = new AtomicInteger();
     AdmissionQueue queue =
         new AdmissionQueue(Runnable::run, sweeps::add, this::slowNanos, Long.MAX_VALUE);
@@ -188,7 +188,8 @@ class ClientConnectionTest {
   }
 
   @Test
-  void firstRequestThatWaitedTooLongIsRefusedWithoutBeingParsed() throws IOException {
+  void firstRequestIsRejectedWithoutParsingIfItWaitedTooLongInTheAdmissionQueue()
+      throws IOException {
     AtomicInteger made = new AtomicInteger();
     AtomicInteger ended = new AtomicInteger();
     AdmissionQueue queue =
@@ -215,7 +216,7 @@ class ClientConnectionTest {
   }
 
   @Test
-  void firstRequestIsRefusedIfItIsNeverAdmitted() throws IOException {
+  void firstRequestOfAConnectionIsRejectedIfItTimesOutInTheAdmissionQueue() throws IOException {
     AdmissionQueue queue =
         new AdmissionQueue(Runnable::run, sweeps::add, this::slowNanos, Long.MAX_VALUE);
     List<AdmissionQueue.Permit> running =
@@ -233,7 +234,8 @@ class ClientConnectionTest {
   }
 
   @Test
-  void overloadHalvesTheAdmissionTimeoutOfAConnectionsFirstRequest() throws IOException {
+  void firstRequestOfAConnectionMayQueueOnlyHalfAsLongWhenTheServerIsOverloaded()
+      throws IOException {
     AdmissionQueue queue =
         new AdmissionQueue(task -> {}, sweeps::add, () -> nowNanos, Long.MAX_VALUE);
     Stream.generate(queue::enter).limit(AdmissionQueue.LEAST + AdmissionQueue.USUAL).toList();
@@ -252,7 +254,7 @@ class ClientConnectionTest {
   }
 
   @Test
-  void admissionTimeoutOnAReusedConnectionIsPassedToTheHttpLayer() throws IOException {
+  void httpHandlerIsNotifiedWhenAKeepAliveRequestTimesOutInTheAdmissionQueue() throws IOException {
     AdmissionQueue queue =
         new AdmissionQueue(Runnable::run, sweeps::add, this::slowNanos, Long.MAX_VALUE);
     Stream.generate(queue::enter).limit(AdmissionQueue.LEAST).toList();

@@ -46,7 +46,8 @@ class ConnectionServerTest {
   }
 
   @Test
-  void newConnectionReplacesTheLongestIdleOneAtTheLimit() throws Exception {
+  void newConnectionEvictsTheLongestIdleConnectionWhenTheConnectionLimitIsReached()
+      throws Exception {
     try (Socket working = connect();
         Socket idle = connect()) {
       next().begun();

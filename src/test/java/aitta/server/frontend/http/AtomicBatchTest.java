@@ -85,7 +85,7 @@ class AtomicBatchTest {
   }
 
   @Test
-  void rejectsKeysThatMayHashToDifferentRanges() throws Exception {
+  void rejectsABatchWhoseKeysMayHashToDifferentPartitions() throws Exception {
     assertThat(post(400, put("a", ""), put("b", "")).path("detail").asText())
         .startsWith("operations[1]: keys b and a may hash to different ranges;");
     assertThat(post(400, put("a", ""), operation("get", "other", "a", "")).path("detail").asText())
@@ -102,7 +102,7 @@ class AtomicBatchTest {
   }
 
   @Test
-  void quorumErrorDoesNotNameAnIndividualOperation() throws Exception {
+  void quorumFailureIsAttributedToTheWholeBatchRatherThanOneOperation() throws Exception {
     http.backend.script =
         request ->
             CompletableFuture.completedFuture(
@@ -132,7 +132,7 @@ class AtomicBatchTest {
   }
 
   @Test
-  void readOfAMapReportsItsExpiryAndHonorsPreconditions() throws Exception {
+  void getOfAMapSupportsTheExpiryHeaderAndConditionalRequestHeaders() throws Exception {
     post(200, put("cart", ",'map':'rye','ttl':'1h'"));
     String get = "GET /v1/buckets/b/keys/cart";
     assertThat(http.send(get, "If-Match: *").header("aitta-expires")).endsWith(" GMT");
@@ -141,7 +141,7 @@ class AtomicBatchTest {
   }
 
   @Test
-  void rejectsTooManyJsonFieldsAndLineBreaksInContentEncoding() throws Exception {
+  void rejectsAnOperationWithTooManyJsonFieldsOrAMultilineContentEncoding() throws Exception {
     String fields =
         IntStream.range(0, 100).mapToObj(i -> ",'f" + i + "':''").collect(Collectors.joining());
     assertThat(post(400, put("a", fields)).path("detail").asText()).contains("more fields than");

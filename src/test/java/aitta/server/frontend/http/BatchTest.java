@@ -137,7 +137,7 @@ class BatchTest {
   }
 
   @Test
-  void operationsOnAStrongBucketAreSubmittedInKeyRangeOrder() throws Exception {
+  void operationsOnAStronglyConsistentBucketAreSubmittedSortedByPartition() throws Exception {
     http.backend.makeStrong("b");
     batch(IntStream.range(0, 100).mapToObj(i -> put("k" + i, "")).toArray(String[]::new));
     assertThat(
@@ -158,7 +158,7 @@ class BatchTest {
   }
 
   @Test
-  void contextTokensBehaveAsInSingleRequests() throws Exception {
+  void causalContextsWorkTheSameInABatchAsInIndividualRequests() throws Exception {
     String context = batch(put("k", "1")).get(0).get("context").asText();
     JsonNode concurrent = batch(put("k", "2", "context", "none"), put("k", "3", "context", ""));
     assertThat(statuses(concurrent)).containsExactly("204", "204");
@@ -170,7 +170,7 @@ class BatchTest {
   }
 
   @Test
-  void preconditionsBehaveAsInSingleRequests() throws Exception {
+  void conditionalWritesWorkTheSameInABatchAsInIndividualRequests() throws Exception {
     http.backend.makeStrong("b");
     String etag = batch(put("k", "5")).get(0).get("etag").asText();
     JsonNode failed = batch(put("k", "6", "ifNoneMatch", "*")).get(0);
@@ -285,7 +285,7 @@ class BatchTest {
    * contains such scores, so the batches of an import must accept them.
    */
   @Test
-  void acceptsTheLongestScoreThatIncrementsCanProduce() throws Exception {
+  void acceptsASortedSetScoreWithAsManyDigitsAsIncrementsCanProduce() throws Exception {
     http.backend.makeStrong("b");
     String sum = "1" + "0".repeat(40) + "." + "1".repeat(38);
     JsonNode results =
@@ -294,7 +294,7 @@ class BatchTest {
   }
 
   @Test
-  void invalidFieldValueFailsOnlyItsOwnOperation() throws Exception {
+  void operationWithAnInvalidCollectionElementDoesNotFailTheRestOfTheBatch() throws Exception {
     http.backend.makeStrong("b");
     JsonNode results =
         batch(
@@ -388,7 +388,7 @@ class BatchTest {
   }
 
   @Test
-  void valueBeyondTheResponseSizeLimitIsReplacedWith413() throws Exception {
+  void readOperationGets413IfItsValueNoLongerFitsIntoTheBatchResponse() throws Exception {
     byte[] large = new byte[5_000_000];
     http.backend.script =
         request ->

@@ -89,7 +89,7 @@ class BucketPermissionsTest {
   }
 
   @Test
-  void conflictAndSizeListingsShowOnlyPermittedBuckets() throws Exception {
+  void listingsOfConflictingKeysAndOfBucketSizesIncludeOnlyPermittedBuckets() throws Exception {
     for (String bucket : List.of("a", "ca", "x", "z")) {
       http.sendWithBody(
           "PUT /v1/buckets/" + bucket + "/keys/k",
@@ -107,7 +107,7 @@ class BucketPermissionsTest {
   }
 
   @Test
-  void cursorsDoNotRevealForbiddenBucketNames() throws Exception {
+  void paginationCursorsDoNotRevealTheNamesOfForbiddenBuckets() throws Exception {
     for (int limit = 1; limit <= 6; limit++) {
       List<String> seen = new ArrayList<>();
       String cursor = "";

@@ -85,7 +85,7 @@ class ConditionsTest {
   }
 
   @Test
-  void conditionsOfReadsAreIgnoredForMissingKeys() throws Exception {
+  void conditionalGetOfAMissingKeyReturns404() throws Exception {
     http.send("DELETE " + KEY);
     assertThat(statusOfGet("If-None-Match: *")).isEqualTo(404);
     assertThat(statusOfGet("If-Match: *")).isEqualTo(404);
@@ -93,7 +93,7 @@ class ConditionsTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"PUT " + KEY, "DELETE " + KEY})
-  void idempotencyKeyRequiresAStrongBucket(String request) throws Exception {
+  void idempotencyKeyIsAcceptedOnlyInAStronglyConsistentBucket(String request) throws Exception {
     RawConnection.Response refused = http.send(request, "Idempotency-Key: a");
     assertThat(refused.status()).isEqualTo(400);
     assertThat(refused.text()).contains("\\\"consistency\\\":\\\"strong\\\"");
@@ -124,7 +124,7 @@ class ConditionsTest {
   }
 
   @Test
-  void failedPreconditionReturnsTheCurrentEtagAndContext() throws Exception {
+  void failedConditionalWriteReturnsTheCurrentEtagAndCausalContext() throws Exception {
     useStrongBucket();
     RawConnection.Response failed = put("If-None-Match: *");
     assertThat(failed.status()).isEqualTo(412);
@@ -142,7 +142,7 @@ class ConditionsTest {
   }
 
   @Test
-  void contradictingConditionsAreRefused() throws Exception {
+  void writeWithConflictingOrUnsupportedConditionalHeadersReturns400() throws Exception {
     useStrongBucket();
     String context = http.send("GET " + KEY).header("aitta-context");
     http.backend.requests.clear();

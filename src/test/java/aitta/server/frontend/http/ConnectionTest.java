@@ -102,7 +102,7 @@ class ConnectionTest {
   }
 
   @Test
-  void connectionBeyondTheLimitWaitsWhileAllOthersAreBusy() throws Exception {
+  void newConnectionWaitsAtTheConnectionLimitIfNoOpenConnectionIsIdle() throws Exception {
     TestHttpServer small = TestHttpServer.start(TestHttpServer.withConnections(1));
     CompletableFuture<Outcome> first = new CompletableFuture<>();
     small.backend.script = request -> first;

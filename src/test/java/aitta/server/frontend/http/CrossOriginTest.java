@@ -65,12 +65,13 @@ class CrossOriginTest {
     "127.0.0.1:8080, https://aitta.example",
     "'', ",
   })
-  void acceptsHostNamesOfTheNodeAndItsProxy(String host, String origin) throws Exception {
+  void acceptsHostAndOriginHeadersThatNameTheNodeOrItsReverseProxy(String host, String origin)
+      throws Exception {
     assertThat(status(host, origin)).isEqualTo(204);
   }
 
   @Test
-  void acceptedRequestDoesNotDisableTheCheckForOtherHostsOrOrigins() throws Exception {
+  void untrustedHostOrOriginIsStillRejectedAfterATrustedRequestWasAccepted() throws Exception {
     assertThat(status("localhost:8080", null)).isEqualTo(204);
     assertThat(status("localhost:8080", "http://evil.example")).isEqualTo(403);
     assertThat(status("evil.example", null)).isEqualTo(403);
@@ -78,7 +79,7 @@ class CrossOriginTest {
   }
 
   @Test
-  void healthChecksAndConsoleAcceptAnyHost() throws Exception {
+  void healthEndpointsAndWebConsoleAcceptAnyHostHeader() throws Exception {
     for (String path : new String[] {"/health/live", "/health/ready", "/"}) {
       try (RawConnection connection = http.connect()) {
         String request = "GET " + path + " HTTP/1.1\r\nHost: some.service\r\n\r\n";

@@ -17,7 +17,7 @@ class ExplainTest {
   @RegisterExtension static final TestHttpServer http = TestHttpServer.start();
 
   @Test
-  void reportHasTheDocumentedJsonFields() throws Exception {
+  void replicaDiagnosticsReportHasTheDocumentedJsonFields() throws Exception {
     RawConnection.Response response = http.send("GET " + KEY + "?explain=true&timeout=3s");
     assertThat(response.status()).isEqualTo(200);
     assertThat(response.header("content-type")).isEqualTo("application/json");
@@ -44,12 +44,13 @@ class ExplainTest {
   @ParameterizedTest
   @ValueSource(
       strings = {"explain=yes", "explain=true&r=1", "explain=true&sibling=1-1", "explain=true&x=1"})
-  void contradictingParametersAreRefused(String query) throws Exception {
+  void explainRequestWithInvalidOrIncompatibleQueryParametersReturns400(String query)
+      throws Exception {
     assertThat(http.send("GET " + KEY + "?" + query).status()).isEqualTo(400);
   }
 
   @Test
-  void explainFalseIsAnOrdinaryRead() throws Exception {
+  void getWithTheExplainParameterSetToFalseIsAnOrdinaryRead() throws Exception {
     assertThat(http.send("GET " + KEY + "?explain=false").status()).isEqualTo(404);
     assertThat(http.send("PUT " + KEY + "?explain=true").status()).isEqualTo(400);
   }

@@ -126,7 +126,7 @@ class FeedTest {
   }
 
   @Test
-  void changesArrivingDuringDisconnectDoNotLeakReservedMemory() throws Exception {
+  void reservedMemoryIsReleasedIfChangeEventsArriveWhileTheClientDisconnects() throws Exception {
     CompletableFuture<Void> requests = new CompletableFuture<>();
     CompletableFuture<Feed.Batch> last = new CompletableFuture<>();
     Feed feed =
@@ -227,7 +227,7 @@ class FeedTest {
   }
 
   @Test
-  void feedOverManyKeyRangesMustBeSplitWithThePartParameter() throws Exception {
+  void changeFeedSpanningTooManyKeyRangesMustBeRequestedInParts() throws Exception {
     http.backend.ranges = 8192;
     assertThat(get("").body()).contains("'part' is missing", "32 to 8192 parts", "part=1/32");
     assertThat(get("?part=1/31").statusCode()).isEqualTo(400);
@@ -257,7 +257,7 @@ class FeedTest {
   }
 
   @Test
-  void browserIsAskedToReconnectAfterATemporaryFailure() throws Exception {
+  void serverSentEventsClientIsToldToReconnectAfterATemporaryFailure() throws Exception {
     http.backend.feeds = request -> new FeedOutcome.Incomplete("no owner of range 17");
     assertAsksBrowserToReconnect();
     http.backend.feeds = request -> new FeedOutcome.Overloaded("too many");
@@ -276,7 +276,7 @@ class FeedTest {
   }
 
   @Test
-  void browserReceivesAnErrorStatusForAPermanentFailure() throws Exception {
+  void serverSentEventsClientReceivesAnErrorStatusForAPermanentFailure() throws Exception {
     http.backend.feeds = request -> FeedOutcome.Expired.INSTANCE;
     assertThat(get("?since=0", "Accept", "text/event-stream").statusCode()).isEqualTo(410);
     assertThat(get("?since=1", "Accept", "text/event-stream").statusCode()).isEqualTo(400);
@@ -291,14 +291,14 @@ class FeedTest {
   }
 
   @Test
-  void cursorFromBeforeTheBucketBecameStrongIsExpired() throws Exception {
+  void changeFeedCursorExpiresWhenTheBucketBecomesStronglyConsistent() throws Exception {
     http.backend.properties.put("b", BucketProperties.of(Map.of("consistency", "strong")));
     String cursor = http.backend.feedCursors().encode("b", CURSOR);
     assertThat(get("?since=" + cursor).statusCode()).isEqualTo(410);
   }
 
   @Test
-  void failedFeedAbortsTheConnection() throws Exception {
+  void serverAbortsTheConnectionIfTheChangeFeedFailsMidStream() throws Exception {
     CompletableFuture<Feed.Batch> end = new CompletableFuture<>();
     ScriptedFeed feed = serve(http, end, news(false, null, value("k", 1)));
     end.completeExceptionally(new Feed.CutException("for a test"));
@@ -371,7 +371,7 @@ class FeedTest {
   }
 
   @Test
-  void revokingATokenAbortsItsFeeds() throws Exception {
+  void revokingAnAccessTokenAbortsTheChangeFeedsOpenedWithIt() throws Exception {
     String token = TokenText.fresh("reader", new Random(5));
     List<Grant> grants = List.of(new Grant(Role.READER, "b"));
     String line = TokensFile.line("reader", TokenText.hash(token), grants);

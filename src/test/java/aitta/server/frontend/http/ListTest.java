@@ -61,7 +61,7 @@ class ListTest {
   }
 
   @Test
-  void prefixAndAfterParametersCompareRawBytes() throws Exception {
+  void keyListingComparesItsPrefixAndStartKeyParametersAsRawBytes() throws Exception {
     put("a", "a%00", "a%FF", "a%FF%FF", "b", "%FF", "%FF%FF");
     assertThat(keys(list("?prefix=a"))).containsExactly("a", "a%00", "a%FF", "a%FF%FF");
     assertThat(keys(list("?prefix=a%FF"))).containsExactly("a%FF", "a%FF%FF");
@@ -116,7 +116,7 @@ class ListTest {
   }
 
   @Test
-  void strictListingReadsEachPageFromAQuorum() throws Exception {
+  void keyListingReadsFromAQuorumIfTheStrictParameterIsSet() throws Exception {
     put("a");
     list("");
     list("?strict=true");
@@ -127,7 +127,7 @@ class ListTest {
   }
 
   @Test
-  void bucketsAreListed() throws Exception {
+  void bucketListingSupportsPaginationAndPrefixFilters() throws Exception {
     for (String bucket : List.of("b", "a", "b.c", "B")) {
       http.sendWithBody("PUT /v1/buckets/" + bucket + "/keys/k", "v");
     }
@@ -157,7 +157,7 @@ class ListTest {
   }
 
   @Test
-  void keysWithSeveralVersionsAreListedAcrossBuckets() throws Exception {
+  void conflictsEndpointListsTheKeysWithSiblingsInAllBuckets() throws Exception {
     for (String key : List.of("b/keys/1", "b/keys/%FF", "a/keys/1", "newest/keys/1")) {
       http.sendWithBody("PUT /v1/buckets/" + key, "1", "Aitta-Context: none");
       http.sendWithBody("PUT /v1/buckets/" + key, "2", "Aitta-Context: none");
@@ -212,13 +212,13 @@ class ListTest {
         "timeout=61s",
         "r=1"
       })
-  void invalidRequestsAreRefused(String query) throws Exception {
+  void keyListingWithInvalidQueryParametersReturns400(String query) throws Exception {
     assertThat(http.send("GET " + KEYS + "?" + query).status()).isEqualTo(400);
     assertThat(http.backend.lists).isEmpty();
   }
 
   @Test
-  void cursorOfAnotherListingIsRefused() throws Exception {
+  void paginationCursorIssuedForAnotherBucketOrPrefixIsRejected() throws Exception {
     put("p1", "p2", "q1", "q2");
     String cursor = list("?prefix=p&limit=1").get("next").asText();
     assertThat(http.send("GET " + KEYS + "?prefix=q&cursor=" + cursor).status()).isEqualTo(400);
@@ -276,7 +276,7 @@ class ListTest {
   }
 
   @Test
-  void rejectsStreamingOverHttp10() throws Exception {
+  void streamedListingIsRejectedIfTheClientUsesHttpVersion1Point0() throws Exception {
     put("a");
     String request = "GET " + KEYS + " HTTP/1.0\r\nAccept: %s\r\n\r\n";
     try (RawConnection connection = http.connect()) {
@@ -312,7 +312,7 @@ class ListTest {
   }
 
   @Test
-  void incompleteStreamAbortsTheConnection() throws Exception {
+  void serverAbortsTheConnectionIfAStreamedListingFailsMidway() throws Exception {
     put("a", "b");
     AtomicInteger calls = new AtomicInteger();
     http.backend.listScript =

@@ -94,7 +94,7 @@ class OverloadTest {
   }
 
   @Test
-  void declaredButUnsentBodiesReserveNoMemory() throws Exception {
+  void requestThatDeclaresAContentLengthButSendsNoBodyReservesNoMemory() throws Exception {
     String path = "PUT /v1/buckets/b/keys/k";
     String head = TestHttpServer.request(path, "", "Content-Length: " + TestHttpServer.MAX_VALUE);
     List<RawConnection> announced = new ArrayList<>();
@@ -111,7 +111,7 @@ class OverloadTest {
   }
 
   @Test
-  void incompleteChunkCountsAgainstTheMemoryLimit() throws Exception {
+  void partiallyReceivedHttpChunkCountsAgainstTheMemoryLimit() throws Exception {
     int size = 16 * 1024 * 1024;
     TestHttpServer large =
         TestHttpServer.start(TestHttpServer.settings(0, size, 9, 20_000_000L, STALL));

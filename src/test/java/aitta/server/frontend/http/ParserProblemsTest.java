@@ -64,7 +64,7 @@ class ParserProblemsTest {
   }
 
   @Test
-  void parserAcceptsAContextHeaderOfMaximumLength() throws Exception {
+  void httpParserAcceptsACausalContextHeaderOfMaximumLength() throws Exception {
     RawConnection.Response response =
         http.sendWithBody("PUT " + PATH + "k", "x", "Aitta-Context: " + "A".repeat(8192));
     isProblem(response, 400, "invalid-request");
@@ -78,7 +78,7 @@ class ParserProblemsTest {
   }
 
   @Test
-  void connectAndUnsupportedTransferCodingsReturn501() throws Exception {
+  void connectMethodOrUnsupportedTransferEncodingReturns501() throws Exception {
     isProblem(http.send("CONNECT edge:80"), 501, "not-implemented");
     isProblem(http.send("PUT " + PATH + "k", "Transfer-Encoding: gzip"), 501, "not-implemented");
   }
@@ -108,7 +108,8 @@ class ParserProblemsTest {
         "\r\n\r\n GET /health/live HTTP/1.1\r\n\r\n",
         "hello there\r\n\r\n"
       })
-  void malformedRequestGetsAProblemDocumentBeforeTheConnectionCloses(String text) throws Exception {
+  void malformedRequestGetsAJsonErrorResponseBeforeTheConnectionCloses(String text)
+      throws Exception {
     RawConnection.Response response = sent(text);
     assertThat(response.header("content-type")).isEqualTo("application/problem+json");
     assertThat(response.status()).isIn(400, 501);
@@ -149,7 +150,7 @@ class ParserProblemsTest {
   }
 
   @Test
-  void servesHttp10Clients() throws Exception {
+  void servesClientsThatUseHttpVersion1Point0() throws Exception {
     assertThat(sent("GET /health/live HTTP/1.0\r\n\r\n").status()).isEqualTo(200);
   }
 }

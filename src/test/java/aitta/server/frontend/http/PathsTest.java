@@ -136,7 +136,7 @@ class PathsTest {
   }
 
   @Test
-  void errorForAMissingKeysSegmentSuggestsTheCorrectPath() throws Exception {
+  void errorSuggestsTheCorrectUrlIfThePathOmitsTheWordKeys() throws Exception {
     RawConnection.Response response = http.sendWithBody("PUT /v1/buckets/barn/rye", "twelve");
     assertThat(response.status()).isEqualTo(404);
     assertThat(response.text()).contains("to address a key, use /v1/buckets/barn/keys/rye");
@@ -169,13 +169,13 @@ class PathsTest {
   }
 
   @Test
-  void asteriskTargetIsValidOnlyForOptions() throws Exception {
+  void asteriskAsRequestPathIsValidOnlyForTheOptionsMethod() throws Exception {
     assertThat(http.send("OPTIONS *").status()).isEqualTo(204);
     assertThat(http.send("GET *").status()).isEqualTo(404);
   }
 
   @Test
-  void errorMessagesPercentEncodeKeys() throws Exception {
+  void keysArePercentEncodedInErrorMessages() throws Exception {
     String text = http.send("GET /v1/buckets/b/keys/a%20%FF%22").text();
     assertThat(text).contains("key a%20%FF%22 has no live version");
   }

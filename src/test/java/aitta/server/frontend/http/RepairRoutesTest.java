@@ -25,7 +25,7 @@ class RepairRoutesTest {
   }
 
   @Test
-  void dryRunListsLostRangesWithoutStartingARepair() throws Exception {
+  void dryRunListsKeyRangesWithDataLossWithoutStartingARepair() throws Exception {
     String request = "POST /v1/cluster/repair?accept-loss=true&dry-run=true";
     for (String query : new String[] {"", "&range=7"}) {
       RawConnection.Response response = http.send(request + query);

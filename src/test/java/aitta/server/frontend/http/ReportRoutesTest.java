@@ -28,7 +28,7 @@ class ReportRoutesTest {
   }
 
   @Test
-  void locateDecodesTheKeyParameterAsFormData() throws Exception {
+  void keyLocationEndpointDecodesItsKeyParameterAsUrlEncodedFormData() throws Exception {
     Key key = new Key("b", new byte[] {'a', ' ', '+', (byte) 0xff, '/'});
     RawConnection.Response response = http.send("GET /v1/cluster/locate?key=a+%2B%FF/&bucket=b");
     LocateReport report = Json.MAPPER.readValue(response.body(), LocateReport.class);
@@ -37,7 +37,7 @@ class ReportRoutesTest {
   }
 
   @Test
-  void locateRequiresBucketAndKey() throws Exception {
+  void keyLocationEndpointRequiresTheBucketAndKeyParameters() throws Exception {
     assertThat(http.send("GET /v1/cluster/locate?bucket=b").text()).contains("'key' is missing");
     assertThat(http.send("GET /v1/cluster/locate?key=b").text()).contains("'bucket' is missing");
     assertThat(http.send("GET /v1/cluster/locate?key=&bucket=b").status()).isEqualTo(400);

@@ -33,7 +33,7 @@ class RequestHandlerTest {
   }
 
   @Test
-  void rejectedRequestReleasesItsAdmissionPermitWhileItsBodyIsDrained() throws Exception {
+  void rejectedRequestReleasesItsAdmissionPermitWithoutWaitingForItsBody() throws Exception {
     HttpServerSettings settings = TestHttpServer.settings(9, 1000, HOUR);
     BodyReader bodies =
         BodyReader.of(

@@ -100,7 +100,7 @@ class SiblingsTest {
   }
 
   @Test
-  void returnsTheFormatWithTheHighestQualityValue() throws Exception {
+  void siblingsAreReturnedInTheMediaTypeThatTheAcceptHeaderPrefers() throws Exception {
     assertThat(get("Accept: multipart/mixed;q=0.4, application/json;q=0.5").header("content-type"))
         .isEqualTo("application/json");
     assertThat(get("Accept: multipart/*, application/json").header("content-type"))
@@ -109,7 +109,7 @@ class SiblingsTest {
   }
 
   @Test
-  void writeReturningSiblingsFallsBackToJsonInsteadOf406() throws Exception {
+  void writeResponseListsSiblingsAsJsonIfTheAcceptHeaderCannotBeSatisfied() throws Exception {
     assertThat(write("Accept: multipart/mixed").header("content-type")).startsWith("multipart/");
     assertThat(write("Accept: text/html").header("content-type")).isEqualTo("application/json");
   }
@@ -119,7 +119,7 @@ class SiblingsTest {
   }
 
   @Test
-  void contextTokenOfASingleSiblingSupersedesOnlyThatSibling() throws Exception {
+  void writeWithTheCausalContextOfOneSiblingReplacesOnlyThatSibling() throws Exception {
     JsonNode siblings = Json.MAPPER.readTree(get().body()).get("siblings");
     String etag = siblings.get(0).get("etag").asText();
     RawConnection.Response one = http.send("GET " + KEY + "?sibling=" + etag);
@@ -165,7 +165,7 @@ class SiblingsTest {
   }
 
   @Test
-  void writeWithTheContextOfAReadSupersedesAllSiblingsItReturned() throws Exception {
+  void writeWithTheCausalContextOfAReadReplacesAllSiblingsThatWereRead() throws Exception {
     String context = get().header("aitta-context");
     writeSibling("three");
     http.sendWithBody("PUT " + KEY, "merged", "Aitta-Context: " + context);

@@ -60,7 +60,7 @@ class StopTest {
   }
 
   @Test
-  void bindingFailsOnAPortInUse() {
+  void httpServerFailsToStartIfItsPortIsInUse() {
     Duration second = Duration.ofSeconds(1);
     int port = http.server.address().getPort();
     HttpServerSettings same = TestHttpServer.settings(port, 9, 9, 9, second);

@@ -75,7 +75,7 @@ class StrongBucketRequiredTest {
           GET    | /list                    | '' |                    | 200
           GET    | /stream                  | '' |                    | 200
           """)
-  void requestIsRefusedUntilTheBucketIsStrong(
+  void conditionalWritesAndDataTypeOperationsAreRejectedUntilTheBucketIsStronglyConsistent(
       String method, String suffix, String body, String header, int statusIfStrong)
       throws Exception {
     String head = method + " " + KEY + (suffix == null ? "" : suffix);
@@ -107,8 +107,8 @@ class StrongBucketRequiredTest {
           'op':'put','value':'MQ==','list':'0'        | 204
           'op':'get','stream':'1-0'                   | 404
           """)
-  void batchRefusesOnlyTheOperationThatNeedsAStrongBucket(String fields, int statusIfStrong)
-      throws Exception {
+  void batchOnAnEventuallyConsistentBucketRejectsOnlyOperationsThatNeedStrongConsistency(
+      String fields, int statusIfStrong) throws Exception {
     String operations = "{'bucket':'shop','key':'k'," + fields + "}," + PUT;
     JsonNode results = json(batch("", operations)).path("results");
     assertThat(results.get(0).path("status").asInt()).isEqualTo(409);
@@ -124,7 +124,7 @@ class StrongBucketRequiredTest {
   }
 
   @Test
-  void atomicBatchIsRefusedAsAWhole() throws Exception {
+  void atomicBatchIsRejectedEntirelyInAnEventuallyConsistentBucket() throws Exception {
     assertRefusal(json(batch("?atomic=true", PUT)));
     assertThat(http.backend.requests).isEmpty();
 
@@ -134,14 +134,15 @@ class StrongBucketRequiredTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"If-Match: *", "If-None-Match: *"})
-  void preconditionOnAWriteOfManyKeysIsRefusedRatherThanIgnored(String header) throws Exception {
+  void conditionalHeaderOnABatchOrBulkDeleteIsRejectedRatherThanIgnored(String header)
+      throws Exception {
     assertThat(batch("", PUT, header).status()).isEqualTo(400);
     assertThat(http.send("DELETE /v1/buckets/shop/keys?all=true", header).status()).isEqualTo(400);
     assertThat(http.storeCalls).doesNotContain("submit", "startDeletion");
   }
 
   @Test
-  void requestIsRefusedIfTheBucketBecomesEventualWhileItIsInFlight() throws Exception {
+  void inFlightRequestIsRejectedIfItsBucketSwitchesToEventualConsistency() throws Exception {
     http.backend.makeStrong("shop");
     http.backend.script =
         request -> CompletableFuture.completedFuture(new Outcome.StrongBucketRequired("shop"));

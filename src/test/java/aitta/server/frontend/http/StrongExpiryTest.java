@@ -51,7 +51,7 @@ class StrongExpiryTest {
   }
 
   @Test
-  void lockIsHeldUntilItExpiresByTheRaftLogClock() throws Exception {
+  void keyExpiresAccordingToRaftLogTimeRatherThanTheLocalClock() throws Exception {
     RawConnection.Response taken = lock();
     assertThat(taken.status()).isEqualTo(200);
     RawConnection.Response refused = lock();
@@ -66,7 +66,7 @@ class StrongExpiryTest {
   }
 
   @Test
-  void mapFieldsStayVisibleWhenOnlyTheLocalClockIsPastTheirExpiry() throws Exception {
+  void mapStaysReadableIfItHasExpiredByTheLocalClockButNotByRaftLogTime() throws Exception {
     assertThat(http.send("POST " + DOOR + "/map/rye/add?number=7&ttl=30s").status()).isEqualTo(200);
     for (String path : List.of(DOOR, DOOR + "/map")) {
       JsonNode page = Json.MAPPER.readTree(http.send("GET " + path).body());

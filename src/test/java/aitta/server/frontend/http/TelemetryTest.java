@@ -43,7 +43,7 @@ class TelemetryTest {
   }
 
   @Test
-  void requestsAreCountedByKind() throws IOException {
+  void httpRequestsAreCountedByOperationTypeAndStatus() throws IOException {
     start();
     running.send(KEY);
     running.send("DELETE /v1/buckets/b/keys/k");

@@ -50,7 +50,7 @@ class TouchTest {
   }
 
   @Test
-  void missingKeyIsNotFound() throws Exception {
+  void refreshingTheTtlOfAMissingKeyReturns404() throws Exception {
     RawConnection.Response nothing = http.send(TOUCH + "?ttl=1h");
     assertThat(nothing.status()).isEqualTo(404);
     assertThat(nothing.header("aitta-context")).isNotEmpty();
@@ -60,7 +60,7 @@ class TouchTest {
   }
 
   @Test
-  void usesTheBucketsTimeToLiveByDefault() throws Exception {
+  void touchAppliesTheBucketsDefaultTtlIfTheRequestGivesNoTtl() throws Exception {
     http.sendWithBody("PUT " + KEY, "v");
     assertThat(http.send(TOUCH).text()).contains("'ttl' is missing");
     http.backend.properties.put(
@@ -70,7 +70,7 @@ class TouchTest {
   }
 
   @Test
-  void refusesInvalidParametersAndConditions() throws Exception {
+  void touchRejectsInvalidQueryParametersAndConditionalHeaders() throws Exception {
     http.sendWithBody("PUT " + KEY, "v");
     for (String query : new String[] {"?ttl=0s", "?ttl=x", "?ttl=1h&w=1", "?ttl=1h&timeout=2m"}) {
       assertThat(http.send(TOUCH + query).status()).as(query).isEqualTo(400);
@@ -84,7 +84,7 @@ class TouchTest {
   }
 
   @Test
-  void keyNamedTouchIsAnOrdinaryKey() throws Exception {
+  void keyNamedTouchIsNotMistakenForTheTouchEndpoint() throws Exception {
     assertThat(http.sendWithBody("POST /v1/buckets/b/keys/touch", "v").status()).isEqualTo(204);
     assertThat(http.sendWithBody("PUT /v1/buckets/b/keys/k%2Ftouch", "w").status()).isEqualTo(204);
     assertThat(http.backend.requests)

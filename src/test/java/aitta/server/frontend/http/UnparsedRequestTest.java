@@ -12,7 +12,7 @@ class UnparsedRequestTest {
       UnparsedRequest.Prepared.of(InFlightRequests.overloaded("too many"));
 
   @Test
-  void maxAdmissionWaitIsThreeQuartersOfTheRequestTimeout() {
+  void requestMayWaitInTheAdmissionQueueForThreeQuartersOfItsTimeout() {
     assertThat(new UnparsedRequest("GET /v1/a?r=1&timeout=8s HTTP/1.1\r\n\r\n").maxWait(USUAL))
         .hasSeconds(6);
     assertThat(new UnparsedRequest("GET /v1/a HTTP/1.1\r\nA: ?timeout=8s\r\n\r\n").maxWait(USUAL))
@@ -20,7 +20,7 @@ class UnparsedRequestTest {
   }
 
   @Test
-  void rendersAComplete429Response() {
+  void overloadRejectionIsACompleteHttp429ResponseWithHeadersAndBody() {
     String[] answer =
         new UnparsedRequest("PUT /v1/a HTTP/1.1\r\nx-request-id: mine\r\n\r\n")
             .answer(OVERLOADED)
@@ -38,7 +38,7 @@ class UnparsedRequestTest {
   }
 
   @Test
-  void recognizesAFeedRequestForServerSentEvents() {
+  void recognizesAChangeFeedRequestThatAsksForServerSentEvents() {
     String events = " HTTP/1.1\r\naccept: text/event-stream\r\n\r\n";
     String feed = "GET /v1/buckets/b/changes?wait=1h";
     assertThat(new UnparsedRequest(feed + events).isEventStream()).isTrue();
@@ -48,7 +48,7 @@ class UnparsedRequestTest {
   }
 
   @Test
-  void responseToHeadHasNoBody() {
+  void overloadResponseToAHeadRequestHasNoBody() {
     assertThat(new UnparsedRequest("HEAD /v1/a HTTP/1.1\r\n\r\n").answer(OVERLOADED).utf8String())
         .endsWith("\r\n\r\n");
   }

@@ -56,7 +56,7 @@ class NodeMetricsTest {
   }
 
   @Test
-  void componentMetricsAreReadAtEachScrape() {
+  void everyPrometheusScrapeReadsFreshValuesFromTheRegisteredComponents() {
     AtomicLong read = new AtomicLong();
     metrics.observe(() -> new Sample(read.incrementAndGet()), Runnable::run);
     text();

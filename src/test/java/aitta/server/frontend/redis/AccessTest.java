@@ -43,7 +43,7 @@ class AccessTest {
   }
 
   @Test
-  void commandsAreRejectedWithoutAToken() {
+  void redisCommandsAreRejectedUntilTheClientAuthenticates() {
     try (RespClient client = REDIS.connect()) {
       for (Command command : CommandTable.all().commands()) {
         if (command.access() != Command.Access.OPEN) {
@@ -64,7 +64,7 @@ class AccessTest {
   }
 
   @Test
-  void enforcesTheSameRolesAsTheHttpApi() {
+  void redisCommandsRequireTheSameRolesAsTheHttpApi() {
     try (RespClient client = REDIS.connect()) {
       assertThat(client.ask("AUTH", READER)).isEqualTo("+OK");
       assertThat(client.ask("GET", "a")).isEqualTo("nil");
@@ -80,7 +80,7 @@ class AccessTest {
   }
 
   @Test
-  void readersMayInspectButNotChangeConsumerGroupsAndHyperLogLogs() {
+  void readOnlyUserCanInspectButNotChangeConsumerGroupsAndHyperLogLogs() {
     try (RespClient client = REDIS.connect()) {
       client.ask("AUTH", READER);
       for (String write :
@@ -101,7 +101,7 @@ class AccessTest {
   }
 
   @Test
-  void scriptsRunWithTheirClientsPermissions() {
+  void luaScriptRunsWithThePermissionsOfTheCallingClient() {
     String[] write = {"EVAL", "return redis.call('SET', 'a', '1')", "0"};
     try (RespClient client = REDIS.connect()) {
       client.ask("AUTH", READER);
@@ -143,7 +143,7 @@ class AccessTest {
   }
 
   @Test
-  void withAccessControlEachDatabaseHasSeparateChannelsAndNotificationSettings() {
+  void pubSubIsIsolatedPerRedisDatabaseWhenAccessControlIsEnabled() {
     String[] news = {"PUBLISH", "news", "1"};
     try (RespClient reader = REDIS.connect();
         RespClient writer = REDIS.connect()) {

@@ -63,7 +63,7 @@ class BlockingCommandsTest {
   }
 
   @Test
-  void clientStaysBlockedWhenItsKeyIsSetToAnotherType() {
+  void clientStaysBlockedWhenTheAwaitedKeyGetsAValueOfTheWrongType() {
     try (RespClient client = REDIS.connect();
         RespClient other = REDIS.connect()) {
       other.ask("SET", "jobs", "x");
@@ -80,7 +80,7 @@ class BlockingCommandsTest {
   }
 
   @Test
-  void unblockSubcommandWakesABlockedClient() {
+  void clientUnblockCommandWakesABlockedClient() {
     try (RespClient client = REDIS.connect();
         RespClient other = REDIS.connect()) {
       String id = client.ask("CLIENT", "ID");
@@ -96,7 +96,7 @@ class BlockingCommandsTest {
   }
 
   @Test
-  void disconnectedClientPopsNothing() {
+  void blpopOfADisconnectedClientDoesNotConsumeAListElement() {
     try (RespClient other = REDIS.connect()) {
       try (RespClient client = REDIS.connect()) {
         wait(client, "BLPOP", "jobs", "0");
@@ -108,7 +108,7 @@ class BlockingCommandsTest {
   }
 
   @Test
-  void disconnectedClientPopsNothingEvenWithPipelinedCommands() {
+  void pipelinedBlpopsOfADisconnectedClientDoNotConsumeAListElement() {
     try (RespClient other = REDIS.connect()) {
       try (RespClient client = REDIS.connect()) {
         client.send("BLPOP jobs 0\r\nPING\r\nBLPOP jobs 0\r\n".getBytes(StandardCharsets.US_ASCII));

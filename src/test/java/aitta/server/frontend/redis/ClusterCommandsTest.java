@@ -30,7 +30,7 @@ class ClusterCommandsTest {
           Protection.NONE, () -> new ClusterNodes(N1, List.of(N1, N2, N3), OPEN, LEADERS));
 
   @Test
-  void reportsReachableNodesWithTheirSlots() {
+  void redisClusterCommandsReportReachableNodesWithTheirHashSlots() {
     try (RespClient client = REDIS.connect()) {
       assertThat(client.ask("CLUSTER", "SLOTS"))
           .isEqualTo(
@@ -67,7 +67,7 @@ class ClusterCommandsTest {
   }
 
   @Test
-  void scriptsCannotAccessKeysOutsideTheirSlot() {
+  void luaScriptCannotAccessKeysOutsideTheHashSlotOfItsDeclaredKeys() {
     String copy = "return redis.call('SET', KEYS[1], redis.call('GET', ARGV[1]) or 'none')";
     try (RespClient client = REDIS.connect()) {
       assertThat(client.ask("EVAL", copy, "1", "{a}1", "{a}2")).isEqualTo("+OK");
@@ -88,7 +88,7 @@ class ClusterCommandsTest {
   }
 
   @Test
-  void wholeDatabaseCommandsApplyOnlyToTheNodesOwnHashSlots() {
+  void commandsLikeScanAndFlushdbCoverOnlyTheHashSlotsOfTheConnectedNode() {
     try (RespClient client = REDIS.connect()) {
       assertThat(client.ask("SET", "foo", "a")).isEqualTo("+OK"); // slot 12182, owned by n1
       assertThat(client.ask("SET", "bar", "b")).isEqualTo("+OK"); // slot 5061, owned by n1
@@ -119,7 +119,7 @@ class ClusterCommandsTest {
   }
 
   @Test
-  void patternWithAHashTagFindsItsKeysOnAnyNode() {
+  void scanPatternWithAHashTagFindsKeysInTheHashSlotOfAnotherNode() {
     try (RespClient client = REDIS.connect()) {
       client.ask("SET", "{c}:rye", "1"); // slot 7365, owned by n2
       assertThat(client.ask("SCAN", "0", "MATCH", "{c}:*")).isEqualTo("[\"0\", [\"{c}:rye\"]]");

@@ -39,7 +39,7 @@ class ClusterNodesTest {
   }
 
   @Test
-  void slotsAreSpreadEvenlyOverNodes() {
+  void redisHashSlotsAreSpreadEvenlyOverNodes() {
     for (int count = 1; count <= 100; count++) {
       List<Integer> slotCounts = slotCounts(ownersOf(nodes(count), nodes(count)));
       assertThat(slotCounts).hasSize(count);
@@ -48,7 +48,7 @@ class ClusterNodesTest {
   }
 
   @Test
-  void onlyTheSlotsOfAnUnreachableNodeAreReassigned() {
+  void onlyTheHashSlotsOfAnUnreachableNodeAreReassigned() {
     Random random = new Random();
     long seed = Long.getLong("aitta.seed", random.nextLong());
     random.setSeed(seed);
@@ -75,7 +75,7 @@ class ClusterNodesTest {
   }
 
   @Test
-  void slotsAreAssignedToTheLeaderOfTheirRange() {
+  void redisHashSlotsAreAssignedToTheRaftLeaderOfTheirKeyRange() {
     NodeId one = new NodeId("n1");
     NodeId other = new NodeId("n2");
     List<NodeId> leaders = List.of(other, new NodeId("n3"), one, one); // n3 is unreachable
@@ -89,7 +89,7 @@ class ClusterNodesTest {
   }
 
   @Test
-  void nodeThatLeadsNoRangeStillGetsOneSlot() {
+  void nodeThatLeadsNoRaftGroupIsStillAssignedOneRedisHashSlot() {
     NodeId idle = new NodeId("n1");
     NodeId leader = new NodeId("n2");
     Map<NodeId, HostPort> open = Map.of(idle, SOMEWHERE, leader, SOMEWHERE);

@@ -70,14 +70,14 @@ class CommandAdmissionTest {
   }
 
   @Test
-  void commandThatIsNeverAdmittedIsRefusedWithTryAgain() throws IOException {
+  void redisCommandThatTimesOutInTheAdmissionQueueGetsATryAgainError() throws IOException {
     try (RespClient client = connect(Duration.ofMillis(10))) {
       assertThat(client.ask("GET", "a")).startsWith("-TRYAGAIN ");
     }
   }
 
   @Test
-  void blpopDoesNotBlockIfItsClientDisconnectsBeforeAdmission() throws IOException {
+  void blpopDoesNotBlockIfItsClientDisconnectedWhileItWasInTheAdmissionQueue() throws IOException {
     try (RespClient client = connect(HOUR)) {
       assertThat(client.ask("PING")).isEqualTo("+PONG");
       client.send("BLPOP", "jobs", "0");

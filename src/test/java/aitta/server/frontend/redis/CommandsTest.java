@@ -47,7 +47,7 @@ class CommandsTest {
 
   @ParameterizedTest
   @MethodSource("transcripts")
-  void repliesMatchRedis(String name) {
+  void repliesMatchThoseRecordedFromARealRedisServer(String name) {
     try (RespClient client = REDIS.connect()) {
       Transcript.check(name, client, "k");
     }
@@ -88,7 +88,7 @@ class CommandsTest {
   }
 
   @Test
-  void resp3RepliesUseResp3Types() {
+  void repliesUseResp3DataTypesAfterTheClientNegotiatesResp3() {
     try (RespClient client = REDIS.connect()) {
       assertThat(client.ask("HELLO", "3", "SETNAME", "me")).contains("\"proto\": 3");
       assertThat(client.ask("CLIENT", "GETNAME")).isEqualTo("\"me\"");
@@ -188,7 +188,7 @@ class CommandsTest {
   }
 
   @Test
-  void cursorFromADifferentScanRestartsTheScan() {
+  void scanStartsFromTheBeginningIfGivenACursorFromHscan() {
     try (RespClient client = REDIS.connect()) {
       for (int i = 1000; i <= 2000; i++) {
         client.send("HSET", "hash", "" + i, "x");
@@ -203,7 +203,7 @@ class CommandsTest {
   }
 
   @Test
-  void memoryUsageGrowsWithMembersAndConsumerGroups() {
+  void memoryUsageCommandCountsHashFieldsAndStreamConsumerGroups() {
     try (RespClient client = REDIS.connect()) {
       client.ask("HSET", "h", "a", "x".repeat(1000), "b", "x".repeat(1000));
       assertThat(Long.parseLong(client.ask("MEMORY", "USAGE", "h", "SAMPLES", "0")))
@@ -216,7 +216,7 @@ class CommandsTest {
   }
 
   @Test
-  void eachDatabaseIsStoredInItsOwnBucket() {
+  void eachRedisDatabaseIsStoredInItsOwnBucket() {
     try (RespClient client = REDIS.connect()) {
       client.ask("SELECT", "3");
       client.ask("SET", "a", "1");
@@ -246,7 +246,7 @@ class CommandsTest {
   }
 
   @Test
-  void retriesOfACommandShareOneTimeout() {
+  void internalRetriesOfACommandShareOneDeadline() {
     List<Duration> left = new CopyOnWriteArrayList<>();
     REDIS.backend.script =
         request -> {
@@ -283,7 +283,7 @@ class CommandsTest {
   }
 
   @Test
-  void keyAboveTheLengthLimitCanNeverExist() {
+  void overlongKeyIsRejectedByWritesAndTreatedAsMissingByReads() {
     String key = "k".repeat(5_000);
     try (RespClient client = REDIS.connect()) {
       assertThat(client.ask("SET", key, "x")).isEqualTo("-ERR a key has 1 to 1024 bytes, not 5000");

@@ -75,7 +75,7 @@ class ConnectionTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"POST / HTTP/1.1\r\n", "GET / HTTP/1.1\r\nHost: localhost\r\n"})
-  void httpRequestFromABrowserCannotWriteData(String request) {
+  void httpRequestSentToTheRedisPortCannotWriteData(String request) {
     try (RespClient browser = REDIS.connect()) {
       browser.send((request + "SET a 1\r\n").getBytes(StandardCharsets.US_ASCII));
       while (!browser.read().equals("end")) {

@@ -42,7 +42,7 @@ class ConsumerGroupCommandsTest {
   }
 
   @Test
-  void groupsAreRestoredFromRedisAndAittaDumps() {
+  void consumerGroupsOfAStreamSurviveDumpAndRestore() {
     try (RespClient client = REDIS.connect()) {
       String dump = new String(HexFormat.of().parseHex(DUMP), StandardCharsets.ISO_8859_1);
       assertThat(client.ask("RESTORE", "s", "0", dump)).isEqualTo("+OK");
@@ -55,7 +55,7 @@ class ConsumerGroupCommandsTest {
   }
 
   @Test
-  void idleTimesUseTheRaftLogClock() {
+  void idleTimesOfPendingEntriesAreMeasuredInRaftLogTime() {
     long start = System.currentTimeMillis() + 1_000_000_000; // far ahead of this machine's clock
     try (RespClient client = REDIS.connect()) {
       REDIS.store.advanceLogTo(start);
@@ -80,7 +80,7 @@ class ConsumerGroupCommandsTest {
   }
 
   @Test
-  void largeBacklogIsDeliveredInSeveralReplies() {
+  void xreadgroupDeliversALargeBacklogOverSeveralCalls() {
     try (RespClient client = REDIS.connect()) {
       ask(client, "XGROUP CREATE s g 0 MKSTREAM");
       for (int i = 1; i <= 7; i++) {

@@ -111,7 +111,7 @@ class HostileClientsTest {
   }
 
   @Test
-  void largeCommandsQueuedBehindSlowOnesAreRejectedAtTheMemoryLimit() {
+  void largePipelinedCommandsAreRejectedOnceQueuedCommandsReachTheMemoryLimit() {
     CompletableFuture<Outcome> late = delayRequestsForLateKey();
     for (int i = 0; i < 20; i++) { // These commands do not all fit within the memory limit.
       hostile().send("GET", "late").send("SET", "a", LARGE).send("PING");
@@ -159,7 +159,7 @@ class HostileClientsTest {
   }
 
   @Test
-  void restoreThatWouldExceedTheMemoryLimitIsRejected() {
+  void restoreCommandIsRejectedIfItsDecodedPayloadWouldExceedTheMemoryLimit() {
     String[] members = new String[50_002];
     for (int part = 0; part < 2; part++) {
       members[0] = "SADD";
@@ -188,7 +188,7 @@ class HostileClientsTest {
   }
 
   @Test
-  void keysCommandIsRejectedAtTheMemoryLimitButScanWorks() {
+  void scanCommandStillWorksWhenTheKeysCommandWouldExceedTheMemoryLimit() {
     for (int i = 0; i <= 20_000; i++) {
       Key key = Key.of("redis-0", "x".repeat(1000) + i);
       REDIS.store.decide(objects -> set(objects, key));
@@ -203,7 +203,7 @@ class HostileClientsTest {
   }
 
   @Test
-  void unreadPipelineRepliesDoNotStarveOthers() {
+  void clientThatNeverReadsItsPipelinedRepliesDoesNotStarveOtherClients() {
     CompletableFuture<Outcome> late = delayRequestsForLateKey();
     hostile().pipeline(Collections.nCopies(12, "GET late"));
     Awaitility.await().until(() -> REDIS.backend.requests.size() > 1);
@@ -213,7 +213,7 @@ class HostileClientsTest {
   }
 
   @Test
-  void megabyteSizedSortedSetBoundsCauseNoInternalError() {
+  void sortedSetRangeQueryWithAOneMegabyteBoundCausesNoInternalError() {
     String digits = "1".repeat(1 << 20);
     assertThat(hostile().ask("ZCOUNT", "a", digits, "5"))
         .isEqualTo("-ERR min or max is not a float");
@@ -255,7 +255,7 @@ class HostileClientsTest {
   }
 
   @Test
-  void sortGetResultsCountTowardsTheMemoryLimit() {
+  void sortCommandIsRejectedIfItsGetPatternsWouldExceedTheMemoryLimit() {
     List<String> push = new ArrayList<>(List.of("RPUSH", "numbers"));
     List<String> sort = new ArrayList<>(List.of("SORT_RO", "numbers"));
     for (int i = 0; i < 1_000; i++) {
@@ -280,7 +280,7 @@ class HostileClientsTest {
   }
 
   @Test
-  void fieldNamesOfAHashLargerThanTheMemoryLimitCanBeListed() {
+  void hkeysSucceedsEvenIfTheValuesOfTheHashExceedTheMemoryLimit() {
     for (int i = 0; i < 20; i++) {
       good.ask("HSET", "sacks", "f" + (10 + i), LARGE);
     }

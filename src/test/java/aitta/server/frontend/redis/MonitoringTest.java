@@ -45,7 +45,7 @@ class MonitoringTest {
 
   /** Sending a request to an empty database would needlessly start that database's Raft group. */
   @Test
-  void infoSendsNoRequestsToEmptyDatabases() {
+  void redisInfoCommandDoesNotQueryTheStoreAboutEmptyDatabases() {
     try (RespClient client = REDIS.connect()) {
       REDIS.backend.requests.clear();
       assertThat(info(client)).doesNotContainKey("db0");
@@ -59,7 +59,7 @@ class MonitoringTest {
   }
 
   @Test
-  void infoContainsTheFieldsThatMonitoringToolsRead() {
+  void redisInfoCommandReturnsTheFieldsThatMonitoringToolsRead() {
     try (RespClient client = REDIS.connect()) {
       client.ask("SADD", "tags", "a", "b", "c");
       client.ask("SET", "a", "1", "EX", "3600");
@@ -83,7 +83,7 @@ class MonitoringTest {
   }
 
   @Test
-  void infoReturnsOnlyTheRequestedSections() {
+  void redisInfoCommandReturnsOnlyTheRequestedSections() {
     try (RespClient client = REDIS.connect()) {
       assertThat(info(client, "replication", "Cluster"))
           .containsOnlyKeys("role", "connected_slaves", "cluster_enabled");

@@ -90,7 +90,7 @@ class PipelineTest {
   }
 
   @Test
-  void commandsThatTheLeaderDidNotRunAreResentInTheNextBatch() throws Exception {
+  void commandsThatTheRaftLeaderLeftUnexecutedAreResentInTheNextBatch() throws Exception {
     try (RespClient client = REDIS.connect()) {
       client.pipeline(List.of("GET a", "INCR b", "EVAL x 0"));
       Sent first = expectOnly("GET a", "INCR b", "EVAL x 0");
@@ -106,7 +106,7 @@ class PipelineTest {
   }
 
   @Test
-  void locallyRejectedCommandKeepsItsPositionInTheReplies() throws Exception {
+  void repliesStayInOrderIfAPipelinedCommandFailsValidation() throws Exception {
     try (RespClient client = REDIS.connect()) {
       client.pipeline(List.of("INCR a", "INCR", "INCR b"));
       expectOnly("INCR a", "INCR b").reply(":1", ":2");
@@ -116,7 +116,7 @@ class PipelineTest {
   }
 
   @Test
-  void batchEndsAtSelectMultiOrABlockingCommand() throws Exception {
+  void pipelineIsSplitIntoBatchesAtEverySelectMultiOrBlockingCommand() throws Exception {
     try (RespClient client = REDIS.connect()) {
       client.pipeline(
           List.of(
@@ -158,7 +158,7 @@ class PipelineTest {
   }
 
   @Test
-  void rejectedBatchFailsOnlyItsFirstCommand() throws Exception {
+  void onlyTheFirstPipelinedCommandFailsIfTheLeaderRejectsTheBatch() throws Exception {
     try (RespClient client = REDIS.connect()) {
       client.pipeline(List.of("INCR a", "DEL b"));
       expectOnly("INCR a", "DEL b")
@@ -170,7 +170,7 @@ class PipelineTest {
   }
 
   @Test
-  void onlyReadsRunConcurrentlyAcrossKeyRanges() throws Exception {
+  void pipelinedCommandsOnDifferentKeyRangesRunConcurrentlyOnlyIfTheyAreReads() throws Exception {
     try (RespClient client = CLUSTER.connect()) {
       client.pipeline(List.of("GET a", "GET b", "INCR b", "INCR {b}2", "INCR a"));
       Sent first = expect("GET a");

@@ -38,7 +38,7 @@ class RedisConnectionLimitTest {
   }
 
   @Test
-  void newConnectionsReplaceIdleClientsButNotSubscribers() {
+  void newConnectionsEvictIdleClientsButNotPubSubSubscribers() {
     List<RespClient> listening = new ArrayList<>();
     List<RespClient> others = new ArrayList<>();
     for (int i = 0; i < MAX_CONNECTIONS / 2; i++) {
@@ -59,7 +59,7 @@ class RedisConnectionLimitTest {
   }
 
   @Test
-  void subscribedAndBlockedClientsShareHalfOfTheConnectionLimit() {
+  void subscribersAndBlockedClientsTogetherMayUseAtMostHalfOfAllConnections() {
     try (RespClient listening = REDIS.connect();
         RespClient waiting = REDIS.connect();
         RespClient both = REDIS.connect();

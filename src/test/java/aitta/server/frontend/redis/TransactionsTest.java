@@ -76,7 +76,7 @@ class TransactionsTest {
   }
 
   @Test
-  void watchedKeysMustBeInTheTransactionsDatabase() {
+  void transactionMustUseTheSameRedisDatabaseAsItsWatchedKeys() {
     try (RespClient client = REDIS.connect();
         RespClient other = REDIS.connect()) {
       client.ask("WATCH", "a");
@@ -113,7 +113,7 @@ class TransactionsTest {
   }
 
   @Test
-  void connectionCommandsReplyInOrderWithinATransaction() {
+  void execReturnsRepliesInOrderWhenPingEchoAndSelectAreMixedWithDataCommands() {
     try (RespClient client = REDIS.connect()) {
       client.ask("SET", "a", "0");
       for (String[] command :
@@ -138,7 +138,7 @@ class TransactionsTest {
   }
 
   @Test
-  void transactionIsRetriedIfItHadNoEffect() {
+  void transactionIsRetriedIfAnOverloadedStoreRejectedItWithoutApplyingIt() {
     try (RespClient client = REDIS.connect()) {
       client.ask("MULTI");
       client.ask("INCR", "a");

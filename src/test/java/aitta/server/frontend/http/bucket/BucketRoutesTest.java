@@ -38,7 +38,7 @@ class BucketRoutesTest {
   }
 
   @Test
-  void partialUpdateReturnsAllProperties() throws Exception {
+  void updatingSomeBucketPropertiesReturnsAllOfThem() throws Exception {
     RawConnection.Response response = put("{\"r\":\"one\",\"w\":3,\"ttl\":\"48h\"}");
     assertThat(response.status()).isEqualTo(200);
     assertThat(response.text())
@@ -139,7 +139,7 @@ class BucketRoutesTest {
   }
 
   @Test
-  void parametersAndLargeBodiesAreRefused() throws Exception {
+  void bucketPropertiesEndpointRejectsQueryParametersAndOversizedBodies() throws Exception {
     assertThat(http.send("GET " + BUCKET + "?r=1").text()).contains("parameter 'r' is unknown");
     assertThat(http.send("DELETE " + BUCKET + "?force=true").status()).isEqualTo(400);
     assertThat(put("{\"r\":1" + " ".repeat(70_000) + "}").status()).isEqualTo(413);

@@ -33,7 +33,7 @@ class DeletionRoutesTest {
   }
 
   @Test
-  void deletingTheWholeBucketRequiresAllTrue() throws Exception {
+  void deletingEveryKeyOfABucketRequiresAnExplicitQueryParameter() throws Exception {
     for (String query : List.of("", "?prefix=", "?all=false", "?all=true&prefix=a", "?all=")) {
       RawConnection.Response response = http.send("DELETE " + KEYS + query);
       assertThat(response.status()).as(query).isEqualTo(400);
@@ -45,7 +45,7 @@ class DeletionRoutesTest {
   }
 
   @Test
-  void recentlyPausedNodeRefusesToStartADeletion() throws Exception {
+  void nodeRefusesToStartABulkDeletionShortlyAfterAProcessPause() throws Exception {
     http.backend.pausedReason = "it may be old";
     RawConnection.Response response = http.send(ALL);
     assertThat(response.status()).isEqualTo(503);
@@ -53,7 +53,7 @@ class DeletionRoutesTest {
   }
 
   @Test
-  void invalidRequestsAreRefused() throws Exception {
+  void invalidBulkDeletionRequestsAreRejected() throws Exception {
     assertThat(http.send("DELETE " + KEYS + "?limit=1").status()).isEqualTo(400);
     assertThat(http.send("DELETE " + KEYS + "?prefix=" + "p".repeat(1025)).status()).isEqualTo(400);
     assertThat(http.send("DELETE /v1/buckets/.b/keys").status()).isEqualTo(400);

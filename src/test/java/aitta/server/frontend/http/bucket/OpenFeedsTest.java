@@ -66,7 +66,8 @@ class OpenFeedsTest {
   }
 
   @Test
-  void revokingATokenAbortsBothOpenAndOpeningFeeds() throws TokensFile.MalformedException {
+  void changeFeedIsAbortedWhetherItsAccessTokenIsRevokedBeforeOrAfterItOpens()
+      throws TokensFile.MalformedException {
     tokens.set(tableOf(token));
     CompletionStage<Done> before = open();
     feeds.abortRevoked();

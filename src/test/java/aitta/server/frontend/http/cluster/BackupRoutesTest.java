@@ -90,7 +90,7 @@ class BackupRoutesTest {
   }
 
   @Test
-  void rejectsInvalidContentTypesNamesAndMethods() throws Exception {
+  void rejectsRequestsWithAnInvalidContentTypeBackupNameOrHttpMethod() throws Exception {
     assertThat(http.sendWithBody("POST /v1/cluster/backup", "{\"name\":\"a\"}").status())
         .isEqualTo(415);
     assertThat(http.send("GET /v1/cluster/backup/a%2Fb").status()).isEqualTo(400);
@@ -101,7 +101,7 @@ class BackupRoutesTest {
   }
 
   @Test
-  void malformedRestoreBatchRestoresNothing() throws Exception {
+  void restoreRequestWithAMalformedBodyRestoresNothing() throws Exception {
     byte[] secret = "sixteen bytes !!".getBytes(StandardCharsets.US_ASCII);
     String piece =
         new String(new RestoreBatch(List.of(secret), List.of()).encode(), StandardCharsets.UTF_8);

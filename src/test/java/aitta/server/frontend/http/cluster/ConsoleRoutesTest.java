@@ -59,7 +59,7 @@ class ConsoleRoutesTest {
   }
 
   @Test
-  void everyFileIsReferencedAndEveryReferenceResolves() throws IOException {
+  void webConsoleHasNoUnusedFilesAndNoReferencesToMissingFiles() throws IOException {
     StringBuilder all = new StringBuilder(Files.readString(FOLDER.resolve("index.html")));
     for (String name : ConsoleHandlers.FILES) {
       all.append(Files.readString(FOLDER.resolve(name)));
@@ -71,7 +71,7 @@ class ConsoleRoutesTest {
   }
 
   @Test
-  void unchangedFileIsNotSentAgain() throws IOException {
+  void conditionalGetOfAnUnchangedConsoleFileReturns304() throws IOException {
     for (String path : List.of("/", "/console/main.js")) {
       RawConnection.Response first = http.send("GET " + path);
       String etag = first.header("etag");
@@ -103,7 +103,7 @@ class ConsoleRoutesTest {
   }
 
   @Test
-  void unlistedFilesAndPathTraversalReturn404() throws IOException {
+  void requestsForUnknownFilesOrWithPathTraversalReturn404() throws IOException {
     for (String path :
         List.of(
             "/console",

@@ -25,7 +25,7 @@ class MemberRoutesTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"leave", "remove"})
-  void dryRunReportsThePlannedMoves(String what) throws Exception {
+  void dryRunOfANodeRemovalReportsWhichKeyRangesWouldMove(String what) throws Exception {
     RawConnection.Response response =
         http.send("POST /v1/cluster/nodes/n1/" + what + "?dry-run=true&force=false");
     assertThat(response.status()).isEqualTo(200);
@@ -48,7 +48,8 @@ class MemberRoutesTest {
   }
 
   @Test
-  void membershipChangeRequiresPostValidParametersAndAReadyNode() throws Exception {
+  void membershipChangeIsRejectedForAWrongMethodInvalidParametersOrAnUnreadyNode()
+      throws Exception {
     assertThat(http.send("GET /v1/cluster/nodes/n1/leave").status()).isEqualTo(405);
     assertThat(http.send("DELETE /v1/cluster/nodes/n1/remove").status()).isEqualTo(405);
     assertThat(http.send("POST /v1/cluster/nodes/n1/stay").status()).isEqualTo(404);

@@ -35,7 +35,7 @@ class BodyPaceTest {
   }
 
   @Test
-  void errorDetailDistinguishesAStallFromALowRate() {
+  void timeoutMessageDistinguishesAStalledUploadFromASlowUpload() {
     BodyPace pace = new BodyPace(LIMITS, 0);
     long half = Duration.ofSeconds(15).toNanos();
     pace.arrived(1, half);

@@ -84,7 +84,7 @@ class BodySinkTest {
   }
 
   @Test
-  void stopsDrainingAnIdleOrEndlessBody() throws Exception {
+  void serverStopsDiscardingAnUnwantedRequestBodyThatStallsOrNeverEnds() throws Exception {
     BodySink silent = BodySink.discarding(-1);
     Source.<ByteString>maybe().runWith(Sink.fromGraph(silent), TestHttpServer.SYSTEM);
     assertThat(silent.rest().endedShortly().get(5, TimeUnit.SECONDS)).isFalse();

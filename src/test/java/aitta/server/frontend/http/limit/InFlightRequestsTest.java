@@ -22,7 +22,7 @@ class InFlightRequestsTest {
   }
 
   @Test
-  void failedReservationHoldsNoAdditionalMemory() throws Exception {
+  void rejectedMemoryReservationLeavesTheReservedTotalUnchanged() throws Exception {
     InFlightRequests.MemoryReservation one = inFlight.newReservation();
     InFlightRequests.MemoryReservation two = inFlight.newReservation();
     one.grow(60);

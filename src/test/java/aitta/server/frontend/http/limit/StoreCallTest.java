@@ -28,7 +28,7 @@ class StoreCallTest {
   }
 
   @Test
-  void holdsARequestSlotUntilTheResponseIsBuilt() {
+  void callCountsTowardsTheConcurrencyLimitUntilItsResponseIsBuilt() {
     CompletableFuture<Integer> operation = new CompletableFuture<>();
     CompletableFuture<HttpResponse> response = run(() -> operation);
     assertThat(inFlight.requests()).isEqualTo(1);
@@ -39,7 +39,7 @@ class StoreCallTest {
   }
 
   @Test
-  void releasesTheRequestSlotOnEveryKindOfFailure() {
+  void callReleasesItsConcurrencySlotAfterEveryKindOfFailure() {
     assertThat(run(() -> CompletableFuture.failedFuture(new RuntimeException())))
         .isCompletedExceptionally();
     assertThat(
@@ -54,7 +54,7 @@ class StoreCallTest {
   }
 
   @Test
-  void callFailsAfterTimeoutAndGracePeriodIfTheStoreNeverResponds() {
+  void callTimesOutIfTheStoreNeverResponds() {
     assertThat(run(Duration.ofMillis(1), CompletableFuture::new))
         .failsWithin(Duration.ofMinutes(1))
         .withThrowableOfType(ExecutionException.class)

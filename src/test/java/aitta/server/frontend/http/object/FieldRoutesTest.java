@@ -65,12 +65,12 @@ class FieldRoutesTest {
   }
 
   @Test
-  void returnsTheValueThatReplacedTheFieldsDuringTheRead() throws Exception {
+  void readReturnsTheNewValueIfAMapIsConcurrentlyOverwrittenWithAPlainValue() throws Exception {
     assertThat(readDuring(write(KEY, "value")).text()).isEqualTo("value");
   }
 
   @Test
-  void returnsTheFieldsOfAnObjectThatWasRecreatedDuringTheRead() throws Exception {
+  void readReturnsOnlyTheNewFieldsIfAMapIsConcurrentlyDeletedAndRecreated() throws Exception {
     RawConnection.Response response = readDuring(write(KEY, null), write(KEY.inMap("oats"), "9"));
     assertThat(response.status()).isEqualTo(200);
     assertThat(response.text()).contains("oats").doesNotContain("rye");

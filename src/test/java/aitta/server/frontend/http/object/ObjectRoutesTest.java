@@ -120,7 +120,7 @@ class ObjectRoutesTest {
   }
 
   @Test
-  void contentEncodingIsKept() throws Exception {
+  void readReturnsTheContentEncodingThatWasSentWithTheWrite() throws Exception {
     put("x", "Content-Encoding: gzip, Br", "Content-Encoding: x-own");
     assertThat(get().header("content-encoding")).isEqualToIgnoringCase("gzip, br, x-own");
   }
@@ -134,7 +134,7 @@ class ObjectRoutesTest {
   }
 
   @Test
-  void missingKeyReturns404WithContextAndQuorumHeaders() throws Exception {
+  void missingKeyReturns404WithCausalContextAndQuorumHeaders() throws Exception {
     RawConnection.Response response = get();
     assertThat(response.status()).isEqualTo(404);
     assertThat(response.header("content-type")).isEqualTo("application/problem+json");
@@ -145,7 +145,7 @@ class ObjectRoutesTest {
   }
 
   @Test
-  void deleteReturnsAContextButNoEtag() throws Exception {
+  void deleteReturnsACausalContextButNoEtag() throws Exception {
     put("x");
     RawConnection.Response response = http.send("DELETE " + KEY);
     assertThat(response.status()).isEqualTo(204);
@@ -157,7 +157,7 @@ class ObjectRoutesTest {
   }
 
   @Test
-  void contextHeaderDeterminesWhichVersionsAWriteSupersedes() throws Exception {
+  void causalContextHeaderDeterminesWhichVersionsAWriteReplaces() throws Exception {
     String context = put("1").header("aitta-context");
     put("2", "Aitta-Context: " + context);
     put("3", "Aitta-Context: none");
@@ -177,7 +177,7 @@ class ObjectRoutesTest {
   }
 
   @Test
-  void rejectsForeignCorruptedOrOversizedContextTokens() throws Exception {
+  void rejectsACausalContextThatIsCorruptOversizedOrIssuedForAnotherKey() throws Exception {
     String context = put("1").header("aitta-context");
     String other = http.send("GET /v1/buckets/b/keys/other").header("aitta-context");
     http.backend.requests.clear();
@@ -283,7 +283,7 @@ class ObjectRoutesTest {
   }
 
   @Test
-  void writeWithReturnBodyRespondsLikeARead() throws Exception {
+  void writeReturnsTheStoredValueIfTheClientAsksForAResponseBody() throws Exception {
     RawConnection.Response single =
         http.sendWithBody("PUT " + KEY + "?return=body", "one", "Content-Type: a/b");
     assertThat(single.status()).isEqualTo(200);
@@ -305,7 +305,7 @@ class ObjectRoutesTest {
   }
 
   @Test
-  void lastModifiedIsNeverLaterThanDate() throws Exception {
+  void lastModifiedHeaderIsNeverLaterThanTheDateHeader() throws Exception {
     for (int i = 0; i < 20; i++) {
       put("x");
       RawConnection.Response response = get();
@@ -320,7 +320,8 @@ class ObjectRoutesTest {
 
   @ParameterizedTest
   @CsvSource({"503,quorum-not-met", "503,not-ready", "429,overloaded", "409,too-many-siblings"})
-  void storeFailuresBecomeProblemDocuments(int status, String name) throws Exception {
+  void storeFailuresAreReturnedAsJsonErrorsWithTheMatchingHttpStatus(int status, String name)
+      throws Exception {
     http.backend.script =
         request ->
             CompletableFuture.completedFuture(
@@ -371,7 +372,7 @@ class ObjectRoutesTest {
   }
 
   @Test
-  void immediatelySupersededWriteStillReportsSuccess() throws Exception {
+  void writeReportsSuccessEvenIfItsValueWasImmediatelyOverwritten() throws Exception {
     http.backend.script =
         request -> {
           Outcome.WriteDone done = (Outcome.WriteDone) http.backend.execute(request);

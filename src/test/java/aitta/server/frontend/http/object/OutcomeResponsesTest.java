@@ -35,7 +35,7 @@ class OutcomeResponsesTest {
           Outcome.PreconditionFailed.class);
 
   @Test
-  void everyOutcomeTypeIsHandled() {
+  void everyTypeOfStoreResultIsCoveredByTheHttpResponseMapping() {
     Set<Class<?>> answered =
         Stream.concat(FAILED.stream().map(Object::getClass), SHOWN_ELSEWHERE.stream())
             .collect(Collectors.toSet());
@@ -49,14 +49,14 @@ class OutcomeResponsesTest {
   }
 
   @Test
-  void quorumFailureReportsRequiredAndReceivedCounts() {
+  void quorumErrorReportsHowManyReplicaResponsesWereRequiredAndReceived() {
     Problem few = OutcomeResponses.refusal(FAILED.get(0)).problem();
     assertThat(few.required()).isEqualTo(2);
     assertThat(few.received()).isEqualTo(1);
   }
 
   @Test
-  void throwsForPreconditionFailedOutcome() {
+  void genericErrorMappingThrowsIfItIsGivenAFailedPrecondition() {
     org.assertj.core.api.Assertions.assertThatIllegalArgumentException()
         .isThrownBy(() -> OutcomeResponses.refusal(new Outcome.PreconditionFailed(Siblings.EMPTY)));
   }

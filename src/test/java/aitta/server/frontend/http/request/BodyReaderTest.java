@@ -63,7 +63,7 @@ class BodyReaderTest {
   }
 
   @Test
-  void acceptsTheLargestValueRegardlessOfSocketWriteSizes() throws Exception {
+  void acceptsAMaximumSizeBodyHoweverItIsSplitAcrossSocketWrites() throws Exception {
     byte[] value = random(MAX);
     for (int cut : new int[] {MAX, 70_000, 1_000, 777}) {
       http.backend.reset();
@@ -232,7 +232,7 @@ class BodyReaderTest {
   }
 
   @Test
-  void ignoresAShortBodyOnGetAndDelete() throws Exception {
+  void ignoresASmallBodyInAGetOrDeleteRequest() throws Exception {
     try (RawConnection connection = http.connect()) {
       for (String method : new String[] {"GET", "DELETE"}) {
         connection.send(
@@ -243,7 +243,7 @@ class BodyReaderTest {
   }
 
   @Test
-  void rejectsALongBodyOnDelete() throws Exception {
+  void rejectsALargeBodyInADeleteRequest() throws Exception {
     RawConnection.Response response =
         http.send("DELETE /v1/buckets/b/keys/k", "Content-Length: 70000");
     assertThat(response.status()).isEqualTo(413);

@@ -21,7 +21,7 @@ class MediaRangesTest {
         "text/plain;x=\",\", application/json",
         "application/json;q=high"
       })
-  void acceptsJsonWhenTheBestMatchingRangeAllowsIt(String accept) {
+  void jsonIsAcceptableIfTheMostSpecificAcceptHeaderEntryAllowsIt(String accept) {
     assertThat(MediaRanges.acceptsJson(accept)).isTrue();
   }
 
@@ -35,7 +35,7 @@ class MediaRangesTest {
         "multipart/mixed",
         "text/plain;x=\"application/json,application/json\""
       })
-  void rejectsJsonWhenNoRangeMatchesOrItsQualityIsZero(String accept) {
+  void jsonIsUnacceptableIfTheAcceptHeaderOmitsItOrGivesItQualityZero(String accept) {
     assertThat(MediaRanges.acceptsJson(accept)).isFalse();
   }
 

@@ -30,7 +30,7 @@ class QueryTest {
   }
 
   @Test
-  void valuesAreDecodedOnce() throws Exception {
+  void parameterValuesArePercentDecodedExactlyOnce() throws Exception {
     Query query = parse("key=a+%2B%2525%FF&r=%32&strict=false&return=body&timeout=60s");
     assertThat(PercentText.bytes(query.text("key")))
         .containsExactly('a', ' ', '+', '%', '2', '5', 0xff);

@@ -27,7 +27,7 @@ class RawTargetTest {
   }
 
   @Test
-  void preservesTheAsteriskTarget() {
+  void asteriskRequestUriIsParsedAsAnAsteriskPath() {
     assertThat(RawTarget.of("*")).isEqualTo(new RawTarget("*", null));
   }
 }

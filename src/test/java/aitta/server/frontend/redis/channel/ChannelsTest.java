@@ -62,7 +62,7 @@ class ChannelsTest {
   }
 
   @Test
-  void loadingAndFlushingScriptsAppliesToAllNodes() {
+  void scriptLoadAndScriptFlushUpdateTheLuaScriptCacheOfEveryNode() {
     String hash = join(nodes.of(0).scripts().load(ascii("return 1")));
     assertThat(nodes.of(2).scripts().find(hash)).contains(ascii("return 1"));
     join(nodes.of(1).scripts().flush());
@@ -139,7 +139,7 @@ class ChannelsTest {
   }
 
   @Test
-  void subscriptionMadeDuringAPartitionIsAnnouncedAfterItHeals() {
+  void subscriberThatJoinedDuringANetworkPartitionReceivesMessagesAfterThePartitionHeals() {
     nodes.cut(1);
     RecordingSubscriber subscriber = listen(1, Kind.CHANNEL, "news");
     publish(0, "news", "lost");
@@ -169,7 +169,7 @@ class ChannelsTest {
   }
 
   @Test
-  void keyspaceNotificationsFollowTheConfiguredFlags() {
+  void keyspaceNotificationsArePublishedOnlyForTheConfiguredEventTypes() {
     RecordingSubscriber subscriber = listen(1, Kind.PATTERN, "__key*");
     AtomicInteger answered = new AtomicInteger();
     List<Notice> change = List.of(new Notice.Changed(Key.of(BUCKET, "a"), '$', "set"));

@@ -44,12 +44,12 @@ class GlobTest {
     "user:*:name, user:1:2:name, true",
     "user:*:name, user:1:name:x, false"
   })
-  void matchesAsRedisDoes(String pattern, String name, boolean expected) {
+  void globPatternsMatchTheSameKeysAsInRedis(String pattern, String name, boolean expected) {
     assertThat(matches(pattern, name)).isEqualTo(expected);
   }
 
   @Test
-  void agreesWithARegularExpression() {
+  void randomGlobPatternsMatchTheSameKeysAsTheEquivalentRegularExpression() {
     long seed = new Random().nextLong();
     Random random = new Random(seed);
     for (int i = 0; i < 50_000; i++) {
@@ -82,7 +82,7 @@ class GlobTest {
   }
 
   @Test
-  void literalPrefixIsTruncatedToTheMaximumKeyLength() {
+  void literalPrefixOfAPatternIsTruncatedToTheMaximumKeyLength() {
     assertThat(glob("a".repeat(5000)).prefix()).hasSize(1024);
   }
 

@@ -68,7 +68,7 @@ class HyperLogLogTest {
   }
 
   @Test
-  void truncatedOrExtendedSketchIsRefused() {
+  void serializedSketchWithMissingOrExtraBytesIsRejected() {
     byte[] sparse = sketch(0, 20).encode();
     for (int length = 0; length < sparse.length + 3; length++) {
       byte[] value = Arrays.copyOf(sparse, length);

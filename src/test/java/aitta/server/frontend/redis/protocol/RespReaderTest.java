@@ -135,7 +135,7 @@ class RespReaderTest {
   }
 
   @Test
-  void argumentAboveTheRedisMaximumIsAProtocolError() {
+  void argumentLongerThanTheRedisSizeLimitIsAProtocolError() {
     RespReader skipping = new RespReader(MAX);
     skipping.limit(MAX, true);
     skipping.add(ByteBuffer.wrap("*1\r\n$536870913\r\n".getBytes(StandardCharsets.UTF_8)));
@@ -143,7 +143,7 @@ class RespReaderTest {
   }
 
   @Test
-  void allocatesMemoryOnlyForBytesReceived() throws Exception {
+  void allocatesMemoryForTheBytesReceivedRatherThanForTheDeclaredLength() throws Exception {
     RespReader large = new RespReader(1 << 30);
     large.add(ByteBuffer.wrap("*1000000\r\n$1000000000\r\nabc".getBytes(StandardCharsets.UTF_8)));
     assertThat(large.next()).isNull();

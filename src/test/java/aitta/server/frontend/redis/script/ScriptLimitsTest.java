@@ -141,7 +141,7 @@ class ScriptLimitsTest {
   }
 
   @Test
-  void osLibraryExposesOnlyClock() {
+  void luaOsLibraryExposesOnlyTheClockFunction() {
     String names = "local names = {} for name in pairs(os) do table.insert(names, name) end ";
     try (RespClient client = REDIS.connect()) {
       assertThat(client.ask("EVAL", names + "return names", "0")).isEqualTo("[\"clock\"]");
@@ -178,7 +178,7 @@ class ScriptLimitsTest {
   }
 
   @Test
-  void writesThatExceedOneRaftEntryAreRolledBack() {
+  void scriptIsRolledBackIfItsWritesDoNotFitIntoOneRaftEntry() {
     assertThat(
             runAndAssertRolledBack(
                 "local s = ('x'):rep(1e6) for i = 1, 30 do"

@@ -18,7 +18,7 @@ class ScriptsTest {
   @RegisterExtension static final RunningRedis REDIS = new RunningRedis(Protection.NONE);
 
   @Test
-  void onlyTheHolderCanReleaseOrExtendALock() {
+  void lockImplementedInLuaCanBeReleasedOrExtendedOnlyByItsHolder() {
     String release =
         "if redis.call('get', KEYS[1]) == ARGV[1] then return redis.call('del', KEYS[1])"
             + " else return 0 end";
@@ -42,7 +42,7 @@ class ScriptsTest {
   }
 
   @Test
-  void shebangFlagsAreIgnored() {
+  void flagsInTheShebangLineOfALuaScriptAreIgnored() {
     String script = "#!lua flags=no-writes\nreturn redis.call('INCR', KEYS[1])";
     try (RespClient client = REDIS.connect()) {
       assertThat(client.ask("EVAL", script, "1", "count")).isEqualTo("1");
@@ -74,7 +74,7 @@ class ScriptsTest {
   }
 
   @Test
-  void tokenBucketRefillsAsTimePasses() {
+  void tokenBucketRateLimiterWrittenInLuaRefillsAsTimePasses() {
     String take =
         """
         local rate, capacity, wanted = tonumber(ARGV[1]), tonumber(ARGV[2]), tonumber(ARGV[3])
@@ -138,7 +138,7 @@ class ScriptsTest {
   }
 
   @Test
-  void rejectsInvalidKeyCountsAndWritesFromReadOnlyScripts() {
+  void evalFailsIfTheKeyCountIsInvalidOrAReadOnlyScriptWrites() {
     try (RespClient client = REDIS.connect()) {
       assertThat(client.ask("EVAL", "return 1", "a"))
           .isEqualTo("-ERR value is not an integer or out of range");

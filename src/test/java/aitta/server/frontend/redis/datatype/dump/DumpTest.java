@@ -121,7 +121,7 @@ class DumpTest {
 
   @Test
   @Timeout(value = 60, threadMode = ThreadMode.SEPARATE_THREAD)
-  void collidingFieldNamesDoNotCauseQuadraticTime() {
+  void restoringFieldNamesWithCollidingHashCodesDoesNotTakeQuadraticTime() {
     List<byte[]> names = new ArrayList<>();
     for (int i = 0; i < 1 << 18; i++) {
       StringBuilder name = new StringBuilder();
@@ -135,7 +135,7 @@ class DumpTest {
   }
 
   @Test
-  void infiniteScoresSurviveDumpAndRestore() {
+  void infiniteSortedSetScoresSurviveDumpAndRestore() {
     try (RespClient client = REDIS.connect()) {
       client.ask("ZADD", "k", "inf", "a", "-inf", "b");
       String dump = client.ask("DUMP", "k");
